@@ -3,114 +3,114 @@
 # says who waits for whom, all also pure. kondctl_os has the processes and the terminal; kondctl adds the network.
 konductor_library(kondctl_claim
   SOURCES
-    acquire/claim_context.cpp
-    acquire/claim_machine.cpp
-    acquire/claim_words.cpp
-    acquire/grant_wait.cpp
-    acquire/held_claim.cpp
-    acquire/hold_machine.cpp
-    acquire/holder_lookup.cpp
-    acquire/joint_grant.cpp
-    acquire/joint_machine.cpp
-    acquire/lifetime_words.cpp
-    acquire/place_in_line.cpp
-    acquire/renewals.cpp
-    acquire/run_machine.cpp
-    acquire/serve_lines.cpp
-    acquire/standby.cpp
-    acquire/stdio_lines.cpp
-    acquire/stop_machine.cpp
-    acquire/tenure.cpp
-    acquire/waiting_claim.cpp
-    acquire/withdrawal.cpp
-    acquire/work_process.cpp
-    claim/claim_codec.cpp
-    claim/claim_host.cpp
-    claim/claim_name.cpp
-    claim/claim_owner.cpp
-    claim/claim_search.cpp
-    claim/enclosing.cpp
-    claim/establishing.cpp
-    claim/holder_names.cpp
-    claim/orphans.cpp
-    claim/same_holder.cpp
-    claim/succession.cpp
-    dialogue/absence.cpp
-    dialogue/advice.cpp
-    dialogue/exit_codes.cpp
-    dialogue/outage.cpp
-    dialogue/progress.cpp
-    dialogue/request_slot.cpp
-    dialogue/retry_delay.cpp
-    dialogue/role_binding.cpp
-    dialogue/shared_watch.cpp
-    dialogue/turn_queue.cpp
-    dialogue/watch_turn.cpp
-    wait/awaited_primitive.cpp
-    wait/evaluation_machine.cpp
-    wait/joined_claim.cpp
-    wait/namespace_check.cpp
-    wait/primitive_watch.cpp
-    wait/remote_join_machine.cpp
-    wait/wait_machine.cpp
-    wait/wait_words.cpp
+    protocol/acquire/claim_context.cpp
+    protocol/acquire/claim_machine.cpp
+    protocol/acquire/claim_messages.cpp
+    protocol/acquire/grant_wait.cpp
+    protocol/hold/held_claim.cpp
+    protocol/hold/hold_machine.cpp
+    protocol/acquire/holder_lookup.cpp
+    protocol/hold/granted_claims.cpp
+    protocol/hold/multi_claim_machine.cpp
+    protocol/acquire/expiry_warning.cpp
+    protocol/acquire/position_lookup.cpp
+    protocol/hold/renewals.cpp
+    protocol/hold/run_machine.cpp
+    protocol/hold/serve_lines.cpp
+    protocol/acquire/standby.cpp
+    protocol/hold/stdio_lines.cpp
+    protocol/hold/stop_machine.cpp
+    protocol/hold/holding_session.cpp
+    protocol/acquire/waiting_claim.cpp
+    protocol/acquire/withdrawal.cpp
+    protocol/hold/work_process.cpp
+    protocol/create/claim_codec.cpp
+    protocol/create/claim_host.cpp
+    protocol/create/claim_name.cpp
+    protocol/create/claim_owner.cpp
+    protocol/create/claim_search.cpp
+    protocol/create/enclosing.cpp
+    protocol/create/claim_creator.cpp
+    protocol/acquire/occupancy.cpp
+    protocol/create/orphans.cpp
+    protocol/create/same_holder.cpp
+    protocol/hold/handover.cpp
+    protocol/machine/absence.cpp
+    protocol/machine/advice.cpp
+    protocol/machine/exit_codes.cpp
+    protocol/machine/outage.cpp
+    protocol/machine/progress.cpp
+    protocol/machine/request_slot.cpp
+    protocol/machine/retry_delay.cpp
+    protocol/machine/role_binding.cpp
+    protocol/machine/shared_watch.cpp
+    protocol/machine/fair_queue.cpp
+    protocol/machine/watch_tracker.cpp
+    protocol/wait/awaited_primitive.cpp
+    protocol/wait/evaluation_machine.cpp
+    protocol/wait/joined_claim.cpp
+    protocol/wait/namespace_check.cpp
+    protocol/wait/primitive_watch.cpp
+    protocol/wait/remote_join_machine.cpp
+    protocol/wait/wait_machine.cpp
+    protocol/wait/wait_messages.cpp
   HEADERS
-    acquire/claim_context.hpp
-    acquire/claim_machine.hpp
-    acquire/claim_words.hpp
-    acquire/grant_wait.hpp
-    acquire/held_claim.hpp
-    acquire/hold_machine.hpp
-    acquire/holder_lookup.hpp
-    acquire/joint_grant.hpp
-    acquire/joint_machine.hpp
-    acquire/lifetime_words.hpp
-    acquire/place_in_line.hpp
-    acquire/renewals.hpp
-    acquire/run_machine.hpp
-    acquire/serve_lines.hpp
-    acquire/standby.hpp
-    acquire/stdio_lines.hpp
-    acquire/stop_machine.hpp
-    acquire/tenure.hpp
-    acquire/waiting_claim.hpp
-    acquire/withdrawal.hpp
-    acquire/work_process.hpp
-    claim/claim_codec.hpp
-    claim/claim_host.hpp
-    claim/claim_name.hpp
-    claim/claim_owner.hpp
-    claim/claim_search.hpp
-    claim/claim_snapshot.hpp
-    claim/enclosing.hpp
-    claim/establishing.hpp
-    claim/holder_names.hpp
-    claim/orphans.hpp
-    claim/same_holder.hpp
-    claim/succession.hpp
-    dialogue/absence.hpp
-    dialogue/advice.hpp
-    dialogue/deadlines.hpp
-    dialogue/dialogue.hpp
-    dialogue/dialogue_state.hpp
-    dialogue/exit_codes.hpp
-    dialogue/note.hpp
-    dialogue/outage.hpp
-    dialogue/progress.hpp
-    dialogue/request_slot.hpp
-    dialogue/retry_delay.hpp
-    dialogue/role_binding.hpp
-    dialogue/shared_watch.hpp
-    dialogue/turn_queue.hpp
-    dialogue/watch_turn.hpp
-    wait/awaited_primitive.hpp
-    wait/evaluation_machine.hpp
-    wait/joined_claim.hpp
-    wait/namespace_check.hpp
-    wait/primitive_watch.hpp
-    wait/remote_join_machine.hpp
-    wait/wait_machine.hpp
-    wait/wait_words.hpp
+    protocol/acquire/claim_context.hpp
+    protocol/acquire/claim_machine.hpp
+    protocol/acquire/claim_messages.hpp
+    protocol/acquire/grant_wait.hpp
+    protocol/hold/held_claim.hpp
+    protocol/hold/hold_machine.hpp
+    protocol/acquire/holder_lookup.hpp
+    protocol/hold/granted_claims.hpp
+    protocol/hold/multi_claim_machine.hpp
+    protocol/acquire/expiry_warning.hpp
+    protocol/acquire/position_lookup.hpp
+    protocol/hold/renewals.hpp
+    protocol/hold/run_machine.hpp
+    protocol/hold/serve_lines.hpp
+    protocol/acquire/standby.hpp
+    protocol/hold/stdio_lines.hpp
+    protocol/hold/stop_machine.hpp
+    protocol/hold/holding_session.hpp
+    protocol/acquire/waiting_claim.hpp
+    protocol/acquire/withdrawal.hpp
+    protocol/hold/work_process.hpp
+    protocol/create/claim_codec.hpp
+    protocol/create/claim_host.hpp
+    protocol/create/claim_name.hpp
+    protocol/create/claim_owner.hpp
+    protocol/create/claim_search.hpp
+    protocol/create/claim_snapshot.hpp
+    protocol/create/enclosing.hpp
+    protocol/create/claim_creator.hpp
+    protocol/acquire/occupancy.hpp
+    protocol/create/orphans.hpp
+    protocol/create/same_holder.hpp
+    protocol/hold/handover.hpp
+    protocol/machine/absence.hpp
+    protocol/machine/advice.hpp
+    protocol/machine/deadlines.hpp
+    protocol/machine/driver_interface.hpp
+    protocol/machine/machine_state.hpp
+    protocol/machine/exit_codes.hpp
+    protocol/machine/note.hpp
+    protocol/machine/outage.hpp
+    protocol/machine/progress.hpp
+    protocol/machine/request_slot.hpp
+    protocol/machine/retry_delay.hpp
+    protocol/machine/role_binding.hpp
+    protocol/machine/shared_watch.hpp
+    protocol/machine/fair_queue.hpp
+    protocol/machine/watch_tracker.hpp
+    protocol/wait/awaited_primitive.hpp
+    protocol/wait/evaluation_machine.hpp
+    protocol/wait/joined_claim.hpp
+    protocol/wait/namespace_check.hpp
+    protocol/wait/primitive_watch.hpp
+    protocol/wait/remote_join_machine.hpp
+    protocol/wait/wait_machine.hpp
+    protocol/wait/wait_messages.hpp
   LINK konductor::core_decision konductor::core_observe
   LINK_PRIVATE nlohmann_json::nlohmann_json)
 
@@ -126,7 +126,7 @@ konductor_library(kondctl_terminal
     commands/example.cpp
     commands/flag_value.cpp
     commands/help_page.cpp
-    commands/kind_words.cpp
+    commands/command_names.cpp
     commands/man_page.cpp
     commands/missing_kinds.cpp
     commands/object_name.cpp
@@ -134,10 +134,10 @@ konductor_library(kondctl_terminal
     commands/served_commands.cpp
     commands/stdio_flags.cpp
     commands/suggestion.cpp
-    commands/typed_names.cpp
-    commands/typed_rate.cpp
-    commands/typed_words.cpp
-    commands/unknown_word.cpp
+    commands/name_flags.cpp
+    commands/rate_hint.cpp
+    commands/arguments.cpp
+    commands/unknown_command.cpp
     commands/view_flags.cpp
     commands/with_flag.cpp
     commands/work_created.cpp
@@ -169,10 +169,10 @@ konductor_library(kondctl_terminal
     commands/served_commands.hpp
     commands/stdio_flags.hpp
     commands/suggestion.hpp
-    commands/typed_names.hpp
-    commands/typed_rate.hpp
-    commands/typed_words.hpp
-    commands/unknown_word.hpp
+    commands/name_flags.hpp
+    commands/rate_hint.hpp
+    commands/arguments.hpp
+    commands/unknown_command.hpp
     commands/view_flags.hpp
     commands/with_flag.hpp
     commands/work_created.hpp
@@ -193,12 +193,12 @@ konductor_library(kondctl_verify
   SOURCES
     verify/decisions.cpp
     verify/schema.cpp
-    verify/tables.cpp
+    verify/declarations.cpp
     verify/world.cpp
   HEADERS
     verify/decisions.hpp
     verify/schema.hpp
-    verify/tables.hpp
+    verify/declarations.hpp
     verify/world.hpp
   LINK konductor::kondctl_terminal konductor::core_loader
   LINK_PRIVATE nlohmann_json::nlohmann_json)
@@ -251,7 +251,7 @@ konductor_library(kondctl_views
     why/views/top_frame.cpp
     why/views/top_state.cpp
     why/views/waiting_list.cpp
-    why/views/why_answer.cpp
+    why/views/why_report.cpp
     ${embedded_dashboard}
   HEADERS
     why/advice/circles.hpp
@@ -286,12 +286,12 @@ konductor_library(kondctl_views
     why/graph/worker_node.hpp
     why/views/feed.hpp
     why/views/keys.hpp
-    why/views/picture.hpp
+    why/views/live_graph.hpp
     why/views/site.hpp
     why/views/top_frame.hpp
     why/views/top_state.hpp
     why/views/waiting_list.hpp
-    why/views/why_answer.hpp
+    why/views/why_report.hpp
   LINK konductor::kondctl_terminal konductor::core_manifests konductor::jobs_claims
   LINK_PRIVATE nlohmann_json::nlohmann_json)
 target_include_directories(konductor_kondctl_views PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/embedded)
@@ -301,7 +301,7 @@ konductor_library(kondctl_check
     check/controllers.cpp
     check/evidence.cpp
     check/installed.cpp
-    check/judge.cpp
+    check/all_checks.cpp
     check/objects.cpp
     check/permissions.cpp
     check/report.cpp
@@ -309,7 +309,7 @@ konductor_library(kondctl_check
     check/controllers.hpp
     check/evidence.hpp
     check/installed.hpp
-    check/judge.hpp
+    check/all_checks.hpp
     check/objects.hpp
     check/permissions.hpp
     check/report.hpp
@@ -318,14 +318,14 @@ konductor_library(kondctl_check
 
 konductor_library(kondctl_history
   SOURCES
-    history/answer.cpp
+    history/report.cpp
     history/collector.cpp
     history/coverage.cpp
     history/line_scanner.cpp
     history/log_reader.cpp
     history/query.cpp
   HEADERS
-    history/answer.hpp
+    history/report.hpp
     history/collector.hpp
     history/coverage.hpp
     history/line_scanner.hpp
@@ -341,7 +341,7 @@ konductor_library(kondctl_os
     os/foreground.cpp
     os/full_screen.cpp
     os/group_guard.cpp
-    os/inheritance.cpp
+    os/inherited_state.cpp
     os/input_file.cpp
     os/name_lock.cpp
     os/parent_link.cpp
@@ -356,7 +356,7 @@ konductor_library(kondctl_os
     os/foreground.hpp
     os/full_screen.hpp
     os/group_guard.hpp
-    os/inheritance.hpp
+    os/inherited_state.hpp
     os/input_file.hpp
     os/name_lock.hpp
     os/parent_link.hpp
@@ -375,7 +375,7 @@ konductor_library(kondctl
     client/cluster_kinds.cpp
     client/console.cpp
     client/elections.cpp
-    client/evaluation_run.cpp
+    client/evaluation_driver.cpp
     client/identity.cpp
     client/missing_role.cpp
     client/operator_logs.cpp
@@ -398,17 +398,17 @@ konductor_library(kondctl
     verbs/acquire.cpp
     verbs/advise.cpp
     verbs/check.cpp
-    verbs/claiming.cpp
-    verbs/common.cpp
-    verbs/completing.cpp
+    verbs/claim_verbs.cpp
+    verbs/claim_target.cpp
+    verbs/complete.cpp
     verbs/dashboard.cpp
     verbs/deletion_warning.cpp
     verbs/edit.cpp
     verbs/evaluate.cpp
-    verbs/evaluation.cpp
-    verbs/follow_lists.cpp
-    verbs/follow_object.cpp
-    verbs/following.cpp
+    verbs/condition_wait.cpp
+    verbs/watch_lists.cpp
+    verbs/watch_object.cpp
+    verbs/resource_watcher.cpp
     verbs/hand_over.cpp
     verbs/explain.cpp
     verbs/history.cpp
@@ -422,12 +422,12 @@ konductor_library(kondctl
     verbs/release.cpp
     verbs/renew.cpp
     verbs/show.cpp
-    verbs/showing.cpp
-    verbs/surveying.cpp
+    verbs/object_status.cpp
+    verbs/graph_verbs.cpp
     verbs/top.cpp
     verbs/version.cpp
     verbs/wait.cpp
-    verbs/waiting.cpp
+    verbs/wait_request.cpp
     verbs/why.cpp
     why/deadlock_search.cpp
     why/survey.cpp
@@ -437,7 +437,7 @@ konductor_library(kondctl
     client/cluster_kinds.hpp
     client/console.hpp
     client/elections.hpp
-    client/evaluation_run.hpp
+    client/evaluation_driver.hpp
     client/identity.hpp
     client/missing_role.hpp
     client/plugin_warnings.hpp
@@ -459,18 +459,18 @@ konductor_library(kondctl
     serve/watch_hub.hpp
     verbs/actions.hpp
     verbs/check.hpp
-    verbs/claiming.hpp
+    verbs/claim_verbs.hpp
     verbs/deletion_warning.hpp
-    verbs/evaluation.hpp
-    verbs/follow.hpp
-    verbs/following.hpp
+    verbs/condition_wait.hpp
+    verbs/watch.hpp
+    verbs/resource_watcher.hpp
     verbs/explain.hpp
     verbs/history.hpp
     verbs/other_claims.hpp
     verbs/plugin_verify.hpp
-    verbs/showing.hpp
-    verbs/surveying.hpp
-    verbs/waiting.hpp
+    verbs/object_status.hpp
+    verbs/graph_verbs.hpp
+    verbs/wait_request.hpp
     why/deadlock_search.hpp
     why/survey.hpp
   LINK konductor::kondctl_check konductor::kondctl_history konductor::kondctl_verify konductor::kondctl_os konductor::core_watches

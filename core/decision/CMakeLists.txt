@@ -7,7 +7,7 @@ konductor_library(core_decision
     expired_holder.cpp
     future_state.cpp
     holder_lines.cpp
-    holder_reach.cpp
+    holder_liveness.cpp
     problems.cpp
     reserving.cpp
     running_pods.cpp
@@ -21,7 +21,7 @@ konductor_library(core_decision
     expired_holder.hpp
     future_state.hpp
     holder_lines.hpp
-    holder_reach.hpp
+    holder_liveness.hpp
     made_for_job.hpp
     problems.hpp
     reserving.hpp

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "core/decision/holder_reach.hpp"
+#include "core/decision/holder_liveness.hpp"
 #include "core/model/claim.hpp"
 #include "core/model/participant.hpp"
 #include "core/model/plan.hpp"

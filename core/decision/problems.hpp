@@ -1,6 +1,6 @@
 #pragma once
 
-#include "core/decision/holder_reach.hpp"
+#include "core/decision/holder_liveness.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 

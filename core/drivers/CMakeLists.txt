@@ -16,7 +16,7 @@ konductor_library(core_process
     log.cpp
     log_writer.cpp
     pacing.cpp
-    watch_trouble.cpp
+    watch_health.cpp
   HEADERS
     changed_files.hpp
     controller_options.hpp
@@ -27,7 +27,7 @@ konductor_library(core_process
     namespace_watch.hpp
     pacing.hpp
     quiet_thread.hpp
-    watch_trouble.hpp
+    watch_health.hpp
   LINK konductor::kube_http konductor::core_manifests konductor::core_history
   LINK_PRIVATE nlohmann_json::nlohmann_json konductor_spdlog
   PRECOMPILED asio)

@@ -3,7 +3,7 @@
 #include "core/drivers/controller_options.hpp"
 #include "core/model/plugin_origin.hpp"
 #include "kube/client/pacer.hpp"
-#include "kube/client/restore_signs.hpp"
+#include "kube/client/restore_detection.hpp"
 #include "kube/config/kubeconfig.hpp"
 #include "kube/http/elector_driver.hpp"
 #include "kube/http/kube_client.hpp"

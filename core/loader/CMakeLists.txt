@@ -8,11 +8,11 @@ konductor_library(core_loader
     elf_note.cpp
     facts_sink.cpp
     foreign_code.cpp
-    need_check.cpp
+    dependency_check.cpp
     path_walk.cpp
-    patience.cpp
+    child_timeout.cpp
     plugin_child.cpp
-    plugin_file.cpp
+    file_trust.cpp
     plugin_library.cpp
     plugin_process.cpp
     plugin_registry.cpp
@@ -31,13 +31,13 @@ konductor_library(core_loader
     facts_sink.hpp
     failure_backoff.hpp
     foreign_code.hpp
-    growing.hpp
+    abi_struct.hpp
     memory_budget.hpp
-    need_check.hpp
+    dependency_check.hpp
     path_walk.hpp
-    patience.hpp
+    child_timeout.hpp
     plugin_child.hpp
-    plugin_file.hpp
+    file_trust.hpp
     plugin_library.hpp
     plugin_process.hpp
     plugin_registry.hpp

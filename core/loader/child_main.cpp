@@ -1,5 +1,5 @@
+#include "core/loader/abi_struct.hpp"
 #include "core/loader/facts_sink.hpp"
-#include "core/loader/growing.hpp"
 #include "core/loader/plugin_child.hpp"
 #include "core/loader/plugin_process.hpp"
 #include "core/loader/wire_facts.hpp"

@@ -1,10 +1,10 @@
 #include "core/loader/declaration_check.hpp"
 
 #include "core/loader/schema_check.hpp"
-#include "core/model/reserved_words.hpp"
+#include "core/model/reserved_keys.hpp"
 #include "kube/values/json_text.hpp"
+#include "kube/values/names.hpp"
 #include "kube/values/text.hpp"
-#include "kube/values/words.hpp"
 
 #include <nlohmann/json.hpp>
 

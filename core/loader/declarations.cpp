@@ -1,11 +1,11 @@
 #include "core/loader/declarations.hpp"
 
+#include "core/loader/abi_struct.hpp"
 #include "core/loader/declaration_check.hpp"
 #include "core/loader/facts_sink.hpp"
-#include "core/loader/growing.hpp"
 #include "core/manifests/host_fields.hpp"
+#include "kube/values/names.hpp"
 #include "kube/values/text.hpp"
-#include "kube/values/words.hpp"
 
 #include <algorithm>
 #include <optional>

@@ -1,7 +1,7 @@
 #include "core/loader/elf_note.hpp"
 
+#include "kube/values/names.hpp"
 #include "kube/values/text.hpp"
-#include "kube/values/words.hpp"
 
 #include <konductor/plugin.h>
 

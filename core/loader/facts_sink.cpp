@@ -1,6 +1,6 @@
 #include "core/loader/facts_sink.hpp"
 
-#include "core/loader/growing.hpp"
+#include "core/loader/abi_struct.hpp"
 #include "kube/values/text.hpp"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "core/loader/plugin_file.hpp"
+#include "core/loader/file_trust.hpp"
 #include "kube/values/error.hpp"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 #pragma once
 
+#include "core/loader/child_timeout.hpp"
 #include "core/loader/memory_budget.hpp"
-#include "core/loader/patience.hpp"
 #include "kube/values/error.hpp"
 
 #include <cstddef>

@@ -1,11 +1,11 @@
 #include "core/loader/plugin_library.hpp"
 
+#include "core/loader/abi_struct.hpp"
 #include "core/loader/bundle.hpp"
 #include "core/loader/elf_note.hpp"
+#include "core/loader/file_trust.hpp"
 #include "core/loader/foreign_code.hpp"
-#include "core/loader/growing.hpp"
 #include "core/loader/path_walk.hpp"
-#include "core/loader/plugin_file.hpp"
 #include "core/loader/trial_open.hpp"
 
 #include <boost/dll/shared_library.hpp>

@@ -1,8 +1,8 @@
 #include "core/loader/plugin_process.hpp"
 
+#include "core/loader/child_timeout.hpp"
 #include "core/loader/failure_backoff.hpp"
 #include "core/loader/foreign_code.hpp"
-#include "core/loader/patience.hpp"
 #include "core/loader/plugin_child.hpp"
 #include "core/loader/wire_facts.hpp"
 #include "core/loader/wire_input.hpp"

@@ -1,7 +1,7 @@
 #include "core/loader/plugin_registry.hpp"
 
 #include "core/loader/declaration_check.hpp"
-#include "kube/values/words.hpp"
+#include "kube/values/names.hpp"
 
 #include <algorithm>
 #include <set>

@@ -2,7 +2,7 @@
 
 #include "core/manifests/host_fields.hpp"
 #include "kube/values/json_text.hpp"
-#include "kube/values/words.hpp"
+#include "kube/values/names.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,10 +1,10 @@
 #include "core/loader/sink.hpp"
 
-#include "core/loader/growing.hpp"
-#include "core/loader/need_check.hpp"
+#include "core/loader/abi_struct.hpp"
+#include "core/loader/dependency_check.hpp"
 #include "kube/values/json_text.hpp"
+#include "kube/values/names.hpp"
 #include "kube/values/text.hpp"
-#include "kube/values/words.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,6 +1,6 @@
 #include "core/loader/wire_output.hpp"
 
-#include "core/loader/growing.hpp"
+#include "core/loader/abi_struct.hpp"
 #include "core/loader/sink.hpp"
 
 #include <algorithm>

@@ -24,7 +24,7 @@ konductor_library(core_model
   HEADERS
     allowed_namespaces.hpp
     apply_manifests.hpp
-    asking_order.hpp
+    acquisition_order.hpp
     claim.hpp
     claim_lifetime.hpp
     claim_list.hpp
@@ -47,7 +47,7 @@ konductor_library(core_model
     reasons.hpp
     released_messages.hpp
     reservation.hpp
-    reserved_words.hpp
+    reserved_keys.hpp
     unknown_field.hpp
     stall.hpp
     tokens.hpp

@@ -3,7 +3,7 @@ konductor_library(core_observe
     availability.cpp
     object_watch.cpp
     observed_view.cpp
-    resolved_need.cpp
+    resolved_dependency.cpp
     secret_keys.cpp
     shared_objects.cpp
     watch_group.cpp
@@ -14,8 +14,8 @@ konductor_library(core_observe
     availability.hpp
     object_watch.hpp
     observed_view.hpp
-    pending_needs.hpp
-    resolved_need.hpp
+    pending_dependencies.hpp
+    resolved_dependency.hpp
     secret_keys.hpp
     shared_objects.hpp
     watch_group.hpp

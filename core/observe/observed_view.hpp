@@ -2,7 +2,7 @@
 
 #include "core/model/plan.hpp"
 #include "core/observe/availability.hpp"
-#include "core/observe/resolved_need.hpp"
+#include "core/observe/resolved_dependency.hpp"
 #include "core/observe/shared_objects.hpp"
 #include "core/observe/watch_group.hpp"
 #include "core/observe/watch_target.hpp"

@@ -4,12 +4,12 @@ konductor_library(jobs_claims
     claim_step.cpp
     demand.cpp
     eligibility.cpp
-    idle_annotations.cpp
-    kept_claim.cpp
-    needs.cpp
+    ignored_annotations.cpp
+    managed_claim.cpp
+    requirements.cpp
     own_primitive.cpp
     pod_rules.cpp
-    terms.cpp
+    wait_options.cpp
     wait_queues.cpp
     watched_primitive.cpp
     work_order.cpp
@@ -18,12 +18,12 @@ konductor_library(jobs_claims
     claim_step.hpp
     demand.hpp
     eligibility.hpp
-    idle_annotations.hpp
-    kept_claim.hpp
-    needs.hpp
+    ignored_annotations.hpp
+    managed_claim.hpp
+    requirements.hpp
     own_primitive.hpp
     pod_rules.hpp
-    terms.hpp
+    wait_options.hpp
     wait_queues.hpp
     watched_primitive.hpp
     work_order.hpp

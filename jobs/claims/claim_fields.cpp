@@ -1,8 +1,8 @@
 #include "jobs/claims/claim_fields.hpp"
 
 #include "core/model/identity.hpp"
+#include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/keys.hpp"
-#include "jobs/workloads/typed_text.hpp"
 #include "kube/values/text.hpp"
 
 #include <fmt/format.h>

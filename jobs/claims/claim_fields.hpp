@@ -1,7 +1,7 @@
 #pragma once
 
 #include "core/model/claim_list.hpp"
-#include "jobs/workloads/job.hpp"
+#include "jobs/workloads/workload.hpp"
 #include "kube/values/error.hpp"
 
 #include <string>

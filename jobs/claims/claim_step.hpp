@@ -1,8 +1,8 @@
 #pragma once
 
-#include "jobs/claims/kept_claim.hpp"
-#include "jobs/claims/needs.hpp"
-#include "jobs/workloads/job.hpp"
+#include "jobs/claims/managed_claim.hpp"
+#include "jobs/claims/requirements.hpp"
+#include "jobs/workloads/workload.hpp"
 
 #include <chrono>
 #include <optional>

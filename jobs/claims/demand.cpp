@@ -1,7 +1,7 @@
 #include "jobs/claims/demand.hpp"
 
 #include "jobs/claims/claim_step.hpp"
-#include "jobs/workloads/typed_text.hpp"
+#include "jobs/workloads/annotation_values.hpp"
 
 #include <fmt/format.h>
 

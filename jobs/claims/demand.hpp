@@ -1,9 +1,9 @@
 #pragma once
 
-#include "jobs/claims/kept_claim.hpp"
-#include "jobs/claims/needs.hpp"
+#include "jobs/claims/managed_claim.hpp"
+#include "jobs/claims/requirements.hpp"
 #include "jobs/claims/wait_queues.hpp"
-#include "jobs/workloads/job.hpp"
+#include "jobs/workloads/workload.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -1,6 +1,6 @@
 #include "jobs/claims/eligibility.hpp"
 
-#include "jobs/claims/needs.hpp"
+#include "jobs/claims/requirements.hpp"
 #include "jobs/workloads/keys.hpp"
 
 #include <fmt/format.h>

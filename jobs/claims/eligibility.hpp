@@ -1,7 +1,7 @@
 #pragma once
 
 #include "core/model/plan.hpp"
-#include "jobs/workloads/job.hpp"
+#include "jobs/workloads/workload.hpp"
 
 #include <optional>
 #include <string>

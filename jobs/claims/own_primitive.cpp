@@ -2,7 +2,7 @@
 
 #include "core/decision/description.hpp"
 #include "core/model/claim_list.hpp"
-#include "jobs/workloads/typed_text.hpp"
+#include "jobs/workloads/annotation_values.hpp"
 #include "kube/values/text.hpp"
 #include "kube/values/time.hpp"
 

@@ -1,7 +1,7 @@
 #include "jobs/claims/pod_rules.hpp"
 
+#include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/pod.hpp"
-#include "jobs/workloads/typed_text.hpp"
 #include "kube/values/text.hpp"
 
 #include <algorithm>

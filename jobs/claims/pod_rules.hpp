@@ -1,8 +1,8 @@
 #pragma once
 
 #include "core/model/plan.hpp"
-#include "jobs/claims/needs.hpp"
-#include "jobs/workloads/job.hpp"
+#include "jobs/claims/requirements.hpp"
+#include "jobs/workloads/workload.hpp"
 
 #include <optional>
 #include <string>

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "jobs/claims/needs.hpp"
-#include "jobs/workloads/job.hpp"
+#include "jobs/claims/requirements.hpp"
+#include "jobs/workloads/workload.hpp"
 
 #include <cstdint>
 #include <map>

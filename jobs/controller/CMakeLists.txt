@@ -1,13 +1,13 @@
 konductor_library(jobs_controller
   SOURCES
     claim_acquirer.cpp
-    due_jobs.cpp
+    reconcile_queue.cpp
     explanation.cpp
     failure.cpp
-    job_calls.cpp
-    job_machine.cpp
-    job_view.cpp
-    job_writes.cpp
+    workload_calls.cpp
+    workload_machine.cpp
+    workload_view.cpp
+    workload_patches.cpp
     next_step.cpp
     obstacle.cpp
     outbox.cpp
@@ -19,16 +19,16 @@ konductor_library(jobs_controller
     workload_writer.cpp
   HEADERS
     claim_acquirer.hpp
-    due_jobs.hpp
+    reconcile_queue.hpp
     explanation.hpp
     failure.hpp
-    job_calls.hpp
-    job_keys.hpp
-    job_machine.hpp
-    job_settings.hpp
-    job_view.hpp
-    job_writes.hpp
-    list_marks.hpp
+    workload_calls.hpp
+    workload_keys.hpp
+    workload_machine.hpp
+    machine_settings.hpp
+    workload_view.hpp
+    workload_patches.hpp
+    list_tracker.hpp
     machine_parts.hpp
     next_step.hpp
     obstacle.hpp

@@ -4,7 +4,7 @@
 #include "core/model/reservation.hpp"
 #include "jobs/claims/demand.hpp"
 #include "jobs/claims/own_primitive.hpp"
-#include "jobs/controller/job_keys.hpp"
+#include "jobs/controller/workload_keys.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/time.hpp"
 

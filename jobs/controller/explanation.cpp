@@ -5,7 +5,7 @@
 #include "jobs/claims/pod_rules.hpp"
 #include "jobs/controller/failure.hpp"
 #include "jobs/controller/running_pod.hpp"
-#include "jobs/workloads/typed_text.hpp"
+#include "jobs/workloads/annotation_values.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>

@@ -1,10 +1,10 @@
 #pragma once
 
 #include "core/model/plan.hpp"
-#include "jobs/claims/kept_claim.hpp"
-#include "jobs/claims/needs.hpp"
+#include "jobs/claims/managed_claim.hpp"
+#include "jobs/claims/requirements.hpp"
 #include "jobs/controller/next_step.hpp"
-#include "jobs/workloads/job.hpp"
+#include "jobs/workloads/workload.hpp"
 
 #include <vector>
 

@@ -1,9 +1,9 @@
 #pragma once
 
-#include "jobs/controller/due_jobs.hpp"
-#include "jobs/controller/job_settings.hpp"
-#include "jobs/controller/job_view.hpp"
+#include "jobs/controller/machine_settings.hpp"
 #include "jobs/controller/outbox.hpp"
+#include "jobs/controller/reconcile_queue.hpp"
+#include "jobs/controller/workload_view.hpp"
 
 namespace konductor::jobs {
 

@@ -1,8 +1,8 @@
 #include "jobs/controller/obstacle.hpp"
 
 #include "jobs/controller/failure.hpp"
+#include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/trimming.hpp"
-#include "jobs/workloads/typed_text.hpp"
 
 #include <algorithm>
 #include <map>

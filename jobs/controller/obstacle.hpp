@@ -1,7 +1,7 @@
 #pragma once
 
 #include "jobs/controller/explanation.hpp"
-#include "jobs/workloads/job.hpp"
+#include "jobs/workloads/workload.hpp"
 #include "kube/values/resource.hpp"
 #include "kube/values/time.hpp"
 

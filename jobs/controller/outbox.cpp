@@ -1,6 +1,6 @@
 #include "jobs/controller/outbox.hpp"
 
-#include "jobs/controller/job_keys.hpp"
+#include "jobs/controller/workload_keys.hpp"
 
 namespace konductor::jobs {
 

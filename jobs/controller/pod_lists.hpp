@@ -1,6 +1,6 @@
 #pragma once
 
-#include "jobs/claims/kept_claim.hpp"
+#include "jobs/claims/managed_claim.hpp"
 #include "kube/client/paged_list.hpp"
 #include "kube/values/request.hpp"
 

@@ -1,11 +1,11 @@
 #include "jobs/controller/reporter.hpp"
 
 #include "core/model/event_write.hpp"
-#include "jobs/controller/job_calls.hpp"
-#include "jobs/controller/job_keys.hpp"
-#include "jobs/controller/job_writes.hpp"
+#include "jobs/controller/workload_calls.hpp"
+#include "jobs/controller/workload_keys.hpp"
+#include "jobs/controller/workload_patches.hpp"
+#include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/trimming.hpp"
-#include "jobs/workloads/typed_text.hpp"
 #include "kube/values/text.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 #include "jobs/controller/start_check.hpp"
 
-#include "jobs/controller/job_calls.hpp"
-#include "jobs/controller/job_writes.hpp"
+#include "jobs/controller/workload_calls.hpp"
+#include "jobs/controller/workload_patches.hpp"
 #include "kube/values/response.hpp"
 
 #include <nlohmann/json.hpp>

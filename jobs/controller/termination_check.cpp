@@ -1,7 +1,7 @@
 #include "jobs/controller/termination_check.hpp"
 
 #include "core/decision/running_pods.hpp"
-#include "jobs/controller/job_calls.hpp"
+#include "jobs/controller/workload_calls.hpp"
 
 #include <nlohmann/json.hpp>
 

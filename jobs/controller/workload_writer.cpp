@@ -1,7 +1,7 @@
 #include "jobs/controller/workload_writer.hpp"
 
-#include "jobs/controller/job_calls.hpp"
-#include "jobs/controller/job_writes.hpp"
+#include "jobs/controller/workload_calls.hpp"
+#include "jobs/controller/workload_patches.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -5,8 +5,8 @@
 #include "jobs/claims/own_primitive.hpp"
 #include "jobs/manifests/job_roles.hpp"
 #include "jobs/manifests/key_table.hpp"
+#include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/pod.hpp"
-#include "jobs/workloads/typed_text.hpp"
 
 #include <nlohmann/json.hpp>
 

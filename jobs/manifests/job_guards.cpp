@@ -2,7 +2,7 @@
 
 #include "core/manifests/admission.hpp"
 #include "core/manifests/plugin_objects.hpp"
-#include "jobs/claims/needs.hpp"
+#include "jobs/claims/requirements.hpp"
 #include "jobs/manifests/workload_cel.hpp"
 #include "jobs/workloads/keys.hpp"
 #include "jobs/workloads/workload_table.hpp"

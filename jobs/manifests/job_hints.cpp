@@ -1,7 +1,7 @@
 #include "jobs/manifests/job_hints.hpp"
 
 #include "core/manifests/admission.hpp"
-#include "jobs/claims/needs.hpp"
+#include "jobs/claims/requirements.hpp"
 #include "jobs/manifests/hint_parts.hpp"
 #include "jobs/manifests/job_guards.hpp"
 #include "jobs/manifests/spelling_hints.hpp"

@@ -3,7 +3,7 @@
 #include "core/manifests/guards.hpp"
 #include "core/manifests/rbac.hpp"
 #include "core/manifests/role_rules.hpp"
-#include "jobs/claims/needs.hpp"
+#include "jobs/claims/requirements.hpp"
 #include "jobs/manifests/job_guards.hpp"
 #include "jobs/workloads/workload_table.hpp"
 

@@ -2,11 +2,11 @@
 
 #include "core/manifests/crd.hpp"
 #include "jobs/claims/claim_fields.hpp"
-#include "jobs/claims/needs.hpp"
+#include "jobs/claims/requirements.hpp"
 #include "jobs/manifests/job_guards.hpp"
+#include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/keys.hpp"
 #include "jobs/workloads/pod.hpp"
-#include "jobs/workloads/typed_text.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>

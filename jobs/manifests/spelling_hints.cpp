@@ -4,8 +4,8 @@
 #include "jobs/claims/own_primitive.hpp"
 #include "jobs/manifests/hint_parts.hpp"
 #include "jobs/manifests/workload_cel.hpp"
+#include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/keys.hpp"
-#include "jobs/workloads/typed_text.hpp"
 
 #include <nlohmann/json.hpp>
 

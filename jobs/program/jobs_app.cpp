@@ -5,8 +5,8 @@
 #include "core/drivers/exposition.hpp"
 #include "core/manifests/rbac.hpp"
 #include "jobs/program/confinement_check.hpp"
-#include "jobs/program/job_metrics.hpp"
-#include "jobs/program/job_runner.hpp"
+#include "jobs/program/workload_metrics.hpp"
+#include "jobs/program/workload_runner.hpp"
 #include "kube/os/background.hpp"
 
 #include <spdlog/spdlog.h>

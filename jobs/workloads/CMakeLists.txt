@@ -1,18 +1,18 @@
 konductor_library(jobs_workloads
   SOURCES
-    job.cpp
+    workload.cpp
     pod.cpp
     trimming.cpp
-    typed_text.cpp
+    annotation_values.cpp
     workload_rows.cpp
     workload_table.cpp
     workload_type.cpp
   HEADERS
-    job.hpp
+    workload.hpp
     keys.hpp
     pod.hpp
     trimming.hpp
-    typed_text.hpp
+    annotation_values.hpp
     workload_rows.hpp
     workload_table.hpp
     workload_type.hpp

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "core/model/reserved_words.hpp"
+#include "core/model/reserved_keys.hpp"
 
 #include <algorithm>
 #include <array>

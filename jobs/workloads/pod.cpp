@@ -1,7 +1,7 @@
 #include "jobs/workloads/pod.hpp"
 
+#include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/keys.hpp"
-#include "jobs/workloads/typed_text.hpp"
 #include "kube/values/annotation.hpp"
 #include "kube/values/json_fields.hpp"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "jobs/workloads/job.hpp"
+#include "jobs/workloads/workload.hpp"
 
 #include <cstddef>
 #include <string>

@@ -1,7 +1,7 @@
 #include "jobs/workloads/workload_rows.hpp"
 
+#include "kube/values/names.hpp"
 #include "kube/values/text.hpp"
-#include "kube/values/words.hpp"
 
 #include <yaml-cpp/eventhandler.h>
 #include <yaml-cpp/yaml.h>

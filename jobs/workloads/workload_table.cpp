@@ -1,6 +1,6 @@
 #include "jobs/workloads/workload_table.hpp"
 
-#include "jobs/workloads/typed_text.hpp"
+#include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/workload_rows.hpp"
 #include "kube/values/text.hpp"
 

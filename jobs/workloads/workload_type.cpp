@@ -1,6 +1,6 @@
 #include "jobs/workloads/workload_type.hpp"
 
-#include "jobs/workloads/typed_text.hpp"
+#include "jobs/workloads/annotation_values.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>

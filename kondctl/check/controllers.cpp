@@ -1,6 +1,6 @@
 #include "kondctl/check/controllers.hpp"
 
-#include "kondctl/dialogue/advice.hpp"
+#include "kondctl/protocol/machine/advice.hpp"
 #include "kondctl/tables/version_table.hpp"
 #include "kube/client/election_record.hpp"
 #include "kube/values/json_fields.hpp"

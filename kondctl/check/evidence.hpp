@@ -1,7 +1,7 @@
 #pragma once
 
 #include "jobs/manifests/installation.hpp"
-#include "kondctl/acquire/claim_machine.hpp"
+#include "kondctl/protocol/acquire/claim_machine.hpp"
 #include "kondctl/why/graph/leadership.hpp"
 
 #include <nlohmann/json_fwd.hpp>

@@ -1,8 +1,8 @@
 #include "kondctl/check/permissions.hpp"
 
-#include "kondctl/claim/claim_owner.hpp"
 #include "kondctl/commands/suggestion.hpp"
-#include "kondctl/dialogue/role_binding.hpp"
+#include "kondctl/protocol/create/claim_owner.hpp"
+#include "kondctl/protocol/machine/role_binding.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>

@@ -1,9 +1,9 @@
 #pragma once
 
 #include "kondctl/client/session.hpp"
-#include "kondctl/dialogue/dialogue.hpp"
-#include "kondctl/dialogue/exit_codes.hpp"
 #include "kondctl/os/signals.hpp"
+#include "kondctl/protocol/machine/driver_interface.hpp"
+#include "kondctl/protocol/machine/exit_codes.hpp"
 #include "kube/os/clock.hpp"
 
 #include <memory>

@@ -2,7 +2,7 @@
 
 #include "core/manifests/rbac.hpp"
 #include "kondctl/client/elections.hpp"
-#include "kondctl/commands/typed_words.hpp"
+#include "kondctl/commands/arguments.hpp"
 #include "kube/client/election_record.hpp"
 #include "kube/os/clock.hpp"
 #include "kube/values/api_catalogue.hpp"

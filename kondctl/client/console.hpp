@@ -1,8 +1,8 @@
 #pragma once
 
 #include "kondctl/commands/options.hpp"
-#include "kondctl/dialogue/note.hpp"
 #include "kondctl/os/file.hpp"
+#include "kondctl/protocol/machine/note.hpp"
 
 #include <functional>
 #include <iosfwd>

@@ -1,7 +1,7 @@
 #include "kondctl/client/elections.hpp"
 
 #include "core/manifests/rbac.hpp"
-#include "kondctl/dialogue/advice.hpp"
+#include "kondctl/protocol/machine/advice.hpp"
 #include "kube/client/election_record.hpp"
 #include "kube/os/environment.hpp"
 #include "kube/values/text.hpp"

@@ -1,7 +1,7 @@
 #include "kondctl/client/identity.hpp"
 
 #include "core/manifests/guards.hpp"
-#include "kondctl/claim/claim_name.hpp"
+#include "kondctl/protocol/create/claim_name.hpp"
 #include "kube/config/jwt.hpp"
 #include "kube/http/pem.hpp"
 #include "kube/values/resource.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kondctl/claim/claim_codec.hpp"
+#include "kondctl/protocol/create/claim_codec.hpp"
 #include "kube/values/error.hpp"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "core/model/kind.hpp"
-#include "kondctl/dialogue/role_binding.hpp"
+#include "kondctl/protocol/machine/role_binding.hpp"
 
 #include <span>
 #include <string>

@@ -1,7 +1,7 @@
 #include "kondctl/client/operator_logs.hpp"
 
 #include "kondctl/client/elections.hpp"
-#include "kondctl/dialogue/advice.hpp"
+#include "kondctl/protocol/machine/advice.hpp"
 #include "kube/os/clock.hpp"
 #include "kube/values/json_fields.hpp"
 

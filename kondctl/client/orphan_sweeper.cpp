@@ -1,7 +1,7 @@
 #include "kondctl/client/orphan_sweeper.hpp"
 
-#include "kondctl/claim/orphans.hpp"
 #include "kondctl/os/name_lock.hpp"
+#include "kondctl/protocol/create/orphans.hpp"
 #include "kube/os/background.hpp"
 #include "kube/os/clock.hpp"
 #include "kube/os/environment.hpp"

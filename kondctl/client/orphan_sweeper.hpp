@@ -1,8 +1,8 @@
 #pragma once
 
-#include "kondctl/acquire/claim_machine.hpp"
 #include "kondctl/client/console.hpp"
 #include "kondctl/client/identity.hpp"
+#include "kondctl/protocol/acquire/claim_machine.hpp"
 #include "kube/http/kube_client.hpp"
 
 #include <boost/asio/awaitable.hpp>

@@ -1,10 +1,10 @@
 #include "kondctl/client/session.hpp"
 
 #include "kondctl/client/missing_role.hpp"
-#include "kondctl/dialogue/retry_delay.hpp"
 #include "kondctl/os/file.hpp"
 #include "kondctl/os/name_lock.hpp"
 #include "kondctl/os/signals.hpp"
+#include "kondctl/protocol/machine/retry_delay.hpp"
 #include "kube/client/paged_list.hpp"
 #include "kube/http/config_loader.hpp"
 #include "kube/os/clock.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "kondctl/client/session.hpp"
-#include "kondctl/dialogue/exit_codes.hpp"
+#include "kondctl/protocol/machine/exit_codes.hpp"
 #include "kube/http/watch_driver.hpp"
 
 #include <memory>

@@ -3,7 +3,7 @@
 #include "kondctl/commands/flag_value.hpp"
 #include "kondctl/commands/object_name.hpp"
 #include "kondctl/commands/with_flag.hpp"
-#include "kondctl/dialogue/role_binding.hpp"
+#include "kondctl/protocol/machine/role_binding.hpp"
 #include "kube/values/text.hpp"
 
 #include <algorithm>

@@ -1,8 +1,8 @@
 #include "kondctl/commands/command_tree_impl.hpp"
 #include "kondctl/commands/example.hpp"
 #include "kondctl/commands/help_page.hpp"
+#include "kondctl/commands/rate_hint.hpp"
 #include "kondctl/commands/suggestion.hpp"
-#include "kondctl/commands/typed_rate.hpp"
 #include "kube/values/text.hpp"
 
 #include <algorithm>

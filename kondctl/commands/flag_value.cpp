@@ -1,7 +1,7 @@
 #include "kondctl/commands/flag_value.hpp"
 
 #include "core/model/identity.hpp"
-#include "kondctl/commands/typed_rate.hpp"
+#include "kondctl/commands/rate_hint.hpp"
 #include "kondctl/edits/field_schema.hpp"
 #include "kondctl/edits/value_reset.hpp"
 #include "kube/values/json_fields.hpp"

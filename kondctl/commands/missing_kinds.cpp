@@ -1,8 +1,8 @@
 #include "kondctl/commands/missing_kinds.hpp"
 
+#include "kondctl/commands/arguments.hpp"
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/commands/suggestion.hpp"
-#include "kondctl/commands/typed_words.hpp"
 #include "kondctl/commands/with_flag.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"

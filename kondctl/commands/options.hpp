@@ -2,7 +2,7 @@
 
 #include "core/model/claim_lifetime.hpp"
 #include "core/model/kind.hpp"
-#include "kondctl/dialogue/exit_codes.hpp"
+#include "kondctl/protocol/machine/exit_codes.hpp"
 #include "kube/client/clock.hpp"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "kondctl/acquire/serve_lines.hpp"
 #include "kondctl/commands/options.hpp"
+#include "kondctl/protocol/hold/serve_lines.hpp"
 
 #include <map>
 #include <span>

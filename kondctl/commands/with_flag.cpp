@@ -1,6 +1,6 @@
 #include "kondctl/commands/with_flag.hpp"
 
-#include "core/model/asking_order.hpp"
+#include "core/model/acquisition_order.hpp"
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/commands/suggestion.hpp"

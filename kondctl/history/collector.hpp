@@ -1,9 +1,9 @@
 #pragma once
 
 #include "core/history/history_line.hpp"
-#include "kondctl/history/answer.hpp"
 #include "kondctl/history/coverage.hpp"
 #include "kondctl/history/query.hpp"
+#include "kondctl/history/report.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "kondctl/acquire/tenure.hpp"
 #include "kondctl/client/call.hpp"
+#include "kondctl/protocol/hold/holding_session.hpp"
 
 #include <optional>
 #include <vector>

@@ -1,10 +1,10 @@
 #pragma once
 
-#include "kondctl/acquire/run_machine.hpp"
 #include "kondctl/holding/claim_call.hpp"
 #include "kondctl/os/command_group.hpp"
 #include "kondctl/os/group_guard.hpp"
 #include "kondctl/os/process_tree.hpp"
+#include "kondctl/protocol/hold/run_machine.hpp"
 
 #include <boost/asio/posix/stream_descriptor.hpp>
 

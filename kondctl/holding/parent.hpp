@@ -1,9 +1,9 @@
 #pragma once
 
-#include "kondctl/acquire/serve_lines.hpp"
 #include "kondctl/client/session.hpp"
 #include "kondctl/os/group_guard.hpp"
 #include "kondctl/os/parent_link.hpp"
+#include "kondctl/protocol/hold/serve_lines.hpp"
 
 #include <boost/asio/signal_set.hpp>
 

@@ -1,7 +1,7 @@
 #include "kondctl/holding/reentry.hpp"
 
-#include "kondctl/acquire/claim_words.hpp"
-#include "kondctl/claim/claim_name.hpp"
+#include "kondctl/protocol/acquire/claim_messages.hpp"
+#include "kondctl/protocol/create/claim_name.hpp"
 #include "kondctl/tables/claim_order.hpp"
 
 #include <nlohmann/json.hpp>

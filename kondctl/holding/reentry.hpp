@@ -1,7 +1,7 @@
 #pragma once
 
-#include "kondctl/acquire/claim_machine.hpp"
 #include "kondctl/client/session.hpp"
+#include "kondctl/protocol/acquire/claim_machine.hpp"
 
 #include <optional>
 

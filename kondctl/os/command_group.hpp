@@ -1,7 +1,7 @@
 #pragma once
 
 #include "kondctl/os/foreground.hpp"
-#include "kondctl/os/inheritance.hpp"
+#include "kondctl/os/inherited_state.hpp"
 #include "kube/values/error.hpp"
 
 #include <csignal>

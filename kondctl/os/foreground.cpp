@@ -1,6 +1,6 @@
 #include "kondctl/os/foreground.hpp"
 
-#include "kondctl/os/inheritance.hpp"
+#include "kondctl/os/inherited_state.hpp"
 
 #include <csignal>
 #include <fcntl.h>

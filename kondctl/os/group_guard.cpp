@@ -1,6 +1,6 @@
 #include "kondctl/os/group_guard.hpp"
 
-#include "kondctl/os/inheritance.hpp"
+#include "kondctl/os/inherited_state.hpp"
 #include "kondctl/os/process_access.hpp"
 #include "kube/os/clock.hpp"
 #include "kube/os/system_calls.hpp"

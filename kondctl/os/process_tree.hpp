@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kondctl/acquire/work_process.hpp"
+#include "kondctl/protocol/hold/work_process.hpp"
 
 #include <set>
 #include <sys/types.h>

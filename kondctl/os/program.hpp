@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kondctl/os/inheritance.hpp"
+#include "kondctl/os/inherited_state.hpp"
 #include "kube/values/error.hpp"
 
 #include <string>

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "kondctl/client/session.hpp"
-#include "kondctl/dialogue/dialogue.hpp"
-#include "kondctl/dialogue/turn_queue.hpp"
+#include "kondctl/protocol/machine/driver_interface.hpp"
+#include "kondctl/protocol/machine/fair_queue.hpp"
 #include "kube/os/clock.hpp"
 
 #include <functional>

@@ -1,8 +1,8 @@
 #include "kondctl/serve/served_call.hpp"
 
-#include "kondctl/claim/enclosing.hpp"
+#include "kondctl/protocol/create/enclosing.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "kondctl/verbs/claiming.hpp"
+#include "kondctl/verbs/claim_verbs.hpp"
 #include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>

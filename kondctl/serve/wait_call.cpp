@@ -1,9 +1,9 @@
 #include "kondctl/client/cluster_kinds.hpp"
-#include "kondctl/client/evaluation_run.hpp"
+#include "kondctl/client/evaluation_driver.hpp"
+#include "kondctl/protocol/wait/remote_join_machine.hpp"
 #include "kondctl/serve/served_call.hpp"
-#include "kondctl/verbs/evaluation.hpp"
-#include "kondctl/verbs/waiting.hpp"
-#include "kondctl/wait/remote_join_machine.hpp"
+#include "kondctl/verbs/condition_wait.hpp"
+#include "kondctl/verbs/wait_request.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 #include <nlohmann/json.hpp>

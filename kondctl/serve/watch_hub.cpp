@@ -1,7 +1,7 @@
 #include "kondctl/serve/watch_hub.hpp"
 
-#include "kondctl/claim/claim_codec.hpp"
-#include "kondctl/claim/claim_name.hpp"
+#include "kondctl/protocol/create/claim_codec.hpp"
+#include "kondctl/protocol/create/claim_name.hpp"
 
 #include <boost/asio/post.hpp>
 #include <nlohmann/json.hpp>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "kondctl/client/watch_stream.hpp"
-#include "kondctl/dialogue/shared_watch.hpp"
+#include "kondctl/protocol/machine/shared_watch.hpp"
 #include "kube/os/clock.hpp"
 
 #include <functional>

@@ -4,7 +4,7 @@
 #include "core/decision/decision.hpp"
 #include "core/decision/description.hpp"
 #include "core/model/primitive.hpp"
-#include "kondctl/claim/holder_names.hpp"
+#include "kondctl/protocol/acquire/occupancy.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 

@@ -1,15 +1,15 @@
 #pragma once
 
 #include "core/loader/plugin_registry.hpp"
-#include "kondctl/acquire/claim_machine.hpp"
-#include "kondctl/claim/claim_codec.hpp"
-#include "kondctl/claim/claim_search.hpp"
 #include "kondctl/client/console.hpp"
 #include "kondctl/client/session.hpp"
 #include "kondctl/commands/command_description.hpp"
 #include "kondctl/commands/options.hpp"
-#include "kondctl/dialogue/dialogue.hpp"
-#include "kondctl/dialogue/exit_codes.hpp"
+#include "kondctl/protocol/acquire/claim_machine.hpp"
+#include "kondctl/protocol/create/claim_codec.hpp"
+#include "kondctl/protocol/create/claim_search.hpp"
+#include "kondctl/protocol/machine/driver_interface.hpp"
+#include "kondctl/protocol/machine/exit_codes.hpp"
 
 #include <functional>
 #include <span>

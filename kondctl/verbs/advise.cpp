@@ -1,5 +1,5 @@
 #include "kondctl/client/missing_role.hpp"
-#include "kondctl/commands/typed_names.hpp"
+#include "kondctl/commands/name_flags.hpp"
 #include "kondctl/verbs/actions.hpp"
 
 #include <algorithm>

@@ -1,8 +1,8 @@
 #include "kondctl/client/cluster_kinds.hpp"
-#include "kondctl/client/evaluation_run.hpp"
+#include "kondctl/client/evaluation_driver.hpp"
 #include "kondctl/os/signals.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "kondctl/verbs/evaluation.hpp"
+#include "kondctl/verbs/condition_wait.hpp"
 
 #include <nlohmann/json.hpp>
 

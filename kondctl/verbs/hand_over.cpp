@@ -1,6 +1,6 @@
 #include "core/model/primitive.hpp"
-#include "kondctl/claim/claim_codec.hpp"
-#include "kondctl/claim/succession.hpp"
+#include "kondctl/protocol/create/claim_codec.hpp"
+#include "kondctl/protocol/hold/handover.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kube/values/text.hpp"
 

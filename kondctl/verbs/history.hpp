@@ -2,7 +2,7 @@
 
 #include "kondctl/client/console.hpp"
 #include "kondctl/commands/options.hpp"
-#include "kondctl/dialogue/exit_codes.hpp"
+#include "kondctl/protocol/machine/exit_codes.hpp"
 
 #include <span>
 

@@ -1,8 +1,8 @@
 #include "kondctl/client/call.hpp"
+#include "kondctl/protocol/wait/remote_join_machine.hpp"
+#include "kondctl/protocol/wait/wait_messages.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "kondctl/verbs/waiting.hpp"
-#include "kondctl/wait/remote_join_machine.hpp"
-#include "kondctl/wait/wait_words.hpp"
+#include "kondctl/verbs/wait_request.hpp"
 #include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>

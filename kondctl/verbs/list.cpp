@@ -1,7 +1,7 @@
 #include "kondctl/commands/suggestion.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "kondctl/verbs/follow.hpp"
+#include "kondctl/verbs/watch.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>

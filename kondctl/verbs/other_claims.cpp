@@ -1,6 +1,6 @@
 #include "kondctl/verbs/other_claims.hpp"
 
-#include "kondctl/claim/same_holder.hpp"
+#include "kondctl/protocol/create/same_holder.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>

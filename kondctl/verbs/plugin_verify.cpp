@@ -5,7 +5,7 @@
 #include "kondctl/commands/flag_value.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verify/decisions.hpp"
-#include "kondctl/verify/tables.hpp"
+#include "kondctl/verify/declarations.hpp"
 #include "kube/os/clock.hpp"
 #include "kube/values/json_text.hpp"
 #include "kube/values/text.hpp"

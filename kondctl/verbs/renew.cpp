@@ -1,4 +1,4 @@
-#include "kondctl/claim/claim_codec.hpp"
+#include "kondctl/protocol/create/claim_codec.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/other_claims.hpp"
 #include "kube/values/time.hpp"

@@ -1,7 +1,7 @@
 #include "core/model/primitive.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "kondctl/verbs/follow.hpp"
-#include "kondctl/verbs/showing.hpp"
+#include "kondctl/verbs/object_status.hpp"
+#include "kondctl/verbs/watch.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,6 +1,6 @@
 #include "kondctl/client/call.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "kondctl/verbs/waiting.hpp"
+#include "kondctl/verbs/wait_request.hpp"
 
 #include <nlohmann/json.hpp>
 

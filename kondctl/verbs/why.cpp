@@ -1,10 +1,10 @@
 #include "kondctl/client/elections.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "kondctl/verbs/surveying.hpp"
+#include "kondctl/verbs/graph_verbs.hpp"
 #include "kondctl/why/graph/build.hpp"
 #include "kondctl/why/graph/lookup.hpp"
 #include "kondctl/why/views/waiting_list.hpp"
-#include "kondctl/why/views/why_answer.hpp"
+#include "kondctl/why/views/why_report.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -3,7 +3,7 @@
 #include "kondctl/client/session.hpp"
 #include "kondctl/client/watches.hpp"
 #include "kondctl/why/graph/inventory.hpp"
-#include "kondctl/why/views/picture.hpp"
+#include "kondctl/why/views/live_graph.hpp"
 #include "kube/os/clock.hpp"
 
 #include <functional>

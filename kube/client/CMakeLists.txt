@@ -1,18 +1,18 @@
 konductor_library(kube_client
   SOURCES
-    answer_limit.cpp
+    response_limit.cpp
     concurrency_limit.cpp
     election_record.cpp
     elector.cpp
     pacer.cpp
     paged_list.cpp
     proxy_outage.cpp
-    restore_signs.cpp
+    restore_detection.cpp
     retry.cpp
     transient_refusals.cpp
     watch_machine.cpp
   HEADERS
-    answer_limit.hpp
+    response_limit.hpp
     clock.hpp
     concurrency_limit.hpp
     election_record.hpp
@@ -21,7 +21,7 @@ konductor_library(kube_client
     pacer.hpp
     paged_list.hpp
     proxy_outage.hpp
-    restore_signs.hpp
+    restore_detection.hpp
     retry.hpp
     store.hpp
     transient_refusals.hpp

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "kube/client/clock.hpp"
-#include "kube/client/restore_signs.hpp"
+#include "kube/client/restore_detection.hpp"
 #include "kube/values/request.hpp"
 
 #include <nlohmann/json_fwd.hpp>

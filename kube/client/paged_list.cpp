@@ -1,6 +1,6 @@
 #include "kube/client/paged_list.hpp"
 
-#include "kube/client/answer_limit.hpp"
+#include "kube/client/response_limit.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>

@@ -1,6 +1,6 @@
 #include "kube/http/http_transport.hpp"
 
-#include "kube/client/answer_limit.hpp"
+#include "kube/client/response_limit.hpp"
 #include "kube/config/proxy_handshake.hpp"
 #include "kube/config/server_url.hpp"
 #include "kube/http/connection_pool.hpp"

@@ -18,7 +18,7 @@ konductor_library(kube_values
     time.cpp
     warning.cpp
     watch_event.cpp
-    words.cpp
+    names.cpp
   HEADERS
     annotation.hpp
     api_catalogue.hpp
@@ -39,6 +39,6 @@ konductor_library(kube_values
     time.hpp
     warning.hpp
     watch_event.hpp
-    words.hpp
+    names.hpp
   LINK Boost::headers konductor_fmt nlohmann_json::nlohmann_json
   LINK_PRIVATE konductor::plugin_api)

@@ -5,7 +5,7 @@
 #include "core/model/primitive.hpp"
 #include "kube/client/clock.hpp"
 #include "kube/values/resource.hpp"
-#include "operator/claims/standing.hpp"
+#include "operator/claims/primitive_state.hpp"
 
 #include <array>
 #include <cstddef>

@@ -3,7 +3,7 @@ konductor_library(operator_engine
     access_keeper.cpp
     claim_keeper.cpp
     kind_machine.cpp
-    kind_machine_answers.cpp
+    kind_machine_responses.cpp
     kind_machine_stalls.cpp
     pod_checker.cpp
   HEADERS

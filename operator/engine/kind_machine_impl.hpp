@@ -52,7 +52,7 @@ class KindMachine::Impl {
   void reconcile(Entry& entry, kube::Now now);
   void drop_unused();
 
-  // In kind_machine_answers.cpp: answers to requests.
+  // In kind_machine_responses.cpp: answers to requests.
   void on_claim_write(const SentClaimWrite& about, const Result<kube::Response>& answer, kube::Now now);
   [[nodiscard]] std::string missing_right_for(const Entry& entry) const;
 

@@ -1,6 +1,6 @@
 // Finds and reports primitives whose claims wait, and on which the leader cannot decide.
 #include "core/model/stall.hpp"
-#include "operator/claims/standing.hpp"
+#include "operator/claims/primitive_state.hpp"
 #include "operator/engine/kind_machine_impl.hpp"
 
 #include <fmt/format.h>

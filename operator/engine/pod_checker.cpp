@@ -1,6 +1,6 @@
 #include "operator/engine/pod_checker.hpp"
 
-#include "core/decision/holder_reach.hpp"
+#include "core/decision/holder_liveness.hpp"
 #include "core/model/readiness.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/resource_version.hpp"

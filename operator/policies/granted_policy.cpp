@@ -1,7 +1,7 @@
 #include "operator/policies/granted_policy.hpp"
 
 #include "core/decision/holder_lines.hpp"
-#include "core/decision/holder_reach.hpp"
+#include "core/decision/holder_liveness.hpp"
 #include "core/decision/turns.hpp"
 #include "core/model/claim_writes.hpp"
 #include "core/model/readiness.hpp"

@@ -13,7 +13,7 @@ konductor_library(operator_primitives
     primitive_view.cpp
     refusals.cpp
     status_writer.cpp
-    turn_queue.cpp
+    reconcile_queue.cpp
     unknown_fields.cpp
     write_outcome.cpp
   HEADERS
@@ -35,7 +35,7 @@ konductor_library(operator_primitives
     refusals.hpp
     stall_timer.hpp
     status_writer.hpp
-    turn_queue.hpp
+    reconcile_queue.hpp
     unknown_fields.hpp
     write_outcome.hpp
   LINK konductor::operator_claims konductor::core_observe

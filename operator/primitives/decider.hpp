@@ -2,7 +2,7 @@
 
 #include "core/decision/decision.hpp"
 #include "core/observe/observed_view.hpp"
-#include "core/observe/pending_needs.hpp"
+#include "core/observe/pending_dependencies.hpp"
 #include "operator/primitives/claim_terms.hpp"
 #include "operator/primitives/entry.hpp"
 #include "operator/primitives/kind_settings.hpp"

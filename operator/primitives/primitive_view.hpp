@@ -5,7 +5,7 @@
 #include "operator/claims/statistics.hpp"
 #include "operator/primitives/entry.hpp"
 #include "operator/primitives/journal.hpp"
-#include "operator/primitives/turn_queue.hpp"
+#include "operator/primitives/reconcile_queue.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 

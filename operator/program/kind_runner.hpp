@@ -1,7 +1,7 @@
 #pragma once
 
 #include "core/drivers/observed_watches.hpp"
-#include "core/drivers/watch_trouble.hpp"
+#include "core/drivers/watch_health.hpp"
 #include "kube/client/pacer.hpp"
 #include "kube/http/kube_client.hpp"
 #include "kube/http/watch_driver.hpp"

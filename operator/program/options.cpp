@@ -1,8 +1,8 @@
 #include "operator/program/options.hpp"
 
-#include "core/observe/resolved_need.hpp"
+#include "core/observe/resolved_dependency.hpp"
+#include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/pod.hpp"
-#include "jobs/workloads/typed_text.hpp"
 #include "jobs/workloads/workload_table.hpp"
 #include "kube/client/elector.hpp"
 #include "kube/config/pasted_content.hpp"

@@ -1,6 +1,6 @@
 #include "gate/decide.hpp"
 
-#include "gate/judge.hpp"
+#include "gate/evaluate.hpp"
 #include "gate/needs.hpp"
 #include "gate/short_form.hpp"
 

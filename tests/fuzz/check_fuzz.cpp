@@ -1,6 +1,6 @@
 #include "fuzz/fuzz.hpp"
 #include "fuzz/semaphore_kind.hpp"
-#include "kondctl/check/judge.hpp"
+#include "kondctl/check/all_checks.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -3,7 +3,7 @@
 #include "fuzz/fuzz.hpp"
 #include "fuzz/semaphore_kind.hpp"
 #include "fuzz/sentence.hpp"
-#include "kondctl/claim/claim_codec.hpp"
+#include "kondctl/protocol/create/claim_codec.hpp"
 #include "kondctl/tables/claim_tables.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"

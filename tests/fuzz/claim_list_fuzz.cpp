@@ -1,6 +1,6 @@
 #include "fuzz/fuzz.hpp"
 #include "fuzz/semaphore_kind.hpp"
-#include "jobs/claims/needs.hpp"
+#include "jobs/claims/requirements.hpp"
 #include "kondctl/commands/with_flag.hpp"
 #include "kondctl/edits/primitive_edit.hpp"
 #include "kube/values/json_fields.hpp"

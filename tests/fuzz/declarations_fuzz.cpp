@@ -3,8 +3,8 @@
 #include "fuzz/fuzz.hpp"
 #include "fuzz/semaphore_kind.hpp"
 #include "fuzz/sentence.hpp"
+#include "kube/values/names.hpp"
 #include "kube/values/text.hpp"
-#include "kube/values/words.hpp"
 #include "operator/program/manifests.hpp"
 
 #include <nlohmann/json.hpp>

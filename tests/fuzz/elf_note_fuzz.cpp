@@ -1,7 +1,7 @@
 #include "core/loader/elf_note.hpp"
 #include "fuzz/fuzz.hpp"
 #include "fuzz/sentence.hpp"
-#include "kube/values/words.hpp"
+#include "kube/values/names.hpp"
 
 #include <cstddef>
 #include <span>

@@ -1,6 +1,6 @@
 #include "fuzz/fuzz.hpp"
 #include "gate/compare.hpp"
-#include "gate/judge.hpp"
+#include "gate/evaluate.hpp"
 #include "gate/runs.hpp"
 #include "gate/short_form.hpp"
 

@@ -1,8 +1,8 @@
 #include "fuzz/fuzz.hpp"
-#include "jobs/claims/needs.hpp"
-#include "jobs/claims/terms.hpp"
+#include "jobs/claims/requirements.hpp"
+#include "jobs/claims/wait_options.hpp"
+#include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/pod.hpp"
-#include "jobs/workloads/typed_text.hpp"
 
 #include <string>
 

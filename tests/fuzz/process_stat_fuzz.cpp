@@ -1,5 +1,5 @@
 #include "fuzz/fuzz.hpp"
-#include "kondctl/acquire/work_process.hpp"
+#include "kondctl/protocol/hold/work_process.hpp"
 
 #include <string>
 

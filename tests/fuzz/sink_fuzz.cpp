@@ -1,8 +1,8 @@
 #include "core/loader/sink.hpp"
 #include "fuzz/fuzz.hpp"
 #include "kube/values/json_text.hpp"
+#include "kube/values/names.hpp"
 #include "kube/values/text.hpp"
-#include "kube/values/words.hpp"
 
 #include <nlohmann/json.hpp>
 

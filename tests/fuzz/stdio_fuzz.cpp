@@ -1,5 +1,5 @@
 #include "fuzz.hpp"
-#include "kondctl/acquire/stdio_lines.hpp"
+#include "kondctl/protocol/hold/stdio_lines.hpp"
 #include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>

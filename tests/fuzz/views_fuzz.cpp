@@ -6,7 +6,7 @@
 #include "kondctl/why/views/site.hpp"
 #include "kondctl/why/views/top_frame.hpp"
 #include "kondctl/why/views/waiting_list.hpp"
-#include "kondctl/why/views/why_answer.hpp"
+#include "kondctl/why/views/why_report.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 

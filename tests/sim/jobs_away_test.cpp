@@ -1,4 +1,4 @@
-#include "jobs/controller/job_machine.hpp"
+#include "jobs/controller/workload_machine.hpp"
 #include "operator/engine/kind_machine.hpp"
 #include "tests/sim/api_model.hpp"
 #include "tests/support/objects.hpp"

@@ -1,7 +1,7 @@
 #include "tests/sim/sim_client.hpp"
 
-#include "kondctl/claim/claim_codec.hpp"
-#include "kondctl/claim/claim_name.hpp"
+#include "kondctl/protocol/create/claim_codec.hpp"
+#include "kondctl/protocol/create/claim_name.hpp"
 #include "kube/values/time.hpp"
 #include "tests/sim/oracle.hpp"
 

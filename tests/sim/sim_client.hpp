@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kondctl/acquire/tenure.hpp"
+#include "kondctl/protocol/hold/holding_session.hpp"
 #include "tests/sim/kind_under_test.hpp"
 #include "tests/sim/promises.hpp"
 #include "tests/sim/sim_command.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kondctl/acquire/run_machine.hpp"
+#include "kondctl/protocol/hold/run_machine.hpp"
 #include "tests/sim/world.hpp"
 
 #include <functional>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kondctl/dialogue/dialogue.hpp"
+#include "kondctl/protocol/machine/driver_interface.hpp"
 #include "kube/client/proxy_outage.hpp"
 #include "kube/client/transient_refusals.hpp"
 #include "kube/values/resource.hpp"

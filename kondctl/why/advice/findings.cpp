@@ -1,6 +1,6 @@
 #include "kondctl/why/advice/findings.hpp"
 
-#include "jobs/claims/needs.hpp"
+#include "jobs/claims/requirements.hpp"
 #include "kondctl/why/advice/circles.hpp"
 #include "kondctl/why/advice/prospects.hpp"
 #include "kondctl/why/advice/queue_cures.hpp"

@@ -2,7 +2,7 @@
 
 #include "core/decision/description.hpp"
 #include "jobs/workloads/keys.hpp"
-#include "kondctl/dialogue/advice.hpp"
+#include "kondctl/protocol/machine/advice.hpp"
 #include "kondctl/why/advice/trial.hpp"
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 
 #include "core/decision/description.hpp"
 #include "core/model/unknown_field.hpp"
-#include "kondctl/claim/claim_codec.hpp"
+#include "kondctl/protocol/create/claim_codec.hpp"
 #include "kondctl/tables/claim_order.hpp"
 #include "kondctl/why/graph/absence.hpp"
 #include "kondctl/why/graph/primitive_node.hpp"

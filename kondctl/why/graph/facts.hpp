@@ -1,8 +1,8 @@
 #pragma once
 
 #include "core/model/primitive.hpp"
-#include "jobs/claims/needs.hpp"
-#include "kondctl/claim/claim_snapshot.hpp"
+#include "jobs/claims/requirements.hpp"
+#include "kondctl/protocol/create/claim_snapshot.hpp"
 #include "kondctl/why/graph/graph.hpp"
 #include "kondctl/why/graph/source.hpp"
 

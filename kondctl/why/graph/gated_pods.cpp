@@ -1,7 +1,7 @@
 #include "kondctl/why/graph/gated_pods.hpp"
 
+#include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/pod.hpp"
-#include "jobs/workloads/typed_text.hpp"
 #include "kondctl/why/graph/worker_node.hpp"
 
 #include <algorithm>

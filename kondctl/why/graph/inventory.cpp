@@ -1,8 +1,8 @@
 #include "kondctl/why/graph/inventory.hpp"
 
 #include "kondctl/commands/command_tree.hpp"
-#include "kondctl/dialogue/outage.hpp"
-#include "kondctl/dialogue/role_binding.hpp"
+#include "kondctl/protocol/machine/outage.hpp"
+#include "kondctl/protocol/machine/role_binding.hpp"
 #include "kondctl/tables/claim_tables.hpp"
 #include "kube/values/api_messages.hpp"
 #include "kube/values/text.hpp"

@@ -1,7 +1,7 @@
 #include "kondctl/why/graph/leadership.hpp"
 
-#include "kondctl/dialogue/advice.hpp"
-#include "kube/client/restore_signs.hpp"
+#include "kondctl/protocol/machine/advice.hpp"
+#include "kube/client/restore_detection.hpp"
 #include "kube/values/annotation.hpp"
 #include "kube/values/json_fields.hpp"
 

@@ -1,8 +1,8 @@
 #include "kondctl/why/graph/pod_facts.hpp"
 
 #include "core/decision/description.hpp"
+#include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/pod.hpp"
-#include "jobs/workloads/typed_text.hpp"
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/edits/primitive_edit.hpp"
 #include "kondctl/tables/primitive_tables.hpp"

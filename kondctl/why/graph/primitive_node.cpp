@@ -1,6 +1,6 @@
 #include "kondctl/why/graph/primitive_node.hpp"
 
-#include "core/decision/holder_reach.hpp"
+#include "core/decision/holder_liveness.hpp"
 #include "core/model/readiness.hpp"
 #include "core/model/wait_verdict.hpp"
 #include "core/observe/watch_quota.hpp"

@@ -1,7 +1,7 @@
 #include "kondctl/why/graph/source.hpp"
 
 #include "core/manifests/rbac.hpp"
-#include "jobs/claims/needs.hpp"
+#include "jobs/claims/requirements.hpp"
 #include "kube/client/election_record.hpp"
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 
 #include "core/decision/made_for_job.hpp"
 #include "kondctl/why/advice/findings.hpp"
-#include "kondctl/why/views/why_answer.hpp"
+#include "kondctl/why/views/why_report.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 

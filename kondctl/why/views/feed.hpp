@@ -1,7 +1,7 @@
 #pragma once
 
 #include "kondctl/why/graph/snapshot.hpp"
-#include "kondctl/why/views/picture.hpp"
+#include "kondctl/why/views/live_graph.hpp"
 
 #include <cstdint>
 #include <deque>

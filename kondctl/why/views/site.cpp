@@ -1,6 +1,6 @@
 #include "kondctl/why/views/site.hpp"
 
-#include "kondctl/why/views/why_answer.hpp"
+#include "kondctl/why/views/why_report.hpp"
 #include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>

@@ -1,7 +1,7 @@
 #include "kondctl/why/views/top_frame.hpp"
 
 #include "kondctl/tables/table.hpp"
-#include "kondctl/why/views/why_answer.hpp"
+#include "kondctl/why/views/why_report.hpp"
 #include "kube/values/text.hpp"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kondctl/why/views/picture.hpp"
+#include "kondctl/why/views/live_graph.hpp"
 #include "kondctl/why/views/top_state.hpp"
 
 #include <cstddef>

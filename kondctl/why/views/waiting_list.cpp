@@ -1,7 +1,7 @@
 #include "kondctl/why/views/waiting_list.hpp"
 
 #include "kondctl/tables/table.hpp"
-#include "kondctl/why/views/why_answer.hpp"
+#include "kondctl/why/views/why_report.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -72,15 +72,15 @@ konductor_fault(NAME release_on_event_only SOURCE operator/claims/pod_tracker.cp
   MEANS "the place of a Pod that died while no operator watched is never given back, or late")
 konductor_fault(NAME lease_taken_early SOURCE kube/client/elector.cpp BOUND 10
   FINDS "acts as the leader that it was elected" MEANS "two operators lead at the same time, and undo each other's work")
-konductor_fault(NAME measured_from_answer SOURCE kondctl/acquire/grant_wait.cpp BOUND 30
+konductor_fault(NAME measured_from_answer SOURCE kondctl/protocol/acquire/grant_wait.cpp BOUND 30
   FINDS "would believe for|freed while its holder believes"
   MEANS "a workload goes on for as long after its TTL as its last answer was under way")
-konductor_fault(NAME renewal_measured_from_answer SOURCE kondctl/acquire/renewals.cpp BOUND 30
+konductor_fault(NAME renewal_measured_from_answer SOURCE kondctl/protocol/hold/renewals.cpp BOUND 30
   FINDS "would believe for|freed while its holder believes"
   MEANS "a workload goes on for as long after its TTL as the answer to its last renewal was under way")
-konductor_fault(NAME killed_too_late SOURCE kondctl/acquire/stop_machine.cpp WORLD leases BOUND 300 FINDS "left to its guard"
+konductor_fault(NAME killed_too_late SOURCE kondctl/protocol/hold/stop_machine.cpp WORLD leases BOUND 300 FINDS "left to its guard"
   MEANS "a command that hears no SIGTERM ends only because the guard is there")
-konductor_fault(NAME command_stopped_late SOURCE kondctl/acquire/stop_machine.cpp BOUND 30
+konductor_fault(NAME command_stopped_late SOURCE kondctl/protocol/hold/stop_machine.cpp BOUND 30
   FINDS "would believe for|freed while its holder believes"
   MEANS "a command that does not stop at once works on when its claim is over")
 
@@ -88,7 +88,7 @@ konductor_fault(NAME command_stopped_late SOURCE kondctl/acquire/stop_machine.cp
 konductor_fault(NAME freed_after_grace SOURCE core/model/upkeep.cpp WORLD leases BOUND 10
   FINDS "after the last sign|freed while its holder believes|still works by token"
   MEANS "a holder that is cut off does not hear that it is asked back, and works beside the next")
-konductor_fault(NAME renewed_while_asked_back SOURCE kondctl/acquire/hold_machine.cpp WORLD leases BOUND 60
+konductor_fault(NAME renewed_while_asked_back SOURCE kondctl/protocol/hold/hold_machine.cpp WORLD leases BOUND 60
   FINDS "would believe for|freed while its holder believes|still works by token"
   MEANS "a holder takes the answer that shows it asked back for a renewal, and works on after its deadline")
 
@@ -119,11 +119,11 @@ konductor_fault(NAME starting_server_believed SOURCE kube/client/transient_refus
   FINDS "for a right that it has" MEANS "a restart of the API server ends waits as forbidden")
 konductor_fault(NAME quota_conflict_is_final SOURCE kube/client/transient_refusals.cpp WORLD kubernetes BOUND 10
   FINDS "for a quota.s conflict" MEANS "in a namespace with a ResourceQuota, some of many calls fail")
-konductor_fault(NAME withdrawal_cut_short SOURCE kondctl/acquire/claim_machine.cpp WORLD kubernetes BOUND 20
+konductor_fault(NAME withdrawal_cut_short SOURCE kondctl/protocol/acquire/claim_machine.cpp WORLD kubernetes BOUND 20
   FINDS "in haste" MEANS "after a timeout on a slow server, the claim is granted to nobody and blocks all for a TTL")
-konductor_fault(NAME void_grant_used SOURCE kondctl/acquire/grant_wait.cpp WORLD ratelimit BOUND 40
+konductor_fault(NAME void_grant_used SOURCE kondctl/protocol/acquire/grant_wait.cpp WORLD ratelimit BOUND 40
   FINDS "with a void grant" MEANS "after an outage all that were granted meanwhile start together")
-konductor_fault(NAME used_grant_adopted SOURCE kondctl/acquire/claim_machine.cpp WORLD ratelimit BOUND 20
+konductor_fault(NAME used_grant_adopted SOURCE kondctl/protocol/acquire/claim_machine.cpp WORLD ratelimit BOUND 20
   FINDS "uses a grant again" MEANS "one holder passes a rate limit as often as it likes")
 konductor_fault(NAME rate_not_stored SOURCE plugins/ratelimit/decide.cpp WORLD ratelimit BOUND 20
   FINDS "than burst and rate allow|consumes too much" MEANS "claims that come one by one are not limited")
@@ -191,11 +191,11 @@ konductor_fault(NAME refused_asks_again SOURCE jobs/controller/start_check.cpp W
   FINDS "while its start is refused" MEANS "a Pod that admission never starts takes a day's rate")
 konductor_fault(NAME confirmed_one_by_one SOURCE core/model/reservation.cpp WORLD needs BOUND 200
   FINDS "without a start" MEANS "a call uses up one rate while it waits for another")
-konductor_fault(NAME command_reserves_nothing SOURCE kondctl/acquire/joint_machine.cpp WORLD needs BOUND 200
+konductor_fault(NAME command_reserves_nothing SOURCE kondctl/protocol/hold/multi_claim_machine.cpp WORLD needs BOUND 200
   FINDS "without a start|exceeds the limit" MEANS "a command starts with the grant of a rate that it got long before")
-konductor_fault(NAME command_never_announced SOURCE kondctl/acquire/joint_machine.cpp WORLD needs BOUND 400
+konductor_fault(NAME command_never_announced SOURCE kondctl/protocol/hold/multi_claim_machine.cpp WORLD needs BOUND 400
   FINDS "after the newer|displaced by" MEANS "an old release continues while the hotfix waits for another lock")
-konductor_fault(NAME loss_during_wait_ignored SOURCE kondctl/acquire/joint_machine.cpp WORLD needs BOUND 400
+konductor_fault(NAME loss_during_wait_ignored SOURCE kondctl/protocol/hold/multi_claim_machine.cpp WORLD needs BOUND 400
   FINDS "after the newer|displaced by|exceeds the limit" MEANS "a command starts under a claim that it lost while it waited")
 konductor_fault(NAME job_is_as_old_as_its_claim SOURCE jobs/claims/work_order.cpp WORLD needs BOUND 200
   FINDS "after the newer|displaced by" MEANS "an old release is deployed after the hotfix")

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "jobs/controller/job_machine.hpp"
+#include "jobs/controller/workload_machine.hpp"
 #include "tests/sim/sim_watch.hpp"
 
 #include <memory>

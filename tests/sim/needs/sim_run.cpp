@@ -1,6 +1,6 @@
 #include "tests/sim/needs/sim_run.hpp"
 
-#include "core/model/asking_order.hpp"
+#include "core/model/acquisition_order.hpp"
 
 #include <algorithm>
 #include <utility>

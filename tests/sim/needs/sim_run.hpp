@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kondctl/acquire/tenure.hpp"
+#include "kondctl/protocol/hold/holding_session.hpp"
 #include "tests/sim/needs/cast.hpp"
 #include "tests/sim/sim_dialogue.hpp"
 

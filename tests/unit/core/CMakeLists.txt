@@ -24,11 +24,11 @@ konductor_test(NAME unit_core
     decision/reserving_test.cpp
     decision/running_pods_test.cpp
     drivers/log_writer_test.cpp
-    drivers/watch_trouble_test.cpp
+    drivers/watch_health_test.cpp
     observe/observed_limits_test.cpp
     observe/observed_view_property_test.cpp
     observe/observed_view_test.cpp
-    observe/pending_needs_test.cpp
+    observe/pending_dependencies_test.cpp
     observe/watch_merger_test.cpp
   LINK konductor::core_process konductor_test_objects konductor::core_decision konductor::core_observe)
 
@@ -45,8 +45,8 @@ konductor_test(NAME unit_host
     loader/first_claims_test.cpp
     loader/kind_plugin_test.cpp
     loader/memory_budget_test.cpp
-    loader/patience_test.cpp
-    loader/plugin_file_test.cpp
+    loader/child_timeout_test.cpp
+    loader/file_trust_test.cpp
     loader/plugin_library_test.cpp
     loader/plugin_registry_test.cpp
     loader/released_abi_test.cpp

@@ -3,10 +3,10 @@ konductor_test(NAME unit_jobs
     explanation_test.cpp
     grants_test.cpp
     job_bench.cpp
-    job_machine_end_test.cpp
-    job_machine_test.cpp
-    job_view_test.cpp
-    needs_test.cpp
+    workload_machine_end_test.cpp
+    workload_machine_test.cpp
+    workload_view_test.cpp
+    requirements_test.cpp
     neighbours_test.cpp
     next_step_test.cpp
     other_namespaces_test.cpp
@@ -14,7 +14,7 @@ konductor_test(NAME unit_jobs
     pod_lists_test.cpp
     pods_test.cpp
     replicas_test.cpp
-    several_needs_test.cpp
+    several_requirements_test.cpp
     start_check_test.cpp
     workload_table_test.cpp
     workloads_test.cpp

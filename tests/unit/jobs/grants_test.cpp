@@ -1,6 +1,6 @@
 // Jobs with kinds whose grants carry a value, are consumed, or end with an outcome.
-#include "jobs/controller/job_writes.hpp"
 #include "jobs/controller/next_step.hpp"
+#include "jobs/controller/workload_patches.hpp"
 #include "tests/unit/jobs/job_bench.hpp"
 
 #include <gmock/gmock.h>

@@ -1,7 +1,7 @@
 // Jobs that have a primitive of their own, here a widget that is made from the annotation "behind".
 #include "jobs/claims/own_primitive.hpp"
 
-#include "jobs/workloads/typed_text.hpp"
+#include "jobs/workloads/annotation_values.hpp"
 #include "tests/unit/jobs/job_bench.hpp"
 
 #include <gmock/gmock.h>

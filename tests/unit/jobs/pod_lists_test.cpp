@@ -1,6 +1,6 @@
 #include "jobs/controller/pod_lists.hpp"
 
-#include "kube/client/answer_limit.hpp"
+#include "kube/client/response_limit.hpp"
 #include "tests/unit/jobs/job_bench.hpp"
 
 #include <gmock/gmock.h>

@@ -1,5 +1,5 @@
 // Pods that wait behind scheduling gates.
-#include "jobs/controller/job_writes.hpp"
+#include "jobs/controller/workload_patches.hpp"
 #include "jobs/workloads/pod.hpp"
 #include "tests/support/view_events.hpp"
 #include "tests/unit/jobs/job_bench.hpp"

@@ -1,5 +1,5 @@
-#include "jobs/controller/job_writes.hpp"
 #include "jobs/controller/next_step.hpp"
+#include "jobs/controller/workload_patches.hpp"
 #include "tests/support/objects.hpp"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "jobs/program/workloads.hpp"
+#include "jobs/program/type_setup.hpp"
 #include "jobs/workloads/workload_table.hpp"
 
 #include <gmock/gmock.h>

@@ -1,5 +1,5 @@
-#include "jobs/controller/job_writes.hpp"
 #include "jobs/controller/pod_lists.hpp"
+#include "jobs/controller/workload_patches.hpp"
 #include "jobs/workloads/workload_rows.hpp"
 #include "tests/support/view_events.hpp"
 #include "tests/unit/jobs/job_bench.hpp"

@@ -57,10 +57,10 @@ konductor_test(NAME unit_kondctl
     reserved_name_test.cpp
     retry_after_test.cpp
     serve_lines_test.cpp
-    showing_test.cpp
+    object_status_test.cpp
     status_lists_test.cpp
     table_test.cpp
-    typed_rate_test.cpp
+    rate_hint_test.cpp
     work_created_test.cpp
     value_reset_test.cpp
     verify_test.cpp

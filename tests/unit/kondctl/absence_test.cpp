@@ -1,4 +1,4 @@
-#include "kondctl/dialogue/absence.hpp"
+#include "kondctl/protocol/machine/absence.hpp"
 
 #include "claim_world.hpp"
 #include "wait_world.hpp"

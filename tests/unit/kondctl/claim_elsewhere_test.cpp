@@ -1,7 +1,7 @@
 // Claims on a primitive in another namespace, where the user has no right.
 #include "claim_world.hpp"
-#include "kondctl/claim/claim_name.hpp"
-#include "kondctl/dialogue/advice.hpp"
+#include "kondctl/protocol/create/claim_name.hpp"
+#include "kondctl/protocol/machine/advice.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

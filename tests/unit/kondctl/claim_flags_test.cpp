@@ -1,6 +1,6 @@
 // Flags that identify a claim, and flags that choose a value.
-#include "kondctl/claim/claim_name.hpp"
 #include "kondctl/commands/command_line.hpp"
+#include "kondctl/protocol/create/claim_name.hpp"
 #include "widgets.hpp"
 
 #include <gmock/gmock.h>

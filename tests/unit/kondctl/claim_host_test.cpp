@@ -1,5 +1,5 @@
 // The claim of this name is of the same holder, who may work on another host.
-#include "kondctl/claim/claim_host.hpp"
+#include "kondctl/protocol/create/claim_host.hpp"
 
 #include "claim_world.hpp"
 

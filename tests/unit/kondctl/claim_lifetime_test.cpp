@@ -1,5 +1,5 @@
 #include "claim_world.hpp"
-#include "kondctl/acquire/lifetime_words.hpp"
+#include "kondctl/protocol/acquire/expiry_warning.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "kondctl/claim/claim_name.hpp"
+#include "kondctl/protocol/create/claim_name.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,11 +1,11 @@
 // Whose a claim is, for all commands that find one again: a claim of another Pod or user has the name that ours would
 // have.
-#include "kondctl/claim/claim_owner.hpp"
+#include "kondctl/protocol/create/claim_owner.hpp"
 
 #include "claim_world.hpp"
-#include "kondctl/claim/claim_name.hpp"
-#include "kondctl/claim/claim_search.hpp"
-#include "kondctl/claim/establishing.hpp"
+#include "kondctl/protocol/create/claim_creator.hpp"
+#include "kondctl/protocol/create/claim_name.hpp"
+#include "kondctl/protocol/create/claim_search.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // A server that takes about as long to answer as a claim lives.
 #include "claim_world.hpp"
-#include "kondctl/acquire/run_machine.hpp"
+#include "kondctl/protocol/hold/run_machine.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "dialogue_world.hpp"
-#include "kondctl/acquire/claim_machine.hpp"
+#include "kondctl/protocol/acquire/claim_machine.hpp"
 #include "widgets.hpp"
 
 #include <functional>

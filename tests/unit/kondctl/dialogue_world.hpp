@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kondctl/dialogue/dialogue.hpp"
+#include "kondctl/protocol/machine/driver_interface.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,4 +1,4 @@
-#include "kondctl/wait/evaluation_machine.hpp"
+#include "kondctl/protocol/wait/evaluation_machine.hpp"
 
 #include "widgets.hpp"
 

@@ -1,6 +1,6 @@
-#include "kondctl/dialogue/exit_codes.hpp"
+#include "kondctl/protocol/machine/exit_codes.hpp"
 
-#include "kondctl/dialogue/advice.hpp"
+#include "kondctl/protocol/machine/advice.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "kondctl/acquire/hold_machine.hpp"
+#include "kondctl/protocol/hold/hold_machine.hpp"
 
 #include "dialogue_world.hpp"
 #include "widgets.hpp"

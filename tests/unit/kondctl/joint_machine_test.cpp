@@ -1,5 +1,5 @@
 #include "joint_world.hpp"
-#include "kondctl/claim/enclosing.hpp"
+#include "kondctl/protocol/create/enclosing.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <gmock/gmock.h>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "dialogue_world.hpp"
-#include "kondctl/acquire/joint_machine.hpp"
+#include "kondctl/protocol/hold/multi_claim_machine.hpp"
 
 #include <cstdint>
 #include <functional>

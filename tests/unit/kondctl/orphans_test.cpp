@@ -1,5 +1,5 @@
 // A container restarts in its Pod, and finds the claims of its previous processes.
-#include "kondctl/claim/orphans.hpp"
+#include "kondctl/protocol/create/orphans.hpp"
 
 #include "claim_world.hpp"
 

@@ -1,6 +1,6 @@
-#include "kondctl/dialogue/progress.hpp"
+#include "kondctl/protocol/machine/progress.hpp"
 
-#include "kondctl/dialogue/outage.hpp"
+#include "kondctl/protocol/machine/outage.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // Joining a primitive in another namespace, where the user has no right.
 #include "dialogue_world.hpp"
-#include "kondctl/wait/remote_join_machine.hpp"
+#include "kondctl/protocol/wait/remote_join_machine.hpp"
 #include "kube/values/time.hpp"
 #include "widgets.hpp"
 

@@ -1,6 +1,6 @@
 // The guards keep the names that kondctl takes: both programs must mean the same ones.
 #include "core/manifests/guards.hpp"
-#include "kondctl/claim/claim_name.hpp"
+#include "kondctl/protocol/create/claim_name.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "kondctl/acquire/run_machine.hpp"
+#include "kondctl/protocol/hold/run_machine.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
-#include "kondctl/acquire/run_machine.hpp"
+#include "kondctl/protocol/hold/run_machine.hpp"
 
-#include "kondctl/acquire/renewals.hpp"
-#include "kondctl/dialogue/deadlines.hpp"
+#include "kondctl/protocol/hold/renewals.hpp"
+#include "kondctl/protocol/machine/deadlines.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "kondctl/claim/same_holder.hpp"
+#include "kondctl/protocol/create/same_holder.hpp"
 
 #include "claim_of_holder.hpp"
 

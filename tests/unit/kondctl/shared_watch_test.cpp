@@ -1,4 +1,4 @@
-#include "kondctl/dialogue/shared_watch.hpp"
+#include "kondctl/protocol/machine/shared_watch.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>

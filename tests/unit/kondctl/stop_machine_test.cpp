@@ -1,6 +1,6 @@
-#include "kondctl/acquire/stop_machine.hpp"
+#include "kondctl/protocol/hold/stop_machine.hpp"
 
-#include "kondctl/acquire/stdio_lines.hpp"
+#include "kondctl/protocol/hold/stdio_lines.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,5 @@
-#include "kondctl/claim/succession.hpp"
-
 #include "claim_of_holder.hpp"
+#include "kondctl/protocol/hold/handover.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

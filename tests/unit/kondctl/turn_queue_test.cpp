@@ -1,4 +1,4 @@
-#include "kondctl/dialogue/turn_queue.hpp"
+#include "kondctl/protocol/machine/fair_queue.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 #include "kondctl/verify/decisions.hpp"
+#include "kondctl/verify/declarations.hpp"
 #include "kondctl/verify/schema.hpp"
-#include "kondctl/verify/tables.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

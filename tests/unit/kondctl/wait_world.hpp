@@ -1,7 +1,7 @@
 #pragma once
 
 #include "dialogue_world.hpp"
-#include "kondctl/wait/wait_machine.hpp"
+#include "kondctl/protocol/wait/wait_machine.hpp"
 #include "widgets.hpp"
 
 #include <functional>

@@ -1,6 +1,5 @@
-#include "kondctl/dialogue/watch_turn.hpp"
-
 #include "claim_world.hpp"
+#include "kondctl/protocol/machine/watch_tracker.hpp"
 #include "wait_world.hpp"
 
 #include <gmock/gmock.h>

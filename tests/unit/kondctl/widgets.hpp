@@ -1,7 +1,7 @@
 #pragma once
 
 #include "core/model/kind.hpp"
-#include "kondctl/claim/claim_codec.hpp"
+#include "kondctl/protocol/create/claim_codec.hpp"
 
 namespace konductor::kondctl::test {
 

@@ -35,7 +35,7 @@ konductor_test(NAME unit_client
     client/pacer_test.cpp
     client/paged_list_test.cpp
     client/proxy_outage_test.cpp
-    client/restore_signs_test.cpp
+    client/restore_detection_test.cpp
     client/retry_test.cpp
     client/store_test.cpp
     client/transient_refusals_test.cpp

@@ -1,7 +1,6 @@
-#include "kube/values/words.hpp"
-
 #include "core/manifests/yaml_printer.hpp"
 #include "kube/values/json_text.hpp"
+#include "kube/values/names.hpp"
 #include "kube/values/text.hpp"
 
 #include <gtest/gtest.h>

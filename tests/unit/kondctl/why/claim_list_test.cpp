@@ -1,6 +1,6 @@
 // One list, as `kondctl run --with` and as the annotation `for` read it.
-#include "jobs/claims/needs.hpp"
-#include "jobs/workloads/typed_text.hpp"
+#include "jobs/claims/requirements.hpp"
+#include "jobs/workloads/annotation_values.hpp"
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/edits/primitive_edit.hpp"
 #include "tests/unit/kondctl/widgets.hpp"

@@ -1,5 +1,5 @@
 #include "graph_world.hpp"
-#include "jobs/claims/kept_claim.hpp"
+#include "jobs/claims/managed_claim.hpp"
 #include "jobs/workloads/pod.hpp"
 #include "kondctl/why/views/top_frame.hpp"
 #include "kondctl/why/views/waiting_list.hpp"

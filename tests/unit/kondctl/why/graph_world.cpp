@@ -2,7 +2,7 @@
 
 #include "jobs/workloads/workload_table.hpp"
 #include "kondctl/why/graph/lookup.hpp"
-#include "kondctl/why/views/why_answer.hpp"
+#include "kondctl/why/views/why_report.hpp"
 #include "tests/unit/kondctl/table_time.hpp"
 #include "tests/unit/kondctl/widgets.hpp"
 

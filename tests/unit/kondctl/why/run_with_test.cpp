@@ -1,7 +1,7 @@
-#include "kondctl/acquire/joint_grant.hpp"
-#include "kondctl/acquire/stop_machine.hpp"
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/commands/with_flag.hpp"
+#include "kondctl/protocol/hold/granted_claims.hpp"
+#include "kondctl/protocol/hold/stop_machine.hpp"
 #include "tests/unit/kondctl/widgets.hpp"
 
 #include <gmock/gmock.h>

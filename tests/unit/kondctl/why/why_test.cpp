@@ -1,5 +1,5 @@
 #include "graph_world.hpp"
-#include "jobs/claims/kept_claim.hpp"
+#include "jobs/claims/managed_claim.hpp"
 #include "kondctl/why/advice/findings.hpp"
 #include "kondctl/why/views/waiting_list.hpp"
 #include "tests/unit/kondctl/table_time.hpp"

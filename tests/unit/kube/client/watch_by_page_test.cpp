@@ -1,4 +1,4 @@
-#include "kube/client/answer_limit.hpp"
+#include "kube/client/response_limit.hpp"
 #include "tests/unit/kube/client/watch_bench.hpp"
 
 #include <gmock/gmock.h>

@@ -1,5 +1,4 @@
-#include "core/decision/holder_reach.hpp"
-
+#include "core/decision/holder_liveness.hpp"
 #include "tests/support/kind_bench.hpp"
 
 #include <gmock/gmock.h>

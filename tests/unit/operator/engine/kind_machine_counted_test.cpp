@@ -1,5 +1,5 @@
 // What the host makes of a plan where claims are only counted: one write for all, denials, discards.
-#include "kube/client/answer_limit.hpp"
+#include "kube/client/response_limit.hpp"
 #include "tests/support/kind_bench.hpp"
 
 #include <gmock/gmock.h>

@@ -1,0 +1,140 @@
+#include "core/decision/holder_liveness.hpp"
+
+#include "core/decision/claim_notes.hpp"
+#include "core/model/kind.hpp"
+#include "core/model/primitive.hpp"
+#include "core/model/primitive_status.hpp"
+#include "core/model/readiness.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/time.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <cstddef>
+
+namespace konductor::core {
+namespace {
+
+using nlohmann::json;
+
+constexpr const char* unreachable_taint = "node.kubernetes.io/unreachable";
+constexpr const char* out_of_service = "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute";
+
+/// Counts holders, and remembers the first one as an example.
+struct Holders {
+  std::size_t count = 0;
+  const KnownClaim* first = nullptr;
+
+  void add(const KnownClaim& known) {
+    if (count++ == 0) first = &known;
+  }
+  [[nodiscard]] std::string others() const {
+    return count < 2 ? std::string{} : " (and " + std::to_string(count - 1) + " more)";
+  }
+  [[nodiscard]] std::string pod() const {
+    const std::string& node = first->notes.liveness.node;
+    return "pod " + first->claim.spec.pod_name + (node.empty() ? "" : " on node " + node);
+  }
+};
+
+/// Returns the stored message of a condition if it differs from `message` only because it also names the node of `pod`.
+/// A new leader does not know the node before it has read the Pod.
+std::string with_stored_node(const Primitive& primitive, const char* condition, const std::string& pod,
+                             std::string message) {
+  const json* found = kube::condition_of(*primitive.object, condition);
+  if (found == nullptr) return message;
+  const std::string& stored = kube::text_at(*found, "message");
+  const bool only_adds_node = stored.starts_with(pod + " on node ") && stored.ends_with(message.substr(pod.size()));
+  return only_adds_node ? stored : message;
+}
+
+std::string about_lost(const KindDeclaration& kind, const Holders& lost) {
+  const HolderLiveness& liveness = lost.first->notes.liveness;
+  const std::string what = lost.pod() + " holds " + kind.claim.singular + " " + lost.first->claim.metadata.key +
+                           " and " + liveness.problem + lost.others() +
+                           ". Its containers may still run, so the claim does not expire. ";
+  if (liveness.node.empty()) return what + "If they have stopped, delete the Pod with --force";
+  return what + "If the node is permanently lost, delete it (`kubectl delete node " + liveness.node +
+         "`), or set the taint: `kubectl taint nodes " + liveness.node + " " + out_of_service + "`";
+}
+
+std::string about_asked_back(const KindDeclaration& kind, const Holders& asked) {
+  return asked.pod() + " was asked to release " + kind.claim.singular + " " + asked.first->claim.metadata.key +
+         asked.others() + ". The claim is held until it is released or the Pod has ended";
+}
+
+void show_silence(const KindDeclaration& kind, const Primitive& primitive, const Holders& silent, ShownStatus& shown) {
+  if (silent.count > 0) {
+    const Claim& claim = silent.first->claim;
+    const std::string message =
+        kind.claim.singular + " " + claim.metadata.key + " of " + claim.spec.holder + silent.others() + " " +
+        silent.first->notes.liveness.problem + " for " + kube::to_string(controller_silence) +
+        ". The claim is held until it is deleted. Start the controller again, for example konductor jobs";
+    shown.conditions.push_back({controller_silent, ConditionStatus::true_, "NotRenewed", message});
+    shown.events.push_back({true, controller_silent, message});
+  } else if (says_true(primitive, controller_silent)) {
+    shown.conditions.push_back({controller_silent, ConditionStatus::false_, "Renewed", "controllers renew all claims"});
+  }
+}
+
+}  // namespace
+
+void HolderLiveness::forget_result() {
+  known = node_is_next = false;
+  problem.clear();
+}
+
+std::string why_overdue(const json& pod, kube::Duration ttl, kube::WallTime now) {
+  // The deletionTimestamp is the time when the Pod should be gone. It includes the grace period.
+  const auto due = kube::parse_rfc3339(kube::text_at(pod, "metadata.deletionTimestamp"));
+  if (!due || now < *due + ttl) return {};
+  return "should have been gone since " + kube::to_rfc3339(*due);
+}
+
+bool is_unreachable(const json& node) {
+  const json* ready = kube::condition_of(node, "Ready");
+  if (ready != nullptr && kube::text_at(*ready, "status") == "Unknown") return true;
+  const json* taints = kube::find_path(node, "spec.taints");
+  return taints != nullptr && taints->is_array() && std::ranges::any_of(*taints, [](const json& taint) {
+           return kube::text_at(taint, "key") == unreachable_taint;
+         });
+}
+
+void show_holders(const KindDeclaration& kind, const Primitive& primitive, const std::vector<KnownClaim*>& claims,
+                  ShownStatus& shown) {
+  if (!kind.offers_lifetime()) return;
+  Holders lost;
+  Holders asked;
+  Holders silent;
+  bool all_known = true;
+  for (const auto* known : claims) {
+    const Claim& claim = known->claim;
+    if (!holds(claim.status.phase)) continue;
+    const auto lifetime = lifetime_of(claim, primitive.lifetime);
+    if (lifetime == ClaimLifetime::until_released && !known->notes.liveness.problem.empty()) silent.add(*known);
+    if (lifetime != ClaimLifetime::pod) continue;
+    if (!known->notes.liveness.problem.empty()) lost.add(*known);
+    if (claim.status.phase == Phase::revoking) asked.add(*known);
+    all_known = all_known && known->notes.liveness.known;
+  }
+  show_silence(kind, primitive, silent, shown);
+  const bool is_stored = says_true(primitive, holder_unreachable);
+  const bool may_change = all_known || !is_stored;
+  if (may_change && lost.count > 0) {
+    const std::string message = about_lost(kind, lost);
+    shown.conditions.push_back({holder_unreachable, ConditionStatus::true_, "PodMayBeLost", message});
+    shown.events.push_back({true, holder_unreachable, message});
+  } else if (may_change && is_stored) {
+    shown.conditions.push_back({holder_unreachable, ConditionStatus::false_, "Reachable", "no holder is unreachable"});
+  }
+  if (asked.count > 0) {
+    shown.conditions.push_back(
+        {holder_asked_back, ConditionStatus::true_, "WaitsForPod",
+         with_stored_node(primitive, holder_asked_back, asked.pod(), about_asked_back(kind, asked))});
+  } else if (says_true(primitive, holder_asked_back)) {
+    shown.conditions.push_back({holder_asked_back, ConditionStatus::false_, "Released", "no holder is asked to leave"});
+  }
+}
+
+}  // namespace konductor::core

@@ -1,0 +1,49 @@
+#include "core/loader/child_timeout.hpp"
+
+#include "core/loader/abi_adapter.hpp"
+
+#include <algorithm>
+#include <sstream>
+#include <string>
+
+namespace konductor::core {
+
+ProcessSample parse_process_stat(std::string_view stat, std::int64_t ticks_per_second) {
+  constexpr int fields_between = 10;  // from the state to utime: see proc(5)
+  // The name of the process stands in parentheses, and may have some itself.
+  const auto name_end = stat.rfind(')');
+  if (name_end == std::string_view::npos || ticks_per_second <= 0) return {};
+  std::istringstream fields{std::string(stat.substr(name_end + 1))};
+  char state = '?';
+  fields >> state;
+  std::string skipped;
+  for (int i = 0; i < fields_between; ++i) fields >> skipped;
+  std::int64_t user = 0;
+  std::int64_t system = 0;
+  if (!(fields >> user >> system)) return {};
+  return {state, kube::Duration{std::chrono::seconds{user + system}} / ticks_per_second};
+}
+
+Patience::Finding Patience::after_slice(const ProcessSample& sample) {
+  if (sample.state == 'Z') return Finding::ended;
+  waited_ += slice;
+  if (sample.state == 'S') slept_ += slice;
+  if (sample.state == 'T' || sample.state == 't') stopped_ += slice;
+  if (sample.state != '?') {
+    if (!used_before_) used_before_ = sample.used;
+    if (sample.used - *used_before_ > decide_limit) return Finding::computes;
+  }
+  if (slept_ >= sleep_limit) return Finding::sleeps;
+  return stopped_ >= stop_limit || waited_ >= total_limit ? Finding::stalled : Finding::none;
+}
+
+void StartBudget::note_start(kube::MonoTime now) {
+  paid_at_ = std::max(paid_at_, now) + per_start;
+}
+
+void StartBudget::note_failure(kube::MonoTime began, kube::MonoTime now) {
+  // The bound is for a host that was suspended meanwhile.
+  paid_at_ = std::max(paid_at_, now + std::min<kube::Duration>(4 * (now - began), Patience::total_limit));
+}
+
+}  // namespace konductor::core

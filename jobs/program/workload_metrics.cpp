@@ -1,0 +1,76 @@
+#include "jobs/program/workload_metrics.hpp"
+
+#include "core/drivers/exposition.hpp"
+#include "kube/values/text.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <fmt/format.h>
+#include <map>
+#include <string_view>
+
+namespace konductor::jobs {
+namespace {
+
+/// So many causes have a series of their own in each metric. All others share series without kind, namespace and name.
+constexpr std::size_t most_causes = 1000;
+constexpr std::size_t longest_quote = 300;  // bytes
+
+void append_blocked(std::string& out, const WorkloadType& type, const JobNumbers& numbers) {
+  std::map<std::string, std::int64_t> blocked;  // by labels
+  std::map<std::string, std::int64_t> closed;
+  for (const auto& [obstacle, jobs, since, refusal] : numbers.blocked) {
+    const bool is_closed = obstacle.cause == Obstacle::closed;
+    const bool has_room = (is_closed ? closed : blocked).size() < most_causes;
+    const auto shown = [has_room](const std::string& text) { return has_room ? core::escaped(text) : std::string{}; };
+    const auto labels = fmt::format(R"(kind="{}",namespace="{}",name="{}")", shown(obstacle.kind),
+                                    shown(obstacle.object.ns), shown(obstacle.object.name));
+    if (is_closed) {
+      const std::int64_t waited = std::chrono::duration_cast<std::chrono::seconds>(numbers.now - since).count();
+      closed[labels] = std::max(closed[labels], waited);
+    } else {
+      auto series = fmt::format(R"({},cause="{}",reason="{}")", labels, obstacle.cause, core::escaped(obstacle.reason));
+      if (!refusal.empty()) series += fmt::format(R"(,message="{}")", shown(kube::one_line(refusal, longest_quote)));
+      blocked[series] += static_cast<std::int64_t>(jobs);
+    }
+  }
+  const auto add = [&](std::string_view word, std::string_view help, const std::map<std::string, std::int64_t>& all) {
+    const auto name = fmt::format("konductor_{}_{}", type.program(), word);
+    core::append_metric_header(out, name, "gauge", help);
+    for (const auto& [labels, value] : all) out += fmt::format("{}{{{}}} {}\n", name, labels, value);
+  };
+  add("blocked", fmt::format("{}s that wait until somebody corrects the named object", type.noun()), blocked);
+  add("dependency_wait_seconds",
+      fmt::format("How long the named {} has waited for its dependencies, unless one of them waits too", type.noun()),
+      closed);
+}
+
+}  // namespace
+
+JobNumbers job_numbers(const WorkloadMachine& machine, kube::WallTime now) {
+  JobNumbers numbers{.blocked = machine.blocked_jobs(), .now = now};
+  for (const auto& [uid, known] : machine.view().jobs()) {
+    if (std::ranges::any_of(known.claims, &KeptClaim::holds)) ++numbers.holding;
+    if (known.job && known.job->is_waiting()) ++numbers.waiting;
+  }
+  return numbers;
+}
+
+std::string render(const WorkloadType& type, const JobNumbers& numbers, bool leading, bool synced) {
+  std::string out;
+  const auto add = [&](std::string_view word, std::string_view help, std::size_t value) {
+    const auto name = fmt::format("konductor_{}_{}", type.program(), word);
+    core::append_metric_header(out, name, "gauge", help);
+    out.append(name).append(" ").append(std::to_string(value)).append("\n");
+  };
+  add("waiting",
+      type.is_pod() ? "Pods that wait behind a scheduling gate" : "Suspended Jobs that wait for their claims",
+      numbers.waiting);
+  add("holding", fmt::format("{}s that hold a claim", type.noun()), numbers.holding);
+  add("leading", "1 if this replica is the leader", leading ? 1 : 0);
+  add("synced", "1 if /readyz returns ok", synced ? 1 : 0);
+  append_blocked(out, type, numbers);
+  return out;
+}
+
+}  // namespace konductor::jobs

@@ -1,0 +1,23 @@
+#pragma once
+
+#include "jobs/controller/workload_machine.hpp"
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+namespace konductor::jobs {
+
+struct JobNumbers {
+  std::size_t waiting = 0;                // suspended Jobs that wait for something
+  std::size_t holding = 0;                // Jobs with a claim that holds
+  std::vector<BlockedJobs> blocked = {};  // empty if another replica leads
+  kube::WallTime now = {};
+};
+
+[[nodiscard]] JobNumbers job_numbers(const WorkloadMachine& machine, kube::WallTime now);
+
+/// Writes the metrics of the program that serves this type, in Prometheus' text exposition format 0.0.4.
+[[nodiscard]] std::string render(const WorkloadType& type, const JobNumbers& numbers, bool leading, bool synced);
+
+}  // namespace konductor::jobs

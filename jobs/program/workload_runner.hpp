@@ -1,0 +1,66 @@
+#pragma once
+
+#include "core/drivers/watch_health.hpp"
+#include "jobs/controller/workload_machine.hpp"
+#include "kube/client/pacer.hpp"
+#include "kube/http/kube_client.hpp"
+#include "kube/http/watch_driver.hpp"
+#include "kube/os/clock.hpp"
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+
+#include <functional>
+#include <memory>
+#include <span>
+#include <string>
+#include <vector>
+
+namespace konductor::jobs {
+
+/// Drives a WorkloadMachine: feeds it events of its watches, sends its requests, and wakes it in time. It decides
+/// nothing. The client, the pacer, the types and the executor must outlive it. Keep it until the event loop has ended.
+class JobRunner {
+ public:
+  /// Calls `may_lead` before each round. While that returns false, the machine sends no requests.
+  JobRunner(boost::asio::any_io_executor executor, kube::KubeClient& client, kube::Pacer& pacer,
+            std::vector<core::KindDeclaration> kinds, std::span<const WorkloadType> types,
+            std::function<bool()> may_lead);
+
+  /// Starts the watches.
+  void start();
+  /// Call this when may_lead() may have changed its answer.
+  void on_leadership_change() { schedule(); }
+  void stop();
+
+  [[nodiscard]] const WorkloadMachine& machine() const { return machine_; }
+  /// Returns why a view may be out of date. Empty if all is well.
+  [[nodiscard]] std::string problem() const;
+
+ private:
+  struct Watch {
+    core::WatchHealth trouble;
+    bool is_optional = false;            // most Jobs do not need it. So its failures are no problem
+    const WorkloadType* type = nullptr;  // null: it watches no workloads
+    std::unique_ptr<kube::WatchDriver> driver;
+  };
+  using Feed = std::function<void(const kube::ViewEvent&)>;
+
+  void add_watch(kube::WatchSettings settings, Feed feed);
+  void watch_namespaces();
+  boost::asio::awaitable<void> send(Outgoing outgoing);
+  void schedule();
+  void pump();
+
+  boost::asio::any_io_executor executor_;
+  kube::KubeClient& client_;
+  kube::Pacer& pacer_;
+  WorkloadMachine machine_;
+  std::function<bool()> may_lead_;
+  std::vector<std::unique_ptr<Watch>> watches_;
+  kube::BootTimer timer_;
+  bool scheduled_ = false;
+  bool stopped_ = false;
+};
+
+}  // namespace konductor::jobs

@@ -1,0 +1,86 @@
+#include "kondctl/client/evaluation_driver.hpp"
+
+#include "kondctl/os/signals.hpp"
+
+#include <boost/asio/post.hpp>
+#include <boost/asio/signal_set.hpp>
+
+#include <chrono>
+#include <csignal>
+#include <string>
+#include <utility>
+
+namespace konductor::kondctl {
+
+namespace {
+
+constexpr std::chrono::milliseconds longest_end{200};
+
+/// Pauses are short, because a user waits.
+kube::WatchSettings users_pace() {
+  kube::WatchSettings pace;
+  pace.retry_max = std::chrono::seconds{2};
+  pace.poll_every = std::chrono::seconds{1};
+  pace.lists_after_outage = true;
+  return pace;
+}
+
+}  // namespace
+
+EvaluationRun::EvaluationRun(Session& session, EvaluationMachine& machine)
+    : session_(session),
+      machine_(machine),
+      timer_(session.io.get_executor()),
+      watches_(session.io.get_executor(), *session.client,
+               {.on_event = [this](const core::WatchTarget& target,
+                                   const kube::ViewEvent& event) { tell(ObjectObserved{target, event}); },
+                .on_types = [this](const Result<core::ObservedView::Types>& types) { tell(TypesListed{types}); }},
+               users_pace()) {}
+
+WaitOutcome EvaluationRun::run() {
+  session_.io.restart();
+  boost::asio::signal_set signals(session_.io);
+  catch_signals(signals, termination_signals);
+  signals.async_wait([this](const boost::system::error_code& error, int number) {
+    if (!error) signal(number == SIGINT ? Signal::interrupt : Signal::terminate);
+  });
+  start([this](const WaitOutcome&) { session_.io.stop(); });
+  if (!outcome_) session_.io.run();
+  signals.cancel();
+  watches_.stop();
+  session_.client->close();
+  session_.io.restart();
+  session_.io.run_for(longest_end);
+  return outcome_.value_or(WaitOutcome{});
+}
+
+void EvaluationRun::start(std::function<void(const WaitOutcome& outcome)> finished) {
+  finished_ = std::move(finished);
+  tell(Woken{});
+}
+
+void EvaluationRun::tell(const EvaluationEvent& event) {
+  if (outcome_) return;
+  EvaluationStep step = machine_.resume(event, session_.client->now());
+  for (const Note& note : step.notes) session_.console.note(note.text, note.topic);
+  outcome_ = std::move(step.finish);
+  // Post this, because a watch may have called us and must not change now.
+  boost::asio::post(session_.io, [this] {
+    if (!outcome_) return watches_.follow(machine_.watch_targets(), machine_.seeks_types());
+    watches_.stop();
+    has_stopped_ = true;
+  });
+  wake_at(outcome_ ? std::nullopt : step.wake_at);
+  if (outcome_) finished_(*outcome_);
+}
+
+void EvaluationRun::wake_at(std::optional<MonoTime> time) {
+  timer_.cancel();
+  if (!time) return;
+  timer_.expires_at(*time);
+  timer_.async_wait([this](const boost::system::error_code& error) {
+    if (!error) tell(Woken{});
+  });
+}
+
+}  // namespace konductor::kondctl

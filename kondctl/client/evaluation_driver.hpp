@@ -1,0 +1,40 @@
+#pragma once
+
+#include "core/drivers/observed_watches.hpp"
+#include "kondctl/client/session.hpp"
+#include "kondctl/protocol/wait/evaluation_machine.hpp"
+#include "kube/os/clock.hpp"
+
+#include <functional>
+#include <optional>
+
+namespace konductor::kondctl {
+
+/// Drives an EvaluationMachine: keeps the watches that it wants, and tells it what they show.
+class EvaluationRun {
+ public:
+  /// Session and machine must outlive it.
+  EvaluationRun(Session& session, EvaluationMachine& machine);
+
+  /// Runs until the machine finishes. Call this once. The session cannot be used after that.
+  WaitOutcome run();
+  /// Begins on an event loop that another runs. `finished` must not destroy this object.
+  void start(std::function<void(const WaitOutcome& outcome)> finished);
+  void signal(Signal signal) { tell(Signalled{signal}); }
+  /// Returns whether the machine has finished, and nothing on the event loop refers to this object any more.
+  [[nodiscard]] bool is_over() const { return has_stopped_ && watches_.is_idle(); }
+
+ private:
+  void tell(const EvaluationEvent& event);
+  void wake_at(std::optional<MonoTime> time);
+
+  Session& session_;
+  EvaluationMachine& machine_;
+  kube::BootTimer timer_;
+  core::ObservedWatches watches_;
+  std::function<void(const WaitOutcome& outcome)> finished_;
+  std::optional<WaitOutcome> outcome_;
+  bool has_stopped_ = false;
+};
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,106 @@
+#include "kondctl/commands/unknown_command.hpp"
+
+#include "kondctl/commands/arguments.hpp"
+#include "kondctl/commands/command_tree.hpp"
+#include "kondctl/commands/object_name.hpp"
+#include "kondctl/commands/suggestion.hpp"
+#include "kube/values/text.hpp"
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace konductor::kondctl {
+
+namespace {
+
+using core::Action;
+using core::KindDeclaration;
+
+// Words that people type for an action, because other tools or other kinds have them.
+constexpr std::array<std::pair<std::string_view, Action>, 21> other_words{
+    {{"get", Action::show},      {"describe", Action::show},   {"show", Action::show},       {"status", Action::show},
+     {"ls", Action::list},       {"list", Action::list},       {"acquire", Action::acquire}, {"lock", Action::acquire},
+     {"take", Action::acquire},  {"release", Action::release}, {"unlock", Action::release},  {"free", Action::release},
+     {"exec", Action::run},      {"join", Action::join},       {"add", Action::create},      {"new", Action::create},
+     {"edit", Action::set},      {"patch", Action::set},       {"update", Action::set},      {"rm", Action::delete_},
+     {"remove", Action::delete_}}};
+
+std::optional<Action> meant_by(const std::string& word) {
+  const auto* const found = std::ranges::find(other_words, word, &std::pair<std::string_view, Action>::first);
+  return found == other_words.end() ? std::nullopt : std::optional(found->second);
+}
+
+// Returns the kind's command that the user probably means, or an empty text.
+std::string verb_for(const KindDeclaration& kind, const std::string& word, bool of_one_object) {
+  const std::vector<std::string> verbs = verbs_of(kind);
+  if (std::ranges::find(verbs, word) != verbs.end()) return word;
+  auto action = meant_by(word);
+  if (action == Action::show && !of_one_object) action = Action::list;
+  for (const core::CommandDeclaration& command : kind.commands) {
+    if (command.action == action && is_usable(kind, command.action)) return command.verb;
+  }
+  return {};
+}
+
+// Returns the correct command lines if the user typed the verb before the kind, or else an empty text.
+std::string with_kind_first(const std::vector<std::string>& words, std::span<const KindDeclaration> kinds) {
+  const auto action = meant_by(words[0]);
+  if (words.size() == 1 && (action == Action::show || action == Action::list)) {
+    return "there is no command " + kube::quoted(words[0]) + "; `kondctl status` lists the objects of all kinds";
+  }
+  const KindDeclaration* named = words.size() < 2 ? nullptr : kind_named(kinds, words[1]);
+  const std::size_t at = named == nullptr ? 1 : 2;  // position of the name
+  const bool has_name = words.size() > at;
+  const std::string name = !has_name ? "" : parse_object_name(words[at]) ? " " + words[at] : " NAME";
+  std::string lines;
+  for (const KindDeclaration& kind : kinds) {
+    if (named != nullptr && named != &kind) continue;
+    const std::string verb = verb_for(kind, words[0], has_name);
+    if (verb.empty()) continue;
+    lines += (lines.empty() ? "`" : " or `") + ("kondctl " + kind.display_name()) + " " + verb + name + "`";
+  }
+  return lines.empty() ? lines : "the kind comes before the command: " + lines;
+}
+
+std::string unknown_kind(const std::vector<std::string>& words, bool reserved, std::span<const KindDeclaration> kinds) {
+  const std::string& word = words[reserved ? 1 : 0];
+  if (kinds.empty()) {
+    return "there is no kind " + kube::quoted(word) + ": no plugin is loaded, `kondctl plugin list` says why";
+  }
+  if (std::string lines = reserved ? "" : with_kind_first(words, kinds); !lines.empty()) return lines;
+  std::vector<std::string> singulars;
+  for (const KindDeclaration& kind : kinds) singulars.push_back(kind.display_name());
+  return "there is no kind " + kube::quoted(word) + "; the kinds are: " + joined(singulars) +
+         did_you_mean(word, reserved ? singulars : first_words(kinds));
+}
+
+}  // namespace
+
+std::string unknown_word(std::span<const std::string> args, std::span<const KindDeclaration> kinds) {
+  const std::vector<std::string> words = leading_words(args, 3);
+  if (words.empty() || is_view_word(words.front(), kinds)) return {};
+  const std::string& first = words.front();
+  const bool reserved = is_reserved_word(first);
+  const KindDeclaration* kind = kind_named(kinds, reserved && words.size() > 1 ? words[1] : first);
+  const bool wants_kind = !reserved || (first == "status" && words.size() > 1);
+  if (wants_kind && kind == nullptr) return unknown_kind(words, reserved, kinds);
+  if (first == "plugin" && words.size() > 1 && words[1] != "list" && words[1] != "verify") {
+    return "plugin has no command " + kube::quoted(words[1]) + "; it has: list, verify";
+  }
+  if (reserved || words.size() < 2) return {};
+  const std::vector<std::string> verbs = verbs_of(*kind);
+  if (std::ranges::find(verbs, words[1]) != verbs.end()) return {};
+  if (verbs.empty()) {
+    return kind->display_name() + " has no commands of its own; `kondctl status " + kind->display_name() +
+           "` lists the objects";
+  }
+  const std::string meant = verb_for(*kind, words[1], words.size() > 2);
+  return kind->display_name() + " has no command " + kube::quoted(words[1]) + "; it has: " + joined(verbs) +
+         (meant_by(words[1]) && meant.empty() ? "" : did_you_mean(meant.empty() ? words[1] : meant, verbs));
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,310 @@
+#include "kondctl/history/report.hpp"
+
+#include "kondctl/commands/suggestion.hpp"
+#include "kondctl/tables/table.hpp"
+#include "kube/values/text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <array>
+#include <fmt/format.h>
+#include <map>
+#include <span>
+#include <string_view>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+using nlohmann::json;
+using RowState = HistoryRow::State;
+
+constexpr std::size_t most_shown_gaps = 10;
+
+struct CauseWords {
+  const char* name;
+  const char* sentence;
+};
+
+// In the order of LogGap::Cause.
+constexpr std::array<CauseWords, 5> cause_words{
+    {{"LinesMissing", "the operator dropped them, or the export lacks them"},
+     {"LogEnds", "a leader's log ends here: it crashed, or its Pod or the rest of its log is gone"},
+     {"Shutdown", "the leader was stopped, and no available log goes on from there"},
+     {"LeaderChanged", "the leader lost its lock, and no available log goes on from there"},
+     {"NotWatching", "the operator could not watch the API server"}}};
+
+std::string counted(std::size_t count, std::string_view noun) {
+  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+}
+
+std::string why_gap(const LogGap& gap) {
+  const char* sentence = cause_words[static_cast<std::size_t>(gap.cause)].sentence;
+  if (gap.cause != LogGap::Cause::lines_missing) return sentence;
+  return fmt::format("the log lacks {}: {}", counted(static_cast<std::size_t>(gap.lines), "line"), sentence);
+}
+
+std::optional<kube::Duration> time_waited(const HistoryRow& row) {
+  if (!row.line.requested_at) return std::nullopt;
+  return std::max(row.line.granted_at.value_or(*row.line.at) - *row.line.requested_at, kube::Duration{0});
+}
+
+std::optional<kube::Duration> time_held(const HistoryRow& row) {
+  if (!row.line.granted_at || (row.state != RowState::holds && row.state != RowState::ended)) return std::nullopt;
+  return std::max(*row.line.at - *row.line.granted_at, kube::Duration{0});
+}
+
+struct WaitSummary {
+  explicit WaitSummary(const std::vector<HistoryRow>& rows) {
+    for (const HistoryRow& row : rows) {
+      if (!row.line.granted_at) ++not_granted[row.line.end];
+      if (const auto time = time_waited(row); time && row.line.granted_at) waits.push_back(*time);
+    }
+    std::ranges::sort(waits);
+  }
+  /// By the nearest rank. `waits` must not be empty.
+  [[nodiscard]] kube::Duration percentile(std::size_t percent) const {
+    return waits[(waits.size() * percent + 99) / 100 - 1];
+  }
+
+  std::vector<kube::Duration> waits;               // of granted claims
+  std::map<std::string, std::size_t> not_granted;  // by their end
+};
+
+// Text
+
+std::string end_in_words(const HistoryRow& row) {
+  switch (row.state) {
+    case RowState::holds: return "still holds";
+    case RowState::consumed: return "Consumed";
+    case RowState::unknown:
+      return row.ended_before ? fmt::format("not logged; between {} and {}", kube::to_rfc3339(*row.ended_after),
+                                            kube::to_rfc3339(*row.ended_before))
+                              : fmt::format("not logged; held at {}", kube::to_rfc3339(*row.ended_after));
+    case RowState::ended: break;
+  }
+  return row.line.reason.empty() ? row.line.end : fmt::format("{} ({})", row.line.end, row.line.reason);
+}
+
+std::string table_of_claims(const HistoryReport& report, bool is_wide) {
+  const core::KindDeclaration& kind = *report.query.kind;
+  std::vector<Row> table{{"GRANTED", "ENDED", "HELD", "WAITED", "NAMESPACE", "HOLDER",
+                          column_title(kind.identity_field), column_title(kind.given_word), "OPTIONS", "UNITS", "TOKEN",
+                          "CLAIM", "POD", "END"}};
+  const bool has_units =
+      is_wide || std::ranges::any_of(report.rows, [](const auto& row) { return row.line.units != 1; });
+  const bool is_shared = std::ranges::any_of(report.rows, [&report](const HistoryRow& row) {
+    return !row.line.claim.empty() && namespace_of_claim(row.line) != report.query.object.ns;
+  });
+  const auto shown = [](bool is_shown, std::string text) { return is_shown ? std::move(text) : std::string{}; };
+  const auto duration = [](std::optional<kube::Duration> time) { return time ? human_duration(*time) : "-"; };
+  for (const HistoryRow& row : report.rows) {
+    const core::HistoryLine& line = row.line;
+    const char* const no_end = row.state == RowState::unknown ? "?" : "-";
+    table.push_back({line.granted_at ? kube::to_rfc3339(*line.granted_at) : "-",
+                     row.state == RowState::ended ? kube::to_rfc3339(*line.at) : no_end, duration(time_held(row)),
+                     duration(time_waited(row)), shown(is_shared, namespace_of_claim(line)),
+                     line.holder.empty() ? line.claim : line.holder, line.key, line.item, line.options,
+                     shown(has_units, std::to_string(line.units)),
+                     shown(is_wide && line.token != 0, std::to_string(line.token)), shown(is_wide, line.claim),
+                     shown(is_wide, line.pod), end_in_words(row)});
+  }
+  for (std::size_t column = table.front().size(); column-- > 0;) {
+    const bool is_used =
+        std::any_of(table.begin() + 1, table.end(), [&](const Row& row) { return !row[column].empty(); });
+    for (Row& row : table) {
+      if (!is_used) {
+        row.erase(row.begin() + static_cast<std::ptrdiff_t>(column));
+      } else if (row[column].empty()) {
+        row[column] = "-";
+      }
+    }
+  }
+  return render_table(table);
+}
+
+std::string table_of_changes(const std::vector<core::HistoryLine>& changes) {
+  std::vector<Row> table{{"TIME", "EVENT", "DETAIL"}};
+  for (const core::HistoryLine& line : changes) {
+    table.push_back({kube::to_rfc3339(*line.at), std::string(to_string(line.event)),
+                     line.round > 0 ? fmt::format("round {}", line.round) : line.detail});
+  }
+  return render_table(table);
+}
+
+std::string nothing_found(const HistoryReport& report) {
+  const HistoryQuery& query = report.query;
+  const std::string object = query.kind->display_name() + " " + kube::to_string(query.object);
+  const std::string who = query.holder.empty() ? "" : " " + kube::quoted(query.holder);
+  const std::string when =
+      query.has_start() ? fmt::format(" {} {}", query.is_moment() ? "at" : "since", kube::to_rfc3339(query.from)) : "";
+  if (!report.is_mentioned && !report.namesakes.empty())
+    return fmt::format("The log does not mention {}, but {}: select it with -n.", object, joined(report.namesakes));
+  if (query.kind->mode != core::Mode::granted)
+    return fmt::format("The log shows no opening or failure of {}{}.", object, when);
+  if (report.is_complete() && query.has_start()) return fmt::format("No holder{} had {}{}.", who, object, when);
+  return fmt::format("The log shows no holder{} of {}{}, but it does not cover all time.", who, object, when);
+}
+
+void add_waits(std::vector<std::string>& lines, const HistoryReport& report) {
+  const WaitSummary summary(report.rows);
+  if (!summary.waits.empty()) {
+    lines.push_back(fmt::format("Waits of {}: median {}, 90th percentile {}, longest {}.",
+                                counted(summary.waits.size(), "grant"), human_duration(summary.percentile(50)),
+                                human_duration(summary.percentile(90)), human_duration(summary.waits.back())));
+  }
+  std::vector<std::string> ends;
+  ends.reserve(summary.not_granted.size());
+  for (const auto& [end, count] : summary.not_granted) ends.push_back(fmt::format("{} {}", count, end));
+  if (!ends.empty()) lines.push_back(fmt::format("Not granted: {}.", joined(ends)));
+  if (report.waiting_now.empty()) return;
+  lines.push_back(fmt::format("Waiting now: {}; the oldest has waited {}.", counted(report.waiting_now.size(), "claim"),
+                              human_duration(std::ranges::max(report.waiting_now))));
+}
+
+void add_covered(std::vector<std::string>& lines, const HistoryReport& report, const CoveredTime& covered) {
+  const bool reaches_now = covered.to >= report.now;
+  const char* const no_gap =
+      report.query.from > covered.from ? "without a gap since the asked time." : "without a gap.";
+  lines.push_back(fmt::format("The log covers {} to {}{}, {}", kube::to_rfc3339(covered.from),
+                              kube::to_rfc3339(covered.to), reaches_now ? " (now)" : "",
+                              covered.gaps.empty() ? no_gap : "with " + counted(covered.gaps.size(), "gap") + ":"));
+  const std::size_t shown = std::min(covered.gaps.size(), most_shown_gaps);
+  for (const LogGap& gap : std::span(covered.gaps).first(shown))
+    lines.push_back(fmt::format("  {} to {}: {}", kube::to_rfc3339(gap.from), kube::to_rfc3339(gap.to), why_gap(gap)));
+  if (shown < covered.gaps.size())
+    lines.push_back(fmt::format("  and {} more: see -o json", covered.gaps.size() - shown));
+  if (report.query.from < covered.from) {
+    lines.emplace_back(
+        covered.has_first_line
+            ? "Earlier holders may be missing: the logs of earlier operator Pods are not in this data."
+            : "Earlier holders may be missing: older lines were rotated away, or are not in the export.");
+  }
+  if (!reaches_now && report.query.to > covered.to)
+    lines.emplace_back("Later holders may be missing: this data has no newer line of a leader.");
+}
+
+// JSON
+
+double seconds_of(kube::Duration time) {
+  return static_cast<double>(std::chrono::floor<std::chrono::milliseconds>(time).count()) / 1000;
+}
+
+void put_time(json& object, const char* name, std::optional<kube::WallTime> time) {
+  if (time) object[name] = kube::to_rfc3339_micro(*time);
+}
+
+/// Returns the members of the line as the log has them.
+json members_of(const core::HistoryLine& line) {
+  core::HistoryLine shown = line;
+  shown.kind = shown.object = shown.recording = "";
+  shown.seq = 0;
+  shown.repeated = false;
+  shown.at.reset();
+  std::string members;
+  core::append_fields(members, shown);
+  return members.empty() ? json::object() : json::parse("{" + members.substr(1) + "}");
+}
+
+json json_of_row(const HistoryRow& row) {
+  constexpr std::array<const char*, 4> states{"Unknown", "Holds", "Consumed", "Ended"};  // in the order of State
+  json object = members_of(row.line);
+  object["state"] = states[static_cast<std::size_t>(row.state)];
+  if (row.state == RowState::ended) put_time(object, "endedAt", row.line.at);
+  put_time(object, "endedAfter", row.ended_after);
+  put_time(object, "endedBefore", row.ended_before);
+  if (const auto time = time_waited(row)) object["waitedSeconds"] = seconds_of(*time);
+  if (const auto time = time_held(row)) object["heldSeconds"] = seconds_of(*time);
+  return object;
+}
+
+json json_of_waits(const HistoryReport& report) {
+  const WaitSummary summary(report.rows);
+  json waits = {{"granted", summary.waits.size()}, {"notGranted", summary.not_granted}};
+  if (report.why_present_unknown.empty() && !report.query.is_moment()) waits["waitingNow"] = report.waiting_now.size();
+  if (summary.waits.empty()) return waits;
+  waits["medianSeconds"] = seconds_of(summary.percentile(50));
+  waits["p90Seconds"] = seconds_of(summary.percentile(90));
+  waits["longestSeconds"] = seconds_of(summary.waits.back());
+  return waits;
+}
+
+json json_of_coverage(const HistoryReport& report) {
+  json coverage = {{"complete", report.is_complete()},
+                   {"presentHolders", report.why_present_unknown.empty()},
+                   {"droppedLines", report.dropped},
+                   {"unread", report.unread},
+                   {"gaps", json::array()}};
+  if (!report.covered) return coverage;
+  put_time(coverage, "from", report.covered->from);
+  put_time(coverage, "to", report.covered->to);
+  for (const LogGap& gap : report.covered->gaps) {
+    coverage["gaps"].push_back({{"from", kube::to_rfc3339_micro(gap.from)},
+                                {"to", kube::to_rfc3339_micro(gap.to)},
+                                {"reason", cause_words[static_cast<std::size_t>(gap.cause)].name},
+                                {"message", why_gap(gap)}});
+  }
+  return coverage;
+}
+
+}  // namespace
+
+std::string namespace_of_claim(const core::HistoryLine& line) {
+  return line.claim.substr(0, line.claim.find('/'));
+}
+
+bool HistoryReport::is_complete() const {
+  return covered && covered->gaps.empty() && covered->to >= now &&
+         (!query.has_start() || covered->from <= query.from) && why_present_unknown.empty();
+}
+
+std::string as_text(const HistoryReport& report, bool is_wide) {
+  std::string text;
+  if (!report.changes.empty()) text += table_of_changes(report.changes) + "\n";
+  if (!report.rows.empty()) text += table_of_claims(report, is_wide) + "\n";
+  std::vector<std::string> lines;
+  if (text.empty()) {
+    lines.push_back(nothing_found(report));
+  } else if (report.query.is_moment()) {
+    lines.push_back(fmt::format("This is the state at {}.", kube::to_rfc3339(report.query.from)));
+  }
+  add_waits(lines, report);
+  if (report.covered) {
+    add_covered(lines, report, *report.covered);
+  } else {
+    lines.emplace_back("The log covers no time: it has no numbered line of this kind.");
+  }
+  if (report.dropped > 0) {
+    lines.push_back(fmt::format("The operator dropped {} of its log, because the reader of the log was too slow.",
+                                counted(static_cast<std::size_t>(report.dropped), "line")));
+  }
+  for (const std::string& unread : report.unread) lines.push_back(fmt::format("Not read: {}.", unread));
+  if (!report.why_present_unknown.empty() && report.query.kind->mode == core::Mode::granted) {
+    lines.push_back(fmt::format("Present holders are unknown, so one that is older than the log may be missing: {}.",
+                                report.why_present_unknown));
+  }
+  for (const std::string& line : lines) text += kube::visible(line) + "\n";
+  return text;
+}
+
+json as_json(const HistoryReport& report) {
+  json all = {{"kind", core::history_name(*report.query.kind)},
+              {"object", kube::to_string(report.query.object)},
+              {"holds", json::array()},
+              {"notGranted", json::array()},
+              {"events", json::array()},
+              {"waits", json_of_waits(report)},
+              {"coverage", json_of_coverage(report)}};
+  for (const HistoryRow& row : report.rows)
+    all[row.line.granted_at ? "holds" : "notGranted"].push_back(json_of_row(row));
+  for (const core::HistoryLine& line : report.changes) {
+    json event = members_of(line);
+    event["event"] = to_string(line.event);
+    put_time(event, "at", line.at);
+    all["events"].push_back(std::move(event));
+  }
+  return all;
+}
+
+}  // namespace konductor::kondctl

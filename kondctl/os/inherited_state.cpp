@@ -1,0 +1,78 @@
+#include "kondctl/os/inherited_state.hpp"
+
+#include "kube/os/system_calls.hpp"
+
+#include <algorithm>
+#include <cerrno>
+#include <charconv>
+#include <dirent.h>
+#include <fcntl.h>
+#include <string_view>
+#include <sys/resource.h>
+#include <unistd.h>
+
+namespace konductor::kondctl {
+namespace {
+
+constexpr unsigned close_on_exec = 4;  // CLOSE_RANGE_CLOEXEC, Linux 5.11
+
+std::vector<int> inherited_files() {
+  std::vector<int> files;
+  DIR* const folder = opendir("/proc/self/fd");
+  if (folder == nullptr) return files;
+  while (const dirent* entry = readdir(folder)) {  // NOLINT(concurrency-mt-unsafe): a stream of our own
+    const std::string_view name = entry->d_name;
+    int file = -1;
+    if (std::from_chars(name.data(), name.data() + name.size(), file).ec != std::errc{}) continue;
+    const int flags = fcntl(file, F_GETFD);
+    if (file > STDERR_FILENO && flags >= 0 && (flags & FD_CLOEXEC) == 0) files.push_back(file);
+  }
+  closedir(folder);
+  std::ranges::sort(files);
+  return files;
+}
+
+}  // namespace
+
+InheritedState::InheritedState() : files_(inherited_files()) {
+  for (int number = 1; number <= last_signal; ++number) {
+    struct sigaction now{};
+    ignored_[static_cast<std::size_t>(number)] = sigaction(number, nullptr, &now) == 0 && now.sa_handler == SIG_IGN;
+  }
+  pthread_sigmask(SIG_SETMASK, nullptr, &blocked_);
+}
+
+int InheritedState::exec(char** words, char** environment) const {
+  // Our handlers go before the mask does, so that none of them takes a signal that is meant for the command.
+  for (int number = 1; number <= last_signal; ++number)
+    std::signal(number, ignored_[static_cast<std::size_t>(number)] ? SIG_IGN : SIG_DFL);
+  pthread_sigmask(SIG_SETMASK, &blocked_, nullptr);
+  unsigned from = STDERR_FILENO + 1;
+  for (const int kept : files_) {
+    const auto file = static_cast<unsigned>(kept);
+    if (file > from) syscall(SYS_close_range, from, file - 1, close_on_exec);
+    from = file + 1;
+  }
+  syscall(SYS_close_range, from, ~0U, close_on_exec);
+  execvpe(words[0], words, environment);
+  return errno;
+}
+
+pid_t fork_with_signals_blocked() {
+  sigset_t all;
+  sigset_t before;
+  sigfillset(&all);
+  pthread_sigmask(SIG_SETMASK, &all, &before);
+  const pid_t child = fork();
+  if (child != 0) pthread_sigmask(SIG_SETMASK, &before, nullptr);  // it does not change errno
+  return child;
+}
+
+void close_files_from(int first) {
+  if (syscall(SYS_close_range, first, ~0U, 0) == 0) return;
+  rlimit limit{};
+  const rlim_t end = getrlimit(RLIMIT_NOFILE, &limit) == 0 && limit.rlim_cur < 65536 ? limit.rlim_cur : 65536;
+  for (int file = first; file < static_cast<int>(end); ++file) close(file);
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,51 @@
+#include "kondctl/protocol/acquire/expiry_warning.hpp"
+
+#include "kube/values/time.hpp"
+
+#include <vector>
+
+namespace konductor::kondctl {
+
+namespace {
+
+using core::Action;
+using core::ClaimLifetime;
+using core::KindDeclaration;
+
+/// Returns a clause such as "`kondctl widget run` and `kondctl widget hold` renew it". It is empty if the kind has
+/// neither.
+std::string what_renews(const KindDeclaration& kind) {
+  std::vector<std::string> commands;
+  for (const auto& command : kind.commands) {
+    if (command.action == Action::run || command.action == Action::hold)
+      commands.push_back("`kondctl " + kind.display_name() + " " + command.verb + "`");
+  }
+  std::string text;
+  for (const auto& command : commands) text += (text.empty() ? "" : " and ") + command;
+  return text.empty() ? text : text + (commands.size() == 1 ? " renews it" : " renew it");
+}
+
+/// Returns why a claim that asked for the lifetime Pod was granted with the lifetime TTL.
+std::string why_no_longer(const KindDeclaration& kind, const std::string& primitive, ClaimLifetime of_primitive) {
+  const std::string asked = "asked for lifetime Pod, got TTL: ";
+  if (of_primitive == ClaimLifetime::ttl)
+    return asked + "spec.lifetime of " + kind.names.singular + " " + primitive + " says so. ";
+  return asked + "the operator is older than this kondctl. ";
+}
+
+}  // namespace
+
+std::string expiry_warning(const KindDeclaration& kind, const std::string& primitive, const ClaimOutcome::Grant& grant,
+                           ClaimLifetime asked, kube::WallTime ends) {
+  if (grant.lifetime == ClaimLifetime::pod) return {};
+  std::string text = asked == ClaimLifetime::pod ? why_no_longer(kind, primitive, grant.of_primitive) : std::string{};
+  text += "the claim ends at " + kube::to_rfc3339(ends) + " (ttl " + kube::to_string(grant.ttl) +
+          "), even if this Pod still works";
+  const bool can_last =
+      kind.offers_lifetime() && asked != ClaimLifetime::pod && grant.of_primitive != ClaimLifetime::ttl;
+  if (can_last) text += "; --lifetime pod keeps it until the Pod has ended";
+  const std::string renewing = what_renews(kind);
+  return renewing.empty() ? text : text + "; " + renewing;
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,222 @@
+#include "kondctl/protocol/create/claim_codec.hpp"
+
+#include "core/model/user_annotation.hpp"
+#include "kondctl/protocol/create/claim_host.hpp"
+#include "kondctl/protocol/create/enclosing.hpp"
+#include "kube/values/annotation.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/time.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <span>
+#include <utility>
+
+namespace konductor::kondctl {
+
+namespace {
+
+using kube::find_path;
+using kube::integer_at;
+using kube::text_at;
+using nlohmann::json;
+
+constexpr const char* primitive_ns_path = "spec.namespace";  // absent: the primitive is in the claim's namespace
+
+// Returns the namespace of the claim's primitive.
+std::string primitive_namespace(const json& claim) {
+  const std::string& other = text_at(claim, primitive_ns_path);
+  return other.empty() ? text_at(claim, "metadata.namespace") : other;
+}
+
+// Returns the fields of a claim that say what it asks for, and from which primitive.
+json asked(const ClaimRequest& request) {
+  json object = json::object();
+  for (const core::FixedValue& field : request.fields) {
+    const json value = json::parse(field.json, nullptr, false);
+    if (!value.is_discarded()) kube::set_path(object, field.path, value);
+  }
+  json& spec = object["spec"];
+  if (!spec.is_object()) spec = json::object();
+  spec[request.kind->primitive_field] = request.primitive.name;
+  // The CRDs of earlier releases refuse this field, so it is there only if it is needed.
+  if (request.crosses_namespaces()) kube::set_path(object, primitive_ns_path, request.primitive.ns);
+  return object;
+}
+
+void say_pod(const ClaimRequest& request, json& object) {
+  if (request.pod) object["spec"]["pod"] = {{"name", request.pod->name}, {"uid", request.pod->uid}};
+}
+
+// Returns the fields that an existing claim must have to fit the wish. They cannot change once the claim exists.
+json identifying_spec(const ClaimRequest& request) {
+  json object = asked(request);
+  say_pod(request, object);
+  object["spec"]["wait"] = request.wait;
+  return object;
+}
+
+void say_who(const ClaimRequest& request, kube::WallTime requested_at, json& object) {
+  object["apiVersion"] = request.kind->group_version();
+  object["kind"] = request.kind->claim.kind;
+  object["metadata"]["name"] = request.claim.name;
+  object["metadata"]["namespace"] = request.claim.ns;
+  if (!request.pod && !request.user.empty()) object["metadata"]["annotations"][core::user_annotation] = request.user;
+  object["spec"]["holder"] = request.holder;
+  object["spec"]["requestedAt"] = kube::to_rfc3339_micro(requested_at);
+}
+
+core::WorkAge work_age_of(const ClaimRequest& request) {
+  return request.work_created ? core::WorkAge{request.work_created->time_since_epoch().count(), 0} : request.work;
+}
+
+bool goes_with_pod(const ClaimRequest& request) {
+  return request.pod && request.kind->claim_owner == core::ClaimOwner::pod;
+}
+
+void own(json& object, const std::string& api_version, const std::string& kind, const PodReference& owner) {
+  json reference = {{"apiVersion", api_version}, {"kind", kind},        {"name", owner.name},
+                    {"uid", owner.uid},          {"controller", false}, {"blockOwnerDeletion", false}};
+  object["metadata"]["ownerReferences"] = json::array({std::move(reference)});
+}
+
+bool may_last_with_pod(const json& claim) {
+  using core::ClaimLifetime;
+  const auto said = [&claim](const char* path) { return core::parse_claim_lifetime(text_at(claim, path)); };
+  return said("spec.lifetime") == ClaimLifetime::pod || said("status.lifetime") == ClaimLifetime::pod;
+}
+
+std::string difference_of(const json& object, const ClaimRequest& request, const json& wanted,
+                          std::span<const std::string> but) {
+  if (primitive_namespace(object) != request.primitive.ns) return primitive_ns_path;
+  for (const auto& [name, value] : wanted["spec"].items()) {
+    if (std::find(but.begin(), but.end(), name) != but.end()) continue;
+    const json* there = find_path(object, "spec." + name);
+    if (there == nullptr || *there != value) return "spec." + name;
+  }
+  return {};
+}
+
+}  // namespace
+
+json compose_claim(const ClaimRequest& request, kube::WallTime requested_at) {
+  json object = identifying_spec(request);
+  say_who(request, requested_at, object);
+  if (goes_with_pod(request)) own(object, "v1", "Pod", *request.pod);
+  if (!request.container.empty()) object["metadata"]["annotations"][container_annotation] = request.container;
+  if (!request.host.empty()) object["metadata"]["annotations"][host_annotation] = request.host;
+  if (!request.process.empty()) object["metadata"]["labels"][process_label] = request.process;
+  if (!request.mark.socket.empty()) {
+    object["metadata"]["labels"][network_label] = request.mark.network;
+    object["metadata"]["labels"][socket_label] = request.mark.socket;
+  }
+  if (!request.enclosing.empty())
+    object["metadata"]["annotations"][enclosing_annotation] = enclosing_list(request.enclosing);
+  if (request.ttl) object["spec"]["ttl"] = kube::to_string(*request.ttl);
+  if (request.lifetime != core::ClaimLifetime::unspecified) object["spec"]["lifetime"] = to_string(request.lifetime);
+  if (request.priority) object["spec"]["priority"] = *request.priority;
+  core::describe_work(object, request.intent, request.kind->orders_work ? work_age_of(request) : core::WorkAge{});
+  return object;
+}
+
+json compose_joining(const ClaimRequest& request, const std::string& primitive_uid, kube::WallTime requested_at) {
+  json object = asked(request);
+  say_pod(request, object);
+  say_who(request, requested_at, object);
+  if (goes_with_pod(request)) {
+    own(object, "v1", "Pod", *request.pod);
+  } else if (!request.crosses_namespaces()) {
+    own(object, request.kind->group_version(), request.kind->names.kind, {request.primitive.name, primitive_uid});
+  }
+  return object;
+}
+
+Result<ClaimSnapshot> parse_claim_snapshot(const json& object, const core::KindDeclaration& kind) {
+  auto claim = core::parse_claim(object, kind);
+  if (!claim) return claim.error();
+  ClaimSnapshot view;
+  view.claim = std::move(*claim);
+  if (const json* served = kube::condition_of(object, core::served_condition))
+    view.verdict = text_at(*served, "message");
+  view.requested_at = text_at(object, "spec.requestedAt");
+  const json* granted = kube::condition_of(object, "Granted");
+  view.has_status = view.claim.status.acknowledged || granted != nullptr;
+  if (granted != nullptr) {
+    if (const auto time = kube::parse_rfc3339(text_at(*granted, "lastTransitionTime"))) view.answered_at = *time;
+  }
+  // A claim that is Revoking still holds. So its condition Granted is True, but the message says why it is revoked.
+  const bool says_why =
+      granted != nullptr && (text_at(*granted, "status") != "True" || view.claim.status.phase == core::Phase::revoking);
+  if (says_why) view.message = text_at(*granted, "message");
+  return view;
+}
+
+bool belongs_to_primitive(const core::Claim& claim, const kube::ObjectMeta& primitive) {
+  if (!claim.metadata.owner_uid.empty()) return claim.metadata.owner_uid == primitive.uid;
+  return claim.metadata.created >= primitive.creation.time_since_epoch().count();
+}
+
+std::string why_unresolved(const json& claim) {
+  const json* known = kube::condition_of(claim, core::participant_condition);
+  return known == nullptr || text_at(*known, "status") == "True" ? std::string{} : text_at(*known, "message");
+}
+
+std::string why_not_ready(const json& primitive) {
+  const json* ready = kube::condition_of(primitive, "Ready");
+  if (ready == nullptr || text_at(*ready, "status") != "False") return {};
+  const std::string message = text_at(*ready, "message");
+  return text_at(*ready, "reason") + (message.empty() ? "" : ": " + message);
+}
+
+std::string annotation_of(const json& object, const char* name) {
+  return std::string(kube::annotation_at(object, name));
+}
+
+std::string other_container(const json& object, const std::string& container) {
+  std::string said = annotation_of(object, container_annotation);
+  return container.empty() || said == container ? std::string{} : said;
+}
+
+std::string difference(const json& object, const ClaimRequest& request) {
+  const json wanted = identifying_spec(request);
+  const std::string& units = request.kind->units_field;
+  const std::array<std::string, 2> but{"wait", units};
+  if (std::string other = difference_of(object, request, wanted, but); !other.empty()) return other;
+  if (!units.empty() &&
+      integer_at(object, "spec." + units).value_or(1) != integer_at(wanted, "spec." + units).value_or(1)) {
+    return "spec." + units;
+  }
+  if (request.lifetime == core::ClaimLifetime::pod && !may_last_with_pod(object)) return "spec.lifetime";
+  if (request.work_created &&
+      core::parse_work_age(annotation_of(object, core::work_annotation)) != work_age_of(request))
+    return core::work_annotation;
+  // A claim that holds no longer needs spec.wait.
+  const std::string phase = text_at(object, "status.phase");
+  const bool waiting = phase.empty() || phase == core::to_string(core::Phase::pending);
+  return waiting && kube::boolean_at(object, "spec.wait").value_or(true) != request.wait ? "spec.wait" : "";
+}
+
+std::string difference_of_joining(const json& object, const ClaimRequest& request) {
+  return difference_of(object, request, asked(request), {});
+}
+
+json compose_renewal(const std::string& uid, kube::WallTime now) {
+  return {{"metadata", {{"uid", uid}}}, {"spec", {{"renewTime", kube::to_rfc3339_micro(now)}}}};
+}
+
+json compose_succession(const std::string& uid, const std::string& successor) {
+  return {{"metadata", {{"uid", uid}}}, {"spec", {{"successor", successor}}}};
+}
+
+kube::WallTime renewal_time(const std::string& shown, kube::WallTime last, kube::WallTime now) {
+  const auto there = kube::parse_rfc3339(shown);
+  kube::WallTime time = now;
+  for (const kube::WallTime used : {last, there ? *there : last})
+    if (used < now + std::chrono::milliseconds{1}) time = std::max(time, used + std::chrono::microseconds{1});
+  return time;
+}
+
+}  // namespace konductor::kondctl

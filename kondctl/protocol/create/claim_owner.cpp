@@ -1,0 +1,46 @@
+#include "kondctl/protocol/create/claim_owner.hpp"
+
+#include "core/model/user_annotation.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace konductor::kondctl {
+
+using kube::text_at;
+using nlohmann::json;
+
+std::string other_owner(const json& claim, const ClaimRequest& request) {
+  if (!request.own_only) return {};
+  const std::string& pod = text_at(claim, "spec.pod.uid");
+  const std::string user = user_of(claim);
+  if (request.pod && pod == request.pod->uid) return {};
+  if (!pod.empty()) return "Pod " + text_at(claim, "spec.pod.name") + " (UID " + pod + ")";
+  if (request.pod) return user.empty() ? "no Pod" : "user " + user;
+  return user.empty() || request.user.empty() || user == request.user ? std::string{} : "user " + user;
+}
+
+std::string user_of(const json& claim) {
+  return annotation_of(claim, core::user_annotation);
+}
+
+std::string taken_by(const std::string& owner, const ClaimRequest& request) {
+  return "the claim " + kube::to_string(request.claim) + " belongs to " + owner +
+         (request.pod ? ", but its name is reserved for this Pod's claim: delete it"
+                      : ": use another --holder to get your own claim");
+}
+
+kube::Request compose_read_request(Operation op, const ClaimRequest& request) {
+  if (op == Operation::identify) {
+    const json review = {{"apiVersion", "authentication.k8s.io/v1"}, {"kind", "SelfSubjectReview"}};
+    return kube::create({"authentication.k8s.io", "v1", "selfsubjectreviews"}, {}, review);
+  }
+  const std::string& name = op == Operation::search ? request.reserved_name : request.claim.name;
+  return kube::get(request.kind->claim_resource(), {request.claim.ns, name});
+}
+
+std::string user_in(const json& answer) {
+  return text_at(answer, "status.userInfo.username");
+}
+
+}  // namespace konductor::kondctl

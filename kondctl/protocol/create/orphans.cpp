@@ -1,0 +1,52 @@
+#include "kondctl/protocol/create/orphans.hpp"
+
+#include "kube/values/annotation.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <map>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+// The deletion of a claim with an outcome would lose that outcome.
+bool ends_with_its_process(const core::Claim& claim) {
+  return !core::is_terminal(claim.status.phase) && claim.spec.outcome.empty() &&
+         claim.status.granted_lifetime != core::ClaimLifetime::pod;
+}
+
+}  // namespace
+
+kube::Request list_marked_claims(const ClaimRequest& request) {
+  kube::ListOptions options;
+  options.label_selector =
+      fmt::format("{}={},{}!={}", network_label, request.mark.network, socket_label, request.mark.socket);
+  options.limit = 0;
+  return kube::list(request.kind->claim_resource(), request.claim.ns, options);
+}
+
+std::vector<core::Claim> orphans_in(const nlohmann::json& list, const ClaimRequest& request,
+                                    const std::function<bool(const std::string&)>& can_bind) {
+  std::vector<core::Claim> orphans;
+  const nlohmann::json* items = kube::find_field(list, "items");
+  if (items == nullptr || !request.pod) return orphans;
+  std::map<std::string, bool> is_free;
+  for (const nlohmann::json& object : *items) {
+    auto claim = core::parse_claim(object, *request.kind);
+    if (!claim || claim->spec.pod_uid != request.pod->uid || !ends_with_its_process(*claim)) continue;
+    if (annotation_of(object, container_annotation) != request.container) continue;
+    // The name of a live process is free in every other network namespace.
+    const std::string& name = kube::label_at(object, socket_label);
+    if (name.empty() || kube::label_at(object, network_label) != request.mark.network) continue;
+    if (!is_free.contains(name)) is_free[name] = can_bind(name);
+    if (is_free[name]) orphans.push_back(std::move(*claim));
+  }
+  std::ranges::partition(orphans, [](const core::Claim& one) { return !core::holds(one.status.phase); });
+  return orphans;
+}
+
+}  // namespace konductor::kondctl

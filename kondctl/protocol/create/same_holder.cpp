@@ -1,0 +1,19 @@
+#include "kondctl/protocol/create/same_holder.hpp"
+
+#include "kube/values/text.hpp"
+
+namespace konductor::kondctl {
+
+std::string describe_claims_of_holder(std::span<const ClaimSnapshot> claims, const std::string& holder,
+                                      const std::string& own_name) {
+  std::string flags;
+  for (const ClaimSnapshot& view : claims) {
+    if (view.claim.spec.holder != holder || core::is_terminal(view.claim.status.phase)) continue;
+    if (view.claim.metadata.name.name == own_name) continue;
+    flags += (flags.empty() ? "--claim " : " or --claim ") + view.claim.metadata.name.name;
+  }
+  if (flags.empty()) return {};
+  return "; " + kube::quoted(holder) + " is the holder of another claim: use " + flags;
+}
+
+}  // namespace konductor::kondctl

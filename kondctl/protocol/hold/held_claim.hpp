@@ -1,0 +1,45 @@
+#pragma once
+
+#include "kondctl/protocol/acquire/claim_machine.hpp"
+#include "kondctl/protocol/create/claim_codec.hpp"
+#include "kondctl/protocol/machine/machine_state.hpp"
+
+#include <optional>
+#include <string>
+
+namespace konductor::kondctl {
+
+/// A granted claim that this process holds.
+struct HeldClaim {
+  const core::KindDeclaration* kind = nullptr;  // must outlive the machine
+  kube::NamespacedName primitive;
+  kube::NamespacedName claim;
+  bool of_pod = false;  // the claim ends with its Pod
+  ClaimOutcome::Grant grant;
+};
+
+/// The claim is lost, or will be soon.
+struct ClaimLoss {
+  std::string why;          // for people
+  MonoTime stop_by;         // everything that relies on the claim must have stopped by then
+  bool is_over = false;     // the claim has ended, so there is nothing to release
+  bool is_planned = false;  // the holder is asked to leave, and still holds: a hand-over or a preemption
+  ErrorCause cause = {};
+  bool names_renewal_error = false;  // `why` says why renewals have failed
+};
+
+struct HoldStep : MachineStep {
+  std::optional<MonoTime> lost_at;  // set if a renewal succeeded: the claim is held until then
+  std::optional<ClaimLoss> loss;    // set at most once; the machine then renews nothing more
+  bool finished = false;            // the attempt to release the claim is over
+  std::string problem;              // why the claim may be left behind; empty: it was released
+};
+
+using HoldState = MachineState<HoldStep, MachineSettings>;
+
+/// Returns the loss that a state of the claim means. Returns nothing if the claim is still held. Without a renewal it
+/// is lost at `lost_at`.
+[[nodiscard]] std::optional<ClaimLoss> loss_shown_by(const ClaimSnapshot& seen, const HeldClaim& held, MonoTime now,
+                                                     MonoTime lost_at);
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,302 @@
+#include "kondctl/protocol/hold/hold_machine.hpp"
+
+#include "core/model/claim_writes.hpp"
+#include "kondctl/protocol/machine/advice.hpp"
+#include "kube/values/time.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <fmt/format.h>
+#include <utility>
+
+namespace konductor::kondctl {
+
+namespace {
+
+using nlohmann::json;
+
+// ClaimMachine used lower ids. So its late answers are ignored here.
+constexpr std::uint64_t first_id = std::uint64_t{1} << 32U;
+
+// Returns the time limit of a request. If the server does not answer, there must be time for other attempts within the
+// TTL.
+Duration bounded_request(Duration most, Duration ttl) {
+  const auto least = std::min({most, ttl / 3, Duration{std::chrono::seconds{1}}});
+  return std::clamp<Duration>(ttl / 6, least, most);
+}
+
+// Returns the settings with pauses that leave time for other attempts within the TTL.
+MachineSettings with_short_pauses(MachineSettings settings, Duration ttl) {
+  settings.retry_max = std::clamp<Duration>(ttl / 20, std::chrono::milliseconds{50}, settings.retry_max);
+  settings.retry_first = std::min(settings.retry_first, settings.retry_max);
+  return settings;
+}
+
+}  // namespace
+
+HoldMachine::HoldMachine(HeldClaim held, const MachineSettings& settings, MonoTime now)
+    : held_(std::move(held)),
+      state_(with_short_pauses(settings, held_.grant.ttl), now),
+      renewals_(held_.grant, state_.delay),
+      watch_(settings, now) {
+  state_.last_id += first_id;
+  if (held_.grant.watch != 0) watch_.adopt(held_.grant.watch, now);
+  if (!held_.grant.is_used_up) return;
+  stage_ = Stage::lost;
+  is_over_ = true;
+  watch_.drop();
+  renewals_.slot().clear();
+}
+
+HoldStep HoldMachine::resume(const MachineEvent& event, Now now) {
+  if (stage_ == Stage::finished) return {};
+  state_.begin(now);
+  on_event(event);
+  if (stage_ == Stage::releasing && is_over_) finish({});
+  while (const auto due = deadlines().due(now.mono)) on_due(*due);
+  send_due();
+  state_.step.wake_at =
+      earlier(deadlines().next(), earlier(release_.slot.due(), earlier(renewals_.slot().due(), look_.due())));
+  return std::exchange(state_.step, {});
+}
+
+void HoldMachine::release(MonoTime until, bool succeeded) {
+  if (!held_.kind->holders_report || stage_ != Stage::holding) return begin_release(until, nullptr);
+  if (!succeeded) return begin_release(until, core::work_failed);
+  begin_release(std::max(until, renewals_.lost_at()), core::work_succeeded);
+}
+
+void HoldMachine::give_back(MonoTime until) {
+  // An earlier process of this holder may have worked under the grant.
+  begin_release(until, held_.kind->reports_unused_grants && !held_.grant.adopted ? core::grant_unused : nullptr);
+}
+
+void HoldMachine::begin_release(MonoTime until, const char* outcome) {
+  if (stage_ == Stage::finished) return;
+  if (outcome != nullptr) release_.outcome = outcome;
+  stage_ = Stage::releasing;
+  watch_.drop();
+  renewals_.slot().clear();
+  look_.clear();
+  release_.until = until;
+  release_.slot.plan(release_.outcome.empty() ? Operation::withdraw : Operation::refresh, MonoTime{});
+  release_.problem = renewals_.problem() ? renewals_.problem()->detail : "no answer in time";
+}
+
+// ---- events
+
+void HoldMachine::on_event(const MachineEvent& event) {
+  if (const auto* answered = std::get_if<ResponseReceived>(&event)) return on_response(*answered);
+  if (const auto news = state_.follow(watch_, event)) on_news(*news);
+}
+
+void HoldMachine::on_response(const ResponseReceived& event) {
+  const auto read = [&](Operation op) { return kube::parse_response(event.answer, describe_operation(op)); };
+  if (const auto renewal = renewals_.slot().take(event.id)) return on_renewal(read(Operation::renew), renewal->at);
+  if (look_.take(event.id)) return on_look(read(Operation::refresh));
+  const auto sent = release_.slot.take(event.id);
+  if (!sent) return;
+  if (sent->op == Operation::withdraw) return on_removal(read(Operation::withdraw));
+  on_report(sent->op, read(sent->op));
+}
+
+void HoldMachine::on_renewal(const Result<json>& answer, MonoTime sent) {
+  if (!answer) {
+    const Errc code = answer.error().code;
+    if (code == Errc::not_found) {
+      return lose_deleted("the claim " + kube::to_string(held_.claim) + " is gone: somebody deleted it");
+    }
+    // The claim may have been deleted and created again, with another UID.
+    if (code == Errc::conflict || code == Errc::invalid) look_now();
+    return renewals_.on_failure(answer.error(), state_);
+  }
+  const auto seen = parse_claim_snapshot(*answer, *held_.kind);
+  if (!seen) return renewals_.on_failure(seen.error(), state_);
+  if (!seen->is_granted(held_.grant.uid, held_.grant.token) || seen->claim.metadata.deleting) {
+    renewals_.plan_after(sent, state_.delay);
+    return observe(*seen);
+  }
+  renewals_.on_success(seen->claim, sent, state_);
+}
+
+void HoldMachine::on_look(const Result<json>& answer) {
+  const MonoTime now = state_.now.mono;
+  if (!answer) {
+    if (answer.error().code == Errc::not_found) {
+      return lose_deleted("the claim " + kube::to_string(held_.claim) + " is gone: somebody deleted it");
+    }
+    // Without a watch, renewals show the same, only later.
+    if (!is_retryable(answer.error().code)) return watch_.forbid();
+    return watch_.look_at(now + state_.delay.next(answer.error()));
+  }
+  const auto seen = parse_claim_snapshot(*answer, *held_.kind);
+  if (!seen) return watch_.look_at(now + state_.delay.next());
+  observe(*seen);
+  if (stage_ != Stage::holding) return;
+  state_.watch(watch_, held_.kind->claim_resource(), held_.claim, seen->claim.metadata.resource_version);
+}
+
+/// Takes the claim from the answer to a GET, or to the report. The claim is deleted only after the operator has ended
+/// it, because until then it is the only record of the outcome.
+void HoldMachine::on_report(Operation asked, const Result<json>& answer) {
+  const auto seen = answer ? parse_claim_snapshot(*answer, *held_.kind) : answer.error();
+  if (!seen && (is_retryable(seen.error().code) || seen.error().code == Errc::conflict))
+    return retry_report(seen.error());
+  if (!seen) return on_report_failed(seen.error());
+  const core::Claim& claim = seen->claim;
+  const MonoTime now = state_.now.mono;
+  if (claim.metadata.uid != held_.grant.uid) return on_report_failed({Errc::not_found, "somebody deleted it", 0});
+  if (claim.spec.outcome.empty()) {
+    if (asked == Operation::report) return on_report_failed({Errc::invalid, "the API server dropped spec.outcome", 0});
+    if (!core::holds(claim.status.phase))
+      return on_report_failed({Errc::invalid, "it is " + std::string(to_string(claim.status.phase)), 0});
+    release_.claim = claim;
+    return release_.slot.plan(Operation::report, now);
+  }
+  if (!std::exchange(release_.is_reported, true)) {
+    release_.until = now + state_.settings.patience;
+    state_.delay.reset();
+  }
+  release_.problem = "no operator has answered yet";
+  if (claim.awaits_record()) return release_.slot.plan(Operation::refresh, now + state_.delay.next());
+  release_.outcome.clear();
+  release_.slot.plan(Operation::withdraw, now);
+}
+
+void HoldMachine::retry_report(const Error& error) {
+  release_.problem = error.detail;
+  // This can last for a whole TTL, and a user who kills kondctl meanwhile loses the success.
+  const bool is_at_risk = release_.outcome == core::work_succeeded && !release_.is_reported;
+  if (is_at_risk && error.code != Errc::conflict && !std::exchange(release_.said_delay, true))
+    state_.note(fmt::format("the success is not stored yet; trying again for at most {}: {}",
+                            time_left(state_.now.mono, release_.until), error.detail),
+                Topic::retry);
+  // The outcome is lost with the claim, so it cannot wait for as long as the server asks.
+  release_.slot.plan(Operation::refresh, state_.now.mono + state_.delay.next());
+}
+
+/// A failure need not be recorded: the next holder tries in any case.
+void HoldMachine::on_report_failed(const Error& error) {
+  if (release_.outcome == core::work_succeeded || release_.is_reported) return finish(error.detail);
+  if (release_.outcome == core::grant_unused)
+    state_.note(fmt::format("the claim {} counts as used, although no work has begun: {}", kube::to_string(held_.claim),
+                            error.detail));
+  release_.outcome.clear();
+  release_.slot.plan(Operation::withdraw, state_.now.mono);
+}
+
+void HoldMachine::on_removal(const Result<json>& answer) {
+  if (answer) return finish({});
+  const Error& error = answer.error();
+  if (error.code == Errc::not_found || error.code == Errc::conflict) return finish({});
+  if (!is_retryable(error.code)) return finish(error.detail);
+  release_.problem = error.detail;
+  state_.plan(release_.slot, {Operation::withdraw, error});
+}
+
+void HoldMachine::on_news(const WatchTracker::News& news) {
+  if (!news.object) {
+    return lose_deleted("somebody deleted the claim " + kube::to_string(held_.claim));
+  }
+  const auto seen = parse_claim_snapshot(*news.object, *held_.kind);
+  if (!seen) return;
+  const core::Claim& claim = seen->claim;
+  const bool holds_ours = core::holds(claim.status.phase) && claim.status.token == held_.grant.token;
+  const bool is_ours = claim.metadata.uid == held_.grant.uid;
+  // The watch may be behind the last renewal. If it does not show our grant, a GET finds out whether the grant is gone.
+  if (is_ours && !holds_ours && !core::is_terminal(claim.status.phase)) return look_now();
+  observe(*seen);
+}
+
+void HoldMachine::observe(const ClaimSnapshot& seen) {
+  if (auto loss = loss_shown_by(seen, held_, state_.now.mono, renewals_.lost_at())) lose(std::move(*loss));
+}
+
+// ---- time
+
+Deadlines<HoldMachine::Due> HoldMachine::deadlines() const {
+  Deadlines<Due> all;
+  if (stage_ == Stage::holding) all.add(renewals_.lost_at(), Due::expiry);
+  if (stage_ == Stage::releasing) all.add(release_.until, Due::release_over);
+  return all;
+}
+
+void HoldMachine::on_due(Due due) {
+  if (due == Due::release_over) return finish(release_.problem);
+  const auto& problem = renewal_problem();
+  lose({fmt::format("no renewal was answered within the TTL of {}{}", kube::to_string(held_.grant.ttl),
+                    (problem ? ": " + problem->detail : "")),
+        renewals_.lost_at(), false, false, problem ? problem->cause : ErrorCause{}, problem.has_value()});
+}
+
+// ---- what to send
+
+void HoldMachine::send_due() {
+  const Duration most = state_.settings.request_time;
+  const auto compose = [this](Operation op) { return compose_request(op); };
+  if (stage_ == Stage::releasing) {
+    return state_.send_due(release_.slot, std::min(most, release_.until - state_.now.mono), compose);
+  }
+  if (stage_ != Stage::holding) return;
+  if (!watch_.runs() && watch_.is_allowed() && look_.is_idle()) look_.plan(Operation::refresh, watch_.look_at());
+  state_.send_due_as_holder(renewals_.slot(), bounded_request(most, held_.grant.ttl), compose);
+  state_.send_due(look_, bounded_request(most, held_.grant.ttl), compose);
+}
+
+kube::Request HoldMachine::compose_request(Operation op) {
+  const kube::Resource claims = held_.kind->claim_resource();
+  const std::string& uid = held_.grant.uid;
+  if (op == Operation::withdraw) return kube::delete_object(claims, held_.claim, {uid, {}});
+  if (op == Operation::refresh) return kube::get(claims, held_.claim);
+  if (op == Operation::report) return core::report_outcome(*held_.kind, release_.claim, release_.outcome);
+  return kube::merge_patch(claims, held_.claim, compose_renewal(uid, renewals_.stamp(state_.now.server)));
+}
+
+std::string HoldMachine::describe_operation(Operation op) const {
+  std::string verb = op == Operation::withdraw ? "delete " : op == Operation::refresh ? "get " : "renew ";
+  if (op == Operation::report) verb = "patch ";
+  return verb + to_string(held_.kind->claim_resource()) + " " + kube::to_string(held_.claim);
+}
+
+// ---- the end
+
+void HoldMachine::lose(ClaimLoss loss) {
+  if (stage_ != Stage::holding) return;
+  stage_ = Stage::lost;
+  is_over_ = loss.is_over;
+  watch_.drop();
+  renewals_.slot().clear();
+  look_.clear();
+  state_.step.loss = std::move(loss);
+}
+
+void HoldMachine::lose_deleted(std::string why) {
+  lose({std::move(why), state_.now.mono, true, false, {ErrorReason::claim_deleted}});
+}
+
+void HoldMachine::finish(const std::string& problem) {
+  stage_ = Stage::finished;
+  release_.slot.clear();
+  state_.step.finished = true;
+  if (!problem.empty()) state_.step.problem = what_is_left(problem);
+}
+
+std::string HoldMachine::what_is_left(const std::string& problem) const {
+  const std::string claim = kube::to_string(held_.claim);
+  if (release_.is_reported && release_.outcome.empty()) return {};  // the operator deletes claims that have ended
+  if (release_.is_reported)
+    return fmt::format("the outcome is not recorded yet ({}). Keep the claim {}: the operator records it from there",
+                       problem, claim);
+  if (release_.outcome == core::work_succeeded)
+    return fmt::format(
+        "the command has succeeded, but that could not be written on the claim {} ({}): the next "
+        "holder may run the command again",
+        claim, problem);
+  return fmt::format(
+      "the claim {} could not be released ({}): it ends {}when its TTL is over. To release it now, run `{}`", claim,
+      problem, (held_.of_pod ? "with its Pod or " : ""), release_command(*held_.kind, held_.primitive, held_.claim));
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,60 @@
+#include "kondctl/protocol/hold/renewals.hpp"
+
+#include "kube/values/time.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <fmt/format.h>
+#include <utility>
+
+namespace konductor::kondctl {
+
+std::string time_left(MonoTime now, MonoTime end) {
+  const Duration left = std::max(end - now, Duration{0});
+  return kube::to_string(left - left % std::chrono::milliseconds{100});
+}
+
+Renewals::Renewals(const ClaimOutcome::Grant& grant, RetryDelay& delay) : ttl_(grant.ttl), lost_at_(grant.lost_at) {
+  plan_after(lost_at_ - ttl_, delay);
+}
+
+kube::WallTime Renewals::stamp(kube::WallTime now) {
+  renewed_ = renewal_time(shown_, renewed_, now);
+  return renewed_;
+}
+
+// The next renewal is sent at a random time up to 10 % before the third of the TTL. So clients that began together do
+// not renew together.
+void Renewals::plan_after(MonoTime sent, RetryDelay& delay) {
+  const double early = delay.jitter() * 0.1;
+  slot_.plan(Operation::renew,
+             sent + Duration{static_cast<std::int64_t>(static_cast<double>(ttl_.count()) / 3.0 * (1.0 - early))});
+}
+
+void Renewals::on_success(const core::Claim& claim, MonoTime sent, HoldState& state) {
+  state.delay.reset();
+  if (std::exchange(problem_, std::nullopt)) state.note("the claim is renewed again");
+  shown_ = claim.spec.renew_time;
+  plan_after(sent, state.delay);
+  lost_at_ = std::max(lost_at_, sent + ttl_);
+  state.step.lost_at = lost_at_;
+}
+
+void Renewals::on_failure(const Error& error, HoldState& state) {
+  const MonoTime now = state.now.mono;
+  if (!problem_) {
+    state.note(fmt::format("the claim could not be renewed; trying again for at most {}: {}", time_left(now, lost_at_),
+                           error.detail),
+               Topic::retry);
+  }
+  problem_ = error;
+  const Duration most = std::max<Duration>((lost_at_ - now) / 4, std::chrono::milliseconds{10});
+  Duration pause = std::min(state.delay.next(error), most);
+  // Whatever the server asks for, many attempts must come before the work is told to stop. Their times are random, or
+  // holders that were refused together would collide each time.
+  if (error.retry_after_s > 0)
+    pause = std::min(pause, std::chrono::duration_cast<Duration>(ttl_ * (0.01 + 0.04 * state.delay.jitter())));
+  slot_.plan(Operation::renew, now + pause);
+}
+
+}  // namespace konductor::kondctl

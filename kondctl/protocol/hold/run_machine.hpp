@@ -1,0 +1,147 @@
+#pragma once
+
+#include "kondctl/protocol/hold/stop_machine.hpp"
+#include "kondctl/protocol/hold/work_process.hpp"
+
+#include <optional>
+#include <set>
+#include <string>
+#include <variant>
+#include <vector>
+
+namespace konductor::kondctl {
+
+struct RunSettings {
+  Duration stop_grace = StopSettings{}.stop_grace;    // from SIGTERM to SIGKILL for leftovers
+  Duration leftover_grace = std::chrono::seconds{2};  // until SIGTERM for leftovers
+  bool single_child = false;                          // while the first process lives, only it gets signals
+};
+
+/// The types below are the events for a RunMachine.
+struct CommandNotStarted {
+  int code = 127;  // as in a shell: 126 cannot be executed, 127 not found
+  std::string why;
+};
+/// The command's first process has ended.
+struct CommandEnded {
+  int code = 0;    // its exit code, or 128 plus the signal
+  int signal = 0;  // the signal that ended it; 0: none
+  WorkProcesses leftovers = {};
+};
+struct SignalReceived {
+  int number = 0;
+  WorkProcesses processes = {};   // needed only if the signal is_termination_signal()
+  bool is_from_terminal = false;  // the command's process group has got the signal, and kondctl has not
+};
+struct ProcessesListed {
+  WorkProcesses processes;
+};
+using RunEvent = std::variant<Woken, HoldNotice, CommandNotStarted, CommandEnded, SignalReceived, ProcessesListed>;
+
+[[nodiscard]] bool is_termination_signal(int signal);
+
+/// The types below are the actions of a RunMachine. Its driver carries them out in their order.
+struct StartCommand {};
+struct SignalCommand {
+  int number = 0;
+  bool only_first = false;  // false: the command's whole process group gets the signal
+};
+struct SignalProcess {
+  int pid = 0;  // as for kill(2): a group is negative
+  int number = 0;
+};
+struct SetGuardDeadline {
+  MonoTime kill_at;  // the guard kills the command then, unless it gets another time
+};
+struct ReleaseClaim {
+  WorkEnded end;  // a success: the command exited with 0, and nobody had told it or a reader of its output to end
+  int code = 0;   // the exit code after the release
+};
+/// Exit without a release, or without waiting for its end.
+struct Exit {
+  int code = 0;
+};
+using RunAction = std::variant<SetGuardDeadline, StartCommand, SignalCommand, SignalProcess, ReleaseClaim, Exit>;
+
+struct RunStep {
+  std::vector<RunAction> actions;
+  std::vector<std::string> errors;  // what was stopped or could not be stopped, and why
+  std::vector<std::string> notes;
+  bool lists_processes = false;  // the driver replies with ProcessesListed
+  std::optional<MonoTime> wake_at;
+};
+
+/// Turns the notices of a Tenure, and the user's signals, into the start of a command and signals for its processes.
+/// The claims are released when the last process has ended.
+///
+/// The processes that outlive the first one are leftovers. A leftover is awaited if it reads output of the work, if it
+/// has got a signal that asks it to end, or if its parent is awaited. The others are strays, and are stopped.
+class RunMachine {
+ public:
+  explicit RunMachine(RunSettings settings = {}) : settings_(settings) {}
+
+  [[nodiscard]] RunStep resume(const RunEvent& event, MonoTime now);
+
+ private:
+  enum class Stage {
+    waiting,
+    running,
+    stopping,  // a notice has told the work to end; the exit code is ExitCode::lost, even after a renewal
+    releasing
+  };
+  struct FirstEnd {
+    int code;
+    MonoTime time;
+  };
+
+  void on(const Woken&) {}
+  void on(const HoldNotice& notice);
+  void on(const CommandNotStarted& event);
+  void on(const CommandEnded& event);
+  void on(const SignalReceived& event);
+  void on(const ProcessesListed& event);
+  void pass_to_command(const SignalReceived& event);
+  void pass_to_leftovers(const SignalReceived& event);
+  void remember_signal(const WorkProcess& process, int number);
+  [[nodiscard]] WorkProcesses await_leftovers(const WorkProcesses& leftovers);
+  void stop_strays(const WorkProcesses& strays);
+  void kill_all(const WorkProcesses& processes);
+  void send(const WorkProcesses& processes, int number, std::string_view announcement);
+  void report_killed(const WorkProcesses& processes);
+  void report_denied(const WorkProcesses& processes);
+  void finish(bool may_be_killed_by_guard);
+  void release(WorkEnded end, int code);
+  [[nodiscard]] bool is_working() const { return stage_ == Stage::running || stage_ == Stage::stopping; }
+
+  RunSettings settings_;
+  RunStep step_;
+  MonoTime now_;
+  Stage stage_ = Stage::waiting;
+  int exit_code_ = 0;
+
+  MonoTime claims_end_at_;
+  MonoTime guard_at_;
+  std::optional<MonoTime> kill_at_;    // when to kill all of a work that was told to end
+  std::optional<MonoTime> killed_at_;  // when that was done
+  bool told_to_end_ = false;           // the command or a reader of its output got a signal that asks it to end
+  bool has_sigterm_ = false;           // the first process got SIGTERM
+  bool is_group_stopping_ = false;     // the command's process group got SIGTERM because of the claim
+  int interrupts_ = 0;
+  MonoTime interrupted_at_;
+
+  std::optional<FirstEnd> first_end_;
+  WorkProcesses leftovers_;  // as last listed
+  std::optional<MonoTime> list_at_;
+  std::optional<MonoTime> terminate_strays_at_;  // absent while there are none
+  std::optional<MonoTime> kill_strays_at_;       // absent until they have got SIGTERM
+  bool has_noted_wait_ = false;
+
+  // Sets of pids. No process leaves them: a list can miss a process at the moment when its parent ends.
+  std::set<int> readers_;     // they have read output of the work, and may still be writing their result
+  std::set<int> signalled_;   // they got a SIGTERM or SIGINT that kondctl has passed on
+  std::set<int> terminated_;  // they got SIGTERM as strays
+  std::set<int> killed_;
+  std::set<int> denied_;  // the user knows that kondctl may not signal them
+};
+
+}  // namespace konductor::kondctl

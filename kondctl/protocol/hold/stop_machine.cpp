@@ -1,0 +1,75 @@
+#include "kondctl/protocol/hold/stop_machine.hpp"
+
+#include "kondctl/protocol/hold/renewals.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace konductor::kondctl {
+
+StopTimes stop_times(MonoTime lost_at, Duration ttl, Duration stop_grace) noexcept {
+  const auto margin = std::clamp<Duration>(ttl / 20, std::chrono::milliseconds{20}, std::chrono::seconds{1});
+  const Duration grace = std::min(stop_grace, ttl / 3);  // renewals need the rest of the TTL
+  return {.terminate = lost_at - margin - grace, .kill = lost_at - margin, .guard = lost_at - margin / 2};
+}
+
+StopMachine::StopMachine(StopSettings settings, CombinedExpiry term)
+    : settings_(settings), ttl_(term.ttl), last_{State::granted, times_before(term.lost_at), term.lost_at} {
+  step_.notices.push_back(last_);
+}
+
+StopStep StopMachine::resume(const StopEvent& event, MonoTime now) {
+  if (has_ended_) return {};
+  now_ = now;
+  // Work that reads the clock has stopped already, so an event that kondctl sees late must not take that back.
+  if (!settings_.recovers) check_clock();
+  std::visit([this](const auto& one) { on(one); }, event);
+  if (!has_ended_) {
+    check_clock();
+    if (last_.state == State::lost && now >= last_.times.kill) announce(State::overdue, last_.message);
+    if (last_.state != State::overdue) step_.wake_at = last_.allows_work() ? last_.times.terminate : last_.times.kill;
+  }
+  return std::exchange(step_, {});
+}
+
+void StopMachine::on(const ClaimRenewed& event) {
+  if (!is_renewable() || event.lost_at <= last_.ends_at || now_ >= last_.times.kill) return;
+  last_.ends_at = event.lost_at;
+  last_.times = times_before(event.lost_at);
+  if (now_ < last_.times.terminate) announce(State::renewed, {});
+}
+
+void StopMachine::on(const ClaimLoss& loss) {
+  const MonoTime end = std::min(loss.stop_by, last_.ends_at);
+  const MonoTime kill = std::min(times_before(end).kill, now_ + settings_.stop_grace);
+  if (last_.state == State::overdue || (!is_renewable() && kill >= last_.times.kill)) return;
+  last_.ends_at = end;
+  last_.times = {now_, kill, kill + (last_.times.guard - last_.times.kill)};
+  announce(loss.is_planned && is_renewable() ? State::revoking : State::lost,
+           loss.is_planned ? loss.why : "the claim is lost: " + loss.why);
+}
+
+void StopMachine::on(const WorkEnded& event) {
+  constexpr Duration timeout_after_loss = std::chrono::seconds{2};  // the API server is probably away
+  const bool holds = last_.allows_work();
+  has_ended_ = true;
+  step_.release = {now_ + (holds ? release_timeout : timeout_after_loss), {holds && event.succeeded, event.has_begun}};
+}
+
+void StopMachine::check_clock() {
+  if (last_.allows_work() && now_ >= last_.times.terminate) {
+    const std::string end = now_ < last_.ends_at ? "expires in " + time_left(now_, last_.ends_at) : "may have expired";
+    announce(settings_.recovers ? State::expiring : State::lost, "the claim could not be renewed, and " + end);
+  }
+  if (now_ < last_.times.kill) return;
+  if (last_.state == State::expiring) on(ClaimLoss{"no renewal was answered in time", now_});
+  if (last_.state == State::revoking) announce(State::lost, last_.message);
+}
+
+void StopMachine::announce(State state, std::string message) {
+  last_.state = state;
+  last_.message = std::move(message);
+  step_.notices.push_back(last_);
+}
+
+}  // namespace konductor::kondctl

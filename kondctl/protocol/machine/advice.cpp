@@ -1,0 +1,51 @@
+#include "kondctl/protocol/machine/advice.hpp"
+
+#include "core/model/apply_manifests.hpp"
+#include "kube/values/api_messages.hpp"
+
+namespace konductor::kondctl {
+
+std::string message_with_advice(const Error& error) {
+  std::string text = error.detail.empty() ? std::string(to_string(error.code)) : error.detail;
+  if (error.code == Errc::not_installed) {
+    text += std::string(": to install the CRDs of Konductor run ") + core::apply_manifests;
+  }
+  if (kube::has_unknown_field(error)) {
+    text += std::string(": the installed CRDs are older than the plugins of this kondctl; to update them run ") +
+            core::apply_manifests;
+  }
+  return text;
+}
+
+std::string message_with_advice(const Error& error, const core::KindDeclaration& kind, const std::string& ns) {
+  const std::string claims = to_string(kind.claim_resource());
+  std::string text = message_with_advice(error);
+  if (kube::exceeds_object_quota(error, claims)) {
+    text +=
+        "; claims that have ended count against the quota for ten minutes: wait, delete some of them (`kubectl get " +
+        claims + " -n " + ns + "` shows their phase), or have the quota raised";
+  }
+  return text;
+}
+
+bool lacks_lifetime(const Error& error) {
+  return kube::has_unknown_field(error, "spec.lifetime");
+}
+
+std::string release_command(const core::KindDeclaration& kind, const kube::NamespacedName& primitive,
+                            const kube::NamespacedName& claim) {
+  for (const core::CommandDeclaration& command : kind.commands) {
+    if (command.action != core::Action::release) continue;
+    std::string text = "kondctl ";
+    text.append(kind.display_name()).append(" ").append(command.verb).append(" ");
+    text.append(primitive.ns == claim.ns ? primitive.name : kube::to_string(primitive));
+    return text.append(" -n ").append(claim.ns).append(" --claim ").append(claim.name);
+  }
+  return "kubectl delete " + to_string(kind.claim_resource()) + " -n " + claim.ns + " " + claim.name;
+}
+
+std::string exceeding_advice(const core::KindDeclaration& kind) {
+  return "ask for less, or have the " + kind.facts.limit_word + " raised first";
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,58 @@
+#include "kondctl/protocol/machine/fair_queue.hpp"
+
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+std::string flow_name(const FlowKey& turn) {
+  return turn.command + ' ' + turn.object;
+}
+
+FairQueue::Task take_first_task(std::deque<FairQueue::Task>& tasks) {
+  FairQueue::Task first = std::move(tasks.front());
+  tasks.pop_front();
+  return first;
+}
+
+}  // namespace
+
+void FairQueue::push_request(const FlowKey& turn, bool is_urgent, Task send) {
+  Flow& flow = flows_[flow_name(turn)];
+  (is_urgent ? flow.urgent : flow.others).push_back(std::move(send));
+}
+
+void FairQueue::push_call(const FlowKey& turn, Task begin) {
+  calls_[turn.command][flow_name(turn)][turn.key].push_back(std::move(begin));
+}
+
+FairQueue::Task FairQueue::pop() {
+  if (left_in_round_ == 0) {
+    left_in_round_ = flows_.size();
+    if (Task begin = pop_call(flows_); begin || flows_.empty()) return begin;
+  }
+  --left_in_round_;
+  Flow& flow = flows_.front();
+  Task send = take_first_task(flow.urgent.empty() ? flow.others : flow.urgent);
+  flows_.rotate();
+  return send;
+}
+
+FairQueue::Task FairQueue::pop_call(const RoundRobin<Flow>& skipped) {
+  Task begin;
+  for (std::size_t commands_left = calls_.size(); commands_left > 0 && !begin; --commands_left) {
+    auto& flows = calls_.front();
+    for (std::size_t flows_left = flows.size(); flows_left > 0 && !begin; --flows_left) {
+      if (!skipped.contains(flows.front_name())) {
+        auto& keys = flows.front();
+        begin = take_first_task(keys.front());
+        keys.rotate();
+      }
+      flows.rotate();
+    }
+    calls_.rotate();
+  }
+  return begin;
+}
+
+}  // namespace konductor::kondctl

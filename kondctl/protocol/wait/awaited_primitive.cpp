@@ -1,0 +1,20 @@
+#include "kondctl/protocol/wait/awaited_primitive.hpp"
+
+#include <utility>
+
+namespace konductor::kondctl {
+
+Result<void> AwaitedPrimitive::see(std::shared_ptr<const nlohmann::json> object, const WaitRequest& request) {
+  auto meta = kube::parse_meta(*object);
+  if (!meta) return meta.error();
+  object_ = std::move(object);
+  meta_ = std::move(*meta);
+  verdict_ = wait_verdict(*object_, request.kind->wait, request.round);
+  // This object is being deleted, and kondctl has not waited for it. It waits for the next one with this name, which
+  // has not failed.
+  const bool is_skipped = meta_.deleting && !is_bound();
+  if (is_skipped && has_failed()) verdict_.kind = core::WaitVerdict::Kind::waiting;
+  return {};
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,46 @@
+#pragma once
+
+#include "core/model/wait_verdict.hpp"
+#include "kondctl/protocol/wait/wait_machine.hpp"
+#include "kube/values/error.hpp"
+#include "kube/values/object_meta.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <memory>
+#include <string>
+
+namespace konductor::kondctl {
+
+/// The primitive that a WaitMachine waits for, as the API server showed it last.
+class AwaitedPrimitive {
+ public:
+  /// Takes a new state. Fails if it is no object of the API.
+  [[nodiscard]] Result<void> see(std::shared_ptr<const nlohmann::json> object, const WaitRequest& request);
+  /// Call this if the primitive does not exist.
+  void forget() { object_.reset(); }
+
+  [[nodiscard]] bool exists() const { return object_ != nullptr; }
+  [[nodiscard]] bool is_served() const { return exists() && verdict_.kind == core::WaitVerdict::Kind::served; }
+  [[nodiscard]] bool has_failed() const { return exists() && verdict_.kind == core::WaitVerdict::Kind::failed; }
+  // Call the functions below only while exists() is true.
+  [[nodiscard]] const nlohmann::json& object() const { return *object_; }
+  [[nodiscard]] const kube::ObjectMeta& meta() const { return meta_; }
+  [[nodiscard]] const core::WaitVerdict& verdict() const { return verdict_; }
+
+  /// From now on only this object counts, and no later one with its name. Call this when kondctl waits for it or joins
+  /// it.
+  void bind() { uid_ = meta_.uid; }
+  void unbind() { uid_.clear(); }
+  [[nodiscard]] bool is_bound() const { return !uid_.empty(); }
+  /// Returns whether the last state is that of another object than the one that counts.
+  [[nodiscard]] bool is_replaced() const { return is_bound() && exists() && meta_.uid != uid_; }
+
+ private:
+  std::shared_ptr<const nlohmann::json> object_;
+  kube::ObjectMeta meta_;
+  core::WaitVerdict verdict_;
+  std::string uid_;  // of the object that counts; empty: any
+};
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,70 @@
+#pragma once
+
+#include "core/model/kind.hpp"
+#include "core/model/wait_verdict.hpp"
+#include "core/observe/observed_view.hpp"
+#include "kondctl/protocol/machine/driver_interface.hpp"
+#include "kondctl/protocol/machine/progress.hpp"
+#include "kondctl/protocol/wait/wait_machine.hpp"
+#include "kube/client/view_event.hpp"
+#include "kube/values/api_messages.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <variant>
+#include <vector>
+
+namespace konductor::kondctl {
+
+/// An event from the watch of one of watch_targets().
+struct ObjectObserved {
+  core::WatchTarget target;
+  kube::ViewEvent event;
+};
+/// The types that the API server serves, or why they are not known. The machine needs them while seeks_types().
+struct TypesListed {
+  Result<core::ObservedView::Types> types;
+};
+using EvaluationEvent = std::variant<Woken, ObjectObserved, TypesListed, Signalled>;
+
+struct EvaluationStep {
+  std::optional<WaitOutcome> finish;  // set once, when the machine has ended
+  std::optional<MonoTime> wake_at;    // send Woken at this time, unless another event comes first
+  std::vector<Note> notes;
+};
+
+/// Waits until a primitive reaches a phase, although it exists in no cluster. The user gives its spec, and this machine
+/// runs the kind's decision whenever something changes that the decision looks at. It keeps the state and status that
+/// the operator would store.
+class EvaluationMachine {
+ public:
+  /// `kind` must outlive the machine. `kinds` say whether their own primitives are available.
+  EvaluationMachine(const core::KindDeclaration& kind, const std::string& ns, const nlohmann::json& spec,
+                    const MachineSettings& settings, Now started, std::span<const core::KindDeclaration> kinds = {});
+  ~EvaluationMachine();
+  EvaluationMachine(EvaluationMachine&&) noexcept;
+  EvaluationMachine& operator=(EvaluationMachine&&) noexcept;
+
+  [[nodiscard]] EvaluationStep resume(const EvaluationEvent& event, Now now);
+  /// Returns what the driver has to watch, as of the last resume().
+  [[nodiscard]] const std::set<core::WatchTarget>& watch_targets() const;
+  [[nodiscard]] bool seeks_types() const;
+  /// Returns the namespaces in which it has seen no object, and of which it could not learn whether they exist.
+  [[nodiscard]] std::vector<std::string> unchecked_namespaces() const;
+  /// Returns the status that the operator would write.
+  [[nodiscard]] const nlohmann::json& status() const;
+  /// Returns the rights that the API server missed, for each watch that it refuses now.
+  [[nodiscard]] const std::map<core::WatchTarget, kube::MissingPermission>& missing_permissions() const;
+
+ private:
+  class Impl;
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace konductor::kondctl

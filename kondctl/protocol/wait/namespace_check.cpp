@@ -1,0 +1,65 @@
+#include "kondctl/protocol/wait/namespace_check.hpp"
+
+#include <fmt/format.h>
+
+namespace konductor::kondctl {
+namespace {
+
+/// Has the edition 0, which no watch of an ObservedView has.
+core::WatchTarget watch_of_namespace(const std::string& ns) {
+  return {{"", "v1", "namespaces"}, {}, ns, {}};
+}
+
+}  // namespace
+
+bool NamespaceCheck::on_event(const core::WatchTarget& target, const kube::ViewEvent& event) {
+  using Kind = kube::ViewEvent::Kind;
+  const bool is_own = target == watch_of_namespace(target.object_name);
+  const std::string& ns = is_own ? target.object_name : target.ns;
+  if (ns.empty()) return false;
+  if (event.kind == Kind::apply) {
+    namespaces_[ns] = State::exists;
+  } else if (!is_own && event.kind == Kind::synced) {
+    namespaces_.try_emplace(ns, State::empty);
+  } else if (const auto known = namespaces_.find(ns); is_own && known != namespaces_.end()) {
+    if (known->second == State::asked && event.kind == Kind::synced) known->second = State::missing;
+    if (known->second == State::asked && event.kind == Kind::failed) known->second = State::unchecked;
+  }
+  return is_own;
+}
+
+void NamespaceCheck::look_up() {
+  for (auto& [ns, state] : namespaces_)
+    if (state == State::empty) state = State::asked;
+}
+
+void NamespaceCheck::give_up() {
+  for (auto& [ns, state] : namespaces_)
+    if (state == State::asked) state = State::unchecked;
+}
+
+std::set<core::WatchTarget> NamespaceCheck::targets() const {
+  std::set<core::WatchTarget> all;
+  for (const auto& [ns, state] : namespaces_)
+    if (state == State::asked) all.insert(watch_of_namespace(ns));
+  return all;
+}
+
+std::vector<std::string> NamespaceCheck::take_missing() {
+  std::vector<std::string> messages;
+  for (auto& [ns, state] : namespaces_) {
+    if (state != State::missing) continue;
+    state = State::reported;
+    messages.push_back(fmt::format("warning: namespace {} does not exist, so it has no objects: check its name", ns));
+  }
+  return messages;
+}
+
+std::vector<std::string> NamespaceCheck::unchecked() const {
+  std::vector<std::string> names;
+  for (const auto& [ns, state] : namespaces_)
+    if (state == State::unchecked) names.push_back(ns);
+  return names;
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,35 @@
+#include "kondctl/protocol/wait/primitive_watch.hpp"
+
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace konductor::kondctl {
+
+kube::Request PrimitiveWatch::look(const WaitRequest& request) const {
+  const kube::Resource primitives = request.kind->primitive_resource();
+  if (by_get_) return kube::get(primitives, request.primitive);
+  kube::ListOptions options;
+  options.field_selector = "metadata.name=" + request.primitive.name;
+  return kube::list(primitives, request.primitive.ns, options);
+}
+
+std::string PrimitiveWatch::describe_operation(const WaitRequest& request) const {
+  return (by_get_ ? "get " : "list ") + to_string(request.kind->primitive_resource()) + " " +
+         kube::to_string(request.primitive);
+}
+
+const nlohmann::json* PrimitiveWatch::take(const nlohmann::json& answer) {
+  if (by_get_) return &answer;
+  version_ = kube::text_at(answer, "metadata.resourceVersion");
+  const nlohmann::json* items = kube::find_path(answer, "items");
+  const bool exists = items != nullptr && items->is_array() && !items->empty();
+  return exists ? &items->front() : nullptr;
+}
+
+void PrimitiveWatch::forbid_list() {
+  by_get_ = true;
+  turn_.forbid();
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,80 @@
+#include "kondctl/protocol/wait/wait_messages.hpp"
+
+#include "core/model/participant.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <fmt/format.h>
+
+namespace konductor::kondctl {
+
+std::string subject_of(const WaitRequest& request) {
+  return request.kind->names.singular + " " + kube::to_string(request.primitive);
+}
+
+std::string while_waiting(const WaitRequest& request) {
+  if (!request.wait) return "while joining " + subject_of(request);
+  return (request.round ? "while waiting for round " + std::to_string(*request.round) + " of " : "while waiting for ") +
+         subject_of(request);
+}
+
+WhyWaiting why_waiting(const WaitRequest& request, const nlohmann::json& primitive, const core::WaitVerdict& verdict) {
+  const std::string not_ready = why_not_ready(primitive);
+  if (!not_ready.empty() && !has_stale_phase(primitive, request.kind->wait))
+    return {not_ready, subject_of(request) + " is not ready: " + not_ready + "; waiting"};
+  if (verdict.message.empty()) return {};
+  return {"waiting", "waiting for " + subject_of(request) + ": " + verdict.message};
+}
+
+std::string why_not_round(const WaitRequest& request, const nlohmann::json& primitive) {
+  const core::WaitDeclaration& wait = request.kind->wait;
+  const bool rounds = has_rounds(primitive, wait);
+  if (rounds == request.round.has_value()) return {};
+  if (rounds) {
+    return fmt::format("{} has rounds (its spec.{} is true): name the round, such as {} 1 for the first",
+                       subject_of(request), wait.rounds_field, request.round_flag);
+  }
+  return subject_of(request) + " has no rounds" +
+         (wait.rounds_field.empty() ? "" : " (its spec." + wait.rounds_field + " is not true)") + ": leave out " +
+         request.round_flag;
+}
+
+std::string why_failed(const WaitRequest& request, const core::WaitVerdict& verdict) {
+  return subject_of(request) + " is " + request.kind->wait.failed_phase +
+         (verdict.message.empty() ? "" : ": " + verdict.message) +
+         (request.kind->mode == core::Mode::observed ? "; it stays so until its spec is changed"
+                                                     : "; this is final: create a new one to try again");
+}
+
+std::vector<std::string> doubts_about(const WaitRequest& request, const nlohmann::json& primitive) {
+  std::vector<std::string> doubts;
+  for (const char* type : {"Outdated", "Guessed"}) {
+    const auto* condition = kube::condition_of(primitive, type);
+    if (condition != nullptr && kube::text_at(*condition, "status") == "True")
+      doubts.push_back(fmt::format("warning: {}: {}", subject_of(request), kube::text_at(*condition, "message")));
+  }
+  return doubts;
+}
+
+std::string warning_about(const WaitRequest& request, const core::Claim& claim) {
+  // Once the primitive is open, it does not matter whether a retry would count again.
+  if (claim.spec.is_late && claim.status.participant_reason != core::surplus) return {};
+  const std::string warning = core::participant_warning(claim);
+  return warning.empty() ? warning : fmt::format("warning: {}: {}", subject_of(request), warning);
+}
+
+std::string why_refused(const WaitRequest& request, const ClaimSnapshot& view) {
+  return subject_of(request) + " refused the claim " + view.claim.metadata.name.name + view.because();
+}
+
+std::string what_stays(const WaitRequest& request, bool joined, bool perhaps) {
+  if (!request.join) return {};
+  const std::string claim = kube::to_string(request.join->claim);
+  if (joined && request.wait) return "; the claim " + claim + " stays, and still counts";
+  if (joined) return "; the claim " + claim + " stays, and is counted if its Pod is still there then";
+  if (perhaps) return fmt::format("; kondctl does not know whether the claim {} was created", claim);
+  return "; nothing has joined";
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,195 @@
+#include "core/manifests/yaml_printer.hpp"
+#include "kondctl/commands/command_tree.hpp"
+#include "kondctl/protocol/acquire/claim_messages.hpp"
+#include "kondctl/protocol/create/claim_name.hpp"
+#include "kondctl/protocol/create/claim_owner.hpp"
+#include "kondctl/protocol/create/enclosing.hpp"
+#include "kondctl/protocol/machine/advice.hpp"
+#include "kondctl/tables/claim_order.hpp"
+#include "kondctl/verbs/actions.hpp"
+#include "kube/os/clock.hpp"
+#include "kube/os/environment.hpp"
+#include "kube/values/text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <fmt/format.h>
+#include <functional>
+#include <random>
+#include <utility>
+
+namespace konductor::kondctl {
+
+ExitCode report(Console& console, const Error& error) {
+  console.error(message_with_advice(error), error.cause);
+  return exit_code_for(error);
+}
+
+MachineSettings dialogue_settings(const Session& session) {
+  MachineSettings settings;
+  if (session.invocation.claim.timeout) settings.deadline = session.started + *session.invocation.claim.timeout;
+  settings.seed = std::random_device{}();
+  if (!session.exec_plugin().empty()) settings.server_description += " or the exec plugin " + session.exec_plugin();
+  if (session.invocation.global.words_on_terminal) {
+    settings.progress_every = std::chrono::seconds{1};
+    settings.progress_again = false;
+  }
+  return settings;
+}
+
+ClaimSettings claim_settings(Session& session, const Invocation& invocation) {
+  ClaimSettings settings;
+  static_cast<MachineSettings&>(settings) = dialogue_settings(session);
+  settings.delete_orphans = std::bind_front(&OrphanSweeper::sweep, &session.orphans());
+  const GlobalOptions& options = session.invocation.global;
+  if (!options.words_on_terminal || options.quiet) return settings;
+  settings.describe_position = [&session, &invocation](const nlohmann::json& primitive, const nlohmann::json& claims,
+                                                       const std::string& uid) {
+    return place_in_line(claims, *invocation.kind, primitive, uid, session.client->server_now());
+  };
+  return settings;
+}
+
+Result<ClaimPlace> place_claim(const Session& session, const Invocation& invocation) {
+  auto identity = session.identity();
+  if (!identity) return identity.error();
+  const auto ns = session.claim_ns(*identity);
+  if (!ns) return ns.error();
+  ClaimPlace place;
+  place.primitive = {invocation.name_ns.empty() ? session.ns() : invocation.name_ns, invocation.name};
+  place.claim = {*ns, invocation.claim.claim};
+  place.identity = std::move(*identity);
+  if (place.claim.name.empty()) {
+    // A consumed grant is for one process, and so is one for a parent. So each gets a claim of its own, also in one
+    // Pod.
+    const ClaimOptions& asked = invocation.claim;
+    const bool has_own_claim = asked.holding.stdio && asked.slot.empty() && (!asked.holder || asked.holding.is_served);
+    if (invocation.kind->consumes() || has_own_claim) {
+      std::random_device random;
+      place.identity.slot += "/" + random_slot(std::uint64_t{random()} << 32U | random());
+    }
+    name_own_claim(place, claim_name({place.identity.key, place.primitive, place.identity.slot, asked.identity}));
+    if (has_own_claim) place.reserved_name.clear();  // nobody can guess the name, so no request need look for it
+    if (has_own_claim && place.identity.pod && !invocation.kind->consumes())
+      place.mark = session.orphans().mark_of_parent();
+  }
+  return place;
+}
+
+void name_own_claim(ClaimPlace& place, const std::string& name) {
+  place.claim.name = name;
+  place.own_only = true;
+  if (place.identity.pod) place.reserved_name = reserved_claim_name(name, place.identity.pod->uid);
+}
+
+Result<ClaimPlace> place_known_claim(const Session& session) {
+  auto place = place_claim(session, session.invocation);
+  if (!place || !session.invocation.claim.claim.empty() || place->identity.lasting) return place;
+  return Error{Errc::bad_config,
+               "outside of a Pod, name the claim: use --claim CLAIM as `acquire` printed it, or --holder TEXT as it "
+               "was given to `acquire`",
+               0};
+}
+
+Result<ClaimSearch::Found> find_claim(Session& session, ClaimPlace& place, kube::MonoTime until) {
+  ClaimSearch search(wish_for(session.invocation, place));
+  while (const auto ask = search.next()) {
+    search.on_response(
+        session.ask(compose_read_request(*ask, search.request()), describe_operation(*ask, search.request()), until));
+  }
+  place.user = search.request().user;
+  return search.found();
+}
+
+Result<void> check_meant(const Session& session, const ClaimPlace& place, const nlohmann::json& object,
+                         const ClaimSnapshot& view) {
+  const std::string claim = "the claim " + kube::to_string(place.claim);
+  if (view.claim.spec.primitive != place.primitive) {
+    return Error{Errc::bad_config,
+                 fmt::format("{} is for {} {}, not for {}", claim, session.invocation.kind->names.singular,
+                             kube::to_string(view.claim.spec.primitive), kube::to_string(place.primitive)),
+                 0};
+  }
+  if (session.invocation.kind->mode == core::Mode::granted) {
+    if (const auto field = difference_of_joining(object, wish_for(session.invocation, place)); !field.empty())
+      return Error{Errc::bad_config, claim + " has another " + field + " than the flags say; check the flags", 0};
+  }
+  if (!session.invocation.claim.claim.empty()) return {};
+  const std::string other = other_container(object, place.identity.container);
+  if (other.empty()) return {};
+  return Error{
+      Errc::bad_config,
+      claim + " belongs to the container " + other + " of this Pod; if you mean it, use --claim " + place.claim.name,
+      0};
+}
+
+// --timeout has an exit code of its own.
+ExitCode give_up(Session& session, const Error& error, kube::MonoTime until) {
+  const bool timed_out = session.invocation.claim.timeout && is_retryable(error.code) && kube::mono_now() >= until;
+  const ExitCode code = report(session.console, error);
+  return timed_out ? ExitCode::timed_out : code;
+}
+
+ClaimRequest wish_for(const Invocation& invocation, const ClaimPlace& place) {
+  ClaimRequest request;
+  request.kind = invocation.kind;
+  request.primitive = place.primitive;
+  request.claim = place.claim;
+  request.pod = place.identity.pod;
+  request.container = place.identity.container;
+  request.host = place.identity.host;
+  request.is_exclusive = invocation.action != core::Action::acquire;
+  request.own_only = place.own_only;
+  request.reserved_name = place.reserved_name;
+  request.user = place.user;
+  request.mark = place.mark;
+  request.holder = place.identity.holder;
+  request.ttl = invocation.claim.ttl;
+  // `run` and `hold` end their work if they cannot renew. So the next holder need not wait for the end of the Pod.
+  const bool renews = invocation.action != core::Action::acquire && invocation.kind->offers_lifetime();
+  request.lifetime = renews ? core::ClaimLifetime::ttl : invocation.claim.lifetime;
+  request.priority = invocation.claim.priority;
+  if (request.kind->orders_work) request.work_created = invocation.claim.work_created;
+  request.wait = invocation.claim.wait;
+  request.starts_work = invocation.command == nullptr || !asks_for_no_units(*invocation.kind, *invocation.command);
+  request.counts_once = !request.starts_work && spent_units_flag(*invocation.kind, *invocation.command) != nullptr;
+  request.keeps_denied_claim =
+      !invocation.claim.holding.stdio;  // a program may try in a loop, each time with a new claim
+  request.may_truncate = invocation.claim.retry_after.has_value();
+  request.fields = invocation.fields;
+  request.enclosing = parse_enclosing(kube::system_environment().variable(enclosing_variable).value_or(""));
+  request.callers = parse_enclosing(kube::system_environment().variable(callers_variable).value_or(""));
+  return request;
+}
+
+void print_claim(Session& session, const kube::NamespacedName& claim, const nlohmann::json& facts,
+                 const std::string& sentence) {
+  const Format format = session.invocation.global.output;
+  switch (format) {
+    case Format::json:
+    case Format::yaml: {
+      nlohmann::json all = facts;
+      if (claim.ns != facts.value("namespace", "")) all["claimNamespace"] = claim.ns;
+      return session.console.print(to_text(all, format));
+    }
+    case Format::name:
+      return session.console.print(
+          resource_line(session.invocation.kind->claim.singular, session.invocation.kind->group, claim.name));
+    case Format::table:
+    case Format::wide: break;
+  }
+  session.console.print(sentence);
+}
+
+std::string resource_line(const std::string& singular, const std::string& group, const std::string& name) {
+  return singular + "." + group + "/" + kube::visible(name) + "\n";
+}
+
+std::string to_text(const nlohmann::json& value, Format format) {
+  if (format == Format::yaml) return core::to_yaml(value);
+  return kube::visible_json(value.dump(2, ' ', false, nlohmann::json::error_handler_t::replace)) + "\n";
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,52 @@
+#include "kondctl/verbs/claim_verbs.hpp"
+
+#include "kondctl/commands/with_flag.hpp"
+#include "kondctl/commands/work_created.hpp"
+#include "kondctl/holding/command_call.hpp"
+#include "kondctl/holding/parent.hpp"
+#include "kondctl/verbs/actions.hpp"
+#include "kondctl/why/deadlock_search.hpp"
+
+#include <csignal>
+#include <optional>
+#include <utility>
+
+namespace konductor::kondctl {
+
+Result<ClaimPlan> plan_claims(Session& session) {
+  const HoldingOptions& holding = session.invocation.claim.holding;
+  if (const auto ok = check_parent(holding); !ok) return ok.error();
+  const auto order = in_acquisition_order(session.invocation, session.ns());
+  if (!order) return order.error();
+  if (const auto ok = check_work_created(*order, session.client->server_now()); !ok) return ok.error();
+  ClaimPlan plan{{}, {.recovers = !holding.stdio}, session.ready()};
+  if (holding.stop_grace) plan.stop.stop_grace = *holding.stop_grace;
+  for (const Invocation* one : *order) {
+    const auto place = place_claim(session, *one);
+    if (!place) return place.error();
+    plan.needs.push_back({wish_for(*one, *place), claim_settings(session, *one), !one->claim.identity.empty()});
+  }
+  return plan;
+}
+
+ExitCode get_claims(Session& session, std::span<const core::KindDeclaration> kinds) {
+  auto plan = plan_claims(session);
+  if (!plan) return report(session.console, plan.error());
+  const auto run = [&session, kinds, is_nested = plan->is_nested()](ClaimCall& call) {
+    std::signal(SIGPIPE, SIG_IGN);  // the claims must be released even if nobody reads our output
+    std::optional<DeadlockSearch> search;
+    if (is_nested) search.emplace(session, kinds).add(session.console, [&call] { return call.awaited(); });
+    return run_alone(call);
+  };
+  if (session.invocation.action == core::Action::acquire) return acquire(session, std::move(*plan), run);
+  session.console.never_wait();
+  if (session.invocation.action == core::Action::hold) return hold(session, std::move(*plan), run);
+  auto guard = GroupGuard::start();
+  if (!guard) return report(session.console, guard.error());
+  CommandCall command(session, std::move(*plan), std::move(*guard));
+  const ExitCode code = run(command);
+  command.pass_on_interrupt();
+  return code;
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,133 @@
+#include "kondctl/tables/primitive_tables.hpp"
+#include "kondctl/verbs/actions.hpp"
+#include "kondctl/verbs/resource_watcher.hpp"
+#include "kondctl/verbs/watch.hpp"
+#include "kube/client/store.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace konductor::kondctl {
+
+namespace {
+
+using kube::text_at;
+using kube::ViewEvent;
+using nlohmann::json;
+
+std::string key_of(const json& object) {
+  return text_at(object, "metadata.namespace") + "/" + text_at(object, "metadata.name");
+}
+
+/// The objects of one kind, and which of them have been printed.
+class FollowedKind {
+ public:
+  /// `last` is the kind whose rows were printed last. All FollowedKinds share it.
+  FollowedKind(Session& session, const core::KindDeclaration& kind, bool with_kind, const core::KindDeclaration*& last)
+      : session_(session),
+        kind_(kind),
+        last_(last),
+        table_(kind, {session.invocation.global.output == Format::wide, session.invocation.all_namespaces, with_kind,
+                      session.invocation.global.colours}) {}
+
+  void hear(const ViewEvent& event) {
+    switch (event.kind) {
+      case ViewEvent::Kind::begin: known_.begin_list(); break;
+      case ViewEvent::Kind::apply: apply(event.object); break;
+      case ViewEvent::Kind::remove: remove(key_of(*event.object)); break;
+      case ViewEvent::Kind::synced: finish_list(); break;
+      default: break;
+    }
+  }
+
+ private:
+  using Object = std::shared_ptr<const json>;
+  using Objects = std::map<std::string, Object>;  // by key_of()
+
+  void apply(const Object& object) {
+    const Object before = std::exchange(known_.target()[key_of(*object)], object);
+    if (!known_.is_listing()) print_change(before.get(), *object);
+  }
+
+  void remove(const std::string& key) {
+    if (const auto gone = known_.target().extract(key)) print({*gone.mapped()}, "deleted");
+  }
+
+  void finish_list() {
+    const bool is_first = !known_.is_synced();
+    Objects before = known_.finish_list();
+    std::vector<json> all;
+    for (const auto& [key, object] : known_.objects()) {
+      if (is_first) {
+        all.push_back(*object);
+      } else {
+        const auto former = before.extract(key);
+        print_change(former ? former.mapped().get() : nullptr, *object);
+      }
+    }
+    for (const auto& [key, object] : before) print({*object}, "deleted");
+    if (!all.empty()) print(all, {});
+  }
+
+  /// `before` is the object that had this name, or null.
+  void print_change(const json* before, const json& object) {
+    const auto has_same = [&](const char* path) { return text_at(*before, path) == text_at(object, path); };
+    if (before != nullptr && !has_same("metadata.uid")) print({*before}, "deleted");
+    if (before == nullptr || !has_same("metadata.resourceVersion")) print({object}, {});
+  }
+
+  void print(const std::vector<json>& objects, const std::string& remark) {
+    const Format format = session_.invocation.global.output;
+    if (format == Format::table || format == Format::wide) {
+      const core::KindDeclaration* before = std::exchange(last_, &kind_);
+      const bool changed = before != &kind_;
+      const std::string gap = changed && before != nullptr ? "\n" : "";
+      const std::string rows = table_.rows(objects, remark, session_.client->server_now(), changed);
+      return session_.console.print(gap + rows);
+    }
+    for (const json& object : objects) {
+      if (format == Format::name) {
+        session_.console.print(resource_line(kind_.names.singular, kind_.group, text_at(object, "metadata.name")));
+      } else {
+        session_.console.print((format == Format::yaml ? "---\n" : "") + to_text(object, format));
+      }
+    }
+  }
+
+  Session& session_;
+  const core::KindDeclaration& kind_;
+  const core::KindDeclaration*& last_;
+  StreamingTable table_;
+  kube::Store<Objects> known_;
+};
+
+}  // namespace
+
+ExitCode follow_lists(Session& session, std::span<const core::KindDeclaration* const> kinds, bool with_kind) {
+  std::vector<Following::Source> sources;
+  std::vector<FollowedKind> followed;
+  followed.reserve(kinds.size());
+  const core::KindDeclaration* last = nullptr;
+  for (const core::KindDeclaration* kind : kinds) {
+    sources.push_back(
+        {kind->primitive_resource(), session.invocation.all_namespaces ? std::string{} : session.ns(), {}});
+    followed.emplace_back(session, *kind, with_kind, last);
+  }
+  std::size_t left = sources.size();
+  Following following(
+      session, std::move(sources),
+      [&followed](std::size_t source, const ViewEvent& event) { followed[source].hear(event); },
+      [&session, &left](std::size_t, const Error& error) {
+        report(session.console, error);
+        return --left > 0;
+      });
+  return following.run();
+}
+
+}  // namespace konductor::kondctl

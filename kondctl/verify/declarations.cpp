@@ -1,0 +1,111 @@
+#include "kondctl/verify/declarations.hpp"
+
+#include "kondctl/commands/command_tree.hpp"
+#include "kondctl/verify/schema.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <fmt/format.h>
+
+namespace konductor::kondctl::verify {
+
+namespace {
+
+using core::Action;
+using core::ValueType;
+using nlohmann::json;
+
+/// One of a kind's two resources.
+struct Resource {
+  std::string kind;
+  json schema;
+
+  /// Returns why `path` is no field of this type, as the rest of a sentence, or an empty text. An empty `type` fits
+  /// all fields.
+  [[nodiscard]] std::string why_not(const std::string& path, const std::string& type) const {
+    const json* field = schema_of(schema, path);
+    if (field == nullptr) return fmt::format("names {}, but the schema of {} has no such field", path, kind);
+    const std::string& found = kube::text_at(*field, "type");
+    const bool both_numbers = (type == "integer" && found == "number") || (type == "number" && found == "integer");
+    if (type.empty() || found.empty() || found == type || both_numbers) return {};
+    return fmt::format("needs a field of the type {}, but {} of {} has the type {}", type, path, kind, found);
+  }
+};
+
+std::string schema_type(ValueType type) {
+  if (type == ValueType::integer) return "integer";
+  return type == ValueType::boolean ? "boolean" : "string";
+}
+
+std::string why_not_flag(const core::FlagDeclaration& flag, const Resource& resource) {
+  const json* field = schema_of(resource.schema, flag.path);
+  const json* values = field == nullptr ? nullptr : kube::find_field(*field, "enum");
+  if (flag.type != ValueType::boolean || values == nullptr || kube::text_at(*field, "type") != "string")
+    return resource.why_not(flag.path, schema_type(flag.type));
+  const auto is_its_name = [&flag](const json& value) {
+    return kube::in_lower_case(kube::text_at(value, "")) == flag.name;
+  };
+  if (std::any_of(values->begin(), values->end(), is_its_name)) return {};
+  return fmt::format("sets {} to its own name, but the schema wants one of {}", flag.path, values->dump());
+}
+
+std::string why_not_fixed(const core::FixedValue& fixed, const Resource& resource) {
+  const json* field = schema_of(resource.schema, fixed.path);
+  if (field == nullptr) return resource.why_not(fixed.path, {});
+  const json value = json::parse(fixed.json, nullptr, false);
+  const std::string why = value.is_null() ? std::string{} : why_unfit(value, *field, fixed.path);
+  return why.empty() ? why : "does not fit: " + why;
+}
+
+// kubectl prints every value in a column of the type string.
+std::string type_for_column(const core::ColumnDeclaration& column) {
+  if (column.type == "string") return {};
+  return column.type == "date" ? "string" : column.type;
+}
+
+bool sets_primitive(Action action) {
+  return action == Action::create || action == Action::set || action == Action::evaluate;
+}
+
+bool sets_nothing(Action action) {
+  return action == Action::show || action == Action::list || action == Action::delete_;
+}
+
+}  // namespace
+
+std::vector<std::string> check_declarations(const core::KindDeclaration& kind) {
+  const Resource primitive{kind.names.kind, object_schema(kind, core::ResourceRole::primitive)};
+  const Resource claim{kind.claim.kind, object_schema(kind, core::ResourceRole::claim)};
+  std::vector<std::string> faults;
+  const auto note = [&faults](const std::string& what, const std::string& why) {
+    if (!why.empty()) faults.push_back(what + " " + why);
+  };
+  if (is_reserved_word(kind.names.singular))
+    note("the name " + kind.names.singular, "is a command of kondctl, so nobody can type the kind's commands");
+  for (const core::CommandDeclaration& command : kind.commands) {
+    const bool of_primitive =
+        sets_primitive(command.action) || command.action == Action::reset || kind.mode == core::Mode::observed;
+    const Resource& resource = of_primitive ? primitive : claim;
+    const std::string no_effect = sets_nothing(command.action) ? "has no effect: this action sets no field" : "";
+    for (const core::FlagDeclaration& flag : command.flags) {
+      note(fmt::format("the flag --{} of `{}`", flag.name, command.verb),
+           no_effect.empty() ? why_not_flag(flag, resource) : no_effect);
+    }
+    for (const core::FixedValue& fixed : command.fixed) {
+      note(fmt::format("a fixed value of `{}`", command.verb),
+           no_effect.empty() ? why_not_fixed(fixed, resource) : no_effect);
+    }
+  }
+  for (const core::ColumnDeclaration& column : kind.columns) {
+    const Resource& resource = column.role == core::ResourceRole::claim ? claim : primitive;
+    note("the column " + column.name, resource.why_not(column.json_path, type_for_column(column)));
+  }
+  for (const core::FieldDeclaration& field : kind.claim_fields)
+    note("a claim field", claim.why_not(field.path, schema_type(field.type)));
+  return faults;
+}
+
+}  // namespace konductor::kondctl::verify

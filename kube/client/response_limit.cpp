@@ -1,0 +1,36 @@
+#include "kube/client/response_limit.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <string>
+
+namespace konductor::kube {
+namespace {
+
+/// Returns the parameter `limit` of a request's target, or 0. Values are percent-encoded, so none looks like a key.
+int objects_asked_for(std::string_view target) {
+  int objects = 0;
+  for (const std::string_view key : {"?limit=", "&limit="})
+    if (const std::size_t at = target.find(key); at != std::string_view::npos)
+      std::from_chars(target.data() + at + key.size(), target.data() + target.size(), objects);
+  return objects;
+}
+
+}  // namespace
+
+std::size_t max_response_bytes(const Request& request, std::size_t most) {
+  return objects_asked_for(request.target) > 1 ? std::min(most, most_page_bytes) : most;
+}
+
+Error response_too_large(std::string_view origin, std::size_t limit) {
+  return {Errc::protocol_violation,
+          std::string(origin) + ": the answer is larger than the limit of " + std::to_string(limit) + " bytes",
+          0,
+          {ErrorReason::response_too_large}};
+}
+
+bool is_too_large(const Error& error) {
+  return error.cause.reason == ErrorReason::response_too_large;
+}
+
+}  // namespace konductor::kube

@@ -1,0 +1,70 @@
+#include "kube/client/restore_detection.hpp"
+
+#include "kube/values/json_fields.hpp"
+#include "kube/values/resource_version.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <cstdint>
+
+namespace konductor::kube {
+namespace {
+
+/// kine answers a consistent list with the version that it has last polled from a database that others write too.
+constexpr int longest_lag_s = 10;
+/// The value of --bump-revision in docs/backup.md.
+constexpr std::uint64_t documented_bump = 1'000'000'000;
+
+/// Compares decimal numbers of any length. Other versions have no order.
+bool is_older_version(std::string_view version, std::string_view than) {
+  for (const std::string_view text : {version, than})
+    if (text.empty() || text.find_first_not_of("0123456789") != std::string_view::npos) return false;
+  return version.size() == than.size() ? version < than : version.size() < than.size();
+}
+
+/// The bump counts from the backup, which lacks an unknown number of writes. Versions that are times in nanoseconds
+/// grow by more than this during any restore.
+bool is_documented_bump(std::string_view before, std::string_view after) {
+  const auto from = parse_resource_version(before);
+  const auto to = parse_resource_version(after);
+  return from && to && *to > *from && *to - *from > documented_bump / 2 && *to - *from < documented_bump / 10 * 11;
+}
+
+}  // namespace
+
+void LeaseVersions::observe(std::string_view version, bool is_annotated) {
+  if (restore_ == Restore::acknowledged) return;
+  if (is_annotated) {
+    restore_ = accepts_bump_ && is_documented_bump(highest_, version) ? Restore::none : Restore::proven;
+    annotated_ = version;
+  } else if (restore_ == Restore::proven) {
+    // A lagging server and a second restore show the Lease without the annotation too, but with an older version.
+    if (is_older_version(annotated_, version)) restore_ = Restore::acknowledged;
+  } else if (is_older_version(version, highest_)) {
+    restore_ = Restore::suspected;
+  } else {
+    restore_ = Restore::none;
+    highest_ = version;
+  }
+}
+
+void ListVersions::observe(const Result<Response>& list) {
+  if (restore_ == Restore::proven) return;
+  const Result<nlohmann::json> read = parse_response(list, "");
+  if (!read) {
+    const bool is_away = read.error().code == Errc::unavailable || read.error().code == Errc::timeout;
+    if (is_away && !highest_.empty()) restore_ = Restore::suspected;
+    return;
+  }
+  const std::string& version = text_at(*read, "metadata.resourceVersion");
+  if (is_older_version(version, highest_)) {
+    ++older_lists_;
+    restore_ = older_lists_ * seconds_between_lists > longest_lag_s ? Restore::proven : Restore::suspected;
+  } else if (!version.empty()) {
+    restore_ = Restore::none;
+    highest_ = version;
+    older_lists_ = 0;
+  }
+}
+
+}  // namespace konductor::kube

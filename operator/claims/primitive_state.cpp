@@ -1,0 +1,53 @@
+#include "operator/claims/primitive_state.hpp"
+
+#include "core/decision/holder_liveness.hpp"
+#include "core/decision/problems.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace konductor::engine {
+namespace {
+
+std::optional<kube::WallTime> last_transition(const nlohmann::json& primitive, std::string_view type) {
+  const auto* condition = kube::condition_of(primitive, type);
+  if (condition == nullptr) return std::nullopt;
+  const auto time = kube::parse_rfc3339(kube::text_at(*condition, "lastTransitionTime"));
+  return time ? std::optional(*time) : std::nullopt;
+}
+
+}  // namespace
+
+std::optional<Blockage> blockage_in_status(const core::KindDeclaration& kind, const nlohmann::json& primitive) {
+  if (has_verdict(kind, primitive)) return std::nullopt;
+  for (auto& problem : core::problems_of(primitive)) {
+    if (problem.type == core::holder_asked_back) continue;  // a part of each hand-over
+    const bool is_about_holder = problem.type == core::holder_unreachable || problem.type == core::controller_silent;
+    return Blockage{is_about_holder ? problem.type : Blockage::not_ready, std::move(problem.reason)};
+  }
+  return std::nullopt;
+}
+
+bool has_verdict(const core::KindDeclaration& kind, const nlohmann::json& primitive) {
+  if (kind.mode == core::Mode::granted || kind.wait.open_phase.empty()) return false;
+  const auto& phase = kube::text_at(primitive, "status.phase");
+  return !phase.empty() && (phase == kind.wait.open_phase || phase == kind.wait.failed_phase);
+}
+
+std::optional<kube::WallTime> opened_at(const core::KindDeclaration& kind, const nlohmann::json& primitive) {
+  if (kube::text_at(primitive, "status.phase") != kind.wait.open_phase) return std::nullopt;
+  return last_transition(primitive, kind.wait.open_phase);
+}
+
+std::optional<kube::WallTime> closed_since(const core::KindDeclaration& kind, const core::Primitive& primitive) {
+  if (kind.mode != core::Mode::observed || kind.wait.open_phase.empty() || has_verdict(kind, *primitive.object))
+    return std::nullopt;
+  kube::WallTime since{kube::Duration{primitive.created}};
+  for (const auto* type : {&kind.wait.open_phase, &kind.wait.failed_phase})
+    since = std::max(since, last_transition(*primitive.object, *type).value_or(since));
+  return since;
+}
+
+}  // namespace konductor::engine
