@@ -19,7 +19,7 @@ using nlohmann::json;
 /// Finds the column that reads "3/10".
 Usage progress_in_columns(const KindDeclaration& kind, const json& object) {
   for (const ColumnDeclaration& column : kind.columns) {
-    const json* value = column.place == ResourceRole::primitive ? kube::find_column(object, column.json_path) : nullptr;
+    const json* value = column.role == ResourceRole::primitive ? kube::find_column(object, column.json_path) : nullptr;
     if (value == nullptr) continue;
     const std::string& text = kube::text_at(*value, "");
     const char* end = text.data() + text.size();
