@@ -1,12 +1,12 @@
 #include "kube/client/concurrency_limit.hpp"
 
 #include "kube/client/retry.hpp"
+#include "kube/values/api_messages.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <string>
 
@@ -17,9 +17,7 @@ bool is_overload(const Response& answer) {
   // The API server's limits of its load always send Retry-After. The limit of Events does not.
   if (answer.retry_after_s == 0 && text_at(nlohmann::json::parse(answer.body, nullptr, false), "kind") == "Status")
     return false;
-  constexpr std::array other_causes{"admission webhook", "storage is (re)initializing", "apiserver is shutting down"};
-  return std::ranges::none_of(other_causes,
-                              [&answer](const char* words) { return answer.body.find(words) != std::string::npos; });
+  return !is_throttled_without_load(answer.body);
 }
 
 void ConcurrencyLimit::on_response(const Response& answer, std::size_t others, MonoTime now) {

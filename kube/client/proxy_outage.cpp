@@ -1,5 +1,6 @@
 #include "kube/client/proxy_outage.hpp"
 
+#include "kube/values/api_messages.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 
@@ -38,7 +39,7 @@ void ProxyOutage::correct(const Request& request, Response& response, bool has_a
   if (!text_at(body, "details.name").empty()) return;  // it is about an object
 
   const std::string& message = text_at(body, "message");
-  const bool has_other_words = !message.empty() && message != "the server could not find the requested resource";
+  const bool has_other_words = !message.empty() && !is_unknown_path(message);
   const bool is_suspect =
       served_types_.empty() ? suspects_from_start_ : served_types_.contains(type_path_of(request.target));
   if (!audit_id_passes_ && !has_other_words && !is_suspect) {

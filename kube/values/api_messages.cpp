@@ -180,6 +180,15 @@ bool exceeds_object_quota(const Error& error, std::string_view resource) {
          contains(message, "count/" + std::string(resource) + "=");
 }
 
+bool is_throttled_without_load(std::string_view body) {
+  return contains(body, "admission webhook") || contains(body, "storage is (re)initializing") ||
+         contains(body, "apiserver is shutting down");
+}
+
+bool is_unknown_path(std::string_view message) {
+  return message == "the server could not find the requested resource";
+}
+
 bool is_about_security_context_constraints(std::string_view message) {
   return contains(message, "security context constraint");
 }

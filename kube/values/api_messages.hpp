@@ -46,6 +46,11 @@ bool has_unknown_field(const Error& error, std::string_view prefix = {});
 /// Returns whether a ResourceQuota allows no more objects of `resource`, given as PLURAL.GROUP.
 bool exceeds_object_quota(const Error& error, std::string_view resource);
 
+/// Returns whether the body of a 429 names a cause other than load.
+bool is_throttled_without_load(std::string_view body);
+/// Returns whether this is the API server's message for a path that it does not serve.
+bool is_unknown_path(std::string_view message);
+
 // These read the reason for a refused Pod, as an Event quotes it.
 bool is_about_security_context_constraints(std::string_view message);  // OpenShift
 bool forbids_node_name(std::string_view message);
