@@ -7,8 +7,8 @@
 
 namespace konductor::kube {
 
-/// Returns the text of `key`, which may contain dots, in the map at `path`; or an empty text. The result is valid as
-/// long as `object`.
+/// Returns the string value of `key` in the map at `path`, or an empty string. `key` may contain dots. The result is
+/// valid as long as `object`.
 inline const std::string& entry_at(const nlohmann::json& object, std::string_view path, std::string_view key) noexcept {
   static const std::string none;
   const nlohmann::json* entries = find_path(object, path);

@@ -29,12 +29,12 @@ const json& list_at(const json& object, std::string_view key) {
 }
 
 bool has_verb(const json& resource, std::string_view verb) {
-  return std::ranges::any_of(list_at(resource, "verbs"), [&](const json& one) { return one == verb; });
+  return std::ranges::any_of(list_at(resource, "verbs"), [&](const json& entry) { return entry == verb; });
 }
 
 bool has_status(const json& resource) {
   return std::ranges::any_of(list_at(resource, "subresources"),
-                             [](const json& one) { return text_at(one, "subresource") == "status"; });
+                             [](const json& entry) { return text_at(entry, "subresource") == "status"; });
 }
 
 /// Returns "batch/v1", or "v1" for the core group.
@@ -42,16 +42,15 @@ std::string api_version(const std::string& group, const std::string& version) {
   return group.empty() ? version : group + '/' + version;
 }
 
-/// Splits "deployments.apps" or "deployments.v1.apps" in every way that it can be read. Returns nothing for a single
-/// word.
-std::vector<TypeName> taken_apart(const std::string& name) {
+/// Returns the readings of a name with dots: NAME.GROUP, and NAME.VERSION.GROUP. Empty for a name without a dot.
+std::vector<TypeName> qualified_names(const std::string& name) {
   const auto dot = name.find('.');
   if (dot == std::string::npos) return {};
-  const auto word = name.substr(0, dot);
+  const auto first = name.substr(0, dot);
   const auto rest = name.substr(dot + 1);
-  std::vector<TypeName> all{{rest, {}, word}};
+  std::vector<TypeName> all{{rest, {}, first}};
   if (const auto next = rest.find('.'); next != std::string::npos)
-    all.push_back({rest.substr(next + 1), rest.substr(0, next), word});
+    all.push_back({rest.substr(next + 1), rest.substr(0, next), first});
   return all;
 }
 
@@ -67,14 +66,14 @@ std::vector<Request> ApiCatalogue::requests() {
   return all;
 }
 
-Result<ApiCatalogue> ApiCatalogue::parse(const std::vector<json>& answers, std::string_view own_group) {
+Result<ApiCatalogue> ApiCatalogue::parse(const std::vector<json>& documents, std::string_view own_group) {
   ApiCatalogue catalogue;
-  for (const auto& answer : answers) {
-    if (text_at(answer, "kind") != group_list) {
+  for (const auto& document : documents) {
+    if (text_at(document, "kind") != group_list) {
       return Error{Errc::protocol_violation,
                    "the API server does not list its types in one answer: Kubernetes 1.31 or later is needed", 0};
     }
-    for (const auto& group : list_at(answer, "items")) catalogue.take_group(group, own_group);
+    for (const auto& group : list_at(document, "items")) catalogue.take_group(group, own_group);
   }
   // The server lists its preferred version first, and a stable sort keeps that.
   for (auto& [name, entries] : catalogue.types_) std::ranges::stable_sort(entries, {}, &Entry::rank);
@@ -97,7 +96,7 @@ void ApiCatalogue::take_group(const json& group, std::string_view own_group) {
       for (const auto& short_name : list_at(resource, "shortNames"))
         if (const auto* text = short_name.get_ptr<const std::string*>()) names.insert(in_lower_case(*text));
       names.erase("");
-      for (const auto& one : names) types_[one].push_back(entry);
+      for (const auto& alias : names) types_[alias].push_back(entry);
     }
   }
 }
@@ -105,7 +104,7 @@ void ApiCatalogue::take_group(const json& group, std::string_view own_group) {
 Result<ServedType> ApiCatalogue::find(const TypeName& name) const {
   const auto found = types_.find(in_lower_case(name.name));
   if (found == types_.end()) {
-    for (const auto& part : taken_apart(in_lower_case(name.name)))
+    for (const auto& part : qualified_names(in_lower_case(name.name)))
       if (auto type = find(part)) return type;
     return Error{Errc::not_installed, "the API server knows no kind " + kube::quoted(name.name), 0};
   }
@@ -121,7 +120,7 @@ Result<ServedType> ApiCatalogue::find(const TypeName& name) const {
     others.insert(api_version(group, version));
   }
   std::string served;
-  for (const auto& one : others) served += (served.empty() ? "" : " and ") + one;
+  for (const auto& other : others) served += (served.empty() ? "" : " and ") + other;
   const auto wanted = name.version.empty() ? name.group : api_version(name.group, name.version);
   return Error{Errc::not_installed,
                "the API server has " + found->second.front().type.kind + " in " + served +

@@ -22,7 +22,7 @@ struct ServedType {
   bool has_status = false;  // has the subresource status
 };
 
-/// A type as people name it: "Job", "jobs", "job" or "deploy", in any letter case. Like kubectl it may also be
+/// A type as users name it: "Job", "jobs", "job" or "deploy", in any letter case. As in kubectl it may also be
 /// "certificates.cert-manager.io" or "deployments.v1.apps".
 struct TypeName {
   std::string group;
@@ -30,16 +30,16 @@ struct TypeName {
   std::string name;
 };
 
-/// Finds the types that an API server serves by the names that people use. If no group is named, Konductor's own group
-/// comes first, and then the groups of Kubernetes itself, which have no dot or end in ".k8s.io". A type of another
-/// group needs its group only if a second group has that name too.
+/// Resolves type names by API discovery, like client-go's RESTMapper. If no group is named, Konductor's own group comes
+/// first, and then the groups of Kubernetes itself, which have no dot or end in ".k8s.io". A type of another group
+/// needs its group only if a second group has that name too.
 class ApiCatalogue {
  public:
   /// Requests the aggregated discovery of Kubernetes 1.30 and later. Every authenticated user may read it.
   static std::vector<Request> requests();
 
-  /// `answers` are the parsed answers to requests(). find() prefers the types of `own_group`.
-  static Result<ApiCatalogue> parse(const std::vector<nlohmann::json>& answers, std::string_view own_group);
+  /// `documents` are the parsed responses to requests(). find() prefers the types of `own_group`.
+  static Result<ApiCatalogue> parse(const std::vector<nlohmann::json>& documents, std::string_view own_group);
 
   /// Returns the version that the server prefers, unless `name` has one. If there is no such type, the error is
   /// Errc::not_installed, and its detail says in which versions the server has the type.

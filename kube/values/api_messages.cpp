@@ -18,50 +18,50 @@ constexpr std::size_t max_message_bytes = 4096;  // errors are stored, and a mes
 constexpr std::array<std::string_view, 8> verbs{
     "get", "list", "watch", "create", "patch", "update", "deletecollection", "delete"};
 
-/// Reads a sentence from its beginning. After the first part that is missing, all further parts count as missing too.
-class Sentence {
+/// Matches a message part by part, from its beginning. After the first mismatch, matches_so_far() stays false.
+class MessageReader {
  public:
-  explicit Sentence(std::string_view text) : rest_(text) {}
+  explicit MessageReader(std::string_view text) : rest_(text) {}
 
-  [[nodiscard]] bool is_sound() const { return sound_; }
+  [[nodiscard]] bool matches_so_far() const { return matches_; }
 
-  /// Skips everything up to the end of `words`.
-  void find(std::string_view words) {
-    const std::size_t at = rest_.find(words);
-    sound_ = sound_ && at != std::string_view::npos;
-    if (sound_) rest_.remove_prefix(at + words.size());
+  /// Skips everything up to the end of `literal`.
+  void find(std::string_view literal) {
+    const std::size_t at = rest_.find(literal);
+    matches_ = matches_ && at != std::string_view::npos;
+    if (matches_) rest_.remove_prefix(at + literal.size());
   }
 
-  bool skip(std::string_view words) {
-    const bool there = rest_.starts_with(words);
-    if (there) rest_.remove_prefix(words.size());
+  bool skip(std::string_view literal) {
+    const bool there = rest_.starts_with(literal);
+    if (there) rest_.remove_prefix(literal.size());
     return there;
   }
 
-  void expect(std::string_view words) { sound_ = skip(words) && sound_; }
+  void expect(std::string_view literal) { matches_ = skip(literal) && matches_; }
 
-  /// Reads up to the closing quote. Characters that Go escapes make the sentence unsound: no name in a rule has them.
+  /// Reads up to the closing quote. A character that Go escapes is a mismatch, because no name in an RBAC rule has one.
   std::string rest_of_quoted() {
     const std::size_t end = rest_.find('"');
     const std::string_view text = rest_.substr(0, end);
     const bool plain = std::ranges::all_of(text, [](char c) { return c > ' ' && c < '\x7f' && c != '\\'; });
-    sound_ = sound_ && end != std::string_view::npos && plain;
-    if (!sound_) return {};
+    matches_ = matches_ && end != std::string_view::npos && plain;
+    if (!matches_) return {};
     rest_.remove_prefix(end + 1);
     return std::string(text);
   }
 
-  std::string one_of(std::span<const std::string_view> words) {
-    for (const std::string_view word : words) {
-      if (skip(word)) return std::string(word);
+  std::string one_of(std::span<const std::string_view> choices) {
+    for (const std::string_view choice : choices) {
+      if (skip(choice)) return std::string(choice);
     }
-    sound_ = false;
+    matches_ = false;
     return {};
   }
 
  private:
   std::string_view rest_;
-  bool sound_ = true;
+  bool matches_ = true;
 };
 
 bool contains(std::string_view text, std::string_view part) {
@@ -107,24 +107,25 @@ ErrorCause cause_of_message(Errc code, std::string_view message) {
 
 std::optional<MissingPermission> missing_permission(const ErrorCause& cause) {
   if (cause.reason != ErrorReason::missing_permission) return std::nullopt;
-  Sentence sentence(cause.api_message);
-  MissingPermission right;
-  sentence.find(" is forbidden: User \"");
-  right.user = sentence.rest_of_quoted();
-  sentence.expect(" cannot ");
-  right.verb = sentence.one_of(verbs);
-  sentence.expect(" resource \"");
-  right.resource = sentence.rest_of_quoted();
-  sentence.expect(" in API group \"");
-  right.group = sentence.rest_of_quoted();
-  if (sentence.skip(" in the namespace \"")) {
-    right.ns = sentence.rest_of_quoted();
+  MessageReader reader(cause.api_message);
+  MissingPermission permission;
+  reader.find(" is forbidden: User \"");
+  permission.user = reader.rest_of_quoted();
+  reader.expect(" cannot ");
+  permission.verb = reader.one_of(verbs);
+  reader.expect(" resource \"");
+  permission.resource = reader.rest_of_quoted();
+  reader.expect(" in API group \"");
+  permission.group = reader.rest_of_quoted();
+  if (reader.skip(" in the namespace \"")) {
+    permission.ns = reader.rest_of_quoted();
   } else {
-    sentence.expect(" at the cluster scope");
+    reader.expect(" at the cluster scope");
   }
-  const bool possible = sentence.is_sound() && !right.resource.empty() && is_lower_name(right.resource, "-/") &&
-                        is_lower_name(right.group, "-.") && is_lower_name(right.ns, "-");
-  return possible ? std::optional(std::move(right)) : std::nullopt;
+  const bool possible = reader.matches_so_far() && !permission.resource.empty() &&
+                        is_lower_name(permission.resource, "-/") && is_lower_name(permission.group, "-.") &&
+                        is_lower_name(permission.ns, "-");
+  return possible ? std::optional(std::move(permission)) : std::nullopt;
 }
 
 // The message is: User "u" cannot VERB resource "R" in API group "G" in the namespace "N".

@@ -25,7 +25,7 @@ struct MissingPermission {
 /// commands. forbiddenMessage() in k8s.io/apiserver/pkg/endpoints/handlers/responsewriters/errors.go builds the
 /// message.
 std::optional<MissingPermission> missing_permission(const ErrorCause& cause);
-/// Returns the end of an error's sentence that says which role to ask for. It is empty unless RBAC has refused.
+/// Returns the end of an error detail that says which role to ask for. It is empty unless RBAC has refused.
 std::string role_advice(std::string_view message);
 
 /// The parts of the message after an admission policy or webhook has denied a request.

@@ -9,7 +9,7 @@
 
 namespace konductor {
 
-/// A code that callers branch on. Error::detail has the words for people. Values never change.
+/// An error code that callers branch on. The numeric values never change.
 enum class Errc {
   not_found = 1,             // HTTP 404 on an object
   conflict = 2,              // 409: the resourceVersion or UID given is not the current one
@@ -20,8 +20,8 @@ enum class Errc {
   too_many_requests = 7,     // 429
   invalid = 8,               // 400, 422 and other 4xx: the server refuses what was sent
   unavailable = 9,           // connection failed or was cut, 408, 5xx
-  timeout = 10,              // the deadline passed before an answer came
-  protocol_violation = 11,   // an answer that no API server should give
+  timeout = 10,              // the deadline passed before a response came
+  protocol_violation = 11,   // a response that no API server should give
   plugin_incompatible = 12,  // a plugin's .so is refused, or the plugin broke its contract
   bad_config = 13,           // kubeconfig, flags, environment
   not_installed = 14,        // 404 on the resource type itself: the CRD is missing
@@ -31,7 +31,7 @@ enum class Errc {
 const boost::system::error_category& konductor_category() noexcept;
 boost::system::error_code make_error_code(Errc code) noexcept;
 
-/// One short word for logs and metrics, for example "not_found".
+/// Returns the code's name for logs and metrics, for example "not_found".
 std::string_view to_string(Errc code) noexcept;
 
 /// Refines an Errc, where a caller acts on the difference. The comments say which object ErrorCause names.
@@ -60,7 +60,7 @@ struct ErrorCause {
   std::string api_message = {};  // the API server's own message, which only api_messages.hpp reads; may be empty
 };
 
-/// An error code, and a sentence for people: what happened to which object, why, and what to do.
+/// An error code, and in `detail` a message for the user: what happened to which object, why, and what to do.
 struct Error {
   Errc code = Errc::protocol_violation;
   std::string detail;
@@ -69,7 +69,7 @@ struct Error {
   ErrorCause cause = {};
 };
 
-/// Returns the same error, with `prefix` before its sentence.
+/// Returns the same error, with `prefix` before its detail.
 [[nodiscard]] Error prefixed(std::string_view prefix, Error error);
 
 /// Boost calls this from Result::value(). Only tests call value().

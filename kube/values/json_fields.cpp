@@ -17,14 +17,14 @@ namespace {
 
 using nlohmann::json;
 
-const json* find_member(const json& object, std::string_view key) noexcept {
-  const auto* members = object.get_ptr<const json::object_t*>();
-  if (members == nullptr) return nullptr;
-  const auto found = members->find(key);
-  return found == members->end() ? nullptr : &found->second;
+const json* find_key(const json& object, std::string_view key) noexcept {
+  const auto* fields = object.get_ptr<const json::object_t*>();
+  if (fields == nullptr) return nullptr;
+  const auto found = fields->find(key);
+  return found == fields->end() ? nullptr : &found->second;
 }
 
-/// A member's name or an index, as it stands in a path.
+/// A field name or an index, as it is written in a path.
 struct PathStep {
   std::string_view text;
   bool is_index = false;
@@ -69,8 +69,8 @@ const json* find_element(const json& array, std::string_view text) noexcept {
   return elements != nullptr && index < elements->size() ? &(*elements)[index] : nullptr;
 }
 
-/// Builds a document without metadata.managedFields. The library's parser with a callback cannot do this: after each
-/// object it searches the whole parent, so a list of n objects takes n² steps.
+/// A SAX handler that builds a document without metadata.managedFields. nlohmann's parser callback is too slow for
+/// this: after each object it searches the whole parent, so a list of n objects takes n² steps.
 class DocumentBuilder {
  public:
   explicit DocumentBuilder(json& root) : next_(&root) {}
@@ -135,7 +135,7 @@ json parse_without_managed_fields(std::string_view text) {
 }
 
 const json* find_field(const json& object, std::string_view key) noexcept {
-  const json* value = find_member(object, key);
+  const json* value = find_key(object, key);
   return value == nullptr || value->is_null() ? nullptr : value;
 }
 
@@ -146,7 +146,7 @@ const json* find_path(const json& object, std::string_view path) noexcept {
     if (step.is_index) {
       at = find_element(*at, step.text);
     } else {
-      at = step.has_escapes ? find_member(*at, unescaped(step.text)) : find_member(*at, step.text);
+      at = step.has_escapes ? find_key(*at, unescaped(step.text)) : find_key(*at, step.text);
     }
   }
   return at;

@@ -7,17 +7,16 @@
 #include <string>
 #include <string_view>
 
-/// These functions read JSON that others wrote. None of them throws, whatever its shape. Their pointers and references
-/// are valid as long as `object`. A path has dots between its members ("status.ledger.seen"); the empty path is the
-/// object itself.
+/// These functions read untrusted JSON, and never throw, whatever its shape. Their pointers and references are valid as
+/// long as `object`. A path is field names joined by dots ("status.ledger.seen"); the empty path is `object` itself.
 namespace konductor::kube {
 
-/// Parses an answer of the API server without metadata.managedFields, which are often half of an object and which
-/// nobody here reads. The result is_discarded() if the text is not JSON.
+/// Parses a response of the API server, and drops metadata.managedFields, which are often half of an object and are
+/// never used here. The result is_discarded() if the text is not JSON.
 nlohmann::json parse_without_managed_fields(std::string_view text);
 
-/// Returns the member with exactly this name, which may contain dots. Returns null if the member is missing or JSON
-/// null, or if `object` is not an object.
+/// Returns the field with exactly this name, which may contain dots. Returns null if the field is missing or JSON null,
+/// or if `object` is not an object.
 const nlohmann::json* find_field(const nlohmann::json& object, std::string_view key) noexcept;
 
 /// Returns the value at a path, even if it is JSON null. Returns null if a step is missing. In the path, "a\.b" is a
@@ -31,7 +30,7 @@ const nlohmann::json* find_column(const nlohmann::json& object, std::string_view
 /// objects. If a name ends with "[]", it is a list, and gets a new element.
 void set_path(nlohmann::json& object, std::string_view path, const nlohmann::json& value);
 
-/// Returns the text at a path. It is empty if the value is absent or not a string.
+/// Returns the string at a path. It is empty if the value is absent or not a string.
 const std::string& text_at(const nlohmann::json& object, std::string_view path) noexcept;
 
 /// The integer at a path, if there is one in the range of int64.

@@ -20,9 +20,9 @@ bool holds(json_path::Comparison comparison, std::partial_ordering order) {
     case json_path::Comparison::equal: return order == 0;
     case json_path::Comparison::unequal: return order != 0;
     case json_path::Comparison::less: return order < 0;
-    case json_path::Comparison::at_most: return order <= 0;
+    case json_path::Comparison::less_or_equal: return order <= 0;
     case json_path::Comparison::greater: return order > 0;
-    case json_path::Comparison::at_least: return order >= 0;
+    case json_path::Comparison::greater_or_equal: return order >= 0;
   }
   return false;
 }
@@ -47,20 +47,20 @@ void take(const json_path::All& /*all*/, const json& from, Values& found) {
 
 /// Has no recursion, because the API server accepts objects that are nested 10,000 deep.
 void take(const json_path::Descent& /*descent*/, const json& from, Values& found) {
-  Values left{&from};
-  while (!left.empty()) {
-    const json* value = left.back();
-    left.pop_back();
+  Values pending{&from};
+  while (!pending.empty()) {
+    const json* value = pending.back();
+    pending.pop_back();
     if (!value->is_structured()) continue;
     found.push_back(value);
-    for (auto inner = value->rbegin(); inner != value->rend(); ++inner) left.push_back(&*inner);
+    for (auto inner = value->rbegin(); inner != value->rend(); ++inner) pending.push_back(&*inner);
   }
 }
 
-void take(const json_path::Member& member, const json& from, Values& found) {
-  const auto* members = from.get_ptr<const json::object_t*>();
-  if (members == nullptr) return;
-  if (const auto value = members->find(member.name); value != members->end()) found.push_back(&value->second);
+void take(const json_path::Field& field, const json& from, Values& found) {
+  const auto* fields = from.get_ptr<const json::object_t*>();
+  if (fields == nullptr) return;
+  if (const auto value = fields->find(field.name); value != fields->end()) found.push_back(&value->second);
 }
 
 void take(const json_path::Slice& slice, const json& from, Values& found) {
@@ -101,7 +101,7 @@ JsonPath::Matches JsonPath::find_all(const json& object) const {
   const Values values = follow(steps_, object);
   std::string text = "[";
   std::size_t taken = 0;
-  for (; taken < std::min(values.size(), max_matches) && text.size() < most_bytes; ++taken) {
+  for (; taken < std::min(values.size(), max_matches) && text.size() < max_bytes; ++taken) {
     if (taken > 0) text += ',';
     text += values[taken]->dump(-1, ' ', false, json::error_handler_t::replace);
   }

@@ -17,9 +17,9 @@ namespace konductor::kube {
 /// The steps of a JsonPath.
 namespace json_path {
 
-struct All {};      // all members of an object, or all elements of an array
+struct All {};      // all fields of an object, or all elements of an array
 struct Descent {};  // the value itself, and all objects and arrays in it at any depth
-struct Member {
+struct Field {
   std::string name;
 };
 /// The elements from `begin` up to the one before `end`, or up to the last one if `end` is absent. Negative numbers
@@ -28,7 +28,7 @@ struct Slice {
   std::int64_t begin = 0;
   std::optional<std::int64_t> end;
 };
-enum class Comparison { exists, equal, unequal, less, at_most, greater, at_least };
+enum class Comparison { exists, equal, unequal, less, less_or_equal, greater, greater_or_equal };
 using Constant = std::variant<std::string, double, bool>;
 struct Step;
 /// The elements of an array whose value at `path` compares with `constant` in this way.
@@ -38,21 +38,20 @@ struct Filter {
   Constant constant;
 };
 struct Step {
-  std::variant<All, Descent, Member, Slice, Filter> what;
+  std::variant<All, Descent, Field, Slice, Filter> what;
 };
 
 }  // namespace json_path
 
-/// A path to values in an object, in the syntax of kubectl: "{.status.conditions[?(@.type=='Ready')].status}". It can
-/// have members, quoted keys, indexes (negative ones count from the end), slices, `*`, one `..`, and filters that
-/// compare one value with a constant. Several keys in one bracket, `range` and text around the braces are not
-/// supported, and parse() says so.
+/// A JSONPath in the syntax of kubectl: "{.status.conditions[?(@.type=='Ready')].status}". It can have fields, quoted
+/// keys, indexes (negative ones count from the end), slices, `*`, one `..`, and filters that compare one value with a
+/// constant. parse() rejects several keys in one bracket, `range`, and text around the braces.
 class JsonPath {
  public:
-  static constexpr std::size_t longest = 1024;  // bytes
+  static constexpr std::size_t max_length = 1024;  // bytes
   // find_all() adds no value to a list that has reached one of these limits.
   static constexpr std::size_t max_matches = 1000;
-  static constexpr std::size_t most_bytes = std::size_t{1} << 20U;
+  static constexpr std::size_t max_bytes = std::size_t{1} << 20U;
 
   /// An error is Errc::invalid. Its detail names the position and what is wrong there.
   static Result<JsonPath> parse(std::string_view text);

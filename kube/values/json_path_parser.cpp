@@ -35,13 +35,13 @@ class Parser {
     return steps;
   }
 
-  /// Says what is wrong, or is empty.
+  /// Returns the first error, or an empty string.
   [[nodiscard]] const std::string& problem() const { return problem_; }
 
  private:
   [[nodiscard]] bool failed() const { return !problem_.empty(); }
   [[nodiscard]] char peek() const { return at_ < text_.size() ? text_[at_] : '\0'; }
-  [[nodiscard]] bool is_next(std::string_view words) const { return text_.substr(at_).starts_with(words); }
+  [[nodiscard]] bool is_next(std::string_view token) const { return text_.substr(at_).starts_with(token); }
 
   void fail(std::string_view what) {
     if (failed()) return;
@@ -55,9 +55,9 @@ class Parser {
     return true;
   }
 
-  bool skip(std::string_view words) {
-    if (!is_next(words)) return false;
-    at_ += words.size();
+  bool skip(std::string_view token) {
+    if (!is_next(token)) return false;
+    at_ += token.size();
     return true;
   }
 
@@ -76,7 +76,7 @@ class Parser {
       } else if (skip(".*")) {
         steps.push_back({json_path::All{}});
       } else if (skip('.')) {
-        steps.push_back({json_path::Member{read_name(in_filter ? ends_name_in_filter : ends_name)}});
+        steps.push_back({json_path::Field{read_name(in_filter ? ends_name_in_filter : ends_name)}});
       } else if (skip('[')) {
         skip_blanks();
         steps.push_back(read_bracket(in_filter));
@@ -110,7 +110,7 @@ class Parser {
   }
 
   json_path::Step read_bracket(bool in_filter) {
-    if (peek() == '\'' || peek() == '"') return {json_path::Member{read_quoted()}};
+    if (peek() == '\'' || peek() == '"') return {json_path::Field{read_quoted()}};
     if (skip('*')) return {json_path::All{}};
     if (is_next("?") && in_filter) fail("a filter in a filter is not supported");
     if (skip('?')) return {read_filter()};
@@ -174,8 +174,8 @@ class Parser {
   Comparison read_comparison() {
     if (skip("==")) return Comparison::equal;
     if (skip("!=")) return Comparison::unequal;
-    if (skip("<=")) return Comparison::at_most;
-    if (skip(">=")) return Comparison::at_least;
+    if (skip("<=")) return Comparison::less_or_equal;
+    if (skip(">=")) return Comparison::greater_or_equal;
     if (skip("<")) return Comparison::less;
     if (skip(">")) return Comparison::greater;
     fail("a filter compares with ==, !=, <, <=, > or >=");
@@ -204,8 +204,8 @@ class Parser {
 }  // namespace
 
 Result<JsonPath> JsonPath::parse(std::string_view text) {
-  if (text.size() > longest) {
-    return Error{Errc::invalid, "a JSONPath has at most " + std::to_string(longest) + " bytes, this one has " +
+  if (text.size() > max_length) {
+    return Error{Errc::invalid, "a JSONPath has at most " + std::to_string(max_length) + " bytes, this one has " +
                                     std::to_string(text.size())};
   }
   Parser parser(text);

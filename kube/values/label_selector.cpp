@@ -36,8 +36,8 @@ bool holds_for(const Requirement& requirement, const Labels& labels) {
 }
 
 std::optional<Requirement> parse_expression(const json& expression) {
-  const auto& word = text_at(expression, "operator");
-  const auto* const op = std::ranges::find(operators, word, &std::pair<std::string_view, Operator>::first);
+  const auto& name = text_at(expression, "operator");
+  const auto* const op = std::ranges::find(operators, name, &std::pair<std::string_view, Operator>::first);
   Requirement requirement{.key = text_at(expression, "key"), .values = {}};
   if (requirement.key.empty() || op == operators.end()) return std::nullopt;
   requirement.op = op->second;
@@ -59,7 +59,8 @@ Error malformed(const char* part) {
 }  // namespace
 
 bool LabelSelector::matches(const Labels& labels) const {
-  return std::ranges::all_of(requirements, [&labels](const auto& one) { return holds_for(one, labels); });
+  return std::ranges::all_of(requirements,
+                             [&labels](const auto& requirement) { return holds_for(requirement, labels); });
 }
 
 Result<LabelSelector> parse_label_selector(const json& selector) {

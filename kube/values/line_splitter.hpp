@@ -9,7 +9,7 @@
 
 namespace konductor::kube {
 
-/// Splits a byte stream into lines. It looks at each byte once, however small the pieces are.
+/// Splits a byte stream into lines. It scans each byte once, however small the chunks are.
 class LineSplitter {
  public:
   explicit LineSplitter(std::size_t max_line = std::size_t{8} << 20U) : max_line_(max_line) {}

@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-/// Checks for names of the Kubernetes API and of declarations.
+/// Syntax checks for names in the Kubernetes API and in plugin declarations.
 namespace konductor::kube {
 
 /// An RFC 1123 label of at most 63 characters.
@@ -15,11 +15,11 @@ bool is_dns_name(std::string_view text) noexcept;
 bool is_kind_name(std::string_view text) noexcept;
 /// A reason of conditions and Events: letters, digits and _, and a letter first.
 bool is_reason_name(std::string_view text) noexcept;
-/// A member of a JSON object that CEL can name without escaping: "requestedAt".
+/// A field name that CEL accepts without escaping: "requestedAt".
 bool is_field_name(std::string_view text) noexcept;
-/// Members joined by dots: "spec.mode".
+/// Field names joined by dots: "spec.mode".
 bool is_dotted_path(std::string_view text) noexcept;
-/// A verb, or a flag without its dashes: "hand-over".
+/// A verb of kondctl, or a flag without its dashes: "hand-over".
 bool is_command_name(std::string_view text) noexcept;
 /// "1.2.3", with an optional suffix such as "-rc.1".
 bool is_semantic_version(std::string_view text) noexcept;

@@ -41,9 +41,7 @@ std::string to_string(const Resource& resource) {
 
 std::string why_not_dns_label(std::string_view name) {
   if (name.empty()) return "must not be empty";
-  if (name.size() > max_label) {
-    return "must have at most 63 characters, it has " + std::to_string(name.size());
-  }
+  if (name.size() > max_label) return "must have at most 63 characters, it has " + std::to_string(name.size());
   const auto bad = std::ranges::find_if_not(name, [](char c) { return is_alphanumeric(c) || c == '-'; });
   if (bad != name.end()) {
     const auto byte = static_cast<unsigned char>(*bad);

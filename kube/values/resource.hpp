@@ -20,7 +20,7 @@ struct NamespacedName {
   auto operator<=>(const NamespacedName&) const = default;
 };
 
-/// Returns "ns/name", or "name" if there is no namespace. For people and for map keys.
+/// Returns "ns/name", or "name" if there is no namespace. For messages and for map keys.
 std::string to_string(const NamespacedName& name);
 
 /// "/apis/GROUP/VERSION/namespaces/NS/PLURAL[/NAME[/SUBRESOURCE]]"; without ns: all namespaces, or cluster-scoped.
@@ -30,12 +30,12 @@ std::string path_of(const Resource& resource, std::string_view ns, std::string_v
 /// "deployments.apps", as `kubectl` and RBAC messages name it; "pods" for the core group.
 std::string to_string(const Resource& resource);
 
-/// Returns why `name` is not an RFC 1123 label, or an empty text. Namespaces and the names of Konductor's objects must
-/// be such labels.
+/// Returns why `name` is not an RFC 1123 label, or an empty string. Namespaces and the names of Konductor's objects
+/// must be such labels.
 std::string why_not_dns_label(std::string_view name);
 
-/// Returns whether `name` is an RFC 1123 subdomain, like the names of Pods, Jobs and most other objects. Check foreign
-/// names before you put them into a path: to the server anything else may be several segments, even if it is
+/// Returns whether `name` is an RFC 1123 subdomain, like the names of Pods, Jobs and most other objects. Check
+/// untrusted names before you put them into a URL path: the server may split any other name, even if it is
 /// percent-encoded.
 [[nodiscard]] bool is_dns_subdomain(std::string_view name) noexcept;
 

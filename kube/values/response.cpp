@@ -35,10 +35,10 @@ std::string_view phrase_of(Errc code) noexcept {
   }
 }
 
-std::string advice_for(const Error& error, std::string_view words) {
+std::string advice_for(const Error& error, std::string_view message) {
   switch (error.code) {
     case Errc::unauthorized: return "; the credentials are missing, wrong or expired: log in again or get a new token";
-    case Errc::forbidden: return role_advice(words);
+    case Errc::forbidden: return role_advice(message);
     case Errc::not_installed: return "; its CustomResourceDefinition is not installed, or not served in this version";
     default: break;
   }
@@ -46,20 +46,20 @@ std::string advice_for(const Error& error, std::string_view words) {
   return {};
 }
 
-Error make_error(Errc code, std::string_view doing, std::string_view words, int retry_after_s) {
-  Error error{code, {}, retry_after_s, cause_of_message(code, words)};
-  if (!doing.empty()) error.detail.append(doing).append(": ");
-  // The server often says it too, as in `widgets "x" not found`.
-  const std::string line = one_line(words);
+Error make_error(Errc code, std::string_view operation, std::string_view message, int retry_after_s) {
+  Error error{code, {}, retry_after_s, cause_of_message(code, message)};
+  if (!operation.empty()) error.detail.append(operation).append(": ");
+  // Add the phrase only if the server's message lacks it. `widgets "x" not found` has it already.
+  const std::string line = one_line(message);
   const std::string_view phrase = phrase_of(code);
   if (line.find(phrase) == std::string::npos) error.detail.append(phrase).append(": ");
-  error.detail.append(line).append(advice_for(error, words));
+  error.detail.append(line).append(advice_for(error, message));
   return error;
 }
 
-/// Puts the sentence that helps first. Whoever looks for the policy finds its name at the end.
-std::string describe(const AdmissionDenial& denial, std::string_view doing) {
-  std::string text = one_line(denial.message).append(" (").append(doing).append(doing.empty() ? "" : ": ");
+/// Puts the policy's own message first, because it helps the user most, and the policy's name last.
+std::string describe(const AdmissionDenial& denial, std::string_view operation) {
+  std::string text = one_line(denial.message).append(" (").append(operation).append(operation.empty() ? "" : ": ");
   return text.append("refused by ").append(one_line(denial.by)).append(")");
 }
 
@@ -67,28 +67,28 @@ int clamp_retry_after(std::int64_t seconds) noexcept {
   return static_cast<int>(std::clamp<std::int64_t>(seconds, 0, max_retry_after_s));
 }
 
-Error error_of(const nlohmann::json& status, int http_status, int retry_after_s, std::string_view doing) {
+Error error_of(const nlohmann::json& status, int http_status, int retry_after_s, std::string_view operation) {
   Errc code = errc_of(http_status, text_at(status, "reason"));
   // A 404 that names no object is about the path itself.
   if (code == Errc::not_found && text_at(status, "details.name").empty()) code = Errc::not_installed;
-  const std::int64_t asked = integer_at(status, "details.retryAfterSeconds").value_or(0);
-  retry_after_s = std::max(retry_after_s, clamp_retry_after(asked));
+  const std::int64_t requested = integer_at(status, "details.retryAfterSeconds").value_or(0);
+  retry_after_s = std::max(retry_after_s, clamp_retry_after(requested));
   const std::string& message = text_at(status, "message");
-  if (message.empty()) return make_error(code, doing, "HTTP status " + std::to_string(http_status), retry_after_s);
+  if (message.empty()) return make_error(code, operation, "HTTP status " + std::to_string(http_status), retry_after_s);
   if (const auto denial = admission_denial(message))
-    return {code, describe(*denial, doing), retry_after_s, cause_of_message(code, message)};
-  return make_error(code, doing, without_quoted_object(message), retry_after_s);
+    return {code, describe(*denial, operation), retry_after_s, cause_of_message(code, message)};
+  return make_error(code, operation, without_quoted_object(message), retry_after_s);
 }
 
-/// Makes the Error for an answer without a metav1.Status: a proxy's page, or a bare page of the server.
-Error error_of_page(const Response& response, std::string_view doing) {
+/// Makes the Error for a response without a metav1.Status: a proxy's page, or a bare page of the server.
+Error error_of_page(const Response& response, std::string_view operation) {
   Errc code = errc_of(response.status, {});
   if (code == Errc::not_found) code = Errc::not_installed;
-  std::string words = "HTTP status " + std::to_string(response.status);
+  std::string message = "HTTP status " + std::to_string(response.status);
   const std::string page = one_line(response.body, 200);
-  if (!page.empty()) words += ": " + page;
-  Error error = make_error(code, doing, words, clamp_retry_after(response.retry_after_s));
-  error.cause.api_message.clear();  // anybody on the way may have written the page
+  if (!page.empty()) message += ": " + page;
+  Error error = make_error(code, operation, message, clamp_retry_after(response.retry_after_s));
+  error.cause.api_message.clear();  // a proxy may have written the page
   return error;
 }
 
@@ -114,27 +114,27 @@ Errc errc_of(int http_status, std::string_view reason) noexcept {
   return Errc::protocol_violation;
 }
 
-Result<nlohmann::json> classify(const Response& response, std::string_view doing) {
+Result<nlohmann::json> classify(const Response& response, std::string_view operation) {
   nlohmann::json body = parse_without_managed_fields(response.body);
   if (response.status >= 200 && response.status <= 299) {
     if (body.is_object()) return {boost::system::in_place_value, std::move(body)};
-    return make_error(Errc::protocol_violation, doing,
+    return make_error(Errc::protocol_violation, operation,
                       "HTTP status " + std::to_string(response.status) +
                           " with a body that is not a JSON object: " + one_line(response.body, 120),
                       0);
   }
-  if (text_at(body, "kind") != "Status") return error_of_page(response, doing);
-  return error_of(body, response.status, clamp_retry_after(response.retry_after_s), doing);
+  if (text_at(body, "kind") != "Status") return error_of_page(response, operation);
+  return error_of(body, response.status, clamp_retry_after(response.retry_after_s), operation);
 }
 
-Result<nlohmann::json> parse_response(const Result<Response>& answer, std::string_view doing) {
-  if (!answer) return answer.error();
-  return classify(*answer, doing);
+Result<nlohmann::json> parse_response(const Result<Response>& response, std::string_view operation) {
+  if (!response) return response.error();
+  return classify(*response, operation);
 }
 
-Error error_of_status(const nlohmann::json& status, int http_status, std::string_view doing) {
+Error error_of_status(const nlohmann::json& status, int http_status, std::string_view operation) {
   const std::int64_t code = integer_at(status, "code").value_or(0);
-  return error_of(status, code >= 100 && code <= 599 ? static_cast<int>(code) : http_status, 0, doing);
+  return error_of(status, code >= 100 && code <= 599 ? static_cast<int>(code) : http_status, 0, operation);
 }
 
 }  // namespace konductor::kube

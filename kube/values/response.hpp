@@ -10,7 +10,7 @@
 
 namespace konductor::kube {
 
-/// An HTTP answer as a value.
+/// An HTTP response as a value.
 struct Response {
   int status = 0;
   std::string body;
@@ -22,19 +22,18 @@ struct Response {
 /// The only mapping from HTTP status and metav1.Status reason to Errc.
 Errc errc_of(int http_status, std::string_view reason) noexcept;
 
-/// Returns the parsed JSON of a 2xx answer, or an Error with the server's own words (metav1.Status.message).
-/// Errc::not_installed means that the server does not serve the path at all: its 404 names no object. The error of a
-/// 403 has verb and resource as the server names them. `doing` starts the sentence, for example "create
-/// deployments.apps team-a/web". If an admission policy refused, its own sentence comes first.
-Result<nlohmann::json> classify(const Response& response, std::string_view doing);
-/// Like classify(). If no answer came, returns the error that says why.
-Result<nlohmann::json> parse_response(const Result<Response>& answer, std::string_view doing);
+/// Returns the parsed JSON of a 2xx response, or else an Error that quotes metav1.Status.message. A 404 that names no
+/// object is Errc::not_installed: the server does not serve that path. `operation` starts the error's detail, for
+/// example "create deployments.apps team-a/web". Only the message of an admission policy or webhook comes before it.
+Result<nlohmann::json> classify(const Response& response, std::string_view operation);
+/// Like classify(), but passes on the error of a request that got no response.
+Result<nlohmann::json> parse_response(const Result<Response>& response, std::string_view operation);
 
-/// Returns whether a 403 says that a role lacks a right. Other 403s refuse only this one object.
+/// Returns whether RBAC refused the request. Other 403s, such as those of admission, concern only one object.
 bool is_missing_permission(const Error& error);
 
 /// Returns the Error that a metav1.Status stands for, like classify(). A watch sends such a Status in an ERROR event,
-/// inside a 200. `http_status` is used if the Status has no code. `doing` may be empty.
-Error error_of_status(const nlohmann::json& status, int http_status, std::string_view doing);
+/// inside a 200. `http_status` is used if the Status has no code. `operation` may be empty.
+Error error_of_status(const nlohmann::json& status, int http_status, std::string_view operation);
 
 }  // namespace konductor::kube

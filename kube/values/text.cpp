@@ -16,10 +16,11 @@ struct Character {
   std::size_t size = 0;  // bytes; 0: no UTF-8 sequence starts here
 };
 
-bool continues(char byte) noexcept {
+bool is_continuation_byte(char byte) noexcept {
   return (static_cast<unsigned char>(byte) & 0xc0U) == 0x80U;
 }
 
+/// Decodes the first UTF-8 character of `text`, which must not be empty. Rejects overlong forms and surrogates.
 Character decode(std::string_view text) {
   const auto first = static_cast<unsigned char>(text.front());
   if (first < 0x80) return {first, 1};
@@ -27,7 +28,7 @@ Character decode(std::string_view text) {
   if (first < 0xc2 || first > 0xf4 || text.size() < size) return {};
   char32_t code = first & (0xffU >> (size + 1));
   for (std::size_t i = 1; i < size; ++i) {
-    if (!continues(text[i])) return {};
+    if (!is_continuation_byte(text[i])) return {};
     code = (code << 6U) | (static_cast<unsigned char>(text[i]) & 0x3fU);
   }
   constexpr std::array<char32_t, 5> least{0, 0, 0x80, 0x800, 0x10000};
@@ -66,7 +67,7 @@ bool is_text(std::string_view text) noexcept {
 std::string cut_text(std::string_view text, std::size_t max_bytes) {
   if (text.size() <= max_bytes) return std::string(text);
   std::size_t end = max_bytes;
-  while (end > 0 && continues(text[end])) --end;
+  while (end > 0 && is_continuation_byte(text[end])) --end;
   return std::string(text.substr(0, end));
 }
 
@@ -113,13 +114,7 @@ std::string one_line(std::string_view text, std::size_t limit) {
     if (blanks_joined.size() > limit + 4) break;  // one character more than fits is enough
   }
   std::string line = visible(blanks_joined);
-  if (line.size() > limit) {
-    // Do not cut a UTF-8 sequence in two.
-    std::size_t end = limit;
-    while (end > 0 && continues(line[end])) --end;
-    line.resize(end);
-    return line + "...";
-  }
+  if (line.size() > limit) return cut_text(line, limit) + "...";
   if (!line.empty() && line.back() == ' ') line.pop_back();
   return line;
 }
@@ -143,13 +138,13 @@ std::string_view trimmed(std::string_view text) {
   return text.substr(first, text.find_last_not_of(blanks) - first + 1);
 }
 
-bool is_same_name(std::string_view one, std::string_view other) {
-  const auto letters_of = [](std::string_view word) {
-    std::string letters = in_lower_case(word);
+bool is_same_name(std::string_view lhs, std::string_view rhs) {
+  const auto letters_of = [](std::string_view name) {
+    std::string letters = in_lower_case(name);
     std::erase_if(letters, [](char c) { return c == '-' || c == '_'; });
     return letters;
   };
-  return letters_of(one) == letters_of(other);
+  return letters_of(lhs) == letters_of(rhs);
 }
 
 }  // namespace konductor::kube

@@ -12,8 +12,8 @@ bool is_text(std::string_view text) noexcept;
 /// Cuts `text` to at most `max_bytes`, between two characters.
 std::string cut_text(std::string_view text, std::size_t max_bytes);
 
-/// Makes foreign text safe for a terminal. Control characters, characters that change the direction of writing,
-/// characters without a width, and bytes that are not UTF-8 become \x1b or \u202e.
+/// Makes untrusted text safe for a terminal. Control characters, bidirectional controls, zero-width characters, and
+/// bytes that are not UTF-8 become escapes such as \x1b or \u202e.
 std::string visible(std::string_view text);
 
 /// Makes JSON safe for a terminal without changing its meaning: such characters become \u009b. Line breaks stay.
@@ -41,7 +41,7 @@ constexpr bool is_visible_ascii(char c) noexcept {
 /// Changes only the letters of ASCII.
 std::string in_lower_case(std::string_view text);
 
-/// Returns whether two words differ only in letter case, '-' and '_': "keep-newest" and "KeepNewest".
-bool is_same_name(std::string_view one, std::string_view other);
+/// Returns whether two names differ only in letter case, '-' and '_': "keep-newest" and "KeepNewest".
+bool is_same_name(std::string_view lhs, std::string_view rhs);
 
 }  // namespace konductor::kube

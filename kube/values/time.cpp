@@ -51,11 +51,11 @@ class Cursor {
   /// Reads the digits after a point. Digits beyond microseconds are dropped.
   microseconds fraction() {
     microseconds value{0};
-    microseconds place{100'000};
+    microseconds digit_value{100'000};
     std::size_t used = 0;
     for (; used < rest_.size() && is_digit(rest_[used]); ++used) {
-      value += place * (rest_[used] - '0');
-      place /= 10;
+      value += digit_value * (rest_[used] - '0');
+      digit_value /= 10;
     }
     if (used == 0) fail();
     rest_.remove_prefix(used);
@@ -77,25 +77,25 @@ class Cursor {
   bool good_ = true;
 };
 
-struct Civil {
+struct DateTime {
   int year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0;
 };
 
 /// Reads "10:30:00".
-void read_clock(Cursor& cursor, Civil& civil) {
-  civil.hour = cursor.number(2);
+void read_clock(Cursor& cursor, DateTime& parts) {
+  parts.hour = cursor.number(2);
   cursor.literal(":");
-  civil.minute = cursor.number(2);
+  parts.minute = cursor.number(2);
   cursor.literal(":");
-  civil.second = cursor.number(2);
+  parts.second = cursor.number(2);
 }
 
-std::optional<WallTime> wall_time_of(const Civil& civil) {
-  const std::chrono::year_month_day date{std::chrono::year{civil.year},
-                                         std::chrono::month{static_cast<unsigned>(civil.month)},
-                                         std::chrono::day{static_cast<unsigned>(civil.day)}};
-  if (!date.ok() || civil.hour > 23 || civil.minute > 59 || civil.second > 59) return std::nullopt;
-  return WallTime{std::chrono::sys_days{date}} + hours{civil.hour} + minutes{civil.minute} + seconds{civil.second};
+std::optional<WallTime> wall_time_of(const DateTime& parts) {
+  const std::chrono::year_month_day date{std::chrono::year{parts.year},
+                                         std::chrono::month{static_cast<unsigned>(parts.month)},
+                                         std::chrono::day{static_cast<unsigned>(parts.day)}};
+  if (!date.ok() || parts.hour > 23 || parts.minute > 59 || parts.second > 59) return std::nullopt;
+  return WallTime{std::chrono::sys_days{date}} + hours{parts.hour} + minutes{parts.minute} + seconds{parts.second};
 }
 
 /// Writes "2024-01-15T10:30:00". RFC 3339 can only write the years 0 to 9999, so `time` must be in them.
@@ -130,6 +130,7 @@ std::size_t count_digits(std::string_view text) noexcept {
   return static_cast<std::size_t>(std::ranges::find_if_not(text, is_digit) - text.begin());
 }
 
+/// Appends `value / scale` as a decimal fraction, and `unit`. `scale` is a power of ten. Appends nothing for 0.
 void append_fixed(std::string& text, std::uint64_t value, std::uint64_t scale, std::string_view unit) {
   if (value == 0) return;
   text += std::to_string(value / scale);
@@ -152,8 +153,8 @@ Result<Duration> duration_in(std::string_view text, bool takes_days) {
     case Fault::no_number: return invalid_duration(text, "is not understood" + example);
     case Fault::no_unit: {
       const bool plain = count_digits(text) == text.size() && text.size() < 10;
-      const std::string mine = plain ? ": write \"" + std::string(text) + R"(s", "5m" or "1h30m")" : example;
-      return invalid_duration(text, "has no unit" + mine);
+      const std::string fix = plain ? ": write \"" + std::string(text) + R"(s", "5m" or "1h30m")" : example;
+      return invalid_duration(text, "has no unit" + fix);
     }
     case Fault::unknown_unit:
       return invalid_duration(
@@ -168,14 +169,14 @@ Result<Duration> duration_in(std::string_view text, bool takes_days) {
 Result<WallTime> parse_rfc3339(std::string_view text) {
   Error malformed{Errc::invalid, "time " + kube::quoted(text) + " is not of the form 2024-01-15T10:30:00Z"};
   Cursor cursor(text);
-  Civil civil;
-  civil.year = cursor.number(4);
+  DateTime parts;
+  parts.year = cursor.number(4);
   cursor.literal("-");
-  civil.month = cursor.number(2);
+  parts.month = cursor.number(2);
   cursor.literal("-");
-  civil.day = cursor.number(2);
+  parts.day = cursor.number(2);
   cursor.literal("T");
-  read_clock(cursor, civil);
+  read_clock(cursor, parts);
   microseconds fraction{0};
   if (cursor.take(".")) fraction = cursor.fraction();
   minutes offset{0};
@@ -188,7 +189,7 @@ Result<WallTime> parse_rfc3339(std::string_view text) {
     if (offset_hours > 23 || offset_minutes > 59) return malformed;
     offset = sign * (hours{offset_hours} + minutes{offset_minutes});
   }
-  const std::optional<WallTime> time = wall_time_of(civil);
+  const std::optional<WallTime> time = wall_time_of(parts);
   if (!cursor.good() || !cursor.at_end() || !time) return malformed;
   return *time + fraction - offset;
 }
@@ -210,21 +211,21 @@ std::optional<WallTime> parse_http_date(std::string_view text) {
   const std::size_t weekday = weekdays.find(text.substr(0, 3));
   if (weekday == std::string_view::npos || weekday % 3 != 0) return std::nullopt;
   Cursor cursor(text.substr(3));
-  Civil civil;
+  DateTime parts;
   cursor.literal(", ");
-  civil.day = cursor.number(2);
+  parts.day = cursor.number(2);
   cursor.literal(" ");
   const std::size_t month = names.find(cursor.rest().substr(0, 3));
   if (month == std::string_view::npos || month % 3 != 0) return std::nullopt;
-  civil.month = static_cast<int>(month / 3) + 1;
+  parts.month = static_cast<int>(month / 3) + 1;
   cursor.literal(names.substr(month, 3));
   cursor.literal(" ");
-  civil.year = cursor.number(4);
+  parts.year = cursor.number(4);
   cursor.literal(" ");
-  read_clock(cursor, civil);
+  read_clock(cursor, parts);
   cursor.literal(" GMT");
   if (!cursor.good() || !cursor.at_end()) return std::nullopt;
-  return wall_time_of(civil);
+  return wall_time_of(parts);
 }
 
 Result<Duration> parse_duration(std::string_view text) {

@@ -10,8 +10,7 @@
 
 namespace konductor::kube {
 
-/// Microseconds since the Unix epoch, by the clock of the API server or of objects. Never compare it with our own
-/// clock.
+/// Microseconds since the Unix epoch, by the API server's clock. Never compare it with our own wall clock.
 using WallTime = std::chrono::time_point<std::chrono::system_clock, std::chrono::microseconds>;
 using Duration = std::chrono::microseconds;
 

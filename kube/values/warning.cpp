@@ -15,12 +15,12 @@ void skip_blanks(std::string_view& text) {
   text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
 }
 
-/// Takes the first word and the blanks after it.
-std::string_view take_word(std::string_view& text) {
-  const std::string_view word = text.substr(0, text.find(' '));
-  text.remove_prefix(word.size());
+/// Removes the first token and the blanks after it from `text`, and returns the token.
+std::string_view take_token(std::string_view& text) {
+  const std::string_view token = text.substr(0, text.find(' '));
+  text.remove_prefix(token.size());
   skip_blanks(text);
-  return word;
+  return token;
 }
 
 /// Takes a quoted text and the blanks after it. Returns it without quotes and escapes, or nothing if there is none.
@@ -45,8 +45,8 @@ std::vector<std::string> warnings_in(std::string_view header) {
   std::vector<std::string> texts;
   skip_blanks(header);
   while (!header.empty()) {
-    const std::string_view code = take_word(header);
-    take_word(header);  // who warns: the API server writes "-"
+    const std::string_view code = take_token(header);
+    take_token(header);  // the warn-agent, which the API server sets to "-"
     auto text = take_quoted(header);
     if (!text) break;
     if (code == persistent_warning && !text->empty()) texts.push_back(std::move(*text));

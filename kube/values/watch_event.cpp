@@ -15,7 +15,7 @@
 namespace konductor::kube {
 namespace {
 
-Error garbage(std::string_view why, std::string_view line) {
+Error bad_line(std::string_view why, std::string_view line) {
   return {Errc::protocol_violation,
           "the server sent a line in a watch stream that " + std::string(why) + ": " + one_line(line, 120)};
 }
@@ -32,13 +32,13 @@ std::optional<WatchEventType> type_of(std::string_view name) noexcept {
 
 Result<WatchEvent> parse_watch_line(std::string_view line) {
   nlohmann::json event = parse_without_managed_fields(line);
-  if (event.is_discarded()) return garbage("is not JSON", line);
+  if (event.is_discarded()) return bad_line("is not JSON", line);
   const nlohmann::json* object = find_field(event, "object");
-  if (object == nullptr || !object->is_object()) return garbage("has no object", line);
+  if (object == nullptr || !object->is_object()) return bad_line("has no object", line);
   const std::string_view type_name = text_at(event, "type");
   if (type_name == "ERROR") return error_of_status(*object, 500, {});
   const std::optional<WatchEventType> type = type_of(type_name);
-  if (!type) return garbage("has an unknown type", line);
+  if (!type) return bad_line("has an unknown type", line);
 
   WatchEvent result;
   result.type = *type;

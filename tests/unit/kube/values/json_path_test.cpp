@@ -141,7 +141,7 @@ const Wrong wrong[] = {
 INSTANTIATE_TEST_SUITE_P(Table, JsonPathRefuses, testing::ValuesIn(wrong));
 
 TEST(JsonPath, is_bounded_in_length_and_matches) {
-  const auto longer = JsonPath::parse("{." + std::string(JsonPath::longest, 'a') + "}");
+  const auto longer = JsonPath::parse("{." + std::string(JsonPath::max_length, 'a') + "}");
   ASSERT_FALSE(longer);
   EXPECT_THAT(longer.error().detail, HasSubstr("at most 1024 bytes"));
   const json many = {{"a", json(std::vector<int>(2000, 1))}};
@@ -152,11 +152,11 @@ TEST(JsonPath, is_bounded_in_length_and_matches) {
 }
 
 TEST(JsonPath, does_not_copy_a_large_value_for_each_object_above_it) {
-  json nested = std::string(JsonPath::most_bytes, 'x');
+  json nested = std::string(JsonPath::max_bytes, 'x');
   for (int depth = 0; depth < 200; ++depth) nested = json{{"a", std::move(nested)}};
   const auto matches = JsonPath::parse("{..a}")->find_all(nested);
   EXPECT_TRUE(matches.is_cut);
-  EXPECT_LT(matches.json.size(), 2 * JsonPath::most_bytes);
+  EXPECT_LT(matches.json.size(), 2 * JsonPath::max_bytes);
 }
 
 TEST(JsonPath, does_not_count_through_what_lies_before_an_array) {
