@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-/// Credentials that a program gives (client.authentication.k8s.io, v1 and v1beta1). kube/os runs the program.
+/// The protocol of exec credential plugins (client.authentication.k8s.io, v1 and v1beta1). kube/os runs the program.
 namespace konductor::kube {
 
 /// The kubeconfig's interactiveMode: whether the program may ask a person at the terminal.
@@ -65,8 +65,8 @@ std::string exec_info(const ExecPlugin& plugin, const ExecCluster& cluster, bool
 /// hint. It is Errc::unauthorized if the program failed, and Errc::bad_config if it printed something else.
 Result<ExecCredential> parse_exec_result(const ExecRun& run, const ExecPlugin& plugin);
 
-/// Returns the error for a program that cannot be run. `why` is "was not found on PATH" or similar.
-Error cannot_run(const ExecPlugin& plugin, const std::string& why);
+/// Returns an Errc::bad_config that names the plugin and has its install hint. `why` is "was not found" or similar.
+Error plugin_error(const ExecPlugin& plugin, const std::string& why);
 
 /// Returns "kubeconfig FILE: user "u": the exec plugin gke-auth". Each message about the plugin starts with it.
 std::string name_of(const ExecPlugin& plugin);

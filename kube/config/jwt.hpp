@@ -8,7 +8,7 @@
 
 namespace konductor::kube {
 
-/// The bearer of a service account token, as its claims name it.
+/// The identity in the JWT claims of a service account token.
 struct BoundToken {
   std::string ns;
   std::string service_account;
@@ -17,8 +17,8 @@ struct BoundToken {
   std::optional<WallTime> expiry;
 };
 
-/// Reads the claims of a bound service account token, and returns nothing for any other text. It does not verify the
-/// signature: a program may learn its own identity from the claims, but must never trust somebody else's.
+/// Reads the JWT claims of a bound service account token, and returns nothing for any other text. The signature is not
+/// verified: a program may learn its own identity this way, but must never trust another's token.
 std::optional<BoundToken> bound_token_claims(std::string_view jwt);
 
 }  // namespace konductor::kube

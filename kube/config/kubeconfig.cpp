@@ -18,15 +18,15 @@ namespace {
 constexpr std::size_t max_size = std::size_t{4} << 20U;
 
 /// An error at a position in a kubeconfig. Only this file throws and catches it, like the exceptions of yaml-cpp.
-struct Problem : std::exception {
-  Problem(const YAML::Mark& at, std::string why) : mark(at), text(std::move(why)) {}
+struct ParseError : std::exception {
+  ParseError(const YAML::Mark& at, std::string why) : mark(at), text(std::move(why)) {}
   [[nodiscard]] const char* what() const noexcept override { return text.c_str(); }
 
   YAML::Mark mark;
   std::string text;
 };
 
-std::string place_of(const YAML::Mark& mark) {
+std::string position_of(const YAML::Mark& mark) {
   if (mark.is_null()) return {};
   return "line " + std::to_string(mark.line + 1) + ", column " + std::to_string(mark.column + 1) + ": ";
 }
@@ -36,13 +36,13 @@ bool is_set(const YAML::Node& node) {
 }
 
 void expect_map(const YAML::Node& node, const std::string& what) {
-  if (!node.IsMap()) throw Problem{node.Mark(), what + " must be a mapping"};
+  if (!node.IsMap()) throw ParseError{node.Mark(), what + " must be a mapping"};
 }
 
 std::string string_at(const YAML::Node& map, const std::string& key) {
   const YAML::Node value = map[key];
   if (!is_set(value)) return {};
-  if (!value.IsScalar()) throw Problem{value.Mark(), key + " must be a string"};
+  if (!value.IsScalar()) throw ParseError{value.Mark(), key + " must be a string"};
   return value.Scalar();
 }
 
@@ -51,15 +51,15 @@ bool flag_at(const YAML::Node& map, const std::string& key) {
   if (!is_set(value)) return false;
   bool flag = false;
   if (!value.IsScalar() || !YAML::convert<bool>::decode(value, flag)) {
-    throw Problem{value.Mark(), key + " must be true or false"};
+    throw ParseError{value.Mark(), key + " must be true or false"};
   }
   return flag;
 }
 
-/// Resolves file names against the directory of the kubeconfig. It only joins texts, and looks at no file.
-class Folder {
+/// Resolves file names against the directory of the kubeconfig. It only joins strings, and reads no file.
+class PathResolver {
  public:
-  explicit Folder(std::string_view file) {
+  explicit PathResolver(std::string_view file) {
     const std::size_t slash = file.rfind('/');
     if (slash != std::string_view::npos) prefix_ = file.substr(0, slash + 1);
   }
@@ -81,7 +81,7 @@ class Folder {
 
 YAML::Node list_at(const YAML::Node& map, const std::string& key) {
   const YAML::Node value = map[key];
-  if (is_set(value) && !value.IsSequence()) throw Problem{value.Mark(), key + " must be a list"};
+  if (is_set(value) && !value.IsSequence()) throw ParseError{value.Mark(), key + " must be a list"};
   return is_set(value) ? value : YAML::Node(YAML::NodeType::Sequence);
 }
 
@@ -94,17 +94,17 @@ std::string read_exec_config(const YAML::Node& cluster) {
     if (!is_set(body)) return {};
     auto text = to_json_text(body);
     if (!text)
-      throw Problem{body.Mark(), "this extension cannot be passed to an exec plugin: it is not JSON, or too large"};
+      throw ParseError{body.Mark(), "this extension cannot be passed to an exec plugin: it is not JSON, or too large"};
     return std::move(*text);
   }
   return {};
 }
 
-KubeconfigFile::Cluster read_cluster(const YAML::Node& node, const Folder& folder) {
+KubeconfigFile::Cluster read_cluster(const YAML::Node& node, const PathResolver& paths) {
   KubeconfigFile::Cluster cluster;
   cluster.server = string_at(node, "server");
   cluster.ca_data = string_at(node, "certificate-authority-data");
-  cluster.ca_file = folder.file_at(node, "certificate-authority");
+  cluster.ca_file = paths.file_at(node, "certificate-authority");
   cluster.tls_server_name = string_at(node, "tls-server-name");
   cluster.proxy_url = string_at(node, "proxy-url");
   cluster.insecure_skip_tls_verify = flag_at(node, "insecure-skip-tls-verify");
@@ -118,15 +118,15 @@ std::vector<std::string> read_env(const YAML::Node& list) {
     expect_map(variable, "an entry of env");
     const std::string name = string_at(variable, "name");
     if (name.empty() || name.find('=') != std::string::npos) {
-      throw Problem{variable.Mark(), "an entry of env has no name, or one with a '='"};
+      throw ParseError{variable.Mark(), "an entry of env has no name, or one with a '='"};
     }
     env.push_back(name + "=" + string_at(variable, "value"));
   }
   return env;
 }
 
-/// Returns why the exec plugin cannot be used, or an empty text. This must not fail the whole kubeconfig: it may have
-/// old users that nobody needs.
+/// Returns why the exec plugin cannot be used, or an empty string. This is no parse error, because a kubeconfig may
+/// have old users that are never selected.
 std::string why_unusable(const ExecPlugin& plugin, const std::string& mode) {
   if (plugin.command.empty()) return "exec has no command";
   const bool stable = plugin.api_version == "client.authentication.k8s.io/v1";
@@ -140,13 +140,13 @@ std::string why_unusable(const ExecPlugin& plugin, const std::string& mode) {
                : "exec has the interactiveMode " + kube::quoted(mode) + "; known are Never, IfAvailable and Always";
 }
 
-void read_exec(const YAML::Node& node, const Folder& folder, KubeconfigFile::User& user) {
+void read_exec(const YAML::Node& node, const PathResolver& paths, KubeconfigFile::User& user) {
   expect_map(node, "exec");
   ExecPlugin plugin;
   plugin.api_version = string_at(node, "apiVersion");
-  plugin.command = folder.command_at(node, "command");
+  plugin.command = paths.command_at(node, "command");
   for (const YAML::Node& argument : list_at(node, "args")) {
-    if (!argument.IsScalar()) throw Problem{argument.Mark(), "an argument of exec must be a string"};
+    if (!argument.IsScalar()) throw ParseError{argument.Mark(), "an argument of exec must be a string"};
     plugin.args.push_back(argument.Scalar());
   }
   plugin.env = read_env(list_at(node, "env"));
@@ -159,15 +159,15 @@ void read_exec(const YAML::Node& node, const Folder& folder, KubeconfigFile::Use
   user.exec = std::move(plugin);
 }
 
-KubeconfigFile::User read_user(const YAML::Node& node, const Folder& folder) {
+KubeconfigFile::User read_user(const YAML::Node& node, const PathResolver& paths) {
   KubeconfigFile::User user;
   user.client_certificate_data = string_at(node, "client-certificate-data");
-  user.client_certificate_file = folder.file_at(node, "client-certificate");
+  user.client_certificate_file = paths.file_at(node, "client-certificate");
   user.client_key_data = string_at(node, "client-key-data");
-  user.client_key_file = folder.file_at(node, "client-key");
+  user.client_key_file = paths.file_at(node, "client-key");
   user.token = string_at(node, "token");
-  user.token_file = folder.file_at(node, "tokenFile");
-  if (is_set(node["exec"])) read_exec(node["exec"], folder, user);
+  user.token_file = paths.file_at(node, "tokenFile");
+  if (is_set(node["exec"])) read_exec(node["exec"], paths, user);
   if (is_set(node["auth-provider"])) user.unsupported.emplace_back("auth-provider");
   for (const char* key : {"username", "password", "as"}) {
     if (!string_at(node, key).empty()) user.unsupported.emplace_back(key);
@@ -175,26 +175,26 @@ KubeconfigFile::User read_user(const YAML::Node& node, const Folder& folder) {
   return user;
 }
 
-KubeconfigFile::Context read_context(const YAML::Node& node, const Folder&) {
+KubeconfigFile::Context read_context(const YAML::Node& node, const PathResolver&) {
   return {.cluster = string_at(node, "cluster"), .user = string_at(node, "user"), .ns = string_at(node, "namespace")};
 }
 
 /// Reads a list such as `clusters: [{name: a, cluster: {...}}]` into a map.
 template <class T>
-KubeconfigFile::ByName<T> read_entries(const YAML::Node& root, const std::string& singular, const Folder& folder,
-                                       T (*read)(const YAML::Node&, const Folder&)) {
+KubeconfigFile::ByName<T> read_entries(const YAML::Node& root, const std::string& singular, const PathResolver& paths,
+                                       T (*read)(const YAML::Node&, const PathResolver&)) {
   KubeconfigFile::ByName<T> entries;
   const YAML::Node list = root[singular + 's'];
   if (!is_set(list)) return entries;
-  if (!list.IsSequence()) throw Problem{list.Mark(), singular + "s must be a list"};
+  if (!list.IsSequence()) throw ParseError{list.Mark(), singular + "s must be a list"};
   for (const YAML::Node& element : list) {
     expect_map(element, "an entry of " + singular + 's');
     const std::string name = string_at(element, "name");
-    if (name.empty()) throw Problem{element.Mark(), "an entry of " + singular + "s has no name"};
+    if (name.empty()) throw ParseError{element.Mark(), "an entry of " + singular + "s has no name"};
     const YAML::Node body = element[singular];
     if (is_set(body)) expect_map(body, singular + " of " + kube::quoted(name));
-    const bool fresh = entries.emplace(name, is_set(body) ? read(body, folder) : T{}).second;
-    if (!fresh) throw Problem{element.Mark(), "two " + singular + "s have the same name, " + kube::quoted(name)};
+    const bool fresh = entries.emplace(name, is_set(body) ? read(body, paths) : T{}).second;
+    if (!fresh) throw ParseError{element.Mark(), "two " + singular + "s have the same name, " + kube::quoted(name)};
   }
   return entries;
 }
@@ -208,13 +208,13 @@ KubeconfigFile read_file(std::string_view text, std::string_view path) {
   expect_map(root, "a kubeconfig");
   const std::string kind = string_at(root, "kind");
   if (!kind.empty() && kind != "Config") {
-    throw Problem{root["kind"].Mark(), "this is of kind " + kube::quoted(kind) + ", a kubeconfig is of kind Config"};
+    throw ParseError{root["kind"].Mark(), "this is of kind " + kube::quoted(kind) + ", a kubeconfig is of kind Config"};
   }
-  const Folder folder(path);
+  const PathResolver paths(path);
   file.current_context = string_at(root, "current-context");
-  file.clusters = read_entries(root, "cluster", folder, read_cluster);
-  file.users = read_entries(root, "user", folder, read_user);
-  file.contexts = read_entries(root, "context", folder, read_context);
+  file.clusters = read_entries(root, "cluster", paths, read_cluster);
+  file.users = read_entries(root, "user", paths, read_user);
+  file.contexts = read_entries(root, "context", paths, read_context);
   for (auto& [name, cluster] : file.clusters) cluster.from = path;
   for (auto& [name, user] : file.users) user.from = path;
   return file;
@@ -239,10 +239,10 @@ Result<KubeconfigFile> parse_kubeconfig(std::string_view text, std::string_view 
   if (text.size() > max_size) return Error{Errc::bad_config, prefix + "the file has more than 4 MiB"};
   try {
     return read_file(text, path);
-  } catch (const Problem& problem) {
-    return Error{Errc::bad_config, prefix + place_of(problem.mark) + problem.text};
+  } catch (const ParseError& problem) {
+    return Error{Errc::bad_config, prefix + position_of(problem.mark) + problem.text};
   } catch (const YAML::Exception& error) {
-    return Error{Errc::bad_config, prefix + place_of(error.mark) + "not YAML: " + one_line(error.msg, 200)};
+    return Error{Errc::bad_config, prefix + position_of(error.mark) + "not YAML: " + one_line(error.msg, 200)};
   } catch (const std::exception& error) {
     return Error{Errc::bad_config, prefix + "not YAML: " + one_line(error.what(), 200)};
   }

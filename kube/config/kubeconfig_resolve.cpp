@@ -34,7 +34,7 @@ Result<PemSource> pem_source(const std::string& data, const std::string& file, c
   return PemSource{.data = std::move(*decoded), .file = {}, .field = data_field};
 }
 
-/// Returns why `user` cannot be used, or an empty text.
+/// Returns why `user` cannot be used, or an empty string.
 std::string why_unusable(const KubeconfigFile::User& user) {
   if (!user.unsupported.empty()) {
     std::string fields;
@@ -52,6 +52,7 @@ std::string why_unusable(const KubeconfigFile::User& user) {
   return {};
 }
 
+/// Copies a cluster's settings into `access`. `what` names the kubeconfig entry in errors, as in apply_user().
 Result<void> apply_cluster(const KubeconfigFile::Cluster& cluster, const std::string& what, ClusterAccess& access) {
   if (cluster.server.empty()) return bad_config(what, "it has no server");
   if (cluster.insecure_skip_tls_verify && (!cluster.ca_data.empty() || !cluster.ca_file.empty())) {

@@ -12,7 +12,7 @@
 namespace konductor::kube {
 namespace {
 
-/// Both arguments may be null.
+/// The arguments are the fields credentialPluginPolicy and credentialPluginAllowlist. Each is null if it is absent.
 Result<Allowlist> allowlist_of(const nlohmann::json* policy, const nlohmann::json* entries) {
   const std::string type = policy == nullptr ? "" : policy->is_string() ? policy->get<std::string>() : policy->dump();
   if (!type.empty() && type != "AllowAll" && type != "DenyAll" && type != "Allowlist")
@@ -43,7 +43,7 @@ Result<Allowlist> parse_kuberc(std::string_view text) {
   while (!text.empty()) {
     const std::string document(text.substr(0, text.find("\n---", 1)));
     text.remove_prefix(document.size());
-    // A mistake in aliases or defaults does not concern us.
+    // Skip other documents unparsed, so that a mistake in kubectl's aliases or defaults is no error here.
     if (document.find("credentialPlugin") == std::string::npos) continue;
     const auto json_text = yaml_to_json_text(document);
     if (!json_text) return Error{Errc::bad_config, "the file is not valid YAML"};

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-/// kubectl's file of preferences. Only its policy for credential plugins counts here.
+/// kuberc is kubectl's file of preferences. Konductor reads only its policy for credential plugins.
 namespace konductor::kube {
 
 /// The commands of the exec plugins that may run. Absent: all may run.
@@ -18,8 +18,8 @@ using Allowlist = std::optional<std::vector<std::string>>;
 /// policy that cannot be read is Errc::bad_config; its message does not name the file.
 Result<Allowlist> parse_kuberc(std::string_view text);
 
-/// Returns whether an entry is `command` itself, or stands for the same path. As in client-go, links are not followed.
-/// `locate` returns the path that a command stands for, or an empty string.
+/// Returns whether an entry is `command` itself, or resolves to the same path. As in client-go, symlinks are not
+/// followed. `locate` returns the path of a command, or an empty string.
 [[nodiscard]] bool is_in_allowlist(const std::string& command, const std::vector<std::string>& allowlist,
                                    const std::function<std::string(const std::string&)>& locate);
 

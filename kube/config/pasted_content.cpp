@@ -29,19 +29,19 @@ bool has_random_run(std::string_view text, std::string_view alphabet, std::size_
 }  // namespace
 
 bool looks_like_content(std::string_view path) {
-  // A line break at the end is a slip in a path, which the user has to see.
+  // A trailing line break is more likely a typo in a real path, which the error has to show.
   path = path.substr(0, path.find_last_not_of("\r\n") + 1);
   // Lines, YAML, JSON, PEM, and the base64 of "-----BEGIN" and of "apiVersion".
-  constexpr std::array<std::string_view, 6> signs{"\n", ": ", "\":", "-----BEGIN", "LS0tLS1CRUdJT", "YXBpVmVyc2lvb"};
-  const auto is_in_path = [path](std::string_view sign) { return path.find(sign) != std::string_view::npos; };
-  constexpr std::size_t shortest_base64 = 200;  // slashes count, so this must be longer than paths are
-  return std::ranges::any_of(signs, is_in_path) || file_name_in(path).starts_with("eyJ") ||
-         has_random_run(path, base64_alphabet, shortest_base64);
+  constexpr std::array<std::string_view, 6> markers{"\n", ": ", "\":", "-----BEGIN", "LS0tLS1CRUdJT", "YXBpVmVyc2lvb"};
+  const auto is_in_path = [path](std::string_view marker) { return path.find(marker) != std::string_view::npos; };
+  constexpr std::size_t min_base64_length = 200;  // slashes count, so this must be longer than paths are
+  return std::ranges::any_of(markers, is_in_path) || file_name_in(path).starts_with("eyJ") ||
+         has_random_run(path, base64_alphabet, min_base64_length);
 }
 
 bool looks_like_token(std::string_view path) {
-  constexpr std::size_t shortest_secret = 16;  // that of a bootstrap token
-  return has_random_run(file_name_in(path), letters_and_digits, shortest_secret);
+  constexpr std::size_t min_secret_length = 16;  // the secret part of a bootstrap token
+  return has_random_run(file_name_in(path), letters_and_digits, min_secret_length);
 }
 
 bool has_kubeconfig_content(std::span<const std::string> args) {
@@ -50,8 +50,9 @@ bool has_kubeconfig_content(std::span<const std::string> args) {
     std::string_view value;
     if (args[i].starts_with(joined)) value = std::string_view(args[i]).substr(joined.size());
     if (args[i] == "--kubeconfig" && i + 1 < args.size()) value = args[i + 1];
-    const bool is_first_word = value.ends_with(':') || value == "{" || value == "---" || value.starts_with('#');
-    if (is_first_word || looks_like_content(value)) return true;
+    // If the shell has split the content, the value is only the first word of the YAML or JSON.
+    const bool starts_document = value.ends_with(':') || value == "{" || value == "---" || value.starts_with('#');
+    if (starts_document || looks_like_content(value)) return true;
   }
   return false;
 }

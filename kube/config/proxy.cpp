@@ -88,7 +88,8 @@ std::pair<std::string, std::optional<std::uint16_t>> split_port(const std::strin
   return {host, parse_number<std::uint16_t>(port)};
 }
 
-bool is_about(const std::string& entry, const Target& target) {
+/// Returns whether one entry of NO_PROXY matches the target.
+bool entry_matches(const std::string& entry, const Target& target) {
   if (entry == "*") return true;
   if (const auto inside = in_network(entry, target.address)) return *inside;
   auto [host, port] = split_port(entry);
@@ -142,14 +143,15 @@ constexpr std::array<Scheme, 4> schemes{{{"http://", Proxy::Kind::http, 80, "htt
 }  // namespace
 
 Result<Proxy> parse_proxy_url(std::string_view url, const std::string& given_by) {
-  const auto wrong = [&given_by](const std::string& why) { return Error{Errc::bad_config, given_by + ": " + why}; };
+  const auto bad_url = [&given_by](const std::string& why) { return Error{Errc::bad_config, given_by + ": " + why}; };
   url = trimmed(url);
   const auto* scheme = std::ranges::find_if(
       schemes, [url](const Scheme& known) { return starts_with_ignoring_case(url, known.prefix); });
   if (scheme == schemes.end()) {
     const std::size_t end = url.find("://");
     if (end != std::string_view::npos) {
-      return wrong("a proxy of the scheme " + kube::quoted(url.substr(0, end)) + "; known are http, https and socks5");
+      return bad_url("a proxy of the scheme " + kube::quoted(url.substr(0, end)) +
+                     "; known are http, https and socks5");
     }
     scheme = schemes.begin();
   } else {
@@ -162,15 +164,15 @@ Result<Proxy> parse_proxy_url(std::string_view url, const std::string& given_by)
   proxy.given_by = given_by;
   const std::size_t at = url.rfind('@');
   if (at != std::string_view::npos) {
-    if (!take_credentials(url.substr(0, at), proxy)) return wrong("its user and password are malformed or too long");
+    if (!take_credentials(url.substr(0, at), proxy)) return bad_url("its user and password are malformed or too long");
     url.remove_prefix(at + 1);
   }
-  auto place = parse_host_port(url, scheme->port);
-  if (!place || place->port == 0) {
-    return wrong("it is not of the form [http://|https://|socks5://][USER:PASSWORD@]HOST[:PORT]");
+  auto authority = parse_host_port(url, scheme->port);
+  if (!authority || authority->port == 0) {
+    return bad_url("it is not of the form [http://|https://|socks5://][USER:PASSWORD@]HOST[:PORT]");
   }
-  proxy.host = std::move(place->host);
-  proxy.port = place->port;
+  proxy.host = std::move(authority->host);
+  proxy.port = authority->port;
   proxy.origin = std::string(scheme->shown) + with_brackets(proxy.host) + ":" + std::to_string(proxy.port);
   return proxy;
 }
@@ -180,7 +182,7 @@ bool is_exempt(std::string_view no_proxy, std::string_view host, std::uint16_t p
   while (!no_proxy.empty()) {
     const std::size_t comma = no_proxy.find(',');
     const std::string entry = in_lower_case(trimmed(no_proxy.substr(0, comma)));
-    if (!entry.empty() && is_about(entry, target)) return true;
+    if (!entry.empty() && entry_matches(entry, target)) return true;
     no_proxy = comma == std::string_view::npos ? std::string_view{} : no_proxy.substr(comma + 1);
   }
   return false;

@@ -18,7 +18,7 @@ struct Proxy {
   std::uint16_t port = 80;
   std::string user;  // empty, like the password, if none is given
   std::string password;
-  std::string origin;    // "http://host:port", for people; never has the password
+  std::string origin;    // "http://host:port", for messages; never has the password
   std::string given_by;  // where it is configured, for messages: "HTTPS_PROXY"
 };
 

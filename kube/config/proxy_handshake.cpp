@@ -17,14 +17,14 @@ namespace konductor::kube {
 namespace {
 
 constexpr std::size_t max_head = std::size_t{16} << 10U;
-constexpr std::size_t max_words = 2048;  // bytes of the page that explains a refusal
+constexpr std::size_t max_error_page_bytes = 2048;
 
 constexpr char socks_version = 5;
 constexpr char no_authentication = 0;
 constexpr char by_password = 2;
-constexpr char no_way_accepted = static_cast<char>(0xff);
+constexpr char no_acceptable_method = static_cast<char>(0xff);
 
-Error broken(const std::string& why) {
+Error protocol_error(const std::string& why) {
   return {Errc::protocol_violation, why};
 }
 
@@ -37,7 +37,7 @@ std::optional<int> status_of(std::string_view head) {
   return status;
 }
 
-/// Returns how many bytes of a page follow the head, by its Content-Length, but at most max_words.
+/// Returns the size of the error page after the head, by Content-Length, but at most max_error_page_bytes.
 std::size_t page_size(std::string_view head) {
   constexpr std::string_view name = "content-length:";
   while (!head.empty()) {
@@ -49,19 +49,19 @@ std::size_t page_size(std::string_view head) {
     line.remove_prefix(std::min(line.find_first_not_of(' '), line.size()));
     std::size_t size = 0;
     std::from_chars(line.data(), line.data() + line.size(), size);
-    return std::min(size, max_words);
+    return std::min(size, max_error_page_bytes);
   }
   return 0;
 }
 
-/// Joins the words of the status line and of a plain page: "403 Filtered: not on the list".
-std::string words_of(std::string_view head, std::string_view page) {
-  std::string words = one_line(head.substr(9, head.find("\r\n") - 9), 200);
-  const std::string more = one_line(page.substr(0, max_words), 300);
-  return more.empty() ? words : words + ": " + more;
+/// Joins the status line and the error page: "403 Filtered: not on the list".
+std::string refusal_message(std::string_view head, std::string_view page) {
+  std::string reason = one_line(head.substr(9, head.find("\r\n") - 9), 200);
+  const std::string more = one_line(page.substr(0, max_error_page_bytes), 300);
+  return more.empty() ? reason : reason + ": " + more;
 }
 
-std::string_view reply_words(char reply) {
+std::string_view socks_error_message(char reply) {
   switch (reply) {
     case 1: return "general failure";
     case 2: return "the proxy's rules do not allow it";
@@ -103,10 +103,10 @@ std::string proxy_authorization(const Proxy& proxy) {
   return "Basic " + encode_base64(proxy.user + ":" + proxy.password);
 }
 
-Error proxy_wants_credentials(const Proxy& proxy, std::string_view words) {
+Error proxy_wants_credentials(const Proxy& proxy, std::string_view reason) {
   const bool has = !proxy.user.empty() || !proxy.password.empty();
   return {Errc::bad_config,
-          std::string(words) +
+          std::string(reason) +
               (has ? "; check the user and password in " : "; put USER:PASSWORD@ before the host in ") +
               proxy.given_by};
 }
@@ -116,15 +116,16 @@ ProxyHandshake::ProxyHandshake(Proxy proxy, std::string host, std::uint16_t port
       host_(std::move(host)),
       port_(port),
       user_agent_(std::move(user_agent)),
-      state_(proxy_.kind == Proxy::Kind::socks5 ? State::socks_method : State::http_answer) {}
+      state_(proxy_.kind == Proxy::Kind::socks5 ? State::socks_method : State::http_response) {}
 
 std::string ProxyHandshake::start() const {
   if (state_ == State::socks_method) {
     return has_credentials() ? std::string{socks_version, 2, no_authentication, by_password}
                              : std::string{socks_version, 1, no_authentication};
   }
-  const std::string place = with_brackets(host_) + ":" + std::to_string(port_);
-  std::string request = "CONNECT " + place + " HTTP/1.1\r\nHost: " + place + "\r\nUser-Agent: " + user_agent_ + "\r\n";
+  const std::string authority = with_brackets(host_) + ":" + std::to_string(port_);
+  std::string request =
+      "CONNECT " + authority + " HTTP/1.1\r\nHost: " + authority + "\r\nUser-Agent: " + user_agent_ + "\r\n";
   const std::string authorization = proxy_authorization(proxy_);
   if (!authorization.empty()) request += "Proxy-Authorization: " + authorization + "\r\n";
   return request + "\r\n";
@@ -132,20 +133,20 @@ std::string ProxyHandshake::start() const {
 
 Result<ProxyHandshake::Step> ProxyHandshake::feed(std::string_view bytes) {
   unread_.append(bytes);
-  return state_ == State::http_answer ? feed_http(false) : feed_socks();
+  return state_ == State::http_response ? feed_http(false) : feed_socks();
 }
 
 Result<ProxyHandshake::Step> ProxyHandshake::end() {
-  if (state_ == State::http_answer && unread_.find("\r\n\r\n") != std::string::npos) return feed_http(true);
+  if (state_ == State::http_response && unread_.find("\r\n\r\n") != std::string::npos) return feed_http(true);
   return Error{Errc::unavailable, "it closed the connection without an answer"};
 }
 
-Error ProxyHandshake::refused(int status, std::string_view words) const {
-  const std::string said = "it refused the tunnel: " + std::string(words);
-  if (status == 407) return proxy_wants_credentials(proxy_, said);
-  if (status == 403) return {Errc::forbidden, said};
-  if (status >= 500 && status <= 599) return {Errc::unavailable, said};
-  return {Errc::bad_config, said + " (is this a proxy?)"};
+Error ProxyHandshake::refused(int status, std::string_view reason) const {
+  const std::string message = "it refused the tunnel: " + std::string(reason);
+  if (status == 407) return proxy_wants_credentials(proxy_, message);
+  if (status == 403) return {Errc::forbidden, message};
+  if (status >= 500 && status <= 599) return {Errc::unavailable, message};
+  return {Errc::bad_config, message + " (is this a proxy?)"};
 }
 
 Result<ProxyHandshake::Step> ProxyHandshake::feed_http(bool ended) {
@@ -153,20 +154,20 @@ Result<ProxyHandshake::Step> ProxyHandshake::feed_http(bool ended) {
   const bool http = all.substr(0, 7) == std::string_view("HTTP/1.").substr(0, all.size());
   const std::size_t head_end = all.find("\r\n\r\n");
   if (!http || (head_end == std::string_view::npos && all.size() > max_head)) {
-    return broken("its answer is not HTTP: " + kube::quoted(all));
+    return protocol_error("its answer is not HTTP: " + kube::quoted(all));
   }
   if (head_end == std::string_view::npos) return Step();
   const std::string_view head = all.substr(0, head_end);
   const std::string_view page = all.substr(head_end + 4);
   const auto status = status_of(head);
-  if (!status) return broken("its answer is not HTTP: " + kube::quoted(head));
+  if (!status) return protocol_error("its answer is not HTTP: " + kube::quoted(head));
   if (*status >= 200 && *status <= 299) {
     // The server sends nothing before the client does.
-    if (!page.empty()) return broken("it sent more than its answer");
+    if (!page.empty()) return protocol_error("it sent more than its answer");
     return Step{{}, true};
   }
   if (!ended && page.size() < page_size(head)) return Step();
-  return refused(*status, words_of(head, page));
+  return refused(*status, refusal_message(head, page));
 }
 
 Result<ProxyHandshake::Step> ProxyHandshake::feed_socks() {
@@ -174,38 +175,39 @@ Result<ProxyHandshake::Step> ProxyHandshake::feed_socks() {
   const std::string connect = std::string{socks_version, 1, 0} + socks_address(host_) + static_cast<char>(port >> 8U) +
                               static_cast<char>(port & 0xffU);
   if (!unread_.empty() && unread_[0] != (state_ == State::socks_auth ? 1 : socks_version)) {
-    return broken("its answer is not SOCKS 5: " + kube::quoted(unread_));
+    return protocol_error("its answer is not SOCKS 5: " + kube::quoted(unread_));
   }
   if (unread_.size() < 2) return Step();
-  const char verdict = unread_[1];
+  const char code_byte = unread_[1];  // the chosen method, or a status where 0 is success
   if (state_ == State::socks_method) {
     unread_.erase(0, 2);
-    if (verdict == no_authentication) {
+    if (code_byte == no_authentication) {
       state_ = State::socks_reply;
       return Step{connect, false};
     }
-    if (verdict == by_password && has_credentials()) {
+    if (code_byte == by_password && has_credentials()) {
       state_ = State::socks_auth;
       return Step{std::string{1, static_cast<char>(proxy_.user.size())} + proxy_.user +
                       static_cast<char>(proxy_.password.size()) + proxy_.password,
                   false};
     }
-    if (verdict != no_way_accepted) return broken("it requires an authentication method that was not offered");
+    if (code_byte != no_acceptable_method)
+      return protocol_error("it requires an authentication method that was not offered");
     return proxy_wants_credentials(proxy_, "it accepts none of the offered authentication methods");
   }
   if (state_ == State::socks_auth) {
     unread_.erase(0, 2);
-    if (verdict != 0) return proxy_wants_credentials(proxy_, "it refused the user and password");
+    if (code_byte != 0) return proxy_wants_credentials(proxy_, "it refused the user and password");
     state_ = State::socks_reply;
     return Step{connect, false};
   }
-  if (verdict != 0) {
-    const Errc code = verdict == 2 ? Errc::forbidden : Errc::unavailable;
-    return Error{code, "it could not connect: " + std::string(reply_words(verdict))};
+  if (code_byte != 0) {
+    const Errc code = code_byte == 2 ? Errc::forbidden : Errc::unavailable;
+    return Error{code, "it could not connect: " + std::string(socks_error_message(code_byte))};
   }
   const auto size = reply_size(unread_);
   if (!size || unread_.size() < *size) return Step();
-  if (*size == 0 || unread_.size() > *size) return broken("it sent something other than a reply of SOCKS 5");
+  if (*size == 0 || unread_.size() > *size) return protocol_error("it sent something other than a reply of SOCKS 5");
   return Step{{}, true};
 }
 

@@ -9,8 +9,8 @@
 
 namespace konductor::kube {
 
-/// Asks a proxy for a tunnel to a server, by HTTP CONNECT or SOCKS 5 (RFC 1928, 1929). It does no I/O: the caller sends
-/// `Step::send` and feeds the answers of the proxy.
+/// Opens a tunnel through a proxy, by HTTP CONNECT or SOCKS 5 (RFC 1928, 1929). It does no I/O: the caller sends
+/// `Step::send`, and passes the proxy's bytes to feed().
 class ProxyHandshake {
  public:
   struct Step {
@@ -29,14 +29,14 @@ class ProxyHandshake {
 
  private:
   enum class State {
-    http_answer,
+    http_response,
     socks_method,  // the proxy chooses a method of authentication
     socks_auth,    // the proxy accepts or refuses user and password
     socks_reply    // the proxy accepts or refuses the connection
   };
   Result<Step> feed_http(bool ended);
   Result<Step> feed_socks();
-  [[nodiscard]] Error refused(int status, std::string_view words) const;
+  [[nodiscard]] Error refused(int status, std::string_view reason) const;
   [[nodiscard]] bool has_credentials() const { return !proxy_.user.empty() || !proxy_.password.empty(); }
 
   Proxy proxy_;
@@ -47,10 +47,10 @@ class ProxyHandshake {
   std::string unread_;
 };
 
-/// Returns the value of the header Proxy-Authorization, or an empty text.
+/// Returns the value of the header Proxy-Authorization, or an empty string.
 std::string proxy_authorization(const Proxy& proxy);
 
 /// Returns the error for HTTP status 407, which says what the user can do.
-Error proxy_wants_credentials(const Proxy& proxy, std::string_view words);
+Error proxy_wants_credentials(const Proxy& proxy, std::string_view reason);
 
 }  // namespace konductor::kube

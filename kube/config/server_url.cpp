@@ -53,11 +53,11 @@ Result<ServerUrl> parse_server_url(std::string_view url, std::string_view what) 
   }
   server.base_path = path;
 
-  auto place = parse_host_port(url.substr(0, slash), default_port(server.tls));
-  if (!place) return malformed;
-  if (place->port == 0) return Error{Errc::bad_config, prefix + " has no port from 1 to 65535 after its ':'"};
-  server.host = std::move(place->host);
-  server.port = place->port;
+  auto authority = parse_host_port(url.substr(0, slash), default_port(server.tls));
+  if (!authority) return malformed;
+  if (authority->port == 0) return Error{Errc::bad_config, prefix + " has no port from 1 to 65535 after its ':'"};
+  server.host = std::move(authority->host);
+  server.port = authority->port;
   return server;
 }
 
@@ -65,16 +65,18 @@ std::optional<HostPort> parse_host_port(std::string_view text, std::uint16_t def
   const bool literal = text.starts_with('[');
   const std::size_t host_end = literal ? text.find(']') : std::min(text.find(':'), text.size());
   if (host_end == std::string_view::npos) return std::nullopt;
-  HostPort place{std::string(literal ? text.substr(1, host_end - 1) : text.substr(0, host_end)), default_port};
-  if (place.host.empty() || !std::ranges::all_of(place.host, literal ? is_address_character : is_host_character)) {
+  HostPort authority{std::string(literal ? text.substr(1, host_end - 1) : text.substr(0, host_end)), default_port};
+  if (authority.host.empty() ||
+      !std::ranges::all_of(authority.host, literal ? is_address_character : is_host_character)) {
     return std::nullopt;
   }
-  if (literal && place.host.find(':') == std::string::npos) return std::nullopt;  // only IPv6 addresses have brackets
+  if (literal && authority.host.find(':') == std::string::npos)
+    return std::nullopt;  // only IPv6 addresses have brackets
   text.remove_prefix(literal ? host_end + 1 : host_end);
-  if (text.empty()) return place;
+  if (text.empty()) return authority;
   if (text.front() != ':') return std::nullopt;
-  place.port = parse_port(text.substr(1));
-  return place;
+  authority.port = parse_port(text.substr(1));
+  return authority;
 }
 
 std::string with_brackets(const std::string& host) {

@@ -12,9 +12,9 @@
 namespace konductor::kube {
 namespace {
 
-constexpr int deepest = 50;  // an alias can make YAML endless
+constexpr int max_depth = 50;  // an alias can make YAML endless
 /// Limit for the number of values plus the bytes of their texts. Without it a few nested aliases could fill the memory.
-constexpr std::size_t most = 100'000;
+constexpr std::size_t max_cost = 100'000;
 
 nlohmann::json scalar(const YAML::Node& node) {
   const std::string& text = node.Scalar();
@@ -28,28 +28,27 @@ nlohmann::json scalar(const YAML::Node& node) {
   return text;
 }
 
-/// Subtracts `cost` from `left`. Returns false if less than `cost` is left.
-bool afford(std::size_t cost, std::size_t& left) noexcept {
-  if (cost > left) return false;
-  left -= cost;
+bool try_spend(std::size_t cost, std::size_t& budget) noexcept {
+  if (cost > budget) return false;
+  budget -= cost;
   return true;
 }
 
-bool convert(const YAML::Node& node, int depth, std::size_t& left, nlohmann::json& out) {
-  if (depth > deepest || !afford(1, left)) return false;
+bool convert(const YAML::Node& node, int depth, std::size_t& budget, nlohmann::json& out) {
+  if (depth > max_depth || !try_spend(1, budget)) return false;
   if (node.IsScalar()) {
-    if (!afford(node.Scalar().size(), left)) return false;
+    if (!try_spend(node.Scalar().size(), budget)) return false;
     out = scalar(node);
   } else if (node.IsSequence()) {
     out = nlohmann::json::array();
     for (const YAML::Node& element : node) {
-      if (!convert(element, depth + 1, left, out.emplace_back())) return false;
+      if (!convert(element, depth + 1, budget, out.emplace_back())) return false;
     }
   } else if (node.IsMap()) {
     out = nlohmann::json::object();
     for (const auto& entry : node) {
-      if (!entry.first.IsScalar() || !afford(entry.first.Scalar().size(), left)) return false;
-      if (!convert(entry.second, depth + 1, left, out[entry.first.Scalar()])) return false;
+      if (!entry.first.IsScalar() || !try_spend(entry.first.Scalar().size(), budget)) return false;
+      if (!convert(entry.second, depth + 1, budget, out[entry.first.Scalar()])) return false;
     }
   }
   return true;  // anything else is null
@@ -59,8 +58,8 @@ bool convert(const YAML::Node& node, int depth, std::size_t& left, nlohmann::jso
 
 std::optional<std::string> to_json_text(const YAML::Node& node) {
   nlohmann::json value;
-  std::size_t left = most;
-  if (!convert(node, 0, left, value)) return std::nullopt;
+  std::size_t budget = max_cost;
+  if (!convert(node, 0, budget, value)) return std::nullopt;
   return value.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
