@@ -6,13 +6,14 @@
 
 namespace konductor::kube {
 
-/// Monotonic time as a value. kube/os reads the clock (CLOCK_BOOTTIME); tests and the simulation make times up.
+/// Monotonic time as a value. kube/os reads it from CLOCK_BOOTTIME; tests and the simulation supply their own.
 using MonoTime = std::chrono::time_point<std::chrono::steady_clock, std::chrono::microseconds>;
 
+/// The current time by both clocks.
 struct Now {
   MonoTime mono;
-  /// The API server's wall clock: its Date header, moved on by our monotonic clock. Only for durable deadlines and for
-  /// people.
+  /// The API server's wall clock: its last Date header plus our monotonic time since then. Use it only for deadlines
+  /// that are stored in objects, and for display.
   WallTime server;
 };
 

@@ -12,23 +12,23 @@
 
 namespace konductor::kube {
 
-bool is_overload(const Response& answer) {
-  if (errc_of(answer.status, {}) != Errc::too_many_requests) return false;
-  // The API server's limits of its load always send Retry-After. The limit of Events does not.
-  if (answer.retry_after_s == 0 && text_at(nlohmann::json::parse(answer.body, nullptr, false), "kind") == "Status")
+bool is_overload(const Response& response) {
+  if (errc_of(response.status, {}) != Errc::too_many_requests) return false;
+  // The API server's overload protection always sends Retry-After. Its rate limit for Events does not.
+  if (response.retry_after_s == 0 && text_at(nlohmann::json::parse(response.body, nullptr, false), "kind") == "Status")
     return false;
-  return !is_throttled_without_load(answer.body);
+  return !is_throttled_without_load(response.body);
 }
 
-void ConcurrencyLimit::on_response(const Response& answer, std::size_t others, MonoTime now) {
-  if (!is_overload(answer)) return;
-  lowest_ = std::max<std::size_t>(std::min(at(now), others + 1) / 2, 1);
-  grows_from_ = now + requested_pause(answer.retry_after_s);
+void ConcurrencyLimit::on_response(const Response& response, std::size_t others, MonoTime now) {
+  if (!is_overload(response)) return;
+  reduced_ = std::max<std::size_t>(std::min(at(now), others + 1) / 2, 1);
+  grows_from_ = now + requested_pause(response.retry_after_s);
 }
 
 std::size_t ConcurrencyLimit::at(MonoTime now) const {
   const auto grown = std::max(now - grows_from_, Duration{0}) / std::chrono::seconds{1};
-  return std::min(most_, lowest_ + static_cast<std::size_t>(grown));
+  return std::min(max_, reduced_ + static_cast<std::size_t>(grown));
 }
 
 }  // namespace konductor::kube

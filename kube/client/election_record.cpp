@@ -17,15 +17,15 @@ namespace {
 
 /// Longest leaseDurationSeconds of another holder that counts. A holder that wrote a year must not stop the election
 /// for a year.
-constexpr std::int64_t longest_claim_s = 3600;
+constexpr std::int64_t max_lease_duration_s = 3600;
 /// The API server stores leaseTransitions in 32 bits, and refuses a greater number.
-constexpr std::int64_t most_transitions = std::numeric_limits<std::int32_t>::max();
+constexpr std::int64_t max_transitions = std::numeric_limits<std::int32_t>::max();
 
 std::int64_t whole_seconds(Duration duration) {
   return std::max<std::int64_t>(1, std::chrono::ceil<std::chrono::seconds>(duration).count());
 }
 
-/// Returns what follows the signature in this annotation. Empty if somebody else has signed it.
+/// Returns the annotation's value after the prefix `signature`. Empty if the prefix differs: another process wrote it.
 std::string signed_text(const nlohmann::json& lease, const char* annotation, const std::string& signature) {
   const std::string_view text = annotation_at(lease, annotation);
   return std::string(text.starts_with(signature) ? text.substr(signature.size()) : std::string_view{});
@@ -64,20 +64,20 @@ void ElectionRecord::observe(const nlohmann::json& lease, MonoTime now) {
   versions_.observe(version, is_annotated_);
   holder_ = text_at(lease, "spec.holderIdentity");
   const std::int64_t transitions = integer_at(lease, "spec.leaseTransitions").value_or(0);
-  transitions_ = std::clamp<std::int64_t>(transitions, 0, most_transitions);
-  const std::int64_t claimed_s = integer_at(lease, "spec.leaseDurationSeconds").value_or(0);
-  claimed_ = std::chrono::seconds{std::clamp<std::int64_t>(claimed_s, 0, longest_claim_s)};
+  transitions_ = std::clamp<std::int64_t>(transitions, 0, max_transitions);
+  const std::int64_t duration_s = integer_at(lease, "spec.leaseDurationSeconds").value_or(0);
+  holder_duration_ = std::chrono::seconds{std::clamp<std::int64_t>(duration_s, 0, max_lease_duration_s)};
 }
 
 MonoTime ElectionRecord::free_at() const {
-  return unchanged_since_ + std::max(duration_, claimed_);
+  return unchanged_since_ + std::max(duration_, holder_duration_);
 }
 
 bool ElectionRecord::must_annotate() const {
   return !is_annotated_ && (restore() == Restore::suspected || restore() == Restore::proven);
 }
 
-std::string ElectionRecord::doing(const std::string& verb) const {
+std::string ElectionRecord::describe(const std::string& verb) const {
   return verb + " leases.coordination.k8s.io " + to_string(lease_);
 }
 
@@ -102,7 +102,7 @@ Request ElectionRecord::create(WallTime now) {
 Request ElectionRecord::take_over(WallTime now) {
   nlohmann::json spec = next_spec(now);
   spec["acquireTime"] = spec["renewTime"];
-  spec["leaseTransitions"] = is_ours() ? transitions_ : std::min(transitions_ + 1, most_transitions);
+  spec["leaseTransitions"] = is_ours() ? transitions_ : std::min(transitions_ + 1, max_transitions);
   return patch(spec);
 }
 
@@ -118,23 +118,23 @@ Request ElectionRecord::release(WallTime now) {
 }
 
 Request ElectionRecord::annotate(WallTime now) {
-  written_ = std::max(now, written_);
+  renew_time_ = std::max(now, renew_time_);
   return patch(nlohmann::json::object());
 }
 
 /// Returns the fields that each write of a holder sets. The renewTime grows by at least a microsecond, because a patch
 /// that changes nothing makes no new resourceVersion. Others recognize a renewal by its new resourceVersion.
 nlohmann::json ElectionRecord::next_spec(WallTime now) {
-  written_ = std::max(now, written_ + std::chrono::microseconds{1});
+  renew_time_ = std::max(now, renew_time_ + std::chrono::microseconds{1});
   return {{"holderIdentity", identity_},
           {"leaseDurationSeconds", whole_seconds(duration_)},
-          {"renewTime", to_rfc3339_micro(written_)}};
+          {"renewTime", to_rfc3339_micro(renew_time_)}};
 }
 
 nlohmann::json ElectionRecord::annotations() const {
   nlohmann::json all = {{leader_annotation, signature_}};
   if (!plugins_.empty()) all[plugins_annotation] = signature_ + " " + plugins_;
-  if (must_annotate()) all[restored_annotation] = to_rfc3339(written_);
+  if (must_annotate()) all[restored_annotation] = to_rfc3339(renew_time_);
   if (is_annotated_ && restore() == Restore::none) all[restored_annotation] = nullptr;
   return all;
 }

@@ -14,12 +14,11 @@ namespace konductor::kube {
 /// An annotation of the Lease: "IDENTITY/VERSION" of the program that wrote it last. VERSION is the leader's if
 /// IDENTITY is the holder of the Lease.
 inline constexpr const char* leader_annotation = "sync.konductor.io/leader";
-/// Returns the version of the program that leads by this Lease. Empty if no program leads, or if the leader did not
-/// write its version.
+/// Returns the program version of the Lease's holder. Empty if there is no holder, or if it did not write its version.
 [[nodiscard]] std::string leader_version(const nlohmann::json& lease);
 /// An annotation of the Lease: "IDENTITY/VERSION TEXT". TEXT says which plugins that program has loaded.
 inline constexpr const char* plugins_annotation = "sync.konductor.io/plugins";
-/// Returns that text if it is the leader's. A leader of a former release leaves the annotation as it was.
+/// Returns TEXT of plugins_annotation if the current leader wrote it. Older releases do not update the annotation.
 [[nodiscard]] std::string leader_plugins(const nlohmann::json& lease);
 
 /// A process that takes part in an election.
@@ -30,29 +29,27 @@ struct Candidate {
   bool accepts_bump = false;  // see LeaseVersions
 };
 
-/// Returns the resource of the Lease.
 [[nodiscard]] const Resource& lease_resource();
 
-/// The coordination.k8s.io/v1 Lease of an election as this process last saw it, and the requests that read and write
-/// it.
+/// The last seen state of an election's coordination.k8s.io/v1 Lease. It also builds the requests about that Lease.
 class ElectionRecord {
  public:
-  /// This process leads for `duration` without a renewal.
+  /// `duration` is the leaseDurationSeconds that this process writes.
   ElectionRecord(NamespacedName lease, const Candidate& own, Duration duration);
 
   void observe(const nlohmann::json& lease, MonoTime now);
   /// Returns the identity of the holder. Empty: there is none.
   [[nodiscard]] const std::string& holder() const { return holder_; }
   [[nodiscard]] bool is_ours() const { return holder_ == identity_; }
-  /// Returns when the Lease is free if its holder does not renew it. That is the holder's lease duration, or ours if it
-  /// is longer, after this process saw the last change.
+  /// Returns when the Lease expires without a renewal: one lease duration after this process saw the last change. The
+  /// longer of the holder's duration and ours counts.
   [[nodiscard]] MonoTime free_at() const;
   [[nodiscard]] Restore restore() const { return versions_.restore(); }
   /// Returns whether the Lease lacks restored_annotation, although it should have it. Each write then adds it.
   [[nodiscard]] bool must_annotate() const;
 
-  /// Returns a text for messages, for example "get leases.coordination.k8s.io konductor/operator".
-  [[nodiscard]] std::string doing(const std::string& verb) const;
+  /// Describes a request for messages, for example "get leases.coordination.k8s.io konductor/operator".
+  [[nodiscard]] std::string describe(const std::string& verb) const;
 
   [[nodiscard]] Request get() const;
   // These writes succeed only if the Lease has not changed since observe(). `now` becomes its renewTime.
@@ -60,7 +57,7 @@ class ElectionRecord {
   [[nodiscard]] Request take_over(WallTime now);
   [[nodiscard]] Request renew(WallTime now);
   [[nodiscard]] Request release(WallTime now);
-  /// Writes only the annotations, under the same condition.
+  /// Writes only the annotations, also only if the Lease has not changed.
   [[nodiscard]] Request annotate(WallTime now);
 
  private:
@@ -75,11 +72,11 @@ class ElectionRecord {
   Duration duration_;
   LeaseVersions versions_;
   bool is_annotated_ = false;  // the Lease has restored_annotation
-  WallTime written_{};         // the last renewTime that this process wrote
+  WallTime renew_time_{};      // the last renewTime that this process wrote
   std::string version_;
   std::string holder_;
   std::int64_t transitions_ = 0;
-  Duration claimed_{};          // the holder's own lease duration
+  Duration holder_duration_{};  // leaseDurationSeconds of the Lease
   MonoTime unchanged_since_{};  // by the clock of this process
 };
 

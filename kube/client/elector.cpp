@@ -14,12 +14,12 @@
 namespace konductor::kube {
 namespace {
 
-/// An overloaded server may ask for a longer pause than the leader has left. A leader that waited so long would lose
-/// its lock.
-constexpr Duration longest_pause = std::chrono::seconds{2};
+/// Upper limit for Retry-After. A leader that paused for longer could miss its renew deadline.
+constexpr Duration max_retry_pause = std::chrono::seconds{2};
 
 bool is_shutting_down(Elector::State state) {
-  return state == Elector::State::recalling || state == Elector::State::releasing || state == Elector::State::done;
+  return state == Elector::State::checking_before_release || state == Elector::State::releasing ||
+         state == Elector::State::done;
 }
 
 }  // namespace
@@ -41,22 +41,22 @@ Elector::Action Elector::on(const Started&, Now now) {
 }
 
 Elector::Action Elector::on(const ResponseReceived& event, Now now) {
-  const Result<nlohmann::json> record = take_answer(event.answer, now.mono);
+  const Result<nlohmann::json> lease = observe_response(event.response, now.mono);
   const bool is_halted = restore() != Restore::none && !is_shutting_down(state_);
-  if (is_halted && (record || state_ == State::acquiring)) return on_restore(now);
+  if (is_halted && (lease || state_ == State::acquiring)) return on_restore(now);
   switch (state_) {
-    case State::reading: return on_read(record, now);
-    case State::acquiring: return on_acquired(record, now);
-    case State::renewing: return on_renewed(record, now);
-    case State::checking: return on_checked(record, now);
-    case State::recalling: return on_recalled(record, now);
-    case State::releasing: return on_released(record, now);
+    case State::reading: return on_read(lease, now);
+    case State::acquiring: return on_acquired(lease, now);
+    case State::renewing: return on_renewed(lease, now);
+    case State::checking: return on_checked(lease, now);
+    case State::checking_before_release: return on_checked_before_release(lease, now);
+    case State::releasing: return on_released(lease, now);
     case State::done: return Done{};
     case State::start:
     case State::waiting:
     case State::leading: break;
   }
-  // The driver broke its contract, so only a new GET shows the state of the Lease.
+  // No request was in flight, so the driver is at fault. Only a new GET shows the state of the Lease.
   return read(leading_ ? State::checking : State::reading, now);
 }
 
@@ -67,71 +67,70 @@ Elector::Action Elector::on(const WaitOver&, Now now) {
 
 Elector::Action Elector::on(const Shutdown&, Now now) {
   leading_ = false;
-  if (is_shutting_down(state_) || !perhaps_ours_) return finish();
+  if (is_shutting_down(state_) || !may_be_holder_) return finish();
   // The server may have executed the abandoned request.
-  return state_ == State::leading ? release(now) : read(State::recalling, now);
+  return state_ == State::leading ? release(now) : read(State::checking_before_release, now);
 }
 
-/// Returns the Lease from an answer, after noting it in record_. Otherwise returns the Error, after noting it in
-/// problem_.
-Result<nlohmann::json> Elector::take_answer(const Result<Response>& answer, MonoTime now) {
-  const std::string doing = record_.doing(doing_);
-  if (!answer) {
-    Error error = answer.error();
-    error.detail = doing + ": " + error.detail;
+/// Returns the Lease in the response, and stores it in record_. After a failure, updates problem_ and returns the
+/// Error.
+Result<nlohmann::json> Elector::observe_response(const Result<Response>& response, MonoTime now) {
+  const std::string operation = record_.describe(verb_);
+  if (!response) {
+    Error error = prefixed(operation + ": ", response.error());
     problem_ = error.detail;
     return error;
   }
-  Result<nlohmann::json> record = classify(*answer, doing);
-  if (record && text_at(*record, "metadata.resourceVersion").empty()) {
-    record = Error{Errc::protocol_violation, doing + ": the answer has no resourceVersion"};
+  Result<nlohmann::json> lease = classify(*response, operation);
+  if (lease && text_at(*lease, "metadata.resourceVersion").empty()) {
+    lease = Error{Errc::protocol_violation, operation + ": the answer has no resourceVersion"};
   }
-  if (record) {
+  if (lease) {
     problem_.clear();
-    record_.observe(*record, now);
-    perhaps_ours_ = record_.is_ours();
-    return record;
+    record_.observe(*lease, now);
+    may_be_holder_ = record_.is_ours();
+    return lease;
   }
-  const Errc code = record.error().code;
+  const Errc code = lease.error().code;
   const bool missing = code == Errc::not_found;
   // If the Lease does not exist, it is created next. Only a failure of that is a problem.
-  if (missing && doing_ != "create") return record;
+  if (missing && verb_ != "create") return lease;
   const bool expected = code == Errc::conflict || code == Errc::already_exists;
-  problem_ = expected ? std::string{} : record.error().detail;
+  problem_ = expected ? std::string{} : lease.error().detail;
   if (missing) problem_ += "; create that namespace, or choose another for the lock";
-  return record;
+  return lease;
 }
 
-Elector::Action Elector::on_read(const Result<nlohmann::json>& record, Now now) {
-  if (record) return contend(now);
-  if (record.error().code != Errc::not_found) return wait(State::waiting, now.mono + pause_after(record.error()));
+Elector::Action Elector::on_read(const Result<nlohmann::json>& lease, Now now) {
+  if (lease) return try_acquire(now);
+  if (lease.error().code != Errc::not_found) return wait(State::waiting, now.mono + pause_after(lease.error()));
   return write(State::acquiring, "create", record_.create(now.server), now);
 }
 
-Elector::Action Elector::on_acquired(const Result<nlohmann::json>& record, Now now) {
-  if (record && perhaps_ours_) return lead(now);
-  if (record) return contend(now);
-  const Errc code = record.error().code;
+Elector::Action Elector::on_acquired(const Result<nlohmann::json>& lease, Now now) {
+  if (lease && may_be_holder_) return lead(now);
+  if (lease) return try_acquire(now);
+  const Errc code = lease.error().code;
   if (code == Errc::conflict || code == Errc::already_exists) return read(State::reading, now);
-  return wait(State::waiting, now.mono + pause_after(record.error()));
+  return wait(State::waiting, now.mono + pause_after(lease.error()));
 }
 
-Elector::Action Elector::on_renewed(const Result<nlohmann::json>& record, Now now) {
-  if (record && perhaps_ours_) return lead(now);
-  if (record) return step_down(now);
-  if (record.error().code == Errc::conflict && leading_) return read(State::checking, now);
-  return on_failed_renewal(record.error(), now);
+Elector::Action Elector::on_renewed(const Result<nlohmann::json>& lease, Now now) {
+  if (lease && may_be_holder_) return lead(now);
+  if (lease) return step_down(now);
+  if (lease.error().code == Errc::conflict && leading_) return read(State::checking, now);
+  return on_failed_renewal(lease.error(), now);
 }
 
-Elector::Action Elector::on_checked(const Result<nlohmann::json>& record, Now now) {
-  if (!record) return on_failed_renewal(record.error(), now);
-  if (leading_ && perhaps_ours_) return renew(now);
+Elector::Action Elector::on_checked(const Result<nlohmann::json>& lease, Now now) {
+  if (!lease) return on_failed_renewal(lease.error(), now);
+  if (leading_ && may_be_holder_) return renew(now);
   leading_ = false;
-  return contend(now);
+  return try_acquire(now);
 }
 
-/// The annotation is written with the older resourceVersion as its precondition. So it is stored only if etcd really
-/// has this version, and never because an API server lags.
+/// Stops leading after a restore of etcd, and writes restored_annotation. The write has the older resourceVersion as
+/// its precondition. So it succeeds only if etcd really has that version, and never because an API server lags.
 Elector::Action Elector::on_restore(Now now) {
   leading_ = false;
   if (record_.must_annotate() && state_ != State::acquiring)
@@ -139,24 +138,25 @@ Elector::Action Elector::on_restore(Now now) {
   return wait(State::waiting, now.mono + settings_.retry_period);
 }
 
-Elector::Action Elector::on_recalled(const Result<nlohmann::json>& record, Now now) {
-  return record && perhaps_ours_ ? release(now) : finish();
+Elector::Action Elector::on_checked_before_release(const Result<nlohmann::json>& lease, Now now) {
+  return lease && may_be_holder_ ? release(now) : finish();
 }
 
-Elector::Action Elector::on_released(const Result<nlohmann::json>& record, Now now) {
-  const bool conflict = !record && record.error().code == Errc::conflict;
-  return conflict && !std::exchange(recalled_, true) ? read(State::recalling, now) : finish();
+Elector::Action Elector::on_released(const Result<nlohmann::json>& lease, Now now) {
+  const bool conflict = !lease && lease.error().code == Errc::conflict;
+  return conflict && !std::exchange(release_conflicted_, true) ? read(State::checking_before_release, now) : finish();
 }
 
 /// Takes over the Lease if it is free. Otherwise waits until it may be free.
-Elector::Action Elector::contend(Now now) {
+Elector::Action Elector::try_acquire(Now now) {
   const MonoTime free_at = record_.free_at();
   if (record_.holder().empty() || record_.is_ours() || now.mono >= free_at) {
     return write(State::acquiring, "acquire", record_.take_over(now.server), now);
   }
-  return wait(State::waiting, std::min(now.mono + std::min(settings_.look_period, settings_.retry_period), free_at));
+  return wait(State::waiting, std::min(now.mono + std::min(settings_.poll_period, settings_.retry_period), free_at));
 }
 
+/// Leads after a successful write. The renew deadline counts from when that write was sent.
 Elector::Action Elector::lead(Now now) {
   renewed_ = sent_;
   leading_ = now.mono < deadline();
@@ -172,7 +172,7 @@ Elector::Action Elector::step_down(Now now) {
 /// After a failed renewal this process still leads until its deadline, unless the Lease was deleted.
 Elector::Action Elector::on_failed_renewal(const Error& error, Now now) {
   if (!leading_ || error.code == Errc::not_found) return step_down(now);
-  // A refusal costs the server little, and a seat may be free at any moment.
+  // Retry a 429 soon: it costs the server little, and API Priority and Fairness may admit the next attempt.
   if (error.code == Errc::too_many_requests)
     return wait(State::leading, std::min(now.mono + settings_.retry_period / 2, deadline()));
   const MonoTime last_try = deadline() - settings_.retry_period;
@@ -188,13 +188,13 @@ Elector::Action Elector::release(Now now) {
 }
 
 Elector::Action Elector::read(State next, Now now) {
-  doing_ = "get";
+  verb_ = "get";
   return send(next, record_.get(), now);
 }
 
 Elector::Action Elector::write(State next, std::string verb, Request request, Now now) {
-  doing_ = std::move(verb);
-  perhaps_ours_ = true;
+  verb_ = std::move(verb);
+  may_be_holder_ = true;
   return send(next, std::move(request), now);
 }
 
@@ -203,7 +203,7 @@ Elector::Action Elector::send(State next, Request request, Now now) {
   sent_ = now.mono;
   MonoTime until = now.mono + settings_.renew_deadline;
   if (leading_) until = deadline();
-  if (next == State::recalling || next == State::releasing) until = now.mono + settings_.retry_period;
+  if (next == State::checking_before_release || next == State::releasing) until = now.mono + settings_.retry_period;
   return Send{std::move(request), until};
 }
 
@@ -218,7 +218,7 @@ Elector::Action Elector::finish() {
 }
 
 Duration Elector::pause_after(const Error& error) const {
-  return std::max(settings_.retry_period, std::min(requested_pause(error.retry_after_s), longest_pause));
+  return std::max(settings_.retry_period, std::min(requested_pause(error.retry_after_s), max_retry_pause));
 }
 
 }  // namespace konductor::kube

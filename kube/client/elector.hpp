@@ -17,30 +17,30 @@
 namespace konductor::kube {
 
 /// With the default times, a standby takes over within 9 s after the leader was killed. It sees the leader's last
-/// renewal after at most `look_period`, and waits for `lease_duration` from then on. The leader stops 3 s before a
-/// standby may start, because a renewal may still be in flight. Its deadline has time for five attempts, which is
-/// longer than the restart of an API server behind a load balancer.
+/// renewal within `poll_period`, and then waits for `lease_duration`. The leader stops 3 s before a standby may start,
+/// because a renewal may still be in flight. `renew_deadline` allows five attempts, which outlasts the restart of an
+/// API server behind a load balancer.
 struct ElectorSettings {
   std::string ns;
   std::string name;
   std::string identity;                                   // unique to this process
-  std::string version = {};                               // version of this program, for people
+  std::string version = {};                               // version of this program; informational
   Duration lease_duration = std::chrono::seconds{8};      // whole seconds, because the Lease stores seconds
   Duration renew_deadline = std::chrono::seconds{5};      // below lease_duration
   Duration retry_period = std::chrono::seconds{1};        // below renew_deadline; also between two renewals
-  Duration look_period = std::chrono::milliseconds{500};  // how often a standby reads the Lease
-  std::string plugins = {};                               // for people, see plugins_annotation
+  Duration poll_period = std::chrono::milliseconds{500};  // how often a standby reads the Lease
+  std::string plugins = {};                               // informational, see plugins_annotation
   bool accepts_bump = false;                              // see LeaseVersions
 };
 
-/// Leader election with a coordination.k8s.io/v1 Lease. It does no I/O: a driver carries out one action at a time, and
-/// resumes it with the result. Only the monotonic clock of this process counts. It measures the time since this process
-/// sent its last successful renewal, and the time since it saw a change of the Lease. The times in the Lease are for
-/// people.
+/// Leader election with a coordination.k8s.io/v1 Lease, as a state machine without I/O. A driver executes one Action at
+/// a time, and calls resume() with the resulting Event. All deadlines use the monotonic clock of this process; the
+/// times in the Lease are informational.
+///
 /// While a process is suspended, two processes can believe that they lead. The grant protocol is safe then too.
 class Elector {
  public:
-  /// Send the request, and resume with Answered. If no answer has come at `until`, the answer is Errc::timeout.
+  /// Send the request, and resume with ResponseReceived. Without a response by `until`, pass Errc::timeout.
   struct Send {
     Request request;
     MonoTime until;
@@ -55,7 +55,7 @@ class Elector {
 
   struct Started {};
   struct ResponseReceived {
-    Result<Response> answer;
+    Result<Response> response;
   };
   struct WaitOver {};
   /// Ends the election. It may come instead of any other event, and abandons a wait or a request. From then on this
@@ -65,14 +65,14 @@ class Elector {
 
   enum class State {
     start,
-    reading,    // a GET is in flight, to see whether the Lease is free
-    acquiring,  // a create, or a patch that takes over or annotates the Lease, is in flight
-    waiting,    // another process leads, the server failed, or etcd was restored
-    leading,    // between two renewals
-    renewing,   // a renewal is in flight; still leading
-    checking,   // a GET is in flight, because a renewal met a conflict; still leading
-    recalling,  // shutting down: a GET is in flight, because the Lease may be ours
-    releasing,  // shutting down: the release is in flight
+    reading,                  // a GET is in flight, to see whether the Lease is free
+    acquiring,                // a create, or a patch that takes over or annotates the Lease, is in flight
+    waiting,                  // another process leads, the server failed, or etcd was restored
+    leading,                  // between two renewals
+    renewing,                 // a renewal is in flight; still leading
+    checking,                 // a GET is in flight, because a renewal met a conflict; still leading
+    checking_before_release,  // shutting down: a GET is in flight, to see if the Lease is ours
+    releasing,                // shutting down: the release is in flight
     done
   };
 
@@ -99,16 +99,16 @@ class Elector {
   Action on(const WaitOver& event, Now now);
   Action on(const Shutdown& event, Now now);
 
-  Action on_read(const Result<nlohmann::json>& record, Now now);
-  Action on_acquired(const Result<nlohmann::json>& record, Now now);
-  Action on_renewed(const Result<nlohmann::json>& record, Now now);
-  Action on_checked(const Result<nlohmann::json>& record, Now now);
-  Action on_recalled(const Result<nlohmann::json>& record, Now now);
-  Action on_released(const Result<nlohmann::json>& record, Now now);
+  Action on_read(const Result<nlohmann::json>& lease, Now now);
+  Action on_acquired(const Result<nlohmann::json>& lease, Now now);
+  Action on_renewed(const Result<nlohmann::json>& lease, Now now);
+  Action on_checked(const Result<nlohmann::json>& lease, Now now);
+  Action on_checked_before_release(const Result<nlohmann::json>& lease, Now now);
+  Action on_released(const Result<nlohmann::json>& lease, Now now);
 
   Action on_restore(Now now);
 
-  Action contend(Now now);
+  Action try_acquire(Now now);
   Action lead(Now now);
   Action step_down(Now now);
   Action on_failed_renewal(const Error& error, Now now);
@@ -120,7 +120,7 @@ class Elector {
   Action wait(State next, MonoTime until);
   Action finish();
 
-  Result<nlohmann::json> take_answer(const Result<Response>& answer, MonoTime now);
+  Result<nlohmann::json> observe_response(const Result<Response>& response, MonoTime now);
   [[nodiscard]] Duration pause_after(const Error& error) const;
   [[nodiscard]] MonoTime deadline() const { return renewed_ + settings_.renew_deadline; }
 
@@ -128,11 +128,11 @@ class Elector {
   ElectionRecord record_;
   State state_ = State::start;
   bool leading_ = false;
-  bool perhaps_ours_ = false;  // the Lease names us, or a request in flight may make it do so
-  bool recalled_ = false;      // the release met a conflict once
-  MonoTime sent_{};            // when the last request was sent
-  MonoTime renewed_{};         // when the last renewal or acquisition that succeeded was sent
-  std::string doing_;          // verb of the last request
+  bool may_be_holder_ = false;       // the Lease names us, or a request in flight may make it do so
+  bool release_conflicted_ = false;  // the release met a conflict once
+  MonoTime sent_{};                  // when the last request was sent
+  MonoTime renewed_{};               // when the last renewal or acquisition that succeeded was sent
+  std::string verb_;                 // verb of the last request
   std::string problem_;
 };
 

@@ -4,23 +4,23 @@
 
 namespace konductor::kube {
 
-/// Limits a rate: `burst` at once, then `per_second` evenly (generic cell rate algorithm).
+/// A rate limiter: it allows `burst` requests at once, then `per_second` evenly (generic cell rate algorithm).
 class Pacer {
  public:
   /// There is no limit if `per_second` is 0.
   Pacer(int per_second, int burst);
 
-  /// Returns when the next place may be used: `now` or later. Reserves nothing.
+  /// Returns when the next request may be sent: `now` or later. Reserves nothing.
   [[nodiscard]] MonoTime next(MonoTime now) const noexcept;
-  /// Reserves the next place, and returns when it may be used: `now` or later.
+  /// Reserves a slot for one request, and returns when it may be sent: `now` or later.
   MonoTime reserve(MonoTime now) noexcept;
-  /// Returns false, and reserves nothing, if there is no place now. For requests that are better dropped than late.
+  /// Reserves a slot only if one is free now. For requests that are better dropped than late.
   bool take(MonoTime now) noexcept;
 
  private:
   Duration interval_;
   Duration tolerance_;
-  MonoTime due_{};  // when the next place would be due without a burst
+  MonoTime due_{};  // when the next request could be sent if there were no burst
 };
 
 }  // namespace konductor::kube

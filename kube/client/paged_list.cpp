@@ -11,22 +11,22 @@
 namespace konductor::kube {
 namespace {
 
-// The server encodes each page that is given up, so few large steps cost less than many small ones.
+// Divides the size of a page that was too large. The server encodes every aborted page, so few large steps are cheaper.
 constexpr int reduction = 8;
-// A few small objects say little about the next ones.
-constexpr std::size_t most_growth = 4;
+// Limits the growth from page to page, because a few small objects say little about the next ones.
+constexpr std::size_t max_growth = 4;
 
-/// Returns how many objects fit after `objects` took `bytes`. Half of the limit is left for larger ones.
-int grown(int fitting, std::size_t objects, std::size_t bytes) {
-  const auto before = static_cast<std::size_t>(fitting);
-  return static_cast<int>(std::clamp(objects * (most_page_bytes / 2) / bytes, before, before * most_growth));
+/// Returns the new size limit after a page of `objects` took `bytes`. It aims at half of max_page_bytes, as a margin.
+int grown_size_limit(int size_limit, std::size_t objects, std::size_t bytes) {
+  const auto before = static_cast<std::size_t>(size_limit);
+  return static_cast<int>(std::clamp(objects * (max_page_bytes / 2) / bytes, before, before * max_growth));
 }
 
 }  // namespace
 
 int PagedList::next_size() const {
   const int wanted = restarted_ ? size_after_restart_ : page_size_;
-  return wanted == 0 || fitting_ == 0 ? std::max(wanted, fitting_) : std::min(wanted, fitting_);
+  return wanted == 0 || size_limit_ == 0 ? std::max(wanted, size_limit_) : std::min(wanted, size_limit_);
 }
 
 void PagedList::set_next_page(ListOptions& options) const {
@@ -40,14 +40,15 @@ bool PagedList::take(const nlohmann::json& page, std::size_t bytes) {
   if (version_.empty()) version_ = text_at(page, "metadata.resourceVersion");
   continue_token_ = next;
   const nlohmann::json* items = find_field(page, "items");
-  if (fitting_ > 0 && bytes > 0 && items != nullptr) fitting_ = grown(fitting_, items->size(), bytes);
+  if (size_limit_ > 0 && bytes > 0 && items != nullptr)
+    size_limit_ = grown_size_limit(size_limit_, items->size(), bytes);
   return true;
 }
 
 bool PagedList::reduce_after(const Error& error) {
-  const int asked = next_size();
-  if (!is_too_large(error) || asked == 1) return false;
-  fitting_ = asked == 0 ? ListOptions{}.limit : std::max(asked / reduction, 1);
+  const int requested = next_size();
+  if (!is_too_large(error) || requested == 1) return false;
+  size_limit_ = requested == 0 ? ListOptions{}.limit : std::max(requested / reduction, 1);
   return true;
 }
 
@@ -60,7 +61,7 @@ bool PagedList::restart_after(const Error& error) {
 
 PagedList PagedList::again() const {
   PagedList list(page_size_, size_after_restart_);
-  list.fitting_ = fitting_;
+  list.size_limit_ = size_limit_;
   return list;
 }
 

@@ -10,31 +10,29 @@
 
 namespace konductor::kube {
 
-/// How far a list has come that the API server gives page by page. All pages show the state of the first one. If the
-/// server no longer has that state, it answers with Errc::expired, and the list has to begin again.
+/// The progress of a paginated list. All pages show the state at the first page. If the server has compacted that
+/// state, the next page fails with Errc::expired, and the list must restart.
 ///
-/// The server limits a page by its number of objects, not by bytes. So the sender gives up a page that is larger than
-/// max_response_bytes(), and the list asks for fewer objects. Such a list must not name resourceVersion 0: the server's
-/// watch cache then ignores the limit.
+/// The server limits a page by objects, not by bytes. So the transport aborts a page over max_response_bytes(), and
+/// this class then requests fewer objects. Do not list with resourceVersion 0: the watch cache then ignores the limit.
 class PagedList {
  public:
-  /// Each page has up to `page_size` objects, or up to `size_after_restart` once the list has begun again. 0: all
-  /// objects come in one page.
+  /// Each page has up to `page_size` objects, or up to `size_after_restart` after a restart. 0: no pagination.
   explicit PagedList(int page_size, int size_after_restart = 0)
       : page_size_(page_size), size_after_restart_(size_after_restart) {}
 
   /// Sets the size and the continue token of the page that is requested next.
   void set_next_page(ListOptions& options) const;
-  /// Takes a page. Returns false if its continue token is the one that was sent to get it, which would never end.
-  /// `bytes` is the size of the answer, by which reduced pages grow again. 0: it is not known.
+  /// Records a received page. Returns false if the server repeated the continue token, so that the list would never
+  /// end. `bytes` is the size of the response, or 0 if unknown. A reduced page size grows again after small responses.
   [[nodiscard]] bool take(const nlohmann::json& page, std::size_t bytes = 0);
-  /// Takes the error that came instead of a page. Returns true if the page was too large and can be smaller. The caller
-  /// then keeps the pages that it has, and requests the next one.
+  /// Call this when a page has failed. Returns true if the page was too large and the page size was reduced. The caller
+  /// then keeps its pages, and requests the next one.
   [[nodiscard]] bool reduce_after(const Error& error);
-  /// Takes the error that came instead of a page. Returns true if the list begins again. The caller then drops the
-  /// pages that it has, and requests the next one. A list begins again only once.
+  /// Call this when a page has failed. Returns true if the list has expired and restarts, which it does only once. The
+  /// caller then drops its pages, and requests the first one.
   [[nodiscard]] bool restart_after(const Error& error);
-  /// Returns a new list of the same objects. It knows how many of them fit on a page.
+  /// Returns a new list of the same objects, which keeps the reduced page size.
   [[nodiscard]] PagedList again() const;
 
   /// Returns true after the first page and before the last one.
@@ -47,7 +45,7 @@ class PagedList {
 
   int page_size_;
   int size_after_restart_;
-  int fitting_ = 0;  // how many objects are expected to fit on a page; 0: no page was too large
+  int size_limit_ = 0;  // how many objects are expected to fit on a page; 0: no page was too large
   bool restarted_ = false;
   std::string continue_token_;
   std::string version_;

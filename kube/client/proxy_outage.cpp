@@ -31,7 +31,7 @@ std::string type_path_of(std::string_view target) {
 }  // namespace
 
 void ProxyOutage::correct(const Request& request, Response& response, bool has_audit_id) {
-  audit_id_passes_ = audit_id_passes_ || has_audit_id;
+  has_seen_audit_id_ = has_seen_audit_id_ || has_audit_id;
   if (has_audit_id) return;
   if (response.status < 300) served_types_.insert(type_path_of(request.target));
   if (response.status != 404) return;
@@ -39,18 +39,19 @@ void ProxyOutage::correct(const Request& request, Response& response, bool has_a
   if (!text_at(body, "details.name").empty()) return;  // it is about an object
 
   const std::string& message = text_at(body, "message");
-  const bool has_other_words = !message.empty() && !is_unknown_path(message);
+  const bool has_foreign_message = !message.empty() && !is_unknown_path(message);
+  // A 404 is suspect if the same resource type was served before.
   const bool is_suspect =
       served_types_.empty() ? suspects_from_start_ : served_types_.contains(type_path_of(request.target));
-  if (!audit_id_passes_ && !has_other_words && !is_suspect) {
+  if (!has_seen_audit_id_ && !has_foreign_message && !is_suspect) {
     if (served_types_.empty() && !body.is_object())
       response.body = one_line(response.body, 60) + " (perhaps from a proxy: check the address, or try again)";
     return;
   }
 
-  const std::string words = one_line(message.empty() ? response.body : message, 200);
+  const std::string quote = one_line(message.empty() ? response.body : message, 200);
   const nlohmann::json status = {{"kind", "Status"},
-                                 {"message", "a proxy in front of the API server answered 404: " + words}};
+                                 {"message", "a proxy in front of the API server answered 404: " + quote}};
   response.status = 503;
   response.body = status.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }

@@ -8,7 +8,7 @@ namespace konductor::kube {
 namespace {
 
 /// Returns the parameter `limit` of a request's target, or 0. Values are percent-encoded, so none looks like a key.
-int objects_asked_for(std::string_view target) {
+int limit_parameter(std::string_view target) {
   int objects = 0;
   for (const std::string_view key : {"?limit=", "&limit="})
     if (const std::size_t at = target.find(key); at != std::string_view::npos)
@@ -18,8 +18,8 @@ int objects_asked_for(std::string_view target) {
 
 }  // namespace
 
-std::size_t max_response_bytes(const Request& request, std::size_t most) {
-  return objects_asked_for(request.target) > 1 ? std::min(most, most_page_bytes) : most;
+std::size_t max_response_bytes(const Request& request, std::size_t max_bytes) {
+  return limit_parameter(request.target) > 1 ? std::min(max_bytes, max_page_bytes) : max_bytes;
 }
 
 Error response_too_large(std::string_view origin, std::size_t limit) {

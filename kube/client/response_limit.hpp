@@ -8,16 +8,16 @@
 
 namespace konductor::kube {
 
-/// The most bytes of a page that could be smaller. Parsed, a page takes about six times as much memory. 500 Pods fit.
-inline constexpr std::size_t most_page_bytes = std::size_t{8} << 20U;
+/// Size limit for a list page of several objects; 500 Pods fit. Parsed, a page takes about six times as much memory.
+inline constexpr std::size_t max_page_bytes = std::size_t{8} << 20U;
 
-/// Returns after how many bytes a sender gives up the answer to this request. That is `most`, unless the request asks
-/// for a page of several objects: a PagedList then asks for fewer.
-[[nodiscard]] std::size_t max_response_bytes(const Request& request, std::size_t most);
+/// Returns the size at which the transport aborts the response to this request. That is `max_bytes`, but at most
+/// max_page_bytes for a page of several objects, because a PagedList can retry with fewer.
+[[nodiscard]] std::size_t max_response_bytes(const Request& request, std::size_t max_bytes);
 
-/// Returns the error of a sender that has given up an answer of the server `origin`.
+/// Returns the error for a response from the server `origin` that was aborted at `limit` bytes.
 [[nodiscard]] Error response_too_large(std::string_view origin, std::size_t limit);
-/// Returns whether the error came from response_too_large(). Callers may have put words before it.
+/// Returns whether the error came from response_too_large().
 [[nodiscard]] bool is_too_large(const Error& error);
 
 }  // namespace konductor::kube

@@ -10,20 +10,20 @@
 namespace konductor::kube {
 namespace {
 
-/// kine answers a consistent list with the version that it has last polled from a database that others write too.
-constexpr int longest_lag_s = 10;
+/// How long older versions count as lag. kine, the etcd shim of k3s, lists at the version that it last polled from SQL.
+constexpr int max_lag_s = 10;
 /// The value of --bump-revision in docs/backup.md.
 constexpr std::uint64_t documented_bump = 1'000'000'000;
 
-/// Compares decimal numbers of any length. Other versions have no order.
+/// Compares decimal numbers of any length. Returns false if a version is not a number.
 bool is_older_version(std::string_view version, std::string_view than) {
   for (const std::string_view text : {version, than})
     if (text.empty() || text.find_first_not_of("0123456789") != std::string_view::npos) return false;
   return version.size() == than.size() ? version < than : version.size() < than.size();
 }
 
-/// The bump counts from the backup, which lacks an unknown number of writes. Versions that are times in nanoseconds
-/// grow by more than this during any restore.
+/// Returns whether the version rose by roughly documented_bump. The bump is added to the backup's version, which is
+/// lower by an unknown amount. The upper bound excludes stores whose versions are times in nanoseconds.
 bool is_documented_bump(std::string_view before, std::string_view after) {
   const auto from = parse_resource_version(before);
   const auto to = parse_resource_version(after);
@@ -52,14 +52,14 @@ void ListVersions::observe(const Result<Response>& list) {
   if (restore_ == Restore::proven) return;
   const Result<nlohmann::json> read = parse_response(list, "");
   if (!read) {
-    const bool is_away = read.error().code == Errc::unavailable || read.error().code == Errc::timeout;
-    if (is_away && !highest_.empty()) restore_ = Restore::suspected;
+    const bool is_unreachable = read.error().code == Errc::unavailable || read.error().code == Errc::timeout;
+    if (is_unreachable && !highest_.empty()) restore_ = Restore::suspected;
     return;
   }
   const std::string& version = text_at(*read, "metadata.resourceVersion");
   if (is_older_version(version, highest_)) {
     ++older_lists_;
-    restore_ = older_lists_ * seconds_between_lists > longest_lag_s ? Restore::proven : Restore::suspected;
+    restore_ = older_lists_ * seconds_between_lists > max_lag_s ? Restore::proven : Restore::suspected;
   } else if (!version.empty()) {
     restore_ = Restore::none;
     highest_ = version;

@@ -13,22 +13,22 @@ namespace konductor::kube {
 /// An annotation of an election's Lease: the time at which a replica noticed a restore. Nobody leads while it is there.
 inline constexpr const char* restored_annotation = "sync.konductor.io/restored";
 
-/// A process may act only while this is `none`.
+/// Whether etcd was restored. A process may write only while this is `none`.
 enum class Restore {
   none,
-  suspected,    // the API server may only be lagging, or away
+  suspected,    // the API server may just be lagging or unreachable
   proven,       // lasts until a person acts
   acknowledged  // a person has removed the annotation; the caches of this process are still from before the restore
 };
 
-/// Follows the resourceVersion of an election's Lease. The leader writes it every second, so each backup has an older
-/// one, however far the versions of other objects have come since the restore.
+/// Detects a restore when the resourceVersion of the election's Lease goes back. The leader writes the Lease every
+/// second, so every backup has an older version, whatever is written to other objects after the restore.
 class LeaseVersions {
  public:
-  /// With `accepts_bump`, a restore does not count if it has raised the versions as docs/backup.md says.
+  /// With `accepts_bump`, a restore is ignored if it raised the versions with --bump-revision, as docs/backup.md says.
   explicit LeaseVersions(bool accepts_bump) : accepts_bump_(accepts_bump) {}
 
-  /// Takes each answer that shows the Lease, in the order of the requests.
+  /// Call this for each response with the Lease, in the order of the requests. `is_annotated`: by restored_annotation.
   void observe(std::string_view version, bool is_annotated);
   [[nodiscard]] Restore restore() const { return restore_; }
 
@@ -39,7 +39,7 @@ class LeaseVersions {
   std::string annotated_;  // the last version that had the annotation
 };
 
-/// Follows the resourceVersions of consistent lists of one resource, for a process that has no Lease.
+/// Detects a restore when the resourceVersion of consistent lists goes back. For a process without an election.
 class ListVersions {
  public:
   static constexpr int seconds_between_lists = 2;
@@ -51,7 +51,7 @@ class ListVersions {
  private:
   Restore restore_ = Restore::none;
   std::string highest_;
-  int older_lists_ = 0;  // since the last one that was up to date
+  int older_lists_ = 0;  // consecutive lists with a version below highest_
 };
 
 }  // namespace konductor::kube

@@ -5,38 +5,36 @@
 
 namespace konductor::kube {
 
-/// The back-off of one object after requests that failed.
+/// The back-off state of one object whose requests fail.
 struct Retry {
-  /// The pause between two requests doubles from `first` to `max`. It is `max` at once if the server refuses the
-  /// request itself.
+  /// The pause doubles from `first` to `max`. After an error that is not retryable, it is `max` at once.
   struct Pauses {
     Duration first;
     Duration max;
   };
 
-  /// Call this when a request has failed. The next one waits, for at least as long as the server asked.
+  /// Call this when a request has failed. Delays the next request, by at least the server's Retry-After.
   void fail(const Error& error, const Pauses& pauses, MonoTime now);
-  /// Call this when an answer did not say enough yet. The next request waits, although no request failed.
+  /// Call this when a request succeeded, but its result is not final yet. Delays the next request, with back-off.
   void poll_later(Duration first, MonoTime now);
 
   MonoTime not_before{};
   int failures = 0;
 };
 
-/// After so many failures in a row, which take about three seconds, a condition says so.
+/// After this many consecutive failures, which take about three seconds, a status condition reports the problem.
 inline constexpr int many_failures = 6;
 
-/// Returns the pause that a server asked for by Retry-After, but with an upper limit. A server that asks for an hour
-/// must not stop the client for an hour.
+/// Returns Retry-After as a duration, but at most 30 s, so that a server cannot stop the client for an hour.
 [[nodiscard]] Duration requested_pause(int retry_after_s) noexcept;
 
 /// Exponential back-off. It has no random source of its own: the caller passes `jitter`.
 class Backoff {
  public:
-  Backoff(Duration first, Duration max) : first_(first), most_(max), next_(first) {}
+  Backoff(Duration first, Duration max) : first_(first), max_(max), next_(first) {}
 
-  /// Returns how long to wait before the next attempt, and doubles the step up to its limit. The wait is between half
-  /// of the step and all of it, by `jitter` in [0, 1). It is at least `at_least`, which a server asked for.
+  /// Returns the delay before the next attempt, and doubles the step up to `max`. `jitter` in [0, 1) places the delay
+  /// between half a step and a whole one. The delay is at least `at_least`, the server's Retry-After.
   Duration next(double jitter, Duration at_least = Duration{0});
 
   /// Starts again with the first step.
@@ -44,7 +42,7 @@ class Backoff {
 
  private:
   Duration first_;
-  Duration most_;
+  Duration max_;
   Duration next_;
 };
 

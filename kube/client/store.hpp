@@ -6,10 +6,10 @@
 
 namespace konductor::kube {
 
-/// The objects that a watch shows, in a map or a set. A list replaces them when it is complete, and so drops those that
-/// it lacks. Until then readers see the former objects.
+/// The cache of a watch, like client-go's Store. `Objects` is a map or a set. A list replaces the whole content when it
+/// is complete. Until then readers see the previous objects.
 ///
-/// A view that also takes the answers to its own writes cannot use this: such an answer may be newer than the list.
+/// Do not use it for a cache that also stores the responses to its own writes: these may be newer than the list.
 template <class Objects>
 class Store {
  public:
@@ -17,7 +17,7 @@ class Store {
   void begin_list() { listed_.emplace(); }
   /// Drops the pages of a list that has failed.
   void abandon_list() { listed_.reset(); }
-  /// Call this at ViewEvent::Kind::synced. Returns the former objects.
+  /// Call this at ViewEvent::Kind::synced. Returns the previous objects.
   Objects finish_list() {
     is_synced_ = true;
     return std::exchange(objects_, std::exchange(listed_, std::nullopt).value_or(Objects{}));

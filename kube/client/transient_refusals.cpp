@@ -13,8 +13,9 @@
 namespace konductor::kube {
 namespace {
 
-/// For so long after a sign of a restart, the first use of a verb counts as allowed too: a holder's only DELETE.
-constexpr Duration restart_lasts = std::chrono::minutes{1};
+/// For this long after a disconnect, a verb that was never used counts as allowed before, if another verb on the same
+/// collection was. For example, the holder of a claim sends only one DELETE.
+constexpr Duration restart_window = std::chrono::minutes{1};
 
 /// Returns where the path ends after `count` more segments. `from` is the position of a slash.
 std::size_t after_segments(std::string_view path, std::size_t from, int count) {
@@ -31,7 +32,7 @@ std::string name_in_selector(std::string_view query) {
 }
 
 /// Returns whether a 403 comes from authorization, or from a proxy in front of the server, and not from admission.
-bool is_about_rights(const Error& error, const Response& response) {
+bool is_authorization_error(const Error& error, const Response& response) {
   return is_missing_permission(error) ||
          text_at(nlohmann::json::parse(response.body, nullptr, false), "kind") != "Status";
 }
@@ -63,41 +64,41 @@ TransientRefusals::Access TransientRefusals::access_of(const Request& request) {
 std::optional<TransientRefusals::Refusal> TransientRefusals::on_response(const Request& request,
                                                                          const Response& response, MonoTime now) {
   const int status = response.status;
-  // The server limits the load before it looks at rights, and a 5xx may come from a proxy.
+  // These say nothing about permissions: throttling comes before authorization, and a 5xx may come from a proxy.
   if (status == 429 || status >= 500) {
     on_disconnect(now);
     return std::nullopt;
   }
   const Access access = access_of(request);
   const Error error = status >= 400 ? classify(response, {}).error() : Error{};
-  const bool is_denied = status == 401 || (status == 403 && is_about_rights(error, response));
+  const bool is_denied = status == 401 || (status == 403 && is_authorization_error(error, response));
   if (!is_denied) allow(access);
   // A create has no resourceVersion. Its conflict is that of a ResourceQuota, whose status each create updates.
   const bool is_quota_conflict = request.method == Method::post && error.code == Errc::conflict;
   if (is_quota_conflict || error.cause.reason == ErrorReason::server_starting) return Refusal{retryable(error), {}};
   if (!is_denied) return std::nullopt;
 
-  const bool may_pass = was_allowed(access, status, now);
+  const bool allowed_before = was_allowed(access, status, now);
   Record& record = records_[access];
-  if (!record.refused_since) record = {may_pass, now};
-  if (!record.is_allowed || now - *record.refused_since >= patience) return std::nullopt;
+  if (!record.refused_since) record = {allowed_before, now};
+  if (!record.is_allowed || now - *record.refused_since >= timeout) return std::nullopt;
   on_disconnect(now);
   return Refusal{retryable(error),
                  "the API server refuses what it allowed before, as it does while it starts; trying again for up to " +
-                     kube::to_string(patience) + ": " + error.detail};
+                     kube::to_string(timeout) + ": " + error.detail};
 }
 
 void TransientRefusals::allow(const Access& access) {
   collections_.insert(access.collection);
   records_[access] = {true, std::nullopt};
-  // A client reads the object when its watch has ended.
+  // Assume that GET is allowed too, because a client falls back to a GET when its watch ends.
   if (access.verb == "WATCH") records_.try_emplace({"GET", access.collection, access.name}, Record{true, std::nullopt});
 }
 
 bool TransientRefusals::was_allowed(const Access& access, int status, MonoTime now) const {
   if (const auto known = records_.find(access); known != records_.end()) return known->second.is_allowed;
   if (status == 401) return !collections_.empty();
-  return collections_.contains(access.collection) && disturbed_at_ && now - *disturbed_at_ < restart_lasts;
+  return collections_.contains(access.collection) && disconnected_at_ && now - *disconnected_at_ < restart_window;
 }
 
 }  // namespace konductor::kube

@@ -13,26 +13,26 @@
 
 namespace konductor::kube {
 
-/// Tells refusals that pass by themselves from those that are final. An API server that starts answers 401 and 403
-/// until it has read the service accounts and the roles. Its answer is the same as for a right that is missing, so only
-/// what it allowed before tells the two apart.
+/// Distinguishes temporary 401 and 403 responses from final ones. A starting API server refuses requests until it has
+/// loaded service accounts and roles, with the same response as for a missing permission. So a refusal counts as
+/// temporary if the server allowed the same access before.
 class TransientRefusals {
  public:
-  /// A refusal that has lasted so long is final.
-  static constexpr Duration patience = std::chrono::minutes{5};
+  /// A refusal that has lasted this long is final.
+  static constexpr Duration timeout = std::chrono::minutes{5};
 
   struct Refusal {
     Error error;          // is_retryable()
-    std::string warning;  // for the user; empty: not worth one
+    std::string warning;  // for the user; may be empty
   };
 
-  /// Takes each answer of the server. Returns nothing if the answer stands as it is.
+  /// Call this for each response. Returns a Refusal if the response is a temporary refusal.
   [[nodiscard]] std::optional<Refusal> on_response(const Request& request, const Response& response, MonoTime now);
-  /// Call this when a request got no answer, or an open watch has ended: the next server may be one that starts.
-  void on_disconnect(MonoTime now) { disturbed_at_ = now; }
+  /// Call this when a request got no response, or a watch has ended: the API server may be restarting.
+  void on_disconnect(MonoTime now) { disconnected_at_ = now; }
 
  private:
-  /// What RBAC decides on.
+  /// The attributes of a request that RBAC checks.
   struct Access {
     std::string verb;
     std::string collection;  // the path of a resource, with its namespace
@@ -50,7 +50,7 @@ class TransientRefusals {
 
   std::map<Access, Record> records_;
   std::set<std::string> collections_;  // on which any request was allowed
-  std::optional<MonoTime> disturbed_at_;
+  std::optional<MonoTime> disconnected_at_;
 };
 
 }  // namespace konductor::kube

@@ -18,6 +18,7 @@
 
 namespace konductor::kube {
 
+/// Which objects a WatchMachine lists and watches, and its timeouts.
 struct WatchSettings {
   Resource resource;
   std::string ns;  // empty: all namespaces, or cluster-scoped
@@ -25,32 +26,32 @@ struct WatchSettings {
   std::string label_selector;
   bool metadata_only = false;  // objects then have only name, namespace, uid and resourceVersion
   bool with_labels = false;    // with metadata_only: objects also have their labels
-  bool by_page = false;        // give each page of a list at once; `begin` may then come again before `synced`
-  int page = 500;
-  int timeout_s = 290;                               // the server ends a stream then
-  Duration idle_timeout = std::chrono::seconds{90};  // a silent stream is dead then: bookmarks come about every minute
+  bool by_page = false;        // deliver each page as it arrives; `begin` may then repeat before `synced`
+  int page = 500;              // objects per page
+  int timeout_s = 290;         // timeoutSeconds of a watch request
+  Duration idle_timeout = std::chrono::seconds{90};  // maximum silence of a stream; bookmarks come about every minute
   Duration retry_first = std::chrono::milliseconds{100};
   Duration retry_max = std::chrono::seconds{30};
   bool whole_metadata = false;  // with metadata_only: objects have all of their metadata
-  /// If the server forbids the watch, lists again after this time, for ever. 0: a forbidden watch is a failure.
+  /// If the server forbids the watch, poll with a list at this interval instead. 0: a forbidden watch is a failure.
   Duration poll_every{0};
   /// With poll_every: the one object that the field selector names. If the server forbids the list, a GET reads it.
   std::string object_name = {};
-  /// Lists again after the server could not be reached. If etcd was restored meanwhile, the server would accept a watch
-  /// from a version of its future, and send nothing.
+  /// List again after the server was unreachable. If etcd was restored meanwhile, the server would accept a watch from
+  /// a resourceVersion that it has not reached yet, and send nothing.
   bool lists_after_outage = false;
 };
 
-/// Lists, then watches, for ever. Keeps a consumer's view of one resource type up to date, whatever happens to
-/// connections and servers. It does no I/O: a driver carries out one action at a time, and resumes it with the result.
+/// Lists and then watches one resource type for ever, like client-go's Reflector, and recovers from any failure. It is
+/// a state machine without I/O: a driver executes one Action at a time, and calls resume() with the resulting Event.
 class WatchMachine {
  public:
-  /// Send the request, read the whole answer, and resume with ListReceived.
+  /// Send the request, read the whole response, and resume with ListReceived.
   struct SendList {
     Request request;
   };
   /// Close a stream that is still open, and send the request. Resume with StreamOpened (status 200), StreamRefused (any
-  /// other status) or StreamEnded (no answer).
+  /// other status) or StreamEnded (no response).
   struct OpenWatch {
     Request request;
     Duration idle_timeout;
@@ -65,17 +66,17 @@ class WatchMachine {
 
   struct Started {};
   struct ListReceived {
-    Result<Response> answer;
+    Result<Response> response;
   };
   struct StreamOpened {};
   struct StreamRefused {
-    Response answer;
+    Response response;
   };
   struct Line {
     std::string text;
   };
   struct StreamEnded {
-    std::optional<Error> error;  // absent: the server ended the stream in order
+    std::optional<Error> error;  // absent: the server ended the stream normally
   };
   struct IdleTimeout {};
   struct WaitOver {};
@@ -96,12 +97,12 @@ class WatchMachine {
 
   explicit WatchMachine(WatchSettings settings);
 
-  /// Accepts each event in each state. After an event that does not belong to the state it backs off and lists again.
-  /// `jitter` is in [0, 1).
+  /// After an event that is unexpected in the current state, the machine backs off and lists again. `jitter` is a
+  /// random number in [0, 1).
   Step resume(const Event& event, MonoTime now, double jitter);
 
-  /// Asks for a list that starts after this call, as soon as no back-off forbids it. A list that is under way is
-  /// dropped. To begin sooner, a driver can close the stream (StreamEnded without an error) or end the wait (WaitOver).
+  /// Schedules a new list, after any current back-off. A list in progress is dropped. To start sooner, a driver can
+  /// close the stream (StreamEnded without an error) or end the wait (WaitOver).
   void relist();
 
   [[nodiscard]] State state() const { return state_; }
@@ -109,58 +110,58 @@ class WatchMachine {
   [[nodiscard]] const std::string& resource_version() const { return resource_version_; }
 
  private:
-  struct Moment {
+  struct Context {
     MonoTime now;
     double jitter;
   };
 
-  /// The way in which the objects are read. Each refusal by the server leads one step down.
-  enum class Access { watch, list, get };
+  /// How the objects are read. With poll_every, a 403 makes the machine fall back from watch to list, or to get.
+  enum class ReadMode { watch, list, get };
 
-  Step on(const Started& event, const Moment& moment);
-  Step on(const ListReceived& event, const Moment& moment);
-  Step on(const StreamOpened& event, const Moment& moment);
-  Step on(const StreamRefused& event, const Moment& moment);
-  Step on(const Line& event, const Moment& moment);
-  Step on(const StreamEnded& event, const Moment& moment);
-  Step on(const IdleTimeout& event, const Moment& moment);
-  Step on(const WaitOver& event, const Moment& moment);
+  Step on(const Started& event, const Context& context);
+  Step on(const ListReceived& event, const Context& context);
+  Step on(const StreamOpened& event, const Context& context);
+  Step on(const StreamRefused& event, const Context& context);
+  Step on(const Line& event, const Context& context);
+  Step on(const StreamEnded& event, const Context& context);
+  Step on(const IdleTimeout& event, const Context& context);
+  Step on(const WaitOver& event, const Context& context);
 
-  Step on_object(Result<nlohmann::json> object, const Moment& moment);
-  Step poll_by(Access access, const Error& refusal);
+  Step on_object(Result<nlohmann::json> object, const Context& context);
+  Step poll_by(ReadMode mode, const Error& refusal);
   Step after_list();
-  void keep_listed(nlohmann::json& object);
+  void buffer_object(nlohmann::json& object);
   Step send_list();
   Step first_page();
   Step next_page();
   Step open_watch();
-  void prove_stream();
-  Step go_on();
-  Step on_failed_list(const Error& error, const Moment& moment);
-  Step on_failed_stream(const Error& error, const Moment& moment);
-  Step back_off(const Error& error, const Moment& moment);
-  Step out_of_turn(std::string_view event, const Moment& moment);
-  std::optional<Error> take_page(nlohmann::json& page);
-  std::vector<ViewEvent> take_listed();
+  void on_healthy_stream();
+  Step list_or_watch();
+  Step on_failed_list(const Error& error, const Context& context);
+  Step on_failed_stream(const Error& error, const Context& context);
+  Step back_off(const Error& error, const Context& context);
+  Step on_unexpected(std::string_view event, const Context& context);
+  std::optional<Error> buffer_page(nlohmann::json& page);
+  std::vector<ViewEvent> flush_buffer();
   std::vector<ViewEvent> finish_list();
   [[nodiscard]] std::optional<Error> check_version(const std::string& version) const;
-  [[nodiscard]] std::string doing(std::string_view verb) const;
+  [[nodiscard]] std::string describe(std::string_view verb) const;
 
   WatchSettings settings_;
   Backoff backoff_;
   State state_ = State::start;
-  Access access_ = Access::watch;
-  std::string why_polling_;       // the refusal that set `access_`
-  bool list_next_ = true;         // the next request is a list; otherwise a watch from resource_version_
-  bool relist_asked_ = false;     // relist() was called since the last list was sent
-  bool expired_once_ = false;     // a 410 came since the last good event; after the next one it backs off
-  bool broken_once_ = false;      // the server failed since the last good event; after the next failure it lists
-  bool stream_was_good_ = false;  // the stream gave an event
-  bool failed_ = false;           // the consumer got a `failed`, and no event since that ends it
+  ReadMode mode_ = ReadMode::watch;
+  std::string why_polling_;        // message of the 403 that changed `mode_`
+  bool list_next_ = true;          // the next request is a list; otherwise a watch from resource_version_
+  bool relist_requested_ = false;  // relist() was called since the last list was sent
+  bool expired_once_ = false;      // a 410 came since the last valid event; a second one causes a back-off
+  bool broken_once_ = false;       // the server failed since the last valid event; a second failure causes a list
+  bool stream_had_event_ = false;
+  bool failed_ = false;  // the consumer got `failed`, and has not heard of a recovery yet
   std::optional<MonoTime> stream_opened_;
   std::string resource_version_;
   // Objects of the list in progress. The consumer gets them with the last page, or page by page (by_page).
-  std::vector<ViewEvent> pages_;
+  std::vector<ViewEvent> buffer_;
   bool begun_ = false;  // the consumer got the `begin` of this list
   PagedList list_;
 };

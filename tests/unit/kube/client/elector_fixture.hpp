@@ -20,7 +20,7 @@ inline ElectorSettings settings_of(const std::string& identity) {
           .lease_duration = 15s,
           .renew_deadline = 10s,
           .retry_period = 2s,
-          .look_period = 2s};
+          .poll_period = 2s};
 }
 
 /// One elector `a` before a server on which others write too.

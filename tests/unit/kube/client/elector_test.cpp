@@ -278,7 +278,7 @@ TEST_F(ElectorTest, looks_first_on_shutdown_while_a_renewal_is_under_way) {
   waited();
   server.execute(request);
   EXPECT_EQ(resume(Elector::Shutdown{}), "GET");
-  EXPECT_EQ(elector.state(), State::recalling);
+  EXPECT_EQ(elector.state(), State::checking_before_release);
   EXPECT_FALSE(elector.leading());
   EXPECT_EQ(answered(), "PATCH");
   EXPECT_EQ(answered(), "done");

@@ -58,7 +58,7 @@ TEST(PagedList, takes_no_page_that_leads_to_itself) {
   EXPECT_FALSE(list.take(page("7", "c1")));
 }
 
-const Error too_large = response_too_large("https://server", most_page_bytes);
+const Error too_large = response_too_large("https://server", max_page_bytes);
 constexpr std::size_t most_answer_bytes = std::size_t{64} << 20U;
 
 struct Reading {
@@ -116,7 +116,7 @@ TEST(PagedList, reads_objects_of_any_size_in_few_pages_that_fit) {
     EXPECT_EQ(reading.objects, sizes.size()) << what;
     EXPECT_LE(reading.requests, most_requests) << what;
     EXPECT_EQ(reading.given_up, given_up) << what;
-    EXPECT_LE(reading.largest_page, most_page_bytes) << what;
+    EXPECT_LE(reading.largest_page, max_page_bytes) << what;
   }
 }
 
