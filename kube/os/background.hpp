@@ -9,8 +9,8 @@
 
 namespace konductor::kube {
 
-/// Lets the exception that a coroutine ended with, if any, end the event loop: main() prints it, and the process ends.
-/// With asio::detached, a watch could end unnoticed while /readyz still says ok.
+/// A completion handler for co_spawn(). It rethrows the coroutine's exception, which ends the event loop and the
+/// process. With asio::detached, a watch could end unnoticed while /readyz still says ok.
 inline void rethrow_if_failed(const std::exception_ptr& exception) {
   if (exception) std::rethrow_exception(exception);
 }

@@ -28,10 +28,10 @@ using boost::system::error_code;
 
 namespace {
 
-constexpr std::size_t most_out = std::size_t{1} << 20U;
-constexpr std::size_t most_err = std::size_t{16} << 10U;
+constexpr std::size_t max_stdout_bytes = std::size_t{1} << 20U;
+constexpr std::size_t max_stderr_bytes = std::size_t{16} << 10U;
 
-std::string words_of(int code) {
+std::string errno_message(int code) {
   return std::generic_category().message(code);
 }
 
@@ -40,58 +40,58 @@ bool is_program(const std::string& path) {
   return stat(path.c_str(), &found) == 0 && S_ISREG(found.st_mode) && access(path.c_str(), X_OK) == 0;
 }
 
-/// Child processes that were started and not yet collected.
+/// Child processes that were started and not yet reaped.
 std::vector<pid_t>& running() {
   static std::vector<pid_t> pids;
   return pids;
 }
 
-struct ToExecute {
+/// Everything that the child needs between fork() and exec(), where it must not allocate.
+struct ExecPlan {
   const char* path;
   char** arguments;
   char** environment;
   int out;
-  int err;      // -1: keep our standard error
-  int nothing;  // /dev/null; -1: keep our standard input
-  int failure;  // gets errno if exec() fails
+  int err;       // -1: keep our standard error
+  int dev_null;  // /dev/null; -1: keep our standard input
+  int failure;   // gets errno if exec() fails
   pid_t parent;
   bool own_group;
-  int most_files;
+  int max_files;
 };
 
 /// Closes all other files on exec(), because Asio opens its sockets without O_CLOEXEC.
-void keep_files(int most_files) {
+void close_files_on_exec(int limit) {
   constexpr unsigned close_on_exec = 4;  // CLOSE_RANGE_CLOEXEC, Linux 5.11
   if (syscall(SYS_close_range, 3U, ~0U, close_on_exec) == 0) return;
-  for (int file = 3; file < most_files; ++file) fcntl(file, F_SETFD, FD_CLOEXEC);
+  for (int file = 3; file < limit; ++file) fcntl(file, F_SETFD, FD_CLOEXEC);
 }
 
-int most_files() {
+int max_files() {
   constexpr rlim_t bound = 1U << 16U;
   rlimit limit{};
   return getrlimit(RLIMIT_NOFILE, &limit) == 0 ? static_cast<int>(std::min(limit.rlim_cur, bound)) : 1024;
 }
 
-/// Runs in the child, while the parent may have other threads. So it only calls what is safe in a signal handler. Never
-/// returns.
-[[noreturn]] void execute(const ToExecute& what) {
-  if (what.own_group) setpgid(0, 0);
+/// Runs in the child after fork(). The parent may have other threads, so this calls only async-signal-safe functions.
+[[noreturn]] void execute(const ExecPlan& plan) {
+  if (plan.own_group) setpgid(0, 0);
   prctl(PR_SET_PDEATHSIG, SIGKILL);
-  if (getppid() != what.parent) _exit(127);
+  if (getppid() != plan.parent) _exit(127);
   // exec() keeps ignored signals ignored, and our handlers must not run in the child.
   for (const int number : {SIGPIPE, SIGINT, SIGTERM, SIGHUP, SIGCHLD}) signal(number, SIG_DFL);
   // With `stty tostop`, the terminal would stop a process of another group that writes an error message.
-  if (what.own_group && what.err < 0) signal(SIGTTOU, SIG_IGN);
+  if (plan.own_group && plan.err < 0) signal(SIGTTOU, SIG_IGN);
   sigset_t none;
   sigemptyset(&none);
   pthread_sigmask(SIG_SETMASK, &none, nullptr);
-  if (what.nothing >= 0) dup2(what.nothing, STDIN_FILENO);
-  dup2(what.out, STDOUT_FILENO);
-  if (what.err >= 0) dup2(what.err, STDERR_FILENO);
-  keep_files(what.most_files);
-  execve(what.path, what.arguments, what.environment);
+  if (plan.dev_null >= 0) dup2(plan.dev_null, STDIN_FILENO);
+  dup2(plan.out, STDOUT_FILENO);
+  if (plan.err >= 0) dup2(plan.err, STDERR_FILENO);
+  close_files_on_exec(plan.max_files);
+  execve(plan.path, plan.arguments, plan.environment);
   const int code = errno;
-  [[maybe_unused]] const auto told = write(what.failure, &code, sizeof code);
+  [[maybe_unused]] const auto bytes = write(plan.failure, &code, sizeof code);
   _exit(127);
 }
 
@@ -99,30 +99,30 @@ int most_files() {
 
 Result<std::string> find_program(const std::string& name) {
   if (name.find('/') != std::string::npos) {
-    if (access(name.c_str(), F_OK) != 0) return Error{Errc::not_found, "was not found: " + words_of(errno)};
+    if (access(name.c_str(), F_OK) != 0) return Error{Errc::not_found, "was not found: " + errno_message(errno)};
     return name;
   }
   const char* const variable = std::getenv("PATH");  // NOLINT(concurrency-mt-unsafe): nothing sets variables
   std::string_view path = variable == nullptr ? "/usr/local/bin:/usr/bin:/bin" : variable;
   while (!path.empty()) {
     const auto colon = path.find(':');
-    const std::string folder(path.substr(0, colon));
+    const std::string directory(path.substr(0, colon));
     path = colon == std::string_view::npos ? std::string_view{} : path.substr(colon + 1);
-    if (!folder.starts_with('/')) continue;
-    if (std::string file = folder + "/" + name; is_program(file)) return file;
+    if (!directory.starts_with('/')) continue;
+    if (std::string file = directory + "/" + name; is_program(file)) return file;
   }
   return Error{Errc::not_found, "was not found on PATH"};
 }
 
 ChildProcess::ChildProcess(const asio::any_io_executor& executor, OnEnd on_end)
     : end_(executor), out_(executor), err_(executor), on_end_(std::move(on_end)) {
-  out_.most = most_out;
-  err_.most = most_err;
+  out_.max_bytes = max_stdout_bytes;
+  err_.max_bytes = max_stderr_bytes;
 }
 
 ChildProcess::~ChildProcess() {
   if (pid_ < 0) return;
-  // The event loop is gone, so nobody else collects the process.
+  // The event loop is gone, so nobody else reaps the process.
   kill_all();
   stop_awaiting();
   waitpid(pid_, nullptr, WNOHANG);
@@ -138,7 +138,7 @@ void ChildProcess::stop_awaiting() const {
 
 Result<std::shared_ptr<ChildProcess>> ChildProcess::start(const asio::any_io_executor& executor,
                                                           const ChildCommand& command, OnEnd on_end) {
-  const auto path = find_program(command.words.front());
+  const auto path = find_program(command.argv.front());
   if (!path) return path.error();
   std::shared_ptr<ChildProcess> child(new ChildProcess(executor, std::move(on_end)));
   const auto spawned = child->spawn(command, *path);
@@ -153,27 +153,27 @@ Result<void> ChildProcess::spawn(const ChildCommand& command, const std::string&
   Pipe out;
   Pipe err;
   Pipe failure;
-  const int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
-  if (!out.good() || !err.good() || !failure.good() || nothing < 0) {
-    if (nothing >= 0) close(nothing);
-    return Error{Errc::unavailable, "could not be run: " + words_of(errno)};
+  const int dev_null = open("/dev/null", O_RDONLY | O_CLOEXEC);
+  if (!out.good() || !err.good() || !failure.good() || dev_null < 0) {
+    if (dev_null >= 0) close(dev_null);
+    return Error{Errc::unavailable, "could not be run: " + errno_message(errno)};
   }
-  std::vector<std::string> words = command.words;
+  std::vector<std::string> argv = command.argv;
   std::vector<std::string> environment = merged_environment(command.environment);
-  std::vector<char*> arguments = pointers_to(words);
+  std::vector<char*> arguments = pointers_to(argv);
   std::vector<char*> variables = pointers_to(environment);
   own_group_ = !command.terminal;
   shows_errors_ = command.shows_errors;
-  const ToExecute what{path.c_str(),
-                       arguments.data(),
-                       variables.data(),
-                       out.write_end(),
-                       command.shows_errors ? -1 : err.write_end(),
-                       command.terminal ? -1 : nothing,
-                       failure.write_end(),
-                       getpid(),
-                       own_group_,
-                       most_files()};
+  const ExecPlan plan{path.c_str(),
+                      arguments.data(),
+                      variables.data(),
+                      out.write_end(),
+                      command.shows_errors ? -1 : err.write_end(),
+                      command.terminal ? -1 : dev_null,
+                      failure.write_end(),
+                      getpid(),
+                      own_group_,
+                      max_files()};
   // If our parent made us ignore SIGCHLD, the kernel does not report the end of a child.
   struct sigaction children{};
   if (sigaction(SIGCHLD, nullptr, &children) == 0 && children.sa_handler == SIG_IGN) std::signal(SIGCHLD, SIG_DFL);
@@ -182,11 +182,11 @@ Result<void> ChildProcess::spawn(const ChildCommand& command, const std::string&
   sigfillset(&all);
   pthread_sigmask(SIG_SETMASK, &all, &before);
   const pid_t child = fork();
-  if (child == 0) execute(what);
+  if (child == 0) execute(plan);
   const int fork_failed = errno;
   pthread_sigmask(SIG_SETMASK, &before, nullptr);
-  close(nothing);
-  if (child < 0) return Error{Errc::unavailable, "could not be run: " + words_of(fork_failed)};
+  close(dev_null);
+  if (child < 0) return Error{Errc::unavailable, "could not be run: " + errno_message(fork_failed)};
   pid_ = child;
   running().push_back(child);
   // Parent and child both do this, so that the group exists before it can be killed.
@@ -196,7 +196,7 @@ Result<void> ChildProcess::spawn(const ChildCommand& command, const std::string&
   if (const int code = failure.read_failure(); code != 0) {
     stop_awaiting();
     waitpid(std::exchange(pid_, -1), nullptr, 0);
-    return Error{code == ENOENT ? Errc::not_found : Errc::bad_config, "could not be run: " + words_of(code)};
+    return Error{code == ENOENT ? Errc::not_found : Errc::bad_config, "could not be run: " + errno_message(code)};
   }
   const auto watched = watch(out.take_read_end(), err.take_read_end());
   if (watched) return {};
@@ -208,7 +208,7 @@ Result<void> ChildProcess::spawn(const ChildCommand& command, const std::string&
 
 Result<void> ChildProcess::watch(int out, int err) {
   const int pidfd = static_cast<int>(syscall(SYS_pidfd_open, pid_, 0));
-  const std::string why = pidfd < 0 ? "could not be watched (pidfd_open): " + words_of(errno) : std::string{};
+  const std::string why = pidfd < 0 ? "could not be watched (pidfd_open): " + errno_message(errno) : std::string{};
   error_code failed;
   for (const auto& [descriptor, file] : {std::pair{&end_, pidfd}, {&out_.pipe, out}, {&err_.pipe, err}}) {
     if (file < 0) continue;
@@ -228,18 +228,17 @@ void ChildProcess::await_output(Output& output) {
                          });
 }
 
-/// Reads what has come, but not so much at once that it blocks the event loop. Returns false at the end of the output.
-/// Standard output over the limit ends the program. Standard error over the limit is dropped, so that the program does
-/// not hang on a full pipe.
+/// Reads the available output, up to 128 KiB so that the event loop is not blocked. Returns false at end of file. Too
+/// much stdout kills the program. Too much stderr is dropped, so that the program does not hang on a full pipe.
 bool ChildProcess::take_available(Output& output) {
-  constexpr int most_reads = 32;  // 128 KiB, more than a pipe holds
+  constexpr int max_reads = 32;  // of 4 KiB each, which is more than a pipe holds
   error_code code;
-  for (int reads = 0; reads < most_reads && output.pipe.is_open(); ++reads) {
+  for (int reads = 0; reads < max_reads && output.pipe.is_open(); ++reads) {
     const std::size_t bytes = output.pipe.read_some(asio::buffer(output.buffer), code);
     if (code) return code == asio::error::would_block;
-    const std::size_t room = output.most - output.text.size();
-    output.text.append(output.buffer.data(), std::min(room, bytes));
-    output.too_long = output.too_long || bytes > room;
+    const std::size_t free_bytes = output.max_bytes - output.text.size();
+    output.text.append(output.buffer.data(), std::min(free_bytes, bytes));
+    output.too_long = output.too_long || bytes > free_bytes;
   }
   if (out_.too_long) kill_all();
   return output.pipe.is_open();
@@ -252,7 +251,7 @@ void ChildProcess::await_end() {
 }
 
 void ChildProcess::finish() {
-  kill_all();  // before waitpid(): until then no other process can have its number
+  kill_all();  // before waitpid(), because the PID can be reused after it
   int status = 0;
   stop_awaiting();
   const bool known = waitpid(std::exchange(pid_, -1), &status, WNOHANG) > 0;

@@ -20,15 +20,15 @@ Result<std::string> find_program(const std::string& name);
 
 /// A program that ChildProcess runs.
 struct ChildCommand {
-  std::vector<std::string> words;        // the first word is a path, or a name that is looked up on PATH
+  std::vector<std::string> argv;         // argv[0] is a path, or a name that is looked up on PATH
   std::vector<std::string> environment;  // "NAME=value"; these override our own environment
-  bool terminal = false;                 // it may ask at our terminal, and gets our standard input
-  bool shows_errors = false;             // it gets our standard error
+  bool terminal = false;                 // the program gets our stdin, and may prompt at our terminal
+  bool shows_errors = false;             // the program writes to our stderr
 };
 
-/// A program that runs beside the event loop and never blocks it. It dies with this process. Normally it has a process
-/// group of its own. At a terminal it shares ours, because it could not read there otherwise. When it ends, its own
-/// group is killed, so that nothing it started stays behind.
+/// Runs a program, such as an exec plugin, and collects its output without blocking the event loop. The program dies
+/// with this process. It gets its own process group, which is killed when the program ends. Only a program that uses
+/// the terminal shares our group, because it could not read there otherwise.
 class ChildProcess : public std::enable_shared_from_this<ChildProcess> {
  public:
   using OnEnd = std::function<void(const ExecRun&)>;
@@ -42,7 +42,7 @@ class ChildProcess : public std::enable_shared_from_this<ChildProcess> {
   /// Kills the program. `on_end` is not called after that.
   void stop();
 
-  /// Returns whether a ChildProcess started this process and will collect it.
+  /// Returns whether a ChildProcess started this process and will reap it.
   static bool awaits(pid_t pid);
 
  private:
@@ -51,7 +51,7 @@ class ChildProcess : public std::enable_shared_from_this<ChildProcess> {
     boost::asio::posix::stream_descriptor pipe;
     std::array<char, 4096> buffer{};
     std::string text;
-    std::size_t most = 0;
+    std::size_t max_bytes = 0;
     bool too_long = false;
   };
 
@@ -69,7 +69,7 @@ class ChildProcess : public std::enable_shared_from_this<ChildProcess> {
   Output out_;
   Output err_;
   OnEnd on_end_;
-  pid_t pid_ = -1;  // -1 once the process was collected
+  pid_t pid_ = -1;  // -1 once the process was reaped
   bool own_group_ = false;
   bool shows_errors_ = false;
 };

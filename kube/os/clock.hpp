@@ -7,14 +7,14 @@
 
 namespace konductor::kube {
 
-/// Reads CLOCK_BOOTTIME. It goes on while the machine is suspended, and never goes back.
+/// Reads CLOCK_BOOTTIME. It keeps running while the machine is suspended, and never goes back.
 MonoTime mono_now() noexcept;
 
 /// Reads the processor time of the calling thread. It stands still while the process is stopped or waits for the
 /// processor. Only differences have a meaning.
 MonoTime thread_now() noexcept;
 
-/// Reads our own wall clock. It only counts until the API server has told its time.
+/// Reads our own wall clock. Use it only until the API server's time is known.
 WallTime wall_now() noexcept;
 
 /// The clock of mono_now(), as Asio needs it.

@@ -17,15 +17,14 @@ namespace {
 constexpr std::size_t max_file = std::size_t{1} << 20U;
 
 Error read_error(const std::string& path, int code) {
-  const std::string words = code == ENOENT    ? "no such file"
-                            : code == EACCES  ? "permission denied"
-                            : code == EISDIR  ? "it is a directory"
-                            : code == ENOTDIR ? "no such file"
-                                              : std::generic_category().message(code);
   const bool absent = code == ENOENT || code == ENOTDIR;
+  const std::string reason = absent           ? "no such file"
+                             : code == EACCES ? "permission denied"
+                             : code == EISDIR ? "it is a directory"
+                                              : std::generic_category().message(code);
   const Errc errc = absent ? Errc::not_found : Errc::bad_config;
   if (looks_like_content(path)) return Error{errc, std::string(content_is_no_path)};
-  return Error{errc, fmt::format("read {}: {}", path, words)};
+  return Error{errc, fmt::format("read {}: {}", path, reason)};
 }
 
 class FileDescriptor {

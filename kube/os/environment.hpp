@@ -9,10 +9,10 @@
 
 namespace konductor::kube {
 
-/// Says whether a person can answer an exec plugin that asks for a login. By default there is nobody.
+/// How an exec plugin can reach the user for a login. By default it cannot.
 struct TerminalAccess {
-  bool can_prompt = false;    // the plugin may ask at standard input, which is a terminal
-  bool shows_stderr = false;  // our stderr is a terminal, and shows the plugin's stderr at once, such as a login code
+  bool can_prompt = false;    // stdin is a terminal, and the plugin may read from it
+  bool shows_stderr = false;  // stderr is a terminal, and the plugin writes to it directly, such as a login code
 };
 
 /// Environment variables and files. Tests replace them.

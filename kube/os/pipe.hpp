@@ -32,11 +32,11 @@ class Pipe {
   /// the pipe.
   [[nodiscard]] int read_failure() const {
     int code = 0;
-    ssize_t told = 0;
+    ssize_t bytes = 0;
     do {
-      told = ::read(read_end(), &code, sizeof code);
-    } while (told < 0 && errno == EINTR);
-    return told == static_cast<ssize_t>(sizeof code) ? code : 0;
+      bytes = ::read(read_end(), &code, sizeof code);
+    } while (bytes < 0 && errno == EINTR);
+    return bytes == static_cast<ssize_t>(sizeof code) ? code : 0;
   }
 
  private:
