@@ -28,15 +28,16 @@ Result<KubeconfigFile> read_kubeconfig(const std::string& path, const Environmen
   return parse_kubeconfig(*text, path);
 }
 
-/// The error is Errc::not_found if the files configure nothing at all and no context is asked for.
+/// Merges the files. The error is Errc::not_found if they configure nothing and no context is requested.
 Result<KubeconfigFile> from_files(const std::vector<KubeconfigFile>& files, const std::string& context) {
   KubeconfigFile file = merge_kubeconfigs(files);
-  const bool says_nothing = context.empty() && file.current_context.empty() && file.contexts.empty() &&
-                            file.clusters.empty() && file.users.empty();
-  if (says_nothing) return Error{Errc::not_found, resolve(file, context).error().detail};
+  const bool is_empty = context.empty() && file.current_context.empty() && file.contexts.empty() &&
+                        file.clusters.empty() && file.users.empty();
+  if (is_empty) return Error{Errc::not_found, resolve(file, context).error().detail};
   return file;
 }
 
+/// Reads and merges the files in `list`, the value of $KUBECONFIG.
 Result<KubeconfigFile> from_list(std::string_view list, const std::string& context, const Environment& environment) {
   const std::string whole(list);
   const bool is_content = looks_like_content(whole);
@@ -66,7 +67,7 @@ std::string variable_of(const Environment& environment, const std::string& upper
   return environment.variable(lower).value_or("");
 }
 
-/// Returns the API server's URL that Kubernetes gives each Pod, or an empty text.
+/// Returns the API server's URL that Kubernetes gives each Pod, or an empty string.
 std::string server_of_pod(const Environment& environment) {
   const std::string host = environment.variable("KUBERNETES_SERVICE_HOST").value_or("");
   const std::string port = environment.variable("KUBERNETES_SERVICE_PORT").value_or("");
@@ -90,9 +91,8 @@ Result<ClusterAccess> from_pod(const Environment& environment) {
   return access;
 }
 
-/// Reads the files that count without --kubeconfig. The error is Errc::not_found if the Pod's service account should be
-/// used instead.
-Result<KubeconfigFile> from_usual_files(const std::string& context, const Environment& environment) {
+/// Reads $KUBECONFIG or ~/.kube/config. After Errc::not_found the caller tries the Pod's service account.
+Result<KubeconfigFile> from_default_files(const std::string& context, const Environment& environment) {
   const auto list = environment.variable("KUBECONFIG");
   if (list && !list->empty()) return from_list(*list, context, environment);
   const auto home = environment.variable("HOME");
@@ -111,7 +111,7 @@ Result<KubeconfigFile> from_usual_files(const std::string& context, const Enviro
 }
 
 Result<KubeconfigFile> find_kubeconfig(const ConfigOptions& options, const Environment& environment) {
-  if (options.kubeconfig.empty()) return from_usual_files(options.context, environment);
+  if (options.kubeconfig.empty()) return from_default_files(options.context, environment);
   auto file = read_kubeconfig(options.kubeconfig, environment);
   if (!file && looks_like_content(options.kubeconfig)) return content_error("--kubeconfig");
   if (!file && file.error().code == Errc::not_found) return Error{Errc::bad_config, file.error().detail};
@@ -122,13 +122,13 @@ Result<ClusterAccess> find_cluster(const ConfigOptions& options, const Environme
   const auto file = find_kubeconfig(options, environment);
   if (file) return resolve(*file, options.context);
   if (file.error().code != Errc::not_found) return file.error();
-  const std::string& nothing = file.error().detail;
-  if (server_of_pod(environment).empty()) return Error{Errc::bad_config, nothing};
+  const std::string& why_no_kubeconfig = file.error().detail;
+  if (server_of_pod(environment).empty()) return Error{Errc::bad_config, why_no_kubeconfig};
   if (!options.context.empty()) {
     return Error{Errc::bad_config, fmt::format("--context {}: no kubeconfig was found", options.context)};
   }
   auto by_account = from_pod(environment);
-  if (!by_account) return Error{Errc::bad_config, nothing + "; " + by_account.error().detail};
+  if (!by_account) return Error{Errc::bad_config, why_no_kubeconfig + "; " + by_account.error().detail};
   return by_account;
 }
 
@@ -174,7 +174,7 @@ Result<void> apply_kuberc(ClusterAccess& access, const Environment& environment)
   if (!*allowlist) return {};
   if ((*allowlist)->empty())
     return refuse("credentialPluginPolicy is DenyAll. If you trust the plugin, allow it in that file");
-  // Run the very path that was compared: after a link, ".." leads elsewhere than the text suggests.
+  // Run exactly the path that was checked: after a symlink, ".." leads elsewhere than in the normalized path.
   std::string& command = access.exec->command;
   std::error_code ignored;
   if (command.find('/') != std::string::npos)

@@ -14,12 +14,12 @@ struct ConfigOptions {
 };
 
 /// Finds the cluster like kubectl: by --kubeconfig, else $KUBECONFIG, else ~/.kube/config. The files of $KUBECONFIG are
-/// merged, and missing ones are skipped. If the last two configure nothing, the Pod's service account counts. Then adds
-/// the proxy that the environment names, if any. The error says what was tried. An exec plugin that the user's kuberc
+/// merged, and missing ones are skipped. If the last two configure nothing, the Pod's service account is used. Then
+/// adds the proxy from the environment, if any. The error says what was tried. An exec plugin that the user's kuberc
 /// does not allow is an error too.
 Result<ClusterAccess> load_config(const ConfigOptions& options, const Environment& environment);
 
-/// Returns the name of the context that load_config() chooses. It is empty if no kubeconfig counts, as in a Pod.
+/// Returns the name of the context that load_config() chooses. It is empty without a kubeconfig, as in a Pod.
 [[nodiscard]] std::string chosen_context(const ConfigOptions& options, const Environment& environment);
 
 }  // namespace konductor::kube

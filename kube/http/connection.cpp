@@ -34,14 +34,14 @@ class Connection::Impl : public std::enable_shared_from_this<Impl> {
 
   void expire_at(MonoTime time) {
     until_ = time;
-    arm(time);
+    start_timer(time);
   }
   void idle() { timer_.cancel(); }
   void close() {
     closed_ = true;
     timer_.cancel();
     if (dialer_) dialer_->cancel();
-    drop();
+    close_socket();
   }
   [[nodiscard]] bool usable() const;
   [[nodiscard]] const std::shared_ptr<const Server>& server() const { return server_; }
@@ -51,8 +51,8 @@ class Connection::Impl : public std::enable_shared_from_this<Impl> {
   asio::awaitable<Result<void>> write(std::string_view bytes);
 
  private:
-  void arm(MonoTime time);
-  void drop() {
+  void start_timer(MonoTime time);
+  void close_socket() {
     error_code ignored;
     socket_.close(ignored);
   }
@@ -61,9 +61,9 @@ class Connection::Impl : public std::enable_shared_from_this<Impl> {
   asio::awaitable<Result<void>> handshake(TlsStream& tls, const std::string& host);
   asio::awaitable<Bytes> receive(std::span<char> buffer);
   asio::awaitable<error_code> transmit(std::string_view bytes);
-  Error failure(const std::string& doing, const error_code& code);
+  Error failure(const std::string& operation, const error_code& code);
   Error not_connected(const Error& error);
-  [[nodiscard]] std::string connecting() const;
+  [[nodiscard]] std::string connect_operation() const;
 
   std::shared_ptr<const Server> server_;
   tcp::socket socket_;
@@ -76,48 +76,49 @@ class Connection::Impl : public std::enable_shared_from_this<Impl> {
   bool expired_ = false;  // the timer, not the server, ended the operation
 };
 
-void Connection::Impl::arm(MonoTime time) {
+void Connection::Impl::start_timer(MonoTime time) {
   expired_ = false;
   timer_.expires_at(time);
   timer_.async_wait([weak = weak_from_this()](const error_code& cancelled) {
     const auto self = weak.lock();
-    // The timer may have been set again after this wait was over. Then it does not count.
+    // Ignore a wait that completed just before the timer was set to a later time.
     if (cancelled || !self || self->timer_.expiry() > mono_now()) return;
     self->expired_ = true;
-    self->drop();
+    self->close_socket();
   });
 }
 
 bool Connection::Impl::usable() const {
   if (!socket_.is_open()) return false;
-  pollfd look{.fd = const_cast<tcp::socket&>(socket_).native_handle(), .events = POLLIN | POLLRDHUP, .revents = 0};
-  if (poll(&look, 1, 0) < 0) return false;
-  if ((look.revents & (POLLRDHUP | POLLHUP | POLLERR | POLLNVAL)) != 0) return false;
-  // Unexpected plain bytes make the connection unusable. Under TLS they may be a session ticket.
-  return tls_.has_value() || proxy_tls_.has_value() || (look.revents & POLLIN) == 0;
+  pollfd event{.fd = const_cast<tcp::socket&>(socket_).native_handle(), .events = POLLIN | POLLRDHUP, .revents = 0};
+  if (poll(&event, 1, 0) < 0) return false;
+  if ((event.revents & (POLLRDHUP | POLLHUP | POLLERR | POLLNVAL)) != 0) return false;
+  // Unread bytes make a plain connection unusable. Under TLS they may just be a session ticket.
+  return tls_.has_value() || proxy_tls_.has_value() || (event.revents & POLLIN) == 0;
 }
 
-std::string Connection::Impl::connecting() const {
+std::string Connection::Impl::connect_operation() const {
   const std::string where = "connect to " + server_->origin;
   return server_->proxy ? where + " through the proxy " + server_->proxy->origin : where;
 }
 
 /// Closes the connection, and turns the failure into an Error.
-Error Connection::Impl::failure(const std::string& doing, const error_code& code) {
+Error Connection::Impl::failure(const std::string& operation, const error_code& code) {
   const bool given_up = closed_ || code == asio::error::operation_aborted;
   close();
-  if (expired_) return Error{Errc::timeout, doing + ": timed out"};
-  if (given_up) return Error{Errc::cancelled, doing + ": given up"};
+  if (expired_) return Error{Errc::timeout, operation + ": timed out"};
+  if (given_up) return Error{Errc::cancelled, operation + ": given up"};
   if (tls_ && is_client_refused(code)) {  // only the server can refuse it, because a proxy gets no client certificate
-    return Error{Errc::unauthorized, doing + ": the server does not accept the client certificate: " + words_of(code)};
+    return Error{Errc::unauthorized,
+                 operation + ": the server does not accept the client certificate: " + message_of(code)};
   }
-  if (is_cut(code)) return Error{Errc::unavailable, doing + ": connection cut"};
-  return Error{Errc::unavailable, doing + ": " + words_of(code)};
+  if (is_cut(code)) return Error{Errc::unavailable, operation + ": connection cut"};
+  return Error{Errc::unavailable, operation + ": " + message_of(code)};
 }
 
 Error Connection::Impl::not_connected(const Error& error) {
   close();
-  return prefixed(connecting() + ": ", error);
+  return prefixed(connect_operation() + ": ", error);
 }
 
 asio::awaitable<Result<void>> Connection::Impl::connect(NameLookup& names) {
@@ -126,14 +127,14 @@ asio::awaitable<Result<void>> Connection::Impl::connect(NameLookup& names) {
   const auto endpoints = co_await names.resolve(host, port, until_);
   if (!endpoints && !server_->proxy) co_return endpoints.error();
   if (!endpoints) co_return not_connected(endpoints.error());
-  if (closed_ || expired_) co_return failure(connecting(), asio::error::operation_aborted);
+  if (closed_ || expired_) co_return failure(connect_operation(), asio::error::operation_aborted);
   dialer_ = std::make_shared<Dialer>(socket_.get_executor(), *endpoints);
   auto connected = co_await dialer_->dial(until_);
   dialer_.reset();
   if (!connected) co_return not_connected(connected.error());
   socket_ = std::move(*connected);
   // The timer or close() may have come while the dialer still had the socket.
-  if (closed_ || expired_) co_return failure(connecting(), asio::error::operation_aborted);
+  if (closed_ || expired_) co_return failure(connect_operation(), asio::error::operation_aborted);
   co_return Result<void>();
 }
 
@@ -144,11 +145,11 @@ asio::awaitable<Result<void>> Connection::Impl::tunnel() {
   for (;;) {
     if (!next.empty()) {
       const auto failed = co_await transmit(next);
-      if (failed) co_return failure(connecting(), failed);
+      if (failed) co_return failure(connect_operation(), failed);
     }
     const auto [code, bytes] = co_await receive(buffer);
     const bool ended = code == asio::error::eof;
-    if (code && !ended) co_return failure(connecting(), code);
+    if (code && !ended) co_return failure(connect_operation(), code);
     auto step = ended ? handshake.end() : handshake.feed(std::string_view(buffer.data(), bytes));
     if (!step) co_return not_connected(step.error());
     if (step->done) co_return Result<void>();
@@ -159,8 +160,8 @@ asio::awaitable<Result<void>> Connection::Impl::tunnel() {
 asio::awaitable<Result<void>> Connection::Impl::handshake(TlsStream& tls, const std::string& host) {
   const auto code = co_await tls.handshake(host);
   if (!code) co_return Result<void>();
-  auto explained = closed_ || expired_ ? std::nullopt : tls.explain(code, connecting() + ": ");
-  if (!explained) co_return failure(connecting(), code);
+  auto explained = closed_ || expired_ ? std::nullopt : tls.explain(code, connect_operation() + ": ");
+  if (!explained) co_return failure(connect_operation(), code);
   close();
   co_return std::move(*explained);
 }
@@ -171,7 +172,7 @@ asio::awaitable<Result<void>> Connection::Impl::open(NameLookup& names) {
     proxy_tls_.emplace(socket_, server_->proxy_tls);
     done = co_await handshake(*proxy_tls_, server_->proxy->host);
   }
-  if (done && server_->proxy && !server_->asks_proxy()) done = co_await tunnel();
+  if (done && server_->proxy && !server_->uses_forward_proxy()) done = co_await tunnel();
   if (done && server_->tls) {
     if (proxy_tls_) {
       tls_.emplace(*proxy_tls_, server_->tls);

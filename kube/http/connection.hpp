@@ -15,8 +15,8 @@
 
 namespace konductor::kube {
 
-/// One TCP connection, with TLS or without. One operation at a time. An operation that passes the time set by
-/// expire_at(), or is cancelled, leaves the connection closed. Errors name the server and say what failed.
+/// One TCP connection, with or without TLS. It runs one operation at a time. A timeout or a cancellation closes the
+/// connection. Errors name the server and say what failed.
 class Connection {
  public:
   Connection(const boost::asio::any_io_executor& executor, std::shared_ptr<const Server> server);

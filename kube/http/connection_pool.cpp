@@ -21,20 +21,21 @@ namespace {
 
 /// Shorter than the idle limits of API servers and load balancers.
 constexpr Duration max_idle = std::chrono::seconds{30};
-constexpr std::size_t most_opening = 8;
-/// A request waits so much longer for a connection that is being opened. That attempt ends at the request's own
-/// deadline, and its error says more than a time-out here.
-constexpr Duration late_answer = std::chrono::seconds{1};
-constexpr Duration prepare_time = std::chrono::seconds{10};
+constexpr std::size_t max_opening = 8;
+/// Extra wait for a request whose connection is being opened. That attempt ends at the request's own deadline, and its
+/// error is more specific than the queue's timeout.
+constexpr Duration connect_grace = std::chrono::seconds{1};
+constexpr Duration prepare_timeout = std::chrono::seconds{10};
 
 }  // namespace
 
+/// A request in the queue. Cancelling its timer wakes it.
 struct ConnectionPool::Waiter {
   Waiter(const asio::any_io_executor& executor, MonoTime time) : until(time), timer(executor, time) {}
 
   MonoTime until;
   BootTimer timer;
-  bool has_opening = false;  // a connection is being opened for it, which reports its failure here
+  bool has_opening = false;  // a connection is being opened for this request; a failure goes to `error`
   std::optional<Error> error;
 };
 
@@ -68,23 +69,23 @@ void ConnectionPool::Loan::give_back() {
   pool_->idle_.push_back({std::move(connection_), mono_now(), true});
 }
 
-ConnectionPool::ConnectionPool(asio::any_io_executor executor, std::shared_ptr<const Server> server, std::size_t most)
+ConnectionPool::ConnectionPool(asio::any_io_executor executor, std::shared_ptr<const Server> server, std::size_t limit)
     : executor_(std::move(executor)),
       server_(std::move(server)),
       names_(executor_),
-      limit_(std::max<std::size_t>(most, 1)) {}
+      limit_(std::max<std::size_t>(limit, 1)) {}
 
 asio::awaitable<Result<ConnectionPool::Loan>> ConnectionPool::borrow(MonoTime until) {
   const auto self = shared_from_this();
   const auto waiter = std::make_shared<Waiter>(executor_, until);
   waiters_.push_back(waiter);
-  auto loan = co_await take_in_turn(*waiter);
+  auto loan = co_await wait_in_queue(*waiter);
   std::erase(waiters_, waiter);
   wake_first();
   co_return loan;
 }
 
-asio::awaitable<Result<ConnectionPool::Loan>> ConnectionPool::take_in_turn(Waiter& waiter) {
+asio::awaitable<Result<ConnectionPool::Loan>> ConnectionPool::wait_in_queue(Waiter& waiter) {
   bool is_late = false;
   while (!closed_ && !is_late) {
     if (waiter.error) co_return std::move(*waiter.error);
@@ -103,7 +104,7 @@ asio::awaitable<Result<ConnectionPool::Loan>> ConnectionPool::take_in_turn(Waite
   co_return Error{Errc::timeout, server_->origin + ": " + why};
 }
 
-ConnectionPool::Loan ConnectionPool::extra(bool takes_idle) {
+ConnectionPool::Loan ConnectionPool::borrow_for_stream(bool takes_idle) {
   if (takes_idle && waiters_.empty()) {
     if (auto idle = take_idle(false)) return std::move(*idle);
   }
@@ -112,11 +113,11 @@ ConnectionPool::Loan ConnectionPool::extra(bool takes_idle) {
 
 void ConnectionPool::prepare() {
   if (closed_ || !idle_.empty() || opening_ > 0) return;
-  start_opening(nullptr, mono_now() + prepare_time);
+  start_opening(nullptr, mono_now() + prepare_timeout);
 }
 
-void ConnectionPool::adapt_to(const Response& answer) {
-  limit_.on_response(answer, lent_count_, mono_now());
+void ConnectionPool::adapt_to(const Response& response) {
+  limit_.on_response(response, lent_count_, mono_now());
 }
 
 void ConnectionPool::use(std::shared_ptr<const Server> server) {
@@ -139,7 +140,7 @@ std::optional<ConnectionPool::Loan> ConnectionPool::take_idle(bool counted) {
   Idle idle = std::move(idle_.back());
   idle_.pop_back();
   Loan loan(shared_from_this(), std::move(idle.connection), counted);
-  loan.reused_ = idle.kept;
+  loan.reused_ = idle.reused;
   return loan;
 }
 
@@ -147,42 +148,44 @@ void ConnectionPool::wake_first() {
   if (!waiters_.empty()) waiters_.front()->timer.cancel();
 }
 
+/// Starts opening a connection for each waiter that has none coming, as far as the limits allow.
 void ConnectionPool::open_more() {
   bool takes_prepared = preparing_ != nullptr;
   for (const auto& waiter : waiters_) {
-    if (closed_ || opening_ >= most_opening || lent_count_ + opening_ >= limit_.at(mono_now())) return;
+    if (closed_ || opening_ >= max_opening || lent_count_ + opening_ >= limit_.at(mono_now())) return;
     if (std::exchange(takes_prepared, false)) continue;
     if (std::exchange(waiter->has_opening, true)) continue;
-    waiter->timer.expires_at(waiter->until + late_answer);
+    waiter->timer.expires_at(waiter->until + connect_grace);
     start_opening(waiter, waiter->until);
   }
 }
 
-/// `whose` is the request that hears of a failure. It is null if the connection is for a later one.
-void ConnectionPool::start_opening(const std::shared_ptr<Waiter>& whose, MonoTime until) {
+/// `requester` gets the error if the connection cannot be opened. It is null for prepare().
+void ConnectionPool::start_opening(const std::shared_ptr<Waiter>& requester, MonoTime until) {
   ++opening_;
-  auto made = make_connection();
-  in_use_.push_back(made.get());
-  made->expire_at(until);
-  if (!whose) preparing_ = made.get();
-  asio::co_spawn(executor_, open_one(shared_from_this(), std::move(made), whose), asio::detached);
+  auto connection = make_connection();
+  in_use_.push_back(connection.get());
+  connection->expire_at(until);
+  if (!requester) preparing_ = connection.get();
+  asio::co_spawn(executor_, open_connection(shared_from_this(), std::move(connection), requester), asio::detached);
 }
 
-asio::awaitable<void> ConnectionPool::open_one(std::shared_ptr<ConnectionPool> self, std::unique_ptr<Connection> made,
-                                               std::weak_ptr<Waiter> whose) {
-  const auto opened = co_await made->open(self->names_);
+asio::awaitable<void> ConnectionPool::open_connection(std::shared_ptr<ConnectionPool> self,
+                                                      std::unique_ptr<Connection> connection,
+                                                      std::weak_ptr<Waiter> requester) {
+  const auto opened = co_await connection->open(self->names_);
   --self->opening_;
-  self->forget(*made);
-  if (self->preparing_ == made.get()) self->preparing_ = nullptr;
-  const auto waiter = whose.lock();
+  self->forget(*connection);
+  if (self->preparing_ == connection.get()) self->preparing_ = nullptr;
+  const auto waiter = requester.lock();
   if (waiter) {
     waiter->has_opening = false;
     if (!opened) waiter->error = opened.error();
     waiter->timer.expires_at(waiter->until);
   }
-  if (opened && !self->closed_ && made->server() == self->server_) {
-    made->idle();
-    self->idle_.push_back({std::move(made), mono_now(), waiter == nullptr});
+  if (opened && !self->closed_ && connection->server() == self->server_) {
+    connection->idle();
+    self->idle_.push_back({std::move(connection), mono_now(), waiter == nullptr});
   }
   self->wake_first();
 }

@@ -17,13 +17,11 @@
 
 namespace konductor::kube {
 
-/// A limited number of connections to one server, which stay open between requests. If all are busy, requests wait in a
-/// queue: first come, first served.
+/// A bounded pool of keep-alive connections to one server. If all are busy, requests wait in a FIFO queue.
 ///
-/// No request waits for a particular connection. If one is missing, the pool opens it, and the first request in the
-/// queue takes the next free connection, as in Go's client. Only a few connections are opened at a time. After a pause,
-/// many requests may come at once. They would need as many handshakes, while an open connection serves several requests
-/// in the time of one handshake.
+/// As in Go's client, no request waits for a particular connection: the first waiter takes whichever is free next. Only
+/// a few connections are opened at a time. Otherwise a burst would start a TLS handshake for each request, although an
+/// open connection serves several requests in the time of one handshake.
 class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
  public:
   /// A connection that was taken out of the pool. The destructor closes it, unless give_back() was called.
@@ -35,7 +33,7 @@ class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
     ~Loan();
 
     [[nodiscard]] Connection& connection() { return *connection_; }
-    /// Returns whether it was kept for this request. The server may have closed it since.
+    /// Returns whether the connection was idle before this request. The server may have closed it since.
     [[nodiscard]] bool reused() const { return reused_; }
     /// Closes the connection, and opens a new one in its place.
     boost::asio::awaitable<Result<void>> renew(MonoTime until);
@@ -46,22 +44,22 @@ class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
     friend class ConnectionPool;
     std::shared_ptr<ConnectionPool> pool_;  // null after a move
     std::unique_ptr<Connection> connection_;
-    bool counted_;
+    bool counted_;  // counts towards the pool's limit
     bool reused_ = false;
   };
 
-  ConnectionPool(boost::asio::any_io_executor executor, std::shared_ptr<const Server> server, std::size_t most);
+  ConnectionPool(boost::asio::any_io_executor executor, std::shared_ptr<const Server> server, std::size_t limit);
 
-  /// Waits for its turn, and returns an open connection.
+  /// Waits in the queue, and returns an open connection.
   boost::asio::awaitable<Result<Loan>> borrow(MonoTime until);
-  /// Returns a connection for a stream. It does not count towards the limit. If `takes_idle`, it may be one that is
-  /// open already (Connection::usable()). The caller opens any other with names().
-  Loan extra(bool takes_idle);
+  /// Returns a connection that does not count towards the limit. With `takes_idle` it may be an idle one. If it is not
+  /// usable(), the caller opens it with names().
+  Loan borrow_for_stream(bool takes_idle);
   /// Opens a connection for a later request, unless one is idle or being opened. If that fails, the later request opens
   /// one by itself, and reports the error.
   void prepare();
-  /// Lends fewer connections for a while if the answer says that the server is overloaded.
-  void adapt_to(const Response& answer);
+  /// Lowers the limit for a while if the response says that the server is overloaded.
+  void adapt_to(const Response& response);
   [[nodiscard]] NameLookup& names() { return names_; }
   /// New connections go to `server`: the same server, perhaps with other credentials. Older connections are closed when
   /// their work is done.
@@ -75,15 +73,16 @@ class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
   struct Idle {
     std::unique_ptr<Connection> connection;
     MonoTime since;
-    bool kept;  // for a later request
+    bool reused;  // becomes Loan::reused()
   };
   std::optional<Loan> take_idle(bool counted);
-  boost::asio::awaitable<Result<Loan>> take_in_turn(Waiter& waiter);
+  boost::asio::awaitable<Result<Loan>> wait_in_queue(Waiter& waiter);
   void wake_first();
   void open_more();
-  void start_opening(const std::shared_ptr<Waiter>& whose, MonoTime until);
-  static boost::asio::awaitable<void> open_one(std::shared_ptr<ConnectionPool> self, std::unique_ptr<Connection> made,
-                                               std::weak_ptr<Waiter> whose);
+  void start_opening(const std::shared_ptr<Waiter>& requester, MonoTime until);
+  static boost::asio::awaitable<void> open_connection(std::shared_ptr<ConnectionPool> self,
+                                                      std::unique_ptr<Connection> connection,
+                                                      std::weak_ptr<Waiter> requester);
   std::unique_ptr<Connection> make_connection();
   void forget(const Connection& connection);
 
@@ -95,7 +94,7 @@ class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
   std::size_t opening_ = 0;
   bool closed_ = false;
   std::vector<Idle> idle_;                       // the last used one is at the end
-  const Connection* preparing_ = nullptr;        // it is being opened for a later request; null: none is
+  const Connection* preparing_ = nullptr;        // the connection that prepare() is opening, or null
   std::vector<Connection*> in_use_;              // borrowed or being opened; close() closes them
   std::deque<std::shared_ptr<Waiter>> waiters_;  // each stays until it has its connection, or gives up
 };

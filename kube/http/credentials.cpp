@@ -15,49 +15,47 @@ Result<std::unique_ptr<Credentials>> Credentials::load(const asio::any_io_execut
                                                        const ClusterAccess& access, const Environment& environment) {
   auto server = ServerSource::load(access, environment, mono_now());
   if (!server) return server.error();
-  ExecCluster told;
-  told.server = access.server_text;
-  told.tls_server_name = access.tls_server_name;
-  told.insecure_skip_tls_verify = access.insecure_skip_tls_verify;
-  told.authority = server->settings().authorities.text;
-  told.proxy_url = access.proxy_text;
-  told.config = access.exec_config;
+  ExecCluster cluster;
+  cluster.server = access.server_text;
+  cluster.tls_server_name = access.tls_server_name;
+  cluster.insecure_skip_tls_verify = access.insecure_skip_tls_verify;
+  cluster.authority = server->settings().authorities.text;
+  cluster.proxy_url = access.proxy_text;
+  cluster.config = access.exec_config;
   TokenSource token(access.token, access.token_file, environment.read_file);
   std::unique_ptr<Credentials> credentials(new Credentials(std::move(*server), std::move(token)));
   if (access.exec) {
     credentials->plugin_ = access.exec;
-    credentials->exec_ = std::make_unique<ExecSource>(executor, *access.exec, told, environment.terminal_access);
+    credentials->exec_ = std::make_unique<ExecSource>(executor, *access.exec, cluster, environment.terminal_access);
   }
   return credentials;
 }
 
-asio::awaitable<Result<Credentials::Pass>> Credentials::pass(MonoTime until, WallTime now) {
-  Pass pass;
+asio::awaitable<Result<Credentials::Snapshot>> Credentials::current(MonoTime until, WallTime now) {
+  Snapshot snapshot;
   if (exec_) {
-    auto given = co_await exec_->get(until, now);
-    if (!given) co_return given.error();
-    const auto known = server_.identify(**given, *plugin_, mono_now());
+    auto from_plugin = co_await exec_->get(until, now);
+    if (!from_plugin) co_return from_plugin.error();
+    const auto known = server_.use_plugin_certificate(**from_plugin, *plugin_, mono_now());
     if (!known) {
-      exec_->discard(*given, known.error());
+      exec_->discard(*from_plugin, known.error());
       co_return known.error();
     }
-    pass.given = std::move(*given);
-    if (!pass.given->token.empty()) pass.authorization = "Bearer " + pass.given->token;
+    snapshot.from_plugin = std::move(*from_plugin);
+    if (!snapshot.from_plugin->token.empty()) snapshot.authorization = "Bearer " + snapshot.from_plugin->token;
   } else {
     auto authorization = token_.authorization(mono_now());
     if (!authorization) co_return authorization.error();
-    pass.authorization = std::move(*authorization);
+    snapshot.authorization = std::move(*authorization);
   }
-  pass.server = server_.server(mono_now());
-  co_return pass;
+  snapshot.server = server_.server(mono_now());
+  co_return snapshot;
 }
 
-bool Credentials::renew(const Pass& refused, Refusal why) {
+bool Credentials::renew(const Snapshot& refused, Rejected why) {
   const bool other_server = server_.renew(refused.server, mono_now());
-  if (why == Refusal::of_server) return other_server;
-  if (exec_) {
-    return exec_->refuse(refused.given, mono_now()) || other_server;
-  }
+  if (why == Rejected::server) return other_server;
+  if (exec_) return exec_->refuse(refused.from_plugin, mono_now()) || other_server;
   return token_.renew(refused.authorization, mono_now()) || other_server;
 }
 

@@ -17,20 +17,20 @@
 
 namespace konductor::kube {
 
-/// Our credentials for one API server. They are renewed when files change or a credential expires. Must outlive its
-/// calls.
+/// The client's credentials for one API server. They are reloaded when files change or a credential expires. This
+/// object must outlive its coroutines.
 class Credentials {
  public:
   /// The credentials and the server of one request.
-  struct Pass {
+  struct Snapshot {
     std::string authorization;  // value of the header Authorization, or empty
     std::shared_ptr<const Server> server;
-    ExecSource::Credential given;  // from an exec plugin, or null
+    ExecSource::Credential from_plugin;  // from an exec plugin, or null
   };
-  /// The side that did not accept the credentials of the other.
-  enum class Refusal {
-    of_us,     // the server refused our token or certificate
-    of_server  // we refused the server's certificate
+  /// Whose credentials were rejected.
+  enum class Rejected {
+    client,  // the server refused our token or certificate
+    server   // we refused the server's certificate
   };
 
   static Result<std::unique_ptr<Credentials>> load(const boost::asio::any_io_executor& executor,
@@ -38,9 +38,9 @@ class Credentials {
 
   /// Returns the credentials for one request. It may run an exec plugin, and waits for it until `until`. `now` decides
   /// whether its credential has expired.
-  boost::asio::awaitable<Result<Pass>> pass(MonoTime until, WallTime now);
-  /// Reads all files again. Returns true if there are now other credentials, which the caller should try once.
-  bool renew(const Pass& refused, Refusal why);
+  boost::asio::awaitable<Result<Snapshot>> current(MonoTime until, WallTime now);
+  /// Reloads the credentials after a rejection. Returns true if they have changed: the caller should then retry once.
+  bool renew(const Snapshot& refused, Rejected why);
   void close();
   /// ExecSource::delay(), or empty without an exec plugin.
   [[nodiscard]] std::string delay(MonoTime now) const { return exec_ ? exec_->delay(now) : std::string{}; }

@@ -26,9 +26,9 @@ using boost::system::error_code;
 
 namespace {
 
-constexpr Duration next_after = std::chrono::milliseconds{250};  // RFC 8305, section 8
+constexpr Duration attempt_delay = std::chrono::milliseconds{250};  // RFC 8305, section 8
 
-// The kernel's default would be two hours.
+// TCP keep-alive. By default the kernel would send the first probe after two hours.
 constexpr int probe_after_s = 15;
 constexpr int probe_interval_s = 5;
 constexpr int probes = 3;
@@ -55,13 +55,13 @@ Endpoints alternating(const Endpoints& endpoints) {
     (first_family ? ordered : other).push_back(endpoint);
   }
   for (std::size_t i = 0; i < other.size(); ++i) {
-    const std::size_t place = std::min(2 * i + 1, ordered.size());
-    ordered.insert(ordered.begin() + static_cast<std::ptrdiff_t>(place), other[i]);
+    const std::size_t position = std::min(2 * i + 1, ordered.size());
+    ordered.insert(ordered.begin() + static_cast<std::ptrdiff_t>(position), other[i]);
   }
   return ordered;
 }
 
-/// Shared with the handlers of attempts that are not over.
+/// The state of all attempts. Pending completion handlers share it, so it may outlive the Dialer.
 struct Dialer::Attempts : public std::enable_shared_from_this<Attempts> {
   Attempts(asio::any_io_executor on, Endpoints to)
       : executor(std::move(on)), endpoints(std::move(to)), wake(executor) {}
@@ -82,7 +82,7 @@ struct Dialer::Attempts : public std::enable_shared_from_this<Attempts> {
     } else if (code) {
       if (!failures.empty()) failures += "; ";
       if (endpoints.size() > 1) failures += endpoints[index].address().to_string() + " ";
-      failures += words_of(code);
+      failures += message_of(code);
     }
     wake.cancel();
   }
@@ -118,7 +118,7 @@ asio::awaitable<Result<tcp::socket>> Dialer::dial(MonoTime until) {
   const auto attempts = attempts_;
   auto next_at = mono_now();
   while (!attempts->winner) {
-    // If a wait was over before the cancellation came, its result does not show it.
+    // Check explicitly: a wait that completed just before the cancellation does not report it.
     const auto cancellation = co_await asio::this_coro::cancellation_state;
     if (attempts->given_up || cancellation.cancelled() != asio::cancellation_type::none) {
       attempts->close_all();
@@ -133,7 +133,7 @@ asio::awaitable<Result<tcp::socket>> Dialer::dial(MonoTime until) {
     if (!more && attempts->pending == 0) co_return Error{Errc::unavailable, attempts->failures};
     if (more && (attempts->pending == 0 || now >= next_at)) {
       attempts->start_next();
-      next_at = now + next_after;
+      next_at = now + attempt_delay;
       continue;
     }
     attempts->wake.expires_at(more ? std::min(until, next_at) : until);

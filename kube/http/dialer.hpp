@@ -12,10 +12,9 @@
 
 namespace konductor::kube {
 
-/// Connects to the first of several addresses that answers, by RFC 8305. IPv6 and IPv4 addresses take turns. The next
-/// attempt starts after 250 ms, or as soon as all earlier ones have failed; earlier ones go on meanwhile. So an address
-/// that does not answer costs 250 ms, and not the whole deadline. The socket notices within half a minute that its peer
-/// is gone, even if nothing is sent.
+/// Connects to the first reachable of several addresses, by Happy Eyeballs (RFC 8305). The next attempt starts after
+/// 250 ms, or as soon as all earlier ones have failed; earlier attempts continue meanwhile. So a silent address costs
+/// 250 ms, not the whole deadline. TCP keep-alive on the socket detects a dead peer within 30 s.
 class Dialer {
  public:
   Dialer(boost::asio::any_io_executor executor, const Endpoints& endpoints);

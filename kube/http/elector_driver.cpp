@@ -37,11 +37,9 @@ Elector::Action ElectorDriver::resume(const Elector::Event& event) {
   return action;
 }
 
-/// Returns true once after stop(): the elector's next event is the shutdown.
+/// Returns true exactly once after stop(). The caller then sends Shutdown to the elector.
 bool ElectorDriver::take_shutdown() {
-  if (!stop_asked_ || shutting_down_) return false;
-  shutting_down_ = true;
-  return true;
+  return stop_requested_ && !std::exchange(shutting_down_, true);
 }
 
 asio::awaitable<void> ElectorDriver::run() {
@@ -59,11 +57,11 @@ asio::awaitable<void> ElectorDriver::run() {
 
 asio::awaitable<Elector::Action> ElectorDriver::send(const Elector::Send& what) {
   if (take_shutdown()) co_return resume(Elector::Shutdown());
-  auto answer = co_await asio::co_spawn(executor_, client_.send(what.request, what.until - mono_now()),
-                                        asio::bind_cancellation_slot(cancel_.slot(), asio::use_awaitable));
-  if (!answer && answer.error().code == Errc::cancelled) stop_asked_ = true;
+  auto response = co_await asio::co_spawn(executor_, client_.send(what.request, what.until - mono_now()),
+                                          asio::bind_cancellation_slot(cancel_.slot(), asio::use_awaitable));
+  if (!response && response.error().code == Errc::cancelled) stop_requested_ = true;
   if (take_shutdown()) co_return resume(Elector::Shutdown());
-  Elector::ResponseReceived event{std::move(answer)};
+  Elector::ResponseReceived event{std::move(response)};
   co_return resume(event);
 }
 
@@ -71,14 +69,14 @@ asio::awaitable<Elector::Action> ElectorDriver::wait(MonoTime until) {
   if (take_shutdown()) co_return resume(Elector::Shutdown());
   timer_.expires_at(until);
   const auto [cancelled] = co_await timer_.async_wait(asio::as_tuple(asio::use_awaitable));
-  if (cancelled) stop_asked_ = true;
+  if (cancelled) stop_requested_ = true;
   if (take_shutdown()) co_return resume(Elector::Shutdown());
   co_return resume(Elector::WaitOver());
 }
 
 void ElectorDriver::stop() {
-  if (stop_asked_) return;
-  stop_asked_ = true;
+  if (stop_requested_) return;
+  stop_requested_ = true;
   timer_.cancel();
   cancel_.emit(asio::cancellation_type::terminal);
 }

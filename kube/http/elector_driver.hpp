@@ -16,21 +16,19 @@ namespace konductor::kube {
 /// Drives a kube::Elector: sends its requests and waits for its deadlines. The client must outlive it.
 class ElectorDriver {
  public:
-  /// Called when `leading` changes, or Elector::restore(), or Elector::problem(), which says why the last request
-  /// failed (empty: it did not).
+  /// Called when Elector::leading(), Elector::restore() or Elector::problem() changes.
   using OnChange = std::function<void(bool leading, const std::string& problem)>;
 
   ElectorDriver(boost::asio::any_io_executor executor, KubeClient& client, ElectorSettings settings,
                 OnChange on_change);
 
-  /// Runs until stop() has given up the leadership, or until the client is closed, which it sees at the next request.
-  /// Call this once. The driver must live until it returns.
+  /// Runs until stop() has given up the leadership, or until a request finds the client closed. Call this once. The
+  /// driver must live until it returns.
   boost::asio::awaitable<void> run();
-  /// Cancels the request in flight and gives up the leadership, which can take a request or two. The callback comes
-  /// first.
+  /// Cancels the request in flight, calls `on_change`, and then releases the Lease, which can take a request or two.
   void stop();
 
-  /// Returns whether this process leads now, by the clock too. Call it before you act as the leader.
+  /// Returns whether this process leads and its renew deadline has not passed. Call it before you act as the leader.
   [[nodiscard]] bool leading() const;
   /// For the log and /readyz, which show who leads and why the last request failed.
   [[nodiscard]] const Elector& elector() const { return elector_; }
@@ -50,8 +48,8 @@ class ElectorDriver {
   bool was_leading_ = false;
   std::string last_problem_;
   Restore last_restore_ = Restore::none;
-  bool stop_asked_ = false;
-  bool shutting_down_ = false;  // the elector knows that it has to stop
+  bool stop_requested_ = false;
+  bool shutting_down_ = false;  // the elector has received Shutdown
 };
 
 }  // namespace konductor::kube

@@ -18,13 +18,14 @@ namespace asio = boost::asio;
 
 namespace {
 
-constexpr Duration usual_run = std::chrono::seconds{10};
+constexpr Duration usual_run_time = std::chrono::seconds{10};
 constexpr Duration pause_after_failure = std::chrono::seconds{1};
 
 }  // namespace
 
 /// One run of the exec plugin, and the callers that wait for its credential.
 struct ExecSource::Run {
+  /// Registers a caller's timer, which finish() cancels to wake the caller.
   class Waiting {
    public:
     Waiting(Run& run, BootTimer& timer) : run_(run), timer_(timer) { run_.waiting.push_back(&timer_); }
@@ -38,27 +39,27 @@ struct ExecSource::Run {
   };
 
   void finish(Result<Credential> result) {
-    answer = std::move(result);
+    outcome = std::move(result);
     for (BootTimer* timer : waiting) timer->cancel();
   }
 
   std::shared_ptr<ChildProcess> child;
   MonoTime started = mono_now();
-  std::optional<Result<Credential>> answer;
+  std::optional<Result<Credential>> outcome;
   std::vector<BootTimer*> waiting;  // each timer lives in a coroutine, which removes it from here
 };
 
 ExecSource::ExecSource(asio::any_io_executor executor, ExecPlugin plugin, const ExecCluster& cluster,
                        const TerminalAccess& terminal_access)
     : executor_(std::move(executor)), plugin_(std::move(plugin)) {
-  const bool asks = terminal_access.can_prompt && plugin_.interaction != Interaction::never;
+  const bool interactive = terminal_access.can_prompt && plugin_.interaction != Interaction::never;
   no_terminal_ = !terminal_access.can_prompt && plugin_.interaction == Interaction::always;
-  command_.words = plugin_.args;
-  command_.words.insert(command_.words.begin(), plugin_.command);
+  command_.argv = plugin_.args;
+  command_.argv.insert(command_.argv.begin(), plugin_.command);
   command_.environment = plugin_.env;
-  command_.environment.push_back("KUBERNETES_EXEC_INFO=" + exec_info(plugin_, cluster, asks));
-  command_.terminal = asks;
-  command_.shows_errors = asks || terminal_access.shows_stderr;
+  command_.environment.push_back("KUBERNETES_EXEC_INFO=" + exec_info(plugin_, cluster, interactive));
+  command_.terminal = interactive;
+  command_.shows_errors = interactive || terminal_access.shows_stderr;
 }
 
 ExecSource::~ExecSource() {
@@ -82,10 +83,10 @@ bool ExecSource::refuse(const Credential& refused, MonoTime now) {
 
 void ExecSource::discard(const Credential& useless, const Error& why) {
   if (credential_ == useless) credential_ = nullptr;
-  remember(why);
+  record_failure(why);
 }
 
-Error ExecSource::remember(Error failure) {
+Error ExecSource::record_failure(Error failure) {
   // The plugin has worked before in this process, so its configuration is right and the failure is temporary.
   if (worked_ && failure.code != Errc::cancelled) failure.code = Errc::unavailable;
   failure_ = failure;
@@ -94,10 +95,8 @@ Error ExecSource::remember(Error failure) {
 }
 
 Result<std::shared_ptr<ExecSource::Run>> ExecSource::start() {
-  if (run_ && !run_->answer) return run_;
-  if (no_terminal_) {
-    return cannot_run(plugin_, "needs a terminal (interactiveMode: Always), and there is none");
-  }
+  if (run_ && !run_->outcome) return run_;
+  if (no_terminal_) return plugin_error(plugin_, "needs a terminal (interactiveMode: Always), and there is none");
   auto run = std::make_shared<Run>();
   auto child =
       ChildProcess::start(executor_, command_, [plugin = plugin_, weak = std::weak_ptr(run)](const ExecRun& ended) {
@@ -108,7 +107,7 @@ Result<std::shared_ptr<ExecSource::Run>> ExecSource::start() {
         awaited->finish(std::make_shared<const ExecCredential>(std::move(*credential)));
       });
   if (!child) {
-    Error error = cannot_run(plugin_, child.error().detail);
+    Error error = plugin_error(plugin_, child.error().detail);
     if (child.error().code == Errc::unavailable) error.code = Errc::unavailable;
     return error;
   }
@@ -118,45 +117,43 @@ Result<std::shared_ptr<ExecSource::Run>> ExecSource::start() {
 }
 
 asio::awaitable<Result<ExecSource::Credential>> ExecSource::get(MonoTime until, WallTime now) {
-  take_answer();
+  collect_run();
   if (credential_ && (!credential_->expiry || now < *credential_->expiry)) co_return credential_;
   if (closed_) co_return Error{Errc::cancelled, name_of(plugin_) + ": given up"};
   if (failure_ && mono_now() < run_again_) co_return *failure_;
   auto started = start();
-  if (!started) co_return remember(started.error());
+  if (!started) co_return record_failure(started.error());
   const std::shared_ptr<Run> run = std::move(*started);
   BootTimer timer(executor_, until);
-  const Run::Waiting among_those(*run, timer);
+  const Run::Waiting registration(*run, timer);
   const auto waited = co_await timer.async_wait(asio::as_tuple(asio::use_awaitable));
-  if (!run->answer) {
-    if (!std::get<0>(waited)) {
-      co_return Error{Errc::timeout, name_of(plugin_) + " has not answered yet"};
-    }
+  if (!run->outcome) {
+    if (!std::get<0>(waited)) co_return Error{Errc::timeout, name_of(plugin_) + " has not answered yet"};
     co_return Error{Errc::cancelled, name_of(plugin_) + ": given up"};
   }
-  take_answer();
-  if (*run->answer) co_return **run->answer;
+  collect_run();
+  if (*run->outcome) co_return **run->outcome;
   if (failure_) co_return *failure_;
-  co_return run->answer->error();
+  co_return run->outcome->error();
 }
 
 std::string ExecSource::delay(MonoTime now) const {
-  if (!run_ || run_->answer || now - run_->started < usual_run) return {};
+  if (!run_ || run_->outcome || now - run_->started < usual_run_time) return {};
   const auto so_far = std::chrono::floor<std::chrono::seconds>(now - run_->started);
   return name_of(plugin_) + " has been running for " + to_string(so_far) + " and has not answered yet";
 }
 
-/// Takes the credential or the error of a run that has ended, even if its callers have given up.
-void ExecSource::take_answer() {
-  if (!run_ || !run_->answer) return;
+/// Stores the credential or the error of a finished run, even if its callers have timed out.
+void ExecSource::collect_run() {
+  if (!run_ || !run_->outcome) return;
   const auto over = std::exchange(run_, nullptr);
-  if (!*over->answer) {
-    remember(over->answer->error());
+  if (!*over->outcome) {
+    record_failure(over->outcome->error());
     return;
   }
   worked_ = true;
   failure_.reset();
-  credential_ = **over->answer;
+  credential_ = **over->outcome;
 }
 
 }  // namespace konductor::kube

@@ -15,10 +15,9 @@
 
 namespace konductor::kube {
 
-/// The credential that an exec plugin gives, kept until it expires. All callers that wait share one run of the program.
-/// The run goes on when they give up, so that the next caller may find its answer. As in client-go it has no time
-/// limit, because a login may wait for a person. A program that cannot reach its server says why in its own time. Must
-/// outlive its calls.
+/// Runs an exec plugin, and caches its credential until it expires. Concurrent callers share one run. The run continues
+/// after they time out, so that a later caller can use its result. As in client-go a run has no time limit, because a
+/// login may wait for a person. This object must outlive its coroutines.
 class ExecSource {
  public:
   using Credential = std::shared_ptr<const ExecCredential>;
@@ -33,32 +32,31 @@ class ExecSource {
   /// Returns the present credential, or runs the program and waits for it until `until`. `now` decides whether a
   /// credential has expired.
   boost::asio::awaitable<Result<Credential>> get(MonoTime until, WallTime now);
-  /// Call this if the server does not accept the credential. Returns true if the caller should try another one: a newer
-  /// one is there, or the next get() runs the program. After that, the program does not run for another refusal within
-  /// 10 s.
+  /// Call this if the server rejects the credential. Returns true if the caller should retry: a newer credential is
+  /// cached, or the next get() runs the plugin. Rejections cause at most one run in 10 s.
   bool refuse(const Credential& refused, MonoTime now);
   /// Call this if the credential cannot be used at all. The program may run again after a second.
   void discard(const Credential& useless, const Error& why);
   /// Kills the program if it runs. Waiting callers get Errc::cancelled.
   void close();
-  /// Says, for people, that the program has been running for longer than usual. Otherwise empty.
+  /// Returns a message if the plugin has been running for longer than usual, or else an empty string.
   [[nodiscard]] std::string delay(MonoTime now) const;
 
  private:
   struct Run;
   Result<std::shared_ptr<Run>> start();
-  void take_answer();
-  Error remember(Error failure);
+  void collect_run();
+  Error record_failure(Error failure);
 
   boost::asio::any_io_executor executor_;
   ExecPlugin plugin_;
   ChildCommand command_;
   bool no_terminal_ = false;  // the program needs a terminal, and there is none
   Credential credential_;
-  std::shared_ptr<Run> run_;  // null once its answer was taken
+  std::shared_ptr<Run> run_;  // null once its outcome was collected
   std::optional<Error> failure_;
   MonoTime run_again_{};     // after a failure, the program does not run before this time
-  MonoTime refuse_again_{};  // after a refusal, the next one before this time does not run the program
+  MonoTime refuse_again_{};  // until this time, another rejection does not run the program
   bool worked_ = false;
   bool closed_ = false;
 };

@@ -32,7 +32,7 @@ namespace {
 
 constexpr std::size_t read_size = std::size_t{16} << 10U;  // one TLS record
 constexpr int proxy_authentication_required = 407;
-constexpr std::uint32_t longest_answer_head = std::uint32_t{64} << 10U;
+constexpr std::uint32_t max_header_bytes = std::uint32_t{64} << 10U;
 
 /// Reads Retry-After: seconds, or a date, which is compared with the server's own Date.
 int retry_after(std::string_view text, std::string_view date) {
@@ -42,17 +42,18 @@ int retry_after(std::string_view text, std::string_view date) {
   const auto then = parse_http_date(text);
   const auto now = parse_http_date(date);
   if (!then || !now || *then <= *now) return 0;
-  constexpr std::int64_t most = 86400;
-  return static_cast<int>(std::min(most, std::chrono::duration_cast<std::chrono::seconds>(*then - *now).count()));
+  constexpr std::int64_t max_seconds = 86400;
+  return static_cast<int>(
+      std::min(max_seconds, std::chrono::duration_cast<std::chrono::seconds>(*then - *now).count()));
 }
 
-/// Turns bytes into an answer, or into calls of a sink.
-class AnswerParser final : public http::basic_parser<false> {
+/// Parses an HTTP response into a Response. With a sink, the body of a 200 is passed on as it arrives instead.
+class ResponseParser final : public http::basic_parser<false> {
  public:
-  AnswerParser(const Request& request, ProxyOutage& outage, std::size_t max_body, const StreamSink* sink)
+  ResponseParser(const Request& request, ProxyOutage& outage, std::size_t max_body, const StreamSink* sink)
       : request_(request), outage_(outage), max_body_(max_body), sink_(sink) {
     eager(true);
-    header_limit(longest_answer_head);
+    header_limit(max_header_bytes);
     body_limit(max_body);
   }
 
@@ -152,14 +153,15 @@ bool has_control_characters(std::string_view text) {
   return std::ranges::any_of(text, [](unsigned char c) { return c < 0x20 || c == 0x7f; });
 }
 
-Result<std::string> to_text(const Request& request, std::string_view authorization, const Server& server,
-                            const TransportSettings& settings) {
+Result<std::string> serialize(const Request& request, std::string_view authorization, const Server& server,
+                              const TransportSettings& settings) {
   const std::string host =
       host_header({.tls = server.tls != nullptr, .host = server.host, .port = server.port, .base_path = {}});
   std::string head(to_string(request.method));
-  head += " " + (server.asks_proxy() ? "http://" + host : std::string()) + settings.path_prefix + request.target +
-          " HTTP/1.1\r\nHost: " + host + "\r\nUser-Agent: " + settings.user_agent + "\r\nAccept: " + request.accept;
-  const std::string to_proxy = server.asks_proxy() ? proxy_authorization(*server.proxy) : std::string();
+  head += " " + (server.uses_forward_proxy() ? "http://" + host : std::string()) + settings.path_prefix +
+          request.target + " HTTP/1.1\r\nHost: " + host + "\r\nUser-Agent: " + settings.user_agent +
+          "\r\nAccept: " + request.accept;
+  const std::string to_proxy = server.uses_forward_proxy() ? proxy_authorization(*server.proxy) : std::string();
   if (!to_proxy.empty()) head += "\r\nProxy-Authorization: " + to_proxy;
   if (!authorization.empty()) head.append("\r\nAuthorization: ").append(authorization);
   if (!request.content_type.empty()) head += "\r\nContent-Type: " + request.content_type;
@@ -175,8 +177,8 @@ Result<std::string> to_text(const Request& request, std::string_view authorizati
   return head + "\r\n\r\n" + request.body;
 }
 
-/// The error for an answer that is cut, too large or not HTTP.
-Error bad_answer(const std::string& origin, const error_code& code, const AnswerParser& parser) {
+/// The error for a response that is truncated, too large or not HTTP.
+Error bad_response(const std::string& origin, const error_code& code, const ResponseParser& parser) {
   if (code == http::error::body_limit) return response_too_large(origin, parser.max_body());
   if (code == http::error::partial_message || code == http::error::end_of_stream) {
     return Error{Errc::unavailable,
@@ -197,7 +199,7 @@ class HttpTransport::Impl {
 
   void use(std::shared_ptr<const Server> server) { pool_->use(std::move(server)); }
   void prepare() { pool_->prepare(); }
-  void adapt_to(const Response& answer) { pool_->adapt_to(answer); }
+  void adapt_to(const Response& response) { pool_->adapt_to(response); }
   void close() { pool_->close(); }
 
   // `self` keeps this object alive until the call is over.
@@ -208,15 +210,15 @@ class HttpTransport::Impl {
 
  private:
   class Stoppable;
-  asio::awaitable<Result<void>> exchange(ConnectionPool::Loan& loan, const std::string& text, AnswerParser& parser,
+  asio::awaitable<Result<void>> exchange(ConnectionPool::Loan& loan, const std::string& text, ResponseParser& parser,
                                          Duration idle);
-  asio::awaitable<Result<void>> parse_response(Connection& connection, AnswerParser& parser, Duration idle);
+  asio::awaitable<Result<void>> read_response(Connection& connection, ResponseParser& parser, Duration idle);
 
   [[nodiscard]] const std::string& origin() const { return pool_->server().origin; }
 
   TransportSettings settings_;
   std::shared_ptr<ConnectionPool> pool_;
-  bool has_spare_ = false;  // for the expected stream, which has not come yet
+  bool has_spare_ = false;  // a connection was prepared for `expects_stream`, and no stream has started yet
 };
 
 /// Makes StreamStop::stop() work for as long as the stream runs.
@@ -237,12 +239,12 @@ class HttpTransport::Impl::Stoppable {
   std::shared_ptr<std::function<void()>> close_;  // null: nobody can stop the stream
 };
 
-/// If `idle` is 0, the connection keeps its own time limit.
-asio::awaitable<Result<void>> HttpTransport::Impl::parse_response(Connection& connection, AnswerParser& parser,
-                                                                  Duration idle) {
+/// Reads until the response is complete. `idle` limits each read; with 0 the connection keeps its own deadline.
+asio::awaitable<Result<void>> HttpTransport::Impl::read_response(Connection& connection, ResponseParser& parser,
+                                                                 Duration idle) {
   std::array<char, read_size> buffer;
   while (!parser.is_done()) {
-    // If an operation was over before the cancellation came, its result does not show it.
+    // Check explicitly: an operation that completed just before the cancellation does not report it.
     const auto cancellation = co_await asio::this_coro::cancellation_state;
     if (cancellation.cancelled() != asio::cancellation_type::none) {
       co_return Error{Errc::cancelled, origin() + ": given up"};
@@ -251,24 +253,24 @@ asio::awaitable<Result<void>> HttpTransport::Impl::parse_response(Connection& co
     const auto bytes = co_await connection.read_some(buffer);
     if (!bytes) co_return bytes.error();
     if (const error_code code = parser.feed(std::string_view(buffer.data(), *bytes))) {
-      co_return bad_answer(origin(), code, parser);
+      co_return bad_response(origin(), code, parser);
     }
   }
   co_return Result<void>();
 }
 
 asio::awaitable<Result<void>> HttpTransport::Impl::exchange(ConnectionPool::Loan& loan, const std::string& text,
-                                                            AnswerParser& parser, Duration idle) {
+                                                            ResponseParser& parser, Duration idle) {
   auto written = co_await loan.connection().write(text);
   if (!written) co_return written;
-  co_return co_await parse_response(loan.connection(), parser, idle);
+  co_return co_await read_response(loan.connection(), parser, idle);
 }
 
 asio::awaitable<Result<Response>> HttpTransport::Impl::send(std::shared_ptr<Impl> self, const Request& request,
                                                             std::string_view authorization, Duration deadline) {
   co_await asio::this_coro::throw_if_cancelled(false);
   const auto until = mono_now() + deadline;
-  const auto text = to_text(request, authorization, self->pool_->server(), self->settings_);
+  const auto text = serialize(request, authorization, self->pool_->server(), self->settings_);
   if (!text) co_return text.error();
   auto loan = co_await self->pool_->borrow(until);
   if (!loan) co_return loan.error();
@@ -278,12 +280,12 @@ asio::awaitable<Result<Response>> HttpTransport::Impl::send(std::shared_ptr<Impl
   }
   for (;;) {
     loan->connection().expire_at(until);
-    AnswerParser parser(request, *self->settings_.proxy_outage, max_response_bytes(request, self->settings_.max_body),
-                        nullptr);
+    ResponseParser parser(request, *self->settings_.proxy_outage, max_response_bytes(request, self->settings_.max_body),
+                          nullptr);
     auto done = co_await self->exchange(*loan, *text, parser, Duration::zero());
     if (done) {
       if (parser.keep_alive() && !parser.has_rest()) loan->give_back();
-      if (parser.response().status == proxy_authentication_required && self->pool_->server().asks_proxy()) {
+      if (parser.response().status == proxy_authentication_required && self->pool_->server().uses_forward_proxy()) {
         const Server& server = self->pool_->server();
         co_return proxy_wants_credentials(
             *server.proxy, server.origin + " through the proxy " + server.proxy->origin + ": status 407");
@@ -291,11 +293,11 @@ asio::awaitable<Result<Response>> HttpTransport::Impl::send(std::shared_ptr<Impl
       co_return parser.take_response();
     }
     Error error = done.error();
-    const bool cut_unanswered = error.code == Errc::unavailable && !parser.started();
+    const bool closed_before_response = error.code == Errc::unavailable && !parser.started();
     const bool is_write = request.method != Method::get;
     if (is_write && (error.code == Errc::unavailable || error.code == Errc::timeout))
       error.detail += "; the " + std::string(to_string(request.method)) + " may have been executed";
-    if (is_write || !cut_unanswered || !loan->reused()) co_return error;
+    if (is_write || !closed_before_response || !loan->reused()) co_return error;
     const auto renewed = co_await loan->renew(until);
     if (!renewed) co_return renewed.error();
   }
@@ -305,11 +307,11 @@ asio::awaitable<Result<void>> HttpTransport::Impl::stream(std::shared_ptr<Impl> 
                                                           std::string_view authorization, const StreamSink& sink,
                                                           Duration idle) {
   co_await asio::this_coro::throw_if_cancelled(false);
-  const auto text = to_text(request, authorization, self->pool_->server(), self->settings_);
+  const auto text = serialize(request, authorization, self->pool_->server(), self->settings_);
   if (!text) co_return text.error();
   self->settings_.expects_stream = false;
   const bool has_spare = std::exchange(self->has_spare_, false);
-  ConnectionPool::Loan loan = self->pool_->extra(has_spare || self->settings_.streams_take_idle);
+  ConnectionPool::Loan loan = self->pool_->borrow_for_stream(has_spare || self->settings_.streams_take_idle);
   if (has_spare && loan.reused()) self->pool_->prepare();  // the spare may have failed or expired
   const Stoppable stoppable(sink.stop, loan);
   loan.connection().expire_at(mono_now() + idle);
@@ -317,13 +319,14 @@ asio::awaitable<Result<void>> HttpTransport::Impl::stream(std::shared_ptr<Impl> 
     auto opened = co_await loan.connection().open(self->pool_->names());
     if (!opened) co_return opened;
   }
-  AnswerParser parser(request, *self->settings_.proxy_outage, self->settings_.max_body, &sink);
+  ResponseParser parser(request, *self->settings_.proxy_outage, self->settings_.max_body, &sink);
   auto done = co_await self->exchange(loan, *text, parser, idle);
+  // If the server had already closed the reused connection, retry once on a new one.
   const bool was_closed = !done && done.error().code == Errc::unavailable && !parser.started() && loan.reused();
   if (!was_closed) co_return done;
   auto renewed = co_await loan.renew(mono_now() + idle);
   if (!renewed) co_return renewed;
-  AnswerParser second(request, *self->settings_.proxy_outage, self->settings_.max_body, &sink);
+  ResponseParser second(request, *self->settings_.proxy_outage, self->settings_.max_body, &sink);
   co_return co_await self->exchange(loan, *text, second, idle);
 }
 
@@ -348,8 +351,8 @@ void HttpTransport::prepare() {
   impl_->prepare();
 }
 
-void HttpTransport::adapt_to(const Response& answer) {
-  impl_->adapt_to(answer);
+void HttpTransport::adapt_to(const Response& response) {
+  impl_->adapt_to(response);
 }
 
 void HttpTransport::use(std::shared_ptr<const Server> server) {

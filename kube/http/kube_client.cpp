@@ -43,31 +43,31 @@ KubeClient::KubeClient(const asio::any_io_executor& executor, std::shared_ptr<Cr
       settings_(std::move(settings)) {}
 KubeClient::~KubeClient() = default;
 
-asio::awaitable<Result<Credentials::Pass>> KubeClient::pass(MonoTime until) {
-  auto pass = co_await credentials_->pass(until, now().server);
-  if (pass) transport_->use(pass->server);
-  co_return pass;
+asio::awaitable<Result<Credentials::Snapshot>> KubeClient::current_credentials(MonoTime until) {
+  auto snapshot = co_await credentials_->current(until, now().server);
+  if (snapshot) transport_->use(snapshot->server);
+  co_return snapshot;
 }
 
-/// Returns whether the error is about a certificate and there are other credentials now.
-bool KubeClient::renew(const Credentials::Pass& used, const Error& error) {
-  if (error.code == Errc::unauthorized) return credentials_->renew(used, Credentials::Refusal::of_us);
-  return error.code == Errc::bad_config && credentials_->renew(used, Credentials::Refusal::of_server);
+/// Reloads the credentials after a certificate error. Returns true if they have changed.
+bool KubeClient::renew(const Credentials::Snapshot& used, const Error& error) {
+  if (error.code == Errc::unauthorized) return credentials_->renew(used, Credentials::Rejected::client);
+  return error.code == Errc::bad_config && credentials_->renew(used, Credentials::Rejected::server);
 }
 
-/// Takes from an answer what is not for the caller alone: the server's time, its load and its warnings.
+/// Updates the clock and the concurrency limit from a response, and reports its warnings.
 void KubeClient::learn(const Response& response, MonoTime sent) {
   clock_.learn(response.date, sent, mono_now());
   if (response.status == status_throttled) ++throttled_;
   if (adapting_ != nullptr) adapting_->adapt_to(response);
-  if (!hear_warning_) return;
-  for (const std::string& warning : response.warnings) hear_warning_(warning);
+  if (!on_warning_) return;
+  for (const std::string& warning : response.warnings) on_warning_(warning);
 }
 
 std::optional<Error> KubeClient::transient_error(const Request& request, const Response& response) {
   const auto refusal = refusals_ ? refusals_->on_response(request, response, mono_now()) : std::nullopt;
   if (!refusal) return std::nullopt;
-  if (hear_warning_ && !refusal->warning.empty()) hear_warning_(refusal->warning);
+  if (on_warning_ && !refusal->warning.empty()) on_warning_(refusal->warning);
   return refusal->error;
 }
 
@@ -76,23 +76,22 @@ void KubeClient::on_disconnect() {
 }
 
 asio::awaitable<void> KubeClient::log_in(MonoTime until) {
-  const auto given = co_await credentials_->pass(until, now().server);
-  static_cast<void>(given);
+  [[maybe_unused]] const auto snapshot = co_await credentials_->current(until, now().server);
 }
 
 asio::awaitable<Result<Response>> KubeClient::send(const Request& request, Duration deadline) {
   co_await asio::this_coro::throw_if_cancelled(false);
   const auto until = mono_now() + deadline;
-  for (bool again = false;; again = true) {
-    const auto used = co_await pass(until);
+  for (bool is_retry = false;; is_retry = true) {
+    const auto used = co_await current_credentials(until);
     if (!used) co_return used.error();
     const MonoTime sent = mono_now();
     auto response = co_await transport_->send(request, used->authorization, until - sent);
     if (response) learn(*response, sent);
     const bool accepted = response && response->status != unauthorized;
     const bool renewed =
-        !accepted && !again &&
-        (response ? credentials_->renew(*used, Credentials::Refusal::of_us) : renew(*used, response.error()));
+        !accepted && !is_retry &&
+        (response ? credentials_->renew(*used, Credentials::Rejected::client) : renew(*used, response.error()));
     if (renewed) continue;
     if (!response) {
       on_disconnect();
@@ -105,18 +104,19 @@ asio::awaitable<Result<Response>> KubeClient::send(const Request& request, Durat
 
 asio::awaitable<Result<void>> KubeClient::stream(const Request& request, const StreamSink& sink, Duration idle) {
   co_await asio::this_coro::throw_if_cancelled(false);
-  for (bool again = false;; again = true) {
-    const auto used = co_await pass(mono_now() + idle);
+  for (bool is_retry = false;; is_retry = true) {
+    const auto used = co_await current_credentials(mono_now() + idle);
     if (!used) co_return used.error();
     bool try_again = false;
-    int status = 0;  // 0: no answer came
+    int status = 0;  // 0: no response came
     std::optional<Error> transient;
     const MonoTime sent = mono_now();
     StreamSink inner = sink;
     inner.on_response = [&](const Response& response) {
       status = response.status;
       learn(response, sent);
-      try_again = response.status == unauthorized && !again && credentials_->renew(*used, Credentials::Refusal::of_us);
+      try_again =
+          response.status == unauthorized && !is_retry && credentials_->renew(*used, Credentials::Rejected::client);
       if (!try_again) transient = transient_error(request, response);
       if (!try_again && !transient) sink.on_response(response);
     };
@@ -124,7 +124,7 @@ asio::awaitable<Result<void>> KubeClient::stream(const Request& request, const S
     if (transient) co_return *transient;
     const bool was_stopped = !ended && ended.error().code == Errc::cancelled;
     if ((status == 0 || status == status_opened) && !was_stopped) on_disconnect();
-    if (!ended && status == 0 && !again) try_again = renew(*used, ended.error());
+    if (!ended && status == 0 && !is_retry) try_again = renew(*used, ended.error());
     if (!try_again) co_return ended;
   }
 }

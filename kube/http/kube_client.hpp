@@ -24,25 +24,24 @@
 
 namespace konductor::kube {
 
-/// A client of one API server, with our credentials. Must outlive its calls. If the server does not accept the
-/// credentials (401), or if a certificate lets the TLS handshake fail, the client reads files again and runs an exec
-/// plugin again. If that gives other credentials, it sends the request once more.
+/// An authenticated client of one API server. After a 401 or a certificate error, it reloads its credential files and
+/// runs the exec plugin again. If the credentials have changed, it retries the request once. This object must outlive
+/// its coroutines.
 class KubeClient {
  public:
   /// Reads certificates and keys, but does not connect yet.
   static Result<std::unique_ptr<KubeClient>> create(const boost::asio::any_io_executor& executor,
                                                     const ClusterAccess& access, const Environment& environment,
                                                     TransportSettings settings = {});
-  /// Another client of the same server, with up to `connections` of its own. Both have the same credentials, so an exec
-  /// plugin runs once for both, and close() of either ends it.
+  /// Returns another client of the same server, with up to `connections` of its own. Both share the credentials: an
+  /// exec plugin runs once for both, and close() of either client kills the plugin.
   [[nodiscard]] std::unique_ptr<KubeClient> sibling(const boost::asio::any_io_executor& executor,
                                                     std::size_t connections) const;
   ~KubeClient();
   KubeClient(const KubeClient&) = delete;
   KubeClient& operator=(const KubeClient&) = delete;
 
-  /// Runs the exec plugin, if there is one, so that its time does not count for the requests. If it fails, the next
-  /// request says so.
+  /// Runs the exec plugin, if any, ahead of the requests and their deadlines. The next request reports a failure.
   boost::asio::awaitable<void> log_in(MonoTime until);
   /// Like send() and stream() of HttpTransport.
   boost::asio::awaitable<Result<Response>> send(const Request& request, Duration deadline);
@@ -52,50 +51,50 @@ class KubeClient {
   /// Ends all calls with Errc::cancelled. Later calls fail too.
   void close();
 
-  /// Sets who hears the warnings of the API server. It is called with the text of each, again if the same one comes
-  /// again, and before the answer is given to the caller of send() or stream().
-  void on_warning(std::function<void(const std::string& text)> hear) { hear_warning_ = std::move(hear); }
+  /// Sets the callback for the API server's warnings. It gets every warning, also a repeated one, before the caller of
+  /// send() or stream() gets the response.
+  void on_warning(std::function<void(const std::string& text)> callback) { on_warning_ = std::move(callback); }
 
-  /// From now on a refusal that will pass is an error that is_retryable(), and no answer. For programs that end at a
-  /// refusal; controllers try again in any case.
+  /// Makes the client return a temporary 401 or 403 as a retryable Error: see TransientRefusals. For programs that exit
+  /// at a refusal; controllers retry in any case.
   void retry_transient_refusals() { refusals_.emplace(); }
 
-  /// From now on this client sends fewer requests at a time after a 429.
+  /// Makes this client send fewer requests at a time after a 429.
   void adapt_to_overload() { adapting_ = transport_.get(); }
-  /// From now on a 429 for this client slows down `other`, which must outlive its calls. This is for renewals: they
-  /// must not wait, and other requests make room for them.
+  /// Makes a 429 for this client slow down `other` instead, which must outlive this client's calls. Use it for a client
+  /// that sends renewals, because they must not wait.
   void take_precedence_over(KubeClient& other) { adapting_ = other.transport_.get(); }
 
-  /// Returns how many of this client's requests and streams were answered with 429.
+  /// Returns how many 429 responses this client has received.
   [[nodiscard]] std::uint64_t throttled() const { return throttled_; }
 
   /// Reads both clocks.
   [[nodiscard]] Now now();
-  /// Like now(), for those who create claims: see kube::with_exact_time().
+  /// Like now(), but precise enough for a new claim: see kube::with_exact_time().
   [[nodiscard]] Now exact_now();
-  /// Returns the API server's time, or our own before its first answer.
+  /// Returns the API server's time, or our own before its first response.
   [[nodiscard]] WallTime server_now() { return now().server; }
-  /// Says, for people, why requests may have to wait: an exec plugin takes long. Otherwise empty.
+  /// Returns a message if a slow exec plugin delays the requests, or else an empty string.
   [[nodiscard]] std::string delay() const;
-  /// "https://host:port", for people.
+  /// "https://host:port", for messages.
   [[nodiscard]] const std::string& origin() const { return origin_; }
 
  private:
   KubeClient(const boost::asio::any_io_executor& executor, std::shared_ptr<Credentials> credentials,
              TransportSettings settings);
-  boost::asio::awaitable<Result<Credentials::Pass>> pass(MonoTime until);
-  bool renew(const Credentials::Pass& used, const Error& error);
+  boost::asio::awaitable<Result<Credentials::Snapshot>> current_credentials(MonoTime until);
+  bool renew(const Credentials::Snapshot& used, const Error& error);
   void learn(const Response& response, MonoTime sent);
   std::optional<Error> transient_error(const Request& request, const Response& response);
   void on_disconnect();
 
   std::unique_ptr<HttpTransport> transport_;
   std::shared_ptr<Credentials> credentials_;  // shared by all siblings
-  HttpTransport* adapting_ = nullptr;         // slows down after a 429; may be null
+  HttpTransport* adapting_ = nullptr;         // the transport that a 429 slows down; may be null
   std::uint64_t throttled_ = 0;
   ServerClock clock_;
   std::optional<TransientRefusals> refusals_;
-  std::function<void(const std::string& text)> hear_warning_;  // may be empty
+  std::function<void(const std::string& text)> on_warning_;  // may be empty
   std::string origin_;
   TransportSettings settings_;
 };

@@ -37,7 +37,7 @@ std::string lookup_error_text(int gai_error) {
   }
 }
 
-Result<NameLookup::Addresses> ask_system(const std::string& host) {
+Result<NameLookup::Addresses> system_resolver(const std::string& host) {
   addrinfo hints{};
   hints.ai_family = AF_UNSPEC;
   hints.ai_socktype = SOCK_STREAM;
@@ -55,11 +55,11 @@ Result<NameLookup::Addresses> ask_system(const std::string& host) {
 struct NameLookup::Query {
   std::string host;
   bool done = false;
-  Result<Addresses> answer = Addresses();
+  Result<Addresses> outcome = Addresses();
   std::vector<BootTimer*> waiting;  // each timer lives in a coroutine, which removes it from here
 
   void finish(Result<Addresses> result) {
-    answer = std::move(result);
+    outcome = std::move(result);
     done = true;
     for (BootTimer* timer : waiting) timer->cancel();
   }
@@ -67,6 +67,7 @@ struct NameLookup::Query {
 
 namespace {
 
+/// Registers a caller's timer, which Query::finish() cancels to wake the caller.
 class Waiting {
  public:
   Waiting(std::vector<BootTimer*>& list, BootTimer& timer) : list_(list), timer_(timer) { list_.push_back(&timer_); }
@@ -81,25 +82,26 @@ class Waiting {
 
 }  // namespace
 
-/// The only object that look-up threads share with the thread of the event loop. While it is open, they post their
-/// answers to the executor.
+/// The only object that look-up threads share with the event loop's thread. While it is open, they post their results
+/// to the executor.
 struct NameLookup::Mailbox {
   std::mutex mutex;
   bool open = true;  // guarded by mutex
   asio::any_io_executor executor;
 
-  void deliver(std::shared_ptr<Query> query, Result<Addresses> answer) {
+  void deliver(std::shared_ptr<Query> query, Result<Addresses> outcome) {
     const std::scoped_lock lock(mutex);
     if (!open) return;
-    asio::post(executor,
-               [query = std::move(query), answer = std::move(answer)]() mutable { query->finish(std::move(answer)); });
+    asio::post(executor, [query = std::move(query), outcome = std::move(outcome)]() mutable {
+      query->finish(std::move(outcome));
+    });
   }
 };
 
-NameLookup::NameLookup(asio::any_io_executor executor) : NameLookup(std::move(executor), ask_system) {}
+NameLookup::NameLookup(asio::any_io_executor executor) : NameLookup(std::move(executor), system_resolver) {}
 
-NameLookup::NameLookup(asio::any_io_executor executor, Ask ask)
-    : executor_(std::move(executor)), ask_(std::move(ask)), mailbox_(std::make_shared<Mailbox>()) {
+NameLookup::NameLookup(asio::any_io_executor executor, Resolver resolver)
+    : executor_(std::move(executor)), resolver_(std::move(resolver)), mailbox_(std::make_shared<Mailbox>()) {
   mailbox_->executor = executor_;
 }
 
@@ -113,9 +115,9 @@ Result<std::shared_ptr<NameLookup::Query>> NameLookup::start(const std::string& 
   auto query = std::make_shared<Query>();
   query->host = host;
   try {
-    std::thread([mailbox = mailbox_, ask = ask_, query]() mutable {
-      auto answer = ask(query->host);
-      mailbox->deliver(std::move(query), std::move(answer));
+    std::thread([mailbox = mailbox_, resolver = resolver_, query]() mutable {
+      auto outcome = resolver(query->host);
+      mailbox->deliver(std::move(query), std::move(outcome));
     }).detach();
   } catch (const std::system_error& error) {
     return Error{Errc::unavailable, "look up " + host + ": no thread for it: " + error.what()};
@@ -134,7 +136,7 @@ asio::awaitable<Result<Endpoints>> NameLookup::resolve(std::string host, std::ui
   const std::shared_ptr<Query> query = std::move(*started);
   if (!query->done) {
     BootTimer timer(executor_, until);
-    const Waiting in_list(query->waiting, timer);
+    const Waiting registration(query->waiting, timer);
     const auto waited = co_await timer.async_wait(asio::as_tuple(asio::use_awaitable));
     if (!query->done) {
       if (!std::get<0>(waited)) {
@@ -143,11 +145,9 @@ asio::awaitable<Result<Endpoints>> NameLookup::resolve(std::string host, std::ui
       co_return Error{Errc::cancelled, "look up " + host + ": given up"};
     }
   }
-  if (!query->answer) {
-    co_return prefixed("look up " + host + ": ", query->answer.error());
-  }
+  if (!query->outcome) co_return prefixed("look up " + host + ": ", query->outcome.error());
   Endpoints endpoints;
-  for (const auto& address : *query->answer) endpoints.emplace_back(address, port);
+  for (const auto& address : *query->outcome) endpoints.emplace_back(address, port);
   if (endpoints.empty()) co_return Error{Errc::unavailable, "look up " + host + ": no address"};
   co_return endpoints;
 }

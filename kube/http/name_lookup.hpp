@@ -23,11 +23,11 @@ class NameLookup {
  public:
   using Addresses = std::vector<boost::asio::ip::address>;
   /// Resolves a name. It is called on a thread of its own, and may block.
-  using Ask = std::function<Result<Addresses>(const std::string& host)>;
+  using Resolver = std::function<Result<Addresses>(const std::string& host)>;
 
   /// Resolves names with getaddrinfo().
   explicit NameLookup(boost::asio::any_io_executor executor);
-  NameLookup(boost::asio::any_io_executor executor, Ask ask);
+  NameLookup(boost::asio::any_io_executor executor, Resolver resolver);
   ~NameLookup();
   NameLookup(const NameLookup&) = delete;
   NameLookup& operator=(const NameLookup&) = delete;
@@ -41,7 +41,7 @@ class NameLookup {
   Result<std::shared_ptr<Query>> start(const std::string& host);
 
   boost::asio::any_io_executor executor_;
-  Ask ask_;
+  Resolver resolver_;
   std::shared_ptr<Mailbox> mailbox_;
   std::weak_ptr<Query> running_;
 };

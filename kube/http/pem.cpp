@@ -15,8 +15,8 @@ namespace {
 constexpr std::string_view begin_mark = "-----BEGIN ";
 constexpr std::string_view end_mark = "-----END ";
 constexpr std::string_view dashes = "-----";
-constexpr std::size_t most_named = 5;
-constexpr std::size_t longest_label = 40;  // bytes in a message
+constexpr std::size_t max_listed_labels = 5;
+constexpr std::size_t max_label_bytes = 40;
 
 struct Block {
   std::string_view label;
@@ -62,9 +62,9 @@ std::vector<std::string> certificates_in(std::string_view text) {
   return contents_of(text, "-----BEGIN CERTIFICATE-----");
 }
 
-bool share_a_block(std::string_view left, std::string_view right) {
-  const auto known = contents_of(left);
-  return std::ranges::any_of(contents_of(right), [&known](const std::string& content) {
+bool share_a_block(std::string_view lhs, std::string_view rhs) {
+  const auto known = contents_of(lhs);
+  return std::ranges::any_of(contents_of(rhs), [&known](const std::string& content) {
     return std::ranges::find(known, content) != known.end();
   });
 }
@@ -76,10 +76,10 @@ std::string pem_blocks(std::string_view text) {
   for (std::size_t i = 0; i < blocks.size();) {
     std::size_t next = i;
     while (next < blocks.size() && blocks[next].label == blocks[i].label) ++next;
-    if (named++ == most_named) return names + ", ...";
+    if (named++ == max_listed_labels) return names + ", ...";
     names += names.empty() ? "" : ", ";
     if (next - i > 1) names += std::to_string(next - i) + " x ";
-    names += one_line(blocks[i].label, longest_label);
+    names += one_line(blocks[i].label, max_label_bytes);
     i = next;
   }
   return names;
@@ -90,16 +90,14 @@ std::string why_no_pem(std::string_view text, PemUse use) {
   const std::string needed =
       wants_key ? "an unencrypted PRIVATE KEY in PEM form is needed" : "a CERTIFICATE in PEM form is needed";
   const auto blocks = blocks_of(text);
-  if (blocks.empty()) {
-    return std::to_string(text.size()) + " bytes without a -----BEGIN line were found; " + needed;
-  }
+  if (blocks.empty()) return std::to_string(text.size()) + " bytes without a -----BEGIN line were found; " + needed;
   const auto fits = std::ranges::find_if(blocks, [wants_key](const Block& block) {
     return wants_key ? block.label.ends_with("PRIVATE KEY") : is_certificate(block.label);
   });
   if (fits == blocks.end()) return pem_blocks(text) + " was found; " + needed;
   if (wants_key && fits->encrypted) return "an encrypted private key was found; " + needed;
   if (!fits->closed) {
-    return "a -----BEGIN " + one_line(fits->label, longest_label) +
+    return "a -----BEGIN " + one_line(fits->label, max_label_bytes) +
            "----- without its -----END was found: it is cut short";
   }
   return {};

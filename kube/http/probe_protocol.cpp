@@ -22,20 +22,20 @@ struct HeadParser final : http::request_parser<http::empty_body> {
   std::vector<std::string> hosts;
 };
 
-ProbeReply reply_of(ProbeResponse answer, bool with_body) {
-  std::string head = "HTTP/1.1 " + std::to_string(answer.status) + " ";
-  head.append(http::obsolete_reason(static_cast<http::status>(answer.status)));
-  head.append("\r\nContent-Type: ").append(answer.content_type);
-  if (answer.status == 405) head += "\r\nAllow: GET, HEAD";
-  head += "\r\nContent-Length: " + std::to_string(answer.body.size()) + "\r\nConnection: close\r\n";
-  head.append(answer.headers).append("\r\n");
-  if (!with_body) answer.body.clear();
-  return {std::move(head), std::move(answer.body)};
+ProbeReply reply_of(ProbeResponse response, bool with_body) {
+  std::string head = "HTTP/1.1 " + std::to_string(response.status) + " ";
+  head.append(http::obsolete_reason(static_cast<http::status>(response.status)));
+  head.append("\r\nContent-Type: ").append(response.content_type);
+  if (response.status == 405) head += "\r\nAllow: GET, HEAD";
+  head += "\r\nContent-Length: " + std::to_string(response.body.size()) + "\r\nConnection: close\r\n";
+  head.append(response.headers).append("\r\n");
+  if (!with_body) response.body.clear();
+  return {std::move(head), std::move(response.body)};
 }
 
 }  // namespace
 
-ProbeReply reply_to(std::string_view head, const RequestAnswerer& answerer) {
+ProbeReply reply_to(std::string_view head, const RequestHandler& handler) {
   HeadParser parser;
   parser.header_limit(std::numeric_limits<std::uint32_t>::max());  // the server limits what it reads
   parser.skip(true);                                               // the body
@@ -49,7 +49,7 @@ ProbeReply reply_to(std::string_view head, const RequestAnswerer& answerer) {
   const std::string_view path = target.substr(0, target.find('?'));
   const std::string_view query = target.substr(std::min(path.size() + 1, target.size()));
   const std::string_view host = parser.hosts.size() == 1 ? parser.hosts.front() : std::string_view();
-  return reply_of(answerer({path, query, host}), method == http::verb::get);
+  return reply_of(handler({path, query, host}), method == http::verb::get);
 }
 
 }  // namespace konductor::kube

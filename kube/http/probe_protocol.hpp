@@ -6,6 +6,7 @@
 
 namespace konductor::kube {
 
+/// What a handler of ProbeServer returns.
 struct ProbeResponse {
   int status = 200;
   std::string body;
@@ -19,15 +20,15 @@ struct ProbeRequest {
   std::string_view host;   // empty unless the request has exactly one such header
 };
 
-using RequestAnswerer = std::function<ProbeResponse(const ProbeRequest& request)>;
+using RequestHandler = std::function<ProbeResponse(const ProbeRequest& request)>;
 
-/// The body stays apart, because metrics can have several megabytes, and grants wait while they are copied.
+/// A serialized response. The body is separate, because copying megabytes of metrics would block the event loop.
 struct ProbeReply {
   std::string head;
   std::string body;
 };
 
-/// `head` is a request up to its empty line. Only a well-formed GET or HEAD reaches `answerer`.
-ProbeReply reply_to(std::string_view head, const RequestAnswerer& answerer);
+/// Parses `head`, a request up to its empty line. Only a well-formed GET or HEAD reaches `handler`.
+ProbeReply reply_to(std::string_view head, const RequestHandler& handler);
 
 }  // namespace konductor::kube

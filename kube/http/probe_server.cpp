@@ -35,24 +35,23 @@ namespace {
 struct ConnectionLimits {
   std::size_t max_head;
   Duration time;
-  bool serves_slow_readers;  // the time starts again whenever the client has taken a part of the answer
+  bool serves_slow_readers;  // `time` restarts whenever the client has read a part of the response
 };
 
 constexpr ConnectionLimits limits_of_probes{std::size_t{8} << 10U, std::chrono::seconds{5}, false};
 constexpr ConnectionLimits limits_of_browsers{std::size_t{256} << 10U, std::chrono::seconds{30}, true};
-// Linux lets a send buffer grow to 4 MB, and wakes the writer only when a third of it is free. That hides slow
-// progress.
+// By default a send buffer grows to 4 MB, and Linux wakes the writer only when a third is free. That hides slow reads.
 constexpr int send_buffer_for_slow_readers = 128 << 10;
 constexpr std::size_t max_connections = 32;
 constexpr Duration accept_pause = std::chrono::milliseconds{100};
 
-// An address as the user gave it, and its flag.
-struct Given {
+// A listen address as the user wrote it, and the name of its flag.
+struct AddressFlag {
   std::string_view text;
   std::string_view flag;
 };
 
-Error bad_address(const Given& given, const std::string& why) {
+Error bad_address(const AddressFlag& given, const std::string& why) {
   const std::string flag(given.flag);
   return {Errc::bad_config, flag + " " + kube::quoted(given.text) + ": " + why +
                                 "; give IP:PORT, [IPv6]:PORT or :PORT, for example " + flag +
@@ -60,7 +59,7 @@ Error bad_address(const Given& given, const std::string& why) {
 }
 
 /// Parses "IP:PORT", "[IPv6]:PORT", "localhost:PORT" or ":PORT".
-Result<tcp::endpoint> parse_address(const Given& given) {
+Result<tcp::endpoint> parse_address(const AddressFlag& given) {
   const std::string_view text = given.text;
   const auto colon = text.rfind(':');
   if (colon == std::string_view::npos) return bad_address(given, "it has no :PORT");
@@ -103,8 +102,8 @@ error_code open_acceptor(tcp::acceptor& acceptor, const tcp::endpoint& endpoint)
 
 class ProbeServer::Impl : public std::enable_shared_from_this<Impl> {
  public:
-  Impl(const asio::any_io_executor& executor, RequestAnswerer answerer, const ConnectionLimits& limits)
-      : acceptor_(executor), pause_(executor), answerer_(std::move(answerer)), limits_(limits) {}
+  Impl(const asio::any_io_executor& executor, RequestHandler handler, const ConnectionLimits& limits)
+      : acceptor_(executor), pause_(executor), handler_(std::move(handler)), limits_(limits) {}
 
   error_code open(const tcp::endpoint& endpoint);
   void start() { asio::co_spawn(acceptor_.get_executor(), accept(shared_from_this()), asio::detached); }
@@ -115,12 +114,12 @@ class ProbeServer::Impl : public std::enable_shared_from_this<Impl> {
   struct Session;
   asio::awaitable<void> accept(std::shared_ptr<Impl> self);
   asio::awaitable<void> serve(std::shared_ptr<Impl> self, tcp::socket socket);
-  void make_room();
+  void evict_if_full();
   void forget(const Session* session) { std::erase(sessions_, session); }
 
   tcp::acceptor acceptor_;
   BootTimer pause_;
-  RequestAnswerer answerer_;
+  RequestHandler handler_;
   ConnectionLimits limits_;
   std::vector<Session*> sessions_;  // open ones, the oldest first; each lives in its coroutine
 };
@@ -151,8 +150,8 @@ struct ProbeServer::Impl::Session : std::enable_shared_from_this<Session> {
 
   Impl& server;
   tcp::socket socket;
-  BootTimer timer;         // closes it at its deadline
-  bool answering = false;  // the request has arrived
+  BootTimer timer;           // closes it at its deadline
+  bool has_request = false;  // the request has arrived
 };
 
 error_code ProbeServer::Impl::open(const tcp::endpoint& endpoint) {
@@ -172,10 +171,10 @@ void ProbeServer::Impl::close() {
   while (!sessions_.empty()) sessions_.front()->close();
 }
 
-// Clients that connect and send nothing must not keep a probe out.
-void ProbeServer::Impl::make_room() {
+// Closes one connection if the limit is reached. Clients that connect and send nothing must not keep a probe out.
+void ProbeServer::Impl::evict_if_full() {
   if (sessions_.size() < max_connections) return;
-  const auto idle = std::ranges::find_if(sessions_, [](const Session* session) { return !session->answering; });
+  const auto idle = std::ranges::find_if(sessions_, [](const Session* session) { return !session->has_request; });
   (idle == sessions_.end() ? sessions_.front() : *idle)->close();
 }
 
@@ -187,7 +186,7 @@ asio::awaitable<void> ProbeServer::Impl::accept(std::shared_ptr<Impl> self) {
       pause_.expires_after(accept_pause);
       co_await pause_.async_wait(as_result);
     } else {
-      make_room();
+      evict_if_full();
       asio::co_spawn(acceptor_.get_executor(), serve(self, std::move(socket)), asio::detached);
     }
   }
@@ -199,10 +198,10 @@ asio::awaitable<void> ProbeServer::Impl::serve(std::shared_ptr<Impl> self, tcp::
   std::string head;
   auto buffer = asio::dynamic_buffer(head, limits_.max_head);
   const auto [failed, size] = co_await asio::async_read_until(session->socket, buffer, "\r\n\r\n", as_result);
-  // The connection was cut, was too slow, or was closed by us. A head over the limit gets an answer.
+  // Stop if the connection was cut, timed out or was evicted. `not_found` is a head over the limit, which gets a 400.
   if (failed && failed != asio::error::not_found) co_return;
-  session->answering = true;
-  const ProbeReply reply = reply_to(std::string_view(head).substr(0, failed ? 0 : size), answerer_);
+  session->has_request = true;
+  const ProbeReply reply = reply_to(std::string_view(head).substr(0, failed ? 0 : size), handler_);
   std::array<asio::const_buffer, 2> rest{asio::buffer(reply.head), asio::buffer(reply.body)};
   while (asio::buffer_size(rest) > 0) {
     if (limits_.serves_slow_readers) session->limit_time();
@@ -217,25 +216,22 @@ asio::awaitable<void> ProbeServer::Impl::serve(std::shared_ptr<Impl> self, tcp::
 }
 
 Result<std::unique_ptr<ProbeServer>> ProbeServer::listen(const asio::any_io_executor& executor,
-                                                         std::string_view address, Answerer answerer,
+                                                         std::string_view address, PathHandler handler,
                                                          std::string_view flag) {
-  const Given given{address, flag};
+  const AddressFlag given{address, flag};
   const auto endpoint = parse_address(given);
   if (!endpoint) return endpoint.error();
-  const auto by_path = [answerer = std::move(answerer)](const ProbeRequest& request) { return answerer(request.path); };
+  const auto by_path = [handler = std::move(handler)](const ProbeRequest& request) { return handler(request.path); };
   auto impl = std::make_shared<Impl>(executor, by_path, limits_of_probes);
-  if (const error_code failed = impl->open(*endpoint)) {
-    std::string words = failed.message();
-    if (!words.empty()) words[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(words[0])));
-    return bad_address(given, "can't listen there: " + words);
-  }
+  if (const error_code failed = impl->open(*endpoint))
+    return bad_address(given, "can't listen there: " + message_of(failed));
   impl->start();
   return std::unique_ptr<ProbeServer>(new ProbeServer(std::move(impl)));
 }
 
 Result<std::unique_ptr<ProbeServer>> ProbeServer::listen_for_browsers(const asio::any_io_executor& executor,
-                                                                      std::uint16_t port, RequestAnswerer answerer) {
-  auto impl = std::make_shared<Impl>(executor, std::move(answerer), limits_of_browsers);
+                                                                      std::uint16_t port, RequestHandler handler) {
+  auto impl = std::make_shared<Impl>(executor, std::move(handler), limits_of_browsers);
   if (const error_code failed = impl->open({asio::ip::address_v4::loopback(), port})) {
     return Error{Errc::bad_config, "can't listen at 127.0.0.1:" + std::to_string(port) + ": " +
                                        in_lower_case(failed.message()) + "; choose another --port"};

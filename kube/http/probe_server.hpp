@@ -12,22 +12,22 @@
 
 namespace konductor::kube {
 
-/// A small HTTP server for /healthz, /readyz, /metrics and the dashboard. A connection serves one request. It lives for
-/// at most five seconds; a browser's lives until it has taken nothing of the answer for 30 seconds. At most 32
-/// connections are open. The next one replaces the oldest that has not sent its request yet, or else the oldest.
+/// A small HTTP server for /healthz, /readyz, /metrics and the dashboard. A connection serves one request. It is closed
+/// after 5 s, or for a browser after 30 s without progress. At most 32 connections are open. The next one replaces the
+/// oldest that has not sent its request yet, or else the oldest.
 class ProbeServer {
  public:
-  /// Answers GET and HEAD. `path` has no query.
-  using Answerer = std::function<ProbeResponse(std::string_view path)>;
+  /// Handles GET and HEAD. `path` has no query.
+  using PathHandler = std::function<ProbeResponse(std::string_view path)>;
 
   /// Serves until it is destroyed. `address` is "IP:PORT", "[IPv6]:PORT" or ":PORT" (all addresses); port 0 takes a
   /// free one. An error names `flag`, which the address is from.
   static Result<std::unique_ptr<ProbeServer>> listen(const boost::asio::any_io_executor& executor,
-                                                     std::string_view address, Answerer answerer,
+                                                     std::string_view address, PathHandler handler,
                                                      std::string_view flag = "--metrics-address");
   /// Listens at 127.0.0.1. A browser sends the cookies of all programs on that host, so requests may be larger.
   static Result<std::unique_ptr<ProbeServer>> listen_for_browsers(const boost::asio::any_io_executor& executor,
-                                                                  std::uint16_t port, RequestAnswerer answerer);
+                                                                  std::uint16_t port, RequestHandler handler);
   ~ProbeServer();
   ProbeServer(const ProbeServer&) = delete;
   ProbeServer& operator=(const ProbeServer&) = delete;

@@ -18,12 +18,12 @@ struct Server {
   std::string host;  // name or IP literal, without brackets
   std::uint16_t port = 443;
   std::shared_ptr<TlsContext> tls;  // null: plain text
-  std::string origin;               // "https://host:port", for people
+  std::string origin;               // "https://host:port", for messages
   std::optional<Proxy> proxy;
   std::shared_ptr<TlsContext> proxy_tls;  // only for a proxy of the kind https
 
-  /// Returns whether requests go to the proxy itself, with the whole URL in them, and not through a tunnel.
-  [[nodiscard]] bool asks_proxy() const { return proxy && proxy->kind != Proxy::Kind::socks5 && !tls; }
+  /// Returns whether requests go to the proxy with an absolute URL, and not through a tunnel.
+  [[nodiscard]] bool uses_forward_proxy() const { return proxy && proxy->kind != Proxy::Kind::socks5 && !tls; }
 };
 
 /// Reads the certificates and keys that `access` names, and checks their BEGIN and END lines.

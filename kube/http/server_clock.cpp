@@ -13,16 +13,17 @@ void ServerClock::learn(std::string_view date, MonoTime sent, MonoTime now) {
   // The header leaves out the fraction, which is half a second on average.
   const auto middle = seconds->time_since_epoch() + std::chrono::milliseconds{500};
   const Duration offset = middle - now.time_since_epoch();
-  // The server wrote the header at some time between `sent` and `now`. So a late answer is no sign that its clock was
-  // set back. The header has whole seconds, so neither is a difference of up to a second.
-  constexpr auto coarseness = std::chrono::seconds{1};
-  if (!offset_ || *offset_ < offset - coarseness || *offset_ > offset + (now - sent) + coarseness) {
+  // Replace the offset only if this header contradicts it. The server wrote the header at some time between `sent` and
+  // `now`, and in whole seconds, so smaller differences mean nothing.
+  constexpr auto resolution = std::chrono::seconds{1};
+  if (!offset_ || *offset_ < offset - resolution || *offset_ > offset + (now - sent) + resolution) {
     offset_ = offset;
     learned_ = now;
     return;
   }
-  // After a large correction our time would stand still for as long, and with it all rates and timeouts. One of several
-  // API servers can have a wrong clock, so a later answer must confirm the correction.
+  // If the server's clock was set back by over 10 s, let now() go back too. Otherwise it would stand still for that
+  // long, and so would all rates and timeouts. A later response must confirm it, because only one of several API
+  // servers may have a wrong clock.
   const bool is_confirmed = now - learned_ >= std::chrono::seconds{2};
   if (is_confirmed && last_ > WallTime{now.time_since_epoch() + *offset_ + std::chrono::seconds{10}})
     last_ = WallTime::min();
@@ -30,8 +31,8 @@ void ServerClock::learn(std::string_view date, MonoTime sent, MonoTime now) {
 
 WallTime ServerClock::now(MonoTime now, WallTime own) {
   if (!offset_) return own;
-  // Each call returns a later time. Two renewals with the same time would be one for the operator, because the second
-  // changes nothing. But its answer would tell the holder that it still holds.
+  // Each call returns a later time. A renewal with the same time as the previous one would change nothing, so the
+  // operator would not see it. But the holder would take its success as proof that the claim was extended.
   last_ = std::max(last_ + std::chrono::microseconds{1}, WallTime{now.time_since_epoch() + *offset_});
   return last_;
 }

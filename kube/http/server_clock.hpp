@@ -7,16 +7,15 @@
 
 namespace konductor::kube {
 
-/// The API server's wall clock: its last Date header, moved on by our monotonic clock. It is right to about a second,
-/// because the header has whole seconds. It goes back only if the server's clock was set back by more than ten seconds.
+/// Estimates the API server's wall clock: its Date header plus our monotonic time since then. It is accurate to about a
+/// second. It goes back only if the server's clock was set back by more than ten seconds.
 class ServerClock {
  public:
-  /// `date` is the header of an answer that was read at `now`, to a request that began at `sent`.
-  /// A text that is no date is ignored.
+  /// `date` is the Date header of a response read at `now`, to a request sent at `sent`. An invalid date is ignored.
   void learn(std::string_view date, MonoTime sent, MonoTime now);
 
-  /// Returns `own`, our wall clock, until the server has told its time. After that no two calls in a row
-  /// return the same time.
+  /// Returns `own`, our wall clock, until the first Date header. After that, consecutive calls never return the same
+  /// time.
   WallTime now(MonoTime now, WallTime own);
 
  private:

@@ -9,7 +9,7 @@ namespace konductor::kube {
 
 namespace {
 
-/// A certificate and its key are two files. They do not match while only one of them has been replaced.
+/// Delay after a failed reload. It is short, because a certificate and its key differ while only one file is replaced.
 constexpr std::chrono::seconds retry_interval{1};
 
 bool has_files(const ClusterAccess& access) {
@@ -34,16 +34,16 @@ Result<void> ServerSource::read(MonoTime now) {
   read_again_ = has_files(access_) ? now + retry_interval : MonoTime::max();
   auto settings = read_tls_settings(access_, environment_);
   if (!settings) return settings.error();
-  if (!given_certificate_.text.empty()) {
-    settings->certificate = given_certificate_;
-    settings->key = given_key_;
+  if (!plugin_certificate_.text.empty()) {
+    settings->certificate = plugin_certificate_;
+    settings->key = plugin_key_;
   }
-  const auto taken = take(std::move(*settings));
-  if (taken && has_files(access_)) read_again_ = now + max_credential_age;
-  return taken;
+  const auto applied = apply(std::move(*settings));
+  if (applied && has_files(access_)) read_again_ = now + max_credential_age;
+  return applied;
 }
 
-Result<void> ServerSource::take(TlsSettings settings) {
+Result<void> ServerSource::apply(TlsSettings settings) {
   if (server_ && settings == settings_) return {};
   auto server = make_server(access_, settings);
   if (!server) return server.error();
@@ -53,7 +53,7 @@ Result<void> ServerSource::take(TlsSettings settings) {
 }
 
 std::shared_ptr<const Server> ServerSource::server(MonoTime now) {
-  // If the new files are unusable, the old ones stay in use. Their refusal by the server then shows the error.
+  // If the new files are unusable, the old ones stay in use. The user sees an error once the server rejects those.
   if (now >= read_again_) static_cast<void>(read(now));
   return server_;
 }
@@ -63,12 +63,13 @@ bool ServerSource::renew(const std::shared_ptr<const Server>& refused, MonoTime 
   return server_ != refused;
 }
 
-Result<void> ServerSource::identify(const ExecCredential& credential, const ExecPlugin& plugin, MonoTime now) {
+Result<void> ServerSource::use_plugin_certificate(const ExecCredential& credential, const ExecPlugin& plugin,
+                                                  MonoTime now) {
   if (!access_.server.tls) return {};
   if (credential.key.empty()) {
-    if (given_certificate_.text.empty()) return {};
-    given_certificate_ = {};
-    given_key_ = {};
+    if (plugin_certificate_.text.empty()) return {};
+    plugin_certificate_ = {};
+    plugin_key_ = {};
     return read(now);
   }
   TlsSettings settings = settings_;
@@ -76,10 +77,10 @@ Result<void> ServerSource::identify(const ExecCredential& credential, const Exec
   settings.key = {credential.key, name_of(plugin) + ": clientKeyData"};
   NamedPem certificate = settings.certificate;
   NamedPem key = settings.key;
-  const auto taken = take(std::move(settings));
-  if (!taken) return taken.error();
-  given_certificate_ = std::move(certificate);
-  given_key_ = std::move(key);
+  const auto applied = apply(std::move(settings));
+  if (!applied) return applied.error();
+  plugin_certificate_ = std::move(certificate);
+  plugin_key_ = std::move(key);
   return {};
 }
 

@@ -33,7 +33,8 @@ using boost::system::error_code;
 
 namespace {
 
-/// The ticket of the last full handshake. A resumed handshake verifies no certificate, so it never renews the ticket.
+/// The TLS session ticket of the last full handshake, for resumption. A resumed handshake verifies no certificate, so
+/// it never renews the ticket.
 class SessionTicket {
  public:
   /// Call this before the handshake. Returns whether there was a ticket.
@@ -51,7 +52,7 @@ class SessionTicket {
         SSL_SESSION_is_resumable(session) != 1) {
       return;
     }
-    std::time_t soon = std::chrono::system_clock::to_time_t(wall_now() + least_validity);
+    std::time_t soon = std::chrono::system_clock::to_time_t(wall_now() + min_validity);
     const auto* const chain = SSL_get0_verified_chain(connection);
     for (int i = 0; i < sk_X509_num(chain); ++i) {
       if (X509_cmp_time(X509_get0_notAfter(sk_X509_value(chain, i)), &soon) <= 0) return;
@@ -67,10 +68,10 @@ class SessionTicket {
   }
 
  private:
-  /// OpenSSL invalidates the session of a connection that is closed without a TLS shutdown, as ours are.
+  /// Sessions are copied, because OpenSSL invalidates the original if a connection closes without a TLS shutdown.
   using Copy = std::unique_ptr<SSL_SESSION, decltype(&SSL_SESSION_free)>;
   static constexpr std::chrono::minutes lifetime{10};
-  static constexpr std::chrono::hours least_validity{24};  // of the server's certificates: no ticket may outlive them
+  static constexpr std::chrono::hours min_validity{24};  // no ticket is kept if a server certificate expires sooner
 
   Copy session_{nullptr, SSL_SESSION_free};
   MonoTime until_;
@@ -146,8 +147,8 @@ error_code load_authorities(asio::ssl::context& context, const TlsSettings& sett
   return failed;
 }
 
-// The BEGIN and END lines are right, but the content is not.
-Error broken(const NamedPem& pem, const error_code& code) {
+// The error for PEM whose BEGIN and END lines are valid, but whose content is not.
+Error unreadable_pem(const NamedPem& pem, const error_code& code) {
   return Error{
       Errc::bad_config,
       fmt::format(
@@ -189,7 +190,7 @@ Result<void> load_identity(asio::ssl::context& context, const NamedPem& certific
   }
   error_code failed;
   context.use_certificate_chain(asio::buffer(certificate.text), failed);
-  if (failed) return broken(certificate, failed);
+  if (failed) return unreadable_pem(certificate, failed);
   if (load_matching_key(context.native_handle(), key.text)) return {};
   context.use_private_key(asio::buffer(key.text), asio::ssl::context::pem, failed);
   // OpenSSL compares them only if they are of the same type. Otherwise the key silently replaces the certificate.
@@ -199,7 +200,7 @@ Result<void> load_identity(asio::ssl::context& context, const NamedPem& certific
     return Error{Errc::bad_config,
                  key.name + ": this key does not match the certificate, which is from " + certificate.name};
   }
-  return broken(key, failed);
+  return unreadable_pem(key, failed);
 }
 
 std::string advice_on(long verify_result, const TlsContext& tls) {
@@ -250,7 +251,7 @@ Result<std::shared_ptr<TlsContext>> make_tls_context(const TlsSettings& settings
   SSL_CTX_set_default_passwd_cb(native, no_password);
   if (!settings.insecure) {
     if (const error_code failed = load_authorities(tls->context, settings)) {
-      return broken(settings.authorities, failed);
+      return unreadable_pem(settings.authorities, failed);
     }
   }
   const auto loaded = load_identity(tls->context, settings.certificate, settings.key);
@@ -297,8 +298,8 @@ asio::awaitable<std::pair<error_code, std::size_t>> read_from(Stream& stream, st
   co_return std::pair(code, bytes);
 }
 
-/// Without a name to check, each certificate of the CA would be accepted.
-asio::awaitable<error_code> refuse_to_check() {
+/// Fails the handshake if the expected name cannot be set. Otherwise any certificate of the CA would be accepted.
+asio::awaitable<error_code> fail_without_name() {
   co_return asio::error::invalid_argument;
 }
 
@@ -321,7 +322,7 @@ asio::awaitable<error_code> TlsStream::handshake(const std::string& host) {
   SSL* const native = impl_->native();
   TlsContext& tls = *impl_->context;
   std::string name = tls.server_name.empty() ? host : tls.server_name;
-  if (name.ends_with('.')) name.pop_back();  // the dot of a complete name; no certificate has it, and SNI forbids it
+  if (name.ends_with('.')) name.pop_back();  // certificates omit the final dot of an FQDN, and SNI forbids it
   // Asio sets a mode that allocates a buffer of 17 KB for each record. That is an eighth of the cost of a busy watch.
   SSL_ctrl(native, SSL_CTRL_CLEAR_MODE, SSL_MODE_RELEASE_BUFFERS, nullptr);
   bool checked = false;
@@ -334,7 +335,7 @@ asio::awaitable<error_code> TlsStream::handshake(const std::string& host) {
     SSL_set_hostflags(native, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS | X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
     checked = SSL_set1_host(native, name.c_str()) == 1;
   }
-  if (!checked && !tls.insecure) return refuse_to_check();
+  if (!checked && !tls.insecure) return fail_without_name();
   SSL_set_verify(native, tls.insecure ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, nullptr);
   return std::visit([&tls](auto& stream) { return shake_hands(stream, tls.ticket); }, impl_->stream);
 }

@@ -68,7 +68,7 @@ class TlsStream {
 /// Returns whether the server refused our certificate. With TLS 1.3 this shows only at the first read.
 bool is_client_refused(const boost::system::error_code& code);
 
-/// Returns whether the peer closed the connection without ending TLS first.
+/// Returns whether the peer closed the connection without a TLS shutdown.
 bool is_cut(const boost::system::error_code& code);
 
 }  // namespace konductor::kube

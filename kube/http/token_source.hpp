@@ -8,8 +8,8 @@
 
 namespace konductor::kube {
 
-/// The bearer token. It is fixed, or comes from a file that somebody renews (a projected service account token), or
-/// there is none.
+/// Provides the bearer token, if any. It is fixed, or comes from a rotated file, such as a projected service account
+/// token.
 class TokenSource {
  public:
   using ReadFile = std::function<Result<std::string>(const std::string& path)>;
@@ -17,7 +17,7 @@ class TokenSource {
   /// `token` is used until `file` has been read. If both are empty, there is no token.
   TokenSource(std::string token, std::string file, ReadFile read_file);
 
-  /// Returns the value of the header Authorization, or an empty text. The file is read again 10 s after the last
+  /// Returns the value of the header Authorization, or an empty string. The file is read again 10 s after the last
   /// success. If that fails, the old token stays in use.
   Result<std::string> authorization(MonoTime now);
 

@@ -24,8 +24,8 @@ using Machine = WatchMachine;
 namespace {
 
 constexpr Duration list_deadline = std::chrono::seconds{60};
-constexpr std::size_t long_list_bytes = std::size_t{1} << 20U;  // a shorter list leaves little free memory behind
-// A request has at most 3 MiB, and the server prints a byte such as '<' as six. A longer line would force a list.
+constexpr std::size_t long_list_bytes = std::size_t{1} << 20U;  // after a list of this size, trim_heap() pays off
+// An object has at most 3 MiB, but JSON escapes a byte such as '<' as six. A line over this limit forces a list.
 constexpr std::size_t max_event_bytes = std::size_t{20} << 20U;
 
 /// Returns the machine's event for the end of a stream.
@@ -78,12 +78,12 @@ asio::awaitable<void> WatchDriver::run() {
 }
 
 asio::awaitable<Machine::Action> WatchDriver::list(const Request& request) {
-  auto answer = co_await asio::co_spawn(executor_, client_.send(request, list_deadline),
-                                        asio::bind_cancellation_slot(cancel_list_.slot(), asio::use_awaitable));
-  if (!answer && answer.error().code == Errc::cancelled) stopped_ = true;
+  auto response = co_await asio::co_spawn(executor_, client_.send(request, list_deadline),
+                                          asio::bind_cancellation_slot(cancel_list_.slot(), asio::use_awaitable));
+  if (!response && response.error().code == Errc::cancelled) stopped_ = true;
   if (stopped_) co_return Machine::KeepReading();
-  if (answer) listed_bytes_ += answer->body.size();
-  Machine::Action next = resume(Machine::ListReceived{std::move(answer)});
+  if (response) listed_bytes_ += response->body.size();
+  Machine::Action next = resume(Machine::ListReceived{std::move(response)});
   const bool is_over = !std::holds_alternative<Machine::SendList>(next);
   if (is_over && std::exchange(listed_bytes_, 0) >= long_list_bytes) trim_heap();
   co_return next;
@@ -91,9 +91,9 @@ asio::awaitable<Machine::Action> WatchDriver::list(const Request& request) {
 
 asio::awaitable<Machine::Action> WatchDriver::watch(const Machine::OpenWatch& open) {
   LineSplitter lines(max_event_bytes);
-  std::optional<Machine::Action> next;  // set once the machine wants something other than to read on
+  std::optional<Machine::Action> next;  // the machine's first action other than KeepReading
   bool opened = false;
-  const auto tell = [&](const Machine::Event& event) {
+  const auto feed_machine = [&](const Machine::Event& event) {
     if (next || stopped_) return;
     Machine::Action action = resume(event);
     if (std::holds_alternative<Machine::KeepReading>(action)) return;
@@ -105,17 +105,17 @@ asio::awaitable<Machine::Action> WatchDriver::watch(const Machine::OpenWatch& op
   sink.on_response = [&](const Response& response) {
     if (stopped_) return stream_.stop();
     opened = response.status == 200;
-    if (opened) tell(Machine::StreamOpened{});
-    if (!opened) tell(Machine::StreamRefused{response});
+    if (opened) feed_machine(Machine::StreamOpened{});
+    if (!opened) feed_machine(Machine::StreamRefused{response});
   };
   sink.on_bytes = [&](std::string_view bytes) {
     auto complete = lines.feed(bytes);
-    if (!complete) return tell(Machine::StreamEnded{complete.error()});
-    for (std::string& line : *complete) tell(Machine::Line{std::move(line)});
+    if (!complete) return feed_machine(Machine::StreamEnded{complete.error()});
+    for (std::string& line : *complete) feed_machine(Machine::Line{std::move(line)});
   };
   const auto ended = co_await client_.stream(open.request, sink, open.idle_timeout);
   if (!ended && ended.error().code == Errc::cancelled && !next && !relist_) stopped_ = true;
-  tell(end_of_stream(ended, opened, relist_));
+  feed_machine(end_of_stream(ended, opened, relist_));
   if (!next) next = Machine::KeepReading();
   co_return std::move(*next);
 }

@@ -22,10 +22,10 @@ class WatchDriver {
 
   WatchDriver(boost::asio::any_io_executor executor, KubeClient& client, WatchSettings settings, Consumer consumer);
 
-  /// Lists and watches until stop(), or until the client is closed, which it sees at the next request. Call this once.
-  /// The driver must live until it returns.
+  /// Lists and watches until stop(), or until a request finds the client closed. Call this once. The driver must live
+  /// until it returns.
   boost::asio::awaitable<void> run();
-  /// Ends the present stream, and asks for a new list after `delay`.
+  /// Ends the current stream, and lists again after `delay`.
   void relist(Duration delay = {});
   /// Ends the watch. The consumer gets no event after this call.
   void stop();

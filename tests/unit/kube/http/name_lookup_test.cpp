@@ -31,7 +31,7 @@ class Lookup : public testing::Test {
     if (!spoken_) servers_->speak.set_value();
     spoken_ = true;
   }
-  NameLookup::Ask ask() {
+  NameLookup::Resolver ask() {
     return [servers = servers_](const std::string& host) -> Result<NameLookup::Addresses> {
       ++servers->asked;
       servers->spoke.wait();
