@@ -17,7 +17,7 @@
 namespace konductor::core {
 namespace {
 
-constexpr auto between_file_checks = std::chrono::seconds{5};
+constexpr auto file_check_interval = std::chrono::seconds{5};
 
 /// Inode, size and time of the last write. Absent: there is no such file.
 using FileVersion = std::optional<std::tuple<ino_t, off_t, time_t, long>>;
@@ -36,7 +36,7 @@ boost::asio::awaitable<void> warn_of_changes(std::vector<std::string> paths, std
   for (const std::string& path : paths) versions[path] = file_version(path);
   kube::BootTimer timer(co_await boost::asio::this_coro::executor);
   while (!versions.empty()) {
-    timer.expires_after(between_file_checks);
+    timer.expires_after(file_check_interval);
     co_await timer.async_wait(boost::asio::use_awaitable);
     for (auto& [path, known] : versions) {
       const FileVersion now = file_version(path);

@@ -14,7 +14,7 @@ struct ControllerOptions {
   std::string context;
   bool leader_elect = false;
   std::string leader_elect_namespace;  // empty: the Pod's or kubeconfig's, or else konductor-system
-  std::string identity;                // name of this replica; empty: host name and a random part
+  std::string identity;                // name of this replica; empty: host name plus a random suffix
   kube::Duration lease_duration{0};    // see kube::ElectorSettings
   kube::Duration renew_deadline{0};
   kube::Duration retry_period{0};

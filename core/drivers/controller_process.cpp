@@ -27,9 +27,9 @@ namespace {
 
 namespace asio = boost::asio;
 
-constexpr std::size_t connections_of_lock = 2;
+constexpr std::size_t election_connections = 2;
 
-/// `access` names the namespace of the lock if the command line does not.
+/// The Lease's namespace comes from the command line, else from `access`, else it is the default one.
 kube::ElectorSettings election_settings(const ControllerOptions& options, const kube::ClusterAccess& access,
                                         const ControllerProcess::Settings& process) {
   kube::ElectorSettings settings;
@@ -43,7 +43,8 @@ kube::ElectorSettings election_settings(const ControllerOptions& options, const 
   settings.lease_duration = options.lease_duration;
   settings.renew_deadline = options.renew_deadline;
   settings.retry_period = options.retry_period;
-  // The documented restore restarts only the operator. The other programs start nothing that it has not granted.
+  // The restore procedure of docs/backup.md restarts only the operator. The other programs can keep running, because
+  // they start no work that the operator has not granted.
   settings.accepts_bump = process.lock != lock_name;
   return settings;
 }
@@ -69,8 +70,8 @@ Result<void> ControllerProcess::run(const kube::Environment& environment) {
   if (!client) return client.error();
   client_ = std::move(*client);
   client_->adapt_to_overload();
-  // The lock has connections of its own. So its renewal never waits behind other requests.
-  election_client_ = client_->sibling(context_.get_executor(), connections_of_lock);
+  // The election has its own connections, so that a renewal never waits behind other requests.
+  election_client_ = client_->sibling(context_.get_executor(), election_connections);
   election_client_->take_precedence_over(*client_);
   spdlog::info("API server {}", client_->origin());
   if (options_.metrics_address != "off") {
@@ -80,7 +81,7 @@ Result<void> ControllerProcess::run(const kube::Environment& environment) {
   if (options_.leader_elect) {
     start_election(*access);
   } else {
-    kube::run_in_background(executor(), compare_versions());
+    kube::run_in_background(executor(), detect_restore());
   }
   asio::signal_set signals(context_, SIGTERM, SIGINT);
   signals.async_wait([this](const boost::system::error_code& error, int) {
@@ -100,7 +101,7 @@ void ControllerProcess::refuse_start(Error error) {
 
 Result<void> ControllerProcess::serve_probes() {
   auto probes = kube::ProbeServer::listen(context_.get_executor(), options_.metrics_address,
-                                          [this](std::string_view path) { return answer(path); });
+                                          [this](std::string_view path) { return probe_response(path); });
   if (!probes) return probes.error();
   probes_ = std::move(*probes);
   spdlog::info("metrics and probes on port {}", probes_->port());
@@ -113,7 +114,7 @@ void ControllerProcess::start_election(const kube::ClusterAccess& access) {
   spdlog::info("{} contends for the lock {}/{}", settings.identity, settings.ns, settings.name);
   const auto on_change = [this, identity = settings.identity](bool leading, const std::string& problem) {
     on_restore(elector_->elector().restore());
-    // The lock can still name this process after it has stopped leading.
+    // The Lease can still name this process after it has stopped leading.
     const std::string& holder = elector_->elector().holder();
     const bool other_leads = !leading && !holder.empty() && holder != identity && restore_ == kube::Restore::none;
     if (!problem.empty()) {
@@ -131,13 +132,14 @@ void ControllerProcess::start_election(const kube::ClusterAccess& access) {
   });
 }
 
-/// Runs until the event loop ends. Each program may list Pods, and a list of one name reads only one key.
-asio::awaitable<void> ControllerProcess::compare_versions() {
+/// Detects a restore of etcd when there is no election, by polling for a resourceVersion that goes back. It lists Pods
+/// by name, because every program has that permission, and etcd reads only one key. Runs until the event loop ends.
+asio::awaitable<void> ControllerProcess::detect_restore() {
   constexpr kube::Duration deadline = std::chrono::seconds{10};
-  kube::ListOptions one_name;
-  one_name.field_selector = "metadata.name=" + settings_.lock;
-  one_name.metadata_only = true;
-  const kube::Request request = kube::list({"", "v1", "pods"}, lock_namespace, one_name);
+  kube::ListOptions by_name;
+  by_name.field_selector = "metadata.name=" + settings_.lock;
+  by_name.metadata_only = true;
+  const kube::Request request = kube::list({"", "v1", "pods"}, lock_namespace, by_name);
   kube::ListVersions versions;
   kube::BootTimer timer(executor());
   while (!stopping_) {
@@ -192,7 +194,7 @@ std::vector<std::string> ControllerProcess::connection_problems() const {
   return problems;
 }
 
-kube::ProbeResponse ControllerProcess::answer(std::string_view path) const {
+kube::ProbeResponse ControllerProcess::probe_response(std::string_view path) const {
   if (path == "/healthz") return {200, "ok\n"};
   if (path == "/readyz") {
     const auto why = why_not_ready();
@@ -215,7 +217,7 @@ void ControllerProcess::shut_down() {
   stopping_ = true;
   stop();
   if (elector_) {
-    elector_->stop();  // releases the lock; finish() is called after that
+    elector_->stop();  // releases the Lease, and then finish() is called
   } else {
     finish();
   }

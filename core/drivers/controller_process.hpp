@@ -24,19 +24,19 @@
 
 namespace konductor::core {
 
-/// From now on SIGTERM and SIGINT end the process at once, with exit code 0. This is for the time before
-/// ControllerProcess::run(), when it holds nothing: the first process of a container would ignore these signals.
+/// Makes SIGTERM and SIGINT end the process at once, with exit code 0. Call this before ControllerProcess::run(), while
+/// there is nothing to release. Without a handler, PID 1 of a container would ignore these signals.
 void exit_at_termination();
 
-/// The parts that the operator, `konductor jobs` and `konductor pods` have in common: the event loop, the connections
-/// to the API server, the leader election, the probes, and the shutdown. A subclass adds the watches and the work. Its
-/// members may refer to client(), pacer() and executor(), because C++ destroys them before the members of this class.
+/// Base class of the operator, `konductor jobs` and `konductor pods`, like controller-runtime's Manager. It owns the
+/// event loop, the API clients, the leader election, the probes and the shutdown. A subclass adds the watches and the
+/// work. Its members may refer to client(), pacer() and executor(), because they are destroyed first.
 class ControllerProcess {
  public:
   struct Settings {
     std::string lock;             // name of the coordination.k8s.io Lease that elects the leading process
-    std::size_t connections = 0;  // so many requests can be in flight, and never fewer than the client's default
-    PluginOrigins plugins;        // the leader publishes them on its Lease
+    std::size_t connections = 0;  // maximum of requests in flight; the client's default applies if it is larger
+    PluginOrigins plugins;        // the loaded plugins, which the leader publishes on its Lease
   };
 
   virtual ~ControllerProcess() = default;
@@ -51,11 +51,11 @@ class ControllerProcess {
   /// `options` must outlive this object.
   ControllerProcess(const ControllerOptions& options, Settings settings);
 
-  /// Starts the watches and the work. The event loop does not run yet, so the functions below are called later.
+  /// Starts the watches and the work. Called before the event loop runs, and so before the other virtual functions.
   virtual void start() = 0;
   /// Ends everything that start() has started. may_lead() already returns false.
   virtual void stop() = 0;
-  /// Called when may_lead() may have changed its answer.
+  /// Called when the result of may_lead() may have changed.
   virtual void on_leadership_change() = 0;
   /// Returns the body of /readyz if the process is not ready. Empty: it is ready.
   [[nodiscard]] virtual std::string why_not_ready() const = 0;
@@ -70,10 +70,9 @@ class ControllerProcess {
   /// Returns whether this process may write objects now. Without --leader-elect only the shutdown and a possible
   /// restore of etcd forbid that.
   [[nodiscard]] bool may_lead() const;
-  /// Returns what is known of a restore, why requests are delayed, and why the last request of the election failed.
-  /// Empty if all is well.
+  /// Returns a message for each current problem: a restore of etcd, a slow exec plugin, or a failed election request.
   [[nodiscard]] std::vector<std::string> connection_problems() const;
-  /// Returns how many requests of the whole process were answered with 429.
+  /// Returns how many 429 responses the whole process has received.
   [[nodiscard]] std::uint64_t throttled() const { return client_->throttled() + election_client_->throttled(); }
   /// Shuts down, and lets run() return this error.
   void refuse_start(Error error);
@@ -81,10 +80,10 @@ class ControllerProcess {
  private:
   Result<void> serve_probes();
   void start_election(const kube::ClusterAccess& access);
-  boost::asio::awaitable<void> compare_versions();
+  boost::asio::awaitable<void> detect_restore();
   void on_restore(kube::Restore restore);
   [[nodiscard]] std::string restore_problem() const;
-  [[nodiscard]] kube::ProbeResponse answer(std::string_view path) const;
+  [[nodiscard]] kube::ProbeResponse probe_response(std::string_view path) const;
   void shut_down();
   void finish();
 
@@ -93,7 +92,7 @@ class ControllerProcess {
   boost::asio::io_context context_{1};  // the members below refer to it
   kube::Pacer pacer_;
   std::unique_ptr<kube::KubeClient> client_;
-  std::unique_ptr<kube::KubeClient> election_client_;  // also for compare_versions()
+  std::unique_ptr<kube::KubeClient> election_client_;  // also for detect_restore()
   std::unique_ptr<kube::ElectorDriver> elector_;       // null: this process leads without an election
   std::unique_ptr<kube::ProbeServer> probes_;
   std::string lock_namespace_;  // empty without an election

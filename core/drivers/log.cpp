@@ -21,8 +21,8 @@ namespace konductor::core {
 namespace {
 
 constexpr std::size_t log_capacity = std::size_t{4} << 20U;  // about 8,000 lines
-constexpr std::size_t longest_message = 65536;
-constexpr std::size_t longest_plugin_line = 4096;
+constexpr std::size_t max_message_bytes = 65536;
+constexpr std::size_t max_plugin_line_bytes = 4096;
 
 /// Writes the message so that it stays one line: it may quote the API server or a user, and contain any character.
 class SafeMessage : public spdlog::custom_flag_formatter {
@@ -30,11 +30,12 @@ class SafeMessage : public spdlog::custom_flag_formatter {
   explicit SafeMessage(bool is_json) : is_json_(is_json) {}
 
   void format(const spdlog::details::log_msg& message, const std::tm& /*time*/, spdlog::memory_buf_t& out) override {
-    const auto text = without_marker(kube::cut_text({message.payload.data(), message.payload.size()}, longest_message));
+    const auto text =
+        without_marker(kube::cut_text({message.payload.data(), message.payload.size()}, max_message_bytes));
     const auto safe =
         is_json_
             ? kube::visible_json(nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace))
-            : kube::one_line(text, longest_message);
+            : kube::one_line(text, max_message_bytes);
     out.append(safe.data(), safe.data() + safe.size());
   }
   [[nodiscard]] std::unique_ptr<spdlog::custom_flag_formatter> clone() const override {
@@ -45,11 +46,11 @@ class SafeMessage : public spdlog::custom_flag_formatter {
   bool is_json_;
 };
 
-/// Standard error: at first written by the caller, and by a LogWriter after go_background().
-class ErrorSink : public spdlog::sinks::base_sink<std::mutex> {
+/// Writes to stderr: directly at first, and through a LogWriter after start_writer().
+class StderrSink : public spdlog::sinks::base_sink<std::mutex> {
  public:
-  /// Only the main thread calls this, before it starts another one that logs.
-  void go_background() { writer_ = std::make_unique<LogWriter>(STDERR_FILENO, log_capacity); }
+  /// Only the main thread calls this, before any other thread logs.
+  void start_writer() { writer_ = std::make_unique<LogWriter>(STDERR_FILENO, log_capacity); }
   [[nodiscard]] LogWriter* writer() const { return writer_.get(); }
 
   bool write(std::string_view lines) const {
@@ -68,19 +69,20 @@ class ErrorSink : public spdlog::sinks::base_sink<std::mutex> {
   std::unique_ptr<LogWriter> writer_;
 };
 
-const std::shared_ptr<ErrorSink>& error_sink() {
-  static const auto sink = std::make_shared<ErrorSink>();
+const std::shared_ptr<StderrSink>& stderr_sink() {
+  static const auto sink = std::make_shared<StderrSink>();
   return sink;
 }
 
-/// Owns the logger, because the thread may still run while exit() destroys spdlog's registry.
+/// Logs each line that plugins write to `pipe`. It has its own reference to the logger, because this thread may still
+/// run while exit() destroys spdlog's registry.
 void relay_plugin_output(int pipe, const std::shared_ptr<spdlog::logger>& logger) {
-  std::array<char, longest_plugin_line> block{};
+  std::array<char, max_plugin_line_bytes> block{};
   std::string line;
   for (ssize_t got = 0; (got = ::read(pipe, block.data(), block.size())) > 0;) {
     for (const char byte : std::string_view(block.data(), static_cast<std::size_t>(got))) {
       if (byte != '\n') line += byte;
-      if (line.empty() || (byte != '\n' && line.size() < longest_plugin_line)) continue;
+      if (line.empty() || (byte != '\n' && line.size() < max_plugin_line_bytes)) continue;
       logger->warn("a plugin printed: {}", line);
       line.clear();
     }
@@ -95,14 +97,14 @@ void start_log(const std::string& level, const std::string& format) {
   pattern->add_flag<SafeMessage>('*', is_json);
   pattern->set_pattern(is_json ? R"({"time":"%Y-%m-%dT%H:%M:%S.%fZ","level":"%l","message":%*})"
                                : "%Y-%m-%dT%H:%M:%S.%eZ %-7l %*");
-  auto logger = std::make_shared<spdlog::logger>("konductor", error_sink());
+  auto logger = std::make_shared<spdlog::logger>("konductor", stderr_sink());
   logger->set_formatter(std::move(pattern));
   spdlog::set_default_logger(std::move(logger));
   spdlog::set_level(spdlog::level::from_str(level));
 }
 
 BackgroundLog::BackgroundLog() : plugin_output_(STDERR_FILENO) {
-  error_sink()->go_background();
+  stderr_sink()->start_writer();
   std::array<int, 2> ends{};
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) return;
   plugin_output_ = ends[1];
@@ -110,15 +112,15 @@ BackgroundLog::BackgroundLog() : plugin_output_(STDERR_FILENO) {
 }
 
 BackgroundLog::~BackgroundLog() {
-  error_sink()->writer()->flush(std::chrono::seconds{1});
+  stderr_sink()->writer()->flush(std::chrono::seconds{1});
 }
 
 bool log_verbatim(std::string_view lines) {
-  return error_sink()->write(lines);
+  return stderr_sink()->write(lines);
 }
 
 std::uint64_t dropped_log_lines() {
-  const LogWriter* writer = error_sink()->writer();
+  const LogWriter* writer = stderr_sink()->writer();
   return writer == nullptr ? 0 : writer->dropped();
 }
 

@@ -10,12 +10,12 @@ namespace konductor::core {
 /// object a line. In both formats a message is one line, whatever it contains.
 void start_log(const std::string& level, const std::string& format);
 
-/// While this object lives, no line of the log waits for the reader of stderr. Create it after start_log(), and after
-/// the last fork() without exec(), because it starts threads.
+/// While this object lives, a thread writes the log, so that a slow reader of stderr blocks nobody. Create it after
+/// start_log(), and after the last fork() without exec(), because it starts threads.
 class BackgroundLog {
  public:
   BackgroundLog();
-  /// Gives the reader a second to take the last lines.
+  /// Waits up to a second until the last lines are written.
   ~BackgroundLog();
   BackgroundLog(const BackgroundLog&) = delete;
   BackgroundLog& operator=(const BackgroundLog&) = delete;
@@ -27,7 +27,7 @@ class BackgroundLog {
   int plugin_output_;  // stays open, because a plugin's process can start at any time
 };
 
-/// Logs whole lines as they are, in either format. Returns false if some were dropped.
+/// Writes complete lines to the log without formatting them. Returns false if some were dropped.
 bool log_verbatim(std::string_view lines);
 [[nodiscard]] std::uint64_t dropped_log_lines();
 

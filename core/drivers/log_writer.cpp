@@ -28,8 +28,8 @@ std::string_view write_all(int file, std::string_view bytes) {
     if (written > 0) {
       bytes.remove_prefix(static_cast<std::size_t>(written));
     } else if (written < 0 && errno == EAGAIN) {  // another process has made the file non-blocking
-      pollfd room{file, POLLOUT, 0};
-      ::poll(&room, 1, -1);
+      pollfd writable{file, POLLOUT, 0};
+      ::poll(&writable, 1, -1);
     } else if (written == 0 || errno != EINTR) {
       break;
     }
@@ -39,9 +39,9 @@ std::string_view write_all(int file, std::string_view bytes) {
 
 std::string notice_of_drop(std::uint64_t lines) {
   const auto now = std::chrono::floor<kube::Duration>(spdlog::details::os::now());
-  std::string members;
-  append_fields(members, {.at = now, .lines = static_cast<std::int64_t>(lines)});
-  return history_text(HistoryEvent::dropped, members, now);
+  std::string fields;
+  append_fields(fields, {.at = now, .lines = static_cast<std::int64_t>(lines)});
+  return history_text(HistoryEvent::dropped, fields, now);
 }
 
 }  // namespace
@@ -58,7 +58,7 @@ struct LogWriter::Queue {
   bool is_writing = false;
   bool is_closed = false;
   std::uint64_t dropped = 0;
-  std::uint64_t unsaid = 0;  // dropped lines that no line has reported yet
+  std::uint64_t unreported = 0;  // dropped lines that no notice has counted yet
 };
 
 void LogWriter::Queue::run() {
@@ -68,15 +68,15 @@ void LogWriter::Queue::run() {
     while (waiting.empty() && !is_closed) has_work.wait_for(lock, std::chrono::hours{1});
     if (waiting.empty()) return;
     const std::string batch = std::exchange(waiting, {});
-    const std::uint64_t to_say = std::exchange(unsaid, 0);
+    const std::uint64_t to_report = std::exchange(unreported, 0);
     is_writing = true;
     lock.unlock();
     const std::uint64_t lost = count_lines(write_all(file, batch));
-    const bool is_said = to_say == 0 || (lost == 0 && write_all(file, notice_of_drop(to_say)).empty());
+    const bool is_reported = to_report == 0 || (lost == 0 && write_all(file, notice_of_drop(to_report)).empty());
     lock.lock();
     is_writing = false;
     dropped += lost;
-    unsaid += lost + (is_said ? 0 : to_say);
+    unreported += lost + (is_reported ? 0 : to_report);
     is_idle.notify_all();
   }
 }
@@ -95,20 +95,20 @@ LogWriter::~LogWriter() {
 
 bool LogWriter::add(std::string_view lines) {
   std::unique_lock lock(queue_->mutex);
-  const std::size_t room = queue_->capacity - queue_->waiting.size();
-  const std::size_t fits = lines.size() <= room ? lines.size() : lines.substr(0, room).rfind('\n') + 1;
+  const std::size_t free_bytes = queue_->capacity - queue_->waiting.size();
+  const std::size_t fits = lines.size() <= free_bytes ? lines.size() : lines.substr(0, free_bytes).rfind('\n') + 1;
   queue_->waiting.append(lines.substr(0, fits));
   const std::uint64_t lost = count_lines(lines.substr(fits));
   queue_->dropped += lost;
-  queue_->unsaid += lost;
+  queue_->unreported += lost;
   lock.unlock();
   queue_->has_work.notify_one();
   return lost == 0;
 }
 
-bool LogWriter::flush(std::chrono::milliseconds longest) {
+bool LogWriter::flush(std::chrono::milliseconds timeout) {
   std::unique_lock lock(queue_->mutex);
-  return queue_->is_idle.wait_for(lock, longest, [this] { return queue_->waiting.empty() && !queue_->is_writing; });
+  return queue_->is_idle.wait_for(lock, timeout, [this] { return queue_->waiting.empty() && !queue_->is_writing; });
 }
 
 std::uint64_t LogWriter::dropped() const {

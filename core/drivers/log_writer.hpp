@@ -8,22 +8,22 @@
 
 namespace konductor::core {
 
-/// Writes lines to a file on a thread of its own, so that a reader that does not read blocks nobody else. If too many
-/// bytes wait, it drops lines, and says so in their place. Any thread may use it.
+/// Writes lines to a file descriptor on its own thread, so that a stalled reader blocks no caller. If the buffer is
+/// full, it drops lines, and later writes a notice with their number. Thread-safe.
 class LogWriter {
  public:
-  /// `file` must stay open. At most `capacity` bytes wait, and as many are being written.
+  /// `file` must stay open. Up to `capacity` bytes are buffered, in addition to the batch that is being written.
   LogWriter(int file, std::size_t capacity);
   /// Does not wait: the thread ends when it has written all lines, or with the process.
   ~LogWriter();
   LogWriter(const LogWriter&) = delete;
   LogWriter& operator=(const LogWriter&) = delete;
 
-  /// Takes whole lines. Returns false if it has dropped some of them.
+  /// Queues complete lines. Returns false if some of them were dropped.
   bool add(std::string_view lines);
-  /// Waits until all lines are written. Returns false if that takes longer than `longest`.
-  bool flush(std::chrono::milliseconds longest);
-  /// Returns how many lines found no room, or could not be written.
+  /// Waits until all lines are written. Returns false after `timeout`.
+  bool flush(std::chrono::milliseconds timeout);
+  /// Returns how many lines were dropped, because the buffer was full or a write failed.
   [[nodiscard]] std::uint64_t dropped() const;
 
  private:

@@ -4,7 +4,7 @@
 
 namespace konductor::core {
 
-/// The watch that a NamespaceView follows: the labels of all namespaces.
+/// Returns the settings of the watch that feeds a NamespaceView with the labels of all namespaces.
 inline kube::WatchSettings namespace_watch() {
   kube::WatchSettings settings;
   settings.resource = {"", "v1", "namespaces"};

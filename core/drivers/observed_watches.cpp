@@ -21,10 +21,10 @@ namespace {
 
 namespace asio = boost::asio;
 
-constexpr auto types_deadline = std::chrono::seconds{10};
-// A missing kind may be installed soon, or its name may have a typing error.
+constexpr auto discovery_timeout = std::chrono::seconds{10};
+// Discovery is polled with back-off: a missing CRD may be installed soon, or never if its name is misspelled.
 constexpr kube::Duration first_pause = std::chrono::seconds{2};
-constexpr kube::Duration last_pause = std::chrono::seconds{15};
+constexpr kube::Duration max_pause = std::chrono::seconds{15};
 
 kube::WatchSettings settings_of(const WatchTarget& target, kube::WatchSettings settings) {
   settings.resource = target.resource;
@@ -41,16 +41,16 @@ kube::WatchSettings settings_of(const WatchTarget& target, kube::WatchSettings s
 }  // namespace
 
 ObservedWatches::ObservedWatches(asio::any_io_executor executor, kube::KubeClient& client, Consumer consumer,
-                                 kube::WatchSettings pace)
+                                 kube::WatchSettings defaults)
     : executor_(std::move(executor)),
       client_(client),
       consumer_(std::move(consumer)),
-      pace_(std::move(pace)),
+      defaults_(std::move(defaults)),
       timer_(executor_) {}
 
 void ObservedWatches::follow(const std::set<WatchTarget>& targets, bool seeks_types) {
   if (stopped_) return;
-  // Both are sorted, so one pass finds the differences.
+  // `targets` and `drivers_` are both sorted, so one pass finds the watches to start and to stop.
   auto running = drivers_.begin();
   for (auto wanted = targets.begin(); wanted != targets.end() || running != drivers_.end();) {
     if (wanted != targets.end() && running != drivers_.end() && *wanted == running->first) {
@@ -64,15 +64,15 @@ void ObservedWatches::follow(const std::set<WatchTarget>& targets, bool seeks_ty
     }
   }
   seeks_types_ = seeks_types;
-  if (seeks_types_ && !std::exchange(asking_, true)) kube::run_in_background(executor_, find_types());
+  if (seeks_types_ && !std::exchange(discovering_, true)) kube::run_in_background(executor_, poll_discovery());
 }
 
 void ObservedWatches::start(const WatchTarget& target) {
   auto driver = std::make_shared<kube::WatchDriver>(
-      executor_, client_, settings_of(target, pace_),
+      executor_, client_, settings_of(target, defaults_),
       [this, target](const kube::ViewEvent& event) { consumer_.on_event(target, event); });
   drivers_.emplace(target, driver);
-  // The driver lives until its coroutine is over, which is a moment after stop().
+  // The handler keeps the driver alive until its coroutine ends, which is shortly after stop().
   asio::co_spawn(executor_, driver->run(),
                  [driver](const std::exception_ptr& exception) { kube::rethrow_if_failed(exception); });
 }
@@ -83,30 +83,30 @@ void ObservedWatches::stop() {
   timer_.cancel();
 }
 
-asio::awaitable<void> ObservedWatches::find_types() {
+asio::awaitable<void> ObservedWatches::poll_discovery() {
   auto pause = first_pause;
   while (seeks_types_ && !stopped_) {
-    const auto types = co_await ask_for_types();
+    const auto types = co_await fetch_types();
     if (stopped_) break;
     consumer_.on_types(types);
     timer_.expires_after(pause);
     const auto waiting = asio::as_tuple(asio::use_awaitable);
     co_await timer_.async_wait(waiting);
-    pause = std::min({2 * pause, last_pause, pace_.retry_max});
+    pause = std::min({2 * pause, max_pause, defaults_.retry_max});
   }
-  asking_ = false;
+  discovering_ = false;
 }
 
-asio::awaitable<Result<ObservedView::Types>> ObservedWatches::ask_for_types() {
-  std::vector<nlohmann::json> answers;
+asio::awaitable<Result<ObservedView::Types>> ObservedWatches::fetch_types() {
+  std::vector<nlohmann::json> documents;
   for (const auto& request : kube::ApiCatalogue::requests()) {
-    const auto answer = co_await client_.send(request, types_deadline);
-    if (!answer) co_return answer.error();
-    auto types = kube::classify(*answer, "list the types of objects");
+    const auto response = co_await client_.send(request, discovery_timeout);
+    if (!response) co_return response.error();
+    auto types = kube::classify(*response, "list the types of objects");
     if (!types) co_return types.error();
-    answers.push_back(std::move(*types));
+    documents.push_back(std::move(*types));
   }
-  auto catalogue = kube::ApiCatalogue::parse(answers, api_group);
+  auto catalogue = kube::ApiCatalogue::parse(documents, api_group);
   if (!catalogue) co_return catalogue.error();
   ObservedView::Types shared = std::make_shared<const kube::ApiCatalogue>(std::move(*catalogue));
   co_return shared;

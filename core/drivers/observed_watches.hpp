@@ -15,8 +15,9 @@
 
 namespace konductor::core {
 
-/// Drives a core::ObservedView: keeps a watch for each of its targets, and asks the API server for its types while
-/// the view seeks some. The client must outlive it. It must live until the executor has run dry.
+/// Does the I/O for an ObservedView, the cache of the objects that plugins observe. It runs a watch for each target,
+/// and polls API discovery while the view has unresolved types. The client must outlive this object, and this object
+/// must live until is_idle() or until the event loop has ended.
 class ObservedWatches {
  public:
   struct Consumer {
@@ -24,30 +25,30 @@ class ObservedWatches {
     std::function<void(const Result<ObservedView::Types>&)> on_types;
   };
 
-  /// Each watch takes its `retry_max` and `poll_every` from `pace`. `retry_max` also limits the time between two
-  /// requests for a type that is missing.
+  /// Each watch takes `retry_max` and `poll_every` from `defaults`. `retry_max` also limits the pause between two
+  /// discovery requests.
   ObservedWatches(boost::asio::any_io_executor executor, kube::KubeClient& client, Consumer consumer,
-                  kube::WatchSettings pace = {});
+                  kube::WatchSettings defaults = {});
 
-  /// Call this whenever the ObservedView may want other targets or types, but not from the consumer's callbacks.
+  /// Starts and stops watches to match `targets`. Call this after changes of the view, but not from a callback.
   void follow(const std::set<WatchTarget>& targets, bool seeks_types);
   void stop();
-  /// Returns whether it may be destroyed after stop(), although the executor goes on.
-  [[nodiscard]] bool is_idle() const { return !asking_; }
+  /// Returns whether this object may be destroyed after stop(), while the event loop still runs.
+  [[nodiscard]] bool is_idle() const { return !discovering_; }
 
  private:
   void start(const WatchTarget& target);
-  boost::asio::awaitable<void> find_types();
-  boost::asio::awaitable<Result<ObservedView::Types>> ask_for_types();
+  boost::asio::awaitable<void> poll_discovery();
+  boost::asio::awaitable<Result<ObservedView::Types>> fetch_types();
 
   boost::asio::any_io_executor executor_;
   kube::KubeClient& client_;
   Consumer consumer_;
-  kube::WatchSettings pace_;
+  kube::WatchSettings defaults_;
   std::map<WatchTarget, std::shared_ptr<kube::WatchDriver>> drivers_;
   kube::BootTimer timer_;
   bool seeks_types_ = false;
-  bool asking_ = false;
+  bool discovering_ = false;
   bool stopped_ = false;
 };
 

@@ -13,9 +13,9 @@ boost::asio::awaitable<bool> wait_for_pacer(kube::Pacer& pacer) {
   const auto at = pacer.reserve(now);
   if (at <= now) co_return false;
   const auto executor = co_await boost::asio::this_coro::executor;
-  kube::BootTimer turn(executor, at);
+  kube::BootTimer timer(executor, at);
   const auto waiting = boost::asio::as_tuple(boost::asio::use_awaitable);
-  co_await turn.async_wait(waiting);
+  co_await timer.async_wait(waiting);
   co_return true;
 }
 

@@ -6,8 +6,8 @@
 
 namespace konductor::core {
 
-/// Reserves the pacer's next place for a request, and waits until that request may be sent. Returns true if it had to
-/// wait: this process may have lost the leadership meanwhile.
+/// Waits until the rate limit allows one more request. Returns true if it had to wait: this process may have lost the
+/// leadership meanwhile.
 boost::asio::awaitable<bool> wait_for_pacer(kube::Pacer& pacer);
 
 }  // namespace konductor::core

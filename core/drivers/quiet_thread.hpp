@@ -7,7 +7,7 @@
 
 namespace konductor::core {
 
-/// Runs `work` on a detached thread that takes no signals, so that all of them reach the event loop's thread.
+/// Runs `work` on a detached thread that blocks all signals, so that they reach the event loop's thread.
 template <class Work>
 void start_quiet_thread(Work work) {
   sigset_t all;
