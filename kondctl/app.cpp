@@ -77,9 +77,9 @@ struct Understood {
 // deadlock that a wait inside a `run` searches for.
 bool is_about_one_kind(const CommandLine& line) {
   const auto* invocation = std::get_if<Invocation>(&line);
-  return invocation != nullptr && invocation->purpose == Invocation::Purpose::action && invocation->kind != nullptr &&
-         invocation->kind->mode != core::Mode::observed && invocation->global.verbosity == 0 &&
-         (!invocation->claim.wait || variable(enclosing_variable).empty());
+  const ActionOptions* options = invocation == nullptr ? nullptr : invocation->if_action();
+  return options != nullptr && options->kind->mode != core::Mode::observed && invocation->global.verbosity == 0 &&
+         (!options->claim.wait || variable(enclosing_variable).empty());
 }
 
 // Lines that a plugin prints would destroy the picture.
@@ -118,21 +118,8 @@ Result<Understood> understand(const std::vector<std::string>& args, const std::s
   return by(std::move(*plugins));
 }
 
-ExitCode status(Session& session, std::span<const core::KindDeclaration> kinds) {
-  if (session.invocation.purpose == Invocation::Purpose::overview) return overview(session, kinds);
-  return session.invocation.action == core::Action::list ? list(session) : show(session);
-}
-
-ExitCode act(Session& session, std::span<const core::KindDeclaration> kinds, PluginWarnings& warnings) {
-  if (session.invocation.view.waiting) return with_catalogue(session, kinds, warnings.all(), list_waiting);
-  switch (session.invocation.purpose) {
-    case Invocation::Purpose::why: return with_catalogue(session, kinds, warnings.all(), why);
-    case Invocation::Purpose::top: return with_catalogue(session, kinds, warnings.all(), top);
-    case Invocation::Purpose::dashboard: return with_catalogue(session, kinds, warnings.all(), dashboard);
-    default: break;
-  }
-  warnings.print_on(session.console);
-  switch (session.invocation.action) {
+ExitCode run_action(Session& session, std::span<const core::KindDeclaration> kinds) {
+  switch (session.options.action) {
     case core::Action::acquire:
     case core::Action::run:
     case core::Action::hold: return get_claims(session, kinds);
@@ -147,46 +134,9 @@ ExitCode act(Session& session, std::span<const core::KindDeclaration> kinds, Plu
     case core::Action::set: return set(session);
     case core::Action::reset: return reset(session);
     case core::Action::delete_: return remove(session);
-    default: return with_note_on_operator(session, status, kinds);
+    case core::Action::list: return with_operator_note(session, session.options.watch, [&] { return list(session); });
+    default: return with_operator_note(session, session.options.watch, [&] { return show(session); });
   }
-}
-
-bool login_took_all_time(const Session& session) {
-  const auto& timeout = session.invocation.claim.timeout;
-  return timeout && !session.exec_plugin().empty() && kube::mono_now() >= session.started + *timeout;
-}
-
-ExitCode act(const Invocation& invocation, const Understood& understood, Console& console, kube::MonoTime started) {
-  const std::span<const core::KindDeclaration> kinds = *understood.kinds;
-  const auto session = Session::open(invocation, console, started);
-  if (!session) return report(console, session.error());
-  (*session)->log_in();
-  if (login_took_all_time(**session)) {
-    console.error("timed out after " + kube::to_string(*invocation.claim.timeout) + " waiting for the exec plugin " +
-                  (*session)->exec_plugin());
-    return ExitCode::timed_out;
-  }
-  const ExitCode code = act(**session, kinds, *understood.warnings);
-  advise(**session, code, kinds);
-  if (code == ExitCode::interrupted && !(*session)->command_exited) kube::end_interrupted();
-  return code;
-}
-
-ExitCode print_script(const std::string& shell, Console& console) {
-  const std::string script = completion_script(shell);
-  if (!script.empty()) {
-    console.print(script);
-    return ExitCode::done;
-  }
-  console.error(fmt::format("there is no completion for {}; choose bash, zsh or fish", kube::quoted(shell)));
-  return ExitCode::usage;
-}
-
-ExitCode print_explanation(std::span<const core::KindDeclaration> kinds, const std::string& path, Console& console) {
-  const auto text = explain_topic(kinds, path);
-  if (!text) return report(console, text.error());
-  console.print(*text);
-  return ExitCode::done;
 }
 
 // Completes `words`, which are the words after the program's name up to the cursor. If something fails, it offers
@@ -210,38 +160,100 @@ std::string typed_name(const std::string& called) {
   return called.starts_with(plugin) ? "kubectl " + called.substr(plugin.size()) : "kondctl";
 }
 
-ExitCode carry_out(Invocation& invocation, const Understood& understood, Console& console, kube::MonoTime started) {
-  const std::span<const core::KindDeclaration> kinds = *understood.kinds;
-  const auto load_all = [&] { return core::load_plugins(folders_for(understood.look), kube::thread_now); };
-  switch (invocation.purpose) {
-    case Invocation::Purpose::version: return print_version(invocation, {version_text, load_all}, console, started);
-    case Invocation::Purpose::plugin_list: return list_plugins(understood.plugins, invocation.global.output, console);
-    case Invocation::Purpose::plugin_verify:
-      return verify_plugin(invocation, understood.look.trusted_plugin_dirs, console);
-    case Invocation::Purpose::completion: return print_script(invocation.topic, console);
-    case Invocation::Purpose::explain: return print_explanation(kinds, invocation.topic, console);
-    case Invocation::Purpose::manual:
-      return print_manual(CommandTree(kinds).describe(), invocation, version_text, console);
-    case Invocation::Purpose::history: return history(invocation, kinds, console, started);
-    case Invocation::Purpose::check: return check_cluster(invocation, understood.plugins, console, started);
-    case Invocation::Purpose::serve:
+/// Runs the command of an Invocation: a visitor of its options.
+struct CommandRunner {
+  const Understood& understood;
+  const GlobalOptions& global;
+  Console& console;
+  kube::MonoTime started;
+  std::span<const core::KindDeclaration> kinds = *understood.kinds;
+
+  ExitCode operator()(ActionOptions& options) const {
+    if (options.dry_run == DryRun::client) return print_manifest(options, global, console);
+    const auto has_work = resolve_retry_after(options, kube::wall_now());
+    if (!has_work) return report(console, has_work.error());
+    if (*has_work && !reports_no_units(options)) {
       understood.warnings->print_on(console);
-      return serve(invocation, kinds, console, started);
-    case Invocation::Purpose::overview:
-    case Invocation::Purpose::why:
-    case Invocation::Purpose::top:
-    case Invocation::Purpose::dashboard:
-    case Invocation::Purpose::action: break;
+      return in_session(options, false, [this](Session& session) { return run_action(session, kinds); });
+    }
+    console.note(*has_work ? "nothing to do: --" + options.kind->units_field + " is 0"
+                           : "nothing to do: the time of --retry-after is over");
+    if (global.output == Format::json || global.output == Format::yaml) console.print("{}\n");
+    return ExitCode::done;
   }
-  if (invocation.dry_run == DryRun::client) return print_manifest(invocation, console);
-  const auto has_work = resolve_retry_after(invocation, kube::wall_now());
-  if (!has_work) return report(console, has_work.error());
-  if (*has_work && !reports_no_units(invocation)) return act(invocation, understood, console, started);
-  console.note(*has_work ? "nothing to do: --" + invocation.kind->units_field + " is 0"
-                         : "nothing to do: the time of --retry-after is over");
-  if (invocation.global.output == Format::json || invocation.global.output == Format::yaml) console.print("{}\n");
-  return ExitCode::done;
-}
+  ExitCode operator()(const OverviewOptions& options) const {
+    understood.warnings->print_on(console);
+    return in_session(no_action, true, [&](Session& session) { return overview(session, options, kinds); });
+  }
+  ExitCode operator()(const WaitingListOptions& options) const {
+    return run_graph_verb(list_waiting, options, options.target, options.target.kind == nullptr);
+  }
+  ExitCode operator()(const WhyOptions& options) const { return run_graph_verb(why, options); }
+  ExitCode operator()(const TopOptions& options) const { return run_graph_verb(top, options); }
+  ExitCode operator()(const DashboardOptions& options) const { return run_graph_verb(dashboard, options); }
+  ExitCode operator()(const HistoryOptions& options) const { return history(options, global, kinds, console, started); }
+  ExitCode operator()(const CheckOptions& options) const {
+    return check_cluster(options, global, understood.plugins, console, started);
+  }
+  ExitCode operator()(const ServeOptions& options) const {
+    understood.warnings->print_on(console);
+    return serve(options, global, kinds, console, started);
+  }
+  ExitCode operator()(PluginListOptions) const { return list_plugins(understood.plugins, global.output, console); }
+  ExitCode operator()(const PluginVerifyOptions& options) const {
+    return verify_plugin(options, global.output, understood.look.trusted_plugin_dirs, console);
+  }
+  ExitCode operator()(const CompletionOptions& options) const {
+    const std::string script = completion_script(options.shell);
+    if (!script.empty()) return print(script);
+    console.error(fmt::format("there is no completion for {}; choose bash, zsh or fish", kube::quoted(options.shell)));
+    return ExitCode::usage;
+  }
+  ExitCode operator()(const ManualOptions& options) const {
+    return print_manual(CommandTree(kinds).describe(), options, version_text, console);
+  }
+  ExitCode operator()(const ExplainOptions& options) const {
+    const auto text = explain_topic(kinds, options.topic);
+    return text ? print(*text) : report(console, text.error());
+  }
+  ExitCode operator()(VersionOptions) const {
+    const auto load_all = [this] { return core::load_plugins(folders_for(understood.look), kube::thread_now); };
+    return print_version(global, {version_text, load_all}, console, started);
+  }
+
+  ExitCode print(const std::string& text) const {
+    console.print(text);
+    return ExitCode::done;
+  }
+
+  /// Opens a session, logs in, runs `verb`, and prints advice on its errors.
+  ExitCode in_session(const ActionOptions& options, bool lists_all_kinds,
+                      const std::function<ExitCode(Session&)>& verb) const {
+    const auto opened = Session::open(global, options, console, started);
+    if (!opened) return report(console, opened.error());
+    Session& session = **opened;
+    session.log_in();
+    const auto& timeout = options.claim.timeout;
+    if (timeout && !session.exec_plugin().empty() && kube::mono_now() >= started + *timeout) {
+      console.error("timed out after " + kube::to_string(*timeout) + " waiting for the exec plugin " +
+                    session.exec_plugin());
+      return ExitCode::timed_out;
+    }
+    const ExitCode code = verb(session);
+    advise(session, code, kinds, lists_all_kinds);
+    if (code == ExitCode::interrupted && !session.command_exited) kube::end_interrupted();
+    return code;
+  }
+
+  template <class Options>
+  ExitCode run_graph_verb(ExitCode (*verb)(Session&, const Options&, const Catalogue&), const Options& options,
+                          const ActionOptions& target = no_action, bool lists_all_kinds = false) const {
+    return in_session(target, lists_all_kinds, [&](Session& session) {
+      return with_catalogue(session, options.scope, kinds, understood.warnings->all(),
+                            [&](const Catalogue& catalogue) { return verb(session, options, catalogue); });
+    });
+  }
+};
 
 // Says so, and returns true, if the command line is only wrong because a plugin is missing.
 bool blame_missing_kind(ExitCode code, std::span<const std::string> args, const Understood& understood,
@@ -283,7 +295,9 @@ int run_own_part(const std::string& called, const std::vector<std::string>& args
   invocation.global.words_on_terminal = is_terminal(StandardFile::error);
   invocation.global.colours =
       colours_enabled(is_terminal(StandardFile::output), variable("NO_COLOR"), variable("TERM"));
-  if (may_become_command(invocation.action)) next = invocation.words;
+  const ActionOptions* action = invocation.if_action();
+  const bool may_exec = action != nullptr && may_become_command(action->action);
+  if (may_exec) next = action->user_command;
   if (const auto ok = next.empty() ? Result<void>{} : check_program(next.front()); !ok)
     return report_not_run(ok.error());
   // Standard output belongs to that command, unless -o asks for our result.
@@ -294,10 +308,10 @@ int run_own_part(const std::string& called, const std::vector<std::string>& args
     console.detail("refused plugin " + plugin.file + ": " + plugin.reason);
   }
   if (const std::string warning = warning_on_as(args); !warning.empty()) console.warning(warning);
-  if (may_become_command(invocation.action) && next.empty() && args.back() == "--")
+  if (may_exec && next.empty() && args.back() == "--")
     console.warning("no command follows --, so none will run: is its variable set?");
-  const ExitCode code = carry_out(invocation, *understood, console, started);
-  if (invocation.purpose != Invocation::Purpose::action) blame_missing_kind(code, args, *understood, console);
+  const ExitCode code = std::visit(CommandRunner{*understood, invocation.global, console, started}, invocation.options);
+  if (action == nullptr) blame_missing_kind(code, args, *understood, console);
   if (!result.str().empty()) console.note(kube::trimmed(result.str()));
   return exit_code(console, code);
 }

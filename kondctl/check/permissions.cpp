@@ -36,9 +36,9 @@ std::string permissions_in_words(const VerbsByResource& permissions) {
 
 }  // namespace
 
-std::set<jobs::Permission> needed_permissions(const Evidence& seen, const Invocation& check) {
-  if (check.with.empty()) return jobs::permissions_of(core::user_role(served_kinds(seen)));
-  const Invocation& tried = check.with.front();
+std::set<jobs::Permission> needed_permissions(const Evidence& seen, const CheckOptions& check) {
+  if (!check.trial) return jobs::permissions_of(core::user_role(served_kinds(seen)));
+  const ActionOptions& tried = *check.trial;
   const bool is_near = tried.name_ns.empty() || tried.name_ns == seen.ns;  // kondctl reads no other primitive
   std::set<jobs::Permission> rights;
   for (const auto& [group, resource, verb, name] : jobs::permissions_of(core::user_role({tried.kind, 1}))) {

@@ -40,11 +40,11 @@ MissingKinds find_missing_kinds(Session& session, std::span<const core::KindDecl
 std::string missing_kind_in(std::span<const std::string> args, std::span<const core::KindDeclaration> loaded) {
   const std::vector<std::string> words = unknown_kind_words(args, loaded);
   if (words.empty() || loaded.empty()) return {};  // without any plugin, the usual error has the better advice
-  Invocation invocation;
-  for (const std::string& file : given_to("--kubeconfig", args)) invocation.global.kubeconfig = file;
-  for (const std::string& context : given_to("--context", args)) invocation.global.context = context;
-  Console silent([](const Note&) {}, invocation.global);
-  const auto session = Session::open(invocation, silent, kube::mono_now(), Session::Asks::nothing);
+  GlobalOptions global;
+  for (const std::string& file : given_to("--kubeconfig", args)) global.kubeconfig = file;
+  for (const std::string& context : given_to("--context", args)) global.context = context;
+  Console silent([](const Note&) {}, global);
+  const auto session = Session::open(global, no_action, silent, kube::mono_now(), Session::Asks::nothing);
   if (!session) return {};
   const MissingKinds missing = find_missing_kinds(**session, loaded);
   for (const std::string& word : words)

@@ -66,36 +66,38 @@ ProcessEnvironment look_around(const kube::ClusterAccess& access, const kube::En
 
 }  // namespace
 
-Session::Session(std::shared_ptr<Cluster> cluster, const Invocation& command, Console& words, kube::MonoTime start)
+Session::Session(std::shared_ptr<Cluster> cluster, const GlobalOptions& its_global, const ActionOptions& its_options,
+                 Console& its_console, kube::MonoTime start)
     : cluster_(std::move(cluster)),
-      invocation(command),
-      console(words),
+      global(its_global),
+      options(its_options),
+      console(its_console),
       started(start),
       io(cluster_->io),
       client(cluster_->client.get()),
-      ns_(command.global.ns) {
-  if (const std::string why = why_not_this_pod(cluster_->surroundings); !why.empty() && !command.claim.holder)
+      ns_(global.ns) {
+  if (const std::string why = why_not_this_pod(cluster_->surroundings); !why.empty() && !options.claim.holder)
     console.note(why);
   if (!ns_.empty()) return;
   const auto who = identity();
   ns_ = who && !who->pod_namespace.empty() ? who->pod_namespace : cluster_->default_ns;
-  const auto warn_of = [this](const Invocation& one) {
+  const auto warn_of = [this](const ActionOptions& one) {
     if (!one.claim.holder || !one.name_ns.empty()) return;
     if (const auto text = warning_on_holder(cluster_->surroundings, ns_, one.name); !text.empty())
       console.warning(text);
   };
-  warn_of(command);
-  std::ranges::for_each(command.with, warn_of);
+  warn_of(options);
+  std::ranges::for_each(options.with, warn_of);
 }
 
-Result<std::unique_ptr<Session>> Session::open(const Invocation& invocation, Console& console, kube::MonoTime started,
-                                               Asks asks) {
+Result<std::unique_ptr<Session>> Session::open(const GlobalOptions& global, const ActionOptions& options,
+                                               Console& console, kube::MonoTime started, Asks asks) {
   kube::Environment environment = kube::system_environment();
   if (asks == Asks::the_user) {
     environment.terminal_access = {.can_prompt = is_terminal(StandardFile::input),
                                    .shows_stderr = is_terminal(StandardFile::error)};
   }
-  const auto access = kube::load_config({invocation.global.kubeconfig, invocation.global.context}, environment);
+  const auto access = kube::load_config({global.kubeconfig, global.context}, environment);
   if (!access) return access.error();
   if (!access->warning.empty()) console.warning(access->warning);
   auto cluster = std::make_shared<Cluster>();
@@ -104,7 +106,7 @@ Result<std::unique_ptr<Session>> Session::open(const Invocation& invocation, Con
   transport.user_agent = "kondctl/" KONDCTL_VERSION;
   // The watch goes on with the connection that created the claim, which saves a TLS handshake. `run` and `hold` also
   // need one to release the claim at once.
-  transport.expects_stream = invocation.action == core::Action::run || invocation.action == core::Action::hold;
+  transport.expects_stream = options.action == core::Action::run || options.action == core::Action::hold;
   transport.streams_take_idle = !transport.expects_stream;
   auto client = kube::KubeClient::create(cluster->io.get_executor(), *access, environment, transport);
   if (!client) return client.error();
@@ -116,18 +118,19 @@ Result<std::unique_ptr<Session>> Session::open(const Invocation& invocation, Con
   cluster->default_ns = access->ns;
   if (access->exec) cluster->exec_plugin = kube::one_line(access->exec->command, 200);
   cluster->withholds_credentials = access->withheld;
-  std::unique_ptr<Session> session(new Session(std::move(cluster), invocation, console, started));
+  std::unique_ptr<Session> session(new Session(std::move(cluster), global, options, console, started));
   console.detail("API server " + session->client->origin() + ", namespace " + session->ns_);
   return session;
 }
 
-std::unique_ptr<Session> Session::sibling(const Invocation& command, Console& words, kube::MonoTime start) const {
-  return std::unique_ptr<Session>(new Session(cluster_, command, words, start));
+std::unique_ptr<Session> Session::sibling(const GlobalOptions& its_global, const ActionOptions& its_options,
+                                          Console& its_console, kube::MonoTime start) const {
+  return std::unique_ptr<Session>(new Session(cluster_, its_global, its_options, its_console, start));
 }
 
 void Session::log_in() {
   if (exec_plugin().empty()) return;
-  const auto& timeout = invocation.claim.timeout;
+  const auto& timeout = options.claim.timeout;
   const kube::MonoTime until = timeout ? started + *timeout : kube::MonoTime::max();
   // Signals stay pending for the action that follows, which knows how to end.
   const PendingSignals signals(io.get_executor(), termination_signals);
@@ -138,7 +141,7 @@ void Session::log_in() {
 }
 
 kube::MonoTime Session::limit(kube::Duration usual) const {
-  const auto& timeout = invocation.claim.timeout;
+  const auto& timeout = options.claim.timeout;
   return timeout ? started + *timeout : ready() + usual;
 }
 
@@ -192,13 +195,13 @@ boost::asio::awaitable<Result<nlohmann::json>> Session::async_ask(kube::Request 
 Result<std::vector<nlohmann::json>> Session::list(const kube::Resource& resource, const std::string& ns,
                                                   const std::string& field_selector, kube::MonoTime until) {
   std::vector<nlohmann::json> objects;
-  kube::ListOptions options;
-  options.field_selector = field_selector;
-  kube::PagedList pages(options.limit);
+  kube::ListOptions query;
+  query.field_selector = field_selector;
+  kube::PagedList pages(query.limit);
   const std::string doing = "list " + to_string(resource);
   while (true) {
-    pages.set_next_page(options);
-    auto page = ask(kube::list(resource, ns, options), doing, until);
+    pages.set_next_page(query);
+    auto page = ask(kube::list(resource, ns, query), doing, until);
     if (!page) {
       if (pages.reduce_after(page.error())) continue;
       if (!pages.restart_after(page.error())) return page.error();
@@ -215,38 +218,38 @@ Result<std::vector<nlohmann::json>> Session::list(const kube::Resource& resource
 }
 
 void Session::learn_rights(const Result<kube::Response>& answer) {
-  if (!answer || answer->status != 403 || invocation.kind == nullptr) return;
+  if (!answer || answer->status != 403 || options.kind == nullptr) return;
   const auto right = kube::missing_permission(kube::classify(*answer, {}).error().cause);
   if (!right || is_misled_by_pod(*right)) return;
   // Several rights may be missing, and one command gives them all.
-  const std::string command = allowing_command(*right, invocation.action, *invocation.kind);
+  const std::string command = allowing_command(*right, options.action, *options.kind);
   if (!command.empty() && printed_fixes_.insert(command).second)
     console.note("to allow this: " + command, Topic::permission);
 }
 
 kube::NamespacedName Session::primitive() const {
-  return {invocation.name_ns.empty() ? ns_ : invocation.name_ns, invocation.name};
+  return {options.name_ns.empty() ? ns_ : options.name_ns, options.name};
 }
 
 Result<std::string> Session::claim_ns(const Identity& holder) const {
-  const ClaimOptions& typed = invocation.claim;
+  const ClaimOptions& typed = options.claim;
   if (!typed.claim.empty()) return typed.claim_ns.empty() ? ns_ : typed.claim_ns;
   return namespace_of_claim(holder, ns_, tells_claim_ns());
 }
 
 std::string Session::advice_on_pod() const {
-  return invocation.claim.holder ? std::string{} : advice_on_pod_variables(cluster_->surroundings, console.causes());
+  return options.claim.holder ? std::string{} : advice_on_pod_variables(cluster_->surroundings, console.causes());
 }
 
 bool Session::is_misled_by_pod(const kube::MissingPermission& right) const {
   const ProcessEnvironment& found = cluster_->surroundings;
-  return !invocation.claim.holder && found.has_unproven_pod() && right.ns == found.pod_namespace &&
+  return !options.claim.holder && found.has_unproven_pod() && right.ns == found.pod_namespace &&
          right.user.starts_with(service_account_prefix) &&
          !right.user.starts_with(std::string(service_account_prefix) + right.ns + ":");
 }
 
 Result<Identity> Session::identity() const {
-  return identify(cluster_->surroundings, invocation.claim.holder, invocation.claim.slot);
+  return identify(cluster_->surroundings, options.claim.holder, options.claim.slot);
 }
 
 }  // namespace konductor::kondctl

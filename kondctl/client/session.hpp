@@ -29,6 +29,9 @@ boost::asio::awaitable<void> keep(boost::asio::awaitable<Value> work, Target& ta
   target = std::move(value);
 }
 
+/// The options of a session whose command is no action on a kind.
+inline const ActionOptions no_action;
+
 /// The context of an action: the command line, the API server, and the holder's identity.
 class Session {
   /// Shared with the siblings.
@@ -47,11 +50,12 @@ class Session {
   enum class Asks { the_user, nothing };
   /// Finds the cluster and reads its credentials, but does not connect yet. All arguments must outlive the session.
   /// `asks` says whether a credential plugin may ask the user at the terminal.
-  static Result<std::unique_ptr<Session>> open(const Invocation& invocation, Console& console, kube::MonoTime started,
-                                               Asks asks = Asks::the_user);
+  static Result<std::unique_ptr<Session>> open(const GlobalOptions& global, const ActionOptions& options,
+                                               Console& console, kube::MonoTime started, Asks asks = Asks::the_user);
 
   /// Returns a session for another command, with the same event loop and connections. Only one may run that loop.
-  [[nodiscard]] std::unique_ptr<Session> sibling(const Invocation& command, Console& words, kube::MonoTime start) const;
+  [[nodiscard]] std::unique_ptr<Session> sibling(const GlobalOptions& its_global, const ActionOptions& its_options,
+                                                 Console& its_console, kube::MonoTime start) const;
 
   /// Runs the event loop until `work` has ended.
   void complete(boost::asio::awaitable<void> work);
@@ -89,7 +93,7 @@ class Session {
   /// Returns the primitive of the command line. It is in ns(), unless NAMESPACE/NAME was typed.
   [[nodiscard]] kube::NamespacedName primitive() const;
   /// Returns whether both `-n NS` and NAMESPACE/NAME were typed. The claims are then in NS.
-  [[nodiscard]] bool tells_claim_ns() const { return !invocation.name_ns.empty() && !invocation.global.ns.empty(); }
+  [[nodiscard]] bool tells_claim_ns() const { return !options.name_ns.empty() && !global.ns.empty(); }
   /// Returns the namespace of the holder's claim, or that of the claim which the command line names.
   [[nodiscard]] Result<std::string> claim_ns(const Identity& holder) const;
   /// The command that gives the credentials, for messages. Empty if there is none.
@@ -105,7 +109,8 @@ class Session {
   /// Returns whether the kubeconfig's credentials are not sent, because the server is http://.
   [[nodiscard]] bool withholds_credentials() const { return cluster_->withholds_credentials; }
 
-  const Invocation& invocation;
+  const GlobalOptions& global;
+  const ActionOptions& options;  // no_action for commands such as `why` and `check`
   Console& console;
   const kube::MonoTime started;
   boost::asio::io_context& io;
@@ -113,7 +118,8 @@ class Session {
   bool command_exited = false;  // the exit code is that of the user's command, which ended without a signal
 
  private:
-  Session(std::shared_ptr<Cluster> cluster, const Invocation& command, Console& words, kube::MonoTime start);
+  Session(std::shared_ptr<Cluster> cluster, const GlobalOptions& its_global, const ActionOptions& its_options,
+          Console& its_console, kube::MonoTime start);
 
   std::string ns_;
   std::optional<kube::MonoTime> ready_;

@@ -37,29 +37,28 @@ const core::CommandDeclaration* command_to_try(const core::KindDeclaration& kind
 }
 
 Result<void> take_check_flags(const RawCommandLine& raw, std::span<const core::KindDeclaration> kinds,
-                              Invocation& invocation) {
-  if (raw.purpose != Invocation::Purpose::check) return {};
-  if (invocation.global.output == Format::name) return Error{Errc::bad_config, "check has no -o name: use -o json"};
+                              GlobalOptions& global, CheckOptions& options) {
+  if (global.output == Format::name) return Error{Errc::bad_config, "check has no -o name: use -o json"};
   if (raw.has("service-account")) {
     auto account = parse_account(raw.text("service-account"));
     if (!account) return account.error();
-    invocation.account = std::move(*account);
-    if (invocation.global.ns.empty()) invocation.global.ns = invocation.account.ns;
+    options.account = std::move(*account);
+    if (global.ns.empty()) global.ns = options.account.ns;
   }
   if (!raw.has("try")) return {};
   const auto claims = claims_in_flag(raw.text("try"), kinds);
   if (claims.size() > 1) return Error{Errc::bad_config, "--try takes one primitive. For another one, run check again"};
   auto tried =
-      invocation_for(claims.front(), kinds, {command_to_try, "whose grants use nothing up and do not count as a run"});
+      options_for(claims.front(), kinds, {command_to_try, "whose grants use nothing up and do not count as a run"});
   if (!tried)
     return Error{Errc::bad_config, fmt::format("--try {}: {}", kube::quoted(raw.text("try")), tried.error().detail)};
-  tried->global = invocation.global;
+
   tried->action = core::Action::run;  // its claim ends with its TTL, also in a Pod
   tried->claim.ttl = ttl_of_try;
   // A claim that does not wait could still pass the waiting claims of a lower priority.
   tried->claim.wait = false;
   tried->claim.priority = priority_range.minimum;
-  invocation.with.push_back(std::move(*tried));
+  options.trial = std::move(*tried);
   return {};
 }
 

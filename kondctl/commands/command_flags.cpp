@@ -163,7 +163,7 @@ void CommandTree::Impl::add_with_flag(CLI::App& app, const CommandDeclaration* c
 
 void CommandTree::Impl::add_view_flags(CLI::App& app, bool of_namespaces) {
   if (of_namespaces) app.add_flag("-A,--all-namespaces", raw_.all_namespaces, "Show all namespaces");
-  add_list_flag(app, "--workload-types", raw_.view.type_files,
+  add_list_flag(app, "--workload-types", raw_.type_files,
                 "File with more types of workloads, as `konductor jobs` takes it; may be repeated")
       ->type_name("FILE");
 }
@@ -177,7 +177,7 @@ void CommandTree::Impl::add_history_flags(CLI::App& app) {
   add_host_flag(app, "at", "TIME",
                 "Show the holders at 2024-01-15T03:10:00Z, or at 03:10, or 24h ago. A time without a zone is UTC");
   add_host_flag(app, "holder", "NAME", "Show only this holder or Pod; `report` also finds report-x7k2p");
-  add_list_flag(app, "--from", raw_.history.files,
+  add_list_flag(app, "--from", raw_.log_files,
                 "Read this export of the log, or standard input for -, instead of the operator's Pods; may be repeated")
       ->type_name("FILE");
 }

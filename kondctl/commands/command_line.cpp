@@ -42,10 +42,6 @@ constexpr IntegerRange exit_code_range{0, 255};
 constexpr std::size_t longest_holder = 253;
 constexpr std::int64_t first_round = 1;
 
-EarlyExit usage(const std::string& text) {
-  return {ExitCode::usage, {}, "kondctl: " + text + "\n"};
-}
-
 Result<void> check_format(const std::string& text, Format& format) {
   constexpr std::array<std::pair<std::string_view, Format>, 5> formats{{{"table", Format::table},
                                                                         {"wide", Format::wide},
@@ -75,13 +71,13 @@ Result<void> check_namespace(const std::string& ns) {
 }
 
 // Takes the name of the primitive. Some actions have none, or need none.
-Result<void> take_name(const RawCommandLine& raw, Invocation& invocation) {
-  const bool may_lack = invocation.action == Action::list || invocation.action == Action::evaluate;
+Result<void> take_name(const RawCommandLine& raw, ActionOptions& options) {
+  const bool may_lack = options.action == Action::list || options.action == Action::evaluate;
   if (may_lack && raw.name.empty()) return {};
   auto typed = parse_object_name(raw.name);
   if (!typed) return typed.error();
-  invocation.name = std::move(typed->name);
-  invocation.name_ns = std::move(typed->ns);
+  options.name = std::move(typed->name);
+  options.name_ns = std::move(typed->ns);
   return {};
 }
 
@@ -159,9 +155,9 @@ bool writes_primitive(Action action) {
 }
 
 // Takes the flags that each choose one value of a field.
-Result<void> take_choices(const RawCommandLine& raw, const std::string& schema, Invocation& invocation) {
+Result<void> take_choices(const RawCommandLine& raw, const std::string& schema, ActionOptions& options) {
   std::map<std::string, std::string> chosen;  // flags by their paths
-  for (const core::FlagDeclaration& flag : invocation.command->flags) {
+  for (const core::FlagDeclaration& flag : options.command->flags) {
     const std::string choice = raw.has_declared(flag.name) ? choice_of(schema, flag) : std::string{};
     if (choice.empty()) continue;
     const auto is_on = parse_declared_flag(flag, raw.declared(flag.name));
@@ -169,86 +165,85 @@ Result<void> take_choices(const RawCommandLine& raw, const std::string& schema, 
     if (*is_on != "true") continue;
     if (const auto [other, is_first] = chosen.emplace(flag.path, flag.name); !is_first)
       return Error{Errc::bad_config, fmt::format("--{} and --{} exclude each other", other->second, flag.name), 0};
-    invocation.fields.push_back({flag.path, kube::quoted(choice)});
+    options.fields.push_back({flag.path, kube::quoted(choice)});
   }
   return {};
 }
 
-Result<void> take_identity(const core::FlagDeclaration& flag, const std::string& text, Invocation& invocation) {
+Result<void> take_identity(const core::FlagDeclaration& flag, const std::string& text, ActionOptions& options) {
   const auto identity = parse_identity(flag.name, text);
   const auto value = identity ? parse_declared_flag(flag, *identity) : identity;
   if (!value) return value.error();
-  invocation.claim.identity = *identity;
-  invocation.fields.push_back({flag.path, *value});
+  options.claim.identity = *identity;
+  options.fields.push_back({flag.path, *value});
   return {};
 }
 
-Result<void> take_retry_after(const RawCommandLine& raw, const core::FlagDeclaration* flag, Invocation& invocation) {
+Result<void> take_retry_after(const RawCommandLine& raw, const core::FlagDeclaration* flag, ActionOptions& options) {
   if (flag == nullptr) return {};
-  const std::string& other = invocation.command->flag_for(flag->path)->name;
+  const std::string& other = options.command->flag_for(flag->path)->name;
   if (raw.has_declared(other) == raw.has_declared(flag->name))
     return Error{Errc::bad_config, fmt::format("give either --{} or --{} (see --help)", other, flag->name), 0};
-  if (raw.has_declared(flag->name)) invocation.claim.retry_after = raw.declared(flag->name);
+  if (raw.has_declared(flag->name)) options.claim.retry_after = raw.declared(flag->name);
   return {};
 }
 
-Result<void> take_declared_flags(const RawCommandLine& raw, Invocation& invocation) {
-  if (invocation.command == nullptr) return {};
-  invocation.fields = invocation.command->fixed;
-  const bool of_claim = !writes_primitive(invocation.action) && invocation.action != Action::evaluate &&
-                        invocation.action != Action::reset;
-  const std::string& schema = of_claim ? invocation.kind->claim_spec_schema : invocation.kind->spec_schema;
-  const core::FlagDeclaration* retry_after = retry_after_flag(*invocation.kind, *invocation.command);
-  if (const auto ok = take_retry_after(raw, retry_after, invocation); !ok) return ok;
-  for (const core::FlagDeclaration& flag : invocation.command->flags) {
+Result<void> take_declared_flags(const RawCommandLine& raw, ActionOptions& options) {
+  if (options.command == nullptr) return {};
+  options.fields = options.command->fixed;
+  const bool of_claim =
+      !writes_primitive(options.action) && options.action != Action::evaluate && options.action != Action::reset;
+  const std::string& schema = of_claim ? options.kind->claim_spec_schema : options.kind->spec_schema;
+  const core::FlagDeclaration* retry_after = retry_after_flag(*options.kind, *options.command);
+  if (const auto ok = take_retry_after(raw, retry_after, options); !ok) return ok;
+  for (const core::FlagDeclaration& flag : options.command->flags) {
     const auto given = raw.declared_flags.find(flag.name);
     if (given == raw.declared_flags.end() || &flag == retry_after || !choice_of(schema, flag).empty()) continue;
-    if (of_claim && flag.path == "spec." + invocation.kind->identity_field) {
-      if (const auto ok = take_identity(flag, given->second.front(), invocation); !ok) return ok;
+    if (of_claim && flag.path == "spec." + options.kind->identity_field) {
+      if (const auto ok = take_identity(flag, given->second.front(), options); !ok) return ok;
       continue;
     }
     for (const std::string& text : given->second) {
-      const auto value = parse_flag_of(*invocation.command, flag, as_listed(schema, flag, text));
+      const auto value = parse_flag_of(*options.command, flag, as_listed(schema, flag, text));
       if (!value) return value.error();
-      const auto ok = of_claim ? check_length(*invocation.kind, flag, "--" + flag.name, text) : Result<void>{};
+      const auto ok = of_claim ? check_length(*options.kind, flag, "--" + flag.name, text) : Result<void>{};
       if (!ok) return ok;
-      invocation.fields.push_back({flag.path, *value});
+      options.fields.push_back({flag.path, *value});
     }
   }
-  return take_choices(raw, schema, invocation);
+  return take_choices(raw, schema, options);
 }
 
 // Adds the fields that the host's own flags set in `create` and `set`.
-Result<void> take_primitive_flags(Invocation& invocation) {
-  if (!writes_primitive(invocation.action)) return {};
-  if (invocation.claim.ttl) {
-    invocation.fields.push_back({"spec.ttl", kube::quoted(kube::to_string(*invocation.claim.ttl))});
+Result<void> take_primitive_flags(ActionOptions& options) {
+  if (!writes_primitive(options.action)) return {};
+  if (options.claim.ttl) {
+    options.fields.push_back({"spec.ttl", kube::quoted(kube::to_string(*options.claim.ttl))});
   }
-  if (invocation.claim.priority)
-    invocation.fields.push_back({"spec.priority", std::to_string(*invocation.claim.priority)});
-  if (const auto lifetime = to_string(invocation.claim.lifetime); !lifetime.empty()) {
-    invocation.fields.push_back({"spec.lifetime", kube::quoted(lifetime)});
+  if (options.claim.priority) options.fields.push_back({"spec.priority", std::to_string(*options.claim.priority)});
+  if (const auto lifetime = to_string(options.claim.lifetime); !lifetime.empty()) {
+    options.fields.push_back({"spec.lifetime", kube::quoted(lifetime)});
   }
-  if (invocation.action == Action::create) {
-    const auto lacked = find_missing_flag(*invocation.kind, *invocation.command, invocation.fields);
+  if (options.action == Action::create) {
+    const auto lacked = find_missing_flag(*options.kind, *options.command, options.fields);
     return lacked ? Error{Errc::bad_config, lacked->sentence, 0} : Result<void>{};
   }
-  if (!invocation.fields.empty()) return {};
+  if (!options.fields.empty()) return {};
   std::vector<std::string> flags;
-  flags.reserve(invocation.command->flags.size() + 2);
-  for (const core::FlagDeclaration& flag : invocation.command->flags) flags.push_back("--" + flag.name);
-  for (const std::string& field : host_fields(*invocation.kind)) {
+  flags.reserve(options.command->flags.size() + 2);
+  for (const core::FlagDeclaration& flag : options.command->flags) flags.push_back("--" + flag.name);
+  for (const std::string& field : host_fields(*options.kind)) {
     if (std::ranges::find(flags, "--" + field) == flags.end()) flags.push_back("--" + field);
   }
   return Error{Errc::bad_config, "nothing to set: give at least one of " + joined(flags), 0};
 }
 
 // The user gives either the name of a primitive, which has a spec, or flags that make a spec.
-Result<void> check_evaluated(const RawCommandLine& raw, const Invocation& invocation) {
-  if (invocation.action != Action::evaluate) return {};
-  const std::string& kind = invocation.kind->names.singular;
+Result<void> check_evaluated(const RawCommandLine& raw, const ActionOptions& options) {
+  if (options.action != Action::evaluate) return {};
+  const std::string& kind = options.kind->names.singular;
   std::vector<std::string> flags;
-  for (const core::FlagDeclaration& flag : invocation.command->flags) {
+  for (const core::FlagDeclaration& flag : options.command->flags) {
     const bool given = raw.has_declared(flag.name);
     if (given && !raw.name.empty()) {
       return Error{Errc::bad_config,
@@ -267,79 +262,98 @@ Result<void> check_evaluated(const RawCommandLine& raw, const Invocation& invoca
                0};
 }
 
-const core::FlagDeclaration* flag_of(const Invocation& invocation, const std::string& member) {
-  if (invocation.command == nullptr || member.empty()) return nullptr;
-  return invocation.command->flag_for("spec." + member);
+const core::FlagDeclaration* flag_of(const ActionOptions& options, const std::string& member) {
+  if (options.command == nullptr || member.empty()) return nullptr;
+  return options.command->flag_for("spec." + member);
 }
 
 // Takes the participant of a join or a release from its flag, or else from the environment.
-Result<void> take_participant(const RawCommandLine& raw, const std::string& from_environment, Invocation& invocation) {
-  const core::FlagDeclaration* flag = flag_of(invocation, invocation.kind->participant_field);
-  const bool of_joined = invocation.action == Action::join || invocation.action == Action::release;
+Result<void> take_participant(const RawCommandLine& raw, const std::string& from_environment, ActionOptions& options) {
+  const core::FlagDeclaration* flag = flag_of(options, options.kind->participant_field);
+  const bool of_joined = options.action == Action::join || options.action == Action::release;
   if (!of_joined || flag == nullptr) return {};
-  invocation.claim.participant_flag = "--" + flag->name;
+  options.claim.participant_flag = "--" + flag->name;
   if (raw.has_declared(flag->name)) {
-    invocation.claim.participant = raw.declared(flag->name);
-    if (!invocation.claim.participant.empty()) return {};
+    options.claim.participant = raw.declared(flag->name);
+    if (!options.claim.participant.empty()) return {};
     return Error{Errc::bad_config, "--" + flag->name + " must not be empty", 0};
   }
   if (from_environment.empty()) return {};
   const auto value = parse_declared_flag(*flag, from_environment);
   if (!value) return value.error();
-  if (const auto ok = check_length(*invocation.kind, *flag, participant_variable, from_environment); !ok) return ok;
-  invocation.claim.participant = from_environment;
-  invocation.fields.push_back({flag->path, *value});
+  if (const auto ok = check_length(*options.kind, *flag, participant_variable, from_environment); !ok) return ok;
+  options.claim.participant = from_environment;
+  options.fields.push_back({flag->path, *value});
   return {};
 }
 
-Result<void> take_round(const RawCommandLine& raw, Invocation& invocation) {
-  const core::FlagDeclaration* flag = flag_of(invocation, invocation.kind->wait.round_field);
+Result<void> take_round(const RawCommandLine& raw, ActionOptions& options) {
+  const core::FlagDeclaration* flag = flag_of(options, options.kind->wait.round_field);
   if (flag == nullptr || !raw.has_declared(flag->name)) return {};
   const auto round =
       parse_integer_flag(flag->name, raw.declared(flag->name), {std::max(flag->minimum, first_round), flag->maximum});
   if (!round) return round.error();
-  invocation.claim.round = *round;
+  options.claim.round = *round;
   return {};
 }
 
-Result<Invocation> checked(const RawCommandLine& raw, const std::string& participant) {
-  Invocation invocation;
-  invocation.purpose = raw.purpose;
-  invocation.kind = raw.kind;
-  invocation.command = raw.command;
-  invocation.action = raw.action;
-  invocation.all_namespaces = raw.all_namespaces;
-  invocation.watch = raw.watch;
-  invocation.global = raw.global;
-  invocation.topic = raw.topic;
-  invocation.folder = raw.folder;
-  invocation.seed = raw.seed;
-  invocation.spec = raw.spec;
-  invocation.ignore_not_found = raw.ignore_not_found;
+Result<void> take_action(const RawCommandLine& raw, const std::string& participant, ActionOptions& options) {
+  options.kind = raw.kind;
+  options.command = raw.command;
+  options.action = raw.action;
+  options.all_namespaces = raw.all_namespaces;
+  options.watch = raw.watch;
+  options.ignore_not_found = raw.ignore_not_found;
+  if (const auto ok = take_stdio_flags(raw, options.claim.holding); !ok) return ok;
+  if (options.action != Action::list && options.all_namespaces) {
+    return Error{Errc::bad_config, "-A cannot be used with a name: use -n to select the object's namespace", 0};
+  }
+  if (const auto ok = take_name(raw, options); !ok) return ok;
+  if (const auto ok = check_evaluated(raw, options); !ok) return ok;
+  if (const auto ok = take_claim_flags(raw, options.claim); !ok) return ok;
+  // A program can tell "busy" from "done", and so may ask without waiting.
+  options.claim.wait = options.claim.wait || (options.kind->always_waits && !raw.stdio);
+  if (const auto ok = take_declared_flags(raw, options); !ok) return ok;
+  if (const auto ok = take_primitive_flags(options); !ok) return ok;
+  if (const auto ok = take_round(raw, options); !ok) return ok;
+  if (const auto ok = take_participant(raw, participant, options); !ok) return ok;
+  return resolve_typed_names(options);
+}
+
+// Validates the arguments, and fills `invocation` with the options of the chosen command.
+Result<void> take_options(const RawCommandLine& raw, std::span<const core::KindDeclaration> kinds,
+                          const std::string& participant, Invocation& invocation) {
   const auto dry_run = parse_dry_run(raw.has("dry-run") ? raw.text("dry-run") : "none");
   if (!dry_run)
     return Error{Errc::bad_config,
                  "--dry-run must be client, server or none, not " + kube::quoted(raw.text("dry-run"))};
-  invocation.dry_run = *dry_run;
-  if (const auto ok = check_format(raw.format, invocation.global.output); !ok) return ok.error();
-  if (const auto ok = check_namespace(raw.global.ns); !ok) return ok.error();
-  if (const auto ok = take_view_flags(raw, invocation); !ok) return ok.error();
-  if (const auto ok = take_stdio_flags(raw, invocation.claim.holding); !ok) return ok.error();
-  if (invocation.purpose != Invocation::Purpose::action) return invocation;
-  if (invocation.action != Action::list && invocation.all_namespaces) {
-    return Error{Errc::bad_config, "-A cannot be used with a name: use -n to select the object's namespace", 0};
+  invocation.global = raw.global;
+  if (const auto ok = check_format(raw.format, invocation.global.output); !ok) return ok;
+  if (const auto ok = check_namespace(raw.global.ns); !ok) return ok;
+  auto& options = invocation.options;
+  switch (raw.purpose) {
+    case Purpose::action:
+      if (raw.waiting) {
+        if (const auto ok = take_view_flags(raw, invocation); !ok) return ok;
+        return take_action(raw, participant, std::get<WaitingListOptions>(options).target);
+      }
+      options.emplace<ActionOptions>().dry_run = *dry_run;
+      return take_action(raw, participant, *invocation.if_action());
+    case Purpose::overview:
+    case Purpose::why:
+    case Purpose::top:
+    case Purpose::dashboard:
+    case Purpose::history: return take_view_flags(raw, invocation);
+    case Purpose::check: return take_check_flags(raw, kinds, invocation.global, options.emplace<CheckOptions>());
+    case Purpose::serve: return take_parent_pid(raw, options.emplace<ServeOptions>().parent);
+    case Purpose::plugin_list: options = PluginListOptions{}; break;
+    case Purpose::plugin_verify: options = PluginVerifyOptions{raw.topic, raw.seed, raw.spec}; break;
+    case Purpose::completion: options = CompletionOptions{raw.topic}; break;
+    case Purpose::manual: options = ManualOptions{raw.topic, raw.directory}; break;
+    case Purpose::explain: options = ExplainOptions{raw.topic}; break;
+    case Purpose::version: options = VersionOptions{}; break;
   }
-  if (const auto ok = take_name(raw, invocation); !ok) return ok.error();
-  if (const auto ok = check_evaluated(raw, invocation); !ok) return ok.error();
-  if (const auto ok = take_claim_flags(raw, invocation.claim); !ok) return ok.error();
-  // A program can tell "busy" from "done", and so may ask without waiting.
-  invocation.claim.wait = invocation.claim.wait || (invocation.kind->always_waits && !raw.stdio);
-  if (const auto ok = take_declared_flags(raw, invocation); !ok) return ok.error();
-  if (const auto ok = take_primitive_flags(invocation); !ok) return ok.error();
-  if (const auto ok = take_round(raw, invocation); !ok) return ok.error();
-  if (const auto ok = take_participant(raw, participant, invocation); !ok) return ok.error();
-  if (const auto ok = resolve_typed_names(invocation); !ok) return ok.error();
-  return invocation;
+  return {};
 }
 
 bool is_switch(const core::CommandDeclaration* command, const std::string& word) {
@@ -407,28 +421,29 @@ PluginOptions parse_plugin_options(std::span<const std::string> args) {
 CommandLine parse_command_line(std::span<const std::string> args, std::span<const core::KindDeclaration> kinds,
                                const std::string& participant, const std::string& program) {
   const std::vector<std::string> asked = as_commands(args, kinds);
-  if (const std::string unknown = unknown_word(asked, kinds); !unknown.empty()) return usage(unknown);
+  if (const std::string unknown = unknown_word(asked, kinds); !unknown.empty()) return usage_error(unknown);
   CommandTree tree(kinds, program);
   const core::CommandDeclaration* command = command_of(asked, kinds);
   const std::size_t end = end_of_own_words(asked, command, kinds);
   auto raw = tree.parse(as_kubectl_takes_it(std::span(asked).first(end), command));
   if (const auto* early_exit = std::get_if<EarlyExit>(&raw)) return *early_exit;
-  auto invocation = checked(std::get<RawCommandLine>(raw), participant);
-  if (!invocation) return usage(invocation.error().detail);
-  if (const auto ok = take_check_flags(std::get<RawCommandLine>(raw), kinds, *invocation); !ok)
-    return usage(ok.error().detail);
-  if (invocation->purpose != Invocation::Purpose::action) return *invocation;
-  if (end < asked.size()) invocation->words.assign(asked.begin() + static_cast<std::ptrdiff_t>(end) + 1, asked.end());
-  if (invocation->action == Action::run && (invocation->words.empty() || invocation->words.front().empty())) {
-    return usage("the command to run is missing after --: kondctl " + invocation->kind->display_name() + " " +
-                 invocation->command->verb + " " +
-                 kube::to_string(kube::NamespacedName{invocation->name_ns, invocation->name}) +
-                 " -- COMMAND ARGUMENT...");
+  Invocation invocation;
+  if (const auto ok = take_options(std::get<RawCommandLine>(raw), kinds, participant, invocation); !ok)
+    return usage_error(ok.error().detail);
+  ActionOptions* options = invocation.if_action();
+  if (options == nullptr) return invocation;
+  std::vector<std::string>& user_command = options->user_command;
+  if (end < asked.size()) user_command.assign(asked.begin() + static_cast<std::ptrdiff_t>(end) + 1, asked.end());
+  if (options->action == Action::run && (user_command.empty() || user_command.front().empty())) {
+    return usage_error("the command to run is missing after --: kondctl " + options->kind->display_name() + " " +
+                       options->command->verb + " " +
+                       kube::to_string(kube::NamespacedName{options->name_ns, options->name}) +
+                       " -- COMMAND ARGUMENT...");
   }
-  auto with = parse_with_flags(std::get<RawCommandLine>(raw).with, *invocation, kinds);
-  if (!with) return usage(with.error().detail);
-  invocation->with = std::move(*with);
-  return *invocation;
+  auto with = parse_with_flags(std::get<RawCommandLine>(raw).with, *options, kinds);
+  if (!with) return usage_error(with.error().detail);
+  options->with = std::move(*with);
+  return invocation;
 }
 
 bool has_action(Action action) noexcept {

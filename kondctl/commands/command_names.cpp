@@ -40,11 +40,11 @@ std::vector<std::string> host_fields(const KindDeclaration& kind) {
   return fields;
 }
 
-bool reports_no_units(const Invocation& invocation) {
-  const auto* flag = invocation.command == nullptr ? nullptr : spent_units_flag(*invocation.kind, *invocation.command);
+bool reports_no_units(const ActionOptions& options) {
+  const auto* flag = options.command == nullptr ? nullptr : spent_units_flag(*options.kind, *options.command);
   if (flag == nullptr) return false;
-  const auto field = std::ranges::find(invocation.fields, flag->path, &core::FixedValue::path);
-  return field != invocation.fields.end() && field->json == "0";
+  const auto field = std::ranges::find(options.fields, flag->path, &core::FixedValue::path);
+  return field != options.fields.end() && field->json == "0";
 }
 
 bool is_usable(const KindDeclaration& kind, core::Action action) {

@@ -19,6 +19,7 @@ using core::Action;
 using core::CommandDeclaration;
 using core::KindDeclaration;
 
+constexpr const char* missing_command = "a command is missing (see --help)";
 constexpr const char* watch_help = "Keep showing changes until interrupted";
 constexpr const char* exit_code_help =
     "Exit codes: 0 done, 1 failed, 2 wrong usage, 3 not available now, 4 no such object, 5 refused, 6 the API server "
@@ -114,7 +115,7 @@ void CommandTree::Impl::add_host_commands(std::span<const KindDeclaration> kinds
   status->require_subcommand(0, 1);
   status->add_flag("-A,--all-namespaces", raw_.all_namespaces, "List the objects of all namespaces");
   status->add_flag("-w,--watch", raw_.watch, watch_help);
-  status->add_flag("--waiting", raw_.view.waiting,
+  status->add_flag("--waiting", raw_.waiting,
                    "List all Jobs, Pods and processes that wait, also those without a claim");
   add_view_flags(*status, false);
   for (const KindDeclaration& kind : kinds) {
@@ -123,14 +124,14 @@ void CommandTree::Impl::add_host_commands(std::span<const KindDeclaration> kinds
     for (const std::string& alias : {kind.names.plural, kind.names.short_name}) {
       if (kind_named(kinds, alias) == &kind && !is_taken(*status, alias)) leaf->alias(alias);
     }
-    add_leaf(leaf, {leaf, Invocation::Purpose::action, &kind, command_for(kind, Action::show), Action::show, true});
+    add_leaf(leaf, {leaf, Purpose::action, &kind, command_for(kind, Action::show), Action::show, true});
   }
-  leaves_.push_back({status, Invocation::Purpose::overview});  // after its own commands: the first parsed leaf counts
+  leaves_.push_back({status, Purpose::overview});  // after its own commands: the first parsed leaf counts
   add_view_commands(kinds);
   if (is_view_word("history", kinds)) {
     CLI::App* history = add_command(app_, "history", "Show who held a primitive when, from the operator's log");
     add_history_flags(*history);
-    leaves_.push_back({history, Invocation::Purpose::history});
+    leaves_.push_back({history, Purpose::history});
   }
   if (is_view_word("check", kinds)) {
     CLI::App* check = add_command(app_, "check", "Check the cluster, the installation and your RBAC permissions");
@@ -140,21 +141,20 @@ void CommandTree::Impl::add_host_commands(std::span<const KindDeclaration> kinds
     add_host_flag(*check, "try", "KIND/NAME",
                   "Also take and release one claim as yourself, without waiting, and check only the permissions for "
                   "this kind. Flags of the kind follow a comma: KIND/NAME,FLAG=VALUE");
-    leaves_.push_back({check, Invocation::Purpose::check});
+    leaves_.push_back({check, Purpose::check});
   }
   if (is_view_word("serve", kinds)) {
     CLI::App* serve =
         add_command(app_, "serve", "For SDKs: serve many claims and waits over standard input and output");
     add_host_flag(*serve, "parent-pid", "PID", "Exit with 2 unless this process is the parent of kondctl");
-    leaves_.push_back({serve, Invocation::Purpose::serve});
+    leaves_.push_back({serve, Purpose::serve});
   }
   add_plugin_commands();
-  leaves_.push_back({add_command(app_, "version", "Print the versions of kondctl and of the operator"),
-                     Invocation::Purpose::version});
+  leaves_.push_back(
+      {add_command(app_, "version", "Print the versions of kondctl and of the operator"), Purpose::version});
 }
 
 void CommandTree::Impl::add_view_commands(std::span<const KindDeclaration> kinds) {
-  using Purpose = Invocation::Purpose;
   const auto add_view = [&](const std::string& word, Purpose purpose, const std::string& help) {
     CLI::App* command = is_view_word(word, kinds) ? add_command(app_, word, help) : nullptr;
     if (command == nullptr) return command;
@@ -172,8 +172,8 @@ void CommandTree::Impl::add_view_commands(std::span<const KindDeclaration> kinds
     why->add_option("NAME", raw_.name, "The name, if OBJECT is only a type")->type_name("");
   }
   if (CLI::App* top = add_view("top", Purpose::top, "Show primitives, holders and queues live in the terminal")) {
-    top->add_flag("--once", raw_.view.once, "Print one frame with all primitives, and exit");
-    top->add_option("--filter", raw_.view.filter,
+    top->add_flag("--once", raw_.once, "Print one frame with all primitives, and exit");
+    top->add_option("--filter", raw_.filter,
                     "Show only primitives with this text in their name, or in that of a holder or waiter")
         ->type_name("TEXT");
   }
@@ -186,28 +186,28 @@ void CommandTree::Impl::add_plugin_commands() {
   CLI::App* plugin = add_command(app_, "plugin", "Inspect the plugins, which provide the kinds and their commands");
   plugin->require_subcommand(1);
   CLI::App* list = add_command(*plugin, "list", "List the loaded plugins, and the refused ones with the reason");
-  leaves_.push_back({list, Invocation::Purpose::plugin_list});
+  leaves_.push_back({list, Purpose::plugin_list});
   CLI::App* verify = add_command(*plugin, "verify", "Check a plugin's file, tables and decisions; needs no cluster");
   verify->add_option("FILE", raw_.topic, "The plugin, NAME.so. kondctl runs its code")->required()->type_name("");
   verify->add_option("--seed", raw_.seed, "Seed of the generated specs and claims (default 1)")->type_name("N");
   verify->add_option("--spec", raw_.spec, "Use this spec instead of generated ones")->type_name("JSON");
-  leaves_.push_back({verify, Invocation::Purpose::plugin_verify});
+  leaves_.push_back({verify, Purpose::plugin_verify});
 }
 
 void CommandTree::Impl::add_helping_commands() {
   CLI::App* completion = add_command(app_, "completion", "Print the shell script that completes commands and names");
   completion->add_option("SHELL", raw_.topic, "bash, zsh or fish")->required()->type_name("");
-  leaves_.push_back({completion, Invocation::Purpose::completion});
+  leaves_.push_back({completion, Purpose::completion});
   CLI::App* explain = add_command(
       app_, "explain", "Describe a kind, a field, or the labels and annotations of a `job` or `pod`; needs no cluster");
   explain->add_option("KIND", raw_.topic, "A kind, the path of a field (KIND.spec.FIELD), job or pod")
       ->required()
       ->type_name("");
-  leaves_.push_back({explain, Invocation::Purpose::explain});
+  leaves_.push_back({explain, Purpose::explain});
   CLI::App* man = add_command(app_, "man", "Print a manual page, for man -l -");
   man->add_option("KIND", raw_.topic, "The kind (default: the page of kondctl itself)")->type_name("");
-  man->add_option("--dir", raw_.folder, "Write all pages into this directory")->type_name("DIR");
-  leaves_.push_back({man, Invocation::Purpose::manual});
+  man->add_option("--dir", raw_.directory, "Write all pages into this directory")->type_name("DIR");
+  leaves_.push_back({man, Purpose::manual});
 }
 
 void CommandTree::Impl::add_kind(const KindDeclaration& kind, std::span<const KindDeclaration> kinds) {
@@ -222,7 +222,7 @@ void CommandTree::Impl::add_kind(const KindDeclaration& kind, std::span<const Ki
     if (!is_usable(kind, command.action) || is_taken(*group, command.verb)) continue;
     CLI::App* leaf = add_command(*group, command.verb, command.summary);
     const bool name_optional = command.action == Action::evaluate;
-    add_leaf(leaf, {leaf, Invocation::Purpose::action, &kind, &command, command.action, name_optional});
+    add_leaf(leaf, {leaf, Purpose::action, &kind, &command, command.action, name_optional});
   }
 }
 
@@ -245,8 +245,7 @@ void CommandTree::Impl::add_leaf(CLI::App* app, const Leaf& leaf) {
 
 std::variant<RawCommandLine, EarlyExit> CommandTree::Impl::parse(std::span<const std::string> args) {
   if (const std::string option = without_value(args); !option.empty()) {
-    return EarlyExit{
-        ExitCode::usage, {}, "kondctl: " + kube::one_line(option, 200) + " has no value after the = (see --help)\n"};
+    return usage_error(kube::one_line(option, 200) + " has no value after the = (see --help)");
   }
   try {
     std::vector<std::string> reversed(args.rbegin(), args.rend());
@@ -261,12 +260,12 @@ std::variant<RawCommandLine, EarlyExit> CommandTree::Impl::parse(std::span<const
     const CLI::App& typed = typed_command();
     const bool incomplete = typed.get_require_subcommand_min() > 0;
     const std::string unknown = incomplete ? unknown_flag() : kube::one_line(error.what());
-    if (unknown.empty()) return EarlyExit{ExitCode::usage, {}, app_.help()};
-    return EarlyExit{ExitCode::usage, {}, "kondctl: " + unknown + " (see --help)\n"};
+    if (unknown.empty()) return EarlyExit{ExitCode::usage, {}, app_.help(), missing_command};
+    return usage_error(unknown + " (see --help)");
   } catch (const CLI::ExtrasError&) {
-    return EarlyExit{ExitCode::usage, {}, "kondctl: " + unexpected(args) + " (see --help)\n"};
+    return usage_error(unexpected(args) + " (see --help)");
   } catch (const CLI::Error& error) {
-    return EarlyExit{ExitCode::usage, {}, "kondctl: " + kube::one_line(error.what()) + " (see --help)\n"};
+    return usage_error(kube::one_line(error.what()) + " (see --help)");
   }
   for (const Leaf& leaf : leaves_) {
     if (!leaf.app->parsed()) continue;
@@ -278,7 +277,7 @@ std::variant<RawCommandLine, EarlyExit> CommandTree::Impl::parse(std::span<const
     if (shows && leaf.app->get_option("NAME")->count() == 0) raw_.action = Action::list;
     return raw_;
   }
-  return EarlyExit{ExitCode::usage, {}, "kondctl: a command is missing (see --help)\n"};
+  return usage_error(missing_command);
 }
 
 // Returns an error for an argument that looks like a flag and is none here, or an empty text.
@@ -344,10 +343,10 @@ CommandDescription CommandTree::Impl::describe() const {
 
 void CommandTree::Impl::add_values(CommandDescription& description, const Leaf& leaf) const {
   description.kind = leaf.kind;
-  description.takes_any_object = leaf.purpose == Invocation::Purpose::why;
-  if (leaf.purpose == Invocation::Purpose::completion) description.values = {"bash", "zsh", "fish"};
-  if (leaf.purpose == Invocation::Purpose::explain || leaf.purpose == Invocation::Purpose::manual) {
-    if (leaf.purpose == Invocation::Purpose::explain) description.values = {"job", "pod"};
+  description.takes_any_object = leaf.purpose == Purpose::why;
+  if (leaf.purpose == Purpose::completion) description.values = {"bash", "zsh", "fish"};
+  if (leaf.purpose == Purpose::explain || leaf.purpose == Purpose::manual) {
+    if (leaf.purpose == Purpose::explain) description.values = {"job", "pod"};
     description.values.reserve(description.values.size() + groups_.size());
     for (const auto& [app, kind] : groups_) description.values.push_back(kind->display_name());
     std::ranges::sort(description.values);

@@ -17,9 +17,27 @@ namespace konductor::kondctl {
 
 using core::kind_named;
 
-/// The words that the user typed, before their values are checked.
+/// The command that was chosen. Each value has its struct in options.hpp.
+enum class Purpose {
+  action,
+  overview,
+  why,
+  top,
+  dashboard,
+  history,
+  check,
+  serve,
+  plugin_list,
+  plugin_verify,
+  completion,
+  manual,
+  explain,
+  version
+};
+
+/// The arguments as CLI11 has matched them, before their values are validated. All commands share these fields.
 struct RawCommandLine {
-  Invocation::Purpose purpose = Invocation::Purpose::version;
+  Purpose purpose = Purpose::version;
   const core::KindDeclaration* kind = nullptr;
   const core::CommandDeclaration* command = nullptr;
   core::Action action = core::Action::show;
@@ -30,15 +48,18 @@ struct RawCommandLine {
   bool keep = false;
   bool single_child = false;
   bool stdio = false;
+  bool waiting = false;
+  bool once = false;
   bool ignore_not_found = false;
   std::string format = "table";
-  std::string topic;
-  std::string folder;
+  std::string topic;  // the first positional argument of a command that is no action
+  std::string directory;
+  std::string filter;
   std::string seed;
   std::string spec;
   GlobalOptions global;
-  ViewOptions view;
-  HistoryOptions history;
+  std::vector<std::string> type_files;
+  std::vector<std::string> log_files;
   std::vector<std::string> with;
   std::map<std::string, std::string> host_flags;                   // those that were given
   std::map<std::string, std::vector<std::string>> declared_flags;  // those that were given, with all their values
@@ -73,7 +94,7 @@ class CommandTree {
 /// Returns all words that a command line can begin with.
 [[nodiscard]] std::vector<std::string> first_words(std::span<const core::KindDeclaration> kinds);
 /// Returns whether the command has nothing to do, because its spent_units_flag() is 0.
-[[nodiscard]] bool reports_no_units(const Invocation& invocation);
+[[nodiscard]] bool reports_no_units(const ActionOptions& options);
 /// Returns the fields that the host adds to the spec of such primitives, for their claims: `ttl`, `priority` and
 /// `lifetime`. A field that the kind has itself is left out.
 [[nodiscard]] std::vector<std::string> host_fields(const core::KindDeclaration& kind);

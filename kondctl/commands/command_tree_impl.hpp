@@ -25,7 +25,7 @@ class CommandTree::Impl {
   // A command that users can type, and its meaning.
   struct Leaf {
     CLI::App* app = nullptr;
-    Invocation::Purpose purpose = Invocation::Purpose::action;
+    Purpose purpose = Purpose::action;
     const core::KindDeclaration* kind = nullptr;
     const core::CommandDeclaration* command = nullptr;
     core::Action action = core::Action::show;

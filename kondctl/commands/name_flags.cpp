@@ -24,27 +24,27 @@ Result<void> resolve_name(const std::string& word, core::Action action, std::str
   return {};
 }
 
-/// For a name that is also in Invocation::fields, as this member of the claim's spec.
-Result<void> resolve_field(const std::string& member, std::string& name, Invocation& invocation) {
-  const auto* flag = name.empty() ? nullptr : invocation.command->flag_for("spec." + member);
+/// For a name that is also in ActionOptions::fields, as this member of the claim's spec.
+Result<void> resolve_field(const std::string& member, std::string& name, ActionOptions& options) {
+  const auto* flag = name.empty() ? nullptr : options.command->flag_for("spec." + member);
   if (flag == nullptr) return {};
-  if (const auto ok = resolve_name("--" + flag->name, invocation.action, name); !ok) return ok;
+  if (const auto ok = resolve_name("--" + flag->name, options.action, name); !ok) return ok;
   const auto value = parse_declared_flag(*flag, name);
   if (!value) return value.error();
-  for (core::FixedValue& field : invocation.fields)
+  for (core::FixedValue& field : options.fields)
     if (field.path == flag->path) field.json = *value;
   return {};
 }
 
 }  // namespace
 
-Result<void> resolve_typed_names(Invocation& invocation) {
-  ClaimOptions& claim = invocation.claim;
-  if (const auto ok = resolve_field(invocation.kind->identity_field, claim.identity, invocation); !ok) return ok;
-  if (const auto ok = resolve_field(invocation.kind->participant_field, claim.participant, invocation); !ok) return ok;
-  if (const auto ok = resolve_name("--slot", invocation.action, claim.slot); !ok) return ok;
-  if (const auto ok = resolve_name("--to", invocation.action, claim.to); !ok) return ok;
-  return claim.holder ? resolve_name("--holder", invocation.action, *claim.holder) : Result<void>{};
+Result<void> resolve_typed_names(ActionOptions& options) {
+  ClaimOptions& claim = options.claim;
+  if (const auto ok = resolve_field(options.kind->identity_field, claim.identity, options); !ok) return ok;
+  if (const auto ok = resolve_field(options.kind->participant_field, claim.participant, options); !ok) return ok;
+  if (const auto ok = resolve_name("--slot", options.action, claim.slot); !ok) return ok;
+  if (const auto ok = resolve_name("--to", options.action, claim.to); !ok) return ok;
+  return claim.holder ? resolve_name("--holder", options.action, *claim.holder) : Result<void>{};
 }
 
 std::string warning_on_as(std::span<const std::string> args) {
@@ -59,10 +59,10 @@ std::string warning_on_as(std::span<const std::string> args) {
   return {};
 }
 
-std::string kind_as_namespace(const Invocation& invocation) {
-  if (invocation.kind == nullptr || core::kind_named({invocation.kind, 1}, invocation.name_ns) == nullptr) return {};
+std::string kind_as_namespace(const ActionOptions& options) {
+  if (options.kind == nullptr || core::kind_named({options.kind, 1}, options.name_ns) == nullptr) return {};
   return fmt::format(R"(in {0}/{1}, kondctl took "{0}" for a namespace. If you mean the kind, write only {1})",
-                     invocation.name_ns, invocation.name);
+                     options.name_ns, options.name);
 }
 
 }  // namespace konductor::kondctl

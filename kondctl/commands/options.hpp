@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 namespace konductor::kondctl {
@@ -57,75 +58,113 @@ struct ClaimOptions {
   int conflict_exit_code = static_cast<int>(ExitCode::not_available);
   std::optional<std::string> retry_after;  // as it was typed; see resolve_retry_after()
   HoldingOptions holding;
-  // Only for kinds that count claims. Both values are also in Invocation::fields.
+  // Only for kinds that count claims. Both values are also in ActionOptions::fields.
   std::optional<std::int64_t> round;
   std::string participant;       // empty: it was not given
   std::string participant_flag;  // the flag that names the participant; empty: there is none
 };
 
-/// The flags of the commands that show who waits for whom.
-struct ViewOptions {
-  bool waiting = false;                 // `status` lists what waits
-  bool once = false;                    // `top` prints one frame
-  std::string filter;                   // of `top`
-  std::uint16_t port = 0;               // of `dashboard`; 0: a free one
-  std::vector<std::string> type_files;  // with more types of workloads
+/// `kondctl KIND VERB` and `kondctl status KIND`: an action on the objects of one kind.
+struct ActionOptions {
+  const core::KindDeclaration* kind = nullptr;        // must outlive this struct
+  const core::CommandDeclaration* command = nullptr;  // null for `status KIND`, which no plugin declares
+  core::Action action = core::Action::show;
+  std::string name;     // the primitive's name; empty: none was given
+  std::string name_ns;  // from NAMESPACE/NAME; empty: the name had no namespace
+  bool all_namespaces = false;
+  bool watch = false;
+  bool ignore_not_found = false;
+  DryRun dry_run = DryRun::none;
+  ClaimOptions claim;
+  std::vector<ActionOptions> with;        // the additional claims of `run --with` or `hold --with`
+  std::vector<core::FixedValue> fields;   // spec fields, from the plugin's flags and its fixed values
+  std::vector<std::string> user_command;  // the arguments after `--`
 };
 
-/// The flags of `history`, as they were typed.
+/// `kondctl status` without a kind.
+struct OverviewOptions {
+  bool all_namespaces = false;
+  bool watch = false;
+};
+
+/// Which objects the wait graph covers, for `status --waiting`, `why`, `top` and `dashboard`.
+struct GraphScope {
+  bool all_namespaces = false;
+  std::vector<std::string> type_files;  // --workload-types
+};
+struct WaitingListOptions {
+  GraphScope scope;
+  ActionOptions target;  // KIND and NAME of `status KIND NAME --waiting`; a null kind means all kinds
+};
+struct WhyOptions {
+  GraphScope scope;
+  std::string object;  // TYPE/NAME; empty: all problems in the scope
+};
+struct TopOptions {
+  GraphScope scope;
+  bool once = false;  // print one frame and exit
+  std::string filter;
+};
+struct DashboardOptions {
+  GraphScope scope;
+  std::uint16_t port = 0;  // 0: any free port
+};
+
+/// The values are not parsed yet: parse_history_query() does that, because it needs the current time.
 struct HistoryOptions {
   std::optional<std::string> since;
   std::optional<std::string> at;
   std::optional<std::string> holder;
   std::vector<std::string> files;  // "-" is standard input; none: read the logs of the operator's Pods
+  std::string object = {};         // KIND/NAME or KIND/NAMESPACE/NAME
 };
+struct CheckOptions {
+  kube::NamespacedName account;        // --service-account; both parts may be empty
+  std::optional<ActionOptions> trial;  // the claim that --try takes and releases
+};
+struct ServeOptions {
+  std::optional<int> parent;  // --parent-pid
+};
+struct PluginListOptions {};
+struct PluginVerifyOptions {
+  std::string file;
+  std::string seed;  // not parsed yet
+  std::string spec;  // JSON; empty: generate specs
+};
+struct CompletionOptions {
+  std::string shell;
+};
+struct ManualOptions {
+  std::string kind;       // empty: the page of kondctl itself
+  std::string directory;  // --dir: write all pages there
+};
+struct ExplainOptions {
+  std::string topic;  // a kind, the path of a field, or a workload type
+};
+struct VersionOptions {};
 
-/// A command line, understood and checked.
+/// A valid command line. The alternative in `options` says which command runs.
 struct Invocation {
-  enum class Purpose {
-    action,
-    overview,
-    why,
-    top,
-    dashboard,
-    history,
-    check,
-    serve,
-    plugin_list,
-    plugin_verify,
-    completion,
-    manual,
-    explain,
-    version
-  } purpose = Purpose::version;
-  const core::KindDeclaration* kind = nullptr;        // only for an action; must outlive this
-  const core::CommandDeclaration* command = nullptr;  // null for commands of the host itself (`status KIND NAME`)
-  core::Action action = core::Action::show;
-  std::string name;     // of the primitive; empty: none was typed
-  std::string name_ns;  // the namespace that was typed with the name, as NAMESPACE/NAME; empty: none was
-  bool all_namespaces = false;
-  bool watch = false;
-  bool ignore_not_found = false;
-  DryRun dry_run = DryRun::none;
-  std::string topic;   // for completion, explain, manual and why: the shell, the field, the kind or the object
-  std::string folder;  // for manual: the directory for all pages
-  std::string seed;    // for plugin_verify, as it was typed; `topic` is the file
-  std::string spec;    // for plugin_verify: a spec as JSON; empty: none was given
   GlobalOptions global;
-  ClaimOptions claim;
-  ViewOptions view;
-  HistoryOptions history;
-  kube::NamespacedName account;          // for check: the service account; both parts may be empty
-  std::vector<Invocation> with;          // the other claims of `run` or `hold`; for check: the claim of --try
-  std::vector<core::FixedValue> fields;  // from declared flags and fixed values
-  std::vector<std::string> words;        // the user's command, of `run` or after a wait
+  std::variant<VersionOptions, ActionOptions, OverviewOptions, WaitingListOptions, WhyOptions, TopOptions,
+               DashboardOptions, HistoryOptions, CheckOptions, ServeOptions, PluginListOptions, PluginVerifyOptions,
+               CompletionOptions, ManualOptions, ExplainOptions>
+      options;
+
+  [[nodiscard]] const ActionOptions* if_action() const { return std::get_if<ActionOptions>(&options); }
+  [[nodiscard]] ActionOptions* if_action() { return std::get_if<ActionOptions>(&options); }
 };
 
-/// The answer to a command line that does nothing else: help, or an error.
+/// The result of a command line that runs no command: help, or a usage error.
 struct EarlyExit {
   ExitCode code = ExitCode::usage;
-  std::string out;
-  std::string err;
+  std::string out;           // for stdout
+  std::string err;           // for stderr
+  std::string message = {};  // the usage error alone, for a caller that embeds it in another message
 };
+
+[[nodiscard]] inline EarlyExit usage_error(const std::string& message) {
+  return {ExitCode::usage, {}, "kondctl: " + message + "\n", message};
+}
 
 }  // namespace konductor::kondctl

@@ -81,23 +81,23 @@ const core::FlagDeclaration* retry_after_flag(const core::KindDeclaration& kind,
   return nullptr;
 }
 
-Result<bool> resolve_retry_after(Invocation& invocation, kube::WallTime now) {
-  const std::optional<std::string>& text = invocation.claim.retry_after;
-  const auto* flag = text ? retry_after_flag(*invocation.kind, *invocation.command) : nullptr;
+Result<bool> resolve_retry_after(ActionOptions& options, kube::WallTime now) {
+  const std::optional<std::string>& text = options.claim.retry_after;
+  const auto* flag = text ? retry_after_flag(*options.kind, *options.command) : nullptr;
   if (flag == nullptr) return true;
   const auto delay = parse_retry_after(*text, now);
   if (!delay) {
     return Error{Errc::bad_config,
                  fmt::format("--retry-after must be seconds or an HTTP date, not {}; if the response has no such "
                              "header, use --{}",
-                             kube::quoted(*text), invocation.command->flag_for(flag->path)->name)};
+                             kube::quoted(*text), options.command->flag_for(flag->path)->name)};
   }
   if (*delay == kube::Duration{0}) return false;
   const kube::Duration rounded = std::chrono::ceil<std::chrono::milliseconds>(*delay);
   const kube::Duration allowed = std::clamp(rounded, kube::Duration{flag->minimum}, kube::Duration{flag->maximum});
   const auto value = parse_declared_flag(*flag, kube::to_string(allowed));
   if (!value) return value.error();
-  invocation.fields.push_back({flag->path, *value});
+  options.fields.push_back({flag->path, *value});
   return true;
 }
 

@@ -21,6 +21,6 @@ namespace konductor::kondctl {
 
 /// Sets the field of --retry-after, if that was given. Returns false if its time is over, so that there is nothing to
 /// do.
-[[nodiscard]] Result<bool> resolve_retry_after(Invocation& invocation, kube::WallTime now);
+[[nodiscard]] Result<bool> resolve_retry_after(ActionOptions& options, kube::WallTime now);
 
 }  // namespace konductor::kondctl

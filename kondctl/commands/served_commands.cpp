@@ -20,13 +20,13 @@ Error not_served(std::string why) {
 
 Result<void> check_served(const Invocation& invocation) {
   using core::Action;
-  const Action action = invocation.action;
-  const bool is_served = invocation.purpose == Invocation::Purpose::action &&
-                         (action == Action::hold || action == Action::join || action == Action::wait_for_phase ||
-                          action == Action::evaluate || (action == Action::acquire && invocation.kind->consumes()));
+  const ActionOptions* options = invocation.if_action();
+  const Action action = options == nullptr ? Action::show : options->action;
+  const bool is_served = action == Action::hold || action == Action::join || action == Action::wait_for_phase ||
+                         action == Action::evaluate || (action == Action::acquire && options->kind->consumes());
   if (!is_served) return not_served("serve has only `hold`, and the commands that take units, join or wait");
-  if (!invocation.words.empty()) return not_served("a call runs no command: leave out the words after --");
-  if (!invocation.with.empty()) return not_served("a call has no --with: use the field `with` of its line");
+  if (!options->user_command.empty()) return not_served("a call runs no command: leave out the words after --");
+  if (!options->with.empty()) return not_served("a call has no --with: use the field `with` of its line");
   if (!invocation.global.kubeconfig.empty() || !invocation.global.context.empty())
     return not_served("a call cannot choose its cluster: give --kubeconfig and --context to `kondctl serve`");
   return {};
@@ -46,13 +46,15 @@ Result<Invocation> ServedCommands::parse(const BeginCall& call) {
   for (const std::vector<std::string>& args : call.with) {
     auto other = parse_one(args);
     if (!other) return other;
-    if (main->action != core::Action::hold || other->action != core::Action::hold)
+    ActionOptions& first = *main->if_action();
+    ActionOptions& added = *other->if_action();
+    if (first.action != core::Action::hold || added.action != core::Action::hold)
       return not_served("only the claims of `hold` can be held together");
-    if (other->global.ns != main->global.ns || other->claim.holder != main->claim.holder ||
-        other->claim.slot != main->claim.slot)
+    if (other->global.ns != main->global.ns || added.claim.holder != first.claim.holder ||
+        added.claim.slot != first.claim.slot)
       return not_served("claims that are held together need the same --namespace, --holder and --slot");
-    other->claim.wait = main->claim.wait;
-    main->with.push_back(std::move(*other));
+    added.claim.wait = first.claim.wait;
+    first.with.push_back(std::move(added));
   }
   return main;
 }
@@ -66,10 +68,11 @@ Result<Invocation> ServedCommands::parse_one(const std::vector<std::string>& arg
   const core::KindDeclaration* kind = kind_named(kinds_, args[0]);
   CommandLine line = parse_command_line(words, kind == nullptr ? kinds() : std::span(kind, 1), participant_);
   if (const auto* early_exit = std::get_if<EarlyExit>(&line))
-    return not_served(early_exit->code == ExitCode::usage ? why_refused(*early_exit) : "serve prints no help");
+    return not_served(early_exit->code == ExitCode::usage ? early_exit->message : "serve prints no help");
   auto& invocation = std::get<Invocation>(line);
   if (const auto ok = check_served(invocation); !ok) return ok.error();
-  invocation.claim.holding.stdio = invocation.claim.holding.is_served = true;
+  HoldingOptions& holding = invocation.if_action()->claim.holding;
+  holding.stdio = holding.is_served = true;
   if (known_.size() == most_known) known_.clear();
   return known_.emplace(args, std::move(invocation)).first->second;
 }

@@ -16,7 +16,8 @@ class ServedCommands {
   /// `parent` is 0 if it is unknown. `participant` is that of parse_command_line().
   ServedCommands(std::span<const core::KindDeclaration> kinds, int parent, std::string participant);
 
-  /// The result refers to this object's kinds. Fails for all but the verbs that hold, take units, or wait.
+  /// The result is always an action, and refers to this object's kinds. Fails for all but the verbs that hold, take
+  /// units, or wait.
   [[nodiscard]] Result<Invocation> parse(const BeginCall& call);
   /// All kinds that grant have the verb `hold` here.
   [[nodiscard]] std::span<const core::KindDeclaration> kinds() const { return kinds_; }

@@ -58,20 +58,24 @@ std::vector<core::KindDeclaration> with_hold(std::vector<core::KindDeclaration> 
   return kinds;
 }
 
+Result<void> take_parent_pid(const RawCommandLine& raw, std::optional<int>& parent) {
+  if (!raw.has("parent-pid")) return {};
+  const auto pid = parse_integer_flag("parent-pid", raw.text("parent-pid"), process_range);
+  if (!pid) return pid.error();
+  parent = static_cast<int>(*pid);
+  return {};
+}
+
 Result<void> take_stdio_flags(const RawCommandLine& raw, HoldingOptions& options) {
   const auto mistake = [](const char* text) { return Error{Errc::bad_config, text, 0}; };
-  options.stdio = raw.stdio || raw.purpose == Invocation::Purpose::serve;
+  options.stdio = raw.stdio;
   if (!options.stdio) {
     if (!raw.has("parent-pid") && !raw.has("signal-parent")) return {};
     return mistake("--parent-pid and --signal-parent need --stdio");
   }
   if (raw.keep || raw.has("ready-file") || raw.has("probe-address"))
     return mistake("--keep, --ready-file and --probe-address are for sidecars, and cannot be used with --stdio");
-  if (raw.has("parent-pid")) {
-    const auto parent = parse_integer_flag("parent-pid", raw.text("parent-pid"), process_range);
-    if (!parent) return parent.error();
-    options.parent = static_cast<int>(*parent);
-  }
+  if (const auto ok = take_parent_pid(raw, options.parent); !ok) return ok;
   if (!raw.has("signal-parent")) return {};
   if (!options.parent) return mistake("--signal-parent needs --parent-pid, so that no other process gets the signal");
   const auto number = parse_signal(raw.text("signal-parent"));

@@ -11,6 +11,8 @@ namespace konductor::kondctl {
 /// way. Without --stdio such a verb would mislead: a signal cannot say whether the work has succeeded.
 [[nodiscard]] std::vector<core::KindDeclaration> with_hold(std::vector<core::KindDeclaration> kinds);
 
+/// Parses --parent-pid, if it was given.
+Result<void> take_parent_pid(const RawCommandLine& raw, std::optional<int>& parent);
 /// Checks --stdio, --parent-pid and --signal-parent, and writes them to `options`.
 Result<void> take_stdio_flags(const RawCommandLine& raw, HoldingOptions& options);
 

@@ -5,7 +5,8 @@
 
 namespace konductor::kondctl {
 
-/// Takes the flags of `why`, `top`, `dashboard` and `status --waiting`. The invocation must have its format already.
+/// Sets `invocation.options` for `status`, `status --waiting`, `why`, `top`, `dashboard` or `history`. The output
+/// format in `invocation.global` must be set already.
 [[nodiscard]] Result<void> take_view_flags(const RawCommandLine& raw, Invocation& invocation);
 
 }  // namespace konductor::kondctl

@@ -51,7 +51,7 @@ std::vector<core::ListedClaim> claims_in_flag(std::string_view value, std::span<
   return core::parse_claim_list(words, kinds);
 }
 
-Result<Invocation> invocation_for(const core::ListedClaim& claim, std::span<const KindDeclaration> kinds,
+Result<ActionOptions> options_for(const core::ListedClaim& claim, std::span<const KindDeclaration> kinds,
                                   const ClaimFlag& syntax) {
   if (claim.kind == nullptr || syntax.command_of(*claim.kind) == nullptr) {
     std::vector<std::string> names;
@@ -75,17 +75,14 @@ Result<Invocation> invocation_for(const core::ListedClaim& claim, std::span<cons
   }
   if (command.action == Action::run) words.insert(words.end(), {"--", "true"});
   CommandLine line = parse_command_line(words, {claim.kind, 1});
-  if (auto* invocation = std::get_if<Invocation>(&line)) return std::move(*invocation);
-  return mistake(why_refused(std::get<EarlyExit>(line)));
+  if (const auto* early_exit = std::get_if<EarlyExit>(&line)) return mistake(early_exit->message);
+  ActionOptions* options = std::get<Invocation>(line).if_action();
+  if (options == nullptr) return mistake("this kind has no commands, because kondctl reserves its name");
+  return std::move(*options);
 }
 
-std::string why_refused(const EarlyExit& early_exit) {
-  // The name of the program stands before the colon.
-  return std::string(kube::trimmed(early_exit.err.substr(early_exit.err.find(':') + 1)));
-}
-
-Result<std::vector<Invocation>> parse_with_flags(std::span<const std::string> values, const Invocation& run,
-                                                 std::span<const KindDeclaration> kinds) {
+Result<std::vector<ActionOptions>> parse_with_flags(std::span<const std::string> values, const ActionOptions& run,
+                                                    std::span<const KindDeclaration> kinds) {
   std::vector<core::ListedClaim> claims;
   for (const std::string& value : values) std::ranges::move(claims_in_flag(value, kinds), std::back_inserter(claims));
   if (claims.size() > max_with_claims)
@@ -94,9 +91,9 @@ Result<std::vector<Invocation>> parse_with_flags(std::span<const std::string> va
     return mistake(
         "--keep cannot be used with --with, because one refusal releases all claims. Let the command `run` the "
         "others");
-  std::vector<Invocation> all;
+  std::vector<ActionOptions> all;
   for (const core::ListedClaim& claim : claims) {
-    auto one = invocation_for(claim, kinds, {command_to_run, "that can be held"});
+    auto one = options_for(claim, kinds, {command_to_run, "that can be held"});
     if (!one) return mistake(fmt::format("--with {}: {}", kube::quoted(claim.text), one.error().detail));
     const HoldingOptions& holding = run.claim.holding;
     if (one->kind->holders_report && run.action == Action::hold && !holding.stdio)
@@ -104,22 +101,22 @@ Result<std::vector<Invocation>> parse_with_flags(std::span<const std::string> va
           fmt::format("--with {}: this kind records at the release whether the work has succeeded. Use `run` or "
                       "`hold --stdio`",
                       kube::quoted(claim.text)));
-    ClaimOptions options = run.claim;
-    options.identity = one->claim.identity;
-    options.wait = options.wait || (one->claim.wait && !holding.stdio);  // a program can tell "busy" from "done"
-    one->claim = std::move(options);
+    ClaimOptions merged = run.claim;
+    merged.identity = one->claim.identity;
+    merged.wait = merged.wait || (one->claim.wait && !holding.stdio);  // a program can tell "busy" from "done"
+    one->claim = std::move(merged);
     all.push_back(std::move(*one));
   }
   return all;
 }
 
-Result<std::vector<const Invocation*>> in_acquisition_order(const Invocation& run, const std::string& ns) {
-  std::vector<const Invocation*> all = {&run};
-  for (const Invocation& other : run.with) all.push_back(&other);
-  const auto rank = [&ns](const Invocation* one) {
+Result<std::vector<const ActionOptions*>> in_acquisition_order(const ActionOptions& run, const std::string& ns) {
+  std::vector<const ActionOptions*> all = {&run};
+  for (const ActionOptions& other : run.with) all.push_back(&other);
+  const auto rank = [&ns](const ActionOptions* one) {
     return core::acquisition_rank(*one->kind, one->name_ns.empty() ? ns : one->name_ns, one->name);
   };
-  const auto named = [](const Invocation* one) { return one->kind->display_name() + "/" + one->name; };
+  const auto named = [](const ActionOptions* one) { return one->kind->display_name() + "/" + one->name; };
   std::ranges::sort(all, {}, rank);
   for (std::size_t i = 1; i < all.size(); ++i) {
     const KindDeclaration& before = *all[i - 1]->kind;

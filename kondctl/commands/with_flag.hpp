@@ -13,9 +13,6 @@ namespace konductor::kondctl {
 
 inline constexpr std::size_t max_with_claims = 32;
 
-/// Returns the error of a command line that is a part of another one.
-[[nodiscard]] std::string why_refused(const EarlyExit& early_exit);
-
 /// A flag whose value describes a claim.
 struct ClaimFlag {
   const core::CommandDeclaration* (*command_of)(const core::KindDeclaration&);  // null for a kind that it refuses
@@ -25,17 +22,18 @@ struct ClaimFlag {
 [[nodiscard]] std::vector<core::ListedClaim> claims_in_flag(std::string_view value,
                                                             std::span<const core::KindDeclaration> kinds);
 /// Returns the command line that would ask for this claim.
-[[nodiscard]] Result<Invocation> invocation_for(const core::ListedClaim& claim,
+[[nodiscard]] Result<ActionOptions> options_for(const core::ListedClaim& claim,
                                                 std::span<const core::KindDeclaration> kinds, const ClaimFlag& syntax);
 
 /// Reads the values of --with. Each claim becomes the command line that would run a command under that claim alone,
 /// with the host's flags of `run`.
-[[nodiscard]] Result<std::vector<Invocation>> parse_with_flags(std::span<const std::string> values,
-                                                               const Invocation& run,
-                                                               std::span<const core::KindDeclaration> kinds);
+[[nodiscard]] Result<std::vector<ActionOptions>> parse_with_flags(std::span<const std::string> values,
+                                                                  const ActionOptions& run,
+                                                                  std::span<const core::KindDeclaration> kinds);
 
 /// Returns `run` and those of its --with in the order in which they ask. `ns` is the namespace of names without one.
 /// Fails if two of them cannot be held together.
-[[nodiscard]] Result<std::vector<const Invocation*>> in_acquisition_order(const Invocation& run, const std::string& ns);
+[[nodiscard]] Result<std::vector<const ActionOptions*>> in_acquisition_order(const ActionOptions& run,
+                                                                             const std::string& ns);
 
 }  // namespace konductor::kondctl

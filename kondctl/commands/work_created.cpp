@@ -60,11 +60,11 @@ Result<kube::WallTime> parse_work_created(std::string_view typed) {
                        "prints the time of a commit");
 }
 
-Result<void> check_work_created(std::span<const Invocation* const> claims, kube::WallTime now) {
+Result<void> check_work_created(std::span<const ActionOptions* const> claims, kube::WallTime now) {
   constexpr std::chrono::minutes clock_skew{1};
-  const Invocation* dated = nullptr;
+  const ActionOptions* dated = nullptr;
   bool has_identity = false;
-  for (const Invocation* one : claims) {
+  for (const ActionOptions* one : claims) {
     const auto& created = one->claim.work_created;
     if (!created) continue;
     if (*created > now + clock_skew) {

@@ -14,6 +14,6 @@ namespace konductor::kondctl {
 [[nodiscard]] Result<kube::WallTime> parse_work_created(std::string_view typed);
 
 /// Takes all claims of a command. Fails if the operator would ignore their --work-created.
-[[nodiscard]] Result<void> check_work_created(std::span<const Invocation* const> claims, kube::WallTime now);
+[[nodiscard]] Result<void> check_work_created(std::span<const ActionOptions* const> claims, kube::WallTime now);
 
 }  // namespace konductor::kondctl

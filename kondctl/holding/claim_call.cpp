@@ -25,11 +25,11 @@ void reserve_claim(NameLock& lock, ClaimStep& step, const std::string& ns) {
 }
 
 /// Returns the end of the note about a claim that was taken over. Empty if this command does not release it.
-std::string_view when_released(const Invocation& invocation) {
-  const HoldingOptions& holding = invocation.claim.holding;
-  if (invocation.action == core::Action::acquire) return {};
-  if (holding.keep) return invocation.with.empty() ? "" : "unless all claims are granted";
-  const bool can_keep = !holding.stdio && !invocation.kind->holders_report && invocation.with.empty();
+std::string_view when_released(const ActionOptions& options) {
+  const HoldingOptions& holding = options.claim.holding;
+  if (options.action == core::Action::acquire) return {};
+  if (holding.keep) return options.with.empty() ? "" : "unless all claims are granted";
+  const bool can_keep = !holding.stdio && !options.kind->holders_report && options.with.empty();
   return can_keep ? "at the end; --keep leaves it held" : "at the end";
 }
 
@@ -69,15 +69,15 @@ void ClaimCall::ask() {
 }
 
 void ClaimCall::inspect(ClaimStep& step, const std::string& ns) {
-  const Invocation& invocation = session().invocation;
+  const ActionOptions& options = session().options;
   // The callers of the other verbs would take exit code 0 for a grant.
-  const bool can_skip_work = invocation.action == core::Action::run || invocation.claim.holding.stdio;
+  const bool can_skip_work = options.action == core::Action::run || options.claim.holding.stdio;
   if (step.finish && !can_skip_work) step.finish->is_done_already = false;
   on_asking(step);
   if (!step.finish || !step.finish->grant) return;
   const ClaimOutcome::Grant& grant = *step.finish->grant;
   session().console.detail(fmt::format("granted claim {}/{}, token {}", ns, grant.claim, grant.token));
-  if (const std::string_view when = when_released(invocation); grant.adopted && !grant.is_used_up && !when.empty())
+  if (const std::string_view when = when_released(options); grant.adopted && !grant.is_used_up && !when.empty())
     step.notes.push_back(
         {fmt::format("took over the claim {}/{} of this holder, and releases it {}", ns, grant.claim, when)});
 }
@@ -110,14 +110,14 @@ void ClaimCall::release(WorkEnded work) {
 }
 
 void ClaimCall::end_without_grant(ExitCode code) {
-  end(code == ExitCode::not_available ? static_cast<ExitCode>(session().invocation.claim.conflict_exit_code) : code);
+  end(code == ExitCode::not_available ? static_cast<ExitCode>(session().options.claim.conflict_exit_code) : code);
 }
 
 std::vector<GrantedClaim> ClaimCall::granted() const {
-  const Invocation& main = session().invocation;
+  const ActionOptions& main = session().options;
   std::vector<GrantedClaim> all;
   for (std::size_t i = 0; i <= main.with.size(); ++i) {
-    const Invocation& one = i == 0 ? main : main.with[i - 1];
+    const ActionOptions& one = i == 0 ? main : main.with[i - 1];
     const kube::NamespacedName primitive{one.name_ns.empty() ? session().ns() : one.name_ns, one.name};
     for (const GrantedClaim& claim : claims().granted())
       if (claim.request.kind == one.kind && claim.request.primitive == primitive) all.push_back(claim);

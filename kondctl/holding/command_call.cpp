@@ -30,7 +30,7 @@ CommandCall::CommandCall(Session& session, ClaimPlan plan, std::unique_ptr<Group
     : ClaimCall(session, std::move(plan)),
       guard_(std::move(guard)),
       terminal_requests_(session.io),
-      run_(settings_of(session.invocation.claim.holding)) {
+      run_(settings_of(session.options.claim.holding)) {
   // Under nohup our parent makes us ignore signals, for us and for the command. These two are needed all the same.
   for (const int number : {SIGCHLD, SIGCONT}) std::signal(number, SIG_DFL);
 }
@@ -86,7 +86,7 @@ void CommandCall::start_command() {
   if (!holds_nothing_) variables.push_back(guard_->variable());
   tree_.adopt_orphans();
   const auto started =
-      command_.start(session().invocation.words, variables, [this](pid_t group) { guard_->watch(group); });
+      command_.start(session().options.user_command, variables, [this](pid_t group) { guard_->watch(group); });
   if (!started) {
     tell_run(CommandNotStarted{shell_code_for(started.error()), started.error().detail});
   } else if (const int requests = command_.foreground().open_requests(); requests >= 0) {
@@ -99,7 +99,7 @@ void CommandCall::end_work(const ReleaseClaim& action) {
   guard_->done();
   command_.foreground().take_back();
   exit_code_ = static_cast<ExitCode>(action.code);
-  if (session().invocation.claim.holding.keep && !is_lost()) {
+  if (session().options.claim.holding.keep && !is_lost()) {
     end(exit_code_);
   } else {
     release(action.end);

@@ -11,15 +11,15 @@
 namespace konductor::kondctl {
 
 // After its parent's death a process gets another parent, which must not get the signal.
-Result<void> check_parent(const HoldingOptions& asked) {
-  if (asked.parent && *asked.parent != kube::parent_process()) {
+Result<void> check_parent(std::optional<int> pid, int signal) {
+  if (pid && *pid != kube::parent_process()) {
     return Error{Errc::bad_config,
                  fmt::format("--parent-pid is {}, but the parent of kondctl is process {}: either the parent has "
                              "ended, or a script between them must start kondctl with exec",
-                             *asked.parent, kube::parent_process()),
+                             *pid, kube::parent_process()),
                  0};
   }
-  if (asked.parent == 1 && asked.parent_signal == SIGKILL) {
+  if (pid == 1 && signal == SIGKILL) {
     return Error{Errc::bad_config,
                  "--signal-parent KILL cannot end process 1, which gets only signals that it handles: name a signal "
                  "whose handler exits, or start the program under an init process",
@@ -28,8 +28,8 @@ Result<void> check_parent(const HoldingOptions& asked) {
   return {};
 }
 
-Parent::Parent(Session& session, const Hooks& hooks)
-    : link_(session.io.get_executor(), session.invocation.claim.holding.parent.value_or(kube::parent_process()),
+Parent::Parent(Session& session, std::optional<int> pid, const Hooks& hooks)
+    : link_(session.io.get_executor(), pid.value_or(kube::parent_process()),
             {.read =
                  [hooks](std::string_view bytes) {
                    hooks.read(bytes);

@@ -15,7 +15,7 @@
 namespace konductor::kondctl {
 
 /// Fails if --parent-pid is not our parent, or if --signal-parent cannot reach it.
-Result<void> check_parent(const HoldingOptions& asked);
+Result<void> check_parent(std::optional<int> pid, int signal = 0);
 
 /// The process that `hold --stdio` or `serve` works for. One GroupGuard serves all its claims that have
 /// --signal-parent: it has the earliest of their times, and ends with the last of them.
@@ -25,7 +25,8 @@ class Parent {
     std::function<void(std::string_view bytes)> read;  // no bytes: the input has ended, and `left` follows
     std::function<void(const std::string& how)> left;
   };
-  Parent(Session& session, const Hooks& hooks);
+  /// `pid` is --parent-pid. Without it, the present parent counts.
+  Parent(Session& session, std::optional<int> pid, const Hooks& hooks);
 
   [[nodiscard]] pid_t pid() const { return link_.parent(); }
   /// Writes a line when the parent has room for it.

@@ -29,7 +29,7 @@ class ParentCall : public ClaimCall {
   CallId id_;
   std::string last_error_;  // several notices have the same message
   std::int64_t retry_after_s_ = 0;
-  int signal_ = session().invocation.claim.holding.parent_signal;  // 0: no signal is sent to the parent
+  int signal_ = session().options.claim.holding.parent_signal;  // 0: no signal is sent to the parent
 };
 
 }  // namespace konductor::kondctl

@@ -64,7 +64,7 @@ std::optional<ClaimOutcome> judge_reentry(Session& session, const ClaimRequest& 
   const kube::WallTime now = session.client->server_now();
   if (!waits_behind(held, request, *primitive, now) || waits_behind({}, request, *primitive, now)) return std::nullopt;
   // The exit code is the one with which the command would have ended anyway, if it would have ended.
-  ExitCode code = session.invocation.claim.timeout ? ExitCode::timed_out : ExitCode::usage;
+  ExitCode code = session.options.claim.timeout ? ExitCode::timed_out : ExitCode::usage;
   if (!request.wait) code = ExitCode::not_available;
   if (std::ranges::count(request.callers, request.claim.name) > 0) code = ExitCode::usage;
   return ClaimOutcome{code,

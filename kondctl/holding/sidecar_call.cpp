@@ -7,7 +7,7 @@ namespace konductor::kondctl {
 
 SidecarCall::SidecarCall(Session& session, ClaimPlan plan, OnGrant on_grant)
     : ClaimCall(session, std::move(plan)),
-      options_(session.invocation.claim.holding),
+      options_(session.options.claim.holding),
       on_grant_(std::move(on_grant)),
       ready_file_(options_.ready_file) {}
 

@@ -26,14 +26,13 @@ bool is_undecided(const Result<kube::Response>& answer) {
   return !read && is_retryable(read.error().code);
 }
 
-FlowKey turn_of(const Invocation& invocation) {
+FlowKey turn_of(const ActionOptions& options, const std::string& ns) {
   FlowKey turn;
-  if (invocation.command != nullptr) turn.command = invocation.command->verb;
-  if (invocation.claim.wait) turn.command += " --wait";
-  for (std::size_t i = 0; i <= invocation.with.size(); ++i) {
-    const Invocation& one = i == 0 ? invocation : invocation.with[i - 1];
-    turn.object +=
-        fmt::format("{}/{}/{} ", one.kind->display_name(), one.name_ns.empty() ? one.global.ns : one.name_ns, one.name);
+  if (options.command != nullptr) turn.command = options.command->verb;
+  if (options.claim.wait) turn.command += " --wait";
+  for (std::size_t i = 0; i <= options.with.size(); ++i) {
+    const ActionOptions& one = i == 0 ? options : options.with[i - 1];
+    turn.object += fmt::format("{}/{}/{} ", one.kind->display_name(), one.name_ns.empty() ? ns : one.name_ns, one.name);
     turn.key += one.claim.identity + '\n';
   }
   return turn;

@@ -15,7 +15,7 @@ namespace konductor::kondctl {
 /// Returns whether another attempt may get another answer.
 [[nodiscard]] bool is_undecided(const Result<kube::Response>& answer);
 
-[[nodiscard]] FlowKey turn_of(const Invocation& invocation);
+[[nodiscard]] FlowKey turn_of(const ActionOptions& options, const std::string& ns);
 
 /// Sends the requests of all calls, a few at a time, in the order of a FairQueue. So a thousand calls wait here without
 /// a claim, and those that have begun are served at once.

@@ -31,13 +31,13 @@ ServedCall::ServedCall(Services& services, BeginCall line, Invocation invocation
       line_(std::move(line)),
       invocation_(std::move(invocation)),
       console_([this](const Note& note) { services_.parent.say(line_.id, line_fields(note)); }, invocation_.global),
-      session_(services.session.sibling(invocation_, console_, kube::mono_now())),
+      session_(services.session.sibling(invocation_.global, options_, console_, kube::mono_now())),
       queue_timer_(session_->io.get_executor()) {}
 
 void ServedCall::queue() {
-  services_.requests.admit(turn_of(invocation_), while_open([this] { on_turn(); }));
-  if (call_ || !invocation_.claim.timeout) return;
-  queue_timer_.expires_at(session_->started + *invocation_.claim.timeout);
+  services_.requests.admit(turn_of(options_, invocation_.global.ns), while_open([this] { on_turn(); }));
+  if (call_ || !options_.claim.timeout) return;
+  queue_timer_.expires_at(session_->started + *options_.claim.timeout);
   queue_timer_.async_wait(while_open([this](const boost::system::error_code& error) {
     if (!error && !call_) on_timeout();
   }));
@@ -46,16 +46,15 @@ void ServedCall::queue() {
 void ServedCall::on_timeout() {
   const std::string awaited = services_.requests.is_logged_in() ? "the earlier calls of this process"
                                                                 : "the exec plugin " + session_->exec_plugin();
-  console_.error(fmt::format("{} {}: timed out after {} waiting for {}", invocation_.kind->display_name(),
-                             invocation_.name, kube::to_string(invocation_.claim.timeout.value_or(Duration{0})),
-                             awaited));
+  console_.error(fmt::format("{} {}: timed out after {} waiting for {}", options_.kind->display_name(), options_.name,
+                             kube::to_string(options_.claim.timeout.value_or(Duration{0})), awaited));
   on_end(ExitCode::timed_out, {});
 }
 
 void ServedCall::on_turn() {
   // The time in the queue counts only for --timeout.
-  const MonoTime started = invocation_.claim.timeout ? session_->started : kube::mono_now();
-  const bool claims = invocation_.action == core::Action::hold || invocation_.action == core::Action::acquire;
+  const MonoTime started = options_.claim.timeout ? session_->started : kube::mono_now();
+  const bool claims = options_.action == core::Action::hold || options_.action == core::Action::acquire;
   auto call = claims ? make_claim_call(started) : make_wait_call(*session_, services_.kinds, started);
   if (!call) return on_end(report(console_, call.error()), {});
   call_ = std::move(*call);
@@ -66,7 +65,7 @@ Result<std::unique_ptr<Call>> ServedCall::make_claim_call(MonoTime started) {
   auto plan = plan_claims(*session_);
   if (!plan) return plan.error();
   plan->started = started;
-  has_label_ = invocation_.claim.slot.empty();  // with --slot the claim may be that of an earlier process
+  has_label_ = options_.claim.slot.empty();  // with --slot the claim may be that of an earlier process
   for (RequiredClaim& need : plan->needs) {
     add_enclosing(need.request.callers, line_.callers);
     add_enclosing(need.request.enclosing, line_.inside);
@@ -104,7 +103,8 @@ void ServedCall::send(MachineStep::SendRequest sending) {
     call_->tell(ResponseReceived{id, answer});
   };
   const Duration reuse = holder_ != nullptr ? reuse_for(sending.op) : Duration{0};
-  services_.requests.send(turn_of(invocation_), {std::move(sending), weak_from_this(), while_open(reply), reuse});
+  services_.requests.send(turn_of(options_, invocation_.global.ns),
+                          {std::move(sending), weak_from_this(), while_open(reply), reuse});
 }
 
 void ServedCall::watch(MachineStep::StartWatch watching) {

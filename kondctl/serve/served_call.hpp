@@ -53,7 +53,8 @@ class ServedCall : public Call::Host {
 
   Services& services_;
   BeginCall line_;
-  Invocation invocation_;
+  const Invocation invocation_;
+  const ActionOptions& options_ = *invocation_.if_action();
   Console console_;
   std::unique_ptr<Session> session_;
   kube::BootTimer queue_timer_;

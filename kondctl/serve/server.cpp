@@ -26,9 +26,10 @@ constexpr Duration last_requests_patience = std::chrono::seconds{30};
 
 class Server {
  public:
-  Server(Session& session, std::span<const core::KindDeclaration> kinds)
+  Server(Session& session, const ServeOptions& options, std::span<const core::KindDeclaration> kinds)
       : session_(session),
-        parent_(session, {std::bind_front(&Server::on_input, this), std::bind_front(&Server::close, this)}),
+        parent_(session, options.parent,
+                {std::bind_front(&Server::on_input, this), std::bind_front(&Server::close, this)}),
         commands_(kinds, parent_.pid(), kube::system_environment().variable(participant_variable).value_or("")),
         requests_(session, [this] { stop_if_done(); }),
         watches_(session),
@@ -64,8 +65,8 @@ class Server {
     last_id_ = line.id;
     auto invocation = commands_.parse(line);
     if (invocation) {
-      const auto has_work = resolve_retry_after(*invocation, kube::wall_now());
-      if (has_work && (!*has_work || reports_no_units(*invocation)))
+      const auto has_work = resolve_retry_after(*invocation->if_action(), kube::wall_now());
+      if (has_work && (!*has_work || reports_no_units(*invocation->if_action())))
         return parent_.say(line.id, line_fields(CallOutcome{}));
       if (!has_work) invocation = has_work.error();
     }
@@ -142,15 +143,15 @@ class Server {
 
 }  // namespace
 
-ExitCode serve(const Invocation& invocation, std::span<const core::KindDeclaration> kinds, Console& console,
-               kube::MonoTime started) {
-  if (const auto ok = check_parent(invocation.claim.holding); !ok) return report(console, ok.error());
-  const auto session = Session::open(invocation, console, started, Session::Asks::nothing);
+ExitCode serve(const ServeOptions& options, const GlobalOptions& global, std::span<const core::KindDeclaration> kinds,
+               Console& console, kube::MonoTime started) {
+  if (const auto ok = check_parent(options.parent); !ok) return report(console, ok.error());
+  const auto session = Session::open(global, no_action, console, started, Session::Asks::nothing);
   if (!session) return report(console, session.error());
   console.never_wait();
   (*session)->client->on_warning({});  // each call prints those of its own requests
   kube::raise_file_limit();            // each wait for conditions has connections of its own
-  Server(**session, kinds).run();
+  Server(**session, options, kinds).run();
   return ExitCode::done;
 }
 

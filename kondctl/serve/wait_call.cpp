@@ -62,10 +62,10 @@ class EvaluationCall : public Call {
 
 Result<std::unique_ptr<Call>> make_wait_call(Session& session, std::span<const core::KindDeclaration> kinds,
                                              MonoTime started) {
-  if (session.invocation.name.empty()) return std::unique_ptr<Call>(std::make_unique<EvaluationCall>(session, kinds));
+  if (session.options.name.empty()) return std::unique_ptr<Call>(std::make_unique<EvaluationCall>(session, kinds));
   WaitRequest request = wish_to_wait(session);
-  if (session.invocation.action == core::Action::join) {
-    const auto place = place_claim(session, session.invocation);
+  if (session.options.action == core::Action::join) {
+    const auto place = place_claim(session, session.options);
     if (!place) return place.error();
     request = wish_to_join(session, *place);
   }

@@ -42,19 +42,19 @@ std::string sentence(const ClaimRequest& request, const ClaimOutcome::Grant& gra
 // Prints the result of a claim that has taken no units.
 void print_acceptance(Session& session, std::span<const GrantedClaim> claims) {
   const auto& [request, grant] = claims.front();
-  const Invocation& invocation = session.invocation;
+  const ActionOptions& options = session.options;
   nlohmann::json facts = grants_to_json(claims);
   facts.erase("units");
-  facts["spec"] = compose_change(invocation.fields).value("spec", nlohmann::json::object());
-  const std::string asked = describe_fields(invocation.fields);
-  const std::string subject = invocation.kind->names.singular + " " + kube::to_string(request.primitive);
-  std::string text = "accepted by " + subject + ": " + (asked.empty() ? invocation.command->verb : asked);
+  facts["spec"] = compose_change(options.fields).value("spec", nlohmann::json::object());
+  const std::string asked = describe_fields(options.fields);
+  const std::string subject = options.kind->names.singular + " " + kube::to_string(request.primitive);
+  std::string text = "accepted by " + subject + ": " + (asked.empty() ? options.command->verb : asked);
   if (grant.remainder > 0) {
     text += ", remainder " + std::to_string(grant.remainder);
     const std::string outcome =
-        invocation.claim.identity.empty()
+        options.claim.identity.empty()
             ? ", and has not counted them"
-            : " in its total or for this " + invocation.kind->identity_field + "; each has counted as many as fit";
+            : " in its total or for this " + options.kind->identity_field + "; each has counted as many as fit";
     session.console.note("warning: " + subject + " had no room for " + std::to_string(grant.remainder) +
                          " of the units" + outcome);
   }
@@ -63,16 +63,16 @@ void print_acceptance(Session& session, std::span<const GrantedClaim> claims) {
 
 // The operator can only see that a Pod works, and no other process.
 Result<void> check_lifetime(const Session& session, const ClaimRequest& request) {
-  if (session.invocation.claim.lifetime != core::ClaimLifetime::pod || request.pod) return {};
+  if (session.options.claim.lifetime != core::ClaimLifetime::pod || request.pod) return {};
   const std::string why =
-      session.invocation.claim.holder ? "with --holder the claim belongs to no Pod" : "this process runs in no Pod";
+      session.options.claim.holder ? "with --holder the claim belongs to no Pod" : "this process runs in no Pod";
   return Error{Errc::bad_config, "--lifetime pod is not possible: " + why + ". Without it the claim lasts for its TTL",
                0};
 }
 
 // Releases a claim if its grant could not be printed. Nobody knows of it, so nobody else would release it.
 ExitCode withdraw_unheard(Session& session, const ClaimRequest& request, const ClaimOutcome::Grant& grant) {
-  const KindDeclaration& kind = *session.invocation.kind;
+  const KindDeclaration& kind = *session.options.kind;
   const std::string why =
       "the result could not be written to standard output; the claim " + kube::to_string(request.claim);
   if (grant.adopted) {
@@ -80,7 +80,7 @@ ExitCode withdraw_unheard(Session& session, const ClaimRequest& request, const C
     return ExitCode::failed;
   }
   // The call has closed the connections of the old session.
-  const auto second = Session::open(session.invocation, session.console, session.started);
+  const auto second = Session::open(session.global, session.options, session.console, session.started);
   if (!second) return report(session.console, second.error());
   const auto gone = (*second)->ask(kube::delete_object(kind.claim_resource(), request.claim, {grant.uid, {}}),
                                    "delete " + to_string(kind.claim_resource()) + " " + kube::to_string(request.claim),
@@ -116,7 +116,7 @@ ExitCode acquire(Session& session, ClaimPlan plan, const RunClaimCall& run) {
   if (request.pod) {
     const auto ends = session.client->server_now() + (grant.lost_at - kube::mono_now());
     const auto named = request.crosses_namespaces() ? kube::to_string(request.primitive) : request.primitive.name;
-    const auto words = expiry_warning(*request.kind, named, grant, session.invocation.claim.lifetime, ends);
+    const auto words = expiry_warning(*request.kind, named, grant, session.options.claim.lifetime, ends);
     if (!words.empty()) session.console.note(words);
   } else {
     session.console.note(

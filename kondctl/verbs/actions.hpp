@@ -26,7 +26,7 @@ ExitCode hand_over(Session& session);
 ExitCode show(Session& session);
 ExitCode list(Session& session);
 /// Shows every object of every kind.
-ExitCode overview(Session& session, std::span<const core::KindDeclaration> kinds);
+ExitCode overview(Session& session, const OverviewOptions& options, std::span<const core::KindDeclaration> kinds);
 ExitCode join(Session& session);
 ExitCode wait(Session& session);
 /// Like wait(), but also works without a name. Then the flags say what to wait for.
@@ -34,7 +34,7 @@ ExitCode evaluate(Session& session, std::span<const core::KindDeclaration> kinds
 /// These create, change, reset and delete the primitive itself.
 ExitCode create(Session& session);
 /// `create --dry-run=client`, which needs no cluster.
-ExitCode print_manifest(const Invocation& invocation, Console& console);
+ExitCode print_manifest(const ActionOptions& options, const GlobalOptions& global, Console& console);
 ExitCode set(Session& session);
 ExitCode reset(Session& session);
 ExitCode remove(Session& session);
@@ -46,7 +46,7 @@ inline constexpr std::string_view kubectl_and_files = ":0\n";
 inline constexpr std::string_view kubectl_no_files = ":4\n";
 ExitCode offer(const CommandDescription& commands, std::span<const std::string> words, Console& console,
                kube::MonoTime started, Asker asker);
-ExitCode print_manual(const CommandDescription& commands, const Invocation& invocation, const std::string& version,
+ExitCode print_manual(const CommandDescription& commands, const ManualOptions& options, const std::string& version,
                       Console& console);
 
 /// This program. Loading its plugins would double the time of its start, so that waits until a cluster has answered.
@@ -55,20 +55,24 @@ struct Build {
   std::function<Result<core::PluginRegistry>()> load_plugins;
 };
 /// Also prints the versions of the operator and of each kind, if a cluster is configured and tells them.
-ExitCode print_version(const Invocation& invocation, const Build& build, Console& console, kube::MonoTime started);
+ExitCode print_version(const GlobalOptions& global, const Build& build, Console& console, kube::MonoTime started);
 
 ExitCode list_plugins(const core::PluginRegistry& plugins, Format format, Console& console);
+
+/// Runs `status`, and notes on stderr if no operator is the leader. With `watch` it notes each change of that.
+ExitCode with_operator_note(Session& session, bool watch, const std::function<ExitCode()>& status);
 
 /// Prints an error, and returns its exit code.
 ExitCode report(Console& console, const Error& error);
 
 /// Says what the user may have meant. If a right was missing, prints the role that gives this right.
-void advise(const Session& session, ExitCode code, std::span<const core::KindDeclaration> kinds);
+void advise(const Session& session, ExitCode code, std::span<const core::KindDeclaration> kinds,
+            bool lists_all_kinds = false);
 
 /// Returns --timeout, another jitter for each process, and how often people are told that they wait.
 MachineSettings dialogue_settings(const Session& session);
 /// Returns dialogue_settings(), and the settings of the wait for a grant.
-ClaimSettings claim_settings(Session& session, const Invocation& invocation);
+ClaimSettings claim_settings(Session& session, const ActionOptions& options);
 
 /// The place of this holder's claim, which may not exist yet. A Pod's claim is in the namespace of the Pod, wherever
 /// the primitive is.
@@ -82,13 +86,13 @@ struct ClaimPlace {
   std::string user;  // as in ClaimRequest; find_claim() sets it
   ProcessMark mark = {};
 };
-/// `invocation` is that of the session, or one of its --with.
-Result<ClaimPlace> place_claim(const Session& session, const Invocation& invocation);
+/// `options` is that of the session, or one of its --with.
+Result<ClaimPlace> place_claim(const Session& session, const ActionOptions& options);
 /// Gives the claim this name, which is made from its holder. So a claim of this name that belongs to another Pod or
 /// user does not count.
 void name_own_claim(ClaimPlace& place, const std::string& name);
 /// Returns the claim that the command line asks for.
-[[nodiscard]] ClaimRequest wish_for(const Invocation& invocation, const ClaimPlace& place);
+[[nodiscard]] ClaimRequest wish_for(const ActionOptions& options, const ClaimPlace& place);
 
 /// Prints what was done to a claim, in the format of -o: `facts` as JSON or YAML, or otherwise the sentence. If the
 /// claim is in another namespace than its primitive, the JSON also says in which.

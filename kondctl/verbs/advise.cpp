@@ -20,7 +20,7 @@ std::optional<kube::MissingPermission> fatal_missing_right(const Session& sessio
 
 /// Returns whether --timeout alone was given, and --wait would have made the command wait.
 bool has_not_waited(const Session& session, ExitCode code) {
-  const Invocation& typed = session.invocation;
+  const ActionOptions& typed = session.options;
   if (!typed.claim.timeout || typed.claim.wait || typed.claim.holding.stdio) return false;
   if (typed.action == core::Action::join) return code == ExitCode::done && !typed.kind->wait.open_phase.empty();
   return has_reason(session, ErrorReason::would_wait);  // --conflict-exit-code can make any code of this
@@ -28,15 +28,15 @@ bool has_not_waited(const Session& session, ExitCode code) {
 
 }  // namespace
 
-void advise(const Session& session, ExitCode code, std::span<const core::KindDeclaration> kinds) {
+void advise(const Session& session, ExitCode code, std::span<const core::KindDeclaration> kinds, bool lists_all_kinds) {
   if (has_not_waited(session, code))
     session.console.note("did not wait, because --timeout does not imply --wait: give both");
   if (code == ExitCode::done) return;
   const auto right = fatal_missing_right(session);
   // A user without permissions in a namespace is refused there, even if it does not exist.
-  const bool has_found_nothing = !session.command_exited && (code == ExitCode::no_such_object ||
-                                                             (right && right->ns == session.invocation.name_ns));
-  if (const auto note = kind_as_namespace(session.invocation); !note.empty() && has_found_nothing)
+  const bool has_found_nothing =
+      !session.command_exited && (code == ExitCode::no_such_object || (right && right->ns == session.options.name_ns));
+  if (const auto note = kind_as_namespace(session.options); !note.empty() && has_found_nothing)
     session.console.error(note);
   if (session.withholds_credentials() &&
       (has_reason(session, ErrorReason::unauthenticated) || (right && is_anonymous(*right)))) {
@@ -50,11 +50,11 @@ void advise(const Session& session, ExitCode code, std::span<const core::KindDec
   // Several kinds may be missing. One role is for all of them.
   const auto kind = std::ranges::find_if(
       kinds, [&right](const auto& one) { return one.group == right->group && one.names.plural == right->resource; });
-  if (session.invocation.purpose == Invocation::Purpose::overview && kind != kinds.end()) {
+  if (lists_all_kinds && kind != kinds.end()) {
     const std::string command = allowing_command(*right, core::Action::list, *kind);
     if (!command.empty()) return session.console.note("to allow this: " + command, Topic::permission);
   }
-  const std::string role = missing_role(*right, session.invocation.action, kinds);
+  const std::string role = missing_role(*right, session.options.action, kinds);
   if (!role.empty())
     session.console.lines("an administrator can grant the missing right with `kubectl apply -f -` and this YAML:",
                           role);

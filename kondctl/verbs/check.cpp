@@ -75,14 +75,14 @@ void read_controllers(EvidenceReader& read, const Session& session, Evidence& se
         name, read(kube::get(kube::lease_resource(), {seen.operator_ns, name}), "get the election of " + name));
 }
 
-void read_permissions(EvidenceReader& read, const Session& session, Evidence& seen) {
+void read_permissions(EvidenceReader& read, const Session& session, const CheckOptions& options, Evidence& seen) {
   seen.ns = session.ns();
-  seen.account = session.invocation.account;
+  seen.account = options.account;
   if (seen.account.ns.empty()) seen.account.ns = seen.ns;
   seen.subject = seen.account.name.empty()
                      ? read(kube::get({"", "v1", "namespaces"}, {"", seen.ns}), "get the namespace")
                      : read(kube::get({"", "v1", "serviceaccounts"}, seen.account), "get the service account");
-  for (const jobs::Permission& right : needed_permissions(seen, session.invocation)) {
+  for (const jobs::Permission& right : needed_permissions(seen, options)) {
     const JsonResponse review = read(access_review(seen, right), "review a permission");
     seen.reviews.emplace(right, review);
     if (!review) break;
@@ -91,7 +91,7 @@ void read_permissions(EvidenceReader& read, const Session& session, Evidence& se
 
 /// Looks into all namespaces, unless the user has named one or may not.
 void read_objects(EvidenceReader& read, const Session& session, Evidence& seen) {
-  seen.objects_ns = session.invocation.global.ns;
+  seen.objects_ns = session.global.ns;
   for (const core::KindDeclaration& kind : served_kinds(seen)) {
     const auto list = [&](const kube::Resource& resource, const std::string& field_selector) {
       JsonResponse objects = read.list(resource, seen.objects_ns, field_selector);
@@ -119,11 +119,11 @@ class TrialCall : public ClaimCall {
 };
 
 /// This closes the connections of the session.
-TriedClaim try_claim(const Session& checking, Invocation asked) {
+TriedClaim try_claim(const Session& checking, ActionOptions asked) {
   asked.claim.slot = random_slot(std::random_device{}());  // never adopts, and then releases, a claim of this Pod
-  Console silent([](const Note&) {}, asked.global);
+  Console silent([](const Note&) {}, checking.global);
   const kube::MonoTime began = kube::mono_now();
-  const auto session = checking.sibling(asked, silent, began);
+  const auto session = checking.sibling(checking.global, asked, silent, began);
   TriedClaim tried{asked.kind->display_name() + "/" + kube::to_string(session->primitive())};
   auto plan = plan_claims(*session);
   if (!plan) {
@@ -147,7 +147,7 @@ TriedClaim try_claim(const Session& checking, Invocation asked) {
   return tried;
 }
 
-void gather_evidence(Session& session, Evidence& seen) {
+void gather_evidence(Session& session, const CheckOptions& options, Evidence& seen) {
   session.log_in();
   EvidenceReader read(session);
   seen.server = session.client->origin();
@@ -158,28 +158,28 @@ void gather_evidence(Session& session, Evidence& seen) {
   if (served_kinds(seen).empty()) return;
   read_installed(read, seen);
   read_controllers(read, session, seen);
-  read_permissions(read, session, seen);
+  read_permissions(read, session, options, seen);
   read_objects(read, session, seen);
-  if (!session.invocation.with.empty()) seen.tried = try_claim(session, session.invocation.with.front());
+  if (options.trial) seen.tried = try_claim(session, *options.trial);
 }
 
 }  // namespace
 
-ExitCode check_cluster(const Invocation& invocation, const core::PluginRegistry& plugins, Console& console,
-                       kube::MonoTime started) {
+ExitCode check_cluster(const CheckOptions& options, const GlobalOptions& global, const core::PluginRegistry& plugins,
+                       Console& console, kube::MonoTime started) {
   Evidence seen;
   seen.own_version = KONDCTL_VERSION;
   seen.kinds = plugins.kinds();
   for (const auto& refused : plugins.refused) seen.refused_plugins.push_back(refused.file + ": " + refused.reason);
-  if (const auto session = Session::open(invocation, console, started)) {
-    gather_evidence(**session, seen);
+  if (const auto session = Session::open(global, no_action, console, started)) {
+    gather_evidence(**session, options, seen);
   } else {
     seen.version = session.error();
   }
   const CheckLines lines = evaluate_checks(seen);
-  const Format format = invocation.global.output;
+  const Format format = global.output;
   console.print(format == Format::json || format == Format::yaml ? to_text(report_json(lines), format)
-                                                                 : report_text(lines, invocation.global.colours));
+                                                                 : report_text(lines, global.colours));
   return has_failure(lines) ? ExitCode::failed : ExitCode::done;
 }
 

@@ -6,7 +6,7 @@
 namespace konductor::kondctl {
 
 /// `kondctl check`. A kubeconfig that cannot be used is a failed check too.
-ExitCode check_cluster(const Invocation& invocation, const core::PluginRegistry& plugins, Console& console,
-                       kube::MonoTime started);
+ExitCode check_cluster(const CheckOptions& options, const GlobalOptions& global, const core::PluginRegistry& plugins,
+                       Console& console, kube::MonoTime started);
 
 }  // namespace konductor::kondctl

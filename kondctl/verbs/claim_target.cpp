@@ -29,50 +29,49 @@ ExitCode report(Console& console, const Error& error) {
 
 MachineSettings dialogue_settings(const Session& session) {
   MachineSettings settings;
-  if (session.invocation.claim.timeout) settings.deadline = session.started + *session.invocation.claim.timeout;
+  if (session.options.claim.timeout) settings.deadline = session.started + *session.options.claim.timeout;
   settings.seed = std::random_device{}();
   if (!session.exec_plugin().empty()) settings.server_description += " or the exec plugin " + session.exec_plugin();
-  if (session.invocation.global.words_on_terminal) {
+  if (session.global.words_on_terminal) {
     settings.progress_every = std::chrono::seconds{1};
     settings.progress_again = false;
   }
   return settings;
 }
 
-ClaimSettings claim_settings(Session& session, const Invocation& invocation) {
+ClaimSettings claim_settings(Session& session, const ActionOptions& options) {
   ClaimSettings settings;
   static_cast<MachineSettings&>(settings) = dialogue_settings(session);
   settings.delete_orphans = std::bind_front(&OrphanSweeper::sweep, &session.orphans());
-  const GlobalOptions& options = session.invocation.global;
-  if (!options.words_on_terminal || options.quiet) return settings;
-  settings.describe_position = [&session, &invocation](const nlohmann::json& primitive, const nlohmann::json& claims,
-                                                       const std::string& uid) {
-    return place_in_line(claims, *invocation.kind, primitive, uid, session.client->server_now());
+  if (!session.global.words_on_terminal || session.global.quiet) return settings;
+  settings.describe_position = [&session, &options](const nlohmann::json& primitive, const nlohmann::json& claims,
+                                                    const std::string& uid) {
+    return place_in_line(claims, *options.kind, primitive, uid, session.client->server_now());
   };
   return settings;
 }
 
-Result<ClaimPlace> place_claim(const Session& session, const Invocation& invocation) {
+Result<ClaimPlace> place_claim(const Session& session, const ActionOptions& options) {
   auto identity = session.identity();
   if (!identity) return identity.error();
   const auto ns = session.claim_ns(*identity);
   if (!ns) return ns.error();
   ClaimPlace place;
-  place.primitive = {invocation.name_ns.empty() ? session.ns() : invocation.name_ns, invocation.name};
-  place.claim = {*ns, invocation.claim.claim};
+  place.primitive = {options.name_ns.empty() ? session.ns() : options.name_ns, options.name};
+  place.claim = {*ns, options.claim.claim};
   place.identity = std::move(*identity);
   if (place.claim.name.empty()) {
     // A consumed grant is for one process, and so is one for a parent. So each gets a claim of its own, also in one
     // Pod.
-    const ClaimOptions& asked = invocation.claim;
+    const ClaimOptions& asked = options.claim;
     const bool has_own_claim = asked.holding.stdio && asked.slot.empty() && (!asked.holder || asked.holding.is_served);
-    if (invocation.kind->consumes() || has_own_claim) {
+    if (options.kind->consumes() || has_own_claim) {
       std::random_device random;
       place.identity.slot += "/" + random_slot(std::uint64_t{random()} << 32U | random());
     }
     name_own_claim(place, claim_name({place.identity.key, place.primitive, place.identity.slot, asked.identity}));
     if (has_own_claim) place.reserved_name.clear();  // nobody can guess the name, so no request need look for it
-    if (has_own_claim && place.identity.pod && !invocation.kind->consumes())
+    if (has_own_claim && place.identity.pod && !options.kind->consumes())
       place.mark = session.orphans().mark_of_parent();
   }
   return place;
@@ -85,8 +84,8 @@ void name_own_claim(ClaimPlace& place, const std::string& name) {
 }
 
 Result<ClaimPlace> place_known_claim(const Session& session) {
-  auto place = place_claim(session, session.invocation);
-  if (!place || !session.invocation.claim.claim.empty() || place->identity.lasting) return place;
+  auto place = place_claim(session, session.options);
+  if (!place || !session.options.claim.claim.empty() || place->identity.lasting) return place;
   return Error{Errc::bad_config,
                "outside of a Pod, name the claim: use --claim CLAIM as `acquire` printed it, or --holder TEXT as it "
                "was given to `acquire`",
@@ -94,7 +93,7 @@ Result<ClaimPlace> place_known_claim(const Session& session) {
 }
 
 Result<ClaimSearch::Found> find_claim(Session& session, ClaimPlace& place, kube::MonoTime until) {
-  ClaimSearch search(wish_for(session.invocation, place));
+  ClaimSearch search(wish_for(session.options, place));
   while (const auto ask = search.next()) {
     search.on_response(
         session.ask(compose_read_request(*ask, search.request()), describe_operation(*ask, search.request()), until));
@@ -108,15 +107,15 @@ Result<void> check_meant(const Session& session, const ClaimPlace& place, const 
   const std::string claim = "the claim " + kube::to_string(place.claim);
   if (view.claim.spec.primitive != place.primitive) {
     return Error{Errc::bad_config,
-                 fmt::format("{} is for {} {}, not for {}", claim, session.invocation.kind->names.singular,
+                 fmt::format("{} is for {} {}, not for {}", claim, session.options.kind->names.singular,
                              kube::to_string(view.claim.spec.primitive), kube::to_string(place.primitive)),
                  0};
   }
-  if (session.invocation.kind->mode == core::Mode::granted) {
-    if (const auto field = difference_of_joining(object, wish_for(session.invocation, place)); !field.empty())
+  if (session.options.kind->mode == core::Mode::granted) {
+    if (const auto field = difference_of_joining(object, wish_for(session.options, place)); !field.empty())
       return Error{Errc::bad_config, claim + " has another " + field + " than the flags say; check the flags", 0};
   }
-  if (!session.invocation.claim.claim.empty()) return {};
+  if (!session.options.claim.claim.empty()) return {};
   const std::string other = other_container(object, place.identity.container);
   if (other.empty()) return {};
   return Error{
@@ -127,38 +126,37 @@ Result<void> check_meant(const Session& session, const ClaimPlace& place, const 
 
 // --timeout has an exit code of its own.
 ExitCode give_up(Session& session, const Error& error, kube::MonoTime until) {
-  const bool timed_out = session.invocation.claim.timeout && is_retryable(error.code) && kube::mono_now() >= until;
+  const bool timed_out = session.options.claim.timeout && is_retryable(error.code) && kube::mono_now() >= until;
   const ExitCode code = report(session.console, error);
   return timed_out ? ExitCode::timed_out : code;
 }
 
-ClaimRequest wish_for(const Invocation& invocation, const ClaimPlace& place) {
+ClaimRequest wish_for(const ActionOptions& options, const ClaimPlace& place) {
   ClaimRequest request;
-  request.kind = invocation.kind;
+  request.kind = options.kind;
   request.primitive = place.primitive;
   request.claim = place.claim;
   request.pod = place.identity.pod;
   request.container = place.identity.container;
   request.host = place.identity.host;
-  request.is_exclusive = invocation.action != core::Action::acquire;
+  request.is_exclusive = options.action != core::Action::acquire;
   request.own_only = place.own_only;
   request.reserved_name = place.reserved_name;
   request.user = place.user;
   request.mark = place.mark;
   request.holder = place.identity.holder;
-  request.ttl = invocation.claim.ttl;
+  request.ttl = options.claim.ttl;
   // `run` and `hold` end their work if they cannot renew. So the next holder need not wait for the end of the Pod.
-  const bool renews = invocation.action != core::Action::acquire && invocation.kind->offers_lifetime();
-  request.lifetime = renews ? core::ClaimLifetime::ttl : invocation.claim.lifetime;
-  request.priority = invocation.claim.priority;
-  if (request.kind->orders_work) request.work_created = invocation.claim.work_created;
-  request.wait = invocation.claim.wait;
-  request.starts_work = invocation.command == nullptr || !asks_for_no_units(*invocation.kind, *invocation.command);
-  request.counts_once = !request.starts_work && spent_units_flag(*invocation.kind, *invocation.command) != nullptr;
-  request.keeps_denied_claim =
-      !invocation.claim.holding.stdio;  // a program may try in a loop, each time with a new claim
-  request.may_truncate = invocation.claim.retry_after.has_value();
-  request.fields = invocation.fields;
+  const bool renews = options.action != core::Action::acquire && options.kind->offers_lifetime();
+  request.lifetime = renews ? core::ClaimLifetime::ttl : options.claim.lifetime;
+  request.priority = options.claim.priority;
+  if (request.kind->orders_work) request.work_created = options.claim.work_created;
+  request.wait = options.claim.wait;
+  request.starts_work = options.command == nullptr || !asks_for_no_units(*options.kind, *options.command);
+  request.counts_once = !request.starts_work && spent_units_flag(*options.kind, *options.command) != nullptr;
+  request.keeps_denied_claim = !options.claim.holding.stdio;  // a program may try in a loop, each time with a new claim
+  request.may_truncate = options.claim.retry_after.has_value();
+  request.fields = options.fields;
   request.enclosing = parse_enclosing(kube::system_environment().variable(enclosing_variable).value_or(""));
   request.callers = parse_enclosing(kube::system_environment().variable(callers_variable).value_or(""));
   return request;
@@ -166,7 +164,7 @@ ClaimRequest wish_for(const Invocation& invocation, const ClaimPlace& place) {
 
 void print_claim(Session& session, const kube::NamespacedName& claim, const nlohmann::json& facts,
                  const std::string& sentence) {
-  const Format format = session.invocation.global.output;
+  const Format format = session.global.output;
   switch (format) {
     case Format::json:
     case Format::yaml: {
@@ -176,7 +174,7 @@ void print_claim(Session& session, const kube::NamespacedName& claim, const nloh
     }
     case Format::name:
       return session.console.print(
-          resource_line(session.invocation.kind->claim.singular, session.invocation.kind->group, claim.name));
+          resource_line(session.options.kind->claim.singular, session.options.kind->group, claim.name));
     case Format::table:
     case Format::wide: break;
   }

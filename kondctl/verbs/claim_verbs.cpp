@@ -14,14 +14,14 @@
 namespace konductor::kondctl {
 
 Result<ClaimPlan> plan_claims(Session& session) {
-  const HoldingOptions& holding = session.invocation.claim.holding;
-  if (const auto ok = check_parent(holding); !ok) return ok.error();
-  const auto order = in_acquisition_order(session.invocation, session.ns());
+  const HoldingOptions& holding = session.options.claim.holding;
+  if (const auto ok = check_parent(holding.parent, holding.parent_signal); !ok) return ok.error();
+  const auto order = in_acquisition_order(session.options, session.ns());
   if (!order) return order.error();
   if (const auto ok = check_work_created(*order, session.client->server_now()); !ok) return ok.error();
   ClaimPlan plan{{}, {.recovers = !holding.stdio}, session.ready()};
   if (holding.stop_grace) plan.stop.stop_grace = *holding.stop_grace;
-  for (const Invocation* one : *order) {
+  for (const ActionOptions* one : *order) {
     const auto place = place_claim(session, *one);
     if (!place) return place.error();
     plan.needs.push_back({wish_for(*one, *place), claim_settings(session, *one), !one->claim.identity.empty()});
@@ -38,9 +38,9 @@ ExitCode get_claims(Session& session, std::span<const core::KindDeclaration> kin
     if (is_nested) search.emplace(session, kinds).add(session.console, [&call] { return call.awaited(); });
     return run_alone(call);
   };
-  if (session.invocation.action == core::Action::acquire) return acquire(session, std::move(*plan), run);
+  if (session.options.action == core::Action::acquire) return acquire(session, std::move(*plan), run);
   session.console.never_wait();
-  if (session.invocation.action == core::Action::hold) return hold(session, std::move(*plan), run);
+  if (session.options.action == core::Action::hold) return hold(session, std::move(*plan), run);
   auto guard = GroupGuard::start();
   if (!guard) return report(session.console, guard.error());
   CommandCall command(session, std::move(*plan), std::move(*guard));

@@ -107,10 +107,8 @@ std::string completion_line(const std::string& text, const std::string& help) {
 
 void offer_names(const Completion& completion, const std::vector<Offer>& offers, Console& console,
                  kube::MonoTime started) {
-  Invocation invocation;
-  invocation.global = completion.global;
-  Console silent([](const Note&) {}, invocation.global);
-  const auto session = Session::open(invocation, silent, started, Session::Asks::nothing);
+  Console silent([](const Note&) {}, completion.global);
+  const auto session = Session::open(completion.global, no_action, silent, started, Session::Asks::nothing);
   if (!session) return;
   for (const std::string& name : names_of(offers, **session)) {
     if (name.starts_with(completion.prefix)) console.print(completion_line(completion.before + name, {}));

@@ -28,7 +28,7 @@ void say_how_to_allow(const EvaluationMachine& machine, Console& console) {
 /// Only a namespace that the user has typed can be misspelled.
 void warn_of_unchecked_namespaces(const EvaluationMachine& machine, Session& session) {
   for (const std::string& ns : machine.unchecked_namespaces()) {
-    if (ns == session.ns() && session.invocation.global.ns.empty()) continue;
+    if (ns == session.ns() && session.global.ns.empty()) continue;
     session.console.note(
         fmt::format(
             "warning: kondctl found no such object in namespace {}, and could not get that namespace to check its name",
@@ -38,13 +38,13 @@ void warn_of_unchecked_namespaces(const EvaluationMachine& machine, Session& ses
 }
 
 nlohmann::json evaluated_spec(const Session& session) {
-  return compose_change(session.invocation.fields)["spec"];
+  return compose_change(session.options.fields)["spec"];
 }
 
 std::set<std::string> unknown_types_of(const Session& session, std::span<const core::KindDeclaration> kinds) {
   std::set<std::string> words;
   for (const core::DependencyStatus& one :
-       core::dependencies_in_spec(*session.invocation.kind, session.ns(), evaluated_spec(session).dump())) {
+       core::dependencies_in_spec(*session.options.kind, session.ns(), evaluated_spec(session).dump())) {
     const std::string word = kube::in_lower_case(one.type) + (one.group.empty() ? "" : "." + one.group);
     const bool is_known = kind_named(kinds, word) != nullptr || builtin_type(word) ||
                           jobs::find_workload_type(word, jobs::built_in_types()) != nullptr;
@@ -78,7 +78,7 @@ Evaluation::Evaluation(Session& session, std::span<const core::KindDeclaration> 
     : session_(session),
       kinds_(failing_after_hang(kinds)),
       unknown_types_(unknown_types_of(session, kinds)),
-      machine_(*kind_named(kinds_, session.invocation.kind->full_name()), session.ns(), evaluated_spec(session),
+      machine_(*kind_named(kinds_, session.options.kind->full_name()), session.ns(), evaluated_spec(session),
                dialogue_settings(session), {session.ready(), session.client->server_now()}, kinds_) {}
 
 void Evaluation::warn_of(const MissingKinds& missing) {

@@ -16,17 +16,18 @@ namespace {
 
 /// People know a cluster by its context. In a Pod there is none.
 std::string name_of_cluster(const Session& session) {
-  const auto& flags = session.invocation.global;
+  const auto& flags = session.global;
   const std::string context = kube::chosen_context({flags.kubeconfig, flags.context}, kube::system_environment());
   return context.empty() ? session.client->origin() : kube::one_line(context);
 }
 
 class Dashboard {
  public:
-  Dashboard(Session& session, const Catalogue& catalogue)
+  Dashboard(Session& session, const DashboardOptions& options, const Catalogue& catalogue)
       : session_(session),
+        port_(options.port),
         feed_(name_of_cluster(session)),
-        survey_(session, inventory_for(session, catalogue), Survey::Mode::live,
+        survey_(session, inventory_for(session, options.scope, catalogue), Survey::Mode::live,
                 {.changed = [this] { on_change(); }, .failed = [this](const Error& error) { fail(error); }}) {}
 
   ExitCode run() { return survey_.run(); }
@@ -45,13 +46,12 @@ class Dashboard {
     auto secret = new_secret();
     if (!secret) return fail(secret.error());
     secret_ = std::move(*secret);
-    auto server =
-        kube::ProbeServer::listen_for_browsers(session_.io.get_executor(), session_.invocation.view.port,
-                                               [this](const kube::ProbeRequest& request) { return answer(request); });
+    auto server = kube::ProbeServer::listen_for_browsers(
+        session_.io.get_executor(), port_, [this](const kube::ProbeRequest& request) { return answer(request); });
     if (!server) return fail(server.error());
     server_ = std::move(*server);
     session_.console.print(fmt::format("http://127.0.0.1:{}/{}/\n", server_->port(), secret_));
-    if (session_.invocation.global.words_on_terminal)
+    if (session_.global.words_on_terminal)
       session_.console.note(
           "open this address in a browser. It shows your view of the cluster, so keep it secret; Ctrl-C ends the "
           "dashboard");
@@ -66,6 +66,7 @@ class Dashboard {
   void fail(const Error& error) { survey_.finish(report(session_.console, error)); }
 
   Session& session_;
+  std::uint16_t port_;
   std::string secret_;
   Graph graph_;
   Feed feed_;
@@ -75,8 +76,8 @@ class Dashboard {
 
 }  // namespace
 
-ExitCode dashboard(Session& session, const Catalogue& catalogue) {
-  return Dashboard(session, catalogue).run();
+ExitCode dashboard(Session& session, const DashboardOptions& options, const Catalogue& catalogue) {
+  return Dashboard(session, options, catalogue).run();
 }
 
 }  // namespace konductor::kondctl

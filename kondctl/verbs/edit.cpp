@@ -32,27 +32,26 @@ namespace {
 using nlohmann::json;
 
 std::string subject(const Session& session) {
-  return session.invocation.kind->names.singular + " " + kube::to_string(session.primitive());
+  return session.options.kind->names.singular + " " + kube::to_string(session.primitive());
 }
 
 std::string resource_text(const Session& session) {
-  return to_string(session.invocation.kind->primitive_resource()) + " " + kube::to_string(session.primitive());
+  return to_string(session.options.kind->primitive_resource()) + " " + kube::to_string(session.primitive());
 }
 
-std::string result_of_edit(const Invocation& invocation, const json& object, const std::string& sentence) {
-  const Format format = invocation.global.output;
+std::string result_of_edit(const ActionOptions& options, Format format, const json& object,
+                           const std::string& sentence) {
   if (format == Format::json || format == Format::yaml) return to_text(object, format);
-  if (format == Format::name)
-    return resource_line(invocation.kind->names.singular, invocation.kind->group, invocation.name);
-  return sentence + (invocation.dry_run == DryRun::none ? "\n" : " (dry run)\n");
+  if (format == Format::name) return resource_line(options.kind->names.singular, options.kind->group, options.name);
+  return sentence + (options.dry_run == DryRun::none ? "\n" : " (dry run)\n");
 }
 
 void print(Session& session, const json& object, const std::string& sentence) {
-  session.console.print(result_of_edit(session.invocation, object, sentence));
+  session.console.print(result_of_edit(session.options, session.global.output, object, sentence));
 }
 
-std::string with_fields(const std::string& text, const Invocation& invocation) {
-  const std::string fields = describe_fields(invocation.fields);
+std::string with_fields(const std::string& text, const ActionOptions& options) {
+  const std::string fields = describe_fields(options.fields);
   return fields.empty() ? text : text + ": " + fields;
 }
 
@@ -67,12 +66,12 @@ std::string finalizers_of(const nlohmann::json& object) {
 
 /// Says what the spec means that was just stored. The change is made, so nothing here fails the command.
 void remark_on(Session& session, const json& object) {
-  const core::KindDeclaration& kind = *session.invocation.kind;
-  if (kind.consumes() && session.invocation.claim.lifetime != core::ClaimLifetime::unspecified) {
+  const core::KindDeclaration& kind = *session.options.kind;
+  if (kind.consumes() && session.options.claim.lifetime != core::ClaimLifetime::unspecified) {
     session.console.warning("--lifetime has no effect: the grants of a " + kind.names.singular +
                             " are used at once, and nobody holds them");
   }
-  if (!kind.facts.describe || session.invocation.global.quiet) return;
+  if (!kind.facts.describe || session.global.quiet) return;
   const auto facts = core::describe(kind, std::make_shared<const json>(object), session.client->server_now());
   if (!facts) return session.console.detail("cannot describe " + subject(session) + ": " + facts.error().detail);
   for (const std::string& remark : facts->remarks) session.console.note(remark);
@@ -81,13 +80,12 @@ void remark_on(Session& session, const json& object) {
 /// Warns of those who wait for the primitive that was just deleted. It is gone, so nothing here fails the command.
 void warn_of_waiters(Session& session, const json& object, kube::MonoTime until) {
   constexpr auto longest_list = std::chrono::seconds{3};
-  const core::KindDeclaration& kind = *session.invocation.kind;
-  if (session.invocation.global.quiet) return;
+  const core::KindDeclaration& kind = *session.options.kind;
+  if (session.global.quiet) return;
   std::optional<std::vector<json>> claims;
   if (kind.mode == core::Mode::granted) {
     const std::string ns = core::may_be_held_elsewhere(object) ? std::string{} : session.primitive().ns;
-    const auto selector =
-        fmt::format("spec.{}={},status.phase!=Granted", kind.primitive_field, session.invocation.name);
+    const auto selector = fmt::format("spec.{}={},status.phase!=Granted", kind.primitive_field, session.options.name);
     auto listed = session.list(kind.claim_resource(), ns, selector,
                                std::min<kube::MonoTime>(until, kube::mono_now() + longest_list));
     if (listed) {
@@ -101,14 +99,14 @@ void warn_of_waiters(Session& session, const json& object, kube::MonoTime until)
 }
 
 ExitCode reset_values(Session& session, const ValueReset& reset) {
-  const kube::Resource resource = session.invocation.kind->primitive_resource();
+  const kube::Resource resource = session.options.kind->primitive_resource();
   const kube::NamespacedName name = session.primitive();
   const auto refuse = [&session](ExitCode code, const std::string& why) {
     session.console.error("cannot reset " + subject(session) + ": " + why);
     return code;
   };
   const auto succeed = [&session](const json& object) {
-    print(session, object, with_fields("reset " + subject(session), session.invocation));
+    print(session, object, with_fields("reset " + subject(session), session.options));
     if (const std::string why = why_not_ready(object); !why.empty())
       session.console.note("the reset takes effect when " + subject(session) + " is ready again: " + why);
     return ExitCode::done;
@@ -129,7 +127,7 @@ ExitCode reset_values(Session& session, const ValueReset& reset) {
       if (kube::mono_now() < session.limit(Session::for_objects)) continue;
       return refuse(ExitCode::unreachable,
                     fmt::format("{}. Check that the operator runs (`kondctl status {} {} -n {}`), and try again", full,
-                                session.invocation.kind->display_name(), name.name, name.ns));
+                                session.options.kind->display_name(), name.name, name.ns));
     }
     since = reset.since(*object, now);
     const auto changed = session.ask(kube::strict(kube::merge_patch(resource, name, reset.patch(*object, since))),
@@ -142,69 +140,68 @@ ExitCode reset_values(Session& session, const ValueReset& reset) {
 
 }  // namespace
 
-ExitCode print_manifest(const Invocation& invocation, Console& console) {
-  json object = compose_primitive(*invocation.kind, invocation.name, invocation.fields);
+ExitCode print_manifest(const ActionOptions& options, const GlobalOptions& global, Console& console) {
+  json object = compose_primitive(*options.kind, options.name, options.fields);
   // As with kubectl, the manifest has a namespace only if the user has named one.
-  const kube::NamespacedName name{invocation.name_ns.empty() ? invocation.global.ns : invocation.name_ns,
-                                  invocation.name};
+  const kube::NamespacedName name{options.name_ns.empty() ? global.ns : options.name_ns, options.name};
   if (!name.ns.empty()) object["metadata"]["namespace"] = name.ns;
-  const std::string created = fmt::format("created {} {}", invocation.kind->names.singular, kube::to_string(name));
-  console.print(result_of_edit(invocation, object, with_fields(created, invocation)));
+  const std::string created = fmt::format("created {} {}", options.kind->names.singular, kube::to_string(name));
+  console.print(result_of_edit(options, global.output, object, with_fields(created, options)));
   return ExitCode::done;
 }
 
 ExitCode create(Session& session) {
-  const Invocation& invocation = session.invocation;
-  const json object = compose_primitive(*invocation.kind, invocation.name, invocation.fields);
-  auto request = kube::strict(kube::create(invocation.kind->primitive_resource(), session.primitive().ns, object));
-  if (invocation.dry_run == DryRun::server) request.target += "&dryRun=All";
+  const ActionOptions& options = session.options;
+  const json object = compose_primitive(*options.kind, options.name, options.fields);
+  auto request = kube::strict(kube::create(options.kind->primitive_resource(), session.primitive().ns, object));
+  if (options.dry_run == DryRun::server) request.target += "&dryRun=All";
   const auto made = session.ask(request, "create " + resource_text(session), session.limit(Session::for_objects));
   if (!made) {
     Error error = made.error();
-    if (error.code == Errc::already_exists) error.detail += how_to_change(*invocation.kind);
+    if (error.code == Errc::already_exists) error.detail += how_to_change(*options.kind);
     return report(session.console, error);
   }
-  print(session, *made, with_fields("created " + subject(session), invocation));
+  print(session, *made, with_fields("created " + subject(session), options));
   remark_on(session, *made);
   return ExitCode::done;
 }
 
 ExitCode set(Session& session) {
-  const Invocation& invocation = session.invocation;
+  const ActionOptions& options = session.options;
   const kube::NamespacedName name = session.primitive();
-  const auto implied = implied_objects(*invocation.command, invocation.fields);
+  const auto implied = implied_objects(*options.command, options.fields);
   Result<json> before(boost::system::in_place_value, json::object());
   if (!implied.empty()) {
-    before = session.ask(kube::get(invocation.kind->primitive_resource(), name), "get " + resource_text(session),
+    before = session.ask(kube::get(options.kind->primitive_resource(), name), "get " + resource_text(session),
                          session.limit(Session::for_objects));
     // The right to patch is enough for the change itself.
     if (!before && before.error().code != Errc::forbidden) return report(session.console, before.error());
   }
-  const auto patch = kube::merge_patch(invocation.kind->primitive_resource(), name, compose_change(invocation.fields));
+  const auto patch = kube::merge_patch(options.kind->primitive_resource(), name, compose_change(options.fields));
   const auto changed =
       session.ask(kube::strict(patch), "patch " + resource_text(session), session.limit(Session::for_objects));
   if (!changed) {
     // Only the API server knows whether the object has the field already.
-    const auto lacked = find_missing_flag(*invocation.kind, *invocation.command, invocation.fields);
+    const auto lacked = find_missing_flag(*options.kind, *options.command, options.fields);
     if (!lacked || !kube::lacks_required_field(changed.error(), lacked->path))
       return report(session.console, changed.error());
     session.console.error(lacked->sentence + ", because " + subject(session) + " has no " + lacked->path);
     return ExitCode::usage;
   }
-  print(session, *changed, with_fields("set " + subject(session), invocation));
+  print(session, *changed, with_fields("set " + subject(session), options));
   for (const ImpliedObject& one : implied) {
-    const std::string warning = before ? implied_object_warning(*invocation.kind, one, *before, *changed) : "";
+    const std::string warning = before ? implied_object_warning(*options.kind, one, *before, *changed) : "";
     if (!warning.empty()) session.console.warning(warning);
   }
   remark_on(session, *changed);
-  const std::string in_vain = why_change_has_no_effect(*invocation.kind, subject(session), *changed);
+  const std::string in_vain = why_change_has_no_effect(*options.kind, subject(session), *changed);
   if (!in_vain.empty()) session.console.note(in_vain);
   return ExitCode::done;
 }
 
 ExitCode reset(Session& session) {
-  const core::KindDeclaration& kind = *session.invocation.kind;
-  const ValueReset of_values(kind, *session.invocation.command, session.invocation.fields);
+  const core::KindDeclaration& kind = *session.options.kind;
+  const ValueReset of_values(kind, *session.options.command, session.options.fields);
   if (!of_values.empty()) return reset_values(session, of_values);
   const kube::NamespacedName name = session.primitive();
   const kube::MonoTime until = session.limit(Session::for_objects);
@@ -220,13 +217,13 @@ ExitCode reset(Session& session) {
 }
 
 ExitCode remove(Session& session) {
-  const core::KindDeclaration& kind = *session.invocation.kind;
+  const core::KindDeclaration& kind = *session.options.kind;
   const kube::NamespacedName name = session.primitive();
   const kube::MonoTime until = session.limit(Session::for_objects);
   while (true) {
     const auto object = session.ask(kube::get(kind.primitive_resource(), name), "get " + resource_text(session), until);
-    if (!object && object.error().code == Errc::not_found && session.invocation.ignore_not_found) {
-      if (const auto note = kind_as_namespace(session.invocation); !note.empty()) session.console.note(note);
+    if (!object && object.error().code == Errc::not_found && session.options.ignore_not_found) {
+      if (const auto note = kind_as_namespace(session.options); !note.empty()) session.console.note(note);
       return ExitCode::done;
     }
     if (!object) return report(session.console, object.error());

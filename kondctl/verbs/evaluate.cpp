@@ -9,8 +9,8 @@
 namespace konductor::kondctl {
 
 ExitCode evaluate(Session& session, std::span<const core::KindDeclaration> kinds) {
-  const Invocation& invocation = session.invocation;
-  if (!invocation.name.empty()) return wait(session);
+  const ActionOptions& options = session.options;
+  if (!options.name.empty()) return wait(session);
   Evaluation evaluation(session, kinds);
   if (evaluation.has_unknown_types()) {
     const PendingSignals signals(session.io.get_executor(), termination_signals);  // the wait knows how to end
@@ -19,9 +19,9 @@ ExitCode evaluate(Session& session, std::span<const core::KindDeclaration> kinds
   const WaitOutcome outcome = EvaluationRun(session, evaluation.machine()).run();
   evaluation.report(outcome);
   if (outcome.code != ExitCode::done) return outcome.code;
-  const Format format = invocation.global.output;
+  const Format format = session.global.output;
   if (format == Format::json || format == Format::yaml) {
-    session.console.print(to_text({{"kind", invocation.kind->names.kind},
+    session.console.print(to_text({{"kind", options.kind->names.kind},
                                    {"namespace", session.ns()},
                                    {"phase", outcome.phase},
                                    {"served", outcome.served},

@@ -35,17 +35,17 @@ Leadership read_leadership(Session& session, const kube::NamespacedName& lease) 
 
 }  // namespace
 
-ExitCode with_catalogue(Session& session, std::span<const core::KindDeclaration> kinds,
+ExitCode with_catalogue(Session& session, const GraphScope& scope, std::span<const core::KindDeclaration> kinds,
                         const std::vector<std::string>& plugin_warnings,
-                        ExitCode (*command)(Session&, const Catalogue&)) {
-  if (kinds.empty()) return overview(session, kinds);  // it says that no plugin is loaded
-  const auto types = workload_types(session.invocation.view.type_files);
+                        const std::function<ExitCode(const Catalogue&)>& command) {
+  if (kinds.empty()) return overview(session, {}, kinds);  // it says that no plugin is loaded
+  const auto types = workload_types(scope.type_files);
   if (!types) return report(session.console, types.error());
-  return command(session, {kinds, *types, &plugin_warnings, find_missing_kinds(session, kinds)});
+  return command({kinds, *types, &plugin_warnings, find_missing_kinds(session, kinds)});
 }
 
-Inventory inventory_for(const Session& session, const Catalogue& catalogue) {
-  const std::string ns = session.invocation.all_namespaces ? std::string{} : session.primitive().ns;
+Inventory inventory_for(const Session& session, const GraphScope& scope, const Catalogue& catalogue) {
+  const std::string ns = scope.all_namespaces ? std::string{} : session.primitive().ns;
   return {catalogue, ns, initial_sources(catalogue, ns, operator_namespace(), PodDetail::partial)};
 }
 
@@ -56,16 +56,11 @@ ExitCode survey_once(Session& session, Inventory inventory, const std::function<
   return survey.run();
 }
 
-ExitCode with_note_on_operator(Session& session, ExitCode (*status)(Session&, std::span<const core::KindDeclaration>),
-                               std::span<const core::KindDeclaration> kinds) {
-  if (session.invocation.global.quiet) return status(session, kinds);
-  if (session.invocation.purpose == Invocation::Purpose::overview && !kinds.empty()) {
-    for (const std::string& lack : find_missing_kinds(session, kinds).sentences())
-      session.console.note("the list may be incomplete: " + lack);
-  }
+ExitCode with_operator_note(Session& session, bool watch, const std::function<ExitCode()>& status) {
+  if (session.global.quiet) return status();
   const kube::NamespacedName lease{operator_namespace(), core::lock_name};
-  if (!session.invocation.watch) {
-    const ExitCode code = status(session, kinds);
+  if (!watch) {
+    const ExitCode code = status();
     const std::string note =
         code == ExitCode::done ? operator_leader_warning(read_leadership(session, lease)) : std::string{};
     if (!note.empty()) session.console.note(note);
@@ -80,7 +75,7 @@ ExitCode with_note_on_operator(Session& session, ExitCode (*status)(Session&, st
   // `status` itself says if the API server does not answer.
   survey.emplace(session, Inventory({}, {}, {election_source(lease)}), Survey::Mode::live,
                  Survey::Hooks{.changed = say, .failed = [](const Error&) {}});
-  return status(session, kinds);
+  return status();
 }
 
 }  // namespace konductor::kondctl

@@ -33,20 +33,20 @@ struct KnownClaims {
 };
 
 std::string subject_of(const Session& session) {
-  return session.invocation.kind->names.singular + " " + kube::to_string(session.primitive());
+  return session.options.kind->names.singular + " " + kube::to_string(session.primitive());
 }
 
 void keep(std::vector<ClaimSnapshot>& claims, const Session& session, const nlohmann::json& object) {
-  auto view = parse_claim_snapshot(object, *session.invocation.kind);
+  auto view = parse_claim_snapshot(object, *session.options.kind);
   if (view && view->claim.spec.primitive == session.primitive()) claims.push_back(std::move(*view));
 }
 
 // Returns the claims that the command line names. Holders may read single claims, but not list them, and a hand-over
 // needs no more. The successor is in the namespace of the holder's claim.
 Result<KnownClaims> named_claims(Session& session, const HolderThere& who, const Error& why, kube::MonoTime until) {
-  const core::KindDeclaration& kind = *session.invocation.kind;
+  const core::KindDeclaration& kind = *session.options.kind;
   const std::string& own = who.named.claim;
-  const std::string& to = session.invocation.claim.to;
+  const std::string& to = session.options.claim.to;
   const std::string next = to.starts_with(who.ns + "/") ? to.substr(who.ns.size() + 1) : to;
   KnownClaims known;
   known.hidden = why;
@@ -64,10 +64,10 @@ Result<KnownClaims> named_claims(Session& session, const HolderThere& who, const
 // Finds out whether claims of other namespaces may be meant, too. That can take a GET of the primitive. If the user may
 // not read it, the answer is yes.
 Result<bool> ask_if_elsewhere(Session& session, const HolderThere& who, kube::MonoTime until) {
-  if (!who.named.ns.empty() && session.invocation.claim.to.empty()) return false;
+  if (!who.named.ns.empty() && session.options.claim.to.empty()) return false;
   const kube::NamespacedName primitive = session.primitive();
   if (who.ns != primitive.ns) return true;
-  const kube::Resource resource = session.invocation.kind->primitive_resource();
+  const kube::Resource resource = session.options.kind->primitive_resource();
   const auto object = session.ask(kube::get(resource, primitive),
                                   "get " + to_string(resource) + " " + kube::to_string(primitive), until);
   if (object) return core::may_be_held_elsewhere(*object);
@@ -77,9 +77,9 @@ Result<bool> ask_if_elsewhere(Session& session, const HolderThere& who, kube::Mo
 }
 
 Result<KnownClaims> known_claims(Session& session, const HolderThere& who, kube::MonoTime until) {
-  const Invocation& invocation = session.invocation;
-  const kube::Resource resource = invocation.kind->claim_resource();
-  const std::string selector = "spec." + invocation.kind->primitive_field + "=" + invocation.name;
+  const ActionOptions& options = session.options;
+  const kube::Resource resource = options.kind->claim_resource();
+  const std::string selector = "spec." + options.kind->primitive_field + "=" + options.name;
   auto listed = session.list(resource, who.ns, selector, until);
   if (!listed && listed.error().code == Errc::forbidden) return named_claims(session, who, listed.error(), until);
   if (!listed) return listed.error();
@@ -107,11 +107,11 @@ ExitCode not_meant(Session& session, const Error& error, const KnownClaims& know
 
 // In a Pod the command is about the Pod's own claim. So a Pod that only waits cannot make another holder leave.
 Result<HolderThere> holder_there(Session& session, kube::MonoTime until) {
-  const ClaimOptions& asked = session.invocation.claim;
+  const ClaimOptions& asked = session.options.claim;
   if (!asked.claim.empty()) {
     return HolderThere{{asked.claim, {}, asked.claim_ns}, asked.claim_ns.empty() ? session.ns() : asked.claim_ns};
   }
-  auto place = place_claim(session, session.invocation);
+  auto place = place_claim(session, session.options);
   if (!place) return place.error();
   const std::string& ns = place->claim.ns;
   if (!place->identity.lasting) return HolderThere{{}, ns};
@@ -127,8 +127,8 @@ Result<HolderThere> holder_there(Session& session, kube::MonoTime until) {
 void print_asked(Session& session, const ClaimSnapshot& holder, const ClaimSnapshot* successor) {
   const core::Claim& claim = holder.claim;
   const nlohmann::json facts = {
-      {"kind", session.invocation.kind->names.kind},
-      {"name", session.invocation.name},
+      {"kind", session.options.kind->names.kind},
+      {"name", session.options.name},
       {"namespace", session.primitive().ns},
       {"claim", claim.metadata.name.name},
       {"uid", claim.metadata.uid},
@@ -149,9 +149,9 @@ void print_asked(Session& session, const ClaimSnapshot& holder, const ClaimSnaps
 }  // namespace
 
 ExitCode hand_over(Session& session) {
-  const core::KindDeclaration& kind = *session.invocation.kind;
+  const core::KindDeclaration& kind = *session.options.kind;
   const std::string subject = subject_of(session);
-  const std::string& to = session.invocation.claim.to;
+  const std::string& to = session.options.claim.to;
   const kube::MonoTime until = session.limit(Session::for_claims);
   const auto who = holder_there(session, until);
   if (!who) return give_up(session, who.error(), until);

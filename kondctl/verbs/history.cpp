@@ -28,12 +28,12 @@ struct PresentState {
   bool is_absent = false;  // the API server says that the object does not exist
 };
 
-PresentState read_present(Session& session, const HistoryQuery& query) {
+PresentState read_present(Session& session, const HistoryQuery& query, bool has_files) {
   const core::KindDeclaration& kind = *query.kind;
   const kube::Request request = kube::get(kind.primitive_resource(), query.object);
   const std::string doing = fmt::format("get {} {}", kind.display_name(), kube::to_string(query.object));
   // With an export the cluster is optional, so nobody should wait for it.
-  const bool has_files = !session.invocation.history.files.empty();
+
   const auto object = has_files ? ask_once(session, request, doing)
                                 : session.ask(request, doing, kube::mono_now() + Session::for_objects);
   PresentState present{{session.client->server_now(), {}, {}}, !object && object.error().code == Errc::not_found};
@@ -82,9 +82,10 @@ Result<LogContent> collect_log(HistoryCollector& collector, Console& console, co
 }
 
 /// Returns a sentence for each export that has the history in an unreadable form, or an error if none is readable.
-Result<std::vector<std::string>> collect_files(HistoryCollector& collector, const Invocation& typed, Console& console) {
+Result<std::vector<std::string>> collect_files(HistoryCollector& collector, const HistoryOptions& options,
+                                               Console& console) {
   std::vector<std::string> unread;
-  for (const std::string& path : typed.history.files) {
+  for (const std::string& path : options.files) {
     const std::string name = path == "-" ? "standard input" : path;
     if (path == "-" && is_terminal(StandardFile::input))
       console.note("reading the log from the terminal; Ctrl-D ends it");
@@ -143,29 +144,29 @@ Error too_many_rows() {
 
 }  // namespace
 
-ExitCode history(const Invocation& invocation, std::span<const core::KindDeclaration> kinds, Console& console,
-                 kube::MonoTime started) {
-  auto query = parse_history_query(invocation.topic, invocation.history, kinds, kube::wall_now());
+ExitCode history(const HistoryOptions& options, const GlobalOptions& global,
+                 std::span<const core::KindDeclaration> kinds, Console& console, kube::MonoTime started) {
+  auto query = parse_history_query(options.object, options, kinds, kube::wall_now());
   if (!query) return report(console, query.error());
-  const bool has_files = !invocation.history.files.empty();
+  const bool has_files = !options.files.empty();
   const auto session =
-      Session::open(invocation, console, started, has_files ? Session::Asks::nothing : Session::Asks::the_user);
+      Session::open(global, no_action, console, started, has_files ? Session::Asks::nothing : Session::Asks::the_user);
   if (!session && !has_files) return report(console, session.error());
-  if (query->object.ns.empty()) query->object.ns = session ? (*session)->ns() : invocation.global.ns;
+  if (query->object.ns.empty()) query->object.ns = session ? (*session)->ns() : global.ns;
   if (query->object.ns.empty()) query->object.ns = "default";
   if (!has_files) (*session)->log_in();
   const auto logs = has_files ? std::vector<OperatorLog>{} : find_operator_logs(**session);
   if (!logs) return report(console, logs.error());
-  const PresentState present =
-      session ? read_present(**session, *query) : PresentState{{kube::wall_now(), {}, session.error().detail}};
+  const PresentState present = session ? read_present(**session, *query, has_files)
+                                       : PresentState{{kube::wall_now(), {}, session.error().detail}};
   HistoryCollector collector(*query);
-  auto unread = has_files ? collect_files(collector, invocation, console) : collect_pods(collector, **session, *logs);
+  auto unread = has_files ? collect_files(collector, options, console) : collect_pods(collector, **session, *logs);
   const ExitCode code = unread ? ExitCode::done : report(console, unread.error());
   if (!collector.has_lines() || (has_files && unread && !unread->empty())) say_how_to_export(console);
   if (!unread) return code;
   if (collector.is_too_large()) return report(console, too_many_rows());
   const HistoryReport answer = std::move(collector).report(present.claims, std::move(*unread));
-  const Format format = invocation.global.output;
+  const Format format = global.output;
   console.print(format == Format::json || format == Format::yaml ? to_text(as_json(answer), format)
                                                                  : as_text(answer, format == Format::wide));
   if (!present.is_absent || answer.is_mentioned || !answer.rows.empty()) return ExitCode::done;

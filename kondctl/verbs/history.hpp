@@ -9,7 +9,7 @@
 namespace konductor::kondctl {
 
 /// Prints who held a primitive when. It opens the session itself, because with --from it needs no cluster.
-ExitCode history(const Invocation& invocation, std::span<const core::KindDeclaration> kinds, Console& console,
-                 kube::MonoTime started);
+ExitCode history(const HistoryOptions& options, const GlobalOptions& global,
+                 std::span<const core::KindDeclaration> kinds, Console& console, kube::MonoTime started);
 
 }  // namespace konductor::kondctl

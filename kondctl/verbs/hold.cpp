@@ -56,9 +56,10 @@ class StdioCall : public ParentCall {
 
 ExitCode hold_for_parent(Session& session, ClaimPlan plan, const RunClaimCall& run) {
   std::optional<StdioCall> call;
-  Parent parent(session, {.read = [&call](std::string_view bytes) { call->on_input(bytes); },
-                          .left = [&call](const std::string& how) { call->finish_once({}, how); }});
-  if (session.invocation.claim.holding.parent_signal != 0) {
+  Parent parent(session, session.options.claim.holding.parent,
+                {.read = [&call](std::string_view bytes) { call->on_input(bytes); },
+                 .left = [&call](const std::string& how) { call->finish_once({}, how); }});
+  if (session.options.claim.holding.parent_signal != 0) {
     if (const auto ok = parent.start_guard(); !ok) return report(session.console, ok.error());
   }
   const ExitCode code = run(call.emplace(session, std::move(plan), parent, CallId{0}));
@@ -72,7 +73,7 @@ ExitCode hold_for_parent(Session& session, ClaimPlan plan, const RunClaimCall& r
 }  // namespace
 
 ExitCode hold(Session& session, ClaimPlan plan, const RunClaimCall& run) {
-  if (session.invocation.claim.holding.stdio) return hold_for_parent(session, std::move(plan), run);
+  if (session.options.claim.holding.stdio) return hold_for_parent(session, std::move(plan), run);
   SidecarCall call(session, std::move(plan), std::bind_front(print_grants, std::ref(session)));
   if (const auto ok = call.open(); !ok) return report(session.console, ok.error());
   return run(call);

@@ -18,7 +18,7 @@ constexpr std::size_t longest_participant = 60;  // characters that are shown
 nlohmann::json describe(const Session& session, const WaitRequest& request, const WaitOutcome& outcome) {
   nlohmann::json facts = ending_as_json(request, outcome);
   facts["holder"] = request.join->holder;
-  const std::string& participant = session.invocation.claim.participant;
+  const std::string& participant = session.options.claim.participant;
   if (!participant.empty()) facts["participant"] = participant;
   if (outcome.joined) {
     facts["claim"] = outcome.joined->claim;
@@ -34,14 +34,14 @@ std::string sentence(const Session& session, const WaitRequest& request, const W
   const std::string subject = subject_of(request);
   std::string text = (outcome.joined->adopted ? "had joined " + subject + " before" : "joined " + subject) +
                      ": claim " + outcome.joined->claim;
-  const std::string& participant = session.invocation.claim.participant;
+  const std::string& participant = session.options.claim.participant;
   if (!participant.empty()) text += ", participant " + kube::one_line(participant, longest_participant);
   if (request.round) text += ", round " + std::to_string(*request.round);
   return text + (outcome.served ? "; " + ending(request, outcome) : std::string{}) + "\n";
 }
 
 void print_joined(Session& session, const WaitRequest& request, const WaitOutcome& outcome) {
-  const Format format = session.invocation.global.output;
+  const Format format = session.global.output;
   if (format == Format::json || format == Format::yaml) {
     session.console.print(to_text(describe(session, request, outcome), format));
   } else if (format == Format::name) {
@@ -56,7 +56,7 @@ void print_joined(Session& session, const WaitRequest& request, const WaitOutcom
 }  // namespace
 
 ExitCode join(Session& session) {
-  auto place = place_claim(session, session.invocation);
+  auto place = place_claim(session, session.options);
   if (!place) return report(session.console, place.error());
   const WaitRequest request = wish_to_join(session, *place);
   const WaitOutcome outcome =
@@ -64,15 +64,14 @@ ExitCode join(Session& session) {
           ? drive(session, RemoteJoinMachine(request, dialogue_settings(session), session.ready()))
           : drive(session, WaitMachine(request, dialogue_settings(session), session.ready()));
   if (outcome.code == ExitCode::done) print_joined(session, request, outcome);
-  if (outcome.code == ExitCode::done && !request.wait && !session.invocation.words.empty())
+  if (outcome.code == ExitCode::done && !request.wait && !session.options.user_command.empty())
     session.console.note("the command starts now; with --wait it would wait for " + subject_of(request));
-  if (outcome.joined && !place->identity.lasting && session.invocation.claim.participant.empty()) {
+  if (outcome.joined && !place->identity.lasting && session.options.claim.participant.empty()) {
     session.console.note(
         "not in a Pod, and no name was given: each run of this command counts as a new participant. With --holder "
         "TEXT" +
-        (session.invocation.claim.participant_flag.empty()
-             ? std::string{}
-             : " or " + session.invocation.claim.participant_flag + " TEXT") +
+        (session.options.claim.participant_flag.empty() ? std::string{}
+                                                        : " or " + session.options.claim.participant_flag + " TEXT") +
         " it counts only once");
   }
   return outcome.code;

@@ -1,3 +1,4 @@
+#include "kondctl/client/cluster_kinds.hpp"
 #include "kondctl/commands/suggestion.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
 #include "kondctl/verbs/actions.hpp"
@@ -22,8 +23,8 @@ struct Listed {
   std::vector<json> objects;
 };
 
-void print(Session& session, std::vector<Listed> listed, bool with_kind) {
-  const GlobalOptions& global = session.invocation.global;
+void print(Session& session, std::vector<Listed> listed, const ListScope& scope) {
+  const GlobalOptions& global = session.global;
   if (global.output == Format::json || global.output == Format::yaml) {
     std::vector<json> all;
     for (Listed& one : listed) std::move(one.objects.begin(), one.objects.end(), std::back_inserter(all));
@@ -38,7 +39,7 @@ void print(Session& session, std::vector<Listed> listed, bool with_kind) {
     }
     return;
   }
-  const TableOptions shape{global.output == Format::wide, session.invocation.all_namespaces, with_kind, global.colours};
+  const TableOptions shape{global.output == Format::wide, scope.all_namespaces, scope.with_kind, global.colours};
   const kube::WallTime now = session.client->server_now();
   std::string text;
   for (const Listed& one : listed) {
@@ -48,20 +49,19 @@ void print(Session& session, std::vector<Listed> listed, bool with_kind) {
   session.console.print(text);
 }
 
-std::string none_of(const Session& session, std::span<const KindDeclaration* const> kinds) {
+std::string none_of(const Session& session, const ListScope& scope) {
   std::vector<std::string> plurals;
-  for (const KindDeclaration* kind : kinds) plurals.push_back(kind->names.plural);
-  return "no " + joined(plurals) +
-         (session.invocation.all_namespaces ? " in any namespace" : " in namespace " + session.ns());
+  for (const KindDeclaration* kind : scope.kinds) plurals.push_back(kind->names.plural);
+  return "no " + joined(plurals) + (scope.all_namespaces ? " in any namespace" : " in namespace " + session.ns());
 }
 
 // Shows all objects that could be read, even if other requests were refused.
-ExitCode list_all(Session& session, std::span<const KindDeclaration* const> kinds, bool with_kind) {
-  const std::string ns = session.invocation.all_namespaces ? std::string{} : session.ns();
+ExitCode list_all(Session& session, const ListScope& scope) {
+  const std::string ns = scope.all_namespaces ? std::string{} : session.ns();
   ExitCode code = ExitCode::done;
   std::vector<Listed> listed;
   bool empty = true;
-  for (const KindDeclaration* kind : kinds) {
+  for (const KindDeclaration* kind : scope.kinds) {
     auto objects = session.list(kind->primitive_resource(), ns, {}, session.limit(Session::for_objects));
     if (!objects) {
       const ExitCode failure = report(session.console, objects.error());
@@ -73,28 +73,31 @@ ExitCode list_all(Session& session, std::span<const KindDeclaration* const> kind
     listed.push_back({kind, std::move(*objects)});
   }
   if (listed.empty()) return code;
-  if (empty) session.console.note(none_of(session, kinds));
-  print(session, std::move(listed), with_kind);
+  if (empty) session.console.note(none_of(session, scope));
+  print(session, std::move(listed), scope);
   return code;
 }
 
 }  // namespace
 
 ExitCode list(Session& session) {
-  const KindDeclaration* kind = session.invocation.kind;
-  if (session.invocation.watch) return follow_lists(session, {&kind, 1}, false);
-  return list_all(session, {&kind, 1}, false);
+  const ListScope scope{{session.options.kind}, session.options.all_namespaces};
+  return session.options.watch ? follow_lists(session, scope) : list_all(session, scope);
 }
 
-ExitCode overview(Session& session, std::span<const KindDeclaration> kinds) {
+ExitCode overview(Session& session, const OverviewOptions& options, std::span<const KindDeclaration> kinds) {
   if (kinds.empty()) {
     session.console.error("no plugin is loaded, so there is no kind to show: `kondctl plugin list` says why");
     return ExitCode::usage;
   }
-  std::vector<const KindDeclaration*> all;
-  all.reserve(kinds.size());
-  for (const KindDeclaration& kind : kinds) all.push_back(&kind);
-  return session.invocation.watch ? follow_lists(session, all, true) : list_all(session, all, true);
+  if (!session.global.quiet) {
+    for (const std::string& lack : find_missing_kinds(session, kinds).sentences())
+      session.console.note("the list may be incomplete: " + lack);
+  }
+  ListScope scope{.kinds = {}, .all_namespaces = options.all_namespaces, .with_kind = true};
+  for (const KindDeclaration& kind : kinds) scope.kinds.push_back(&kind);
+  return with_operator_note(session, options.watch,
+                            [&] { return options.watch ? follow_lists(session, scope) : list_all(session, scope); });
 }
 
 }  // namespace konductor::kondctl

@@ -23,33 +23,33 @@ std::vector<const CommandDescription*> groups_of(const CommandDescription& comma
 
 }  // namespace
 
-ExitCode print_manual(const CommandDescription& commands, const Invocation& invocation, const std::string& version,
+ExitCode print_manual(const CommandDescription& commands, const ManualOptions& options, const std::string& version,
                       Console& console) {
   const auto groups = groups_of(commands);
-  if (!invocation.folder.empty()) {
-    std::error_code error = write_file(invocation.folder + "/kondctl.1", man_page(commands, version));
+  if (!options.directory.empty()) {
+    std::error_code error = write_file(options.directory + "/kondctl.1", man_page(commands, version));
     for (const CommandDescription* group : groups) {
       if (!error)
-        error = write_file(invocation.folder + "/kondctl-" + group->name + ".1", man_page_of_kind(*group, version));
+        error = write_file(options.directory + "/kondctl-" + group->name + ".1", man_page_of_kind(*group, version));
     }
     if (!error) return ExitCode::done;
-    console.error("can't write manual pages into " + kube::quoted(invocation.folder) + ": " + error.message());
+    console.error("can't write manual pages into " + kube::quoted(options.directory) + ": " + error.message());
     return ExitCode::failed;
   }
-  if (invocation.topic.empty()) {
+  if (options.kind.empty()) {
     console.print(man_page(commands, version));
     return ExitCode::done;
   }
   std::vector<std::string> known;
   for (const CommandDescription* group : groups) {
     known.push_back(group->name);
-    const bool alias = std::ranges::find(group->aliases, invocation.topic) != group->aliases.end();
-    if (group->name != invocation.topic && !alias) continue;
+    const bool alias = std::ranges::find(group->aliases, options.kind) != group->aliases.end();
+    if (group->name != options.kind && !alias) continue;
     console.print(man_page_of_kind(*group, version));
     return ExitCode::done;
   }
-  console.error("there is no manual page of " + kube::quoted(invocation.topic) + "; there are: " + joined(known) +
-                did_you_mean(invocation.topic, known));
+  console.error("there is no manual page of " + kube::quoted(options.kind) + "; there are: " + joined(known) +
+                did_you_mean(options.kind, known));
   return ExitCode::usage;
 }
 

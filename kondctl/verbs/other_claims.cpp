@@ -11,23 +11,23 @@
 namespace konductor::kondctl {
 
 std::string other_claims_of_holder(Session& session, const ClaimPlace& place, kube::MonoTime until) {
-  const core::KindDeclaration& kind = *session.invocation.kind;
-  if (!session.invocation.claim.holder) return {};
-  const std::string selector = "spec." + kind.primitive_field + "=" + session.invocation.name;
+  const core::KindDeclaration& kind = *session.options.kind;
+  if (!session.options.claim.holder) return {};
+  const std::string selector = "spec." + kind.primitive_field + "=" + session.options.name;
   const auto listed = session.list(kind.claim_resource(), session.ns(), selector, until);
   if (!listed) return {};
   std::vector<ClaimSnapshot> claims;
   for (const nlohmann::json& object : *listed) {
     auto view = parse_claim_snapshot(object, kind);
     // A claim for another value than the typed one is not what the user means.
-    const std::string& typed = session.invocation.claim.identity;
+    const std::string& typed = session.options.claim.identity;
     if (!typed.empty() && kube::text_at(object, "spec." + kind.identity_field) != typed) continue;
     if (view && view->claim.spec.primitive == session.primitive()) claims.push_back(std::move(*view));
   }
-  std::string hint = describe_claims_of_holder(claims, *session.invocation.claim.holder, place.claim.name);
+  std::string hint = describe_claims_of_holder(claims, *session.options.claim.holder, place.claim.name);
   const auto* flag =
-      kind.identity_field.empty() ? nullptr : session.invocation.command->flag_for("spec." + kind.identity_field);
-  if (!hint.empty() && flag != nullptr && session.invocation.claim.identity.empty())
+      kind.identity_field.empty() ? nullptr : session.options.command->flag_for("spec." + kind.identity_field);
+  if (!hint.empty() && flag != nullptr && session.options.claim.identity.empty())
     hint += ", or give its --" + flag->name + " if it has one";
   return hint;
 }

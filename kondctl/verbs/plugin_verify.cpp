@@ -79,24 +79,25 @@ Verification verify_kinds(std::span<const core::KindDeclaration> kinds, std::uin
 
 }  // namespace
 
-ExitCode verify_plugin(const Invocation& invocation, std::span<const std::string> trusted, Console& console) {
-  const auto seed = parse_integer_flag("seed", invocation.seed.empty() ? "1" : invocation.seed,
+ExitCode verify_plugin(const PluginVerifyOptions& options, Format format, std::span<const std::string> trusted,
+                       Console& console) {
+  const auto seed = parse_integer_flag("seed", options.seed.empty() ? "1" : options.seed,
                                        {0, std::numeric_limits<std::int64_t>::max()});
   if (!seed) return report(console, seed.error());
-  if (!invocation.spec.empty()) {
-    const auto spec = kube::parse_object(invocation.spec, longest_verified_spec);
+  if (!options.spec.empty()) {
+    const auto spec = kube::parse_object(options.spec, longest_verified_spec);
     if (!spec) return report(console, {Errc::bad_config, "--spec " + spec.error().detail, 0});
   }
   Verification result;
   std::string warning;  // of a leak, or of a crash that a new process does not repeat
   const core::ChildSettings settings{[&warning](const std::string& sentence) { warning = sentence; }};
-  if (const auto plugins = load_in_child(invocation.topic, trusted, settings)) {
-    result = verify_kinds(plugins->kinds(), static_cast<std::uint64_t>(*seed), invocation.spec);
+  if (const auto plugins = load_in_child(options.file, trusted, settings)) {
+    result = verify_kinds(plugins->kinds(), static_cast<std::uint64_t>(*seed), options.spec);
     if (result.faults.empty() && !warning.empty()) result = {{}, {warning}, {}};
   } else {
     result.faults.push_back(plugins.error().detail);
   }
-  const Format format = invocation.global.output;
+
   if (format == Format::json || format == Format::yaml) {
     for (std::string& fault : result.faults) fault = kube::visible(fault);
     console.print(to_text({{"seed", *seed}, {"passed", result.passed}, {"faults", result.faults}}, format));
@@ -106,7 +107,7 @@ ExitCode verify_plugin(const Invocation& invocation, std::span<const std::string
   }
   for (const std::string& note : result.notes) console.note(note);
   if (result.faults.empty()) return ExitCode::done;
-  console.error(fmt::format("{} has failed the verification with --seed {}", invocation.topic, *seed));
+  console.error(fmt::format("{} has failed the verification with --seed {}", options.file, *seed));
   return ExitCode::failed;
 }
 

@@ -17,8 +17,8 @@ namespace {
 
 // Returns the claim to release, for kinds that count claims. It has the name that `join` gave it.
 Result<ClaimPlace> place_joined(const Session& session) {
-  const ClaimOptions& asked = session.invocation.claim;
-  auto place = place_claim(session, session.invocation);
+  const ClaimOptions& asked = session.options.claim;
+  auto place = place_claim(session, session.options);
   if (!place || !asked.claim.empty()) return place;
   if (!place->identity.lasting && asked.participant.empty()) {
     const std::string flag = asked.participant_flag.empty() ? "" : " or " + asked.participant_flag + " TEXT";
@@ -49,7 +49,7 @@ std::string sentence(const core::KindDeclaration& kind, const ClaimPlace& place,
 }
 
 void print_released(Session& session, const ClaimPlace& place, const ClaimSnapshot& view) {
-  const core::KindDeclaration& kind = *session.invocation.kind;
+  const core::KindDeclaration& kind = *session.options.kind;
   nlohmann::json facts = {{"kind", kind.names.kind},
                           {"name", place.primitive.name},
                           {"namespace", place.primitive.ns},
@@ -77,7 +77,7 @@ void warn_of_work(Session& session, const Identity& own, const nlohmann::json& o
 }  // namespace
 
 ExitCode release(Session& session) {
-  const core::KindDeclaration& kind = *session.invocation.kind;
+  const core::KindDeclaration& kind = *session.options.kind;
   auto place = kind.mode == core::Mode::counted ? place_joined(session) : place_known_claim(session);
   if (!place) return report(session.console, place.error());
   const kube::MonoTime until = session.limit(Session::for_claims);

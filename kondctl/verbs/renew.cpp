@@ -30,7 +30,7 @@ Result<void> check_held(const ClaimSnapshot& view, const std::string& claim, Exi
 }
 
 void print_renewed(Session& session, const ClaimPlace& place, const ClaimSnapshot& view) {
-  const core::KindDeclaration& kind = *session.invocation.kind;
+  const core::KindDeclaration& kind = *session.options.kind;
   const kube::Duration ttl{view.claim.status.granted_ttl};
   const nlohmann::json facts = {{"kind", kind.names.kind},
                                 {"name", place.primitive.name},
@@ -48,7 +48,7 @@ void print_renewed(Session& session, const ClaimPlace& place, const ClaimSnapsho
 }
 
 ExitCode report_renewed(Session& session, const ClaimPlace& place, const nlohmann::json& answer) {
-  const auto view = parse_claim_snapshot(answer, *session.invocation.kind);
+  const auto view = parse_claim_snapshot(answer, *session.options.kind);
   if (!view) return report(session.console, view.error());
   ExitCode code = ExitCode::done;
   if (const auto held = check_held(*view, kube::to_string(place.claim), code); !held) {
@@ -62,7 +62,7 @@ ExitCode report_renewed(Session& session, const ClaimPlace& place, const nlohman
 }  // namespace
 
 ExitCode renew(Session& session) {
-  const core::KindDeclaration& kind = *session.invocation.kind;
+  const core::KindDeclaration& kind = *session.options.kind;
   auto place = place_known_claim(session);
   if (!place) return report(session.console, place.error());
   const kube::MonoTime until = session.limit(Session::for_claims);

@@ -12,10 +12,10 @@ namespace {
 
 class LiveTop {
  public:
-  LiveTop(Session& session, const Catalogue& catalogue, TopState state)
+  LiveTop(Session& session, Inventory inventory, TopState state)
       : session_(session),
         state_(std::move(state)),
-        survey_(session, inventory_for(session, catalogue), Survey::Mode::live,
+        survey_(session, std::move(inventory), Survey::Mode::live,
                 {.changed = [this] { on_change(); },
                  .failed = [this](const Error& error) { survey_.finish(report(session_.console, error)); },
                  .ticked = [this] { draw(); }}) {}
@@ -49,7 +49,7 @@ class LiveTop {
   void draw() {
     const auto [rows, columns] = window_size();
     screen_->show(top_frame({graph_, survey_.stale(), session_.client->server_now()}, state_, Window{rows, columns},
-                            session_.invocation.global.colours));
+                            session_.global.colours));
   }
 
   Session& session_;
@@ -61,16 +61,16 @@ class LiveTop {
 
 }  // namespace
 
-ExitCode top(Session& session, const Catalogue& catalogue) {
-  const Invocation& typed = session.invocation;
+ExitCode top(Session& session, const TopOptions& options, const Catalogue& catalogue) {
+  Inventory unread = inventory_for(session, options.scope, catalogue);
   TopState state;
-  state.filter = typed.view.filter;
-  if (!typed.view.once && FullScreen::is_possible()) return LiveTop(session, catalogue, std::move(state)).run();
-  return survey_once(session, inventory_for(session, catalogue), [&](const Inventory& inventory) {
+  state.filter = options.filter;
+  if (!options.once && FullScreen::is_possible()) return LiveTop(session, std::move(unread), std::move(state)).run();
+  return survey_once(session, std::move(unread), [&](const Inventory& inventory) {
     const kube::WallTime now = session.client->server_now();
     const Graph graph = build_graph(inventory, Workers::involved, now);
     std::string text;
-    for (const std::string& line : top_frame({graph, std::nullopt, now}, state, std::nullopt, typed.global.colours))
+    for (const std::string& line : top_frame({graph, std::nullopt, now}, state, std::nullopt, session.global.colours))
       text += line + "\n";
     session.console.print(text);
     return ExitCode::done;

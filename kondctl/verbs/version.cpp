@@ -31,13 +31,13 @@ Result<std::string> operator_version(const Result<json>& lock, const std::string
 }
 
 /// People are told why something is not known, unless no cluster is configured.
-ClusterVersions ask_cluster(const Invocation& invocation, Console& console, kube::MonoTime started) {
-  const auto session = Session::open(invocation, console, started, Session::Asks::nothing);
+ClusterVersions ask_cluster(const GlobalOptions& global, Console& console, kube::MonoTime started) {
+  const auto session = Session::open(global, no_action, console, started, Session::Asks::nothing);
   if (!session) {
     console.detail(session.error().detail);
     return {};
   }
-  const std::string ns = invocation.global.ns.empty() ? operator_namespace() : invocation.global.ns;
+  const std::string ns = global.ns.empty() ? operator_namespace() : global.ns;
   const auto lock = read_election(**session, {ns, core::lock_name});
   const auto version = operator_version(lock, ns);
   if (!version) console.note("the operator's version is not known: " + version.error().detail);
@@ -56,12 +56,12 @@ ClusterVersions ask_cluster(const Invocation& invocation, Console& console, kube
 
 }  // namespace
 
-ExitCode print_version(const Invocation& invocation, const Build& build, Console& console, kube::MonoTime started) {
+ExitCode print_version(const GlobalOptions& global, const Build& build, Console& console, kube::MonoTime started) {
   const std::string& own = build.version;
-  const Format format = invocation.global.output;
+  const Format format = global.output;
   const bool as_object = format == Format::json || format == Format::yaml;
   if (!as_object) console.print("kondctl " + own + "\n");
-  auto [other, plugins] = ask_cluster(invocation, console, started);
+  auto [other, plugins] = ask_cluster(global, console, started);
   const bool has_kinds = plugins.crds || plugins.in_operator;
   if (has_kinds) {
     const auto loaded = build.load_plugins();

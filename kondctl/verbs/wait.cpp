@@ -10,7 +10,7 @@ ExitCode wait(Session& session) {
   const WaitRequest request = wish_to_wait(session);
   const WaitOutcome outcome = drive(session, WaitMachine(request, dialogue_settings(session), session.ready()));
   if (outcome.code != ExitCode::done) return outcome.code;
-  const Format format = session.invocation.global.output;
+  const Format format = session.global.output;
   if (format == Format::json || format == Format::yaml) {
     session.console.print(to_text(ending_as_json(request, outcome), format));
   } else if (format == Format::name) {

@@ -12,35 +12,35 @@ namespace konductor::kondctl {
 namespace {
 
 /// `kubectl wait` takes KIND/NAME where this command takes NAMESPACE/NAME. Without advice the user would wait for ever.
-std::string if_that_is_a_kind(const Invocation& invocation) {
-  if (invocation.command == nullptr || invocation.name_ns.empty()) return {};
-  const auto flag = std::ranges::find_if(invocation.command->flags, may_repeat);
-  if (flag == invocation.command->flags.end()) return {};
-  return ". If " + invocation.name_ns + " is a kind and no namespace, write --" + flag->name + " " +
-         invocation.name_ns + "/" + invocation.name;
+std::string if_that_is_a_kind(const ActionOptions& options) {
+  if (options.command == nullptr || options.name_ns.empty()) return {};
+  const auto flag = std::ranges::find_if(options.command->flags, may_repeat);
+  if (flag == options.command->flags.end()) return {};
+  return ". If " + options.name_ns + " is a kind and no namespace, write --" + flag->name + " " + options.name_ns +
+         "/" + options.name;
 }
 
 }  // namespace
 
 WaitRequest wish_to_wait(const Session& session) {
-  const Invocation& invocation = session.invocation;
+  const ActionOptions& options = session.options;
   WaitRequest request;
-  request.kind = invocation.kind;
+  request.kind = options.kind;
   request.primitive = session.primitive();
-  request.round = invocation.claim.round;
+  request.round = options.claim.round;
   request.round_flag = "--round";
-  if (invocation.action == core::Action::evaluate) {
+  if (options.action == core::Action::evaluate) {
     request.failure = ExitCode::not_met;
-    request.advice = if_that_is_a_kind(invocation);
+    request.advice = if_that_is_a_kind(options);
   }
-  if (invocation.command == nullptr) return request;
-  if (const auto* flag = invocation.command->flag_for("spec." + request.kind->wait.round_field))
+  if (options.command == nullptr) return request;
+  if (const auto* flag = options.command->flag_for("spec." + request.kind->wait.round_field))
     request.round_flag = "--" + flag->name;
   return request;
 }
 
 void place_joining(const Session& session, ClaimPlace& place) {
-  const ClaimOptions& asked = session.invocation.claim;
+  const ClaimOptions& asked = session.options.claim;
   const std::string round = asked.round ? std::to_string(*asked.round) : std::string{};
   if (!asked.participant.empty()) {
     place.claim.name = claim_name({"participant/" + asked.participant, place.primitive, round});
@@ -56,8 +56,8 @@ void place_joining(const Session& session, ClaimPlace& place) {
 WaitRequest wish_to_join(const Session& session, ClaimPlace place) {
   place_joining(session, place);
   WaitRequest request = wish_to_wait(session);
-  request.wait = session.invocation.claim.wait;
-  request.awaits_warning = !session.invocation.global.quiet;
+  request.wait = session.options.claim.wait;
+  request.awaits_warning = !session.global.quiet;
   ClaimRequest claim;
   claim.kind = request.kind;
   claim.primitive = request.primitive;
@@ -66,7 +66,7 @@ WaitRequest wish_to_join(const Session& session, ClaimPlace place) {
   claim.reserved_name = place.reserved_name;
   claim.pod = place.identity.pod;
   claim.holder = place.identity.holder;
-  claim.fields = session.invocation.fields;
+  claim.fields = session.options.fields;
   request.join = std::move(claim);
   return request;
 }

@@ -4,13 +4,20 @@
 #include "kondctl/client/session.hpp"
 #include "kondctl/protocol/machine/exit_codes.hpp"
 
-#include <span>
+#include <vector>
 
 /// `status` and `list` with --watch. They end with a signal, or when nothing is left to show.
 namespace konductor::kondctl {
 
+/// The objects that `list` or `status` shows.
+struct ListScope {
+  std::vector<const core::KindDeclaration*> kinds;
+  bool all_namespaces = false;
+  bool with_kind = false;  // each row names its kind
+};
+
 /// Prints all objects, and then a row for each change, like kubectl.
-ExitCode follow_lists(Session& session, std::span<const core::KindDeclaration* const> kinds, bool with_kind);
+ExitCode follow_lists(Session& session, const ListScope& scope);
 /// Shows one object and its claims again after each change, but only a few times a second.
 ExitCode follow_object(Session& session);
 

@@ -29,12 +29,14 @@ std::string key_of(const json& object) {
 class FollowedKind {
  public:
   /// `last` is the kind whose rows were printed last. All FollowedKinds share it.
-  FollowedKind(Session& session, const core::KindDeclaration& kind, bool with_kind, const core::KindDeclaration*& last)
+  FollowedKind(Session& session, const core::KindDeclaration& kind, const ListScope& scope,
+               const core::KindDeclaration*& last)
       : session_(session),
         kind_(kind),
         last_(last),
-        table_(kind, {session.invocation.global.output == Format::wide, session.invocation.all_namespaces, with_kind,
-                      session.invocation.global.colours}) {}
+        table_(kind,
+               {session.global.output == Format::wide, scope.all_namespaces, scope.with_kind, session.global.colours}) {
+  }
 
   void hear(const ViewEvent& event) {
     switch (event.kind) {
@@ -83,7 +85,7 @@ class FollowedKind {
   }
 
   void print(const std::vector<json>& objects, const std::string& remark) {
-    const Format format = session_.invocation.global.output;
+    const Format format = session_.global.output;
     if (format == Format::table || format == Format::wide) {
       const core::KindDeclaration* before = std::exchange(last_, &kind_);
       const bool changed = before != &kind_;
@@ -109,15 +111,14 @@ class FollowedKind {
 
 }  // namespace
 
-ExitCode follow_lists(Session& session, std::span<const core::KindDeclaration* const> kinds, bool with_kind) {
+ExitCode follow_lists(Session& session, const ListScope& scope) {
   std::vector<Following::Source> sources;
   std::vector<FollowedKind> followed;
-  followed.reserve(kinds.size());
+  followed.reserve(scope.kinds.size());
   const core::KindDeclaration* last = nullptr;
-  for (const core::KindDeclaration* kind : kinds) {
-    sources.push_back(
-        {kind->primitive_resource(), session.invocation.all_namespaces ? std::string{} : session.ns(), {}});
-    followed.emplace_back(session, *kind, with_kind, last);
+  for (const core::KindDeclaration* kind : scope.kinds) {
+    sources.push_back({kind->primitive_resource(), scope.all_namespaces ? std::string{} : session.ns(), {}});
+    followed.emplace_back(session, *kind, scope, last);
   }
   std::size_t left = sources.size();
   Following following(

@@ -30,7 +30,7 @@ class FollowedObject {
  public:
   explicit FollowedObject(Session& session)
       : session_(session),
-        kind_(*session.invocation.kind),
+        kind_(*session.options.kind),
         claims_known_(kind_.claim.plural.empty()),
         timer_(session.io),
         following_(
@@ -67,7 +67,7 @@ class FollowedObject {
   }
 
   void follow_claims_of(const std::string& ns) {
-    const std::string selector = "spec." + kind_.primitive_field + "=" + session_.invocation.name;
+    const std::string selector = "spec." + kind_.primitive_field + "=" + session_.options.name;
     of_claims_.source = following_.add({kind_.claim_resource(), ns, selector});
   }
 
@@ -167,9 +167,9 @@ class FollowedObject {
 
   void show() {
     if (!object_ || !claims_known_) return;
-    const GlobalOptions& options = session_.invocation.global;
-    if (options.output == Format::name) {
-      return session_.console.print(resource_line(kind_.names.singular, kind_.group, session_.invocation.name));
+    const GlobalOptions& global = session_.global;
+    if (global.output == Format::name) {
+      return session_.console.print(resource_line(kind_.names.singular, kind_.group, session_.options.name));
     }
     const kube::WallTime now = session_.client->server_now();
     ObjectClaims claims;
@@ -180,9 +180,9 @@ class FollowedObject {
       claims = claims_of(std::move(objects), kind_, *object_, now);
       claims.of_home_only = of_claims_.home_only;
     }
-    std::string text = shown(*object_, claims, kind_, options, now);
-    if (options.output == Format::yaml) text = "---\n" + text;
-    const bool table = options.output == Format::table || options.output == Format::wide;
+    std::string text = shown(*object_, claims, kind_, global, now);
+    if (global.output == Format::yaml) text = "---\n" + text;
+    const bool table = global.output == Format::table || global.output == Format::wide;
     session_.console.print((table && shown_before_ ? "\n" : "") + text);
     shown_before_ = true;
   }

@@ -34,14 +34,14 @@ void note_gaps(Session& session, const Graph& graph) {
 
 template <class Answer>
 ExitCode print_answer(Session& session, const Answer& answer, const Graph& graph) {
-  const GlobalOptions& options = session.invocation.global;
+  const GlobalOptions& options = session.global;
   session.console.print(wants_object(options) ? to_text(as_json(answer, graph), options.output)
                                               : as_text(answer, graph, options.colours));
   return ExitCode::done;
 }
 
-ExitCode explain_namespace(Session& session, const Catalogue& catalogue) {
-  const std::string ns = session.invocation.all_namespaces ? std::string{} : session.ns();
+ExitCode explain_namespace(Session& session, const GraphScope& scope, const Catalogue& catalogue) {
+  const std::string ns = scope.all_namespaces ? std::string{} : session.ns();
   Inventory wanted(catalogue, ns, initial_sources(catalogue, ns, operator_namespace(), PodDetail::whole));
   return survey_once(session, std::move(wanted), [&](const Inventory& inventory) {
     const kube::WallTime now = session.client->server_now();
@@ -53,9 +53,9 @@ ExitCode explain_namespace(Session& session, const Catalogue& catalogue) {
 
 }  // namespace
 
-ExitCode why(Session& session, const Catalogue& catalogue) {
-  if (session.invocation.topic.empty()) return explain_namespace(session, catalogue);
-  const auto question = parse_object_query(session.invocation.topic, session.ns(), catalogue);
+ExitCode why(Session& session, const WhyOptions& options, const Catalogue& catalogue) {
+  if (options.object.empty()) return explain_namespace(session, options.scope, catalogue);
+  const auto question = parse_object_query(options.object, session.ns(), catalogue);
   if (!question) return report(session.console, question.error());
   Inventory wanted(catalogue, question->ref.ns, sources_for(*question, catalogue, operator_namespace()));
   return survey_once(session, std::move(wanted), [&](const Inventory& inventory) {
@@ -67,26 +67,26 @@ ExitCode why(Session& session, const Catalogue& catalogue) {
   });
 }
 
-ExitCode list_waiting(Session& session, const Catalogue& catalogue) {
-  const Invocation& typed = session.invocation;
-  const ObjectRef primitives{typed.kind == nullptr ? "" : typed.kind->display_name(), session.primitive().ns,
-                             typed.name};
-  return survey_once(session, inventory_for(session, catalogue), [&](const Inventory& inventory) {
+ExitCode list_waiting(Session& session, const WaitingListOptions& options, const Catalogue& catalogue) {
+  const ActionOptions& target = options.target;
+  const ObjectRef primitives{target.kind == nullptr ? "" : target.kind->display_name(), session.primitive().ns,
+                             target.name};
+  return survey_once(session, inventory_for(session, options.scope, catalogue), [&](const Inventory& inventory) {
     const kube::WallTime now = session.client->server_now();
     const Graph graph = build_graph(inventory, Workers::involved, now);
-    if (!typed.name.empty() && !graph.ids.contains(id_of(primitives)))
+    if (!target.name.empty() && !graph.ids.contains(id_of(primitives)))
       return report(session.console, {Errc::not_found,
                                       graph.label(primitives) + " does not exist in namespace " + primitives.ns,
                                       0,
                                       {ErrorReason::primitive_not_found, primitives.ns}});
     const std::vector<Waiting> all = find_waiting(graph, primitives);
-    if (wants_object(typed.global)) {
-      session.console.print(to_text(as_json(all, graph), typed.global.output));
+    if (wants_object(session.global)) {
+      session.console.print(to_text(as_json(all, graph), session.global.output));
     } else if (all.empty()) {
-      const std::string some = typed.name.empty() ? "any " + primitives.type : primitives.type + " " + typed.name;
-      session.console.note(typed.kind == nullptr ? nothing_waits(inventory) : "nothing waits for " + some);
+      const std::string some = target.name.empty() ? "any " + primitives.type : primitives.type + " " + target.name;
+      session.console.note(target.kind == nullptr ? nothing_waits(inventory) : "nothing waits for " + some);
     } else {
-      session.console.print(typed.global.output == Format::name ? as_names(all, graph) : as_table(all, graph, now));
+      session.console.print(session.global.output == Format::name ? as_names(all, graph) : as_table(all, graph, now));
     }
     note_gaps(session, graph);
     return ExitCode::done;

@@ -25,7 +25,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto needs = jobs::requirements_of(job, kinds).all;
   // Blanks and braces split the two in different ways.
   if (!with || needs.empty() || text.find_first_of("{ \t\r\n") != std::string::npos) return 0;
-  const auto is_needed = [&needs](const kondctl::Invocation& one) {
+  const auto is_needed = [&needs](const kondctl::ActionOptions& one) {
     const auto units = kube::integer_at(kondctl::compose_change(one.fields), "spec.permits").value_or(1);
     return std::ranges::any_of(needs, [&](const jobs::Requirement& need) {
       return need.ns == one.name_ns && need.primitive == one.name && need.units == units &&

@@ -56,23 +56,23 @@ void check(const core::FixedValue& field, bool of_primitive) {
   }
 }
 
-void check(const Invocation& invocation) {
+void check(const kondctl::ActionOptions& options, const kondctl::GlobalOptions& global) {
   using namespace std::chrono_literals;
-  if (invocation.purpose != Invocation::Purpose::action) return;
-  expect(invocation.kind == &fuzz::semaphore_kind(), "an action is of a kind");
-  expect(kondctl::has_action(invocation.action), "an action has code");
-  if (invocation.action != core::Action::list) {
-    expect(kube::why_not_dns_label(invocation.name).empty(), "a name is a label");
+
+  expect(options.kind == &fuzz::semaphore_kind(), "an action is of a kind");
+  expect(kondctl::has_action(options.action), "an action has code");
+  if (options.action != core::Action::list) {
+    expect(kube::why_not_dns_label(options.name).empty(), "a name is a label");
   }
-  expect(invocation.global.ns.empty() || kube::why_not_dns_label(invocation.global.ns).empty(), "a namespace too");
-  const auto& claim = invocation.claim;
+  expect(global.ns.empty() || kube::why_not_dns_label(global.ns).empty(), "a namespace too");
+  const auto& claim = options.claim;
   expect(!claim.ttl || (*claim.ttl >= 1s && *claim.ttl <= 8760h), "a TTL is in its range");
   expect(!claim.timeout || (*claim.timeout >= 1ms && *claim.timeout <= 8760h), "a timeout is in its range");
   expect(!claim.priority || (*claim.priority >= -1'000'000 && *claim.priority <= 1'000'000), "a priority too");
   expect(!claim.holder || (!claim.holder->empty() && claim.holder->size() <= 253), "a holder has a length");
-  const bool writes = invocation.action == core::Action::create || invocation.action == core::Action::set;
-  for (const auto& field : invocation.fields) check(field, writes);
-  expect(!writes || !invocation.fields.empty(), "what is written says something");
+  const bool writes = options.action == core::Action::create || options.action == core::Action::set;
+  for (const auto& field : options.fields) check(field, writes);
+  expect(!writes || !options.fields.empty(), "what is written says something");
 }
 
 void check(const Completion& completion, const std::string& last) {
@@ -102,8 +102,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     check(*early_exit);
   } else {
     Invocation invocation = std::get<Invocation>(line);
-    if (invocation.kind == &kinds->front()) invocation.kind = &fuzz::semaphore_kind();
-    check(invocation);
+    kondctl::ActionOptions* options = invocation.if_action();
+    if (options == nullptr) return 0;
+    if (options->kind == &kinds->front()) options->kind = &fuzz::semaphore_kind();
+    check(*options, invocation.global);
   }
   return 0;
 }

@@ -28,7 +28,7 @@ std::string answers_to(std::string_view input, std::size_t piece) {
       if (const auto* rejected = std::get_if<kondctl::RejectedLine>(&line)) message = rejected->why;
       if (const auto* call = std::get_if<kondctl::BeginCall>(&line)) {
         const auto parsed = commands.parse(*call);
-        message = parsed ? std::to_string(parsed->with.size()) : parsed.error().detail;
+        message = parsed ? std::to_string(parsed->if_action()->with.size()) : parsed.error().detail;
         expect(!message.empty(), "a refusal has its cause");
       }
       backlog.add(std::visit([](const auto& one) { return one.id; }, line), {{"event", "e"}, {"message", message}}, {});

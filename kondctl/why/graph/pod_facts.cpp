@@ -49,17 +49,18 @@ bool mentions_kondctl(const json& container) {
          std::ranges::any_of(list_at(container, "args"), has_it);
 }
 
-bool may_wait(const Invocation& typed) {
+bool may_wait(const ActionOptions& typed) {
   return typed.action == Action::wait_for_phase || typed.action == Action::evaluate || typed.claim.wait;
 }
 
-RunningClient client_of(const Invocation& typed, const json& pod, const json& status) {
+RunningClient client_of(const Invocation& invocation, const json& pod, const json& status) {
+  const ActionOptions& typed = *invocation.if_action();
   RunningClient client;
   client.container = text_at(status, "name");
   client.since = time_at(status, "state.running.startedAt");
   if (!client.since) client.since = time_at(status, "lastState.terminated.startedAt");
   client.kind = typed.kind;
-  const std::string& usual = typed.global.ns.empty() ? text_at(pod, "metadata.namespace") : typed.global.ns;
+  const std::string& usual = invocation.global.ns.empty() ? text_at(pod, "metadata.namespace") : invocation.global.ns;
   client.primitive = {typed.name_ns.empty() ? usual : typed.name_ns, typed.name};
   client.round = typed.claim.round.value_or(0);
   if (typed.name.empty())
@@ -193,9 +194,9 @@ void PodReader::read_container(const json& pod, const json& container, const jso
   if (kube::find_path(status, "state.running") != nullptr) facts.runs_container = true;
   if (const auto args = kondctl_arguments(container)) {
     const std::optional<Invocation>& typed = invocation_of(*args);
-    auto failure = failure_of_client(pod, status, typed && typed->action == Action::run);
+    auto failure = failure_of_client(pod, status, typed && typed->if_action()->action == Action::run);
     const bool is_restarted = failure && kube::find_path(status, "state.waiting") != nullptr;
-    if (typed && may_wait(*typed) && (is_restarted || kube::find_path(status, "state.running") != nullptr))
+    if (typed && may_wait(*typed->if_action()) && (is_restarted || kube::find_path(status, "state.running") != nullptr))
       facts.clients.push_back(client_of(*typed, pod, status));
     if (failure && !facts.trouble) {
       facts.trouble = std::move(failure);
@@ -221,7 +222,7 @@ const std::optional<Invocation>& PodReader::invocation_of(const std::vector<std:
   if (invocations_.size() == most_remembered) invocations_.clear();
   CommandLine line = parse_command_line(args, catalogue_.kinds);
   auto* typed = std::get_if<Invocation>(&line);
-  const bool is_action = typed != nullptr && typed->purpose == Invocation::Purpose::action;
+  const bool is_action = typed != nullptr && typed->if_action() != nullptr;
   return invocations_[args] = is_action ? std::optional(std::move(*typed)) : std::nullopt;
 }
 

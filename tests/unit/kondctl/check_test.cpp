@@ -294,7 +294,9 @@ TEST(CheckFlags, try_never_waits_and_refuses_grants_that_leave_a_trace) {
   kinds[1].use_within = 1;
   kinds[2].holders_report = true;
   kinds[3].reports_unused_grants = true;
-  const auto tried = std::get<Invocation>(typed({"check", "--try", " Widget/team/w "}, kinds[0])).with.at(0);
+  const auto tried =
+      std::get<CheckOptions>(std::get<Invocation>(typed({"check", "--try", " Widget/team/w "}, kinds[0])).options)
+          .trial.value();
   EXPECT_EQ(tried.name_ns + "/" + tried.name, "team/w");
   EXPECT_FALSE(tried.claim.wait);
   EXPECT_EQ(tried.claim.priority, -1000000);
@@ -307,7 +309,7 @@ TEST(CheckFlags, take_a_service_account_as_kubectl_writes_it) {
   const auto kind = test::widget_kind();
   for (const char* name : {"team/ci", "team:ci\r\n", "system:serviceaccount:team:ci"}) {
     const auto check = std::get<Invocation>(typed({"check", "--service-account", name}, kind));
-    EXPECT_EQ(check.global.ns + " " + kube::to_string(check.account), "team team/ci");
+    EXPECT_EQ(check.global.ns + " " + kube::to_string(std::get<CheckOptions>(check.options).account), "team team/ci");
   }
   for (const char* name : {"", "CI", "a/b/c"})
     EXPECT_THAT(std::get<EarlyExit>(typed({"check", "--service-account", name}, kind)).err,
@@ -318,11 +320,11 @@ TEST(CheckFlags, take_a_service_account_as_kubectl_writes_it) {
 TEST(CheckFlags, leave_the_word_to_a_plugin_or_object_that_has_it) {
   auto kind = test::widget_kind();
   kind.commands[0].verb = "check";
-  EXPECT_EQ(std::get<Invocation>(typed({"widget", "check", "check"}, kind)).name, "check");
+  EXPECT_EQ(std::get<Invocation>(typed({"widget", "check", "check"}, kind)).if_action()->name, "check");
   for (const core::Names& names :
        {core::Names{"Check", "checks", "check", ""}, {"Probe", "probes", "probe", "check"}}) {
     kind.names = names;
-    EXPECT_EQ(std::get<Invocation>(typed({"check", "look", "w"}, kind)).kind, &kind);
+    EXPECT_EQ(std::get<Invocation>(typed({"check", "look", "w"}, kind)).if_action()->kind, &kind);
   }
 }
 

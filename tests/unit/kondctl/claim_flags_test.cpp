@@ -28,8 +28,8 @@ std::string asked_with(std::vector<std::string> args) {
   const std::vector all = {kind};
   const CommandLine line = parse_command_line(args, all, {});
   if (const auto* early_exit = std::get_if<EarlyExit>(&line)) return early_exit->err;
-  std::string text = "[" + std::get<Invocation>(line).claim.identity + "]";
-  for (const auto& field : std::get<Invocation>(line).fields) text += " " + field.path + "=" + field.json;
+  std::string text = "[" + std::get<Invocation>(line).if_action()->claim.identity + "]";
+  for (const auto& field : std::get<Invocation>(line).if_action()->fields) text += " " + field.path + "=" + field.json;
   return text;
 }
 
@@ -69,7 +69,7 @@ TEST(ClaimFlags, leave_slot_to_a_kind_that_declares_it) {
   auto kind = widget_kind();
   kind.commands.front().flags = {{"slot", "N", "where", "spec.slot", core::ValueType::integer}};
   const std::vector<std::string> args = {"widget", "take", "q", "--slot", "3", "--as", "b"};
-  const auto typed = std::get<Invocation>(parse_command_line(args, {&kind, 1}));
+  const auto typed = *std::get<Invocation>(parse_command_line(args, {&kind, 1})).if_action();
   EXPECT_EQ(typed.claim.slot, "b");
   EXPECT_EQ(typed.fields.back().path, "spec.slot");
 }

@@ -33,13 +33,26 @@ CommandLine parse(const std::string& line, const std::string& participant = {}) 
   return parse_command_line(words(line), kinds(), participant);
 }
 
-Invocation must_parse(const std::string& line, const std::string& participant = {}) {
+Invocation must_accept(const std::string& line, const std::string& participant = {}) {
   const CommandLine result = parse(line, participant);
   if (const auto* early_exit = std::get_if<EarlyExit>(&result)) {
     ADD_FAILURE() << line << ": " << early_exit->err;
     return {};
   }
   return std::get<Invocation>(result);
+}
+
+struct ParsedAction : ActionOptions {
+  GlobalOptions global;
+};
+
+ParsedAction action_of(const CommandLine& line) {
+  const auto& invocation = std::get<Invocation>(line);
+  return {std::get<ActionOptions>(invocation.options), invocation.global};
+}
+
+ParsedAction must_parse(const std::string& line, const std::string& participant = {}) {
+  return action_of(must_accept(line, participant));
 }
 
 std::string refusal(const std::string& line, const std::string& participant = {}) {
@@ -52,17 +65,17 @@ std::string refusal(const std::string& line, const std::string& participant = {}
   return early_exit->err;
 }
 
-std::vector<std::string> fields_of(const Invocation& invocation) {
+std::vector<std::string> fields_of(const ActionOptions& options) {
   std::vector<std::string> fields;
-  for (const core::FixedValue& field : invocation.fields) fields.push_back(field.path + "=" + field.json);
+  for (const core::FixedValue& field : options.fields) fields.push_back(field.path + "=" + field.json);
   return fields;
 }
 
 TEST(CommandLine, understands_the_flags_of_acquire) {
-  const Invocation got = must_parse(
+  const ParsedAction got = must_parse(
       "widget take q --wait --timeout 1h30m --ttl 90s --priority -5 --holder ci --as two --size 3 --grace 10s --mode "
       "fast --loud -n team -o json -q");
-  EXPECT_EQ(got.purpose, Invocation::Purpose::action);
+  EXPECT_NE(must_accept("widget take q").if_action(), nullptr);
   EXPECT_EQ(got.action, core::Action::acquire);
   EXPECT_EQ(got.kind, &kinds()[0]);
   EXPECT_EQ(got.name, "q");
@@ -85,14 +98,14 @@ TEST(CommandLine, takes_no_name_for_the_value_of_a_flag_that_is_true_or_false) {
                                                                                     {"--loud=false q", "false"},
                                                                                     {"--loud false q", "false"},
                                                                                     {"--loud true q", "true"}}) {
-    const Invocation got = must_parse("widget take " + words);
+    const ParsedAction got = must_parse("widget take " + words);
     EXPECT_EQ(got.name, "q") << words;
     EXPECT_THAT(fields_of(got), testing::ElementsAre("spec.origin=\"shop\"", "spec.loud=" + loud)) << words;
   }
 }
 
 TEST(CommandLine, understands_the_flags_of_join_and_wait) {
-  const Invocation join = must_parse("party come p --wait --timeout 5m --holder ci --seat 7 --evening 3 -n team");
+  const ParsedAction join = must_parse("party come p --wait --timeout 5m --holder ci --seat 7 --evening 3 -n team");
   EXPECT_EQ(join.action, core::Action::join);
   EXPECT_TRUE(join.claim.wait);
   EXPECT_EQ(join.claim.timeout, std::chrono::minutes{5});
@@ -100,7 +113,7 @@ TEST(CommandLine, understands_the_flags_of_join_and_wait) {
   EXPECT_EQ(join.claim.participant, "7");
   EXPECT_EQ(join.claim.round, 3);
   EXPECT_THAT(fields_of(join), testing::ElementsAre("spec.seat=\"7\"", "spec.evening=3"));
-  const Invocation wait = must_parse("pt attend p --evening 2147483647 --timeout 1s");
+  const ParsedAction wait = must_parse("pt attend p --evening 2147483647 --timeout 1s");
   EXPECT_EQ(wait.action, core::Action::wait_for_phase);
   EXPECT_EQ(wait.claim.round, 2147483647);
   EXPECT_EQ(wait.claim.timeout, std::chrono::seconds{1});
@@ -114,16 +127,16 @@ TEST(CommandLine, names_the_participant_of_a_release_as_of_a_join) {
   const auto got = [&kinds](const std::string& line, const std::string& participant) {
     return parse_command_line(words(line), kinds, participant);
   };
-  const auto leave = std::get<Invocation>(got("party leave p --evening 3", "7"));
+  const auto leave = action_of(got("party leave p --evening 3", "7"));
   EXPECT_EQ(leave.claim.participant, "7");
   EXPECT_EQ(leave.claim.round, 3);
-  EXPECT_EQ(std::get<Invocation>(got("party leave p --seat 8 --claim g-1", "7")).claim.participant, "8");
+  EXPECT_EQ(action_of(got("party leave p --seat 8 --claim g-1", "7")).claim.participant, "8");
   EXPECT_THAT(std::get<EarlyExit>(got("party leave p --as x", "")).err, HasSubstr("--as"));
   EXPECT_THAT(std::get<EarlyExit>(got("party leave --help", "")).out, HasSubstr("as `come` printed it"));
 }
 
 TEST(CommandLine, takes_the_participant_from_the_environment_if_no_flag_names_it) {
-  const Invocation from_there = must_parse("party come p", "7");
+  const ParsedAction from_there = must_parse("party come p", "7");
   EXPECT_EQ(from_there.claim.participant, "7");
   EXPECT_THAT(fields_of(from_there), testing::ElementsAre("spec.seat=\"7\""));
   EXPECT_EQ(must_parse("party come p --seat 8", "7").claim.participant, "8");
@@ -152,7 +165,7 @@ TEST(CommandLine, spells_a_listed_value_as_the_schema_does) {
   for (const auto& [typed, taken] :
        {std::pair{"storm", "Storm"}, {"Storm", "Storm"}, {"STORM", "Storm"}, {"rain", "rain"}}) {
     const auto parsed = parse_command_line(words(std::string("mobile admire --thread a --wind ") + typed), mobiles);
-    EXPECT_THAT(fields_of(std::get<Invocation>(parsed)), testing::Contains("spec.wind=\"" + std::string(taken) + "\""));
+    EXPECT_THAT(fields_of(action_of(parsed)), testing::Contains("spec.wind=\"" + std::string(taken) + "\""));
   }
 }
 
@@ -171,7 +184,7 @@ TEST(CommandLine, has_verbs_of_claims_only_for_kinds_with_claims) {
 TEST(CommandLine, takes_global_flags_before_and_behind_the_command) {
   for (const std::string line : {"-n team --context c widget look q", "widget -n team look q --context c",
                                  "widget look -n team q --context=c", "widget look q --namespace team --context c"}) {
-    const Invocation got = must_parse(line);
+    const ParsedAction got = must_parse(line);
     EXPECT_EQ(got.global.ns, "team") << line;
     EXPECT_EQ(got.global.context, "c") << line;
   }
@@ -185,11 +198,11 @@ TEST(CommandLine, knows_a_kind_by_each_of_its_names) {
 }
 
 TEST(CommandLine, shows_everything_a_kind_or_an_object) {
-  EXPECT_EQ(must_parse("status").purpose, Invocation::Purpose::overview);
-  EXPECT_FALSE(must_parse("status").all_namespaces);
-  EXPECT_TRUE(must_parse("status -A -o wide").all_namespaces);
-  const Invocation of_kind = must_parse("status wg -A");
-  EXPECT_EQ(of_kind.purpose, Invocation::Purpose::action);
+  EXPECT_TRUE(std::holds_alternative<OverviewOptions>(must_accept("status").options));
+  EXPECT_FALSE(std::get<OverviewOptions>(must_accept("status").options).all_namespaces);
+  EXPECT_TRUE(std::get<OverviewOptions>(must_accept("status -A -o wide").options).all_namespaces);
+  const ParsedAction of_kind = must_parse("status wg -A");
+  EXPECT_NE(must_accept("status wg -A").if_action(), nullptr);
   EXPECT_EQ(of_kind.action, core::Action::list);
   EXPECT_EQ(of_kind.kind, &kinds()[0]);
   EXPECT_TRUE(of_kind.all_namespaces);
@@ -197,9 +210,23 @@ TEST(CommandLine, shows_everything_a_kind_or_an_object) {
   EXPECT_THAT(refusal("status party p -A"), HasSubstr("-A cannot be used with a name"));
 }
 
+TEST(CommandLine, gives_each_command_its_own_options) {
+  const auto waiting = std::get<WaitingListOptions>(must_accept("status widget ns/q --waiting").options);
+  EXPECT_EQ(waiting.target.kind, &kinds()[0]);
+  EXPECT_EQ(waiting.target.name_ns + "/" + waiting.target.name, "ns/q");
+  EXPECT_TRUE(std::get<WaitingListOptions>(must_accept("status -A --waiting").options).scope.all_namespaces);
+  EXPECT_EQ(std::get<WhyOptions>(must_accept("why job a").options).object, "job/a");
+  EXPECT_EQ(std::get<TopOptions>(must_accept("top --filter x").options).filter, "x");
+  EXPECT_EQ(std::get<DashboardOptions>(must_accept("dashboard --port 81").options).port, 81);
+  EXPECT_EQ(std::get<HistoryOptions>(must_accept("history widget q").options).object, "widget/q");
+  EXPECT_EQ(std::get<ServeOptions>(must_accept("serve --parent-pid 7").options).parent, 7);
+  EXPECT_EQ(std::get<PluginVerifyOptions>(must_accept("plugin verify a.so --seed 2").options).seed, "2");
+  EXPECT_EQ(std::get<ManualOptions>(must_accept("man --dir d").options).directory, "d");
+}
+
 TEST(CommandLine, has_its_own_commands) {
-  EXPECT_EQ(must_parse("version").purpose, Invocation::Purpose::version);
-  EXPECT_EQ(must_parse("plugin list -o json").purpose, Invocation::Purpose::plugin_list);
+  EXPECT_TRUE(std::holds_alternative<VersionOptions>(must_accept("version").options));
+  EXPECT_TRUE(std::holds_alternative<PluginListOptions>(must_accept("plugin list -o json").options));
   EXPECT_EQ(must_parse("widget list -A").all_namespaces, true);
   EXPECT_EQ(must_parse("widget giveback q --claim q-1").claim.claim, "q-1");
   const std::string longest = std::string(216, 'q') + ".0b6f7a4e-0000-4000-8000-000000000002";
@@ -218,10 +245,10 @@ TEST(CommandLine, hands_over_to_a_named_successor_or_to_the_next_in_line) {
                    {core::Action::step_down, "quit", "Leave it to the next", {}, {}}};
   const std::vector<core::KindDeclaration> kinds{kind};
   const auto got = [&kinds](const std::string& line) { return parse_command_line(words(line), kinds); };
-  const auto pass = std::get<Invocation>(got("widget pass q --to job-8 --holder job-7 --timeout 5s"));
+  const auto pass = action_of(got("widget pass q --to job-8 --holder job-7 --timeout 5s"));
   EXPECT_EQ(pass.claim.to, "job-8");
   EXPECT_EQ(pass.claim.holder, "job-7");
-  EXPECT_EQ(std::get<Invocation>(got("widget quit q --claim q-1")).claim.to, "");
+  EXPECT_EQ(action_of(got("widget quit q --claim q-1")).claim.to, "");
   EXPECT_THAT(std::get<EarlyExit>(got("widget pass q")).err, HasSubstr("--to"));
   EXPECT_THAT(std::get<EarlyExit>(got("widget quit q --to job-8")).err, HasSubstr("--to"));
   const std::vector<std::string> empty{"widget", "pass", "q", "--to", ""};
@@ -231,10 +258,10 @@ TEST(CommandLine, hands_over_to_a_named_successor_or_to_the_next_in_line) {
 TEST(CommandLine, waits_for_a_primitive_or_for_the_conditions_of_flags) {
   const std::vector<core::KindDeclaration> kinds{mobile_kind()};
   const auto got = [&kinds](const std::string& line) { return parse_command_line(words(line), kinds); };
-  const auto named = std::get<Invocation>(got("mobile admire m --timeout 5s"));
+  const auto named = action_of(got("mobile admire m --timeout 5s"));
   EXPECT_EQ(named.action, core::Action::evaluate);
   EXPECT_EQ(named.name, "m");
-  const auto nameless = std::get<Invocation>(got("mobile admire --thread a --timeout 5s --thread b"));
+  const auto nameless = action_of(got("mobile admire --thread a --timeout 5s --thread b"));
   EXPECT_EQ(nameless.name, "");
   EXPECT_THAT(fields_of(nameless), testing::ElementsAre("spec.threads[].name=\"a\"", "spec.threads[].name=\"b\""));
   EXPECT_THAT(std::get<EarlyExit>(got("mobile admire m --thread a")).err,
@@ -250,11 +277,11 @@ TEST(CommandLine, leaves_out_actions_without_code) {
 }
 
 TEST(CommandLine, runs_the_command_after_two_dashes) {
-  const Invocation got =
+  const ParsedAction got =
       must_parse("widget run q --size 2 --stop-grace 3s --conflict-exit-code 75 -- take -n x --wait -- q");
   EXPECT_EQ(got.action, core::Action::run);
   EXPECT_EQ(got.name, "q");
-  EXPECT_THAT(got.words, testing::ElementsAre("take", "-n", "x", "--wait", "--", "q"));
+  EXPECT_THAT(got.user_command, testing::ElementsAre("take", "-n", "x", "--wait", "--", "q"));
   EXPECT_EQ(got.claim.holding.stop_grace, std::chrono::seconds{3});
   EXPECT_EQ(got.claim.conflict_exit_code, 75);
   EXPECT_FALSE(got.claim.wait);
@@ -374,7 +401,7 @@ TEST(CommandLine, survives_declarations_that_collide) {
   const auto args = words("widget take q --wait");
   const CommandLine result = parse_command_line(args, several);
   ASSERT_TRUE(std::holds_alternative<Invocation>(result));
-  EXPECT_TRUE(std::get<Invocation>(result).claim.wait);
+  EXPECT_TRUE(action_of(result).claim.wait);
   const auto own = words("version");
   EXPECT_TRUE(std::holds_alternative<Invocation>(parse_command_line(own, several)));
 }
@@ -409,21 +436,21 @@ TEST(CommandLine, takes_the_letter_of_a_declared_flag_as_kubectl_does) {
   for (const char* flag : {"-t a=b", "-ta=b", "-t=a=b", "--thread=a=b"}) {
     const CommandLine line = parse_command_line(words(std::string("mobile admire ") + flag), {&kind, 1}, {});
     ASSERT_TRUE(std::holds_alternative<Invocation>(line)) << flag;
-    EXPECT_THAT(fields_of(std::get<Invocation>(line)), testing::ElementsAre("spec.threads[].name=\"a=b\"")) << flag;
+    EXPECT_THAT(fields_of(action_of(line)), testing::ElementsAre("spec.threads[].name=\"a=b\"")) << flag;
   }
 }
 
 TEST(CommandAfterWait, is_all_that_follows_the_dashes) {
-  EXPECT_EQ(must_parse("party attend p -- app").words, words("app"));
-  EXPECT_EQ(must_parse("party come p --wait -- app --help -n x -- y").words, words("app --help -n x -- y"));
+  EXPECT_EQ(must_parse("party attend p -- app").user_command, words("app"));
+  EXPECT_EQ(must_parse("party come p --wait -- app --help -n x -- y").user_command, words("app --help -n x -- y"));
 }
 
 TEST(CommandAfterWait, is_neither_the_name_nor_a_global_flag) {
   for (const char* line : {"party attend -n x -- p", "party come -n x --seat 7 -- p", "party attend p -n x --",
                            "party attend p -- -n x"}) {
-    const Invocation got = must_parse(line);
+    const ParsedAction got = must_parse(line);
     EXPECT_EQ(got.global.ns + "/" + got.name, "x/p") << line;
-    EXPECT_TRUE(got.words.empty()) << line;
+    EXPECT_TRUE(got.user_command.empty()) << line;
   }
 }
 

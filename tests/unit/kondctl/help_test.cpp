@@ -232,8 +232,8 @@ TEST(FirstGuess, takes_a_name_as_status_prints_it) {
     const std::vector<std::string> args{"-n", "x", "status", name, "-o", "json"};
     const auto line = parse_command_line(args, described_kinds());
     ASSERT_TRUE(std::holds_alternative<Invocation>(line)) << std::get<EarlyExit>(line).err;
-    EXPECT_EQ(std::get<Invocation>(line).name, "q");
-    EXPECT_EQ(std::get<Invocation>(line).action, core::Action::show);
+    EXPECT_EQ(std::get<Invocation>(line).if_action()->name, "q");
+    EXPECT_EQ(std::get<Invocation>(line).if_action()->action, core::Action::show);
   }
   const std::vector<std::string> unknown{"status", "wodget/q"};
   EXPECT_THAT(std::get<EarlyExit>(parse_command_line(unknown, described_kinds())).err,
@@ -245,7 +245,7 @@ TEST(FirstGuess, gets_the_version_by_a_flag) {
        std::vector<std::vector<std::string>>{{"--version"}, {"-o", "json", "--version"}}) {
     const auto line = parse_command_line(args, described_kinds());
     ASSERT_TRUE(std::holds_alternative<Invocation>(line)) << std::get<EarlyExit>(line).err;
-    EXPECT_EQ(std::get<Invocation>(line).purpose, Invocation::Purpose::version);
+    EXPECT_TRUE(std::holds_alternative<VersionOptions>(std::get<Invocation>(line).options));
     EXPECT_FALSE(parse_plugin_options(args).needs_plugins);
   }
   const std::vector<std::string> of_a_command{"widget", "take", "q", "--version"};

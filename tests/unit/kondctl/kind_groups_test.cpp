@@ -39,7 +39,8 @@ std::string meant(const Words& words) {
   const CommandLine line = parse_command_line(words, kinds());
   if (const auto* early_exit = std::get_if<EarlyExit>(&line)) return early_exit->out + early_exit->err;
   const auto& invocation = std::get<Invocation>(line);
-  return invocation.kind == nullptr ? invocation.topic : invocation.kind->full_name();
+  if (const auto* manual = std::get_if<ManualOptions>(&invocation.options)) return manual->kind;
+  return std::get<ActionOptions>(invocation.options).kind->full_name();
 }
 
 TEST(KindGroups, one_kind_has_the_name_and_each_has_its_full_name) {

@@ -62,8 +62,8 @@ TEST(ObjectName, may_have_a_namespace_in_every_command) {
     const CommandLine parsed = typed(line);
     const auto* got = std::get_if<Invocation>(&parsed);
     ASSERT_NE(got, nullptr) << line;
-    EXPECT_EQ(got->name_ns, "team-a") << line;
-    EXPECT_EQ(got->name, "q") << line;
+    EXPECT_EQ(got->if_action()->name_ns, "team-a") << line;
+    EXPECT_EQ(got->if_action()->name, "q") << line;
     EXPECT_EQ(got->global.ns, "team-b") << line;
   }
 }

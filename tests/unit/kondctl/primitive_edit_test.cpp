@@ -49,7 +49,7 @@ CommandLine parse(const std::string& line) {
 json composed(const std::string& line) {
   const CommandLine result = parse(line);
   if (const auto* early_exit = std::get_if<EarlyExit>(&result)) return early_exit->err;
-  const auto& got = std::get<Invocation>(result);
+  const auto& got = *std::get<Invocation>(result).if_action();
   if (got.action == Action::create) return compose_primitive(*got.kind, got.name, got.fields);
   return compose_change(got.fields);
 }
@@ -110,7 +110,7 @@ TEST(PrimitiveEdit, leaves_the_word_priority_to_a_kind_that_has_it) {
   for (auto& command : kind.commands) {
     if (command.action == Action::set) command.flags.push_back(own);
   }
-  const auto set = std::get<Invocation>(parsed({"widget", "change", "q", "--priority", "soon"}));
+  const auto set = *std::get<Invocation>(parsed({"widget", "change", "q", "--priority", "soon"})).if_action();
   EXPECT_EQ(compose_change(set.fields), json::parse(R"({"spec": {"priority": "soon"}})"));
   EXPECT_EQ(set.claim.priority, std::nullopt);
 }

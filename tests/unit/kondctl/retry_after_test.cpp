@@ -32,10 +32,10 @@ std::string rest_with(std::vector<std::string> args, const std::string& path = "
   const std::vector all = {kind};
   CommandLine line = parse_command_line(args, all, {});
   if (const auto* early_exit = std::get_if<EarlyExit>(&line)) return early_exit->err;
-  const auto has_work = resolve_retry_after(std::get<Invocation>(line), time_of_response());
+  const auto has_work = resolve_retry_after(*std::get<Invocation>(line).if_action(), time_of_response());
   if (!has_work) return has_work.error().detail;
   std::string text = *has_work ? "" : "nothing";
-  for (const auto& field : std::get<Invocation>(line).fields) text += field.path + "=" + field.json;
+  for (const auto& field : std::get<Invocation>(line).if_action()->fields) text += field.path + "=" + field.json;
   return text;
 }
 

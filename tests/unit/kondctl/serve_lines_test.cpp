@@ -89,7 +89,7 @@ TEST(ServedCommands, have_only_what_holds_or_waits_in_the_cluster_of_the_server)
     for (const char* time : {"parsed", "remembered"}) {
       const auto parsed = commands.parse(call);
       EXPECT_THAT(parsed ? "served" : parsed.error().detail, testing::HasSubstr(words)) << time;
-      EXPECT_TRUE(!parsed || parsed->with.size() == call.with.size()) << time;
+      EXPECT_TRUE(!parsed || parsed->if_action()->with.size() == call.with.size()) << time;
     }
   }
 }

@@ -39,7 +39,7 @@ class ValueResets : public testing::Test {
     return parse_command_line(args, {&kind, 1});
   }
   ValueReset of(const std::vector<std::string>& tags) const {
-    return {kind, kind.commands.front(), std::get<Invocation>(typed(tags)).fields};
+    return {kind, kind.commands.front(), std::get<Invocation>(typed(tags)).if_action()->fields};
   }
 
   core::KindDeclaration kind = widget_kind();

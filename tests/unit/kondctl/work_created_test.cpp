@@ -37,11 +37,11 @@ TEST(WorkCreated, needs_an_identity_and_may_be_a_minute_ahead) {
   core::KindDeclaration ordering;
   ordering.orders_work = true;
   ordering.identity_field = "branch";
-  Invocation dated;
+  ActionOptions dated;
   dated.kind = &ordering;
   dated.claim.work_created = kube::WallTime{std::chrono::seconds{100}};
   const auto check_at = [&dated](int second) {
-    const std::array<const Invocation*, 1> all{&dated};
+    const std::array<const ActionOptions*, 1> all{&dated};
     return check_work_created(all, kube::WallTime{std::chrono::seconds{second}});
   };
   EXPECT_THAT(check_at(200).error().detail, testing::HasSubstr("give the branch"));

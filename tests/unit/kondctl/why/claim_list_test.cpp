@@ -45,7 +45,7 @@ std::string read_as_flag(const std::string& list) {
   const CommandLine line = parse_command_line(args, declared);
   if (const auto* early_exit = std::get_if<EarlyExit>(&line)) return early_exit->err;
   std::vector<std::string> all;
-  for (const Invocation& one : std::get<Invocation>(line).with) {
+  for (const ActionOptions& one : std::get<Invocation>(line).if_action()->with) {
     const nlohmann::json spec = compose_change(one.fields).value("spec", nlohmann::json::object());
     all.push_back(claim_in_short({one.name_ns, one.name}, spec.value("size", 1), spec));
   }

@@ -27,10 +27,10 @@ std::string asked(const std::vector<std::string>& values) {
   args.insert(args.end(), {"--", "true"});
   const CommandLine line = parse_command_line(args, with_kinds);
   if (const auto* early_exit = std::get_if<EarlyExit>(&line)) return early_exit->err;
-  const auto order = in_acquisition_order(std::get<Invocation>(line), "team");
+  const auto order = in_acquisition_order(*std::get<Invocation>(line).if_action(), "team");
   if (!order) return order.error().detail;
   std::string words;
-  for (const Invocation* one : *order)
+  for (const ActionOptions* one : *order)
     words += one->name + (one->fields.empty() ? "" : "=" + one->fields.front().json) + (one->claim.wait ? " " : "! ");
   return words;
 }
@@ -57,7 +57,7 @@ TEST(With, and_the_new_commands_yield_to_a_plugin) {
   const std::vector<std::string> args = {"top", "run", "q", "--with=milk", "--", "true"};
   const CommandLine line = parse_command_line(args, std::span(&kind, 1));
   ASSERT_TRUE(std::holds_alternative<Invocation>(line));
-  EXPECT_EQ(std::get<Invocation>(line).fields.at(0).json, "\"milk\"");
+  EXPECT_EQ(std::get<Invocation>(line).if_action()->fields.at(0).json, "\"milk\"");
 }
 
 TEST(JointGrant, stops_the_command_no_later_than_any_claim_alone) {
