@@ -18,6 +18,7 @@ namespace {
 
 using nlohmann::json;
 
+constexpr const char* on_node = " on node ";
 constexpr const char* unreachable_taint = "node.kubernetes.io/unreachable";
 constexpr const char* out_of_service = "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute";
 
@@ -34,22 +35,11 @@ struct Holders {
   }
   [[nodiscard]] std::string pod() const {
     const std::string& node = first->notes.liveness.node;
-    return "pod " + first->claim.spec.pod_name + (node.empty() ? "" : " on node " + node);
+    return "pod " + first->claim.spec.pod_name + (node.empty() ? "" : on_node + node);
   }
 };
 
-/// Returns the stored message of a condition if it differs from `message` only because it also names the node of `pod`.
-/// A new leader does not know the node before it has read the Pod.
-std::string with_stored_node(const Primitive& primitive, const char* condition, const std::string& pod,
-                             std::string message) {
-  const json* found = kube::condition_of(*primitive.object, condition);
-  if (found == nullptr) return message;
-  const std::string& stored = kube::text_at(*found, "message");
-  const bool only_adds_node = stored.starts_with(pod + " on node ") && stored.ends_with(message.substr(pod.size()));
-  return only_adds_node ? stored : message;
-}
-
-std::string about_lost(const KindDeclaration& kind, const Holders& lost) {
+std::string lost_message(const KindDeclaration& kind, const Holders& lost) {
   const HolderLiveness& liveness = lost.first->notes.liveness;
   const std::string what = lost.pod() + " holds " + kind.claim.singular + " " + lost.first->claim.metadata.key +
                            " and " + liveness.problem + lost.others() +
@@ -59,9 +49,15 @@ std::string about_lost(const KindDeclaration& kind, const Holders& lost) {
          "`), or set the taint: `kubectl taint nodes " + liveness.node + " " + out_of_service + "`";
 }
 
-std::string about_asked_back(const KindDeclaration& kind, const Holders& asked) {
-  return asked.pod() + " was asked to release " + kind.claim.singular + " " + asked.first->claim.metadata.key +
-         asked.others() + ". The claim is held until it is released or the Pod has ended";
+/// A new leader knows the Pod's node only after it has read the Pod. Until then, it keeps a stored message that also
+/// names the node, because the message is the only place that stores it.
+std::string asked_back_message(const KindDeclaration& kind, const Primitive& primitive, const Holders& asked) {
+  const std::string pod = asked.pod();
+  const std::string finding = " was asked to release " + kind.claim.singular + " " + asked.first->claim.metadata.key +
+                              asked.others() + ". The claim is held until it is released or the Pod has ended";
+  const json* condition = kube::condition_of(*primitive.object, holder_asked_back);
+  const std::string stored = condition == nullptr ? std::string{} : kube::text_at(*condition, "message");
+  return stored.starts_with(pod + on_node) && stored.ends_with(finding) ? stored : pod + finding;
 }
 
 void show_silence(const KindDeclaration& kind, const Primitive& primitive, const Holders& silent, ShownStatus& shown) {
@@ -122,7 +118,7 @@ void show_holders(const KindDeclaration& kind, const Primitive& primitive, const
   const bool is_stored = says_true(primitive, holder_unreachable);
   const bool may_change = all_known || !is_stored;
   if (may_change && lost.count > 0) {
-    const std::string message = about_lost(kind, lost);
+    const std::string message = lost_message(kind, lost);
     shown.conditions.push_back({holder_unreachable, ConditionStatus::true_, "PodMayBeLost", message});
     shown.events.push_back({true, holder_unreachable, message});
   } else if (may_change && is_stored) {
@@ -130,8 +126,7 @@ void show_holders(const KindDeclaration& kind, const Primitive& primitive, const
   }
   if (asked.count > 0) {
     shown.conditions.push_back(
-        {holder_asked_back, ConditionStatus::true_, "WaitsForPod",
-         with_stored_node(primitive, holder_asked_back, asked.pod(), about_asked_back(kind, asked))});
+        {holder_asked_back, ConditionStatus::true_, "WaitsForPod", asked_back_message(kind, primitive, asked)});
   } else if (says_true(primitive, holder_asked_back)) {
     shown.conditions.push_back({holder_asked_back, ConditionStatus::false_, "Released", "no holder is asked to leave"});
   }

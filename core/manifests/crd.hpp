@@ -24,6 +24,8 @@ std::string crd_name(const Names& names, const std::string& group);
 /// Returns why the served CRD would lose something that we must store, or an empty text. The API server drops fields
 /// that its schema lacks, and without the ledger a limit could be exceeded. `place` says which of the kind's two CRDs
 /// it is.
+std::string crd_defect(const nlohmann::json& served, const KindDeclaration& kind, ResourceRole place);
+/// Like crd_defect(), but the message ends with the fix.
 std::string why_not_served(const nlohmann::json& served, const KindDeclaration& kind, ResourceRole place);
 
 /// Returns the sentence for a served CRD that is newer than this version: it names the first field that users can set

@@ -61,30 +61,34 @@ json least_crd(KindDeclaration kind, ResourceRole place) {
 
 }  // namespace
 
-std::string why_not_served(const json& served, const KindDeclaration& kind, ResourceRole place) {
+std::string crd_defect(const json& served, const KindDeclaration& kind, ResourceRole place) {
   const bool claim = place == ResourceRole::claim;
   const auto name = name_of(kind, place);
-  const std::string advice = std::string("; run ") + apply_manifests;
   const auto* schema = served_schema_of(served);
-  if (schema == nullptr) return name + " does not serve version " + api_version + advice;
+  if (schema == nullptr) return name + " does not serve version " + api_version;
   const auto crd = least_crd(kind, place);
   const auto& wanted = *served_schema_of(crd);
   try {
     for (const char* part : {"spec", "status"}) {
       const json there = schema->at("properties").value(part, json::object());
       if (auto lost = lost_member(there, wanted["properties"][part], part); !lost.empty()) {
-        return name + " in the cluster lacks the field " + lost + advice;
+        return name + " in the cluster lacks the field " + lost;
       }
     }
     if (!claim) return {};
     // Without these rules, users could edit what was granted.
     if (auto lost = first_missing(*schema, claim_rules(kind, wanted["properties"]["spec"])); !lost.empty()) {
-      return name + " in the cluster lacks the rule \"" + lost + "\"" + advice;
+      return name + " in the cluster lacks the rule \"" + lost + "\"";
     }
   } catch (const json::exception&) {
-    return name + " in the cluster has no readable schema" + advice;
+    return name + " in the cluster has no readable schema";
   }
   return {};
+}
+
+std::string why_not_served(const json& served, const KindDeclaration& kind, ResourceRole place) {
+  const std::string defect = crd_defect(served, kind, place);
+  return defect.empty() ? defect : defect + "; run " + apply_manifests;
 }
 
 SpecSchemas spec_schemas(const json& served, const KindDeclaration& kind, ResourceRole place) {
