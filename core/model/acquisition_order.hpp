@@ -9,21 +9,22 @@
 
 namespace konductor::core {
 
-/// Jobs and `kondctl run --with` hold several grants at once, and ask for them in the order of this rank. So no
-/// two of them wait for each other. Work that is done already needs no other grant. A consumed grant soon becomes void,
-/// so it comes last. The result refers to the arguments.
+/// Returns the sort key for work that holds several grants at once (Jobs, `kondctl run --with`). All clients acquire in
+/// this order, so they cannot deadlock. Kinds that record finished work come early, because finished work needs no
+/// other grant. Consumed grants expire soon, so they come last. The result refers to the arguments.
 [[nodiscard]] inline auto acquisition_rank(const KindDeclaration& kind, const std::string& ns,
                                            const std::string& name) {
   const int stage = kind.mode != Mode::granted ? 0 : kind.holders_report ? 1 : kind.consumes() ? 3 : 2;
   return std::pair(stage, std::tie(kind.names.singular, kind.group, ns, name));
 }
 
-/// Orders the consumed needs at the end of `needs`, which are sorted by acquisition_rank(): those with an identity come
-/// first. So work whose own key has to wait reserves nothing that other keys need. `facts_of` returns the kind of a
-/// need, and whether it has an identity.
-void put_identities_first(auto& needs, auto facts_of) {
-  const auto consumed = std::ranges::find_if(needs, [&](const auto& need) { return facts_of(need).first->consumes(); });
-  std::stable_partition(consumed, needs.end(), [&](const auto& need) { return facts_of(need).second; });
+/// Among the consumed requirements at the end of a list sorted by acquisition_rank(), moves those with an identity (a
+/// key) to the front. Work that waits for its own key then reserves nothing that other keys need. `describe` returns a
+/// pair: a pointer to the requirement's kind, and whether the requirement has an identity.
+void put_identities_first(auto& requirements, auto describe) {
+  const auto is_consumed = [&](const auto& item) { return describe(item).first->consumes(); };
+  const auto has_identity = [&](const auto& item) { return describe(item).second; };
+  std::stable_partition(std::ranges::find_if(requirements, is_consumed), requirements.end(), has_identity);
 }
 
 }  // namespace konductor::core

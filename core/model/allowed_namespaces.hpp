@@ -6,13 +6,13 @@
 
 namespace konductor::core {
 
-/// The namespaces whose claims a primitive serves besides those of its own: spec.allowedNamespaces.
+/// A primitive's spec.allowedNamespaces: the other namespaces whose claims it serves.
 struct AllowedNamespaces {
   enum class From { same, all, selector };
   From from = From::same;
   kube::LabelSelector selector;  // only for From::selector
 
-  /// Returns whether another namespace is allowed. `labels` is null if its labels are not known.
+  /// Returns whether a namespace with these labels is allowed. `labels` is null if they are not known yet.
   [[nodiscard]] bool includes(const kube::Labels* labels) const;
   bool operator==(const AllowedNamespaces&) const = default;
 };

@@ -2,8 +2,7 @@
 
 namespace konductor::core {
 
-/// A command for messages, after the word "run". It installs or updates the CRDs and roles of all plugins, even if
-/// somebody has edited them.
+/// The fix that messages recommend after "run". It applies the CRDs and roles of all plugins, overwriting manual edits.
 inline constexpr const char* apply_manifests =
     "`konductor manifests | kubectl apply --server-side --force-conflicts -f -`";
 

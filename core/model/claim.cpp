@@ -30,13 +30,11 @@ constexpr std::array<std::pair<Phase, std::string_view>, 7> phase_names{{{Phase:
 
 Phase phase_of(const std::string& text) {
   if (text.empty()) return Phase::pending;
-  const auto* found =
-      std::find_if(phase_names.begin(), phase_names.end(), [&](const auto& e) { return e.second == text; });
+  const auto* found = std::ranges::find(phase_names, text, [](const auto& entry) { return entry.second; });
   return found == phase_names.end() ? Phase::unknown : found->first;
 }
 
-/// Returns the namespace of the primitive that a claim in `own` asks. The operator sends requests to this namespace, so
-/// a text that is no valid name of one is an Error.
+/// Returns the primitive's namespace; `own` is the claim's. It goes into URLs, so an invalid name is an Error.
 Result<std::string> primitive_namespace(const json& object, const KindDeclaration& kind, const std::string& own) {
   const auto& given = kube::text_at(object, "spec.namespace");
   if (!kind.offers_namespaces() || given.empty()) return own;
@@ -95,7 +93,7 @@ void read_spec(const json& object, const KindDeclaration& kind, Claim& claim) {
   claim.spec.pod_name = kube::text_at(object, "spec.pod.name");
   claim.spec.pod_uid = kube::text_at(object, "spec.pod.uid");
   claim.spec.holder = kube::text_at(object, "spec.holder");
-  if (kind.mode != Mode::granted) return;  // Other kinds have no such fields of the host.
+  if (kind.mode != Mode::granted) return;  // only granted kinds have the fields below
   const auto priority = kube::integer_at(object, "spec.priority");
   claim.spec.priority = priority.value_or(0);
   claim.spec.by_default = !priority;
@@ -107,28 +105,28 @@ void read_spec(const json& object, const KindDeclaration& kind, Claim& claim) {
   if (kind.has_outcomes()) claim.spec.outcome = kube::text_at(object, "spec.outcome");
 }
 
-/// Ignores what the kind does not take: such a claim simply asks for its grant.
+/// Reads the annotations of intent.hpp. An annotation that the kind does not support is ignored.
 void read_work(const json& object, const KindDeclaration& kind, Claim& claim) {
-  const auto said = [&object](const char* key) { return kube::annotation_at(object, key); };
-  claim.spec.is_irrevocable = said(irrevocable_annotation) == "true";
+  const auto annotation = [&object](const char* key) { return kube::annotation_at(object, key); };
+  claim.spec.is_irrevocable = annotation(irrevocable_annotation) == "true";
   if (!kind.consumes() && !kind.orders_work) return;
-  const Intent intent = parse_intent(said(intent_annotation));
+  const Intent intent = parse_intent(annotation(intent_annotation));
   if (intent == (kind.consumes() ? Intent::reserve : Intent::announce)) claim.spec.intent = intent;
   if (!kind.orders_work) return;
-  claim.spec.is_overtaken = !said(overtaken_annotation).empty();
-  if (said(work_annotation).empty()) return;
-  // Work from the future would displace all that comes later.
-  if (const auto age = parse_work_age(said(work_annotation)); age && age->created <= claim.spec.requested_at)
+  claim.spec.is_overtaken = !annotation(overtaken_annotation).empty();
+  if (annotation(work_annotation).empty()) return;
+  // A creation time in the future would displace all later work, so it is ignored.
+  if (const auto age = parse_work_age(annotation(work_annotation)); age && age->created <= claim.spec.requested_at)
     claim.spec.work = *age;
 }
 
-/// Reads whom the claim stands for: as its spec says, as the operator found out, or itself if it names no Pod.
+/// Reads the participant from the spec, or else from the status. A claim without a Pod is its own participant.
 void read_participant(const json& object, const KindDeclaration& kind, Claim& claim) {
   if (kind.participant_field.empty()) return;
   claim.participant = kube::text_at(object, "spec." + kind.participant_field);
   claim.names_itself = !claim.participant.empty();
-  // Workloads of two namespaces may choose the same name, and a name may look like "NAMESPACE/NAME". So the blank at
-  // the start marks the names of other namespaces. Tables do not show it.
+  // Two namespaces may use the same name, so a name from another namespace gets that namespace as a prefix. The leading
+  // blank sets it apart from a local name that looks like "NAMESPACE/NAME". Tables do not show the blank.
   if (claim.names_itself && claim.crosses_namespaces())
     claim.participant = " " + claim.metadata.name.ns + "/" + claim.participant;
   if (claim.participant.empty()) claim.participant = kube::text_at(object, "status.participant");
@@ -137,7 +135,7 @@ void read_participant(const json& object, const KindDeclaration& kind, Claim& cl
     claim.status.participant_reason = kube::text_at(*condition, "reason");
 }
 
-/// Reads what a claim that is only counted has of its primitive's decision.
+/// Reads the fields that only claims of Mode::counted have.
 void read_counted(const json& object, const KindDeclaration& kind, Claim& claim) {
   if (!kind.wait.round_field.empty())
     claim.spec.round = kube::integer_at(object, "spec." + kind.wait.round_field).value_or(0);
@@ -208,17 +206,13 @@ Result<Claim> parse_claim(const json& object, const KindDeclaration& kind) {
   claim.metadata.created = meta->creation.time_since_epoch().count();
   claim.spec.requested_at = requested_at(object, claim.metadata.created);
   const auto primitive_ns = primitive_namespace(object, kind, meta->ns);
-  if (!primitive_ns) {
-    const auto what = kube::to_string(kind.claim_resource()) + " " + claim.metadata.key + ": ";
-    return Error{Errc::invalid, what + primitive_ns.error().detail, 0};
-  }
+  const auto invalid = [&](const std::string& why) {
+    return Error{Errc::invalid, kube::to_string(kind.claim_resource()) + " " + claim.metadata.key + why, 0};
+  };
+  if (!primitive_ns) return invalid(": " + primitive_ns.error().detail);
   claim.spec.primitive = {*primitive_ns, kube::text_at(object, "spec." + kind.primitive_field)};
-  if (claim.spec.primitive.name.empty()) {
-    return Error{Errc::invalid,
-                 kube::to_string(kind.claim_resource()) + " " + claim.metadata.key + " names no " +
-                     kind.names.singular + " in spec." + kind.primitive_field,
-                 0};
-  }
+  if (claim.spec.primitive.name.empty())
+    return invalid(" names no " + kind.names.singular + " in spec." + kind.primitive_field);
   for (const auto& owner : meta->owner_references)
     if (owner.kind == kind.names.kind && owner.api_version.starts_with(kind.group))
       claim.metadata.owner_uid = owner.uid.substr(0, max_uid_bytes);
@@ -256,9 +250,9 @@ bool is_superseded(const Claim& claim) noexcept {
          claim.status.reason == superseded;
 }
 
-bool served_before(const Claim& left, const Claim& right) noexcept {
-  return std::tie(right.status.is_reserved, right.spec.priority, left.spec.requested_at, left.metadata.key) <
-         std::tie(left.status.is_reserved, left.spec.priority, right.spec.requested_at, right.metadata.key);
+bool served_before(const Claim& lhs, const Claim& rhs) noexcept {
+  return std::tie(rhs.status.is_reserved, rhs.spec.priority, lhs.spec.requested_at, lhs.metadata.key) <
+         std::tie(lhs.status.is_reserved, lhs.spec.priority, rhs.spec.requested_at, rhs.metadata.key);
 }
 
 }  // namespace konductor::core

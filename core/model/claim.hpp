@@ -16,8 +16,7 @@
 
 namespace konductor::core {
 
-/// A claim's status.phase. An absent phase is `pending`. One that this version does not know is `unknown`, and counts
-/// as holding.
+/// A claim's status.phase; absent means `pending`. A phase of a later release is `unknown`, and counts as holding.
 enum class Phase { pending, granted, revoking, denied, expired, revoked, finished, unknown };
 
 /// The values of a claim's spec.outcome.
@@ -25,15 +24,16 @@ inline constexpr const char* work_succeeded = "Succeeded";
 inline constexpr const char* work_failed = "Failed";
 inline constexpr const char* grant_unused = "Unused";
 
-/// The value of a claim's status.primitiveUID if no primitive may grant it. It is no UID, so a suspended operator does
-/// not publish a grant of a deleted primitive on this claim.
+/// The status.primitiveUID of a claim that no primitive may grant. It matches no UID, so an operator that resumes after
+/// a pause cannot publish a deleted primitive's grant on this claim.
 inline constexpr const char* no_primitive = "none";
 
 std::string_view to_string(Phase phase) noexcept;
 [[nodiscard]] bool is_terminal(Phase phase) noexcept;
 [[nodiscard]] bool holds(Phase phase) noexcept;
 
-/// A claim object, reduced to what the host and decisions read. Durations and times are microseconds.
+/// A claim is a workload's request to a primitive, such as a lock. This is the parsed API object, reduced to the fields
+/// that Konductor reads. Durations and times are microseconds.
 struct Claim {
   struct Metadata {
     kube::NamespacedName name;
@@ -49,8 +49,8 @@ struct Claim {
     kube::NamespacedName primitive;
     bool wait = true;
     std::int64_t units = 1;                               // units that the claim asks for
-    std::int64_t priority = 0;                            // its own, or else its primitive's default
-    bool by_default = false;                              // the spec has no priority
+    std::int64_t priority = 0;                            // spec.priority, or else its primitive's default
+    bool by_default = false;                              // `priority` is the default, because the spec has none
     std::int64_t requested_at = 0;                        // spec.requestedAt, limited to the second of `created`
     std::int64_t ttl = 0;                                 // spec.ttl; 0: not given
     ClaimLifetime lifetime = ClaimLifetime::unspecified;  // spec.lifetime
@@ -58,11 +58,11 @@ struct Claim {
     std::string pod_uid;
     std::string holder;
     std::string renew_time;  // spec.renewTime as text, only compared with earlier values
-    std::string successor;   // spec.successor: the claim that a holder gives its place to
+    std::string successor;   // spec.successor: the claim that the holder hands over to
     std::string outcome;     // spec.outcome: how the holder's work has ended; empty: it has not reported
-    std::int64_t round = 0;  // the round that it counts in; 0: none
+    std::int64_t round = 0;  // the round in which the claim is counted; 0: none
     std::vector<FieldValue> fields;
-    // These come from annotations.
+    // The remaining fields come from annotations: see intent.hpp and late_annotation.
     Intent intent = Intent::acquire;
     bool is_overtaken = false;
     bool is_irrevocable = false;
@@ -72,44 +72,44 @@ struct Claim {
   struct Status {
     Phase phase = Phase::pending;
     bool acknowledged = false;                                    // the operator has written a phase
-    bool is_reserved = false;                                     // it waits with the reason units_reserved
+    bool is_reserved = false;                                     // the claim waits with the reason units_reserved
     std::int64_t held_units = 0;                                  // status.units while it holds, else 0
     std::int64_t granted_ttl = 0;                                 // status.ttl; 0: not given
-    ClaimLifetime granted_lifetime = ClaimLifetime::unspecified;  // status.lifetime, which was promised with the grant
+    ClaimLifetime granted_lifetime = ClaimLifetime::unspecified;  // status.lifetime, fixed at the grant
     std::optional<std::int64_t> grace;  // status.grace: how long the work may go on after a revocation
     std::int64_t token = 0;
     std::string bound_uid;  // status.primitiveUID
     std::string granted_at;
-    std::int64_t granted_time = 0;  // granted_at as a time; 0 if the claim does not hold
-    std::string reason;             // reason of its condition Granted
-    std::string given;              // the value of its grant
-    std::string excess;  // with the reason exceeds_limit: the message, whose numbers follow the primitive's spec
+    std::int64_t granted_time = 0;   // granted_at, parsed; 0 if the claim does not hold
+    std::string reason;              // reason of its condition Granted
+    std::string given;               // status.given: the value that the grant carries
+    std::string excess;              // message of its condition Granted; only set for the reason exceeds_limit
     std::string participant_reason;  // reason of its condition Participant; empty: it has no such condition
-    std::string conditions;          // of a claim that is only counted: all its conditions, as JSON, or empty
+    std::string conditions;          // only in Mode::counted: status.conditions as JSON, or empty
     std::string served;              // status of its condition Served; empty: it has no such condition
     std::int64_t retry_after_s = 0;  // status.retryAfterSeconds; 0: not given
-    std::int64_t remainder = 0;      // reported units that its grant has not counted
+    std::int64_t remainder = 0;      // status.remainder: reported units that the grant has not counted
   };
 
   Metadata metadata;
   Spec spec;
   Status status;
-  std::string participant;    // whom it stands for; empty: not known yet, or its kind has no participants
-  bool names_itself = false;  // `participant` comes from its spec
+  std::string participant;    // the identity under which the claim is counted; empty: not known yet, or not used
+  bool names_itself = false;  // `participant` is from the spec, and was not derived from the Pod
 
-  /// Returns whether the claim was granted units that are consumed, and holds nothing.
+  /// Returns whether the claim has a consumed grant: it used up units, and holds none.
   [[nodiscard]] bool is_used_up() const noexcept { return status.phase == Phase::granted && status.held_units == 0; }
-  /// Returns whether the claim waits for its own work, and not for its primitive.
+  /// Returns whether the claim waits for its owner, who has only announced or reserved it so far.
   [[nodiscard]] bool stands_by() const noexcept {
     return status.phase == Phase::pending &&
            (spec.intent == Intent::announce || (spec.intent == Intent::reserve && status.is_reserved));
   }
   /// Returns whether the holder has reported its outcome, and the operator has yet to record it.
   [[nodiscard]] bool awaits_record() const noexcept { return holds(status.phase) && !spec.outcome.empty(); }
-  /// Returns whether the claim asks a primitive of another namespace.
+  /// Returns whether the claim's primitive is in another namespace.
   [[nodiscard]] bool crosses_namespaces() const noexcept { return spec.primitive.ns != metadata.name.ns; }
-  /// Returns whether Pods work while it holds: its own one, or those of the controller that keeps the claim. If their
-  /// namespace is deleted, they end later than the claim.
+  /// Returns whether Pods run under this claim: its own Pod, or those of the controller that manages it. If their
+  /// namespace is deleted, these Pods outlive the claim.
   [[nodiscard]] bool is_for_pods() const noexcept {
     return !spec.pod_uid.empty() || spec.lifetime == ClaimLifetime::until_released;
   }
@@ -122,19 +122,19 @@ Result<Claim> parse_claim(const nlohmann::json& object, const KindDeclaration& k
 [[nodiscard]] bool is_grant_expired(const Claim& claim, const KindDeclaration& kind,
                                     kube::WallTime server_now) noexcept;
 
-/// Returns whether the operator has answered that somebody else has done the claim's work.
+/// Returns whether the claim was denied because another holder has already done its work.
 [[nodiscard]] bool is_done_already(const Claim& claim, const KindDeclaration& kind) noexcept;
 
-/// Returns whether a newer claim takes the place of this one.
+/// Returns whether the claim was denied or revoked in favour of a newer claim.
 [[nodiscard]] bool is_superseded(const Claim& claim) noexcept;
 
-/// Returns whether the reason of a waiting claim only says that it is not its turn.
+/// Returns whether a waiting claim has only the generic reason: it waits in the queue.
 [[nodiscard]] bool is_only_queued(const Claim& claim) noexcept;
 
-/// Returns whether `left` is served first: reserved claims, then by priority (higher first), then age, then name.
-[[nodiscard]] bool served_before(const Claim& left, const Claim& right) noexcept;
+/// The order of the queue: reserved claims first, then by priority (higher first), age and name.
+[[nodiscard]] bool served_before(const Claim& lhs, const Claim& rhs) noexcept;
 
-/// Returns the value of the kind's identity_field, or an empty text. The result refers to the claim.
+/// Returns the claim's value in the kind's identity_field, or an empty string. The result refers to the claim.
 [[nodiscard]] std::string_view identity_of(const Claim& claim, const KindDeclaration& kind);
 
 }  // namespace konductor::core

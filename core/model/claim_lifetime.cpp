@@ -30,8 +30,8 @@ ClaimLifetime parse_claim_lifetime(std::string_view text) noexcept {
 }
 
 ClaimLifetime lifetime_of(const Claim& claim, ClaimLifetime of_primitive) noexcept {
-  for (const auto said : {claim.spec.lifetime, claim.status.granted_lifetime})
-    if (said == ClaimLifetime::until_released) return said;
+  for (const auto stated : {claim.spec.lifetime, claim.status.granted_lifetime})
+    if (stated == ClaimLifetime::until_released) return stated;
   if (claim.spec.pod_uid.empty()) return ClaimLifetime::ttl;
   if (claim.status.granted_lifetime == ClaimLifetime::pod) return ClaimLifetime::pod;
   if (of_primitive == ClaimLifetime::ttl) return ClaimLifetime::ttl;

@@ -11,35 +11,34 @@ struct Claim;
 
 /// How long a claim holds, by spec.lifetime of the claim or of its primitive.
 enum class ClaimLifetime {
-  unspecified,    // absent, or a word that this version does not know
-  ttl,            // "TTL": until nobody has renewed it for one TTL
+  unspecified,    // absent, or a value of a later release
+  ttl,            // "TTL": until it goes without renewal for one TTL
   pod,            // "Pod": until its Pod has ended or is gone, however long that takes
-  until_released  // "UntilReleased": until somebody deletes it; only claims can say this
+  until_released  // "UntilReleased": until it is deleted; not valid on a primitive
 };
 
-/// Returns the value as objects have it. Empty for `unspecified`.
+/// Returns the API spelling, or an empty string for `unspecified`.
 [[nodiscard]] std::string_view to_string(ClaimLifetime lifetime) noexcept;
-/// Reads the value of an object, in any letter case.
+/// Parses the API spelling, in any letter case.
 [[nodiscard]] ClaimLifetime parse_claim_lifetime(std::string_view text) noexcept;
 
-/// Returns what the claim says, or else what its primitive says, but never `unspecified`. If the primitive says TTL,
-/// claims cannot have `pod`. Without a Pod a claim cannot have `pod` either, because only renewals show that it is
-/// alive. A `pod` that was promised with the grant is kept, whatever the primitive says later. Each claim can have
-/// `until_released`: a controller keeps it for a workload, and takes care of its end.
+/// Returns the effective lifetime, never `unspecified`: the claim's own, or else its primitive's. The exceptions:
+/// - `until_released` always applies, because a controller manages such a claim and deletes it.
+/// - A claim without a Pod gets `ttl`, because only renewals show that its holder is alive.
+/// - A claim that was granted with `pod` keeps it. Otherwise a primitive with `ttl` forbids `pod`.
 [[nodiscard]] ClaimLifetime lifetime_of(const Claim& claim, ClaimLifetime of_primitive) noexcept;
 
-/// The time for which a claim is granted.
+/// How long a grant lasts.
 struct GrantTerm {
   ClaimLifetime lifetime = ClaimLifetime::ttl;
   kube::Duration ttl{};
 };
 
-/// The TTL of a claim if neither the claim nor its primitive names one. The operator ends claims by it, and kondctl
-/// renews waiting claims by it.
+/// The TTL if neither the claim nor its primitive has one. The operator and kondctl must agree on it.
 inline constexpr kube::Duration default_claim_ttl = std::chrono::minutes{10};
 
-/// The TTL of a grant that no time ends: the longest that the CRD allows. So an operator of a release that does not
-/// know the value of status.lifetime does not end the claim.
+/// The status.ttl of a grant that never expires: the maximum that the CRD allows. An older operator that does not know
+/// the value of status.lifetime then leaves the claim alone.
 inline constexpr kube::Duration max_ttl = std::chrono::hours{8760};
 
 }  // namespace konductor::core

@@ -8,30 +8,31 @@
 namespace konductor::core {
 namespace {
 
-/// Returns the text before and behind the first separator, without blanks at their ends.
-std::pair<std::string, std::optional<std::string>> halves_of(std::string_view text, char separator) {
+/// Splits at the first separator, and trims both parts. Without a separator there is no second part.
+std::pair<std::string, std::optional<std::string>> split_once(std::string_view text, char separator) {
   const auto at = text.find(separator);
   if (at == std::string_view::npos) return {std::string(kube::trimmed(text)), std::nullopt};
   return {std::string(kube::trimmed(text.substr(0, at))), std::string(kube::trimmed(text.substr(at + 1)))};
 }
 
-ListedOption listed_option(const std::string& word, const KindDeclaration& kind) {
-  auto [name, value] = halves_of(word, '=');
-  const ListedOption::Spelling typed{kube::in_lower_case(name.erase(0, name.find_first_not_of('-'))), value};
-  ListedOption option{word, typed, typed};
+/// Translates between an option's two spellings, using the flags of the kind's command `run`.
+ListedOption listed_option(const std::string& item, const KindDeclaration& kind) {
+  auto [name, value] = split_once(item, '=');
+  const ListedOption::Spelling written{kube::in_lower_case(name.erase(0, name.find_first_not_of('-'))), value};
+  ListedOption option{item, written, written};
   const auto run = std::ranges::find(kind.commands, Action::run, &CommandDeclaration::action);
   if (run == kind.commands.end()) return option;
-  const auto member_at = [](const std::string& path) { return kube::in_lower_case(path.substr(path.find('.') + 1)); };
-  const bool is_flag = std::ranges::count(run->flags, typed.name, &FlagDeclaration::name) > 0;
+  const auto field_name = [](const std::string& path) { return kube::in_lower_case(path.substr(path.find('.') + 1)); };
+  const bool is_flag = std::ranges::count(run->flags, written.name, &FlagDeclaration::name) > 0;
   const bool is_field =
-      std::ranges::any_of(kind.claim_fields, [&](const auto& one) { return member_at(one.path) == typed.name; });
+      std::ranges::any_of(kind.claim_fields, [&](const auto& known) { return field_name(known.path) == written.name; });
   for (const FlagDeclaration& flag : run->flags) {
-    // A switch for a string chooses the value that has its name.
+    // A boolean flag on an enum field selects the value of the same name: --left means side=Left.
     const auto field = std::ranges::find(kind.claim_fields, flag.path, &FieldDeclaration::path);
     const bool chooses = flag.type == ValueType::boolean && field != kind.claim_fields.end() && !field->choices.empty();
-    if (!is_field && flag.name == typed.name && (!chooses || value.value_or("true") == "true"))
-      option.field = {member_at(flag.path), chooses ? std::optional(flag.name) : value};
-    if (!is_flag && member_at(flag.path) == typed.name &&
+    if (!is_field && flag.name == written.name && (!chooses || value.value_or("true") == "true"))
+      option.field = {field_name(flag.path), chooses ? std::optional(flag.name) : value};
+    if (!is_flag && field_name(flag.path) == written.name &&
         (!chooses || kube::is_same_name(flag.name, value.value_or(""))))
       option.flag = {flag.name, chooses ? std::nullopt : value};
   }
@@ -40,29 +41,28 @@ ListedOption listed_option(const std::string& word, const KindDeclaration& kind)
 
 }  // namespace
 
-std::vector<ListedClaim> parse_claim_list(std::span<const std::string> words, std::span<const KindDeclaration> kinds) {
+std::vector<ListedClaim> parse_claim_list(std::span<const std::string> items, std::span<const KindDeclaration> kinds) {
   std::vector<ListedClaim> claims;
-  for (const std::string& word : words) {
-    const auto [head, units] = halves_of(word, '=');
-    const auto [kind, path] = halves_of(head, '/');
+  for (const std::string& item : items) {
+    const auto [head, units] = split_once(item, '=');
+    const auto [kind, path] = split_once(head, '/');
     if (path || claims.empty()) {
       claims.push_back(
-          {word, path ? kind_named(kinds, kube::in_lower_case(kind)) : nullptr, path.value_or(""), units, {}});
+          {item, path ? kind_named(kinds, kube::in_lower_case(kind)) : nullptr, path.value_or(""), units, {}});
     } else if (claims.back().kind != nullptr) {
-      claims.back().options.push_back(listed_option(word, *claims.back().kind));
+      claims.back().options.push_back(listed_option(item, *claims.back().kind));
     }
   }
   return claims;
 }
 
-const KindDeclaration* kind_named(std::span<const KindDeclaration> kinds, std::string_view word) {
+const KindDeclaration* kind_named(std::span<const KindDeclaration> kinds, std::string_view name) {
+  for (const KindDeclaration& kind : kinds)
+    if (name == kind.display_name() || name == kind.full_name()) return &kind;
+  const std::string_view bare = name.substr(0, name.find('.'));  // without the API group
   for (const KindDeclaration& kind : kinds) {
-    if (word == kind.display_name() || word == kind.full_name()) return &kind;
-  }
-  const std::string_view name = word.substr(0, word.find('.'));
-  for (const KindDeclaration& kind : kinds) {
-    const bool is_in_group = name == word ? !kind.yields_name : word.substr(name.size() + 1) == kind.group;
-    if (is_in_group && !name.empty() && (name == kind.names.plural || name == kind.names.short_name)) return &kind;
+    const bool is_in_group = bare == name ? !kind.yields_name : name.substr(bare.size() + 1) == kind.group;
+    if (is_in_group && !bare.empty() && (bare == kind.names.plural || bare == kind.names.short_name)) return &kind;
   }
   return nullptr;
 }

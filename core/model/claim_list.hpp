@@ -8,12 +8,12 @@
 #include <string_view>
 #include <vector>
 
-/// The grammar of `kondctl run --with` and of the annotation `for`: each item KIND/[NAMESPACE/]NAME[=UNITS] is followed
-/// by its options NAME[=VALUE].
+/// Parses the list of claims in `kondctl run --with` and in the annotation `for`. Each item is
+/// KIND/[NAMESPACE/]NAME[=UNITS], followed by its options NAME[=VALUE].
 namespace konductor::core {
 
-/// People can write an option as a flag ("left") or as a field of the claim ("side=Left"). This has both spellings. One
-/// that the kind does not know stays as it was typed.
+/// An option of a listed claim. Users can write it as a flag ("left") or as a field of the claim ("side=Left"); this
+/// struct has both spellings. If the kind does not know the option, both are the user's spelling.
 struct ListedOption {
   struct Spelling {
     std::string name;  // in lower case
@@ -25,19 +25,18 @@ struct ListedOption {
 };
 
 struct ListedClaim {
-  std::string text;                       // without the options
+  std::string text;                       // the item as the user wrote it, without the options
   const KindDeclaration* kind = nullptr;  // null: `text` does not begin with a known KIND/
   std::string path;                       // NAME or NAMESPACE/NAME
   std::optional<std::string> units;
   std::vector<ListedOption> options;
 };
 
-/// The caller splits the list into `words`, because a blank ends a value in an annotation, but not in a flag. It also
-/// checks names and values, by what it can ask for.
-[[nodiscard]] std::vector<ListedClaim> parse_claim_list(std::span<const std::string> words,
+/// The caller validates names and values. It also splits the list, as a blank ends a value only in an annotation.
+[[nodiscard]] std::vector<ListedClaim> parse_claim_list(std::span<const std::string> items,
                                                         std::span<const KindDeclaration> kinds);
 
 /// Returns the kind with this singular, plural or short name, or null. Its API group may follow after a dot.
-[[nodiscard]] const KindDeclaration* kind_named(std::span<const KindDeclaration> kinds, std::string_view word);
+[[nodiscard]] const KindDeclaration* kind_named(std::span<const KindDeclaration> kinds, std::string_view name);
 
 }  // namespace konductor::core

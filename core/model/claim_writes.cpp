@@ -21,8 +21,8 @@ json condition(const char* type, const char* status, const std::string& reason, 
           {"lastTransitionTime", kube::to_rfc3339(now)}};
 }
 
-/// Tools that know no kind read Ready, which equals Granted, and Stalled, which says that the claim will never be
-/// granted.
+/// Returns the condition Granted, and two conditions for generic tools such as kstatus: Ready equals Granted, and
+/// Stalled says that the claim will never be granted.
 json conditions_of(const KindDeclaration& kind, Phase phase, const std::string& reason, const std::string& message,
                    kube::WallTime now) {
   const char* granted = holds(phase) ? "True" : "False";
@@ -33,18 +33,17 @@ json conditions_of(const KindDeclaration& kind, Phase phase, const std::string& 
   return all;
 }
 
-/// Returns the claim's conditions without the one of this type. A merge patch replaces the whole list, so each write
-/// must repeat the others.
-json conditions_but(const Claim& claim, const std::string& type) {
+/// Returns the claim's other conditions. A merge patch replaces the whole list, so each write must repeat them.
+json conditions_without(const Claim& claim, const std::string& type) {
   auto others = json::array();
   if (claim.status.conditions.empty()) return others;
-  for (auto& one : json::parse(claim.status.conditions, nullptr, false))
-    if (kube::text_at(one, "type") != type) others.push_back(std::move(one));
+  for (auto& entry : json::parse(claim.status.conditions, nullptr, false))
+    if (kube::text_at(entry, "type") != type) others.push_back(std::move(entry));
   return others;
 }
 
 json conditions_with(const Claim& claim, json own) {
-  auto all = conditions_but(claim, own["type"].get<std::string>());
+  auto all = conditions_without(claim, own["type"].get<std::string>());
   all.push_back(std::move(own));
   return all;
 }
@@ -99,7 +98,7 @@ kube::Request publish_verdict(const KindDeclaration& kind, const Claim& claim, c
   json all = conditions_with(claim, std::move(own));
   if (!verdict.warning.empty()) {
     std::erase_if(all.get_ref<json::array_t&>(),
-                  [](const json& one) { return kube::text_at(one, "type") == participant_condition; });
+                  [](const json& entry) { return kube::text_at(entry, "type") == participant_condition; });
     all.push_back(condition(participant_condition, "False", surplus, verdict.warning, server_now));
   }
   return status_patch(kind, claim, {{"conditions", std::move(all)}});
@@ -123,14 +122,14 @@ kube::Request end_claim(const KindDeclaration& kind, const Claim& claim, const P
   return status_patch(kind, claim, std::move(status));
 }
 
-kube::Request resolve_participant(const KindDeclaration& kind, const Claim& claim, const Participant& who,
+kube::Request resolve_participant(const KindDeclaration& kind, const Claim& claim, const Participant& participant,
                                   kube::WallTime server_now) {
-  json status = {{"participant", who.id}};
-  if (!who.why_by_pod.empty()) {
+  json status = {{"participant", participant.id}};
+  if (!participant.why_by_pod.empty()) {
     status["conditions"] = conditions_with(claim, condition(participant_condition, "False", "PodIsParticipant",
-                                                            by_pod_message(kind, who.why_by_pod), server_now));
+                                                            by_pod_message(kind, participant.why_by_pod), server_now));
   } else if (!claim.status.participant_reason.empty()) {
-    status["conditions"] = conditions_but(claim, participant_condition);
+    status["conditions"] = conditions_without(claim, participant_condition);
   }
   return status_patch(kind, claim, std::move(status));
 }

@@ -11,35 +11,34 @@
 
 #include <string>
 
-/// The operator's writes on claims. Each write has the resourceVersion and the UID of the claim that was decided on.
-/// Only bind_to_none() has no resourceVersion.
+/// Builds the API requests that change a claim. Each has the claim's UID and resourceVersion as preconditions, so it
+/// fails if the claim has changed since the decision. Only bind_to_none() has no resourceVersion.
 namespace konductor::core {
 
 /// Publishes a grant on its claim: phase, token, units, and how long the claim holds.
 kube::Request publish_grant(const KindDeclaration& kind, const Claim& claim, const PendingGrant& grant,
                             const GrantTerm& term, const std::string& primitive_uid, kube::WallTime server_now);
 
-/// Writes phase Pending with the reason, and binds the claim to the UID of its primitive. An empty UID leaves the
-/// binding as it is.
+/// Writes phase Pending with the reason, and binds the claim to `primitive_uid` unless that is empty.
 kube::Request acknowledge(const KindDeclaration& kind, const Claim& claim, const std::string& reason,
                           const std::string& message, const std::string& primitive_uid, kube::WallTime server_now);
 
-/// Binds the claim to no primitive, whatever has changed on it since. This is safe in every phase: it keeps operators
-/// from publishing a grant, and takes none back.
+/// Sets status.primitiveUID to no_primitive, even if the claim has changed. This is safe in every phase: it keeps
+/// operators from publishing a grant, and takes no grant back.
 kube::Request bind_to_none(const KindDeclaration& kind, const Claim& claim);
 
-/// Records on a claim that is only counted the UID of its primitive in another namespace.
+/// For Mode::counted: stores on the claim the UID of its primitive in another namespace.
 kube::Request record_primitive(const KindDeclaration& kind, const Claim& claim, const std::string& primitive_uid);
 
-/// Says on a claim that is only counted how its primitive has decided. That is served or failed.
+/// For Mode::counted: sets the claim's condition Served. The verdict must be `served` or `failed`.
 kube::Request publish_verdict(const KindDeclaration& kind, const Claim& claim, const WaitVerdict& verdict,
                               kube::WallTime server_now);
 
-/// The request to a holder to give its place back.
+/// Asks a holder to release its claim.
 struct Revocation {
   std::string reason;
   std::string message;
-  kube::Duration grace{};  // its work may go on for so long, but not beyond its own deadline
+  kube::Duration grace{};  // how long the work may continue, but not beyond the claim's own deadline
 };
 
 /// Writes phase Revoking. The claim still holds.
@@ -50,17 +49,16 @@ kube::Request revoke(const KindDeclaration& kind, const Claim& claim, const Revo
 kube::Request end_claim(const KindDeclaration& kind, const Claim& claim, const PhaseChange& ending,
                         kube::WallTime server_now);
 
-/// Stores whom a claim stands for, which is final. A condition says so if a retry would not be the same participant.
-kube::Request resolve_participant(const KindDeclaration& kind, const Claim& claim, const Participant& who,
+/// Writes status.participant, which is final. Adds a warning condition if a retried Pod would count again.
+kube::Request resolve_participant(const KindDeclaration& kind, const Claim& claim, const Participant& participant,
                                   kube::WallTime server_now);
 
-/// Says on the claim why it is not counted: for now nobody can find out whom it stands for.
+/// Sets the condition Participant to Unknown: the claim is not counted until its participant is known.
 kube::Request explain_unresolved(const KindDeclaration& kind, const Claim& claim, const std::string& reason,
                                  const std::string& message, kube::WallTime server_now);
 
-/// The holder's report of how its work has ended. It also removes the claim's owner, so that the claim outlasts its Pod
-/// until the operator has recorded the outcome. Like the operator's writes it has the claim's resourceVersion: a report
-/// that arrives late must not end the work of a restarted holder.
+/// Sent by the holder: sets spec.outcome. It also removes the owner references, so that the claim outlives its Pod
+/// until the outcome is recorded. The resourceVersion keeps a late report from ending a restarted holder's work.
 kube::Request report_outcome(const KindDeclaration& kind, const Claim& claim, const std::string& outcome);
 
 /// Deletes the claim, unless it has changed.

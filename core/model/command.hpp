@@ -9,7 +9,7 @@
 
 namespace konductor::core {
 
-/// The host's code that a declared command runs. The values are those of the ABI.
+/// Selects the built-in kondctl code that runs for a plugin's command. The values are those of the ABI.
 enum class Action {
   acquire = 1,
   run,
@@ -30,6 +30,7 @@ enum class Action {
   reset
 };
 
+/// A flag of a command. Its value goes into the object's field `path`, such as "spec.size".
 struct FlagDeclaration {
   std::string name;
   std::string placeholder;
@@ -39,14 +40,16 @@ struct FlagDeclaration {
   bool required = false;
   std::int64_t minimum = std::numeric_limits<std::int64_t>::min();
   std::int64_t maximum = std::numeric_limits<std::int64_t>::max();
-  std::string letter = {};  // its short name, without the dash; empty: it has none
+  std::string letter = {};  // the short flag, without the dash; empty: none
 };
 
+/// A field that the command always sets to the same JSON value.
 struct FixedValue {
   std::string path;
   std::string json;
 };
 
+/// A command `kondctl KIND VERB`, as a plugin declares it.
 struct CommandDeclaration {
   Action action = Action::show;
   std::string verb;

@@ -5,10 +5,8 @@
 namespace konductor::core {
 
 const CommandDeclaration* command_for(const KindDeclaration& kind, Action action) {
-  for (const CommandDeclaration& command : kind.commands) {
-    if (command.action == action) return &command;
-  }
-  return nullptr;
+  const auto found = std::ranges::find(kind.commands, action, &CommandDeclaration::action);
+  return found == kind.commands.end() ? nullptr : &*found;
 }
 
 bool asks_for_no_units(const KindDeclaration& kind, const CommandDeclaration& command) {

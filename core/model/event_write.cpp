@@ -5,27 +5,17 @@
 
 #include <nlohmann/json.hpp>
 
-#include <algorithm>
-
 namespace konductor::core {
 namespace {
 
 using nlohmann::json;
 
-constexpr std::size_t longest_name = 253;      // the API server's limit for the name of an object
-constexpr std::size_t longest_message = 1024;  // the API server's limit for the message of an Event
-
-/// Cuts `text` to at most `most` bytes, between two characters.
-std::string cut(const std::string& text, std::size_t most) {
-  if (text.size() <= most) return text;
-  auto end = most;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80U) --end;
-  return text.substr(0, end);
-}
+constexpr std::size_t max_name_bytes = 253;      // the API server's limit for the name of an object
+constexpr std::size_t max_message_bytes = 1024;  // the API server's limit for the message of an Event
 
 std::string event_name(const std::string& subject, std::uint64_t serial, kube::WallTime now) {
   const auto tail = "." + std::to_string(now.time_since_epoch().count()) + "-" + std::to_string(serial);
-  return cut(subject, longest_name - tail.size()) + tail;
+  return kube::cut_text(subject, max_name_bytes - tail.size()) + tail;
 }
 
 }  // namespace
@@ -46,7 +36,7 @@ kube::Request event_write(const Announcement& announcement, const std::string& c
         {"uid", subject.uid},
         {"resourceVersion", subject.resource_version}}},
       {"reason", event.reason},
-      {"message", cut(kube::visible(event.message), longest_message)},
+      {"message", kube::cut_text(kube::visible(event.message), max_message_bytes)},
       {"type", event.warning ? "Warning" : "Normal"},
       {"source", {{"component", component}}},
       {"firstTimestamp", time},

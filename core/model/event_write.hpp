@@ -20,13 +20,13 @@ struct EventSubject {
   std::string api_version = std::string(api_group) + "/" + core::api_version;
 };
 
-/// An Event that is written after the write that it reports has succeeded.
+/// A Kubernetes Event that reports a write. It is sent once that write has succeeded.
 struct Announcement {
   EventSubject subject;
   PlanEvent event;
 };
 
-/// Creates a core/v1 Event in the subject's namespace. `serial` separates Events of the same microsecond.
+/// Returns the request that creates the Event in its subject's namespace. `serial` makes the Event's name unique.
 kube::Request event_write(const Announcement& announcement, const std::string& component, std::uint64_t serial,
                           kube::WallTime server_now);
 

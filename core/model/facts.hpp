@@ -5,9 +5,11 @@
 #include <string>
 #include <vector>
 
-/// The facts that a kind states about one primitive. konductor/abi/facts.h has the contract.
+/// Facts are a plugin's description of one primitive, for kondctl, metrics and waiting clients. They grant nothing.
+/// konductor/abi/facts.h has the contract.
 namespace konductor::core {
 
+/// How much of a primitive's limit is in use. `is_stated` is false if the plugin does not say.
 struct Usage {
   static constexpr std::int64_t no_limit = -1;
   bool is_stated = false;
@@ -20,7 +22,7 @@ struct Usage {
   bool operator==(const Usage&) const = default;
 };
 
-/// Whether somebody who waits for a primitive may go on.
+/// Whether a client that waits for the primitive may continue.
 struct Availability {
   enum class Answer { not_asked, available, not_yet, never, wrong_value, not_stated, no_answer };  // as in the ABI
   Answer answer = Answer::not_asked;
@@ -29,28 +31,28 @@ struct Availability {
   bool operator==(const Availability&) const = default;
 };
 
-/// The claims that keep one claim waiting. Claims are named by their index in the question.
+/// The claims that block one waiting claim. All numbers of claims are indexes into Observation::claims.
 struct Blockers {
   std::size_t claim = 0;
   std::vector<std::size_t> behind = {};
-  bool is_cut = false;     // there are more than `behind` has
-  std::int64_t until = 0;  // when time alone will serve it; 0: not known
+  bool is_cut = false;     // `behind` is truncated
+  std::int64_t until = 0;  // when the claim will be granted if nothing else happens; 0: unknown
   bool operator==(const Blockers&) const = default;
 };
 
-/// Objects that a primitive waits for.
+/// An object, or a selection of objects, that a primitive waits for, and whether that wait is over.
 struct DependencyStatus {
   enum class Progress { not_judged, unmet, met, failed };  // as in the ABI
   Progress progress = Progress::not_judged;
   std::string group = {};
   std::string type = {};  // kind or plural; empty: it names no object
-  std::string ns = {};    // empty: that of the primitive
-  std::string name = {};  // in a selection: the object that decides at present, if any
+  std::string ns = {};    // empty: the primitive's namespace
+  std::string name = {};  // for a selection: the object that `progress` currently depends on, if any
   std::string label_selector = {};
   std::string owner = {};
   std::string title = {};
   std::string message = {};
-  bool needs_no_run = false;  // a workload can meet it without running
+  bool needs_no_run = false;  // a workload can satisfy the dependency without running
 
   [[nodiscard]] bool is_selection() const { return !label_selector.empty() || !owner.empty(); }
   bool operator==(const DependencyStatus&) const = default;
@@ -61,8 +63,8 @@ struct Facts {
   Availability availability{Availability::Answer::not_stated};
   std::vector<Blockers> blocked;  // any other claim waits behind all holders
   std::vector<DependencyStatus> dependencies;
-  std::int64_t changes_at = 0;            // when time alone changes a fact; 0: never
-  std::vector<std::string> remarks = {};  // for the person who has just written the spec
+  std::int64_t changes_at = 0;            // when a fact changes if nothing else happens; 0: never
+  std::vector<std::string> remarks = {};  // hints for the user who has just written the spec
   bool operator==(const Facts&) const = default;
 };
 

@@ -12,17 +12,17 @@ namespace {
 /// Returns the first "$(NAME)", "${NAME}" or "$NAME". Kubernetes leaves the first form in a container's arguments if
 /// there is no such variable, and never expands the others.
 std::string_view unexpanded_variable(std::string_view text) {
-  constexpr std::string_view of_names = "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
+  constexpr std::string_view name_characters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
   constexpr auto none = std::string_view::npos;
   for (auto at = text.find('$'); at != none && at + 1 < text.size(); at = text.find('$', at + 1)) {
     const char first = text[at + 1];
-    const auto end = std::min(text.find_first_not_of(of_names, at + 2), text.size());
+    const auto end = std::min(text.find_first_not_of(name_characters, at + 2), text.size());
     if (end == at + 2) continue;
-    const char behind = end < text.size() ? text[end] : ' ';
-    if ((first == '(' && behind == ')') || (first == '{' && behind == '}')) return text.substr(at, end - at + 1);
+    const char next = end < text.size() ? text[end] : ' ';
+    if ((first == '(' && next == ')') || (first == '{' && next == '}')) return text.substr(at, end - at + 1);
     // "$50" is a price, and "$XMLParser" is the name of an inner class.
-    const bool begins_name = of_names.find(first) != none && !kube::is_digit(first);
-    if (begins_name && (behind < 'a' || behind > 'z')) return text.substr(at, end - at);
+    const bool begins_name = name_characters.find(first) != none && !kube::is_digit(first);
+    if (begins_name && (next < 'a' || next > 'z')) return text.substr(at, end - at);
   }
   return {};
 }
@@ -33,12 +33,12 @@ std::string_view unexpanded_parameter(std::string_view text) {
   for (auto at = text.find_first_of("${"); at != none; at = text.find_first_of("${", at + 1)) {
     const std::string_view opening = text.substr(at, 2);
     if (opening != "{{" && opening != "${" && opening != "$(") continue;
-    const bool is_round = opening == "$(";
-    const std::string_view closing = is_round ? ")" : opening == "${" ? "}" : "}}";
-    const auto end = text.find_first_of(is_round ? "()" : "{}", at + 2);
+    const bool has_parentheses = opening == "$(";
+    const std::string_view closing = has_parentheses ? ")" : opening == "${" ? "}" : "}}";
+    const auto end = text.find_first_of(has_parentheses ? "()" : "{}", at + 2);
     if (end == none || !text.substr(end).starts_with(closing)) continue;
     const std::string_view inside = text.substr(at + 2, end - at - 2);
-    if (is_round ? inside.find_first_of(". [") != none : !inside.empty())
+    if (has_parentheses ? inside.find_first_of(". [") != none : !inside.empty())
       return text.substr(at, end + closing.size() - at);
   }
   return {};
@@ -55,22 +55,22 @@ std::string why_not_identity(std::string_view text) {
   return {};
 }
 
-std::string_view stored_text(std::string_view typed) {
-  return typed.starts_with(verbatim_prefix) ? kube::trimmed(typed.substr(verbatim_prefix.size())) : typed;
+std::string_view stored_text(std::string_view input) {
+  return input.starts_with(verbatim_prefix) ? kube::trimmed(input.substr(verbatim_prefix.size())) : input;
 }
 
-std::string why_unexpanded(std::string_view typed) {
-  if (typed.starts_with(verbatim_prefix)) return {};
-  const auto refusal = [typed](std::string_view found, std::string_view advice) {
+std::string why_unexpanded(std::string_view input) {
+  if (input.starts_with(verbatim_prefix)) return {};
+  const auto refusal = [input](std::string_view found, std::string_view advice) {
     return fmt::format("contains {}: {}. If you mean this very text, write {}{}", kube::one_line(found), advice,
-                       verbatim_prefix, kube::one_line(typed, max_identity_bytes));
+                       verbatim_prefix, kube::one_line(input, max_identity_bytes));
   };
   constexpr std::string_view missing = "<no value>";  // what Go's templates print for a missing member
-  if (typed.find(missing) != std::string_view::npos)
+  if (input.find(missing) != std::string_view::npos)
     return refusal(missing, "a template has printed this for a value that is not set");
-  if (const auto variable = unexpanded_variable(typed); !variable.empty())
+  if (const auto variable = unexpanded_variable(input); !variable.empty())
     return refusal(variable, "check that this variable is set, and is expanded here. A Pod's args expand only $(NAME)");
-  if (const auto parameter = unexpanded_parameter(typed); !parameter.empty())
+  if (const auto parameter = unexpanded_parameter(input); !parameter.empty())
     return refusal(parameter, "nothing has expanded this parameter here. Write its value");
   return {};
 }

@@ -5,17 +5,17 @@
 
 namespace konductor::core {
 
-/// A typed name with this prefix is meant as it stands, even if it looks like a variable. The prefix is not stored.
+/// A key, holder or participant with this prefix is literal, even if it looks like a variable. The prefix is dropped.
 inline constexpr std::string_view verbatim_prefix = "verbatim:";
 
-/// Returns the text that a claim stores for a typed key, holder or participant.
-[[nodiscard]] std::string_view stored_text(std::string_view typed);
+/// Returns the name as a claim stores it, without verbatim_prefix.
+[[nodiscard]] std::string_view stored_text(std::string_view input);
 
-/// Returns the rest of a sentence if a typed name contains a variable that was not expanded, or else an empty text. All
-/// workloads would share such a name in silence.
-[[nodiscard]] std::string why_unexpanded(std::string_view typed);
+/// Detects a variable that was not expanded, such as "$(POD_NAME)"; all workloads would silently share such a name.
+/// Returns an error message without its subject ("contains ..."), or an empty string.
+[[nodiscard]] std::string why_unexpanded(std::string_view input);
 
-/// Returns why a text cannot be stored in a claim's identity_field, as the rest of a sentence, or an empty text.
+/// Validates a value for a claim's identity_field. Returns an error message without its subject, or an empty string.
 [[nodiscard]] std::string why_not_identity(std::string_view text);
 
 }  // namespace konductor::core

@@ -29,9 +29,9 @@ std::optional<WorkAge> parse_work_age(std::string_view text) {
 }
 
 Intent parse_intent(std::string_view text) {
-  const std::string word = kube::in_lower_case(kube::trimmed(text));
-  if (word == "reserve") return Intent::reserve;
-  return word == "announce" ? Intent::announce : Intent::acquire;
+  const std::string name = kube::in_lower_case(kube::trimmed(text));
+  if (name == "reserve") return Intent::reserve;
+  return name == "announce" ? Intent::announce : Intent::acquire;
 }
 
 void describe_work(nlohmann::json& claim, Intent intent, const WorkAge& age) {

@@ -35,22 +35,21 @@ Result<PendingGrant> parse_pending(const json& item) {
   return grant;
 }
 
-// Says whether an entry of `pending` is over. A view needs at least the resourceVersion `needs` to show that.
-struct Fate {
-  bool over = false;
-  std::string needs;
+/// Whether a pending grant can be dropped from the ledger.
+struct Resolution {
+  bool is_resolved = false;
+  std::string min_seen;  // the resourceVersion that Ledger::seen must reach then; may be empty
 };
 
-Fate fate_of(const PendingGrant& entry, const LedgerView& view) {
+Resolution resolution_of(const PendingGrant& entry, const LedgerView& view) {
   const Claim* claim = view.find(entry.claim);
   if (claim != nullptr && claim->metadata.uid == entry.uid) {
     const bool visible = holds(claim->status.phase) || is_terminal(claim->status.phase);
     return {visible, visible ? claim->metadata.resource_version : std::string{}};
   }
-  // The claim is absent, or another claim has its name. Only a view that is newer than the recorded claim can prove
-  // that.
-  const auto picked_at = number_of(entry.rv);
-  return {view.rv != 0 && picked_at != 0 && view.rv >= picked_at, {}};
+  // The claim is absent or replaced. That proves a deletion only if the cache is as new as the recorded claim.
+  const auto recorded_rv = number_of(entry.rv);
+  return {view.rv != 0 && recorded_rv != 0 && view.rv >= recorded_rv, {}};
 }
 
 /// Reads a list of positive numbers by namespace. Returns false if it is malformed.
@@ -115,23 +114,23 @@ json to_json(const Ledger& ledger) {
   if (!ledger.served.empty()) written["served"] = list_by_namespace(ledger.served, "token");
   if (!ledger.across_namespaces) return written;
   written["acrossNamespaces"] = true;
-  // Also if it is empty, because a merge patch keeps what it lacks.
+  // Written even if it is empty, because a merge patch leaves an omitted field unchanged.
   written["heldElsewhere"] = list_by_namespace(ledger.held_elsewhere, "units");
   return written;
 }
 
 Ledger resolved(const Ledger& ledger, const LedgerView& view) {
-  Ledger left = ledger;
-  left.pending.clear();
+  Ledger remaining = ledger;
+  remaining.pending.clear();
   for (const auto& entry : ledger.pending) {
-    const auto fate = fate_of(entry, view);
-    if (!fate.over) {
-      left.pending.push_back(entry);
-    } else if (number_of(fate.needs) > number_of(left.seen)) {
-      left.seen = fate.needs;
+    const auto resolution = resolution_of(entry, view);
+    if (!resolution.is_resolved) {
+      remaining.pending.push_back(entry);
+    } else if (number_of(resolution.min_seen) > number_of(remaining.seen)) {
+      remaining.seen = resolution.min_seen;
     }
   }
-  return left;
+  return remaining;
 }
 
 bool covers(std::uint64_t view_rv, const Ledger& ledger, const std::optional<Ledger>& own) {

@@ -15,29 +15,30 @@
 
 namespace konductor::core {
 
-/// A grant that is recorded on the primitive. Its claim may not show it yet.
+/// A grant that is recorded on the primitive, but may not be published on its claim yet.
 struct PendingGrant {
   std::string claim;  // "namespace/name"
   std::string uid;
-  std::int64_t units = 0;  // the claim will hold so many; 0 for a consumed grant
+  std::int64_t units = 0;  // the units that the claim will hold; 0 for a consumed grant
   std::int64_t token = 0;
   std::string rv;              // the claim's resourceVersion when the grant was decided
   std::string given = {};      // the value that the grant carries
-  std::string at = {};         // when a grant that can become void was decided, RFC 3339
+  std::string at = {};         // only for a consumed grant: when it was decided, RFC 3339
   std::int64_t remainder = 0;  // reported units that were not counted
   bool operator==(const PendingGrant&) const = default;
 };
 
-/// The small part of a primitive's status that makes grants safe (docs/grant-protocol.md).
+/// status.ledger of a primitive: a write-ahead log of grants. The operator records each grant here before it writes the
+/// claim, so a crash or a new leader cannot exceed the limit (docs/grant-protocol.md).
 struct Ledger {
   std::int64_t last_token = 0;
-  std::string seen;  // a view of the claims that is at least this new shows each grant that left `pending`
+  std::string seen;  // a resourceVersion; a cache of claims this new shows each grant that has left `pending`
   std::vector<PendingGrant> pending;
-  /// A claim of another namespace has had a grant. Only a list of the claims in all namespaces is complete then.
+  /// A claim of another namespace was granted once. From then on, claims must be listed in all namespaces.
   bool across_namespaces = false;
   /// The units that Pods of other namespaces held when the ledger was written, by namespace.
   std::map<std::string, std::int64_t> held_elsewhere = {};
-  std::map<std::string, std::int64_t> served = {};  // newest tokens by namespace; only if namespaces take turns
+  std::map<std::string, std::int64_t> served = {};  // newest token by namespace; only with spec.fairness
   bool operator==(const Ledger&) const = default;
 };
 
@@ -45,22 +46,21 @@ struct Ledger {
 Result<std::optional<Ledger>> parse_ledger(const nlohmann::json& object);
 nlohmann::json to_json(const Ledger& ledger);
 
-/// The operator's view of the claims, as far as the rules of the ledger need it.
+/// Access to the operator's cache of claims, for resolved().
 struct LedgerView {
-  std::uint64_t rv = 0;  // the view is complete up to it; 0: unknown, so a claim that it lacks may still exist
+  std::uint64_t rv = 0;  // the cache is complete up to this resourceVersion; 0: unknown
   std::function<const Claim*(const std::string& key)> find;
 };
 
-/// Returns the ledger without the entries that are over. An entry is over if its claim shows the grant or has ended. It
-/// is also over if a view that is new enough shows that the claim is gone or replaced. `seen` rises to the version of
-/// the newest claim that shows a dropped grant.
+/// Returns the ledger without the pending grants that are resolved: the claim shows the grant, has ended, or is
+/// provably deleted or replaced. Raises `seen` to the newest resourceVersion of the claims that show such a grant.
 Ledger resolved(const Ledger& ledger, const LedgerView& view);
 
-/// The view rule: returns whether an operator may decide with a view that is complete up to `view_rv`. `own` is the
-/// ledger that this process itself committed last, if any. Its view already has those grants.
+/// Returns whether a cache of claims that is complete up to `view_rv` is new enough to decide with. `own` is the ledger
+/// that this process last wrote, if any; its cache already has those grants.
 [[nodiscard]] bool covers(std::uint64_t view_rv, const Ledger& ledger, const std::optional<Ledger>& own);
 
-/// Returns how many more grants have room, if `batch` may be pending.
+/// Returns how many more grants may be recorded, if at most `batch` may be pending.
 [[nodiscard]] std::size_t free_slots_in(const Ledger& ledger, std::size_t batch) noexcept;
 
 }  // namespace konductor::core

@@ -10,15 +10,14 @@
 
 namespace konductor::core {
 
-/// The labels of all namespaces. It follows a watch of their metadata.
+/// A cache of the labels of all namespaces, fed by a watch.
 class NamespaceView {
  public:
-  /// Takes an event of the watch. Returns the namespaces that are new, gone or have other labels now. During a list it
-  /// returns none; after the list it returns all that have changed.
+  /// Applies a watch event. Returns the added, deleted or relabelled namespaces; those of a list only at its end.
   std::set<std::string> on_event(const kube::ViewEvent& event);
-  /// Returns null if the view does not show this namespace. The view may lag, so it may exist.
+  /// Returns null if the namespace is not in the cache. The cache may lag, so the namespace may still exist.
   [[nodiscard]] const kube::Labels* labels_of(const std::string& name) const;
-  /// Returns why the API server refuses to show the namespaces, in its own words. Empty: it does not refuse that.
+  /// Returns the API server's message while the watch fails with Forbidden, or else an empty string.
   [[nodiscard]] const std::string& refusal() const noexcept { return refusal_; }
 
  private:

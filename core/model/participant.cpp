@@ -16,15 +16,15 @@ namespace {
 using nlohmann::json;
 
 constexpr std::string_view index_key = "batch.kubernetes.io/job-completion-index";
-constexpr std::size_t most_digits = 10;
-constexpr std::size_t longest_uid = 64;
-constexpr std::size_t longest_job_name = 63;  // Kubernetes creates no Pods for a Job with a longer name
-constexpr std::size_t longest_pod_prefix = 58;
+constexpr std::size_t max_index_digits = 10;
+constexpr std::size_t max_uid_length = 64;
+constexpr std::size_t max_job_name_length = 63;  // Kubernetes creates no Pods for a Job with a longer name
+constexpr std::size_t max_pod_prefix_length = 58;
 constexpr std::size_t random_end = 5;  // random characters at the end of a Pod's name
 
 bool is_index(const std::string& text) {
   const bool digits = std::ranges::all_of(text, [](char c) { return c >= '0' && c <= '9'; });
-  return digits && !text.empty() && text.size() <= most_digits;
+  return digits && !text.empty() && text.size() <= max_index_digits;
 }
 
 /// Returns the completion index of an Indexed Job's Pod. Kubernetes before 1.28 has only the annotation.
@@ -43,9 +43,9 @@ Participant by_pod(const NamedPod& pod, std::string why) {
   return {pod.uid, std::move(why)};
 }
 
-/// Returns whether this owner can exist. Whoever creates a Pod can write any owner into it.
+/// Returns whether the name and UID are well-formed. The creator of a Pod can write anything into an owner reference.
 bool may_exist(const kube::OwnerReference& owner) {
-  return kube::is_dns_subdomain(owner.name) && !owner.uid.empty() && owner.uid.size() <= longest_uid;
+  return kube::is_dns_subdomain(owner.name) && !owner.uid.empty() && owner.uid.size() <= max_uid_length;
 }
 
 /// Returns the controller of an object, or null.
@@ -55,23 +55,24 @@ const kube::OwnerReference* controller_of(const kube::ObjectMeta& meta) {
   return owner == owners.end() ? nullptr : &*owner;
 }
 
+/// Returns why the Job can have several successful Pods, or an empty string if it has exactly one.
 std::string why_not_one_completion(const OwningJob& job, const json& object) {
-  const auto who = "Job " + job.name;
+  const auto subject = "Job " + job.name;
   const auto completions = kube::integer_at(object, "spec.completions");
   if (completions == 1) return {};
-  if (completions) return who + " has " + std::to_string(*completions) + " completions without indexes";
+  if (completions) return subject + " has " + std::to_string(*completions) + " completions without indexes";
   if (kube::integer_at(object, "spec.parallelism").value_or(1) == 1) return {};
-  return who + " does not set spec.completions";
+  return subject + " does not set spec.completions";
 }
 
 /// Returns the part of a Pod's name that Kubernetes puts before the five random characters.
 std::string pod_prefix(const std::string& job_name, const std::string& index) {
-  if (index.empty()) return (job_name + "-").substr(0, longest_pod_prefix);
+  if (index.empty()) return (job_name + "-").substr(0, max_pod_prefix_length);
   const std::string end = "-" + index + "-";
-  return job_name.substr(0, longest_pod_prefix - end.size()) + end;
+  return job_name.substr(0, max_pod_prefix_length - end.size()) + end;
 }
 
-/// Returns the flag and the field by which people name a participant themselves.
+/// Returns the flag and the field with which users can name a participant, for messages.
 std::string how_to_name(const KindDeclaration& kind) {
   std::string path = "spec." + kind.participant_field;
   for (const auto& command : kind.commands)
@@ -86,31 +87,32 @@ bool is_unresolved(const KindDeclaration& kind, const Claim& claim) noexcept {
 }
 
 std::variant<Participant, OwningJob, GonePod> participant_of(const NamedPod& pod, const json* object) {
-  const std::string who = "pod " + pod.name;
-  if (object == nullptr) return GonePod{who + " was deleted before the operator could read it"};
+  const std::string subject = "pod " + pod.name;
+  if (object == nullptr) return GonePod{subject + " was deleted before the operator could read it"};
   const auto meta = kube::parse_meta(*object);
-  if (!meta || meta->uid != pod.uid) return GonePod{who + " was deleted, and a new one has its name"};
+  if (!meta || meta->uid != pod.uid) return GonePod{subject + " was deleted, and a new one has its name"};
   const auto* owner = controller_of(*meta);
-  if (owner == nullptr) return by_pod(pod, who + " belongs to no Job");
+  if (owner == nullptr) return by_pod(pod, subject + " belongs to no Job");
   if (owner->kind != "Job" || !owner->api_version.starts_with("batch/"))
-    return by_pod(pod, kube::one_line(who + " belongs to " + owner->kind + " " + owner->name + ", which is not a Job"));
-  if (!may_exist(*owner)) return by_pod(pod, who + " belongs to a Job with an invalid name or UID");
+    return by_pod(pod,
+                  kube::one_line(subject + " belongs to " + owner->kind + " " + owner->name + ", which is not a Job"));
+  if (!may_exist(*owner)) return by_pod(pod, subject + " belongs to a Job with an invalid name or UID");
   return OwningJob{owner->name, owner->uid, index_of(*object)};
 }
 
 std::string why_job_is_gone(const OwningJob& job, const json* object) {
-  const auto who = "Job " + job.name;
-  if (object == nullptr) return who + " was deleted before the operator could read it";
-  if (kube::text_at(*object, "metadata.uid") != job.uid) return who + " was deleted, and a new one has its name";
+  const auto subject = "Job " + job.name;
+  if (object == nullptr) return subject + " was deleted before the operator could read it";
+  if (kube::text_at(*object, "metadata.uid") != job.uid) return subject + " was deleted, and a new one has its name";
   return {};
 }
 
 JobIdentity identity_of(const OwningJob& job, const json& object) {
   JobIdentity identity{job.uid, why_not_one_completion(job, object)};
   const auto meta = kube::parse_meta(object);
-  const auto* above = meta ? controller_of(*meta) : nullptr;
-  if (above == nullptr || above->kind == "CronJob" || !may_exist(*above)) return identity;
-  if (job.name.size() <= longest_job_name) identity.id = above->uid + "/" + job.name;
+  const auto* owner = meta ? controller_of(*meta) : nullptr;
+  if (owner == nullptr || owner->kind == "CronJob" || !may_exist(*owner)) return identity;
+  if (job.name.size() <= max_job_name_length) identity.id = owner->uid + "/" + job.name;
   return identity;
 }
 
@@ -134,9 +136,9 @@ std::string identity_shown(const std::string& job_name, const NamedPod& pod, con
 
 std::string participant_warning(const Claim& claim) {
   if (claim.status.participant_reason.empty()) return {};
-  for (const json& one : json::parse(claim.status.conditions, nullptr, false)) {
-    if (kube::text_at(one, "type") == participant_condition && kube::text_at(one, "status") == "False")
-      return kube::text_at(one, "message");
+  for (const json& entry : json::parse(claim.status.conditions, nullptr, false)) {
+    if (kube::text_at(entry, "type") == participant_condition && kube::text_at(entry, "status") == "False")
+      return kube::text_at(entry, "message");
   }
   return {};
 }

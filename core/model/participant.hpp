@@ -8,16 +8,16 @@
 #include <string>
 #include <variant>
 
-/// The participant of a claim that names a Pod, and no participant itself. These functions find it out from the Pod and
-/// its Job. They do no I/O: ParticipantFinder sends the requests.
+/// Some kinds count participants instead of claims, so that a retried Pod counts only once. If a claim's spec names no
+/// participant, these functions derive it from the claim's Pod and Job. ParticipantFinder does the I/O.
 namespace konductor::core {
 
 struct Participant {
   std::string id;
-  std::string why_by_pod;  // a clause that says why a retry would count as another participant; empty: it would not
+  std::string why_by_pod;  // why `id` is the Pod's UID, so that a retry counts again; empty: it is not
 };
 
-/// The Pod no longer exists, so nobody can find out its participant.
+/// The Pod no longer exists, so its participant cannot be derived.
 struct GonePod {
   std::string why;  // a clause for a message
 };
@@ -29,13 +29,13 @@ struct OwningJob {
   std::string index;  // the Pod's completion index; empty: it has none
 };
 
-/// Returns whether it is still open whom this claim stands for.
+/// Returns whether the claim needs a participant, and has none yet.
 [[nodiscard]] bool is_unresolved(const KindDeclaration& kind, const Claim& claim) noexcept;
 
 /// The identity that all Pods of a Job share.
 struct JobIdentity {
   std::string id;          // the participant; if Pods have an index, each of them is "ID/INDEX"
-  std::string why_by_pod;  // a clause: why Pods without an index are not one participant; empty: they are
+  std::string why_by_pod;  // why each Pod without an index counts separately; empty: they count as one
 };
 
 /// The Pod that a claim names.
@@ -44,27 +44,26 @@ struct NamedPod {
   std::string uid;
 };
 
-/// `object` is the Pod of that name, or at least its metadata. It is null if there is none. Returns an OwningJob if
-/// only that Job can tell the participant.
+/// Derives the participant from the Pod. `object` is the Pod that has this name now, or its metadata; null if there is
+/// none. Returns an OwningJob if that Job must be read next.
 std::variant<Participant, OwningJob, GonePod> participant_of(const NamedPod& pod, const nlohmann::json* object);
 
-/// Returns why nobody can ask that Job any more, or an empty text. `object` is the Job that has this name now, or null.
+/// Returns a message if the Job was deleted or replaced, or else "". `object` is the Job of that name now, or null.
 std::string why_job_is_gone(const OwningJob& job, const nlohmann::json* object);
 
-/// The identity is the Job's UID. But if a controller owns the Job, it may create the Job again under the same name, as
-/// JobSet does when it restarts. Then the identity is the UID of that controller and the Job's name. Each Job of a
-/// CronJob stands for itself.
+/// The identity is the Job's UID. But a controller such as JobSet may recreate its Job under the same name, so an owned
+/// Job is identified by its controller's UID and its own name. The Jobs of a CronJob keep their own UIDs.
 JobIdentity identity_of(const OwningJob& job, const nlohmann::json& object);
 
 /// Returns the participant of this Pod, which belongs to the Job.
 Participant participant_of(const NamedPod& pod, const OwningJob& job, const JobIdentity& identity);
 
-/// Returns the JobIdentity::id that `participant` was made from, if the Pod's name shows that it belongs to a Job
-/// called `job_name`. Otherwise returns an empty text.
+/// The reverse of participant_of(): returns the JobIdentity::id in `participant`, if the Pod's name shows that it
+/// belongs to a Job called `job_name`. Otherwise returns an empty string.
 std::string identity_shown(const std::string& job_name, const NamedPod& pod, const std::string& participant);
 
-/// Returns the message of the claim's condition Participant if that is False: the claim counts, but perhaps not as its
-/// owner means it. Otherwise returns an empty text.
+/// Returns the message of the claim's condition Participant if that is False, or else an empty string. Such a claim is
+/// counted, but perhaps not as its owner intends.
 std::string participant_warning(const Claim& claim);
 
 /// The message about a retry that would count again, and how to prevent that by naming the participant.

@@ -11,16 +11,16 @@
 #include <string_view>
 #include <vector>
 
-/// The input and the output of a plugin's decision, in C++ values. Times are microseconds since the Unix epoch by the
-/// API server's clock. Durations are microseconds. The ABI has the same units (plugin-api/include/konductor/plugin.h).
+/// The input (Observation) and the output (Plan) of a plugin's decision. Times are microseconds since the Unix epoch by
+/// the API server's clock, and durations are microseconds, as in the ABI (plugin-api/include/konductor/plugin.h).
 namespace konductor::core {
 
 enum class ClaimState { waiting, granted, revoking, ended };
-/// `gone`: the Pod was deleted, or it has finished and nobody has asked how.
+/// `gone`: the Pod was deleted, or it has finished and the operator has not read its result.
 enum class PodState { none, alive, succeeded, failed, gone, unknown };
 enum class ValueType { string, integer, boolean, duration };
 
-/// A typed field of a claim. The host reads it once, when the claim changes.
+/// The value of one of KindDeclaration::claim_fields. It is parsed once, when the claim changes.
 struct FieldValue {
   ValueType type = ValueType::string;
   bool present = false;
@@ -49,8 +49,8 @@ struct ClaimFacts {
   std::string_view participant;  // empty if the kind has no participant field
   std::int64_t granted_at = 0;
   std::string_view successor;
-  std::int64_t last_served = 0;     // the newest token of its namespace; 0: none, or only long ago
-  std::string_view given;           // the value of its grant
+  std::int64_t last_served = 0;     // newest token of the claim's namespace; 0: none recently
+  std::string_view given;           // the value that its grant carries
   std::string_view reason;          // why it waits, as its status says
   Intent intent = Intent::acquire;  // of a claim that waits
   WorkAge work = {};
@@ -60,45 +60,47 @@ struct ClaimFacts {
 
 enum class ObservedState { present, absent, unsynced, forbidden, not_installed, too_many, malformed, deleted };
 
-/// The type that the `kind` of a need was found to be. All members are empty until then.
+/// The API type that Dependency::kind resolved to. All fields are empty until discovery has found it.
 struct FoundType {
   std::string group;
   std::string kind;
-  bool has_status = false;  // it has the subresource
+  bool has_status = false;  // the type has a status subresource
   bool operator==(const FoundType&) const = default;
 };
 
+/// One object that a Dependency found. If it found none, `state` and `message` say why.
 struct ObservedObject {
   ObservedState state = ObservedState::unsynced;
   std::string dependency_id;
   std::string name;
   std::string uid;
   std::string_view json;
-  std::string message = {};  // for people: why there is nothing to show, or which list of values was cut
+  std::string message = {};  // why there is no object, or which list of values was truncated
   FoundType type = {};
   bool has_status = false;  // the object has a status that is not empty
-  // These come from the object's own kind, if the need asks for its availability.
+  // The next three fields come from the object's own plugin, if Dependency::awaited is set.
   Availability availability = {};
   std::string phases = {};
   std::int64_t changes_at = 0;
-  std::shared_ptr<const std::string> json_owner = {};  // needs that ask for the same fields of an object share it
+  std::shared_ptr<const std::string> json_owner = {};  // owns `json`; shared by dependencies with the same fields
 };
 
-/// A decision sees so many holders of a partition one by one, and so many partitions in which no claim waits.
+/// A partition is all claims with one value in the kind's first claim field. Above this number, a decision sees a
+/// partition's holders only as a sum, and no longer sees the partitions without waiting claims.
 inline constexpr std::size_t few_in_partitions = 16;
 
-/// The holders of one partition, as a sum.
+/// The units that the holders of one partition have together.
 struct PartitionSum {
   std::string_view value;
   std::int64_t units = 0;
 };
 
-/// Sums of the claims that a decision does not see one by one. Only for kinds with `sees_first`.
+/// Sums of the claims that are omitted from Observation::claims. Only for kinds with `sees_first`.
 struct LeftOut {
-  std::int64_t held_units = 0;  // units that the left out holders have
-  std::int64_t waiting = 0;     // number of left out claims that wait
-  std::size_t from = 0;         // if `waiting` is not 0: number of claims before the first one that is left out
-  bool is_partitioned = false;  // KONDUCTOR_SHOW_PARTITIONS says which claims are left out
+  std::int64_t held_units = 0;  // units of the omitted holders
+  std::int64_t waiting = 0;     // number of omitted waiting claims
+  std::size_t from = 0;         // if `waiting` is not 0: number of claims before the first omitted one
+  bool is_partitioned = false;  // claims were omitted by the rules of KONDUCTOR_SHOW_PARTITIONS
   std::span<const PartitionSum> partitions = {};
 };
 
@@ -118,7 +120,7 @@ struct Observation {
   LeftOut left_out = {};
 };
 
-/// The input from which a kind states its Facts.
+/// The input of FactsDeclaration::describe.
 struct FactsInput {
   Observation primitive;
   bool has_claims = false;
@@ -128,6 +130,7 @@ struct FactsInput {
 
 enum class VerdictKind { wait, grant, grant_consume, deny, revoke, discard, finish, satisfied };
 
+/// The plugin's decision on one claim.
 struct Verdict {
   std::size_t claim = 0;  // index into Observation::claims
   VerdictKind kind = VerdictKind::wait;
@@ -135,8 +138,8 @@ struct Verdict {
   std::string message;
   std::int64_t grace = 0;        // only for revoke
   std::string given = {};        // only for grants
-  bool parks = false;            // only for wait: it stays until the spec or a claim of its partition changes
-  std::int64_t retry_after = 0;  // only for wait: microseconds until time alone serves the claim; 0: unknown
+  bool parks = false;            // only for wait: valid until the spec or a claim of its partition changes
+  std::int64_t retry_after = 0;  // only for wait: microseconds until it could be granted; 0: unknown
   std::int64_t remainder = 0;    // only for grant_consume: reported units that were not counted
 };
 
@@ -149,6 +152,7 @@ struct PlanCondition {
   std::string message;
 };
 
+/// A plugin's request to see other objects in its next decisions. The ABI calls it a need.
 struct Dependency {
   std::string id;
   std::string group;
@@ -158,10 +162,10 @@ struct Dependency {
   std::string object_name;
   std::string label_selector;
   std::vector<std::string> fields;
-  std::string kind = {};       // the name that people use for the type, instead of `plural`
-  std::string malformed = {};  // why it cannot be answered; empty: it can
-  std::string owner = {};      // KIND/NAME: it selects the objects of this owner, instead of `label_selector`
-  std::optional<std::string> awaited = {};  // set: it asks for the availability of this value, which may be empty
+  std::string kind = {};                    // a type name to resolve by discovery, instead of `plural`
+  std::string malformed = {};               // why the request is invalid; empty: it is valid
+  std::string owner = {};                   // KIND/NAME: selects by owner, instead of `label_selector`
+  std::optional<std::string> awaited = {};  // if set: also ask for the Availability of this value (may be "")
   bool operator==(const Dependency&) const = default;
 };
 
@@ -171,7 +175,7 @@ struct PlanEvent {
   std::string message;
 };
 
-/// The output of one decision. It writes nothing: the host carries it out by the grant protocol.
+/// The output of one decision. The plugin writes nothing: the host carries the plan out (docs/grant-protocol.md).
 struct Plan {
   std::vector<Verdict> verdicts;  // at most one for each claim; the ABI adapter has checked the indexes
   std::optional<std::string> state;
@@ -180,9 +184,10 @@ struct Plan {
   std::vector<Dependency> dependencies;
   std::optional<std::int64_t> look_again_at;
   std::vector<PlanEvent> events;
-  bool asks_for_more = false;        // the decision needs more claims than it saw, so this is no plan
-  bool asks_for_all = false;         // the same, and it needs the holders too
-  bool asks_for_partitions = false;  // the same, but only for the partitions that matter
+  // If one of these is set, the plan is incomplete, and the host decides again with more claims.
+  bool asks_for_more = false;        // more waiting claims
+  bool asks_for_all = false;         // all claims, including the holders
+  bool asks_for_partitions = false;  // the claims of the relevant partitions
 
   [[nodiscard]] bool asks_for_claims() const { return asks_for_more || asks_for_all || asks_for_partitions; }
 };

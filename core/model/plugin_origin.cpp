@@ -12,8 +12,8 @@ namespace {
 
 /// Other programs wrote these texts, and they go into messages.
 PluginOrigin printable_origin(std::string_view name, std::string_view version) {
-  constexpr std::size_t longest = 100;
-  return {kube::one_line(name, longest), kube::one_line(version, longest)};
+  constexpr std::size_t max_length = 100;
+  return {kube::one_line(name, max_length), kube::one_line(version, max_length)};
 }
 
 }  // namespace

@@ -11,13 +11,13 @@
 #include <string>
 #include <string_view>
 
-/// Which plugin has made a CRD, and which plugins a program has loaded.
+/// Names and versions of plugins: those that generated the cluster's CRDs, and those that a program has loaded.
 namespace konductor::core {
 
 // Annotations of CRDs. Those of release 0.3.0 and before have none.
 inline constexpr const char* plugin_annotation = "sync.konductor.io/plugin";
 inline constexpr const char* plugin_version_annotation = "sync.konductor.io/plugin-version";
-/// Only the CRD of claims has it: the name of their primitives' CRD.
+/// Only on the CRD of claims. Its value is the name of the primitives' CRD.
 inline constexpr const char* claims_of_annotation = "sync.konductor.io/claims-of";
 
 struct PluginOrigin {
@@ -26,7 +26,7 @@ struct PluginOrigin {
 
   bool operator==(const PluginOrigin&) const = default;
 };
-/// By the name of the primitives' CRD, such as "widgets.example.com".
+/// The key is the name of the primitives' CRD, such as "widgets.example.com".
 using PluginOrigins = std::map<std::string, PluginOrigin>;
 
 /// Needs only the metadata of the CRD.
@@ -38,7 +38,7 @@ using PluginOrigins = std::map<std::string, PluginOrigin>;
 inline constexpr const char* our_crds = "app.kubernetes.io/part-of=konductor";
 /// Lists the metadata of the CRDs of all plugins.
 [[nodiscard]] kube::Request list_our_crds();
-/// Reads the answer to list_our_crds(). Claims are left out if their CRD says that it is of claims.
+/// Parses the response to list_our_crds(). Skips the CRDs that have the claims_of_annotation.
 [[nodiscard]] PluginOrigins origins_in(const nlohmann::json& crds);
 
 /// The form in which a leader publishes its plugins: one line of JSON.

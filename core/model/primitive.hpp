@@ -17,7 +17,7 @@
 
 namespace konductor::core {
 
-/// An object of a plugin's main kind, as the host reads it.
+/// A primitive is the object that claims refer to, such as a lock. This is the parsed API object.
 struct Primitive {
   kube::NamespacedName name;
   std::string uid;
@@ -29,10 +29,10 @@ struct Primitive {
   std::int64_t priority = 0;                            // spec.priority; 0: not given
   ClaimLifetime lifetime = ClaimLifetime::unspecified;  // spec.lifetime; ignored if the kind does not offer it
   AllowedNamespaces allowed;                            // ignored if the kind does not offer it
-  bool takes_turns = false;  // spec.fairness: Namespace; ignored if the kind does not offer it
+  bool takes_turns = false;  // spec.fairness is Namespace; ignored if the kind does not offer it
   bool deleting = false;
   std::string spec;             // JSON text
-  std::string state;            // JSON text, "{}" at first
+  std::string state;            // status.state, the plugin's own memory, as JSON text; "{}" at first
   std::int64_t state_time = 0;  // microseconds by the server's clock when `state` was decided; 0: never
   std::optional<Ledger> ledger;
   std::string ledger_error;  // why status.ledger cannot be read; empty: it can, or there is none
@@ -42,24 +42,22 @@ struct Primitive {
 /// Returns the priority of claims that name none.
 [[nodiscard]] std::int64_t default_priority(const KindDeclaration& kind, const Primitive& primitive) noexcept;
 
-/// Returns the present as a decision sees it. It is never before the time that the state was committed with.
+/// Returns the current time for a decision. It is never before `state_time`, so time does not run backwards.
 [[nodiscard]] kube::WallTime plan_time(const Primitive& primitive, kube::WallTime server_now) noexcept;
 
 /// Returns the primitive as a plugin sees it, without claims. The result refers to `primitive`.
 [[nodiscard]] Observation observation_of(const Primitive& primitive, kube::WallTime server_now);
 
-/// Returns whether a claim that is only counted was made for this very primitive, and not for an earlier one of the
-/// same name.
+/// For Mode::counted: returns whether the claim is for this primitive, and not for a deleted one of the same name.
 [[nodiscard]] bool is_made_for(const Claim& claim, const Primitive& primitive) noexcept;
 
-/// Returns whether this primitive may count the claim. A claim of another namespace cannot have an owner reference to
-/// it, because the garbage collector would delete the claim. So the operator has recorded the primitive's UID on such a
-/// claim.
+/// Like is_made_for(), but also for a claim of another namespace. Such a claim cannot have an owner reference, because
+/// the garbage collector would delete it. The operator records the primitive's UID in its status instead.
 [[nodiscard]] bool may_count(const Primitive& primitive, const Claim& claim) noexcept;
 
-/// Returns whether claims of other namespaces may hold this primitive. This stays true if it no longer allows them.
+/// Returns whether claims of other namespaces may hold this primitive: it allows them, or has ever granted one.
 [[nodiscard]] bool may_be_held_elsewhere(const Primitive& primitive) noexcept;
-/// Returns whether claims of other namespaces may hold the primitive that this object of the API server describes.
+/// The same for an unparsed API object.
 [[nodiscard]] bool may_be_held_elsewhere(const nlohmann::json& primitive);
 
 Result<Primitive> parse_primitive(std::shared_ptr<const nlohmann::json> object);

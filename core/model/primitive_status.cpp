@@ -43,15 +43,15 @@ std::vector<PlanEvent> ready_events(const json& current, const std::vector<PlanC
     if (condition.type != "Ready") continue;
     const json& old = condition_or_empty(current, condition.type);
     const auto before = kube::text_at(old, "status");
-    const bool fell = condition.status == ConditionStatus::false_ &&
-                      (before != "False" || kube::text_at(old, "reason") != condition.reason);
-    const bool rose = condition.status == ConditionStatus::true_ && before == "False";
-    if (fell || rose) events.push_back({fell, condition.reason, condition.message});
+    const bool became_false = condition.status == ConditionStatus::false_ &&
+                              (before != "False" || kube::text_at(old, "reason") != condition.reason);
+    const bool became_true = condition.status == ConditionStatus::true_ && before == "False";
+    if (became_false || became_true) events.push_back({became_false, condition.reason, condition.message});
   }
   return events;
 }
 
-// Returns the new list of conditions. Conditions of others stay, and so do the times of unchanged ones.
+/// Merges the wanted conditions into `current`. Sets `changed` if a status or a reason differs.
 json merged_conditions(const json& current, const ShownStatus& wanted, std::int64_t generation, kube::WallTime now,
                        bool& changed) {
   json merged = current;
@@ -77,7 +77,8 @@ json merged_conditions(const json& current, const ShownStatus& wanted, std::int6
   return merged;
 }
 
-// The list shows the time when a grant was recorded. It is published a moment later, which is not worth another write.
+/// Returns `since` for a line of status.holders. The stored value is when the grant was recorded. The claim's grantedAt
+/// is slightly later, which is not worth another write.
 std::string since_of(const HolderLine& line, const json& current, kube::WallTime now) {
   constexpr auto moment = std::chrono::seconds{5};
   std::string shown;
@@ -89,7 +90,7 @@ std::string since_of(const HolderLine& line, const json& current, kube::WallTime
   return before && since && *before <= *since && *since - *before < moment ? shown : line.since;
 }
 
-// A former release has stored such a line, or its CRD has pruned the member. Neither is a reason to write again.
+/// An older release stores holders without `identity`, and an older CRD prunes it. Neither is a reason to write again.
 bool is_shown_without_identity(const HolderLine& line, const json& current) {
   return std::any_of(current.begin(), current.end(), [&line](const json& other) {
     return kube::text_at(other, "name") == line.claim && !other.contains("identity");
@@ -109,7 +110,7 @@ json lines_of(const std::vector<HolderLine>& holders, const json& current, kube:
   return lines;
 }
 
-// Returns a merge patch that turns the object `current` into exactly `wanted`.
+/// Returns a merge patch that turns the object `current` into exactly `wanted`.
 json replacement(const json& current, const json& wanted) {
   json patch = wanted;
   for (const auto& [key, value] : current.items()) {

@@ -20,36 +20,34 @@ struct HolderLine {
   std::string claim;
   std::string holder;
   std::int64_t units = 0;
-  std::string since;          // empty: keep the time that is shown, or take the present
-  std::string given = {};     // the value of its grant
+  std::string since;          // empty: keep the stored time, or else use the current time
+  std::string given = {};     // the value that its grant carries
   std::string identity = {};  // the value of the kind's identity_field
 };
 
-/// The status that a primitive should show: the plugin's fields, conditions, holders, observedGeneration.
+/// The desired status of a primitive, without the ledger and the state. difference() turns it into a patch.
 struct ShownStatus {
-  std::string fields = "{}";  // JSON object of the plugin
+  std::string fields = "{}";  // the plugin's own status fields, as a JSON object
   std::vector<PlanCondition> conditions;
   std::vector<HolderLine> holders;
   bool with_holders = false;
   std::string selector;                  // for the scale subresource; empty: none
-  std::optional<std::string> not_ready;  // status.notReady; empty: the primitive is ready; absent: it stays as it is
+  std::optional<std::string> not_ready;  // status.notReady; empty: remove it; nullopt: leave it unchanged
   std::vector<PlanEvent> events;         // events of the plan, written after the change that they report
 };
 
 /// A plugin's status that the API server refused, normally because it does not fit the schema of the CRD.
 struct RefusedStatus {
   std::string message;         // the API server's message
-  kube::MonoTime try_again{};  // the fields are sent again then, in a write that records nothing
+  kube::MonoTime try_again{};  // when to send the fields again, in a write without grants
 };
 
-/// Leaves the plugin's fields out, so that the API server stores the rest. A condition says so.
+/// Drops the plugin's fields, so that the API server accepts the rest. Sets the condition StatusStored to False.
 void leave_out_fields(ShownStatus& shown, const RefusedStatus& refused);
-/// Says in the condition StatusStored that the fields are stored again. Does nothing if the primitive lacks that
-/// condition.
+/// Sets the condition StatusStored back to True. Does nothing if the primitive lacks that condition.
 void retract_refusal(ShownStatus& shown, const Primitive& primitive);
 
-/// Returns status.selector for a kind with a scale, or an empty text. Autoscalers need a selector; this one is constant
-/// and selects nothing.
+/// Returns status.selector, or "" for a kind without a scale. Autoscalers need a selector; this one selects nothing.
 [[nodiscard]] std::string scale_selector(const KindDeclaration& kind, const kube::NamespacedName& primitive);
 
 /// The difference between the stored status and the wanted one.
@@ -61,7 +59,7 @@ struct StatusDifference {
 
   std::unique_ptr<nlohmann::json> status;  // merge patch of .status; an empty object if nothing differs
   bool is_important = false;               // phase, notReady, observedGeneration or a condition changed
-  std::vector<PlanEvent> events;           // say that the primitive became ready, or no longer is
+  std::vector<PlanEvent> events;           // report changes of the condition Ready
   [[nodiscard]] bool empty() const;
 };
 
@@ -76,8 +74,8 @@ struct NewState {
   kube::WallTime time;
 };
 
-/// Makes the only write that the operator does on a primitive: compare-and-swap on its resourceVersion. It has the
-/// ledger and the durable state, unless they are null, and all differences of the shown status.
+/// Returns the operator's only write on a primitive: a status patch with the resourceVersion as a precondition. It
+/// contains `shown`, and `ledger` and `state` unless they are null.
 kube::Request record(const KindDeclaration& kind, const Primitive& primitive, const Ledger* ledger,
                      const NewState* state, const StatusDifference& shown);
 

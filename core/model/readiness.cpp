@@ -35,14 +35,13 @@ std::string phase_of(const ShownStatus& shown, const Primitive& primitive) {
   return given ? kube::text_at(fields, "phase") : kube::text_at(*primitive.object, "status.phase");
 }
 
-bool lasts(const std::string& reason) {
+bool needs_a_person(const std::string& reason) {
   return reason == invalid_spec || reason == ledger_unreadable || reason == plugin_quarantined ||
          reason == unknown_field || reason == tokens_exhausted;
 }
 
-/// Returns whether the phase alone is enough for people. The plugin's phase does not show what the host found out, nor
-/// that a waiting primitive needs a correction. But if a primitive is open or has failed, those who wait for it need to
-/// know no more.
+/// Returns whether the plugin's phase explains Ready=False, so that `notReady` is not needed. It does not if the host
+/// found the problem, or if the spec needs a correction. An open or failed phase is all that waiting clients need.
 bool phase_suffices(const std::string& phase, const WaitDeclaration& wait, const Plan* plan) {
   if (plan == nullptr || phase.empty() || phase == ready_type) return false;
   if (phase == wait.open_phase || phase == wait.failed_phase) return true;
@@ -80,27 +79,28 @@ std::string withheld_message(kube::WallTime until) {
 
 std::string shown_phase(const json& primitive, const KindDeclaration& kind) {
   const json* status = kube::find_field(primitive, "status");
-  const std::string word = status == nullptr ? std::string{} : kube::text_at(*status, not_ready_field);
-  return word.empty() || kind.own_not_ready ? kube::text_at(primitive, "status.phase") : word;
+  const std::string not_ready = status == nullptr ? std::string{} : kube::text_at(*status, not_ready_field);
+  return not_ready.empty() || kind.own_not_ready ? kube::text_at(primitive, "status.phase") : not_ready;
 }
 
 void explain_readiness(ShownStatus& shown, const KindDeclaration& kind, const Primitive& primitive, const Plan* plan) {
-  // If the plugin never gives this condition, an earlier refusal by the host would stay for ever.
+  // Clear a Ready=False that the host stored earlier. It would stay forever if the plugin never sets Ready.
   const json* stored = kube::condition_of(*primitive.object, ready_type);
   if (plan != nullptr && find(shown.conditions, ready_type) == nullptr && stored != nullptr &&
       kube::text_at(*stored, "status") == "False")
     shown.conditions.push_back({ready_type, ConditionStatus::true_, "Decided", "the plugin makes decisions again"});
   const PlanCondition* ready = find(shown.conditions, ready_type);
-  std::string word;
+  std::string not_ready;
   PlanCondition stalled{stalled_type, ConditionStatus::false_, "NotStalled", "no action is needed"};
   if (is_false(ready)) {
     const std::string phase = phase_of(shown, primitive);
-    if (!phase_suffices(phase, kind.wait, plan)) word = ready->reason;
+    if (!phase_suffices(phase, kind.wait, plan)) not_ready = ready->reason;
     const bool failed = !phase.empty() && phase == kind.wait.failed_phase;
-    if (failed || lasts(ready->reason)) stalled = {stalled_type, ConditionStatus::true_, ready->reason, ready->message};
+    if (failed || needs_a_person(ready->reason))
+      stalled = {stalled_type, ConditionStatus::true_, ready->reason, ready->message};
   }
-  const bool stands = kube::find_path(*primitive.object, std::string("status.") + not_ready_field) != nullptr;
-  if ((!word.empty() || stands) && !kind.own_not_ready) shown.not_ready = std::move(word);
+  const bool is_stored = kube::find_path(*primitive.object, std::string("status.") + not_ready_field) != nullptr;
+  if ((!not_ready.empty() || is_stored) && !kind.own_not_ready) shown.not_ready = std::move(not_ready);
   // The plugin's own condition Stalled has priority.
   if (find(shown.conditions, stalled_type) != nullptr) return;
   if (stalled.status == ConditionStatus::true_ || says_true(primitive, stalled_type))

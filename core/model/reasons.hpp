@@ -3,41 +3,38 @@
 /// The reasons and conditions of claims that the host knows.
 namespace konductor::core {
 
-/// Reason of a waiting claim: the claim asks for more than its primitive can ever serve as
-/// it stands. If the claim does not wait, it is denied with this reason instead of `not_now`. kondctl reports a
-/// refusal, whether it waits or not.
+/// Reason of a waiting claim: it asks for more than the primitive's current spec can ever grant. A claim with `wait:
+/// false` is denied with this reason instead of `not_now`. kondctl reports a refusal in both cases.
 inline constexpr const char* exceeds_limit = "ExceedsLimit";
-/// Reason of a denial: the claim does not wait, and it is not its turn.
+/// Reason of a denial: the claim has `wait: false`, and cannot be granted at once.
 inline constexpr const char* not_now = "Unavailable";
-/// Reason of a denial or a revocation: a newer claim takes the place of this one. Its owner must not ask again, because
-/// the new claim would then be the newest.
+/// Reason of a denial or revocation: a newer claim replaces this one. Do not retry: the retry would be the newest.
 inline constexpr const char* superseded = "Superseded";
 
-/// Reason of a waiting claim whose turn has come: the primitive keeps its units until it asks for the grant.
+/// Reason of a waiting claim with Intent::reserve: its units are set aside until it asks for the grant.
 inline constexpr const char* units_reserved = "UnitsReserved";
 /// Reason of a waiting claim: it is not known whether its work or another claim's is newer.
 inline constexpr const char* order_unknown = "OrderUnknown";
 /// Reason of a denial: the claim has a value in its identity_field, and this primitive takes none.
 inline constexpr const char* identity_unexpected = "KeyUnexpected";
 
-/// Reason of a denial, for kinds whose holders report: somebody else has done this work.
+/// Reason of a denial, for kinds with `holders_report`: another holder has already done this work.
 inline constexpr const char* done_already = "DoneAlready";
 
-/// Reason of a claim that waits, if the plugin gives none. A new claim may have it before the first decision, because
-/// the operator binds it to its primitive then.
+/// The default reason of a waiting claim. The operator also sets it when it binds a new claim to its primitive.
 inline constexpr const char* queued = "Queued";
-/// Reason of a claim that asks a primitive of another namespace. Either there is no such primitive, or it does not
-/// allow the claim's namespace. Nobody learns which: a claim must not reveal what another namespace has.
+/// Reason of a claim whose primitive in another namespace does not exist, or does not allow the claim's namespace. Both
+/// cases share one reason, so that it does not reveal the objects of another namespace.
 inline constexpr const char* not_available = "NotAvailable";
 /// A claim's condition that says how certain its participant is. It is absent if the participant is certain.
 inline constexpr const char* participant_condition = "Participant";
-/// Reason of that condition, and of a verdict on a claim that is only counted: the primitive has opened for others.
+/// Reason of the condition Participant, and of a verdict in Mode::counted: the primitive opened without this claim.
 inline constexpr const char* surplus = "Surplus";
-/// Marks a claim that is made for an open primitive. Its owner waits for the condition below, which comes with a
-/// warning if there is one.
+/// Marks a claim that was created after its primitive opened. The owner waits for the condition Served, so that it also
+/// gets a warning if there is one.
 inline constexpr const char* late_annotation = "sync.konductor.io/late";
-/// A claim's condition that says how its primitive of another namespace has decided: True if it has opened, False if it
-/// has failed. The claim's owner needs no right there to read this. It is absent before.
+/// A claim's condition: True once its primitive in another namespace has opened, False once it has failed, and absent
+/// before. So the claim's owner needs no permission in that namespace.
 inline constexpr const char* served_condition = "Served";
 /// The reason of a claim whose primitive does not exist is the primitive's kind with this suffix.
 inline constexpr const char* not_found_suffix = "NotFound";

@@ -7,42 +7,44 @@
 #include <optional>
 #include <span>
 
-/// How work gets several grants that soon become void. docs/decisions/0035 has the reasons.
+/// A consumed grant, such as one of a rate, expires soon and cannot be given back. So a client that needs several first
+/// reserves them one by one (Intent::reserve), and then confirms them all. docs/decisions/0035 has the reasons.
 namespace konductor::core {
 
-/// A reserved claim expires so long after its last renewal, whatever its lifetime.
+/// A reserved claim expires this long after its last renewal, whatever its lifetime.
 inline constexpr kube::Duration reservation_ttl = std::chrono::seconds{60};
-/// A claim that has waited so long after the operator's answer is not granted at once. A free primitive grants sooner.
+/// A free primitive grants within this time after the operator acknowledges a claim. A longer wait means it is busy.
 inline constexpr kube::Duration immediate_grant_window = std::chrono::milliseconds{500};
 
-/// How far the owner has come with one need.
+/// The state of the client's claim for one of the grants that it needs.
 enum class ReservationState {
-  absent,   // it has no claim
-  waiting,  // its claim waits to be reserved
-  reserved,
-  confirmed,  // its reserved claim asks for the grant
+  absent,     // the claim is not created yet
+  waiting,    // the claim waits in the queue
+  reserved,   // the primitive has set units aside for the claim
+  confirmed,  // the client has asked to turn the reservation into a grant
   granted,
-  lost  // its grant is void, or its claim has lost the reservation after the confirmation
+  lost  // the grant has expired, or the reservation ended after its confirmation
 };
 
+/// The client's next action.
 struct ReservationStep {
   enum class Kind {
-    wait,
-    reserve,
-    confirm,
-    drop,   // delete the claim
-    yield,  // the same, and count it: the owner waits too long for a later need
-    start
+    wait,     // do nothing until a claim changes or `wait_for` has passed
+    reserve,  // create the claim with Intent::reserve
+    confirm,  // remove the intent from the claim
+    drop,     // delete the claim; a later step creates it again
+    yield,    // like `drop`, and add one to `yields`: the reservation has blocked others for too long
+    start     // all claims are granted: start the work
   };
   Kind kind = Kind::wait;
-  std::size_t index = 0;
-  std::optional<kube::Duration> wait_for = {};  // time alone changes the step then
+  std::size_t index = 0;                        // the claim to act on, as an index into `states`
+  std::optional<kube::Duration> wait_for = {};  // only for `wait`; nullopt: no timeout
   bool operator==(const ReservationStep&) const = default;
 };
 
-/// `needs` are in the order of acquisition_rank(). `waited` is how long the first waiting one has waited since the
-/// operator's answer. `yields` counts the owner's steps `yield` so far.
-[[nodiscard]] ReservationStep next_reservation_step(std::span<const ReservationState> needs, kube::Duration waited,
+/// `states` has one entry for each needed grant, in the order of acquisition. `waited` is the time since the operator
+/// acknowledged the first waiting claim. `yields` is the number of `yield` steps that the client has taken so far.
+[[nodiscard]] ReservationStep next_reservation_step(std::span<const ReservationState> states, kube::Duration waited,
                                                     int yields);
 
 }  // namespace konductor::core

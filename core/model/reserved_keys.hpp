@@ -6,13 +6,12 @@
 
 namespace konductor::core {
 
-/// Returns whether "sync.konductor.io/WORD" is a label or an annotation of workloads that means the same for all
-/// kinds. A plugin must not declare such a word.
-[[nodiscard]] constexpr bool is_reserved_key(std::string_view word) {
+/// Returns whether "sync.konductor.io/NAME" is a built-in label or annotation of workloads. Plugins cannot use it.
+[[nodiscard]] constexpr bool is_reserved_key(std::string_view name) {
   constexpr auto reserved = std::to_array<std::string_view>({"wait", "for", "stop", "priority", "timeout", "on-failure",
                                                              "on-replace", "pod-replacement-policy", "started",
                                                              "running", "waiting", "gave-back", "token", "run-uid"});
-  return std::ranges::find(reserved, word) != reserved.end();
+  return std::ranges::find(reserved, name) != reserved.end();
 }
 
 }  // namespace konductor::core

@@ -4,7 +4,7 @@
 
 namespace konductor::core {
 
-/// A primitive is stalled if claims wait, and the leader could not serve it for so long.
+/// A primitive is stalled if claims wait, and the leader has been unable to reconcile it for this long.
 inline constexpr auto stall_timeout = std::chrono::seconds{30};
 
 // Reasons of the condition Ready of a stalled primitive. The message has the cause.

@@ -11,14 +11,14 @@ namespace {
 
 constexpr std::uint64_t largest_batch = 1000;  // the schema allows no more pending grants
 constexpr std::uint64_t largest_token = std::numeric_limits<std::int64_t>::max();
-/// The tokens of small versions end here, and so did all tokens up to release 0.4.0.
+/// Tokens of large resourceVersions start here, above all tokens of small versions and of releases up to 0.4.0.
 constexpr std::uint64_t large_offset = std::uint64_t{1} << 62U;
 constexpr std::uint64_t largest_version = largest_token - large_offset - largest_batch;
 
 std::uint64_t token_floor(const Ledger& ledger, std::uint64_t rv) noexcept {
   if (!is_large_version(rv)) return rv * largest_batch;
-  // One write records a whole batch. If its tokens ran ahead of the versions, a primitive that is created again could
-  // repeat them. So they stay a batch behind.
+  // One write records up to a batch of grants. The floor stays a batch behind the resourceVersion, so that tokens never
+  // overtake it. Otherwise a recreated primitive could repeat tokens.
   std::uint64_t version = rv - largest_batch;
   // Until the first grant, `seen` is the primitive's first version. Each claim is created or bound by a later write.
   if (ledger.last_token == 0) version = std::clamp(kube::parse_resource_version(ledger.seen).value_or(rv), version, rv);

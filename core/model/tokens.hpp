@@ -6,20 +6,21 @@
 #include <cstdint>
 #include <string>
 
-/// How fencing tokens follow from resourceVersions. docs/decisions/0041-large-versions.md has the proof that they grow.
+/// Each grant has a fencing token, a number that grows with every grant. Tokens are derived from the primitive's
+/// resourceVersion, so they also grow across a deletion. docs/decisions/0041-large-versions.md has the proof.
 namespace konductor::core {
 
 /// The reason of the condition Ready if why_no_tokens() has a message.
 inline constexpr const char* tokens_exhausted = "TokensExhausted";
 
-/// Returns whether a resourceVersion is too large to have 1000 tokens, as those of GKE are. It then has one.
+/// Returns whether `rv` is too large to be multiplied by 1000, as on GKE. Each version then yields one token, not 1000.
 [[nodiscard]] bool is_large_version(std::uint64_t rv) noexcept;
 
-/// Returns the token below the next one. New tokens are above last_token, and above those of each deleted primitive of
-/// the same name. Ask why_no_tokens() before you add to the result.
+/// Returns the number from which the next grants count up. It is at least last_token, and at least each token of a
+/// deleted primitive of the same name. Check why_no_tokens() before you add to the result.
 [[nodiscard]] std::int64_t token_base(const Ledger& ledger, std::uint64_t primitive_rv) noexcept;
 
-/// Says why the tokens of another batch of grants would not fit into 64 bits. Empty if they fit.
+/// Returns an error message if the tokens of another batch of grants would overflow 64 bits, or else an empty string.
 [[nodiscard]] std::string why_no_tokens(const Ledger& ledger, const Primitive& primitive);
 
 }  // namespace konductor::core

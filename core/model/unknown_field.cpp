@@ -17,46 +17,47 @@ const json* keyword_of(const json* schema, std::string_view keyword) {
   return schema == nullptr ? nullptr : kube::find_field(*schema, keyword);
 }
 
-/// Returns null if the schema does not describe this member of an object.
-const json* schema_of_member(const json* schema, const std::string& name) {
+/// Returns the schema of an object's field, or null if `schema` does not describe that field.
+const json* schema_of_field(const json* schema, const std::string& name) {
   const json* named = keyword_of(keyword_of(schema, "properties"), name);
   return named != nullptr ? named : keyword_of(schema, "additionalProperties");
 }
 
-bool takes_any_member(const json* schema) {
+bool preserves_unknown(const json* schema) {
   const json* preserves = keyword_of(schema, "x-kubernetes-preserve-unknown-fields");
   return (preserves != nullptr && *preserves == true) || (schema != nullptr && *schema == true);
 }
 
-/// The API server sets defaults inside of a default, too.
+/// Fills in the schema's defaults recursively, as the API server also does inside a default value.
 json with_defaults(json value, const json* schema) {
   if (value.is_array())
     for (json& element : value) element = with_defaults(element, keyword_of(schema, "items"));
   if (!value.is_object()) return value;
   if (const json* properties = keyword_of(schema, "properties")) {
     for (const auto& [name, property] : properties->items())
-      if (const json* usual = kube::find_field(property, "default")) value.emplace(name, *usual);
+      if (const json* default_value = kube::find_field(property, "default")) value.emplace(name, *default_value);
   }
-  for (const auto& [name, member] : value.items()) member = with_defaults(member, schema_of_member(schema, name));
+  for (const auto& [name, child] : value.items()) child = with_defaults(child, schema_of_field(schema, name));
   return value;
 }
 
-/// `served` is the schema of the object that has this member.
+/// Returns whether an unknown field has an effect: it is not pruned, and not at its default. `served` is the cluster's
+/// schema of the enclosing object.
 bool is_in_use(const std::string& name, const json& value, const json* served, CrdRead read) {
-  const json* schema = schema_of_member(served, name);
-  if (schema == nullptr) return read == CrdRead::before_object || takes_any_member(served);
-  const json* usual = kube::find_field(*schema, "default");
-  return usual == nullptr ? !value.is_null() : value != with_defaults(*usual, schema);
+  const json* schema = schema_of_field(served, name);
+  if (schema == nullptr) return read == CrdRead::before_object || preserves_unknown(served);
+  const json* default_value = kube::find_field(*schema, "default");
+  return default_value == nullptr ? !value.is_null() : value != with_defaults(*default_value, schema);
 }
 
-/// Returns the rest of the path below `value`. So a walk that finds nothing builds no text.
+/// Returns the path from `value` to its first unknown part, or "". The path is only built once something is found.
 std::string unknown_below(const json& value, const json& known, const json* served, CrdRead read) {
   if (value.is_object()) {
-    for (const auto& [name, member] : value.get_ref<const json::object_t&>()) {
-      if (const json* schema = schema_of_member(&known, name)) {
-        const auto rest = unknown_below(member, *schema, schema_of_member(served, name), read);
+    for (const auto& [name, child] : value.get_ref<const json::object_t&>()) {
+      if (const json* schema = schema_of_field(&known, name)) {
+        const auto rest = unknown_below(child, *schema, schema_of_field(served, name), read);
         if (!rest.empty()) return fmt::format(".{}{}", name, rest);
-      } else if (!takes_any_member(&known) && is_in_use(name, member, served, read)) {
+      } else if (!preserves_unknown(&known) && is_in_use(name, child, served, read)) {
         return "." + name;
       }
     }
@@ -75,13 +76,13 @@ std::string unknown_below(const json& value, const json& known, const json* serv
 }  // namespace
 
 std::string first_unknown(const json& spec, const SpecSchemas& schemas, CrdRead read) {
-  constexpr std::size_t longest = 200;
+  constexpr std::size_t max_length = 200;
   const auto rest = schemas.known ? unknown_below(spec, *schemas.known, schemas.served.get(), read) : std::string{};
-  return rest.empty() ? rest : kube::one_line("spec" + rest, longest);
+  return rest.empty() ? rest : kube::one_line("spec" + rest, max_length);
 }
 
 std::string uses_unknown(const std::string& field, const KindDeclaration& kind, const PluginOrigin& crd) {
-  // With one version of the plugin, only the host can have added the field.
+  // If the plugin versions are equal, the field must come from a newer host.
   const bool is_of_host = crd.version == kind.plugin_version;
   return fmt::format(
       "uses {}, which the operator with plugin {} {} does not know; the CRD is of {}. Upgrade {}, or do without it",

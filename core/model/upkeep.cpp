@@ -11,7 +11,7 @@ namespace {
 
 constexpr const char* waiting_stamp = "waiting";  // how the stamp of a waiting claim begins
 
-/// Returns Revoked for a claim that ends after it was asked back. The reason of its end then says what ended it.
+/// A claim that ends while it is Revoking becomes Revoked. Its reason then says what ended it.
 Phase end_phase(const Claim& claim) {
   return claim.status.phase == Phase::revoking ? Phase::revoked : Phase::expired;
 }
@@ -41,10 +41,8 @@ kube::Duration effective_ttl(const Claim& claim, std::int64_t primitive_ttl, kub
 }
 
 kube::Duration requested_ttl(const Claim& claim, std::int64_t primitive_ttl, kube::Duration default_ttl) noexcept {
-  const kube::Duration bound = primitive_ttl > 0 ? kube::Duration{primitive_ttl} : kube::Duration::max();
-  const kube::Duration wanted =
-      claim.spec.ttl > 0 ? kube::Duration{claim.spec.ttl} : std::min(bound, primitive_ttl > 0 ? bound : default_ttl);
-  return std::min(wanted, bound);
+  if (primitive_ttl <= 0) return claim.spec.ttl > 0 ? kube::Duration{claim.spec.ttl} : default_ttl;
+  return kube::Duration{claim.spec.ttl > 0 ? std::min(claim.spec.ttl, primitive_ttl) : primitive_ttl};
 }
 
 std::string clock_stamp(const Claim& claim) {

@@ -10,11 +10,11 @@ namespace {
 
 using nlohmann::json;
 
-std::string words_of(const json& primitive, const std::string& condition) {
-  const json* said = condition.empty() ? nullptr : kube::condition_of(primitive, condition);
-  if (said == nullptr) return {};
-  const std::string& message = kube::text_at(*said, "message");
-  return message.empty() ? kube::text_at(*said, "reason") : message;
+std::string condition_message(const json& primitive, const std::string& condition) {
+  const json* found = condition.empty() ? nullptr : kube::condition_of(primitive, condition);
+  if (found == nullptr) return {};
+  const std::string& message = kube::text_at(*found, "message");
+  return message.empty() ? kube::text_at(*found, "reason") : message;
 }
 
 }  // namespace
@@ -23,14 +23,15 @@ WaitVerdict wait_verdict(const json& primitive, const WaitDeclaration& wait, Rou
   using Kind = WaitVerdict::Kind;
   if (has_stale_phase(primitive, wait)) return {Kind::waiting, "no operator has seen its last change yet"};
   const std::string& phase = kube::text_at(primitive, "status.phase");
-  const std::string open = words_of(primitive, wait.open_phase);
+  const std::string open = condition_message(primitive, wait.open_phase);
   if (round) {
     const auto served = kube::integer_at(primitive, "status." + wait.served_round_field);
     if (served.value_or(0) >= *round) return {Kind::served, {}};
   } else if (!phase.empty() && phase == wait.open_phase) {
     return {Kind::served, open};
   }
-  if (!phase.empty() && phase == wait.failed_phase) return {Kind::failed, words_of(primitive, wait.failed_phase)};
+  if (!phase.empty() && phase == wait.failed_phase)
+    return {Kind::failed, condition_message(primitive, wait.failed_phase)};
   return {Kind::waiting, open};
 }
 
