@@ -7,17 +7,16 @@
 namespace konductor::core {
 namespace {
 
-/// Far more than a claim can ask for. With this limit a sum of units fits into 64 bits, whatever somebody wrote into a
-/// status.
-constexpr std::int64_t most_units = std::int64_t{1} << 40U;
+/// Caps the units of one claim far above any valid value, so that sums cannot overflow even if a status was edited.
+constexpr std::int64_t max_claim_units = std::int64_t{1} << 40U;
 
 std::int64_t units_of(const Claim& claim) noexcept {
-  return std::clamp<std::int64_t>(claim.status.held_units, 1, most_units);
+  return std::clamp<std::int64_t>(claim.status.held_units, 1, max_claim_units);
 }
 
-bool has_place_of(const Claim& left, const Claim& right) noexcept {
-  return std::tie(left.status.is_reserved, left.spec.priority, left.spec.requested_at) ==
-         std::tie(right.status.is_reserved, right.spec.priority, right.spec.requested_at);
+bool has_same_position(const Claim& lhs, const Claim& rhs) noexcept {
+  return std::tie(lhs.status.is_reserved, lhs.spec.priority, lhs.spec.requested_at) ==
+         std::tie(rhs.status.is_reserved, rhs.spec.priority, rhs.spec.requested_at);
 }
 
 void insert(ClaimIndex::Ordered& claims, KnownClaim& known) {
@@ -32,13 +31,13 @@ void erase(ClaimIndex::Ordered& claims, KnownClaim& known) {
 
 }  // namespace
 
-bool ClaimIndex::ServedFirst::operator()(const KnownClaim* left, const KnownClaim* right) const noexcept {
-  return served_before(left->claim, right->claim);  // a total order, because each claim has a key of its own
+bool ClaimIndex::ServedFirst::operator()(const KnownClaim* lhs, const KnownClaim* rhs) const noexcept {
+  return served_before(lhs->claim, rhs->claim);  // a total order, because each claim has a key of its own
 }
 
-bool ClaimIndex::GrantedFirst::operator()(const KnownClaim* left, const KnownClaim* right) const noexcept {
-  return std::tie(left->claim.status.token, left->claim.metadata.key) <
-         std::tie(right->claim.status.token, right->claim.metadata.key);
+bool ClaimIndex::GrantedFirst::operator()(const KnownClaim* lhs, const KnownClaim* rhs) const noexcept {
+  return std::tie(lhs->claim.status.token, lhs->claim.metadata.key) <
+         std::tie(rhs->claim.status.token, rhs->claim.metadata.key);
 }
 
 void ClaimIndex::add(KnownClaim& known) {
@@ -73,14 +72,15 @@ void ClaimIndex::remove(KnownClaim& known) {
 void ClaimIndex::change(KnownClaim& known, Claim claim) {
   sort();
   if (claim.spec.by_default) claim.spec.priority = default_priority_;
-  const bool stays = has_place_of(known.claim, claim);
-  const bool waits_on = stays && known.claim.status.phase == Phase::pending && claim.status.phase == Phase::pending;
+  const bool keeps_position = has_same_position(known.claim, claim);
+  const bool stays_in_waiting =
+      keeps_position && known.claim.status.phase == Phase::pending && claim.status.phase == Phase::pending;
   leave(known);
-  if (!stays) erase(all_, known);
-  if (!waits_on && known.claim.status.phase == Phase::pending) erase(waiting_, known);
+  if (!keeps_position) erase(all_, known);
+  if (!stays_in_waiting && known.claim.status.phase == Phase::pending) erase(waiting_, known);
   known.claim = std::move(claim);
-  if (!stays) insert(all_, known);
-  if (!waits_on && known.claim.status.phase == Phase::pending) insert(waiting_, known);
+  if (!keeps_position) insert(all_, known);
+  if (!stays_in_waiting && known.claim.status.phase == Phase::pending) insert(waiting_, known);
   enter(known);
 }
 
@@ -88,9 +88,8 @@ void ClaimIndex::set_default_priority(std::int64_t priority) {
   if (default_priority_ == priority) return;
   default_priority_ = priority;
   open_.clear();
-  for (auto* known : all_) {
+  for (auto* known : all_)
     if (known->claim.spec.by_default) known->claim.spec.priority = priority;
-  }
   sorted_ = false;
   sort();
   for (auto* known : all_)

@@ -13,38 +13,35 @@
 
 namespace konductor::core {
 
-/// The waiting and holding claims of one primitive that have one value in their kind's first claim field.
+/// The waiting and holding claims of one primitive that share a value in their kind's first claim field.
 struct Partition {
   std::string_view value;
   std::set<KnownClaim*> holders;
   std::int64_t held_units = 0;
   std::size_t waiting = 0;
-  bool is_parked = false;  // decisions need not see it: see ClaimIndex::park()
+  bool is_parked = false;  // decisions can skip this partition: see ClaimIndex::park()
 };
 
-/// The claims of one primitive in the order in which they are served, with the sums and sets that decisions need. So a
-/// decision does not have to go through all claims. Each change costs about as much as one search.
+/// The claims of one primitive in queue order, with running sums, so that a decision need not read every claim. Each
+/// change costs about one binary search.
 ///
-/// A claim is *open* if the next decision has to see it. It is a waiting claim that may lack an answer, or a holder
-/// that people have to know something about. An open claim may turn out to need nothing, but a claim that is not open
-/// never needs anything.
+/// A claim is *open* (dirty) if the next decision must see it: a waiting claim whose status may be out of date, or a
+/// holder that is Revoking or has a liveness problem. A claim that is not open never needs a write.
 class ClaimIndex {
  public:
   struct ServedFirst {
-    bool operator()(const KnownClaim* left, const KnownClaim* right) const noexcept;
+    bool operator()(const KnownClaim* lhs, const KnownClaim* rhs) const noexcept;
   };
   struct GrantedFirst {
-    bool operator()(const KnownClaim* left, const KnownClaim* right) const noexcept;
+    bool operator()(const KnownClaim* lhs, const KnownClaim* rhs) const noexcept;
   };
-  /// A vector, because decisions of most kinds read all claims. Moving pointers costs less than following the nodes of
-  /// a set.
+  /// A vector, because most decisions read all claims, and iterating a set costs more than moving pointers.
   using Ordered = std::vector<KnownClaim*>;
   using Open = std::set<KnownClaim*, ServedFirst>;
   using Holders = std::set<const KnownClaim*, GrantedFirst>;
 
   void add(KnownClaim& known);
-  /// Like add(), but leaves the order to sort(), which must be called before anybody reads it. For the many claims of
-  /// the first list.
+  /// Like add(), but unsorted, for the many claims of the initial list. Call sort() before reading the index.
   void append(KnownClaim& known);
   void sort();
   void remove(KnownClaim& known);
@@ -54,12 +51,12 @@ class ClaimIndex {
   void set_default_priority(std::int64_t priority);
 
   void open(KnownClaim& known);
-  /// Call this if the claim waits and its status says why. The next decision then need not see it.
+  /// Call this once a waiting claim's status is up to date. The next decision can then skip the claim.
   void close(KnownClaim& known);
-  /// Call this if decisions may now answer waiting claims in another way than before.
+  /// Opens all waiting claims. Call this if a decision may now give them another verdict.
   void open_waiting();
-  /// Parks each partition whose waiting claims are all in `claims`, and not open. It stays parked until one of its
-  /// claims comes, changes, goes or is opened.
+  /// Parks each partition whose waiting claims are all in `claims`, and not open. Decisions skip a parked partition
+  /// until one of its claims is added, changed, removed or opened.
   static void park(const Ordered& claims);
 
   [[nodiscard]] const Ordered& all() const noexcept { return all_; }
@@ -77,7 +74,7 @@ class ClaimIndex {
   [[nodiscard]] const std::unordered_map<std::string, Partition>& partitions() const noexcept { return partitions_; }
 
  private:
-  void enter(KnownClaim& known);  // updates everything except the two vectors
+  void enter(KnownClaim& known);  // adds the claim to everything except `all_` and `waiting_`
   void leave(KnownClaim& known);
   void enter_partition(KnownClaim& known);
   void leave_partition(KnownClaim& known);

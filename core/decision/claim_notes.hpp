@@ -13,62 +13,61 @@
 
 namespace konductor::core {
 
-/// The result of the last write of a claim, or of the last question about its participant.
+/// The result of the last write of a claim, or of the last request for its participant.
 struct LastWrite {
   bool refused = false;     // the server will refuse this write each time
   std::string error;        // why it failed; empty: it did not fail, or it met a conflict
-  std::string conflict_rv;  // resourceVersion of a conflict; the next write waits for a newer version, but not for ever
+  std::string conflict_rv;  // resourceVersion that had a conflict; a newer one ends the back-off early
   kube::Retry retry;
 
-  /// Returns whether the write will fail until somebody fixes what `error` says.
+  /// Returns whether the write will keep failing until a person fixes the cause of `error`.
   [[nodiscard]] bool fails_persistently() const {
     return !error.empty() && (refused || retry.failures >= kube::many_failures);
   }
 };
 
-/// How far ParticipantFinder has come in its search for the participant of a claim.
+/// The progress of ParticipantFinder's search for the participant of a claim.
 struct ParticipantSearch {
   std::optional<OwningJob> job;      // the Job that owns the claim's Pod; it must be read to find the participant
   std::optional<Participant> found;  // the participant, which must still be written on the claim
-  std::string gone;                  // why nobody can find the participant any more; empty: it may still be found
+  std::string gone;                  // why the search has failed for good; empty: it has not
   std::string reason;                // reason of the condition Participant, which says why the participant is unknown
   bool explained = false;            // the condition Participant was written, or is being written
 };
 
-/// The operator's memory of a claim. It consists of caches and timers, so a restart loses nothing.
+/// The operator's in-memory state for one claim. It consists of caches and timers, so a restart loses nothing.
 struct ClaimNotes {
   std::string stamp;  // clock_stamp() of the claim when its TTL last started again
   Sightings seen;     // when that was, and whether the operator saw the claim Revoking
   kube::MonoTime first_seen{};
-  // The claim was created after this resourceVersion: the view was complete up to it, and lacked the claim. 0: unknown.
+  // The claim was created after this resourceVersion, because the cache lacked it until then. 0: unknown.
   std::uint64_t newer_than = 0;
-  kube::MonoTime due = kube::MonoTime::max();  // when to look at the claim again: its deadline in a DueQueue
-  bool deferred = false;                       // the claim is due, but there was no room for its request
-  PodState pod = PodState::unknown;            // state of the claim's Pod at the last look
+  kube::MonoTime due = kube::MonoTime::max();  // when to check the claim again: its deadline in a DueQueue
+  bool deferred = false;                       // the claim is due, but too many requests were in flight
+  PodState pod = PodState::unknown;            // last known state of the claim's Pod
   bool names_no_pod = false;                   // the server has no Pod with the name and UID that the claim gives
   bool over = false;                           // the claim's TTL or Pod has ended it, even if that is not written yet
-  bool busy = false;                           // a write, or a question about the claim's participant, is in flight
+  bool busy = false;                           // a write, or a request for the claim's participant, is in flight
   bool ending = false;                         // the write in flight ends the claim
   LastWrite last_write;
   ParticipantSearch participant;
-  bool discarded = false;   // the claim's primitive no longer needs it
-  HolderLiveness liveness;  // only for a holder that no time ends
-  std::optional<kube::MonoTime>
-      unserved_since;  // since when no primitive of another namespace serves the waiting claim
+  bool discarded = false;                        // the claim's primitive no longer needs it
+  HolderLiveness liveness;                       // only for a holder without a TTL
+  std::optional<kube::MonoTime> unserved_since;  // since when its primitive in another namespace is unavailable
 };
 
 struct Partition;
 
-/// A claim in the operator's view, with its notes. Both stay as long as the object with this UID exists.
+/// A cached claim with the operator's notes on it. Both live as long as the API object with this UID.
 struct KnownClaim {
   Claim claim;
   ClaimNotes notes;
   bool open = false;               // the next decision has to see this claim; only ClaimIndex changes this
-  Partition* partition = nullptr;  // null: it has ended, or lacks that field; only ClaimIndex changes this
+  Partition* partition = nullptr;  // null: the claim has ended, or is in no partition; set by ClaimIndex
 
   /// Returns whether the claim is over, or will be when the write in flight is stored.
   [[nodiscard]] bool is_ending() const { return claim.metadata.deleting || notes.ending || notes.over; }
-  /// Returns when the next request about this claim may be sent. max(): only after the request in flight is answered.
+  /// Returns the earliest time for the next request about this claim, or max() while a request is in flight.
   [[nodiscard]] kube::MonoTime next_request() const {
     if (notes.busy) return kube::MonoTime::max();
     const auto& rv = notes.last_write.conflict_rv;

@@ -12,7 +12,7 @@ ClaimView::Change ClaimView::begin() {
 }
 
 ClaimView::Change ClaimView::apply(Claim claim) {
-  // The events of a watch come in the order of their resourceVersions. So the view had everything before this one.
+  // Watch events come in the order of their resourceVersions, so the cache was complete up to just before this one.
   const std::uint64_t complete = listing_ ? rv_ : std::max<std::uint64_t>(claim.metadata.rv, 1) - 1;
   if (listing_) {
     listed_.insert(claim.metadata.key);
@@ -29,7 +29,7 @@ ClaimView::Change ClaimView::apply(Claim claim) {
 ClaimView::Change ClaimView::remove(const Claim& claim) {
   rv_ = std::max(rv_, claim.metadata.rv);
   Change change;
-  // The primitive may have waited until the view shows that this claim is gone.
+  // The primitive's reconcile may be waiting for the watch to confirm this deletion.
   if (tombstones_.erase(claim.metadata.uid) > 0) change.primitives.push_back(claim.spec.primitive);
   const auto* known = find(claim.metadata.key);
   if (known != nullptr && known->metadata.uid == claim.metadata.uid) take_out(claim.metadata.key, change);
@@ -57,7 +57,7 @@ void ClaimView::progress(std::uint64_t rv) noexcept {
 
 ClaimView::Change ClaimView::overlay(Claim claim) {
   if (tombstones_.contains(claim.metadata.uid)) return {};
-  // The watch has already shown the end of this claim, and the answer came later.
+  // Ignore a late response for a claim whose deletion the watch has already shown.
   const auto* known = find(claim.metadata.key);
   if (claim.metadata.rv <= rv_ && (known == nullptr || known->metadata.uid != claim.metadata.uid)) return {};
   return put(std::move(claim));
@@ -123,6 +123,7 @@ std::vector<KnownClaim*> ClaimView::crossing_from(const std::string& ns) const {
   return {found->second.begin(), found->second.end()};
 }
 
+/// Inserts or updates a claim, unless the cache has that version or a newer one. A new UID resets the notes.
 ClaimView::Change ClaimView::put(Claim claim) {
   Change change;
   const auto [at, is_new] = claims_.try_emplace(claim.metadata.key);
@@ -160,7 +161,7 @@ void ClaimView::take_out(const std::string& key, Change& change) {
 
 void ClaimView::enter(KnownClaim& known) {
   auto& claims = by_primitive_[known.claim.spec.primitive];
-  if (listing_ && !synced_) {
+  if (listing_ && !synced_) {  // finish_list() sorts the initial list
     claims.append(known);
   } else {
     claims.add(known);

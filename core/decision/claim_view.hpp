@@ -14,40 +14,38 @@
 
 namespace konductor::core {
 
-/// The operator's cache of all claims of a kind. It has everything that the watch showed up to rv(), overlaid with the
-/// operator's own writes. Of each claim it keeps the newest known state, whatever its source.
+/// The operator's cache of all claims of a kind, like an informer's store. It has the watch events up to rv(), and also
+/// the responses to the operator's own writes. For each claim, the newest resourceVersion wins.
 class ClaimView {
  public:
   using Ordered = ClaimIndex::Ordered;
 
-  /// The effect of a change on the view.
+  /// What a call has changed in the cache.
   struct Change {
     std::vector<kube::NamespacedName> primitives;
     std::vector<std::string> gone;  // UIDs of claims that no longer exist
     KnownClaim* applied = nullptr;  // the claim that is new or changed; null: none
   };
 
-  /// These functions take the events of the watch of claims. `claim` is the parsed object of the event.
+  /// Handlers of the watch: a list begins, a claim is added or modified, a claim is deleted, the list ends, a bookmark.
   Change begin();
   Change apply(Claim claim);
   Change remove(const Claim& claim);
   Change finish_list(std::uint64_t rv);
   void progress(std::uint64_t rv) noexcept;
-  /// Takes the place of apply() for a claim of a list, if the view already has this state or a newer one.
+  /// Call this instead of apply() for a listed claim if the cache already has this version or a newer one.
   void keep(std::string key) { listed_.insert(std::move(key)); }
 
-  /// Overlays the view with a claim from the answer to a write or a list. Does nothing if the view already has a newer
-  /// state, or if the claim is gone.
+  /// Stores a claim from the response to a write or a list. Does nothing if the cached claim is newer, or was deleted.
   Change overlay(Claim claim);
   /// Sets the priority of this primitive's claims whose spec has none. Call it before each use of their order, because
   /// it is forgotten with the last claim.
   void set_default_priority(const kube::NamespacedName& primitive, std::int64_t priority);
-  /// open(), close() and open_waiting() do this in the ClaimIndex of the primitive.
+  /// These three forward to the ClaimIndex of the claim's primitive.
   void open(KnownClaim& known);
   void close(KnownClaim& known);
   void open_waiting(const kube::NamespacedName& primitive);
-  /// Removes a claim that the API server no longer has, and leaves a tombstone: later events cannot bring this UID
-  /// back.
+  /// Removes a claim that the API server no longer has. A tombstone keeps late events from restoring it.
   Change tombstone(const std::string& key, const std::string& uid);
 
   /// Returns the resourceVersion up to which the view is complete. 0: there was no list yet.
@@ -62,7 +60,7 @@ class ClaimView {
   [[nodiscard]] const Ordered& of(const kube::NamespacedName& primitive) const { return index(primitive).all(); }
   /// Returns the claims that name this Pod.
   [[nodiscard]] std::vector<KnownClaim*> of_pod(const std::string& pod_uid) const;
-  /// Returns the claims of this namespace that ask primitives of other namespaces.
+  /// Returns the claims of this namespace whose primitives are in other namespaces.
   [[nodiscard]] std::vector<KnownClaim*> crossing_from(const std::string& ns) const;
   [[nodiscard]] std::size_t size() const noexcept { return claims_.size(); }
 

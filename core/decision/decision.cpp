@@ -29,14 +29,16 @@ ClaimState state_of(const Claim& claim) {
   return claim.status.phase == Phase::revoking ? ClaimState::revoking : ClaimState::granted;
 }
 
-class Builder {
+/// Collects the claims that the plugin will see. finish() then calls the plugin, and returns the Decision.
+class DecisionBuilder {
  public:
-  Builder(const DecisionInput& input, std::size_t claims) : input_(input) {
+  DecisionBuilder(const DecisionInput& input, std::size_t claims) : input_(input) {
     for (const auto& entry : input.ledger.pending) pending_.emplace(entry.uid, &entry);
     facts_.reserve(claims);
     decision_.claims.reserve(claims);
   }
 
+  /// Shows one claim to the plugin, unless it may not be served or exceeds `max_claims`.
   void add(KnownClaim& known) {
     ++decision_.looked_at;
     const Claim& claim = known.claim;
@@ -46,45 +48,46 @@ class Builder {
     if (const auto* entry = take_pending(claim.metadata.uid)) {
       hold(facts, *entry);
     } else if (facts.state == ClaimState::ended) {
-      if (input_.kind.mode != Mode::counted || !input_.may_be_served(known) || ++spent_ > input_.max_claims) return;
+      if (input_.kind.mode != Mode::counted || !input_.may_be_served(known) ||
+          ++discarded_or_ended_ > input_.max_claims)
+        return;
     } else if (facts.state != ClaimState::waiting) {
       // A holder is always shown.
     } else if (!input_.may_be_served(known)) {
       return;
     } else if (known.notes.discarded) {
-      // Discarded claims stay for a while. They are older than claims that still have to be counted, and must not take
-      // their places. So they have a limit of their own.
-      if (++spent_ > input_.max_claims) return;
+      // Discarded claims are older than those that must still be counted. A separate limit avoids displacing those.
+      if (++discarded_or_ended_ > input_.max_claims) return;
     } else if (decision_.waiting >= input_.max_claims) {
       ++decision_.left_out;
       return;
     }
-    const bool spent = facts.state == ClaimState::ended || known.notes.discarded;
-    if (!spent) ++(facts.state == ClaimState::waiting ? decision_.waiting : decision_.holding);
+    const bool is_over = facts.state == ClaimState::ended || known.notes.discarded;
+    if (!is_over) ++(facts.state == ClaimState::waiting ? decision_.waiting : decision_.holding);
     facts_.push_back(facts);
     decision_.claims.push_back(&known);
   }
 
-  /// Shows the first `most` waiting claims, and then the open ones behind them. Of all others the plugin sees only
-  /// sums.
-  void add_first(const ClaimIndex& claims, std::size_t most, const ClaimView& view) {
+  /// Shows the first `count` waiting claims and the open claims behind them. The plugin sees only sums of the others.
+  void add_first(const ClaimIndex& claims, std::size_t count, const ClaimView& view) {
     left_out_.held_units = claims.held_units();
     decision_.holding += claims.holding();
     const auto& waiting = claims.waiting();
     std::size_t next = 0;
-    while (next < waiting.size() && decision_.waiting < most) add(*waiting[next++]);
+    while (next < waiting.size() && decision_.waiting < count) add(*waiting[next++]);
     left_out_.from = facts_.size();
     if (next == waiting.size()) return;
     std::size_t hidden = waiting.size() - next;
-    for (auto one = claims.open_claims().lower_bound(waiting[next]); one != claims.open_claims().end(); ++one) {
-      if ((*one)->claim.status.phase != Phase::pending) continue;
-      add(**one);
+    for (auto open = claims.open_claims().lower_bound(waiting[next]); open != claims.open_claims().end(); ++open) {
+      if ((*open)->claim.status.phase != Phase::pending) continue;
+      add(**open);
       --hidden;
     }
     leave_out_waiting(hidden, view);
   }
 
-  /// Shows what KONDUCTOR_SHOW_PARTITIONS promises.
+  /// Shows the waiting claims outside of parked partitions, and the holders of their partitions. A partition with many
+  /// holders is shown as a sum. KONDUCTOR_SHOW_PARTITIONS has the contract.
   void add_partitions(const ClaimIndex& claims, const ClaimView& view) {
     ClaimIndex::Ordered shown;
     std::unordered_set<const Partition*> partitions;
@@ -121,26 +124,9 @@ class Builder {
   }
 
   Result<Decision> finish() {
-    // The view lacks the claims of these recorded grants. They hold until a view that is new enough shows that they are
-    // gone.
-    for (const auto& [uid, entry] : pending_) {
-      ClaimFacts facts;
-      facts.uid = uid;
-      facts.key = entry->claim;
-      hold(facts, *entry);
-      facts_.push_back(facts);
-      decision_.claims.push_back(nullptr);
-      ++decision_.holding;
-    }
-    for (const auto& [key, units] : input_.held_without_claim) {
-      ClaimFacts facts;
-      facts.state = ClaimState::granted;
-      facts.uid = facts.key = key;
-      facts.units = units;
-      facts_.push_back(facts);
-      decision_.claims.push_back(nullptr);
-      ++decision_.holding;
-    }
+    // The cache lacks the claims of the remaining pending grants. They count as held until they are provably deleted.
+    for (const auto& [uid, entry] : pending_) hold(add_uncached_holder(uid, entry->claim), *entry);
+    for (const auto& [key, units] : input_.held_without_claim) add_uncached_holder(key, key).units = units;
     Observation observation = observation_of(input_.primitive, input_.now);
     observation.now = input_.now.time_since_epoch().count();
     observation.max_grants = input_.max_grants;
@@ -150,7 +136,7 @@ class Builder {
     auto plan = decide_with_reservations(input_.kind, observation);
     if (!plan) return plan.error();
     decision_.plan = std::move(*plan);
-    sort_verdicts();
+    classify_verdicts();
     decision_.complete = decision_.grants < input_.max_grants;
     decision_.now = input_.now;
     decision_.dates_grants = input_.kind.consumes();
@@ -158,7 +144,18 @@ class Builder {
   }
 
  private:
-  /// `hidden` claims have the phase Pending and are not shown. Those with a recorded grant do not wait.
+  /// The result is valid until the next claim is added.
+  ClaimFacts& add_uncached_holder(std::string_view uid, std::string_view key) {
+    decision_.claims.push_back(nullptr);
+    ++decision_.holding;
+    ClaimFacts& facts = facts_.emplace_back();
+    facts.state = ClaimState::granted;
+    facts.uid = uid;
+    facts.key = key;
+    return facts;
+  }
+
+  /// Counts the `hidden` Pending claims that the plugin does not see as waiting, except those with a pending grant.
   void leave_out_waiting(std::size_t hidden, const ClaimView& view) {
     if (hidden == 0) return;
     for (const auto& [uid, entry] : pending_) {
@@ -177,7 +174,7 @@ class Builder {
     return entry;
   }
 
-  void sort_verdicts() {
+  void classify_verdicts() {
     std::vector<const Verdict*> verdict_of(facts_.size(), nullptr);
     for (const auto& verdict : decision_.plan.verdicts) verdict_of[verdict.claim] = &verdict;
     for (std::size_t i = 0; i < facts_.size(); ++i) {
@@ -190,6 +187,7 @@ class Builder {
     }
   }
 
+  /// Makes a claim look as it will once its pending grant is published.
   static void hold(ClaimFacts& facts, const PendingGrant& entry) {
     if (facts.state != ClaimState::revoking) facts.state = ClaimState::granted;
     if (facts.outcome != grant_unused) facts.units = entry.units;
@@ -202,14 +200,14 @@ class Builder {
   const DecisionInput& input_;
   std::map<std::string_view, const PendingGrant*> pending_;
   std::vector<ClaimFacts> facts_;
-  std::size_t spent_ = 0;  // claims that are discarded or have ended
+  std::size_t discarded_or_ended_ = 0;  // claims that are discarded or have ended
   std::vector<PartitionSum> sums_;
   LeftOut left_out_;
   Decision decision_;
 };
 
 Result<Decision> decide_on_partitions(const DecisionInput& input, const ClaimIndex& claims, const ClaimView& view) {
-  Builder builder(input, 0);
+  DecisionBuilder builder(input, 0);
   builder.add_partitions(claims, view);
   return builder.finish();
 }
@@ -269,7 +267,7 @@ Ledger with_grants(Ledger ledger, const Decision& decision, std::uint64_t primit
 }
 
 Result<Decision> decide(const DecisionInput& input) {
-  Builder builder(input, input.claims.size());
+  DecisionBuilder builder(input, input.claims.size());
   for (auto* known : input.claims) builder.add(*known);
   return builder.finish();
 }
@@ -279,13 +277,13 @@ Result<Decision> decide_on_first(const DecisionInput& input, const ClaimView& vi
   const auto& claims = view.index(input.primitive.name);
   const auto waiting = claims.waiting().size();
   if (waiting > input.max_claims) return decide(input);  // only this finds the claims over the limit
-  for (std::size_t most = std::max(1U, input.first_claims);; most *= growth) {
-    Builder builder(input, std::min(most, waiting));
-    builder.add_first(claims, most, view);
+  for (std::size_t count = std::max(1U, input.first_claims);; count *= growth) {
+    DecisionBuilder builder(input, std::min(count, waiting));
+    builder.add_first(claims, count, view);
     auto decision = builder.finish();
     if (decision && decision->plan.asks_for_partitions) decision = decide_on_partitions(input, claims, view);
     if (decision && decision->plan.asks_for_all) return decide(input);
-    if (!decision || !decision->plan.asks_for_more || most >= waiting) return decision;
+    if (!decision || !decision->plan.asks_for_more || count >= waiting) return decision;
   }
 }
 
@@ -294,7 +292,7 @@ void park_partitions(const Decision& decision) {
   for (const auto& [known, verdict] : decision.unserved)
     if (verdict != nullptr && verdict->parks) parked.push_back(known);
   ClaimIndex::park(parked);
-  // A revocation is repeated until it is written.
+  // Keep a partition with a revocation unparked, so that decisions repeat the revocation until it is written.
   for (const auto& verdict : decision.plan.verdicts) {
     const auto* known = verdict.kind == VerdictKind::revoke ? decision.claims[verdict.claim] : nullptr;
     if (known != nullptr && known->partition != nullptr) known->partition->is_parked = false;
@@ -302,7 +300,7 @@ void park_partitions(const Decision& decision) {
 }
 
 ClaimFacts stored_facts(const Claim& claim) {
-  constexpr std::int64_t highest_priority = 1'000'000;  // that the CRDs allow; a plugin may sort the claims again
+  constexpr std::int64_t highest_priority = 1'000'000;  // the CRDs' maximum, in case a plugin sorts the claims again
   const bool waits = claim.status.phase == Phase::pending;
   return {.state = state_of(claim),
           .uid = claim.metadata.uid,

@@ -16,7 +16,7 @@ namespace {
 
 using nlohmann::json;
 
-/// Finds the column that reads "3/10".
+/// Returns the usage from the first printer column whose value has the form "3/10".
 Usage progress_in_columns(const KindDeclaration& kind, const json& object) {
   for (const ColumnDeclaration& column : kind.columns) {
     const json* value = column.role == ResourceRole::primitive ? kube::find_column(object, column.json_path) : nullptr;
@@ -33,7 +33,7 @@ Usage progress_in_columns(const KindDeclaration& kind, const json& object) {
   return {};
 }
 
-/// The holders do not tell how much is used: a kind may also count what former holders have spent.
+/// Reads the usage from status.inUse. A sum of the holders would miss units that previous holders have spent.
 Usage usage_in_status(const KindDeclaration& kind, const json& object) {
   const std::int64_t used = kube::integer_at(object, "status.inUse").value_or(-1);
   std::int64_t limit = kube::integer_at(object, kind.scales() ? kind.scale.spec : "status.available").value_or(-1);
@@ -42,29 +42,36 @@ Usage usage_in_status(const KindDeclaration& kind, const json& object) {
   return {true, limit, used};
 }
 
-/// Returns what the primitive would look at if it were new. That includes what is met by now.
-std::vector<DependencyStatus> dependencies_in_needs(const KindDeclaration& kind, const Primitive& primitive) {
+/// Returns the objects that the plugin would ask for if the primitive were new. This includes satisfied dependencies.
+std::vector<DependencyStatus> dependencies_in_plan(const KindDeclaration& kind, const Primitive& primitive) {
   Observation as_new = observation_of(primitive, {});
   as_new.generation = 1;
   as_new.state = "{}";
   as_new.now = as_new.created = 0;
   std::vector<DependencyStatus> all;
   if (const auto plan = kind.decide(as_new)) {
-    for (const Dependency& need : plan->dependencies)
-      all.push_back(
-          {{}, need.group, need.plural + need.kind, need.ns, need.object_name, need.label_selector, need.owner});
+    for (const Dependency& dependency : plan->dependencies)
+      all.push_back({{},
+                     dependency.group,
+                     dependency.plural + dependency.kind,
+                     dependency.ns,
+                     dependency.object_name,
+                     dependency.label_selector,
+                     dependency.owner});
   }
   return all;
 }
 
-/// The `condition` of a result begins with TYPE/NAME or TYPE/NAMESPACE/NAME. If that fits one need, it has the object.
-DependencyStatus dependency_in_result(const json& result, const std::vector<DependencyStatus>& needed) {
+/// Converts an element of status.results. Its `condition` begins with TYPE/NAME or TYPE/NAMESPACE/NAME. If that matches
+/// exactly one of `requested`, the result refers to that object.
+DependencyStatus dependency_in_result(const json& result, const std::vector<DependencyStatus>& requested) {
   const std::string& condition = kube::text_at(result, "condition");
-  const auto is_meant = [path = condition.substr(0, condition.find_first_of("=:@ "))](const DependencyStatus& one) {
-    return !one.name.empty() && path.ends_with("/" + one.name);
+  const auto matches = [path =
+                            condition.substr(0, condition.find_first_of("=:@ "))](const DependencyStatus& candidate) {
+    return !candidate.name.empty() && path.ends_with("/" + candidate.name);
   };
   DependencyStatus found =
-      std::ranges::count_if(needed, is_meant) == 1 ? *std::ranges::find_if(needed, is_meant) : DependencyStatus{};
+      std::ranges::count_if(requested, matches) == 1 ? *std::ranges::find_if(requested, matches) : DependencyStatus{};
   found.progress =
       kube::boolean_at(result, "met") == true ? DependencyStatus::Progress::met : DependencyStatus::Progress::unmet;
   found.title = kube::one_line(condition);
@@ -72,9 +79,9 @@ DependencyStatus dependency_in_result(const json& result, const std::vector<Depe
   return found;
 }
 
-/// A claim whose identity is held, and that has a reason of the plugin's own, waits behind these holders.
+/// A waiting claim with a plugin-specific reason is taken to be blocked by the holders that have its identity.
 std::vector<Blockers> blockers_by_identity(const KindDeclaration& kind, AllClaims claims) {
-  constexpr std::size_t most = 64;
+  constexpr std::size_t max_blockers = 64;
   std::map<std::string_view, Blockers> holders;
   std::vector<Blockers> blocked;
   for (std::size_t i = 0; i < claims.size(); ++i) {
@@ -83,7 +90,7 @@ std::vector<Blockers> blockers_by_identity(const KindDeclaration& kind, AllClaim
     if (identity.empty()) continue;
     Blockers& same = holders[identity];
     if (holds(claim.status.phase)) {
-      same.is_cut = same.behind.size() == most;
+      same.is_cut = same.behind.size() == max_blockers;
       if (!same.is_cut) same.behind.push_back(i);
     } else if (!same.behind.empty() && !is_only_queued(claim)) {
       blocked.emplace_back(same).claim = i;
@@ -99,13 +106,13 @@ Facts derive_facts(const KindDeclaration& kind, const Primitive& primitive) {
   Facts facts;
   facts.usage = kind.mode == Mode::granted ? usage_in_status(kind, object) : progress_in_columns(kind, object);
   if (kind.mode != Mode::observed || !kind.decide) return facts;
-  auto needed = dependencies_in_needs(kind, primitive);
+  auto requested = dependencies_in_plan(kind, primitive);
   if (const json* results = kube::find_path(object, "status.results"); results != nullptr && results->is_array()) {
     for (const json& result : *results)
       if (kube::boolean_at(result, "met").has_value())
-        facts.dependencies.push_back(dependency_in_result(result, needed));
+        facts.dependencies.push_back(dependency_in_result(result, requested));
   }
-  if (facts.dependencies.empty()) facts.dependencies = std::move(needed);
+  if (facts.dependencies.empty()) facts.dependencies = std::move(requested);
   return facts;
 }
 
@@ -120,9 +127,9 @@ Result<Facts> describe(const KindDeclaration& kind, const Primitive& primitive, 
   for (const Claim* claim : claims.value_or(AllClaims{})) shown.push_back(stored_facts(*claim));
   const json* stored = kube::find_field(*primitive.object, "status");
   const std::string status = stored == nullptr ? "{}" : stored->dump(-1, ' ', false, json::error_handler_t::replace);
-  FactsInput question{observation_of(primitive, now), claims.has_value(), status};
-  question.primitive.claims = shown;
-  return kind.facts.describe(question);
+  FactsInput input{observation_of(primitive, now), claims.has_value(), status};
+  input.primitive.claims = shown;
+  return kind.facts.describe(input);
 }
 
 Result<Facts> describe(const KindDeclaration& kind, std::shared_ptr<const json> object, kube::WallTime now,
@@ -140,8 +147,8 @@ std::vector<DependencyStatus> dependencies_in_spec(const KindDeclaration& kind, 
   unstored.object = std::make_shared<const json>();
   auto facts = describe(kind, unstored, {});
   if (!facts) return {};
-  for (DependencyStatus& one : facts->dependencies)
-    if (one.ns.empty()) one.ns = ns;
+  for (DependencyStatus& candidate : facts->dependencies)
+    if (candidate.ns.empty()) candidate.ns = ns;
   return std::move(facts->dependencies);
 }
 

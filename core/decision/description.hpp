@@ -12,14 +12,14 @@ namespace konductor::core {
 /// All claims of a primitive: the holders, and then those that wait, in the order in which they are served.
 using AllClaims = std::span<const Claim* const>;
 
-/// Returns the facts that a kind states about a primitive, or derive_facts() if it states none.
+/// Asks the kind's plugin for the Facts of a primitive. Falls back to derive_facts() if the plugin states none.
 [[nodiscard]] Result<Facts> describe(const KindDeclaration& kind, const Primitive& primitive, kube::WallTime now,
                                      std::optional<AllClaims> claims = std::nullopt);
 
-/// The adapter for kinds without the extension. It reads only what docs/plugins.md names for them, and no message.
+/// Derives Facts for a plugin that states none, from the status fields that docs/plugins.md names. Reads no message.
 [[nodiscard]] Facts derive_facts(const KindDeclaration& kind, const Primitive& primitive);
 
-/// Like the other describe(), for a primitive as the API server shows it.
+/// Like the other describe(), for an unparsed API object.
 [[nodiscard]] Result<Facts> describe(const KindDeclaration& kind, std::shared_ptr<const nlohmann::json> object,
                                      kube::WallTime now, std::optional<AllClaims> claims = std::nullopt);
 

@@ -6,22 +6,22 @@
 #include <string>
 #include <vector>
 
-/// A Pod can run longer than the TTL of its claim. The limit then no longer counts its work (decision 0048).
+/// Detects Pods that still run after their claim's TTL has expired. The limit no longer counts them (decision 0048).
 namespace konductor::core {
 
-/// Condition of a primitive: such a Pod is running. The primitive still serves, so this is none of problem_conditions.
+/// Condition of a primitive: such a Pod exists. The primitive still grants, so this is not in problem_conditions.
 inline constexpr const char* holder_expired = "HolderExpired";
 inline constexpr std::size_t max_named_expired_holders = 5;
 
-/// Returns whether a Pod held this claim until its TTL ended it, although nobody chose that lifetime. Clients that
-/// renew their claim and stop the work in time say `lifetime: TTL`.
+/// Returns whether a Pod's claim has expired by TTL, although neither it nor its primitive asked for `lifetime: TTL`.
+/// Clients that renew their claim and stop their work in time set that lifetime explicitly.
 [[nodiscard]] bool has_expired_by_default(const Claim& claim, const KindDeclaration& kind, ClaimLifetime of_primitive);
 
-/// Returns whether `held` takes the place of `expired`, which the same Pod had on the same primitive. A claim that the
-/// Pod asked for within the TTL of `expired` is for other work.
+/// Returns whether `held` replaces `expired`, a claim of the same Pod on the same primitive. A claim that was requested
+/// before `expired` could expire is for other work.
 [[nodiscard]] bool is_acquired_again(const Claim& expired, const Claim& held, const KindDeclaration& kind);
 
-/// Returns the message of the condition. `first` has the first of `all` Pods, as "namespace/name".
+/// Returns the message of the condition. `all` is the number of Pods; `first` names some of them as "namespace/name".
 [[nodiscard]] std::string about_expired_holders(const KindDeclaration& kind, const std::vector<std::string>& first,
                                                 std::size_t all);
 

@@ -10,7 +10,7 @@
 namespace konductor::core {
 
 std::optional<kube::WallTime> future_state_ends(const Primitive& primitive, kube::WallTime server_now) {
-  // The header Date has whole seconds, and the clocks of several API servers differ a little.
+  // The server's time comes from the HTTP header Date, which has whole seconds. API servers also differ a little.
   constexpr auto tolerance = std::chrono::seconds{5};
   const kube::WallTime stored{kube::Duration{primitive.state_time}};
   return stored > server_now + tolerance ? std::optional<kube::WallTime>(stored - tolerance) : std::nullopt;
@@ -18,7 +18,7 @@ std::optional<kube::WallTime> future_state_ends(const Primitive& primitive, kube
 
 void explain_future_state(Plan& plan, const KindDeclaration& kind, const Primitive& primitive,
                           kube::WallTime server_now) {
-  // Consumed units come back with time alone, also while no claim waits for them.
+  // Consumed units refill over time, even while no claim waits for them.
   const bool needs_time = plan.look_again_at.has_value() || kind.consumes();
   auto& conditions = plan.conditions;
   if (!needs_time || !future_state_ends(primitive, server_now)) {

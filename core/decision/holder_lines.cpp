@@ -10,6 +10,7 @@
 namespace konductor::core {
 namespace {
 
+/// A holder, from its claim (`published`) or from a pending grant in the ledger.
 struct Held {
   std::int64_t token;
   std::int64_t units;
@@ -18,8 +19,8 @@ struct Held {
   const std::string* given;
 };
 
-bool is_earlier(const Held& left, const Held& right) {
-  return std::tie(left.token, left.claim->metadata.key) < std::tie(right.token, right.claim->metadata.key);
+bool is_earlier(const Held& lhs, const Held& rhs) {
+  return std::tie(lhs.token, lhs.claim->metadata.key) < std::tie(rhs.token, rhs.claim->metadata.key);
 }
 
 }  // namespace

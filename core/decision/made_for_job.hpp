@@ -10,8 +10,8 @@
 
 namespace konductor::core {
 
-/// Returns whether Konductor has made the primitive from an annotation of the one Job or Pod that owns it. A user's own
-/// primitive may have that annotation too, for example from a template.
+/// Returns whether Konductor created the primitive from an annotation of the Job or Pod that owns it. The annotation
+/// alone proves nothing: a user's own primitive may have it too, for example from a template.
 [[nodiscard]] inline bool is_made_for_job(const KindDeclaration& kind, const nlohmann::json& primitive) {
   if (kind.for_job.word.empty()) return false;
   const std::string annotation = std::string(api_group) + "/" + kind.for_job.word;

@@ -15,13 +15,13 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::string_view ready_word = "Ready";  // the type of a condition, and a phase that means the same
+constexpr std::string_view ready_name = "Ready";  // the type of a condition, and a phase that means the same
 
 /// Returns the problems of a primitive after `changes` have replaced its stored conditions of their types.
 std::vector<Problem> problems_after(const json& primitive, const std::vector<PlanCondition>& changes) {
   std::vector<Problem> problems;
   for (const ProblemCondition& rule : problem_conditions) {
-    if (rule.type == "Stalled" && !problems.empty() && problems.front().type == ready_word) continue;
+    if (rule.type == "Stalled" && !problems.empty() && problems.front().type == ready_name) continue;
     std::string reason;
     if (const auto change = std::ranges::find(changes, rule.type, &PlanCondition::type); change != changes.end()) {
       if (change->status != (rule.status == "True" ? ConditionStatus::true_ : ConditionStatus::false_)) continue;
@@ -36,15 +36,16 @@ std::vector<Problem> problems_after(const json& primitive, const std::vector<Pla
   return problems;
 }
 
-/// Returns the word that the column PHASE shows for these problems. Empty: it shows `phase`.
-std::string word_in_place_of(std::string_view phase, const std::vector<Problem>& problems,
+/// Returns the problem's name to show in the column PHASE instead of `phase`, or an empty string to show the phase.
+std::string label_instead_of(std::string_view phase, const std::vector<Problem>& problems,
                              const KindDeclaration& kind) {
   if (problems.empty()) return {};
-  if (phase.empty() || phase == ready_word) return problems.front().word;
+  if (phase.empty() || phase == ready_name) return problems.front().label;
   if (phase == kind.wait.open_phase || phase == kind.wait.failed_phase) return {};
-  // A plugin that says that it is not ready has chosen a phase for that. explain_readiness() knows the exceptions.
-  const auto unnamed = std::ranges::find_if(problems, [](const Problem& one) { return one.type != ready_word; });
-  return unnamed == problems.end() ? std::string{} : unnamed->word;
+  // The plugin's phase already explains its Ready=False, so skip that. explain_readiness() handles the exceptions.
+  const auto unnamed =
+      std::ranges::find_if(problems, [](const Problem& problem) { return problem.type != ready_name; });
+  return unnamed == problems.end() ? std::string{} : unnamed->label;
 }
 
 }  // namespace
@@ -56,8 +57,8 @@ std::vector<Problem> problems_of(const json& primitive) {
 std::string phase_column(const json& primitive, const KindDeclaration& kind) {
   std::string shown = shown_phase(primitive, kind);
   if (shown != kube::text_at(primitive, "status.phase")) return shown;
-  const std::string word = word_in_place_of(shown, problems_of(primitive), kind);
-  return word.empty() ? shown : word;
+  const std::string label = label_instead_of(shown, problems_of(primitive), kind);
+  return label.empty() ? shown : label;
 }
 
 void show_problem(ShownStatus& shown, const KindDeclaration& kind, const Primitive& primitive) {
@@ -66,8 +67,8 @@ void show_problem(ShownStatus& shown, const KindDeclaration& kind, const Primiti
   if (problems.empty()) return;
   json fields = {{"phase", kube::text_at(*primitive.object, "status.phase")}};
   if (const json given = json::parse(shown.fields, nullptr, false); given.is_object()) fields.merge_patch(given);
-  std::string word = word_in_place_of(kube::text_at(fields, "phase"), problems, kind);
-  if (!word.empty()) shown.not_ready = std::move(word);
+  std::string label = label_instead_of(kube::text_at(fields, "phase"), problems, kind);
+  if (!label.empty()) shown.not_ready = std::move(label);
 }
 
 }  // namespace konductor::core

@@ -9,17 +9,17 @@
 #include <string_view>
 #include <vector>
 
-/// The one definition of the conditions that say that something is wrong with a primitive. The column PHASE and the
-/// metrics both use it. It holds for every kind: the host writes these conditions, or the ABI gives them their meaning.
+/// Defines which conditions mean that a primitive has a problem, for the column PHASE and for the metrics. This applies
+/// to every kind: the host writes these conditions, or the ABI defines their meaning.
 namespace konductor::core {
 
 struct ProblemCondition {
   std::string_view type;
   std::string_view status;  // the status that means a problem
-  bool is_named_by_reason;  // false: its type says more to people than its reason
+  bool is_named_by_reason;  // whether users see the condition's reason or its type
 };
 
-/// The most urgent comes first.
+/// In the order of severity, the worst first.
 inline constexpr std::array<ProblemCondition, 6> problem_conditions{{{"Ready", "False", true},
                                                                      {"Stalled", "True", true},
                                                                      {holder_unreachable, "True", false},
@@ -30,21 +30,19 @@ inline constexpr std::array<ProblemCondition, 6> problem_conditions{{{"Ready", "
 struct Problem {
   std::string_view type;  // refers to problem_conditions
   std::string reason;
-  std::string word;  // names the problem to people: the type or the reason
+  std::string label;  // what users see: the type or the reason
 
   bool operator==(const Problem&) const = default;
 };
 
-/// Returns the problems in the stored status of a primitive, the most urgent first. One cause is one problem: Stalled
-/// is left out beside a Ready that is False.
+/// Returns the problems in the stored status, the worst first. Ready=False hides Stalled, which has the same cause.
 [[nodiscard]] std::vector<Problem> problems_of(const nlohmann::json& primitive);
 
-/// Returns the text of the column PHASE in kondctl's tables. It also names a problem that `notReady` lacks, as it does
-/// under the operator of a former release.
+/// Returns the column PHASE of kondctl's tables. It also shows problems that an older operator omits from `notReady`.
 [[nodiscard]] std::string phase_column(const nlohmann::json& primitive, const KindDeclaration& kind);
 
-/// Sets `notReady` of a status that will be written, if the primitive then has a problem that nothing else names. Call
-/// it after explain_readiness(), when `shown` has all its conditions.
+/// Sets `shown.not_ready` if the primitive has a problem that neither this field nor the phase shows yet. Call it after
+/// explain_readiness(), when `shown` has all its conditions.
 void show_problem(ShownStatus& shown, const KindDeclaration& kind, const Primitive& primitive);
 
 }  // namespace konductor::core

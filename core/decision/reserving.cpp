@@ -9,10 +9,10 @@
 namespace konductor::core {
 namespace {
 
-/// A plugin names no time for the end of what it would grant now, such as a window of time.
+/// Microseconds between checks of reservations. A plugin does not say until when it would still grant a claim.
 constexpr std::int64_t reservations_checked_after = 1'000'000;
 
-/// Decides on the holders and on the waiting claims in `chosen`. The verdicts have the indexes of `all`.
+/// Decides again without the waiting claims that are not `chosen`. The verdicts keep the claim indexes of `all`.
 Result<Plan> decide_on_chosen(const KindDeclaration& kind, Observation all, const std::vector<bool>& chosen) {
   std::vector<ClaimFacts> claims;
   std::vector<std::size_t> indexes;
@@ -37,15 +37,16 @@ Result<Plan> decide_with_reservations(const KindDeclaration& kind, const Observa
       kind.consumes() ? std::ranges::count(observation.claims, Intent::reserve, &ClaimFacts::intent) : 0;
   if (reserving == 0 || observation.max_grants == 0) return kind.decide(observation);
 
-  Observation trial = observation;  // reservations take no room in the ledger
+  // First a trial run with all claims. Reservations are not recorded in the ledger, so `max_grants` is raised for them.
+  Observation trial = observation;
   trial.max_grants = static_cast<std::uint32_t>(
       std::min<std::int64_t>(observation.max_grants + reserving, std::numeric_limits<std::uint32_t>::max()));
   auto plan = kind.decide(trial);
   if (!plan || plan->asks_for_claims()) return plan;
-  std::vector<bool> chosen(observation.claims.size());
+  std::vector<bool> chosen(observation.claims.size());  // the claims that really get their grant
   bool has_reserved = false;
   for (Verdict& verdict : plan->verdicts) {
-    // The plugin takes reserved units for used. Only a claim that is denied now may hear of the present.
+    // The plugin's message counts reserved units as used. Say so, but only to a claim that is about to be denied.
     if (has_reserved && verdict.kind == VerdictKind::wait && observation.claims[verdict.claim].no_wait &&
         verdict.reason != exceeds_limit)
       verdict.message += "; this counts units that are reserved for other work";
@@ -57,6 +58,7 @@ Result<Plan> decide_with_reservations(const KindDeclaration& kind, const Observa
   }
   if (!has_reserved && std::ranges::count(chosen, true) <= observation.max_grants) return plan;
 
+  // The trial's state counts the reserved units as consumed. Take grants, state and events from a run without them.
   auto stored = decide_on_chosen(kind, observation, chosen);
   if (!stored || stored->asks_for_claims()) return stored;
   std::erase_if(plan->verdicts, is_grant);

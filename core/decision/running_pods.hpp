@@ -13,8 +13,8 @@ inline constexpr const char* running_pods = "status.phase!=Succeeded,status.phas
 
 /// Lists one Pod that has not ended, if there is any in this namespace. An empty `label_selector` selects all Pods.
 [[nodiscard]] kube::Request list_running_pod(const std::string& ns, const std::string& label_selector);
-/// Returns whether the answer to list_running_pod() shows a Pod, or others may follow. A list without items counts as
-/// one that shows a Pod, because a place must not be given away by mistake.
+/// Returns whether the response to list_running_pod() has a Pod, or has more pages. A response without `items` also
+/// counts as a running Pod, so that units are never freed by mistake.
 [[nodiscard]] bool shows_running_pod(const nlohmann::json& list);
 
 }  // namespace konductor::core

@@ -3,13 +3,12 @@
 #include <algorithm>
 #include <cstddef>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 namespace konductor::core {
 namespace {
 
-constexpr std::size_t most_served = 100;  // namespaces in a ledger
+constexpr std::size_t max_remembered_namespaces = 100;  // namespaces in a ledger
 
 /// The waiting claims of one namespace and one priority, by age.
 struct Queue {
@@ -17,16 +16,16 @@ struct Queue {
   ClaimIndex::Ordered claims;
 };
 
-/// Appends claims of one priority, one of each namespace in turn.
-void append_in_turn(std::vector<Queue>& queues, ClaimIndex::Ordered& line) {
+/// Appends the claims of one priority round-robin, and leaves `queues` empty.
+void append_round_robin(std::vector<Queue>& queues, ClaimIndex::Ordered& ordered) {
   const ClaimIndex::ServedFirst before;
-  std::ranges::sort(queues, [&before](const Queue& left, const Queue& right) {
-    if (left.last_token != right.last_token) return left.last_token < right.last_token;
-    return before(left.claims.front(), right.claims.front());
+  std::ranges::sort(queues, [&before](const Queue& lhs, const Queue& rhs) {
+    if (lhs.last_token != rhs.last_token) return lhs.last_token < rhs.last_token;
+    return before(lhs.claims.front(), rhs.claims.front());
   });
   for (std::size_t round = 0; !queues.empty(); ++round) {
-    for (const auto& queue : queues) line.push_back(queue.claims[round]);
-    // Otherwise each round would go through all namespaces, also if only one of them has many claims.
+    for (const auto& queue : queues) ordered.push_back(queue.claims[round]);
+    // Drop exhausted queues, so that later rounds do not visit all namespaces.
     std::erase_if(queues, [round](const Queue& queue) { return queue.claims.size() == round + 1; });
   }
 }
@@ -39,28 +38,28 @@ std::int64_t last_token_of(const std::string& ns, const std::map<std::string, st
 }
 
 ClaimIndex::Ordered in_turn(const ClaimIndex::Ordered& claims, const std::map<std::string, std::int64_t>& served) {
-  ClaimIndex::Ordered line;
-  line.reserve(claims.size());
+  ClaimIndex::Ordered ordered;
+  ordered.reserve(claims.size());
   std::vector<Queue> queues;
-  std::map<std::string_view, std::size_t> places;  // of the namespaces in `queues`
+  std::map<std::string_view, std::size_t> queue_indexes;  // of each namespace in `queues`
   std::int64_t priority = 0;
   for (auto* known : claims) {
     const Claim& claim = known->claim;
     if (claim.status.phase != Phase::pending || claim.status.is_reserved) {
-      line.push_back(known);  // the order of holders does not matter, and reserved claims have had their turn
+      ordered.push_back(known);  // the order of holders does not matter, and reserved claims have had their turn
       continue;
     }
     if (claim.spec.priority != priority) {
-      append_in_turn(queues, line);
-      places.clear();
+      append_round_robin(queues, ordered);
+      queue_indexes.clear();
       priority = claim.spec.priority;
     }
-    const auto [place, is_new] = places.try_emplace(claim.metadata.name.ns, queues.size());
+    const auto [index, is_new] = queue_indexes.try_emplace(claim.metadata.name.ns, queues.size());
     if (is_new) queues.push_back({last_token_of(claim.metadata.name.ns, served), {}});
-    queues[place->second].claims.push_back(known);
+    queues[index->second].claims.push_back(known);
   }
-  append_in_turn(queues, line);
-  return line;
+  append_round_robin(queues, ordered);
+  return ordered;
 }
 
 void note_turns(Ledger& ledger, std::int64_t last_token) {
@@ -69,8 +68,8 @@ void note_turns(Ledger& ledger, std::int64_t last_token) {
     auto& token = ledger.served[grant.claim.substr(0, grant.claim.find('/'))];
     token = std::max(token, grant.token);
   }
-  while (ledger.served.size() > most_served) {
-    const auto oldest = std::ranges::min_element(ledger.served, {}, [](const auto& one) { return one.second; });
+  while (ledger.served.size() > max_remembered_namespaces) {
+    const auto oldest = std::ranges::min_element(ledger.served, {}, [](const auto& entry) { return entry.second; });
     ledger.served.erase(oldest);
   }
 }

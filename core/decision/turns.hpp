@@ -7,20 +7,18 @@
 #include <map>
 #include <string>
 
-/// spec.fairness: Namespace. Within a priority the namespaces take turns, so that one with many waiting claims cannot
-/// hold up another's first.
+/// Implements `spec.fairness: Namespace`. Within a priority, namespaces are served round-robin, so that a namespace
+/// with many waiting claims cannot starve the others. `served` is Ledger::served: the newest token of each namespace.
 namespace konductor::core {
 
-/// Returns the newest token of this namespace. 0: it is not one of those that were served last.
+/// Returns the newest token of this namespace, or 0 if the namespace was not served recently.
 [[nodiscard]] std::int64_t last_token_of(const std::string& ns, const std::map<std::string, std::int64_t>& served);
 
-/// Returns the claims in the order in which they are served. The namespace that was served last comes last.
-/// `served`: the newest token of each namespace. `claims` are ordered by priority and age.
+/// Reorders `claims`, which are sorted by priority and age, round-robin. The namespace served last comes last.
 [[nodiscard]] ClaimIndex::Ordered in_turn(const ClaimIndex::Ordered& claims,
                                           const std::map<std::string, std::int64_t>& served);
 
-/// Notes in `ledger.served` the grants that are newer than `last_token`. It keeps the namespaces that were served last:
-/// all others count as not served yet.
+/// Records the grants newer than `last_token` in `ledger.served`. Only the 100 namespaces served last are remembered.
 void note_turns(Ledger& ledger, std::int64_t last_token);
 
 }  // namespace konductor::core

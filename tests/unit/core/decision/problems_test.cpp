@@ -91,7 +91,7 @@ TEST(Problems, never_stand_beside_the_phase_ready) {
       conditions.push_back({std::string(rule.type), is_problem == (rule.status == "True") ? yes : no, "Why", ""});
     }
     const json status = patch_for(json::object(), "Ready", conditions, kind);
-    EXPECT_EQ(printed(status), problems_of({{"status", status}}).at(0).word) << status;
+    EXPECT_EQ(printed(status), problems_of({{"status", status}}).at(0).label) << status;
   }
 }
 

@@ -58,10 +58,9 @@ TEST(Reserving, owner_reserves_in_order_and_then_confirms_all) {
       {{reserved, waiting}, {Kind::yield, 0}, 30s}, {{reserved, waiting}, {Kind::wait, 0, 90s}, 30s, 2},
       {{absent, reserved}, {Kind::reserve, 0}},     {{waiting, reserved}, {Kind::drop, 1}, 1s, 9},
       {{confirmed, reserved}, {Kind::confirm, 1}},  {{granted, confirmed}, {}},
-      {{spoiled, granted}, {Kind::drop, 0}},        {{granted, granted}, {Kind::start}}};
+      {{lost, granted}, {Kind::drop, 0}},           {{granted, granted}, {Kind::start}}};
   for (const Case& one : cases)
-    EXPECT_EQ(next_reservation_step(one.dependencies, one.waited, one.yields), one.step)
-        << "case " << &one - cases.data();
+    EXPECT_EQ(next_reservation_step(one.needs, one.waited, one.yields), one.step) << "case " << &one - cases.data();
 }
 
 TEST(WorkAge, is_read_as_it_was_written) {
