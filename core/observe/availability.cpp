@@ -11,12 +11,12 @@
 namespace konductor::core {
 namespace {
 
-std::string kept_text(const CachedObject& object, const char* field) {
+std::string cached_text(const CachedObject& object, const char* field) {
   const auto found = object.values.find(field);
   return found == object.values.end() ? "{}" : found->second;
 }
 
-/// Returns why the kind need not be asked about this value, or an empty text.
+/// Returns an error message if the kind cannot be asked about this value, or else an empty string.
 std::string why_value_is_wrong(const AwaitableKind& kind, const std::string& value) {
   if (value.empty()) return {};
   if (kind.facts.value_word.empty()) return "this kind takes no value";
@@ -24,19 +24,20 @@ std::string why_value_is_wrong(const AwaitableKind& kind, const std::string& val
   return why.empty() ? why : "the " + kind.facts.value_word + " " + why;
 }
 
+/// Rebuilds the primitive from its cached fields, and asks its plugin for the facts.
 Result<Facts> ask_kind(const AwaitableKind& kind, const kube::NamespacedName& name, const CachedObject& object,
                        std::string_view value, std::int64_t now) {
   using nlohmann::json;
-  const std::string status = kept_text(object, "status");
+  const std::string status = cached_text(object, "status");
   json whole = {
       {"metadata", {{"namespace", name.ns}, {"name", name.name}, {"uid", object.uid}, {"resourceVersion", "1"}}}};
   for (const char* field : availability_fields)
-    kube::set_path(whole, field, json::parse(kept_text(object, field), nullptr, false));
+    kube::set_path(whole, field, json::parse(cached_text(object, field), nullptr, false));
   const auto primitive = parse_primitive(std::make_shared<const json>(std::move(whole)));
   if (!primitive) return primitive.error();
   auto facts =
       kind.facts.describe({observation_of(*primitive, kube::WallTime{kube::Duration{now}}), false, status, value});
-  // The operator may not keep the status of a primitive up to date that is not ready.
+  // The status of a primitive that is not ready may be stale, so such a primitive never counts as available.
   const json* ready = kube::condition_of(*primitive->object, "Ready");
   if (!facts || ready == nullptr || kube::text_at(*ready, "status") != "False") return facts;
   const auto answer = facts->availability.answer;

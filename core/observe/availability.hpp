@@ -9,22 +9,22 @@
 #include <string>
 #include <vector>
 
-/// A decision that waits for a primitive of another kind lets that kind answer.
+/// A plugin can wait for a primitive of another kind. That kind's own plugin then says whether it is available.
 namespace konductor::core {
 
-/// The part of a loaded kind that such an answer needs.
+/// The part of a KindDeclaration that add_availability() needs.
 struct AwaitableKind {
   kube::Resource resource;
   FactsDeclaration facts;
-  bool has_identity = false;  // a value is then typed as the identity of a claim is
+  bool has_identity = false;  // an awaited value then follows the rules of identity.hpp
 };
 
 [[nodiscard]] std::vector<AwaitableKind> awaitable_kinds(std::span<const KindDeclaration> kinds);
 
-/// A watch must keep these fields for add_availability().
+/// A watch must cache these fields for add_availability().
 inline constexpr std::array availability_fields{"metadata.generation", "spec", "status"};
 
-/// Adds the answer of `kind` about `object` in the namespace `ns` to `shown`, which has the object's name.
+/// Stores in `shown` whether `object`, named `ns`/`shown.name`, is available for `value`, according to `kind`.
 void add_availability(ObservedObject& shown, const AwaitableKind& kind, const std::string& ns,
                       const CachedObject& object, const std::string& value, std::int64_t now);
 

@@ -31,14 +31,14 @@ std::string text_of(const json& value) {
 
 bool is_owned_by(const json& object, const std::string& owner) {
   const json* owners = kube::find_path(object, "metadata.ownerReferences");
-  return owners != nullptr && std::any_of(owners->begin(), owners->end(), [&owner](const json& one) {
-           return kube::text_at(one, "kind") + "/" + kube::text_at(one, "name") == owner;
+  return owners != nullptr && std::any_of(owners->begin(), owners->end(), [&owner](const json& reference) {
+           return kube::text_at(reference, "kind") + "/" + kube::text_at(reference, "name") == owner;
          });
 }
 
-/// Returns `present` if the earlier view is still valid, for example while the server is away. If the server refuses to
-/// show the objects, decisions must not see the earlier view.
-ObservedState trouble_of(const kube::ViewEvent& event, const WatchTarget& target, bool synced) {
+/// Returns the state for a failed watch. It is `present` if the cache stays usable, as while the server is unreachable.
+/// If the server refuses the request, decisions must not see the cached objects.
+ObservedState state_after_failure(const kube::ViewEvent& event, const WatchTarget& target, bool synced) {
   if (event.code == Errc::forbidden) return ObservedState::forbidden;
   if (event.code == Errc::not_installed) return ObservedState::not_installed;
   // The selector is the only part of this request that can be invalid.
@@ -94,7 +94,7 @@ std::size_t ObjectWatch::bytes_of(const FieldNames& fields) const {
   return sum;
 }
 
-/// Returns a field and its bytes. The empty name stands for the bare objects.
+/// Returns the largest field and its bytes. The empty name stands for the objects' overhead without any fields.
 std::pair<std::string, std::size_t> ObjectWatch::largest() {
   const CachedObjects& objects = store_.target();
   std::pair<std::string, std::size_t> found{"", objects.by_name.size() * object_overhead};
@@ -106,7 +106,7 @@ std::pair<std::string, std::size_t> ObjectWatch::largest() {
 void ObjectWatch::evict(const std::string& field) {
   if (field.empty()) {
     store_ = {};
-    bare_ = false;
+    has_too_many_ = false;
     is_given_up_ = true;
   }
   evicted_.insert(field);
@@ -118,9 +118,9 @@ void ObjectWatch::evict(const std::string& field) {
 
 ObservedState ObjectWatch::state() const {
   if (is_given_up_) return ObservedState::too_many;
-  if (trouble_ != ObservedState::present) return trouble_;
+  if (error_ != ObservedState::present) return error_;
   if (!store_.is_synced()) return ObservedState::unsynced;
-  return bare_ ? ObservedState::too_many : ObservedState::present;
+  return has_too_many_ ? ObservedState::too_many : ObservedState::present;
 }
 
 const CachedObject* ObjectWatch::find(const std::string& name) const {
@@ -131,16 +131,16 @@ const CachedObject* ObjectWatch::find(const std::string& name) const {
 CachedObject ObjectWatch::reduce(const json& whole) {
   const json secret = is_secrets(target_.resource) ? without_secret_values(whole) : json();
   const json& object = secret.is_null() ? whole : secret;
-  CachedObject kept{kube::text_at(object, "metadata.uid"), {}};
+  CachedObject cached{kube::text_at(object, "metadata.uid"), {}};
   const json* status = kube::find_field(object, "status");
-  kept.has_status = status != nullptr && !status->empty();
+  cached.has_status = status != nullptr && !status->empty();
   std::size_t bytes = 0;
   for (const auto& [name, path] : fields_) {
     if (evicted_.contains(name)) continue;
     std::string text;
     if (path) {
       auto matches = path->find_all(object);
-      if (matches.is_cut) kept.cut.insert(name);
+      if (matches.is_cut) cached.cut.insert(name);
       text = std::move(matches.json);
     } else if (const json* value = kube::find_path(object, name)) {
       text = text_of(*value);
@@ -150,21 +150,21 @@ CachedObject ObjectWatch::reduce(const json& whole) {
       evict(name);
     } else if (!text.empty()) {
       bytes += text.size();
-      kept.values.emplace(name, std::move(text));
+      cached.values.emplace(name, std::move(text));
     }
   }
-  return kept;
+  return cached;
 }
 
-/// Keeps an object, or only its name if there are too many objects. Returns whether something changed.
+/// Stores an object, or only its name if there are too many objects. Returns whether the cache changed.
 bool ObjectWatch::take(const std::string& name, const json& object) {
   CachedObjects& objects = store_.target();
   const auto known = objects.by_name.find(name);
   const bool is_new = known == objects.by_name.end();
-  CachedObject now = is_new && objects.by_name.size() >= max_objects ? CachedObject{} : reduce(object);
-  if (!is_new && known->second == now) return false;
+  CachedObject reduced = is_new && objects.by_name.size() >= max_objects ? CachedObject{} : reduce(object);
+  if (!is_new && known->second == reduced) return false;
   objects.remove(name);
-  objects.add(name, std::move(now));
+  objects.add(name, std::move(reduced));
   return true;
 }
 
@@ -188,8 +188,8 @@ ObjectWatch::Change ObjectWatch::on_event(const kube::ViewEvent& event) {
         return store_.is_listing() ? Change{} : drop(event);
       const bool changed = take(name, *event.object);
       if (store_.is_listing() || !changed) return {};
-      const bool was_bare = std::exchange(bare_, bare_ || objects().size() > max_objects);
-      if (bare_) return {!was_bare, {}, {}};
+      const bool had_too_many = std::exchange(has_too_many_, has_too_many_ || objects().size() > max_objects);
+      if (has_too_many_) return {!had_too_many, {}, {}};
       return {false, {name}, {}};
     }
     case kube::ViewEvent::Kind::remove: return drop(event);
@@ -203,29 +203,28 @@ ObjectWatch::Change ObjectWatch::on_event(const kube::ViewEvent& event) {
 ObjectWatch::Change ObjectWatch::drop(const kube::ViewEvent& event) {
   const auto& name = name_of(event);
   if (!store_.target().remove(name)) return {};
-  return {false, {name}, bare_ ? std::nullopt : std::optional(reduce(*event.object))};
+  return {false, {name}, has_too_many_ ? std::nullopt : std::optional(reduce(*event.object))};
 }
 
-/// An object that a list lacks was deleted. It has no last state, because it may have changed since the watch showed
-/// it.
+/// An object that the list lacks was deleted. It gets no last state, because the cached state may be stale.
 ObjectWatch::Change ObjectWatch::finish_list() {
   Change change;
-  change.all = !store_.is_synced() || trouble_ != ObservedState::present;
+  change.all = !store_.is_synced() || error_ != ObservedState::present;
   const auto before = store_.finish_list();
-  const bool was_bare = std::exchange(bare_, objects().size() > max_objects);
-  change.all = change.all || bare_ != was_bare;
-  trouble_ = ObservedState::present;
+  const bool had_too_many = std::exchange(has_too_many_, objects().size() > max_objects);
+  change.all = change.all || has_too_many_ != had_too_many;
+  error_ = ObservedState::present;
   message_.clear();
   if (!change.all) change.names = kube::changed_keys(before.by_name, objects());
   return change;
 }
 
 ObjectWatch::Change ObjectWatch::fail(const kube::ViewEvent& event) {
-  const auto trouble = trouble_of(event, target_, store_.is_synced());
-  if (trouble == ObservedState::present && store_.is_synced()) return {};
+  const auto error = state_after_failure(event, target_, store_.is_synced());
+  if (error == ObservedState::present && store_.is_synced()) return {};
   message_ = event.message;
-  if (trouble == ObservedState::present) return {};
-  return {std::exchange(trouble_, trouble) != trouble, {}, {}};
+  if (error == ObservedState::present) return {};
+  return {std::exchange(error_, error) != error, {}, {}};
 }
 
 }  // namespace konductor::core

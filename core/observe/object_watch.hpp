@@ -25,7 +25,7 @@ using FieldNames = std::set<std::string>;
 struct CachedObject {
   std::string uid;
   std::map<std::string, std::string> values;  // JSON texts by the names of the fields; absent fields are left out
-  FieldNames cut = {};                        // the JSONPaths that match more values than are kept
+  FieldNames cut = {};                        // the JSONPaths whose list of matches was truncated
   bool has_status = false;                    // it has a status that is not empty
   bool operator==(const CachedObject&) const = default;
 
@@ -33,7 +33,7 @@ struct CachedObject {
   [[nodiscard]] std::size_t bytes() const;
 };
 
-/// Kept objects, and the sums of their bytes.
+/// Cached objects, with their memory use in total and by field.
 struct CachedObjects {
   std::map<std::string, CachedObject> by_name;
   std::map<std::string, std::size_t> field_bytes;
@@ -43,8 +43,8 @@ struct CachedObjects {
   bool remove(const std::string& name);
 };
 
-/// The objects that one watch shows. It keeps only the fields for which it was started. If they take too much memory,
-/// it evicts the largest field, so that readers of the others are not affected.
+/// The cache of one watch. It stores only the fields that were passed to the constructor. If they take too much memory,
+/// it evicts the largest field from all objects, so that readers of the other fields are not affected.
 class ObjectWatch {
  public:
   static constexpr std::size_t max_objects = 1000;  // if there are more, decisions see `too_many`
@@ -64,24 +64,23 @@ class ObjectWatch {
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
   /// Returns the part of these bytes that evict_largest() would free.
   [[nodiscard]] std::size_t largest_bytes() { return largest().second; }
-  /// Stops keeping the largest field. If the bare objects are larger than that, the watch is given up.
+  /// Evicts the largest field. If the objects without any fields are larger still, the whole watch is given up.
   void evict_largest() { evict(largest().first); }
   [[nodiscard]] bool is_given_up() const { return is_given_up_; }
   [[nodiscard]] bool has_evicted(const FieldNames& fields) const;
-  /// Returns about how many bytes a decision gets that asks for these fields.
+  /// Returns about how many bytes these fields of all objects take.
   [[nodiscard]] std::size_t bytes_of(const FieldNames& fields) const;
 
   [[nodiscard]] const WatchTarget& target() const { return target_; }
   /// Returns whether this watch was started for these fields.
   [[nodiscard]] bool has(const FieldNames& fields) const;
-  /// Returns true if objects were kept without fields, because there were too many, and now there are few enough. Only
-  /// a new list has the missing fields.
-  [[nodiscard]] bool is_incomplete() const { return bare_ && objects().size() <= max_objects; }
-  /// Returns whether the watch has shown its objects, or a reason why there are none to show.
-  [[nodiscard]] bool is_answered() const { return state() != ObservedState::unsynced; }
+  /// Returns true if a new list is needed: the count is within max_objects again, but the excess has no fields.
+  [[nodiscard]] bool is_incomplete() const { return has_too_many_ && objects().size() <= max_objects; }
+  /// Returns whether the first list has completed, or was refused.
+  [[nodiscard]] bool has_result() const { return state() != ObservedState::unsynced; }
   /// Returns `present` if find() and objects() show what exists. Otherwise returns the reason why they do not.
   [[nodiscard]] ObservedState state() const;
-  /// Returns the server's message about why there is no answer, or nothing to show.
+  /// Returns the API server's last error message, or an empty string.
   [[nodiscard]] const std::string& message() const { return message_; }
   [[nodiscard]] const CachedObject* find(const std::string& name) const;
   [[nodiscard]] const std::map<std::string, CachedObject>& objects() const { return store_.objects().by_name; }
@@ -102,8 +101,8 @@ class ObjectWatch {
   bool is_given_up_ = false;
   std::size_t bytes_ = 0;
   kube::Store<CachedObjects> store_;
-  bool bare_ = false;                               // some objects have no fields, because there were too many
-  ObservedState trouble_ = ObservedState::present;  // `present`: no trouble
+  bool has_too_many_ = false;                     // some objects have no fields, because there were too many
+  ObservedState error_ = ObservedState::present;  // `present`: no error
   std::string message_;
 };
 

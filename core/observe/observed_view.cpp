@@ -12,8 +12,9 @@ namespace {
 
 using nlohmann::json;
 
-WatchTarget place_of(WatchTarget target) {
-  target.edition = 0;
+/// Returns the key of the WatchGroup that a watch belongs to.
+WatchTarget group_key(WatchTarget target) {
+  target.serial = 0;
   return target;
 }
 
@@ -33,7 +34,7 @@ std::string shown(const CachedObject& object, const FieldNames& fields) {
   return text + "}";
 }
 
-/// Returns which of these fields has more values than the object keeps, or an empty text.
+/// Returns a warning if the matches of one of these fields were truncated, or else an empty string.
 std::string why_cut(const CachedObject& object, const FieldNames& fields) {
   const auto cut = std::ranges::find_first_of(object.cut, fields);
   if (cut == object.cut.end()) return {};
@@ -49,185 +50,189 @@ std::string rule_for(const kube::Resource& resource) {
 
 }  // namespace
 
-ObservedView::Wanted ObservedView::resolve(const kube::NamespacedName& primitive, const Dependency& need) const {
-  Wanted wanted{need,
-                resolve_dependency(need, primitive.ns, types_.get(), types_unknown_, settings_.scope),
-                {need.fields.begin(), need.fields.end()},
-                {}};
-  wanted.at.place.object_name = need.object_name;
-  wanted.at.place.tenant = primitive.ns;
-  wanted.is_shared =
-      settings_.scope.shared != nullptr && !wanted.at.place.ns.empty() && wanted.at.place.ns != primitive.ns;
-  if (wanted.is_shared) wanted.fields.insert(SharedObjects::list_field);
-  if (kind_to_ask(wanted) != nullptr) wanted.fields.insert(availability_fields.begin(), availability_fields.end());
-  return wanted;
+ObservedView::Tracked ObservedView::resolve(const kube::NamespacedName& primitive, const Dependency& dependency) const {
+  Tracked tracked{dependency,
+                  resolve_dependency(dependency, primitive.ns, types_.get(), types_unknown_, settings_.scope),
+                  {dependency.fields.begin(), dependency.fields.end()},
+                  {}};
+  WatchTarget& target = tracked.resolved.target;
+  target.object_name = dependency.object_name;
+  target.tenant = primitive.ns;
+  tracked.is_shared = settings_.scope.shared != nullptr && !target.ns.empty() && target.ns != primitive.ns;
+  if (tracked.is_shared) tracked.fields.insert(SharedObjects::list_field);
+  if (kind_to_ask(tracked) != nullptr) tracked.fields.insert(availability_fields.begin(), availability_fields.end());
+  return tracked;
 }
 
-const AwaitableKind* ObservedView::kind_to_ask(const Wanted& wanted) const {
-  if (!wanted.need.awaited) return nullptr;
-  const auto found = std::ranges::find(settings_.kinds, wanted.at.place.resource, &AwaitableKind::resource);
+const AwaitableKind* ObservedView::kind_to_ask(const Tracked& tracked) const {
+  if (!tracked.dependency.awaited) return nullptr;
+  const auto found = std::ranges::find(settings_.kinds, tracked.resolved.target.resource, &AwaitableKind::resource);
   return found == settings_.kinds.end() ? nullptr : &*found;
 }
 
-bool ObservedView::want(const kube::NamespacedName& primitive, const std::vector<Dependency>& needs) {
-  const auto found = wants_.find(primitive);
-  if (found == wants_.end() ? needs.empty() : std::ranges::equal(found->second, needs, {}, &Wanted::need)) return false;
-  Wants wants;
-  for (const auto& need : needs) wants.push_back(resolve(primitive, need));
-  replace(primitive, std::move(wants));
+bool ObservedView::want(const kube::NamespacedName& primitive, const std::vector<Dependency>& dependencies) {
+  if (std::ranges::equal(tracked_by(primitive), dependencies, {}, &Tracked::dependency)) return false;
+  TrackedList list;
+  for (const auto& dependency : dependencies) list.push_back(resolve(primitive, dependency));
+  replace(primitive, std::move(list));
   return true;
 }
 
 void ObservedView::forget(const kube::NamespacedName& primitive) {
-  if (wants_.contains(primitive)) replace(primitive, {});
+  if (tracked_.contains(primitive)) replace(primitive, {});
 }
 
-void ObservedView::replace(const kube::NamespacedName& primitive, Wants wants) {
-  auto& known = wants_[primitive];
-  const auto before = std::exchange(known, std::move(wants));
-  const auto is_same = [](const Wanted& left, const Wanted& right) {
-    return left.at.is_watched() && left.at == right.at && left.need.id == right.need.id;
+/// Replaces a primitive's dependencies, and updates the watches. An unchanged dependency keeps its deleted objects.
+void ObservedView::replace(const kube::NamespacedName& primitive, TrackedList list) {
+  auto& known = tracked_[primitive];
+  const auto before = std::exchange(known, std::move(list));
+  const auto is_same = [](const Tracked& lhs, const Tracked& rhs) {
+    return lhs.resolved.is_watched() && lhs.resolved == rhs.resolved && lhs.dependency.id == rhs.dependency.id;
   };
-  std::set<WatchTarget> places;
+  std::set<WatchTarget> keys;
   for (const auto& old : before) {
-    if (!old.at.is_watched()) continue;
-    tenants_.at(primitive.ns).groups.at(old.at.place).remove({primitive, old.need.id});
-    places.insert(old.at.place);
+    if (!old.resolved.is_watched()) continue;
+    tenants_.at(primitive.ns).groups.at(old.resolved.target).remove({primitive, old.dependency.id});
+    keys.insert(old.resolved.target);
   }
-  for (auto& one : known) {
-    if (!one.at.is_watched()) continue;
-    auto& group = tenants_[primitive.ns].groups.try_emplace(one.at.place, one.at.place).first->second;
-    group.add({primitive, one.need.id}, one.fields);
-    places.insert(one.at.place);
-    const auto same = std::ranges::find_if(before, [&](const Wanted& old) { return is_same(old, one); });
-    if (same != before.end()) one.gone = same->gone;
-    one.is_hidden = hides_all(primitive.ns, one);
+  for (auto& tracked : known) {
+    if (!tracked.resolved.is_watched()) continue;
+    const WatchTarget& key = *keys.insert(tracked.resolved.target).first;
+    WatchGroup& group = tenants_[primitive.ns].groups.try_emplace(key, key).first->second;
+    group.add({primitive, tracked.dependency.id}, tracked.fields);
+    const auto same = std::ranges::find_if(before, [&](const Tracked& old) { return is_same(old, tracked); });
+    if (same != before.end()) tracked.deleted = same->deleted;
+    tracked.is_hidden = hides_all(primitive.ns, tracked);
   }
-  seeking_.erase(primitive);
-  if (std::ranges::any_of(known, [](const Wanted& one) { return one.at.seeks_type(); })) seeking_.insert(primitive);
-  if (known.empty()) wants_.erase(primitive);
-  for (const auto& place : places) arrange(place);
-  arrange_pool();
+  awaiting_discovery_.erase(primitive);
+  if (std::ranges::any_of(known, &ResolvedDependency::seeks_type, &Tracked::resolved))
+    awaiting_discovery_.insert(primitive);
+  if (known.empty()) tracked_.erase(primitive);
+  for (const auto& key : keys) reconcile(key);
+  reconcile_pool();
 }
 
 /// Starts and ends the watches of this group. A group without readers is dropped.
-void ObservedView::arrange(const WatchTarget& place) {
-  Tenant& tenant = tenants_.at(place.tenant);
-  WatchGroup& group = tenant.groups.at(place);
-  tenant.kept_bytes -= group.bytes();
-  if (group.arrange(pool_, edition_)) {
+void ObservedView::reconcile(const WatchTarget& key) {
+  Tenant& tenant = tenants_.at(key.tenant);
+  WatchGroup& group = tenant.groups.at(key);
+  tenant.cached_bytes -= group.bytes();
+  if (group.reconcile(pool_, serial_)) {
     for (const auto& reader : group.readers())
-      if (update_hidden(reader, place.ns)) moved_.insert(reader.primitive);
+      if (update_hidden(reader, key.ns)) affected_.insert(reader.primitive);
   }
-  tenant.kept_bytes += group.bytes();
-  if (!group.is_read()) tenant.groups.erase(place);
-  if (tenant.groups.empty()) tenants_.erase(place.tenant);
+  tenant.cached_bytes += group.bytes();
+  if (!group.is_read()) tenant.groups.erase(key);
+  if (tenant.groups.empty()) tenants_.erase(key.tenant);
 }
 
-void ObservedView::arrange_pool() {
-  for (const auto& ns : pool_.arrange())
-    for (auto at = wants_.lower_bound({ns, {}}); at != wants_.end() && at->first.ns == ns; ++at)
-      if (why_limited(at->first)) moved_.insert(at->first);
+void ObservedView::reconcile_pool() {
+  for (const auto& ns : pool_.reconcile())
+    for (auto at = tracked_.lower_bound({ns, {}}); at != tracked_.end() && at->first.ns == ns; ++at)
+      if (why_limited(at->first)) affected_.insert(at->first);
 }
 
 ObservedView::Primitives ObservedView::on_event(const WatchTarget& target, const kube::ViewEvent& event) {
   for (const auto& receiver : pool_.route(target, event)) deliver(receiver, event);
-  arrange_pool();
+  reconcile_pool();
   return take_moved();
 }
 
+/// Passes an event to its group, and notes in `affected_` the primitives whose input may have changed.
 void ObservedView::deliver(const WatchTarget& target, const kube::ViewEvent& event) {
-  const auto place = place_of(target);
-  const auto found = tenants_.find(place.tenant);
-  if (found == tenants_.end() || !found->second.groups.contains(place)) return;
+  const auto key = group_key(target);
+  const auto found = tenants_.find(key.tenant);
+  if (found == tenants_.end() || !found->second.groups.contains(key)) return;
   Tenant& tenant = found->second;
-  WatchGroup& group = tenant.groups.at(place);
-  tenant.kept_bytes -= group.bytes();
+  WatchGroup& group = tenant.groups.at(key);
+  tenant.cached_bytes -= group.bytes();
   auto change = group.on_event(target, event);
-  tenant.kept_bytes += group.bytes();
-  remember(place.tenant, change);
+  tenant.cached_bytes += group.bytes();
+  remember_deleted(key.tenant, change);
   // The type may now be served in another version, or be uninstalled. So the types are read again.
   const bool lost_type = event.kind == kube::ViewEvent::Kind::failed && event.code == Errc::not_installed;
   for (const auto& reader : change.readers) {
-    if (!update_hidden(reader, place.ns)) continue;
-    moved_.insert(reader.primitive);
-    if (lost_type) seeking_.insert(reader.primitive);
+    if (!update_hidden(reader, key.ns)) continue;
+    affected_.insert(reader.primitive);
+    if (lost_type) awaiting_discovery_.insert(reader.primitive);
   }
-  if (change.arrange) arrange(place);
+  if (change.reconcile) reconcile(key);
   evict_beyond_limit(tenant);
 }
 
 void ObservedView::evict_beyond_limit(Tenant& tenant) {
-  while (tenant.kept_bytes > max_tenant_bytes) {
+  while (tenant.cached_bytes > max_tenant_bytes) {
     std::vector<ObjectWatch*> watches;
-    for (auto& [place, group] : tenant.groups)
+    for (auto& [key, group] : tenant.groups)
       for (auto& watch : group.watches()) watches.push_back(&watch);
     ObjectWatch& largest = **std::ranges::max_element(watches, {}, &ObjectWatch::largest_bytes);
-    tenant.kept_bytes -= largest.bytes();
+    tenant.cached_bytes -= largest.bytes();
     largest.evict_largest();
-    tenant.kept_bytes += largest.bytes();
-    const auto place = place_of(largest.target());
-    for (const auto& reader : tenant.groups.at(place).readers())
-      if (update_hidden(reader, place.ns)) moved_.insert(reader.primitive);
-    arrange(place);
+    tenant.cached_bytes += largest.bytes();
+    const auto key = group_key(largest.target());
+    for (const auto& reader : tenant.groups.at(key).readers())
+      if (update_hidden(reader, key.ns)) affected_.insert(reader.primitive);
+    reconcile(key);
   }
 }
 
-/// Keeps the last state of a deleted object for its readers in the namespace `ns`. Beyond the limits, the object is
-/// absent at once.
-void ObservedView::remember(const std::string& ns, WatchGroup::Affected& change) {
+/// Stores a deleted object's last state for its readers in `ns`. Beyond the limits, the object is simply absent.
+void ObservedView::remember_deleted(const std::string& ns, WatchGroup::Affected& change) {
   if (!change.last || !settings_.last_states) return;
-  auto& bytes = tenants_.at(ns).gone_bytes;
-  if (bytes > max_input_bytes) {
+  auto& bytes = tenants_.at(ns).deleted_bytes;
+  if (bytes > max_input_bytes) {  // the sum only grows, so count again
     bytes = 0;
-    for (auto at = wants_.lower_bound({ns, {}}); at != wants_.end() && at->first.ns == ns; ++at)
-      for (const auto& one : at->second)
-        for (const auto& gone : one.gone) bytes += gone.last->bytes() / static_cast<std::size_t>(gone.last.use_count());
+    for (auto at = tracked_.lower_bound({ns, {}}); at != tracked_.end() && at->first.ns == ns; ++at)
+      for (const auto& tracked : at->second)
+        for (const auto& deleted : tracked.deleted)
+          bytes += deleted.last->bytes() / static_cast<std::size_t>(deleted.last.use_count());
     if (bytes > max_input_bytes) return;
   }
   const auto last = std::make_shared<const CachedObject>(std::move(*change.last));
   bytes += last->bytes();
   for (const auto& reader : change.readers) {
-    for (auto& one : wants_.at(reader.primitive)) {
-      if (one.need.id != reader.dependency_id || one.gone.size() >= ObjectWatch::max_objects) continue;
-      if (may_see(ns, one, *last)) one.gone.push_back({change.name, last, ++moment_});
+    for (auto& tracked : tracked_.at(reader.primitive)) {
+      if (tracked.dependency.id != reader.dependency_id || tracked.deleted.size() >= ObjectWatch::max_objects) continue;
+      if (may_see(ns, tracked, *last)) tracked.deleted.push_back({change.name, last, ++moment_});
     }
   }
 }
 
 bool ObservedView::forget_seen(const kube::NamespacedName& primitive, std::uint64_t moment) {
-  const auto found = wants_.find(primitive);
-  if (found == wants_.end()) return false;
+  const auto found = tracked_.find(primitive);
+  if (found == tracked_.end()) return false;
   bool changed = false;
-  for (auto& one : found->second) {
-    const auto is_seen = [&](const Gone& gone) { return gone.moment <= moment; };
-    auto end = std::ranges::find_if_not(one.gone, is_seen);
-    // A need with a name was shown only the first of these states.
-    if (!one.need.object_name.empty() && end != one.gone.begin()) end = one.gone.begin() + 1;
-    changed = changed || end != one.gone.begin();
-    one.gone.erase(one.gone.begin(), end);
+  for (auto& tracked : found->second) {
+    const auto is_seen = [&](const Deleted& deleted) { return deleted.moment <= moment; };
+    auto end = std::ranges::find_if_not(tracked.deleted, is_seen);
+    // A dependency on a named object was shown only the first of these states.
+    if (!tracked.dependency.object_name.empty() && end != tracked.deleted.begin()) end = tracked.deleted.begin() + 1;
+    changed = changed || end != tracked.deleted.begin();
+    tracked.deleted.erase(tracked.deleted.begin(), end);
   }
   return changed;
 }
 
 void ObservedView::forget_gone(std::uint64_t moment) {
-  for (auto& [primitive, wants] : wants_)
-    for (auto& one : wants) std::erase_if(one.gone, [&](const Gone& gone) { return gone.moment <= moment; });
+  for (auto& [primitive, list] : tracked_)
+    for (auto& tracked : list)
+      std::erase_if(tracked.deleted, [&](const Deleted& deleted) { return deleted.moment <= moment; });
 }
 
 ObservedView::Primitives ObservedView::on_types(const Result<Types>& types) {
   if (types) types_ = *types;
   types_unknown_ = types ? std::string{} : types.error().detail;
   Primitives affected;
-  for (const auto& primitive : Primitives(seeking_)) {
-    const auto& known = wants_.at(primitive);
-    Wants wants;
-    for (const auto& one : known) wants.push_back(resolve(primitive, one.need));
-    if (std::ranges::equal(known, wants, {}, &Wanted::at, &Wanted::at)) {
-      if (std::ranges::none_of(known, &ResolvedDependency::seeks_type, &Wanted::at)) seeking_.erase(primitive);
+  for (const auto& primitive : Primitives(awaiting_discovery_)) {
+    const auto& known = tracked_.at(primitive);
+    TrackedList list;
+    for (const auto& tracked : known) list.push_back(resolve(primitive, tracked.dependency));
+    if (std::ranges::equal(known, list, {}, &Tracked::resolved, &Tracked::resolved)) {
+      if (std::ranges::none_of(known, &ResolvedDependency::seeks_type, &Tracked::resolved))
+        awaiting_discovery_.erase(primitive);
       continue;
     }
-    replace(primitive, std::move(wants));
+    replace(primitive, std::move(list));
     affected.insert(primitive);
   }
   affected.merge(take_moved());
@@ -236,60 +241,60 @@ ObservedView::Primitives ObservedView::on_types(const Result<Types>& types) {
 
 ObservedView::Primitives ObservedView::on_namespace(const std::string& ns) {
   Primitives affected;
-  for (auto at = wants_.lower_bound({ns, {}}); at != wants_.end() && at->first.ns == ns; ++at) {
-    for (auto& one : at->second) {
-      if (!one.is_shared) continue;
-      one.is_hidden = hides_all(ns, one);
+  for (auto at = tracked_.lower_bound({ns, {}}); at != tracked_.end() && at->first.ns == ns; ++at) {
+    for (auto& tracked : at->second) {
+      if (!tracked.is_shared) continue;
+      tracked.is_hidden = hides_all(ns, tracked);
       affected.insert(at->first);
     }
   }
   return affected;
 }
 
-const ObservedView::Wants& ObservedView::wants_of(const kube::NamespacedName& primitive) const {
-  static const Wants none;
-  const auto found = wants_.find(primitive);
-  return found == wants_.end() ? none : found->second;
+const ObservedView::TrackedList& ObservedView::tracked_by(const kube::NamespacedName& primitive) const {
+  static const TrackedList none;
+  const auto found = tracked_.find(primitive);
+  return found == tracked_.end() ? none : found->second;
 }
 
-/// The need must be watched.
-const WatchGroup& ObservedView::group_of(const Wanted& wanted) const {
-  return tenants_.at(wanted.at.place.tenant).groups.at(wanted.at.place);
+/// The dependency must be watched.
+const WatchGroup& ObservedView::group_of(const Tracked& tracked) const {
+  return tenants_.at(tracked.resolved.target.tenant).groups.at(tracked.resolved.target);
 }
 
-const ObjectWatch* ObservedView::source(const Wanted& wanted) const {
-  return wanted.at.is_watched() ? group_of(wanted).source(wanted.fields) : nullptr;
+const ObjectWatch* ObservedView::source(const Tracked& tracked) const {
+  return tracked.resolved.is_watched() ? group_of(tracked).source(tracked.fields) : nullptr;
 }
 
-bool ObservedView::is_evicted(const Wanted& wanted) const {
-  const auto* watch = source(wanted);
-  return watch != nullptr && !wanted.is_hidden && watch->has_evicted(wanted.fields);
+bool ObservedView::is_evicted(const Tracked& tracked) const {
+  const auto* watch = source(tracked);
+  return watch != nullptr && !tracked.is_hidden && watch->has_evicted(tracked.fields);
 }
 
-std::size_t ObservedView::bytes_of(const Wanted& wanted) const {
-  const auto* watch = source(wanted);
-  std::size_t sum = watch == nullptr || wanted.is_hidden ? 0 : watch->bytes_of(wanted.fields);
-  for (const auto& gone : wanted.gone) sum += gone.last->bytes();
+std::size_t ObservedView::bytes_of(const Tracked& tracked) const {
+  const auto* watch = source(tracked);
+  std::size_t sum = watch == nullptr || tracked.is_hidden ? 0 : watch->bytes_of(tracked.fields);
+  for (const auto& deleted : tracked.deleted) sum += deleted.last->bytes();
   return sum;
 }
 
-bool ObservedView::is_large(const Wanted& wanted) const {
-  return is_evicted(wanted) || bytes_of(wanted) > small_input;
+bool ObservedView::is_large(const Tracked& tracked) const {
+  return is_evicted(tracked) || bytes_of(tracked) > small_input;
 }
 
 std::size_t ObservedView::input_bytes(const kube::NamespacedName& primitive) const {
-  const Wants& wants = wants_of(primitive);
-  const bool is_refused = why_too_large(wants).has_value();
+  const TrackedList& list = tracked_by(primitive);
+  const bool is_refused = why_too_large(list).has_value();
   std::size_t sum = 0;
-  for (const auto& wanted : wants) sum += is_refused && is_large(wanted) ? 0 : bytes_of(wanted);
+  for (const auto& tracked : list) sum += is_refused && is_large(tracked) ? 0 : bytes_of(tracked);
   return sum;
 }
 
-/// An object counts once for each need, because the plugin reads it so often.
-std::optional<PlanCondition> ObservedView::why_too_large(const Wants& wants) const {
+/// Returns Ready=False if the input is too large. An object counts once for each dependency, as the plugin reads it.
+std::optional<PlanCondition> ObservedView::why_too_large(const TrackedList& list) const {
   std::size_t bytes = 0;
-  for (const auto& wanted : wants) bytes += bytes_of(wanted);
-  const bool lacks_fields = std::ranges::any_of(wants, [this](const Wanted& one) { return is_evicted(one); });
+  for (const auto& tracked : list) bytes += bytes_of(tracked);
+  const bool lacks_fields = std::ranges::any_of(list, [this](const Tracked& tracked) { return is_evicted(tracked); });
   if (!lacks_fields && bytes <= max_input_bytes) return std::nullopt;
   std::string why = "the fields that it reads take more than " + in_mebibytes(max_input_bytes);
   if (lacks_fields) why += ", or are the largest of over " + in_mebibytes(max_tenant_bytes) + " in its namespace";
@@ -297,11 +302,11 @@ std::optional<PlanCondition> ObservedView::why_too_large(const Wants& wants) con
                        why + "; select fewer objects, or read smaller fields"};
 }
 
-std::optional<PlanCondition> ObservedView::why_no_watch(const Wanted& wanted) const {
+std::optional<PlanCondition> ObservedView::why_no_watch(const Tracked& tracked) const {
   const WatchQuota& quota = pool_.quota();
-  const auto& ns = wanted.at.place.tenant;
+  const auto& ns = tracked.resolved.target.tenant;
   const auto shortage = quota.shortage_of(ns);
-  if (shortage == WatchQuota::Shortage::none || !wanted.at.is_watched() || source(wanted) != nullptr)
+  if (shortage == WatchQuota::Shortage::none || !tracked.resolved.is_watched() || source(tracked) != nullptr)
     return std::nullopt;
   if (shortage == WatchQuota::Shortage::exhausted) {
     return PlanCondition{
@@ -315,64 +320,63 @@ std::optional<PlanCondition> ObservedView::why_no_watch(const Wanted& wanted) co
 }
 
 std::optional<PlanCondition> ObservedView::why_limited(const kube::NamespacedName& primitive) const {
-  const Wants& wants = wants_of(primitive);
-  if (auto why = why_too_large(wants)) return why;
-  for (const auto& wanted : wants)
-    if (auto why = why_no_watch(wanted)) return why;
+  const TrackedList& list = tracked_by(primitive);
+  if (auto why = why_too_large(list)) return why;
+  for (const auto& tracked : list)
+    if (auto why = why_no_watch(tracked)) return why;
   return std::nullopt;
 }
 
 kube::MonoTime ObservedView::retry_evicted(const kube::NamespacedName& primitive, kube::MonoTime now) {
   auto next = kube::MonoTime::max();
-  for (const auto& wanted : wants_of(primitive)) {
-    if (!is_evicted(wanted)) continue;
-    next = std::min(next, tenants_.at(primitive.ns).groups.at(wanted.at.place).retry(now));
-    arrange(wanted.at.place);
+  for (const auto& tracked : tracked_by(primitive)) {
+    if (!is_evicted(tracked)) continue;
+    next = std::min(next, tenants_.at(primitive.ns).groups.at(tracked.resolved.target).retry(now));
+    reconcile(tracked.resolved.target);
   }
-  arrange_pool();
+  reconcile_pool();
   return next;
 }
 
 /// Returns whether a primitive of the namespace `ns` may see this object.
-bool ObservedView::may_see(const std::string& ns, const Wanted& wanted, const CachedObject& object) const {
-  return !wanted.is_shared || settings_.scope.shared->lets_in(object, ns);
+bool ObservedView::may_see(const std::string& ns, const Tracked& tracked, const CachedObject& object) const {
+  return !tracked.is_shared || settings_.scope.shared->lets_in(object, ns);
 }
 
-/// Returns whether a need for an object of another namespace finds none, or none that may be seen.
-bool ObservedView::hides_all(const std::string& ns, const Wanted& wanted) const {
-  const auto* watch = wanted.is_shared ? source(wanted) : nullptr;
+/// Returns whether the dependency is on an object of another namespace that is absent, or that `ns` may not see.
+bool ObservedView::hides_all(const std::string& ns, const Tracked& tracked) const {
+  const auto* watch = tracked.is_shared ? source(tracked) : nullptr;
   if (watch == nullptr || watch->state() != ObservedState::present) return false;
-  const auto* object = watch->find(wanted.need.object_name);
-  return object == nullptr || !may_see(ns, wanted, *object);
+  const auto* object = watch->find(tracked.dependency.object_name);
+  return object == nullptr || !may_see(ns, tracked, *object);
 }
 
-/// Updates `is_hidden` of the reader's need. Returns whether a change in the namespace `ns` may change what this reader
-/// sees. An object that the reader may not see must not even cause a decision: a plugin that shows the time of its
-/// decisions would reveal that the object exists.
+/// Updates `is_hidden`, and returns whether a change in the namespace `ns` may affect the reader. A hidden object must
+/// not even trigger a decision: a plugin that shows the time of its decisions would reveal that the object exists.
 bool ObservedView::update_hidden(const Reader& reader, const std::string& ns) {
   if (settings_.scope.shared == nullptr || reader.primitive.ns == ns) return true;
   bool sees = false;
-  for (auto& one : wants_.at(reader.primitive)) {
-    if (one.need.id != reader.dependency_id) continue;
-    const bool was_hidden = std::exchange(one.is_hidden, hides_all(reader.primitive.ns, one));
-    sees = sees || !was_hidden || !one.is_hidden;
+  for (auto& tracked : tracked_.at(reader.primitive)) {
+    if (tracked.dependency.id != reader.dependency_id) continue;
+    const bool was_hidden = std::exchange(tracked.is_hidden, hides_all(reader.primitive.ns, tracked));
+    sees = sees || !was_hidden || !tracked.is_hidden;
   }
   return sees;
 }
 
-/// Returns the entry for a need of a primitive in the namespace `ns` that has no object to show. It says why. It must
-/// not reveal whether an object exists that does not allow this namespace.
-ObservedObject ObservedView::why_nothing(const std::string& ns, const Wanted& wanted) const {
-  ObservedObject entry{wanted.at.refused, wanted.need.id, wanted.need.object_name, {}, {},
-                       wanted.at.message, wanted.at.type};
-  if (!wanted.at.is_watched()) return entry;
-  const auto* watch = source(wanted);
+/// Returns the entry that says why a dependency has no object. `ns` is the primitive's namespace. The entry must not
+/// reveal whether an object exists that does not allow `ns`.
+ObservedObject ObservedView::why_nothing(const std::string& ns, const Tracked& tracked) const {
+  ObservedObject entry{tracked.resolved.refused, tracked.dependency.id, tracked.dependency.object_name, {}, {},
+                       tracked.resolved.message, tracked.resolved.type};
+  if (!tracked.resolved.is_watched()) return entry;
+  const auto* watch = source(tracked);
   if (watch == nullptr) {
-    auto shortage = why_no_watch(wanted);
+    auto shortage = why_no_watch(tracked);
     entry.state = shortage ? ObservedState::too_many : ObservedState::unsynced;
     if (shortage) entry.message = std::move(shortage->message);
-    for (const auto& one : group_of(wanted).watches())
-      if (entry.message.empty() && one.has(wanted.fields)) entry.message = one.message();
+    for (const auto& listing : group_of(tracked).watches())
+      if (entry.message.empty() && listing.has(tracked.fields)) entry.message = listing.message();
     return entry;
   }
   entry.state = watch->state() == ObservedState::present ? ObservedState::absent : watch->state();
@@ -380,11 +384,11 @@ ObservedObject ObservedView::why_nothing(const std::string& ns, const Wanted& wa
   if (entry.state == ObservedState::too_many)
     entry.message = "the selector finds more than " + std::to_string(ObjectWatch::max_objects) + " objects";
   if (entry.state == ObservedState::forbidden) {
-    const auto& resource = wanted.at.place.resource;
+    const auto& resource = tracked.resolved.target.resource;
     entry.message = "no permission to read " + kube::to_string(resource) + "; the missing rule is " +
                     rule_for(resource) + settings_.rbac_hint;
   }
-  if (!wanted.is_shared || entry.state != ObservedState::absent) return entry;
+  if (!tracked.is_shared || entry.state != ObservedState::absent) return entry;
   if (!settings_.scope.shared->knows(ns)) {
     entry.state = ObservedState::unsynced;
     entry.message = "the labels of namespace " + ns + " are not known yet";
@@ -395,60 +399,66 @@ ObservedObject ObservedView::why_nothing(const std::string& ns, const Wanted& wa
   return entry;
 }
 
-/// Adds the objects that a primitive in the namespace `ns` sees for this need, or an entry that says why there is none.
-void ObservedView::show(const std::string& ns, const Wanted& wanted, kube::WallTime now, Texts& texts,
+/// Appends to `all` the dependency's objects that a primitive in `ns` may see, or else the entry of why_nothing().
+void ObservedView::show(const std::string& ns, const Tracked& tracked, kube::WallTime now, Texts& texts,
                         std::vector<ObservedObject>& all) const {
   const auto before = all.size();
-  const FieldNames asked(wanted.need.fields.begin(), wanted.need.fields.end());  // the host keeps more for itself
-  const auto* kind = kind_to_ask(wanted);
+  const FieldNames asked(tracked.dependency.fields.begin(),
+                         tracked.dependency.fields.end());  // without the host's own fields
+  const auto* kind = kind_to_ask(tracked);
   auto& known = texts[asked];
   const auto add = [&](ObservedState state, const std::string& name, const CachedObject& object) {
     auto& text = known[&object];
     if (!text) text = std::make_shared<const std::string>(shown(object, asked));
-    all.push_back({state, wanted.need.id, name, object.uid, *text, why_cut(object, wanted.fields), wanted.at.type,
-                   object.has_status});
+    all.push_back({state, tracked.dependency.id, name, object.uid, *text, why_cut(object, tracked.fields),
+                   tracked.resolved.type, object.has_status});
     all.back().json_owner = text;
-    if (kind != nullptr && wanted.need.awaited)
-      add_availability(all.back(), *kind, wanted.at.place.ns, object, *wanted.need.awaited,
+    if (kind != nullptr && tracked.dependency.awaited)
+      add_availability(all.back(), *kind, tracked.resolved.target.ns, object, *tracked.dependency.awaited,
                        now.time_since_epoch().count());
   };
-  const bool by_name = !wanted.need.object_name.empty();
-  for (const auto& [name, last, moment] : wanted.gone)
+  const bool by_name = !tracked.dependency.object_name.empty();
+  for (const auto& [name, last, moment] : tracked.deleted)
     if (!by_name || all.size() == before) add(ObservedState::deleted, name, *last);
-  const auto* watch = source(wanted);
+  const auto* watch = source(tracked);
   const bool is_shown = watch != nullptr && watch->state() == ObservedState::present;
   if (is_shown && !by_name) {
     for (const auto& [name, object] : watch->objects()) add(ObservedState::present, name, object);
   } else if (is_shown && all.size() == before) {
-    const auto* object = watch->find(wanted.need.object_name);
-    if (object != nullptr && may_see(ns, wanted, *object))
-      add(ObservedState::present, wanted.need.object_name, *object);
+    const auto* object = watch->find(tracked.dependency.object_name);
+    if (object != nullptr && may_see(ns, tracked, *object))
+      add(ObservedState::present, tracked.dependency.object_name, *object);
   }
-  // The deleted objects alone must not pass for all that a selector finds.
-  if (all.size() == before || (!by_name && !is_shown)) all.push_back(why_nothing(ns, wanted));
+  // Without a synced watch, say so: the deleted objects must not look like the selector's complete result.
+  if (all.size() == before || (!by_name && !is_shown)) all.push_back(why_nothing(ns, tracked));
 }
 
 std::vector<ObservedObject> ObservedView::shown_to(const kube::NamespacedName& primitive, kube::WallTime now) const {
-  const Wants& wants = wants_of(primitive);
-  const auto refusal = why_too_large(wants);
+  const TrackedList& list = tracked_by(primitive);
+  const auto refusal = why_too_large(list);
   std::vector<ObservedObject> all;
   Texts texts;
-  for (const auto& wanted : wants) {
-    if (refusal && is_large(wanted)) {
-      all.push_back(
-          {ObservedState::too_many, wanted.need.id, wanted.need.object_name, {}, {}, refusal->message, wanted.at.type});
+  for (const auto& tracked : list) {
+    if (refusal && is_large(tracked)) {
+      all.push_back({ObservedState::too_many,
+                     tracked.dependency.id,
+                     tracked.dependency.object_name,
+                     {},
+                     {},
+                     refusal->message,
+                     tracked.resolved.type});
     } else {
-      show(primitive.ns, wanted, now, texts, all);
+      show(primitive.ns, tracked, now, texts, all);
     }
   }
   return all;
 }
 
 bool ObservedView::is_unanswered(const kube::NamespacedName& primitive) const {
-  return std::ranges::any_of(wants_of(primitive), [&](const Wanted& wanted) {
-    if (!wanted.at.is_watched()) return wanted.at.refused == ObservedState::unsynced;
-    if (wanted.is_shared && !settings_.scope.shared->knows(primitive.ns)) return true;
-    return source(wanted) == nullptr && !why_no_watch(wanted);
+  return std::ranges::any_of(tracked_by(primitive), [&](const Tracked& tracked) {
+    if (!tracked.resolved.is_watched()) return tracked.resolved.refused == ObservedState::unsynced;
+    if (tracked.is_shared && !settings_.scope.shared->knows(primitive.ns)) return true;
+    return source(tracked) == nullptr && !why_no_watch(tracked);
   });
 }
 

@@ -14,32 +14,32 @@ namespace konductor::core {
 /// The operator's flag that names the cluster-scoped types that decisions may see.
 inline constexpr const char* cluster_types_flag = "--observe-cluster-types";
 
-/// Limits what decisions may see, beyond the rights that the API server checks.
+/// Limits what decisions may see, in addition to the RBAC checks of the API server.
 struct ObservationScope {
-  /// Says what decisions may see in other namespaces. Null: all that the API server shows.
+  /// The objects that are visible in other namespaces. Null: no restriction.
   const SharedObjects* shared = nullptr;
-  /// The cluster-scoped types that decisions may see, as people name them. Absent: all that the API server shows.
+  /// The visible cluster-scoped types, named as on a command line. Nullopt: no restriction.
   std::optional<std::vector<std::string>> cluster_types = std::vector<std::string>{};
   bool secrets = false;  // decisions may see the metadata and the keys of Secrets, but never their values
 };
 
-/// The result of looking up a need: the watch that it needs, or why nothing is watched for it.
+/// The watch that serves a Dependency, or the reason why it gets none.
 struct ResolvedDependency {
-  ObservedState refused = ObservedState::present;  // `present`: the need is watched
-  std::string message;                             // why the need is refused
-  WatchTarget place;                               // the watch, without the name of the object
+  ObservedState refused = ObservedState::present;  // `present`: not refused
+  std::string message;                             // why the dependency is refused
+  WatchTarget target;                              // the watch, without the name of the object
   FoundType type = {};
 
   [[nodiscard]] bool is_watched() const { return refused == ObservedState::present; }
-  /// Returns whether newer types from the API server may change this result.
+  /// Returns whether another API discovery may change this result.
   [[nodiscard]] bool seeks_type() const {
     return refused == ObservedState::unsynced || refused == ObservedState::not_installed;
   }
   bool operator==(const ResolvedDependency&) const = default;
 };
 
-/// `types` is null while the types are unknown. `types_unknown` then says why.
-ResolvedDependency resolve_dependency(const Dependency& need, const std::string& primitive_ns,
+/// `types` is null until API discovery has succeeded; `types_unknown` then has the last error.
+ResolvedDependency resolve_dependency(const Dependency& dependency, const std::string& primitive_ns,
                                       const kube::ApiCatalogue* types, const std::string& types_unknown,
                                       const ObservationScope& scope);
 

@@ -4,8 +4,8 @@
 
 namespace konductor::core {
 
-/// Returns a Secret as decisions see it, so that no plugin and no message has a value. Each filled key of `data` has
-/// the text "hidden". An empty key is left out: a Secret of the type kubernetes.io/tls has its keys from the beginning.
+/// Returns a redacted Secret, so that no value reaches a plugin or a message. Each non-empty key of `data` gets the
+/// value "hidden". Empty keys are omitted, because a kubernetes.io/tls Secret has its keys before they are filled.
 [[nodiscard]] nlohmann::json without_secret_values(const nlohmann::json& secret);
 
 }  // namespace konductor::core

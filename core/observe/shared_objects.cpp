@@ -8,17 +8,17 @@
 
 namespace konductor::core {
 
-std::string SharedObjects::why_refused(const Dependency& need, const kube::Resource& type) const {
-  const auto is_type = [&type](const kube::Resource& one) {
-    return one.group == type.group && one.plural == type.plural;
+std::string SharedObjects::why_refused(const Dependency& dependency, const kube::Resource& type) const {
+  const auto is_type = [&type](const kube::Resource& candidate) {
+    return candidate.group == type.group && candidate.plural == type.plural;
   };
   if (std::ranges::none_of(types_, is_type)) {
     std::string why = kube::to_string(type) + " can be seen only in their own namespace";
     std::string others;
-    for (const auto& one : types_) others += (others.empty() ? "" : ", ") + one.plural;
+    for (const auto& candidate : types_) others += (others.empty() ? "" : ", ") + candidate.plural;
     return others.empty() ? why : why + "; from other namespaces you can see only " + others;
   }
-  if (need.object_name.empty()) return "in another namespace you must name the object: a selector is not allowed";
+  if (dependency.object_name.empty()) return "in another namespace you must name the object: a selector is not allowed";
   return {};
 }
 

@@ -15,20 +15,18 @@ namespace konductor::core {
 /// of the primitive. All others look as if they did not exist.
 class SharedObjects {
  public:
-  /// The field that a watch has to keep of each object that another namespace wants to see.
+  /// The field that a watch must cache for lets_in().
   static constexpr const char* list_field = "spec.allowedNamespaces";
 
   /// `types` are those whose spec.allowedNamespaces is the host's. `namespaces` must outlive this object.
   SharedObjects(std::vector<kube::Resource> types, const NamespaceView& namespaces)
       : types_(std::move(types)), namespaces_(namespaces) {}
 
-  /// Returns why this need cannot see anything of the type in another namespace, whatever exists there. Empty if it
-  /// can.
-  [[nodiscard]] std::string why_refused(const Dependency& need, const kube::Resource& type) const;
-  /// Returns whether the labels of this namespace are known. Before that, no object of another namespace is shown to
-  /// it, and none is called absent.
+  /// Returns an error message if the dependency may not read this type in another namespace at all, or else "".
+  [[nodiscard]] std::string why_refused(const Dependency& dependency, const kube::Resource& type) const;
+  /// Returns whether this namespace's labels are cached. Until then, it sees objects of other namespaces as `unsynced`.
   [[nodiscard]] bool knows(const std::string& ns) const { return namespaces_.labels_of(ns) != nullptr; }
-  /// Returns why no namespace is known, if the API server refuses to show them. Otherwise returns an empty text.
+  /// Returns the API server's message while it forbids the watch of namespaces, or else an empty string.
   [[nodiscard]] const std::string& refusal() const { return namespaces_.refusal(); }
   /// Returns whether an object of another namespace allows the namespace `ns`.
   [[nodiscard]] bool lets_in(const CachedObject& object, const std::string& ns) const;

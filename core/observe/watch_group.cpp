@@ -38,28 +38,29 @@ std::vector<Reader> WatchGroup::readers() const {
   return all;
 }
 
-bool WatchGroup::arrange(WatchPool& pool, std::uint32_t& edition) {
+bool WatchGroup::reconcile(WatchPool& pool, std::uint32_t& serial) {
   FieldNames fields;
   for (const auto& [field, count] : readers_by_field_) fields.insert(fields.end(), field);
   const auto before = watches_.size();
   for (auto at = watches_.begin(); at != watches_.end();) {
     const auto replaces = [&](const ObjectWatch& later) {
-      return later.is_answered() && later.has(fields) && shows_no_less(later, *at);
+      return later.has_result() && later.has(fields) && shows_no_less(later, *at);
     };
     at = !is_read() || std::any_of(at + 1, watches_.end(), replaces) ? watches_.erase(at) : at + 1;
   }
   const bool moved = watches_.size() < before && is_read();
 
   const auto serves = [&](const ObjectWatch& watch) { return watch.has(fields) && !watch.is_incomplete(); };
-  // If a watch is still listing, the next one takes all fields that came in the meantime.
-  const bool may_start = is_read() && (watches_.empty() || watches_.back().is_answered());
+  // Only one watch lists at a time. The next one then gets all fields that were added in the meantime.
+  const bool may_start = is_read() && (watches_.empty() || watches_.back().has_result());
   if (may_start && (must_list_ || std::ranges::none_of(watches_, serves))) {
-    auto target = place_;
-    target.edition = ++edition;
+    auto target = key_;
+    target.serial = ++serial;
     watches_.emplace_back(std::move(target), fields);
     must_list_ = false;
   }
 
+  // Tell the pool which watches were added and removed.
   std::set<WatchTarget> needed;
   for (const auto& watch : watches_)
     if (!watch.is_given_up()) needed.insert(watch.target());
@@ -76,8 +77,8 @@ kube::MonoTime WatchGroup::retry(kube::MonoTime now) {
 }
 
 const ObjectWatch* WatchGroup::source(const FieldNames& fields) const {
-  const auto found = std::ranges::find_if(
-      watches_, [&](const ObjectWatch& watch) { return watch.is_answered() && watch.has(fields); });
+  const auto found =
+      std::ranges::find_if(watches_, [&](const ObjectWatch& watch) { return watch.has_result() && watch.has(fields); });
   return found == watches_.end() ? nullptr : &*found;
 }
 
@@ -97,8 +98,8 @@ WatchGroup::Affected WatchGroup::on_event(const WatchTarget& target, const kube:
     for (const auto& [reader, fields] : readers_)
       if (change.all ? watch->has(fields) : source(fields) == &*watch) affected.readers.push_back(reader);
   }
-  affected.arrange = event.kind == Kind::synced || event.kind == Kind::failed || change.all || watch->is_incomplete() ||
-                     (event.kind == Kind::remove && watches_.size() > 1);
+  affected.reconcile = event.kind == Kind::synced || event.kind == Kind::failed || change.all ||
+                       watch->is_incomplete() || (event.kind == Kind::remove && watches_.size() > 1);
   if (change.last) affected.name = change.names.front();
   affected.last = std::move(change.last);
   return affected;

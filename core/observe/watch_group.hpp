@@ -16,51 +16,50 @@
 
 namespace konductor::core {
 
-/// One need of one primitive.
+/// One dependency of one primitive.
 struct Reader {
   kube::NamespacedName primitive;
   std::string dependency_id;
   friend auto operator<=>(const Reader&, const Reader&) = default;
 };
 
-/// The readers in one namespace of one object or selection, and the watch that keeps the fields of all of them. If a
-/// reader asks for another field, a new watch replaces the old one, which serves until the new one has listed.
+/// One tenant's readers of the same object or selection, and the watch that caches the fields of all of them. If a
+/// reader asks for another field, a new watch starts. The old watch serves until the new one has listed.
 class WatchGroup {
  public:
   static constexpr std::chrono::minutes retry_interval{5};
 
-  explicit WatchGroup(WatchTarget place) : place_(std::move(place)) {}
+  explicit WatchGroup(WatchTarget key) : key_(std::move(key)) {}
 
   void add(const Reader& reader, const FieldNames& fields);
   void remove(const Reader& reader);
   [[nodiscard]] bool is_read() const { return !readers_.empty(); }
   [[nodiscard]] std::vector<Reader> readers() const;
 
-  /// Ends watches that are no longer needed, and starts a missing one. Returns true if readers may see something else,
-  /// because another watch serves them now.
-  bool arrange(WatchPool& pool, std::uint32_t& edition);
+  /// Stops unneeded watches, and starts a missing one. Returns true if another watch serves the readers now.
+  bool reconcile(WatchPool& pool, std::uint32_t& serial);
   /// Call this if a reader lacks an evicted field. The objects may have shrunk, so after `retry_interval` the next
-  /// arrange() lists them again. Returns when to call it again.
+  /// reconcile() lists them again. Returns when to call it again.
   kube::MonoTime retry(kube::MonoTime now);
 
-  /// Returns the watch that shows these fields. Null: none has answered yet.
+  /// Returns the oldest watch that has listed these fields, or null.
   [[nodiscard]] const ObjectWatch* source(const FieldNames& fields) const;
   /// The oldest comes first.
   [[nodiscard]] std::vector<ObjectWatch>& watches() { return watches_; }
   [[nodiscard]] const std::vector<ObjectWatch>& watches() const { return watches_; }
   [[nodiscard]] std::size_t bytes() const;
 
-  /// The readers that see something else after an event.
+  /// The readers whose input an event has changed.
   struct Affected {
     std::vector<Reader> readers;
     std::string name;                  // name of a deleted object
     std::optional<CachedObject> last;  // last state of a deleted object
-    bool arrange = false;              // arrange() has to be called
+    bool reconcile = false;            // reconcile() has to be called
   };
   Affected on_event(const WatchTarget& target, const kube::ViewEvent& event);
 
  private:
-  WatchTarget place_;
+  WatchTarget key_;
   std::map<Reader, FieldNames> readers_;
   std::map<std::string, std::size_t> readers_by_field_;
   std::vector<ObjectWatch> watches_;

@@ -20,9 +20,10 @@ bool is_refusal(const kube::ViewEvent& event) {
 
 }  // namespace
 
+/// Returns the target of the shared watch that can serve `target`. It is the key of `families_`.
 WatchTarget WatchMerger::family_of(WatchTarget target) const {
   target.object_name = target.owner = "";
-  target.edition = 0;
+  target.serial = 0;
   if (settings_.across_namespaces) target.ns = target.tenant = "";
   return target;
 }
@@ -56,9 +57,9 @@ bool WatchMerger::may_start_own(const Family& family) const {
   return family.members.size() - family.merged - family.queued.size() - family.parked.size() < settings_.max_own;
 }
 
-WatchMerger::Changes WatchMerger::arrange(std::uint32_t& edition) {
+WatchMerger::Changes WatchMerger::reconcile(std::uint32_t& serial) {
   const auto start = [&](WatchTarget target) {
-    target.edition = ++edition;
+    target.serial = ++serial;
     return changes_.start.emplace_back(std::move(target));
   };
   for (const auto& key : std::exchange(changed_, {})) {
@@ -103,8 +104,8 @@ std::vector<WatchTarget> WatchMerger::route(const WatchTarget& source, const kub
 
 void WatchMerger::on_own_event(Family& family, const WatchTarget& target, const kube::ViewEvent& event) {
   Member& member = family.members.at(target);
-  const bool is_answer = event.kind == Kind::synced || event.kind == Kind::failed;
-  if (is_answer && std::exchange(member.is_starting, false)) --family.starting;
+  const bool is_result = event.kind == Kind::synced || event.kind == Kind::failed;
+  if (is_result && std::exchange(member.is_starting, false)) --family.starting;
   if (is_refusal(event) && family.state == State::refused && !settings_.across_namespaces) {
     stop_own(family, member);
     member.version = 0;
@@ -124,8 +125,8 @@ void WatchMerger::merge_if_caught_up(Family& family, Member& member) {
   ++family.merged;
 }
 
-/// Takes the begin, the end or the failure of a list. A member gets its own watch back if the shared one is refused,
-/// because a role may allow single namespaces only. So does a member that knows newer objects than the list has.
+/// Handles the start, end or failure of the shared list. A merged member gets its own watch back if it has newer events
+/// than the list, or if the shared watch is refused: RBAC may allow only single namespaces.
 std::vector<WatchTarget> WatchMerger::on_shared_list(Family& family, const kube::ViewEvent& event) {
   if (event.kind == Kind::begin) {
     family.state = State::listing;
@@ -135,7 +136,7 @@ std::vector<WatchTarget> WatchMerger::on_shared_list(Family& family, const kube:
   } else if (family.version == 0 || is_refusal(event)) {
     family.state = State::refused;
   } else {
-    return {};  // it continues where it stopped, or lists again
+    return {};  // a temporary failure: the watch resumes, or lists again
   }
   const bool has_listed = family.state == State::watching;
   std::vector<WatchTarget> receivers;
@@ -156,6 +157,7 @@ std::vector<WatchTarget> WatchMerger::on_shared_list(Family& family, const kube:
   return receivers;
 }
 
+/// Returns the merged members that select the event's object, and have not received this event from their own watch.
 std::vector<WatchTarget> WatchMerger::on_shared_object(Family& family, const kube::Resource& type,
                                                        const kube::ViewEvent& event) {
   const bool is_listed = family.state == State::listing;

@@ -12,17 +12,17 @@
 
 namespace konductor::core {
 
-/// Serves many watches of one type by one shared watch. They must have no label selector.
+/// Serves many requested watches of one type (the *members*) from one shared watch. They must have no label selector.
 ///
-/// Each member begins with a watch of its own, whose list is small. That watch ends once it has shown all that the
-/// shared one showed before about the member's objects. So the member gets each event once, and in order.
+/// Each member starts with a small watch of its own. That watch stops once it has caught up with the shared watch on
+/// the member's objects; the member is then *merged*. So the member gets each event once, and in order.
 class WatchMerger {
  public:
   struct Settings {
     bool across_namespaces = false;  // otherwise a shared watch shows one namespace, and serves one tenant
     std::size_t threshold = 0;       // more members than this share a watch
-    std::size_t max_own = 0;         // most own watches while the shared one lists; further members wait
-    std::size_t max_starting = 0;    // most own watches without an answer, once the shared one has answered
+    std::size_t max_own = 0;         // limit on own watches while the shared one lists; further members wait
+    std::size_t max_starting = 0;    // limit on own watches that are still listing, after the shared one has listed
   };
   struct Changes {
     std::vector<WatchTarget> stop;
@@ -33,19 +33,19 @@ class WatchMerger {
 
   void add(const WatchTarget& member);
   void remove(const WatchTarget& member);
-  /// Takes an event of a watch that arrange() has started. Returns the members that get this event.
+  /// Takes an event of a watch that reconcile() has started. Returns the members that get this event.
   std::vector<WatchTarget> route(const WatchTarget& source, const kube::ViewEvent& event);
-  /// Call this after the functions above. Each watch to start gets a new `edition`.
-  Changes arrange(std::uint32_t& edition);
+  /// Returns the watches to stop and start. Call this after the functions above. Each new watch gets the next `serial`.
+  Changes reconcile(std::uint32_t& serial);
 
  private:
   /// A member is queued or parked, has its own watch, or is merged. Versions are resourceVersions; 0: unknown.
   struct Member {
     std::optional<WatchTarget> own;
-    bool is_starting = false;  // its own watch has not answered yet
+    bool is_starting = false;  // its own watch is still in its first list
     bool is_merged = false;
-    std::uint64_t version = 0;  // it has got all events up to this version
-    std::uint64_t missed = 0;   // the shared watch may have shown events up to this version that concern it
+    std::uint64_t version = 0;  // the member has received all events up to this version
+    std::uint64_t missed = 0;   // `version` must reach this before the member can merge
   };
   using Members = std::map<WatchTarget, Member>;
   enum class State { listing, watching, refused };
@@ -53,7 +53,7 @@ class WatchMerger {
   struct Family {
     Members members;
     std::set<WatchTarget> queued;
-    std::set<WatchTarget> parked;  // refused like the shared watch, which retries for all
+    std::set<WatchTarget> parked;  // members that were refused like the shared watch, which retries for them all
     std::size_t starting = 0;
     std::size_t merged = 0;
     std::optional<WatchTarget> shared;
@@ -73,7 +73,7 @@ class WatchMerger {
   Settings settings_;
   std::map<WatchTarget, Family> families_;
   std::map<WatchTarget, WatchTarget> owners_;  // the member of each own watch
-  std::set<WatchTarget> changed_;              // families that arrange() must look at
+  std::set<WatchTarget> changed_;              // families that reconcile() must look at
   Changes changes_;
 };
 

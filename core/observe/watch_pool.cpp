@@ -21,7 +21,7 @@ void WatchPool::remove(const WatchTarget& needed) {
 
 std::vector<WatchTarget> WatchPool::route(const WatchTarget& source, const kube::ViewEvent& event) {
   if (event.kind == kube::ViewEvent::Kind::synced || event.kind == kube::ViewEvent::Kind::failed)
-    quota_.note_answer(source);
+    quota_.on_listed(source);
   if (!may_merge(source)) return {source};
   std::vector<WatchTarget> receivers;
   for (const auto& member : in_cluster_.route(source, event))
@@ -29,9 +29,9 @@ std::vector<WatchTarget> WatchPool::route(const WatchTarget& source, const kube:
   return receivers;
 }
 
-std::vector<std::string> WatchPool::arrange() {
-  pass_on(in_namespace_.arrange(edition_), in_cluster_);
-  pass_on(in_cluster_.arrange(edition_), quota_);
+std::vector<std::string> WatchPool::reconcile() {
+  pass_on(in_namespace_.reconcile(serial_), in_cluster_);
+  pass_on(in_cluster_.reconcile(serial_), quota_);
   return quota_.admit();
 }
 

@@ -10,8 +10,8 @@
 
 namespace konductor::core {
 
-/// Turns the watches that decisions need into those that run. Each running watch is a connection, and in the API server
-/// a goroutine. So many watches of one type merge: first within a namespace, and then for the whole cluster.
+/// Maps the watches that decisions need to fewer real watches, because each costs a connection and a goroutine in the
+/// API server. Watches of one type merge within a namespace, then across the cluster, and then pass the WatchQuota.
 class WatchPool {
  public:
   static constexpr std::size_t max_in_namespace = 8;
@@ -24,7 +24,7 @@ class WatchPool {
   /// Takes an event of a running watch. Returns the needed watches that get this event.
   std::vector<WatchTarget> route(const WatchTarget& source, const kube::ViewEvent& event);
   /// Starts and stops watches. Call this after the functions above. Returns the tenants whose shortage has just begun.
-  std::vector<std::string> arrange();
+  std::vector<std::string> reconcile();
 
   [[nodiscard]] const WatchQuota& quota() const { return quota_; }
 
@@ -33,10 +33,10 @@ class WatchPool {
 
   bool merges_;
   WatchMerger in_namespace_{{false, max_in_namespace, max_in_namespace, max_in_namespace}};
-  // It starts all members at once, because those that get no quota must not hold up other tenants.
+  // No limit on starting members: those that wait for quota must not delay other tenants.
   WatchMerger in_cluster_{{true, max_in_cluster, 2 * max_in_cluster, SIZE_MAX}};
   WatchQuota quota_;
-  std::uint32_t edition_ = 0;
+  std::uint32_t serial_ = 0;
 };
 
 }  // namespace konductor::core

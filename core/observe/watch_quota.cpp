@@ -8,7 +8,7 @@ namespace {
 constexpr std::size_t max_tenant_load = 16;
 constexpr std::size_t max_load = 128;
 
-/// A list of many objects keeps a page in memory, of up to 8 MiB.
+/// Returns the relative cost of a watch's first list. A list of many objects keeps a page of up to 8 MiB in memory.
 std::size_t load_of(const WatchTarget& target) {
   return target.object_name.empty() ? 4 : 1;
 }
@@ -23,7 +23,7 @@ void WatchQuota::add(const WatchTarget& target) {
 }
 
 void WatchQuota::remove(const WatchTarget& target) {
-  note_answer(target);
+  on_listed(target);
   Tenant& tenant = tenants_.at(target.tenant);
   tenant.waiting.erase(target);
   tenant.running -= running_.erase(target);
@@ -31,7 +31,7 @@ void WatchQuota::remove(const WatchTarget& target) {
   has_changed_ = true;
 }
 
-void WatchQuota::note_answer(const WatchTarget& target) {
+void WatchQuota::on_listed(const WatchTarget& target) {
   if (listing_.erase(target) == 0) return;
   tenants_.at(target.tenant).load -= load_of(target);
   load_ -= load_of(target);
@@ -49,8 +49,9 @@ WatchQuota::Shortage WatchQuota::shortage_of(const std::string& tenant) const {
 
 std::vector<std::string> WatchQuota::admit() {
   std::vector<std::string> newly_short;
+  // Each pass over the queue starts at most one watch for each tenant.
   while (std::exchange(has_changed_, false)) {
-    for (auto left = queue_.size(); left > 0 && load_ < max_load; --left) {
+    for (auto remaining = queue_.size(); remaining > 0 && load_ < max_load; --remaining) {
       const std::string name = std::move(queue_.front());
       queue_.pop_front();
       Tenant& tenant = tenants_.at(name);

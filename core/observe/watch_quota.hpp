@@ -15,8 +15,8 @@ namespace konductor::core {
 inline constexpr const char* watch_quota_exceeded = "WatchQuotaExceeded";
 inline constexpr const char* watches_exhausted = "WatchesExhausted";
 
-/// Decides which watches may start, so that one tenant cannot take all. It never stops a running watch, because a new
-/// one would not know the last states of deleted objects. Only a few watches list at a time, and tenants take turns.
+/// Decides which watches may start, so that one tenant (namespace) cannot take them all. Only a few watches list at a
+/// time, round-robin by tenant. A running watch is never stopped, because a new one would miss deleted objects.
 class WatchQuota {
  public:
   enum class Shortage {
@@ -30,12 +30,12 @@ class WatchQuota {
   void add(const WatchTarget& target);
   void remove(const WatchTarget& target);
   /// Call this when the first list of a watch is complete, or has failed.
-  void note_answer(const WatchTarget& target);
+  void on_listed(const WatchTarget& target);
   /// Starts waiting watches. Call this after the functions above. Returns the tenants whose shortage has just begun.
   std::vector<std::string> admit();
 
   [[nodiscard]] const std::set<WatchTarget>& running() const { return running_; }
-  /// Returns why watches of this tenant cannot start. A wait for other lists is no shortage.
+  /// Returns why this tenant's watches cannot start. Waiting for other lists to finish is no shortage.
   [[nodiscard]] Shortage shortage_of(const std::string& tenant) const;
   [[nodiscard]] std::size_t share() const { return max_watches_ / 50; }
 
@@ -43,7 +43,7 @@ class WatchQuota {
   struct Tenant {
     std::set<WatchTarget> waiting;
     std::size_t running = 0;
-    std::size_t load = 0;  // of its lists in progress
+    std::size_t load = 0;  // sum of load_of() of its lists in progress
     bool is_queued = false;
     bool was_short = false;
   };

@@ -8,16 +8,15 @@
 
 namespace konductor::core {
 
-/// The objects that one watch for decisions shows: a single object, those that a selector finds, or all of a type.
+/// Identifies a watch of observed objects: of a single object, of a label selection, or of all objects of a type.
 struct WatchTarget {
   kube::Resource resource;
   std::string ns;  // empty: all namespaces, or the type is cluster-scoped
   std::string object_name;
   std::string label_selector;
-  // A later watch of the same objects has a higher edition. It lists again, for fields that the earlier one did
-  // not keep.
-  std::uint32_t edition = 0;
-  // KIND/NAME. The API server cannot select by owners, so the watch shows all objects, and only these are kept.
+  // Tells watches of the same objects apart. A later watch lists again, for fields that the earlier one did not cache.
+  std::uint32_t serial = 0;
+  // KIND/NAME of an owner. The API server cannot select by owner, so ObjectWatch filters the objects.
   std::string owner = {};
   bool with_secret_keys = false;  // otherwise a watch of Secrets reads only their metadata
   std::string tenant = {};        // the namespace of the primitives that it serves; empty: all namespaces

@@ -34,7 +34,7 @@ class LaggingWatches {
       default:
         if (!running_.empty()) advance(std::next(running_.begin(), draw(running_.size()))->first);
     }
-    arrange();
+    reconcile();
   }
 
   /// Returns the number of running watches, and checks that each member has all events.
@@ -42,7 +42,7 @@ class LaggingWatches {
     has_faults_ = false;
     for (std::size_t round = 0; round < log_.size() + 50; ++round) {
       for (const auto& [target, watch] : std::map(running_)) advance(target);
-      arrange();
+      reconcile();
     }
     for (const auto& [target, next] : members_) {
       EXPECT_TRUE(next) << "it never got a list";
@@ -62,8 +62,8 @@ class LaggingWatches {
     return {{"batch", "v1", "jobs"}, "ns" + std::to_string(draw(3)), "job" + std::to_string(draw(4)), {}};
   }
 
-  void arrange() {
-    const auto changes = merger_.arrange(edition_);
+  void reconcile() {
+    const auto changes = merger_.reconcile(edition_);
     for (const auto& target : changes.stop) EXPECT_EQ(running_.erase(target), 1U);
     for (const auto& target : changes.start) running_[target];
   }
