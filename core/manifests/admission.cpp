@@ -11,9 +11,10 @@ using nlohmann::json;
 
 namespace {
 
-/// CEL: true. The cost tracker of cel-go leaves two values on its stack in each turn of a loop, and searches the whole
-/// stack at each variable (interpreter/runtimecost.go). The argument of orValue() stays there too. The next turn finds
-/// it, and drops it with all that lies above. That works in map() and filter(), but not in exists() or all().
+/// Returns a CEL expression that is always true, and keeps a loop linear. cel-go's cost tracker leaks two values on its
+/// stack in each iteration, and searches that stack at each variable (interpreter/runtimecost.go). The argument of
+/// orValue() also stays on the stack; the next iteration finds it, and pops everything above it. This works in map()
+/// and filter(), but not in exists() or all().
 std::string trim_cost_stack(const char* item) {
   return fmt::format("optional.of(optional.none().orValue({})).hasValue()", item);
 }
@@ -21,8 +22,8 @@ std::string trim_cost_stack(const char* item) {
 }  // namespace
 
 json admission_object(const char* kind, const std::string& name, json spec) {
-  for (const char* member : {"matchConstraints", "matchResources"}) {
-    const auto match = spec.find(member);
+  for (const char* field : {"matchConstraints", "matchResources"}) {
+    const auto match = spec.find(field);
     if (match == spec.end()) continue;
     match->emplace("matchPolicy", "Equivalent");
     match->emplace("namespaceSelector", json::object());
@@ -31,7 +32,7 @@ json admission_object(const char* kind, const std::string& name, json spec) {
       for (json& rule : match->at("resourceRules")) rule.emplace("scope", "*");
   }
   // The default reason is Invalid. `kubectl apply --force` and Flux take that for a change of an immutable field, and
-  // delete the object. Only policies that merely warn ignore their failures.
+  // delete the object. All of our policies that deny have the failurePolicy Fail.
   if (spec.contains("validations") && spec.at("failurePolicy") == "Fail")
     for (json& validation : spec.at("validations")) validation["reason"] = "Forbidden";
   return {{"apiVersion", "admissionregistration.k8s.io/v1"},

@@ -7,15 +7,15 @@
 #include <string>
 #include <vector>
 
-/// Parts of admission policies and their bindings.
+/// Builders of ValidatingAdmissionPolicy objects, their bindings, and CEL expressions.
 namespace konductor::core {
 
 /// CEL: the UID of the Pod that the request's token is bound to. It is empty for other tokens and users.
 inline constexpr const char* pod_uid_of_request =
     "request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'][?0].orValue('')";
 
-/// The result also has the fields that the API server would add. Otherwise GitOps tools would show them as drift.
-/// A policy with `failurePolicy: Fail` refuses with 403 Forbidden.
+/// Returns a policy or a binding, including the defaults that the API server would add; GitOps tools would show those
+/// as drift. A policy with `failurePolicy: Fail` refuses with 403 Forbidden.
 nlohmann::json admission_object(const char* kind, const std::string& name, nlohmann::json spec);
 
 /// Returns a ValidatingAdmissionPolicy and its binding for all namespaces. `action` is "Deny" or "Warn".
@@ -26,7 +26,7 @@ nlohmann::json named(const char* name, const std::string& expression);
 
 nlohmann::json resource_rule(const kube::Resource& type, nlohmann::json operations);
 
-/// Writes any text as a string literal of CEL.
+/// Returns `text` as a CEL string literal.
 std::string cel_text(const std::string& text);
 
 /// CEL: map(), filter() and exists() for a list or map that the request can make long. They take linear time, and the

@@ -15,7 +15,7 @@ namespace {
 
 using nlohmann::json;
 
-/// The second name is that of all controllers, if the controller manager lacks --use-service-account-credentials.
+/// The garbage collector's user names. The second applies without --use-service-account-credentials.
 constexpr std::array collector_users = {"system:serviceaccount:kube-system:generic-garbage-collector",
                                         "system:kube-controller-manager"};
 
@@ -48,7 +48,7 @@ std::vector<json> held_claims_policy(std::span<const KindDeclaration> kinds) {
            fmt::format(
                "!('{}' in [dyn(oldObject).?spec.?lifetime.orValue(''), dyn(oldObject).?status.?lifetime.orValue('')])",
                to_string(ClaimLifetime::until_released)))});
-  // Match conditions cannot see the namespace.
+  // Allow the deletion in a terminating namespace. This is a validation, because match conditions cannot see that.
   const json rule = {{"expression", "has(namespaceObject.metadata.deletionTimestamp)"},
                      {"message",
                       "this claim is held until its Pod has ended. Konductor's operator then ends the claim, and the "
@@ -76,7 +76,7 @@ std::vector<json> key_hints(std::span<const KindDeclaration> kinds) {
       json::array({named("field", field + "''"), named("key", "dyn(object).spec[?variables.field].orValue('')")});
   const json decomposed = {{"expression", fmt::format("!variables.key.matches(r'{}')", combining_mark)},
                            {"messageExpression", "'spec.' + variables.field + ' ' + " + cel_text(combining_mark_hint)}};
-  // Konductor's own clients set requestedAt. They have refused such a key, unless the user said that it is meant.
+  // Skip Konductor's own clients, which set requestedAt. They refuse such a key unless the user marks it as verbatim.
   const json unexpanded = {
       {"expression",
        fmt::format("has(dyn(object).spec.requestedAt) || !variables.key.matches(r'{}')", unexpanded_text)},

@@ -27,7 +27,7 @@ std::string in_cel(const std::string& field) {
 }
 
 /// Returns a CEL rule: the field cannot be removed.
-std::string stays(const std::string& field) {
+std::string cannot_be_removed(const std::string& field) {
   return "!has(oldSelf." + field + ") || has(self." + field + ")";
 }
 
@@ -48,7 +48,7 @@ bool is_always_there(const json& spec, const std::string& field) {
   return spec["properties"][field].contains("default") || std::ranges::find(required, json(field)) != required.end();
 }
 
-void add_rules_of_asking(std::vector<PlacedRule>& rules, const KindDeclaration& kind, const json& spec) {
+void add_immutable_spec_rules(std::vector<PlacedRule>& rules, const KindDeclaration& kind, const json& spec) {
   for (const auto& field : immutable_fields(kind)) {
     const auto message = fmt::format("spec.{} cannot be changed; delete this claim and create a new one", field);
     rules.push_back({"spec." + field, unchanged, message});
@@ -58,7 +58,7 @@ void add_rules_of_asking(std::vector<PlacedRule>& rules, const KindDeclaration& 
   }
 }
 
-void add_rules_of_waiting(std::vector<PlacedRule>& rules, bool with_lifetime) {
+void add_pending_only_rules(std::vector<PlacedRule>& rules, bool with_lifetime) {
   const std::string waits =
       "!has(oldSelf.status) || !has(oldSelf.status.phase) || oldSelf.status.phase == 'Pending' || ";
   std::vector<std::string> fields = {"spec.priority", "spec.ttl"};
@@ -72,24 +72,24 @@ void add_rules_of_waiting(std::vector<PlacedRule>& rules, bool with_lifetime) {
   }
 }
 
-/// The rule does not use oldSelf, because Kubernetes skips rules with oldSelf when an object is created.
-void add_rule_of_holding(std::vector<PlacedRule>& rules) {
+/// This rule avoids oldSelf, because Kubernetes skips rules with oldSelf when an object is created.
+void add_successor_rule(std::vector<PlacedRule>& rules) {
   rules.push_back(
       {"",
        "!has(self.spec.successor) || (has(self.status) && has(self.status.phase) && self.status.phase != 'Pending')",
        "spec.successor can be set only while the claim is held"});
 }
 
-void add_rules_of_kept(std::vector<PlacedRule>& rules, const std::string& field, const std::string& since) {
+void add_write_once_rules(std::vector<PlacedRule>& rules, const std::string& field, const std::string& since) {
   const auto message = "status." + field + " cannot be changed once it is " + since;
   rules.push_back({"status." + field, unchanged, message});
-  rules.push_back({"status", stays(field), message});
+  rules.push_back({"status", cannot_be_removed(field), message});
 }
 
-void add_rules_of_reporting(std::vector<PlacedRule>& rules) {
+void add_outcome_rules(std::vector<PlacedRule>& rules) {
   const std::string once = "spec.outcome cannot be changed once it is set";
   rules.push_back({"spec.outcome", unchanged, once});
-  rules.push_back({"spec", stays("outcome"), once});
+  rules.push_back({"spec", cannot_be_removed("outcome"), once});
   // The first rule is for new objects, on which Kubernetes skips rules with oldSelf.
   const std::string held = "spec.outcome can be set only while the claim is held";
   rules.push_back(
@@ -103,14 +103,14 @@ void add_rules_of_reporting(std::vector<PlacedRule>& rules) {
                    "the phase Finished is final; delete this claim and create a new one"});
 }
 
-void add_rules_of_traits(std::vector<PlacedRule>& rules, const KindDeclaration& kind) {
-  if (kind.has_outcomes()) add_rules_of_reporting(rules);
-  if (!kind.given_word.empty()) add_rules_of_kept(rules, "given", "granted");
+void add_trait_rules(std::vector<PlacedRule>& rules, const KindDeclaration& kind) {
+  if (kind.has_outcomes()) add_outcome_rules(rules);
+  if (!kind.given_word.empty()) add_write_once_rules(rules, "given", "granted");
   if (kind.identity_field.empty()) return;
   const std::string path = "spec." + kind.identity_field;
   rules.push_back({path, fmt::format("size(self) > 0 && size(bytes(self)) <= {}", max_identity_bytes),
                    fmt::format("{} must have from 1 to {} bytes", path, max_identity_bytes)});
-  // Such a value would look like another one. kondctl and `konductor jobs` remove these blanks.
+  // A padded value would look like another identity. kondctl and `konductor jobs` trim it.
   rules.push_back({path, "self.trim() == self", path + " must not begin or end with a blank or a line break"});
 }
 
@@ -127,31 +127,30 @@ json::json_pointer rules_at(const std::string& path) {
 std::vector<PlacedRule> claim_rules(const KindDeclaration& kind, const json& spec) {
   const bool granted = kind.mode == Mode::granted;
   std::vector<PlacedRule> rules;
-  add_rules_of_asking(rules, kind, spec);
-  if (granted) add_rules_of_waiting(rules, kind.offers_lifetime());
-  if (granted && !kind.own_successor) add_rule_of_holding(rules);
+  add_immutable_spec_rules(rules, kind, spec);
+  if (granted) add_pending_only_rules(rules, kind.offers_lifetime());
+  if (granted && !kind.own_successor) add_successor_rule(rules);
   const std::string over =
       granted ? "the phases Denied, Expired and Revoked are final; delete this claim and create a new one"
               : "the phases Denied and Expired are final; delete this claim and create a new one";
   rules.push_back({"status.phase", "self == oldSelf || !(oldSelf in ['Denied', 'Expired', 'Revoked'])", over});
-  rules.push_back({"status", stays("phase"), over});
-  rules.push_back(
-      {"", stays("status"), "the status cannot be removed once it is set; delete this claim and create a new one"});
-  if (granted) {
-    for (const char* field : {"token", "units", "ttl"}) add_rules_of_kept(rules, field, "granted");
-  }
+  rules.push_back({"status", cannot_be_removed("phase"), over});
+  rules.push_back({"", cannot_be_removed("status"),
+                   "the status cannot be removed once it is set; delete this claim and create a new one"});
+  if (granted)
+    for (const char* field : {"token", "units", "ttl"}) add_write_once_rules(rules, field, "granted");
   if (kind.offers_lifetime()) {
-    add_rules_of_kept(rules, "lifetime", "granted");
+    add_write_once_rules(rules, "lifetime", "granted");
     rules.push_back({"spec", "!has(self.lifetime) || self.lifetime != 'Pod' || has(self.pod)",
                      "a claim with lifetime Pod must name its Pod in spec.pod"});
   }
-  add_rules_of_traits(rules, kind);
-  if (!kind.participant_field.empty()) add_rules_of_kept(rules, "participant", "known");
-  if (!granted && kind.offers_namespaces()) add_rules_of_kept(rules, "primitiveUID", "recorded");
+  add_trait_rules(rules, kind);
+  if (!kind.participant_field.empty()) add_write_once_rules(rules, "participant", "known");
+  if (!granted && kind.offers_namespaces()) add_write_once_rules(rules, "primitiveUID", "recorded");
   return rules;
 }
 
-void lay_on(json& schema, const std::vector<PlacedRule>& rules) {
+void add_rules_to_schema(json& schema, const std::vector<PlacedRule>& rules) {
   for (const auto& [path, rule, message] : rules)
     schema[rules_at(path)].push_back({{"rule", rule}, {"message", message}});
 }

@@ -16,16 +16,15 @@ struct PlacedRule {
   std::string message;
 };
 
-/// Returns the host's rules for every claim. What was asked for cannot change, what was granted cannot change, and what
-/// is over stays over. A rule on a field does not run if somebody removes the field. So an optional field has a second
-/// rule, on the object around it: the field stays. `spec` is the schema of the claim's spec.
-/// Rationale for the paths: the API server evaluates all rules at each write, also of the status. Each step of a path
-/// in a rule costs a copy of the schemas of all fields beside it (Structural.Properties in apiextensions-apiserver).
-/// With all rules at the root they took half of the time of a write.
+/// Returns the host's CEL rules for a claim's CRD: the request and the grant are immutable, and terminal phases are
+/// final. `spec` is the schema of the claim's spec. A rule on a field does not run when the field is removed, so an
+/// optional field gets a second rule on its parent.
+/// Each rule is placed as deep as possible. The API server evaluates all rules at each write, and each step of a path
+/// copies the schemas of all sibling fields (Structural.Properties). Rules at the root took half of a write's time.
 [[nodiscard]] std::vector<PlacedRule> claim_rules(const KindDeclaration& kind, const nlohmann::json& spec);
 
 /// Adds the rules to the claim's schema.
-void lay_on(nlohmann::json& schema, const std::vector<PlacedRule>& rules);
+void add_rules_to_schema(nlohmann::json& schema, const std::vector<PlacedRule>& rules);
 
 /// Returns the message of the first rule that `served` lacks, or an empty text.
 [[nodiscard]] std::string first_missing(const nlohmann::json& served, const std::vector<PlacedRule>& rules);

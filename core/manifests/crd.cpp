@@ -18,8 +18,8 @@ namespace {
 using nlohmann::json;
 
 /// Makes the schema of `spec` or `status` from the host's properties and the plugin's.
-json part(const std::string& description, json properties, const std::string& fragment_text,
-          json required = json::array()) {
+json section_schema(const std::string& description, json properties, const std::string& fragment_text,
+                    json required = json::array()) {
   if (const auto fragment =
           kube::parse_object(fragment_text.empty() ? "{}" : fragment_text, fragment_text.size() + 2)) {
     if (fragment->contains("properties")) properties.update((*fragment)["properties"]);
@@ -30,10 +30,10 @@ json part(const std::string& description, json properties, const std::string& fr
   return schema;
 }
 
-json plugin_rules(const KindDeclaration& kind, ResourceRole place) {
+json plugin_rules(const KindDeclaration& kind, ResourceRole role) {
   json rules = json::array();
   for (const auto& rule : kind.rules) {
-    if (rule.role != place) continue;
+    if (rule.role != role) continue;
     rules.push_back({{"rule", rule.rule}, {"message", rule.message}});
     if (rule.rule.find("oldSelf.hasValue()") != std::string::npos) rules.back()["optionalOldSelf"] = true;
   }
@@ -44,15 +44,15 @@ constexpr const char* phase_path = ".status.phase";
 
 /// Returns the column's path. The column of a primitive's phase shows `notReady` instead, if that is set.
 std::string path_of(const ColumnDeclaration& column, const KindDeclaration& kind) {
-  const bool gives_way = column.role == ResourceRole::primitive && column.json_path == phase_path;
-  if (!gives_way || kind.own_not_ready) return column.json_path;
+  const bool is_phase_column = column.role == ResourceRole::primitive && column.json_path == phase_path;
+  if (!is_phase_column || kind.own_not_ready) return column.json_path;
   return std::string(".status['") + not_ready_field + "','phase']";
 }
 
-json plugin_columns(const KindDeclaration& kind, ResourceRole place) {
+json plugin_columns(const KindDeclaration& kind, ResourceRole role) {
   json columns = json::array();
   for (const auto& column : kind.columns) {
-    if (column.role != place) continue;
+    if (column.role != role) continue;
     json entry = {{"name", column.name}, {"type", column.type}, {"jsonPath", path_of(column, kind)}};
     if (column.priority > 0) entry["priority"] = column.priority;
     if (!column.description.empty()) entry["description"] = column.description;
@@ -71,11 +71,11 @@ json scale(const ScalePaths& paths) {
           {"labelSelectorPath", ".status.selector"}};
 }
 
-json age() {
+json age_column() {
   return {{"name", "AGE"}, {"type", "date"}, {"jsonPath", ".metadata.creationTimestamp"}};
 }
 
-json root(const std::string& description, json spec, json status, json rules) {
+json root_schema(const std::string& description, json spec, json status, json rules) {
   json schema = {
       {"type", "object"},
       {"description", description},
@@ -91,10 +91,10 @@ json root(const std::string& description, json spec, json status, json rules) {
   return schema;
 }
 
-json definition(const KindDeclaration& kind, ResourceRole place, json schema, json columns, json selectable) {
-  const Names& names = place == ResourceRole::claim ? kind.claim : kind.names;
+json definition(const KindDeclaration& kind, ResourceRole role, json schema, json columns, json selectable) {
+  const Names& names = role == ResourceRole::claim ? kind.claim : kind.names;
   json origin = {{plugin_annotation, kind.plugin_name}, {plugin_version_annotation, kind.plugin_version}};
-  if (place == ResourceRole::claim) origin[claims_of_annotation] = crd_name(kind.names, kind.group);
+  if (role == ResourceRole::claim) origin[claims_of_annotation] = crd_name(kind.names, kind.group);
   json accepted = {{"kind", names.kind},
                    {"listKind", names.kind + "List"},
                    {"plural", names.plural},
@@ -126,13 +126,12 @@ std::string upper(std::string text) {
   return text;
 }
 
-/// Gives new objects a status until the operator has answered, because tools take an object without a status for ready.
-/// A status in which the plugin requires fields gets no default.
+/// Tools take an object without a status for ready, so set a default status, unless the plugin requires fields in it.
 void set_default(json& status, json value) {
   if (!status.contains("required")) status["default"] = std::move(value);
 }
 
-json unanswered() {
+json initial_claim_status() {
   json ready = {{"type", "Ready"},
                 {"status", "Unknown"},
                 {"reason", "NotAnswered"},
@@ -150,20 +149,18 @@ json claim_columns(const KindDeclaration& kind) {
   };
   const std::string name_of_primitive = "Name of the " + kind.names.kind;
   add(column(upper(kind.names.kind), "string", ".spec." + kind.primitive_field, name_of_primitive.c_str()));
-  if (!kind.units_field.empty()) {
+  if (!kind.units_field.empty())
     add(column(upper(kind.units_field), "integer", ".spec." + kind.units_field,
                "Number of units that the claim asks for"));
-  }
   add(column("PHASE", "string", phase_path,
              kind.mode == Mode::granted ? "Pending, Granted, or how it ended" : "Denied if the claim was refused"));
   add(column("HOLDER", "string", ".spec.holder", "Name of the holder"));
   if (kind.mode == Mode::granted) add(column("TOKEN", "integer", ".status.token", "Fencing token"));
-  columns.push_back(age());
+  columns.push_back(age_column());
   const auto phase = std::ranges::find(columns, json(phase_path), [](const json& shown) { return shown["jsonPath"]; });
   columns.insert(phase + 1, column("REASON", "string", R"(.status.conditions[?(@.reason!="Granted")].reason)",
                                    "Reason why the claim waits, is asked to leave, or has ended"));
-  // Scripts count columns from the left, so this one is last. It is not called NAMESPACE, because `kubectl get -A` has
-  // a column of that name.
+  // This column is last, because scripts count from the left. `kubectl get -A` already has a column NAMESPACE.
   if (kind.offers_namespaces()) {
     const std::string description = "Namespace of the " + kind.names.kind + ", if the claim names one";
     add(column(upper(kind.names.kind) + "-NS", "string", ".spec.namespace", description.c_str()));
@@ -178,31 +175,31 @@ std::string crd_name(const Names& names, const std::string& group) {
 }
 
 json primitive_crd(const KindDeclaration& kind) {
-  auto spec = part("spec is the desired state of this " + kind.names.kind + ".", primitive_spec_properties(kind),
-                   kind.spec_schema);
-  auto status = part("status is the observed state of this " + kind.names.kind + ". The operator writes it.",
-                     primitive_status_properties(kind), kind.status_schema);
+  auto spec = section_schema("spec is the desired state of this " + kind.names.kind + ".",
+                             primitive_spec_properties(kind), kind.spec_schema);
+  auto status = section_schema("status is the observed state of this " + kind.names.kind + ". The operator writes it.",
+                               primitive_status_properties(kind), kind.status_schema);
   set_default(status, {{"observedGeneration", -1}});
   auto columns = plugin_columns(kind, ResourceRole::primitive);
-  columns.push_back(age());
+  columns.push_back(age_column());
   json rules = primitive_rules(kind);
   for (auto& rule : plugin_rules(kind, ResourceRole::primitive)) rules.push_back(std::move(rule));
-  auto schema = root(kind.description, std::move(spec), std::move(status), std::move(rules));
+  auto schema = root_schema(kind.description, std::move(spec), std::move(status), std::move(rules));
   auto crd = definition(kind, ResourceRole::primitive, std::move(schema), std::move(columns), json::array());
   if (kind.scales()) crd["spec"]["versions"][0]["subresources"]["scale"] = scale(kind.scale);
   return crd;
 }
 
 json claim_crd(const KindDeclaration& kind) {
-  auto spec = part("spec says what the claim asks for.", claim_spec_properties(kind), kind.claim_spec_schema,
-                   json::array({kind.primitive_field}));
-  auto status = part("status is the state of the claim. The operator writes it.", claim_status_properties(kind),
-                     kind.claim_status_schema);
-  if (kind.mode == Mode::granted) set_default(status, unanswered());
+  auto spec = section_schema("spec says what the claim asks for.", claim_spec_properties(kind), kind.claim_spec_schema,
+                             json::array({kind.primitive_field}));
+  auto status = section_schema("status is the state of the claim. The operator writes it.",
+                               claim_status_properties(kind), kind.claim_status_schema);
+  if (kind.mode == Mode::granted) set_default(status, initial_claim_status());
   const auto rules = claim_rules(kind, spec);
   auto schema =
-      root(kind.claim_description, std::move(spec), std::move(status), plugin_rules(kind, ResourceRole::claim));
-  lay_on(schema, rules);
+      root_schema(kind.claim_description, std::move(spec), std::move(status), plugin_rules(kind, ResourceRole::claim));
+  add_rules_to_schema(schema, rules);
   json selectable = json::array({{{"jsonPath", ".spec." + kind.primitive_field}}, {{"jsonPath", ".status.phase"}}});
   if (!kind.identity_field.empty() && kind.identity_field != kind.primitive_field && !kind.consumes())
     selectable.push_back(json::object({{"jsonPath", ".spec." + kind.identity_field}}));

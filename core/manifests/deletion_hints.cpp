@@ -17,8 +17,8 @@ namespace {
 using nlohmann::json;
 
 struct WaiterTest {
-  std::string is_unawaited;  // CEL: nobody waits
-  std::string finding;       // CEL: the text that follows the primitive's name if somebody may
+  std::string nobody_waits;  // CEL: nobody waits
+  std::string finding;       // CEL: otherwise, the warning's text after the primitive's name
 };
 
 std::optional<WaiterTest> waiter_test(const KindDeclaration& kind) {
@@ -34,7 +34,8 @@ std::optional<WaiterTest> waiter_test(const KindDeclaration& kind) {
                     cel_text(" is not " + kind.wait.open_phase + " yet")};
 }
 
-/// A policy cannot read the Pod. But the operator ends a claim with its Pod, so the Pod of a held claim is running.
+/// Warns about the deletion of a held claim. A policy cannot read the Pod, but the operator ends a claim when its Pod
+/// ends. So the Pod of a held claim is taken to be running.
 json check_of_held_claim(const KindDeclaration& kind) {
   const std::string is_for_no_other_work = fmt::format(
       "(dyn(oldObject).?spec.?lifetime.orValue('') != '{}' && dyn(oldObject).?spec.?pod.?uid.orValue('') in ['', {}])",
@@ -85,15 +86,15 @@ std::vector<json> deletion_hints(std::span<const KindDeclaration> kinds) {
     checks.push_back(
         {{"expression", fmt::format("request.resource.resource != {} || {} || "
                                     "has(namespaceObject.metadata.deletionTimestamp)",
-                                    cel_text(kind.names.plural), test->is_unawaited)},
+                                    cel_text(kind.names.plural), test->nobody_waits)},
          {"messageExpression",
           fmt::format("{} + request.namespace + '/' + oldObject.metadata.name + {} + {} + request.namespace",
                       cel_text(kind.names.singular + " "), test->finding,
                       cel_text(". " + fate_of_waiters(kind) + " "))}});
   }
   if (rules.empty()) return {};
-  // kubectl and Helm send no precondition. kondctl does, and has a better warning of its own. So do the SDKs,
-  // our controllers and the garbage collector. So a handoff costs the API server only this condition.
+  // Only check deletions without a UID precondition, as from kubectl and Helm. kondctl (which has its own warning), the
+  // SDKs, our controllers and the garbage collector send one. So a normal release costs only this condition.
   const json by_name = named("has-no-precondition", "!request.?options.?preconditions.?uid.hasValue()");
   return with_binding("konductor-waiters",
                       {{"failurePolicy", "Ignore"},

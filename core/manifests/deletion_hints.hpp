@@ -17,13 +17,12 @@ inline constexpr const char* waiting_field = "waiting";
 /// Returns whether the kind grants claims, and its status has the waiting_field.
 [[nodiscard]] bool counts_waiting(const KindDeclaration& kind);
 
-/// Returns sentences for people: what happens to those who wait for a deleted primitive of this kind, and what to do.
-/// They end with a command that lacks the namespace as its last word. `kondctl KIND delete` uses them too.
+/// Returns the warning that says what happens to work that waits for a deleted primitive. The caller appends the
+/// namespace, which completes the command at its end. `kondctl KIND delete` prints it too.
 [[nodiscard]] std::string fate_of_waiters(const KindDeclaration& kind);
 
-/// Returns a policy and its binding, which warn if somebody deletes a primitive that others may wait for. A policy sees
-/// no claims, so it judges by the primitive's status. It also warns if somebody deletes the held claim of a workload
-/// or of another Pod. Empty if none of these kinds has such a status or such claims.
+/// Returns a policy and its binding that warn about two deletions: of a primitive whose status shows that work may wait
+/// for it, and of a claim that a workload or another Pod holds. Empty if neither applies to these kinds.
 std::vector<nlohmann::json> deletion_hints(std::span<const KindDeclaration> kinds);
 
 }  // namespace konductor::core

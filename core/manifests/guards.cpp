@@ -22,15 +22,15 @@ using nlohmann::json;
 constexpr const char* status_policy = "konductor-status";
 constexpr const char* names_policy = "konductor-names";
 constexpr const char* users_policy = "konductor-users";
-constexpr const char* kept_claims_policy = "konductor-kept-claims";
+constexpr const char* until_released_policy = "konductor-kept-claims";
 
 /// CEL: the user may write this status in all namespaces. A Role for "*" in one namespace is not enough.
 constexpr const char* is_operator =
     "authorizer.group(request.resource.group).resource(request.resource.resource).subresource('status')"
     ".check('patch').allowed()";
 
-/// CEL: the user may act on every claim. The variables are from with_rights().
-constexpr const char* has_right = "variables.mayActForOthers || variables.isOperator || variables.isSystem";
+/// CEL: the user may act on every claim. The variables are from with_privilege_checks().
+constexpr const char* is_privileged = "variables.mayActForOthers || variables.isOperator || variables.isSystem";
 
 /// Plurals by API group.
 using GuardedTypes = std::map<std::string, std::set<std::string>>;
@@ -73,22 +73,21 @@ json pod_uid() {
   return named("podUid", pod_uid_of_request);
 }
 
-/// A new Pod of a StatefulSet deletes claims that the last Pod of this name left behind.
+/// CEL: the request deletes an ended claim. Anyone may: a StatefulSet's new Pod deletes the claims of its predecessor.
 json is_over() {
   return named("isOver",
                "request.operation == 'DELETE' && "
                "oldObject.?status.?phase.orValue('') in ['Denied', 'Expired', 'Revoked', 'Finished']");
 }
 
-/// Adds the variables of has_right. The API server refuses an expression that asks its authorizer more than twice,
-/// because that is too expensive. So each question is a variable. A variable is only computed if an expression needs
-/// it.
-json with_rights(json variables) {
+/// Adds the variables that is_privileged reads. The API server refuses an expression with more than two authorizer
+/// checks as too expensive, so each check is a variable. Variables are evaluated lazily.
+json with_privilege_checks(json variables) {
   variables.push_back(
       named("mayActForOthers", std::string("authorizer.requestResource.check('") + act_for_others + "').allowed()"));
   variables.push_back(named("isOperator", is_operator));
-  // The garbage collector, the namespace controller and storage migration may do this to every object. Their user names
-  // differ between clusters, so the guards check their rights.
+  // The garbage collector, the namespace controller and storage migration may change every object. Their user names
+  // differ between clusters, so the guards recognize them by this permission.
   variables.push_back(named("isSystem",
                             "authorizer.group('*').resource('*')"
                             ".check(request.operation == 'DELETE' ? 'delete' : 'patch').allowed()"));
@@ -96,7 +95,7 @@ json with_rights(json variables) {
 }
 
 json only_its_pod() {
-  auto rule = validation(std::string("variables.isOwn || variables.isOver || ") + has_right,
+  auto rule = validation(std::string("variables.isOwn || variables.isOver || ") + is_privileged,
                          "only the Pod that a claim names may create, change or delete it");
   rule["messageExpression"] =
       std::string("'this ' + request.kind.kind + '") + names_pod_message +
@@ -116,7 +115,7 @@ json owned_by_its_pod() {
                     "metadata.ownerReferences names another Pod than spec.pod");
 }
 
-json claims(const GuardedTypes& types) {
+json pod_claims_guard(const GuardedTypes& types) {
   json variables = json::array(
       {named("claim", "oldObject == null ? object : oldObject"), pod_uid(),
        named("podName", "request.userInfo.?extra[?'authentication.kubernetes.io/pod-name'][?0].orValue('')"),
@@ -129,11 +128,11 @@ json claims(const GuardedTypes& types) {
                            {"matchConditions", json::array({named("names-a-pod",
                                                                   "(oldObject == null ? object : oldObject)"
                                                                   ".?spec.?pod.?uid.hasValue()")})},
-                           {"variables", with_rights(std::move(variables))},
+                           {"variables", with_privilege_checks(std::move(variables))},
                            {"validations", {only_its_pod(), owned_by_its_pod()}}});
 }
 
-json status(const GuardedTypes& types) {
+json status_guard(const GuardedTypes& types) {
   return admission_object(
       "ValidatingAdmissionPolicy", status_policy,
       {{"failurePolicy", "Fail"},
@@ -143,9 +142,9 @@ json status(const GuardedTypes& types) {
                                                "patch it in all namespaces")})}});
 }
 
-/// Keeps the names that kondctl takes if another's claim has the usual name of a Pod's claim.
-json reserved_names(const GuardedTypes& types) {
-  auto rule = validation(std::string("variables.isOwn || ") + has_right,
+/// Protects the fallback names that kondctl uses if another client has taken the usual name of a Pod's claim.
+json reserved_names_guard(const GuardedTypes& types) {
+  auto rule = validation(std::string("variables.isOwn || ") + is_privileged,
                          "a name that ends with the UID of a Pod is reserved for that Pod's claims");
   rule["messageExpression"] =
       "'the name ' + object.metadata.name + ' is reserved for the Pod with this UID, but the request comes from ' + "
@@ -157,18 +156,18 @@ json reserved_names(const GuardedTypes& types) {
                           {{"failurePolicy", "Fail"},
                            {"matchConstraints", matches(types, json::array({"CREATE"}))},
                            {"matchConditions", json::array({named("has-a-reserved-name", is_reserved)})},
-                           {"variables", with_rights(std::move(variables))},
+                           {"variables", with_privilege_checks(std::move(variables))},
                            {"validations", json::array({std::move(rule)})}});
 }
 
-/// CEL: the user whom this object names, or an empty text.
+/// CEL: the value of the claim's user_annotation, or an empty string.
 std::string user_in(const std::string& claim) {
   return claim + ".metadata.?annotations[?'" + user_annotation + "'].orValue('')";
 }
 
-/// A claim that names no user is everybody's. This validation lets it pass, and unchanged_user() keeps it so.
+/// Anyone may change a claim without the user_annotation. unchanged_user() keeps the annotation from being added later.
 json only_its_user() {
-  auto rule = validation(std::string("variables.user == '' || variables.isOwn || variables.isOver || ") + has_right,
+  auto rule = validation(std::string("variables.user == '' || variables.isOwn || variables.isOver || ") + is_privileged,
                          "only the user whom a claim names may create, change or delete it");
   rule["messageExpression"] =
       "'this ' + request.kind.kind + ' names user ' + variables.user + ' in the annotation " +
@@ -179,12 +178,12 @@ json only_its_user() {
 }
 
 json unchanged_user() {
-  return validation("request.operation != 'UPDATE' || " + user_in("object") + " == variables.user || " + has_right,
+  return validation("request.operation != 'UPDATE' || " + user_in("object") + " == variables.user || " + is_privileged,
                     std::string("the annotation ") + user_annotation +
                         " cannot be added, changed or removed; delete this claim and create a new one");
 }
 
-json claims_of_users(const GuardedTypes& types) {
+json user_claims_guard(const GuardedTypes& types) {
   const std::string names_user = "[object, oldObject].exists(o, o != null && " + user_in("o") + " != '')";
   json variables = json::array({named("user", user_in("(oldObject == null ? object : oldObject)")),
                                 named("isOwn", "variables.user == request.userInfo.username"), is_over()});
@@ -192,7 +191,7 @@ json claims_of_users(const GuardedTypes& types) {
                           {{"failurePolicy", "Fail"},
                            {"matchConstraints", matches(types, {"CREATE", "UPDATE", "DELETE"})},
                            {"matchConditions", json::array({named("names-a-user", names_user)})},
-                           {"variables", with_rights(std::move(variables))},
+                           {"variables", with_privilege_checks(std::move(variables))},
                            {"validations", {only_its_user(), unchanged_user()}}});
 }
 
@@ -211,29 +210,31 @@ json binding(const char* policy, GuardLevel level, GuardLevel by_default) {
        {"matchResources", {{"namespaceSelector", {{"matchExpressions", json::array({choice})}}}}}});
 }
 
-/// Such a claim ends with no Pod and with no time. So only those may make one who take care of its end, and a workload
-/// that deletes one would let another run beside the workload that it is kept for.
-std::vector<json> kept_claims(const GuardedTypes& types) {
-  const std::string kept = std::string("'") + std::string(to_string(ClaimLifetime::until_released)) + "'";
-  const std::string is_kept =
-      "[object, oldObject].exists(o, o != null && o.?spec.?lifetime.orValue('') == " + kept + ")";
-  auto rule = validation(has_right, "only controllers may use the lifetime UntilReleased");
+/// Only privileged users may touch a claim with `lifetime: UntilReleased`. Neither a Pod nor a TTL ends such a claim,
+/// so its creator must delete it. A workload that deleted one could run beside the workload that the claim protects.
+std::vector<json> until_released_guard(const GuardedTypes& types) {
+  const std::string lifetime = std::string("'") + std::string(to_string(ClaimLifetime::until_released)) + "'";
+  const std::string is_until_released =
+      "[object, oldObject].exists(o, o != null && o.?spec.?lifetime.orValue('') == " + lifetime + ")";
+  auto rule = validation(is_privileged, "only controllers may use the lifetime UntilReleased");
   rule["messageExpression"] =
       "'only controllers may create, change or delete a ' + request.kind.kind + ' with the lifetime UntilReleased. "
       "User ' + request.userInfo.username + ' lacks the right act-for-others on ' + request.resource.resource";
-  return with_binding(kept_claims_policy,
+  return with_binding(until_released_policy,
                       {{"failurePolicy", "Fail"},
                        {"matchConstraints", matches(types, {"CREATE", "UPDATE", "DELETE"})},
-                       {"matchConditions", json::array({named("lasts-until-released", is_kept)})},
-                       {"variables", with_rights(json::array())},
+                       {"matchConditions", json::array({named("lasts-until-released", is_until_released)})},
+                       {"variables", with_privilege_checks(json::array())},
                        {"validations", json::array({std::move(rule)})}},
                       "Deny");
 }
 
 std::vector<json> guards_of(const GuardedTypes& types, GuardLevel level) {
-  std::vector<json> documents = {claims(types), status(types), reserved_names(types), claims_of_users(types)};
+  std::vector<json> documents = {pod_claims_guard(types), status_guard(types), reserved_names_guard(types),
+                                 user_claims_guard(types)};
   for (const auto* policy : {claims_policy, status_policy, names_policy, users_policy})
-    for (const auto one : {GuardLevel::refuse, GuardLevel::warn}) documents.push_back(binding(policy, one, level));
+    for (const auto bound_level : {GuardLevel::refuse, GuardLevel::warn})
+      documents.push_back(binding(policy, bound_level, level));
   return documents;
 }
 
@@ -253,21 +254,21 @@ std::vector<json> plugin_guards(std::span<const KindDeclaration> kinds, GuardLev
 }
 
 std::vector<json> mandatory_guards() {
-  return kept_claims(our_group());
+  return until_released_guard(our_group());
 }
 
 std::vector<json> plugin_policies(std::span<const KindDeclaration> kinds) {
   auto policies = held_claims_policy(kinds);
   append_objects(policies, key_hints(kinds));
-  if (kinds.front().group != api_group) append_objects(policies, kept_claims(types_of(kinds)));
+  if (kinds.front().group != api_group) append_objects(policies, until_released_guard(types_of(kinds)));
   return of_plugin(kinds.front(), std::move(policies));
 }
 
 std::optional<GuardLevel> level_shown_by(const json& served) {
   const json if_warning = binding(claims_policy, GuardLevel::refuse, GuardLevel::warn);
   const auto agrees_in = [&](const char* path) {
-    const json::json_pointer place(path);
-    return served.contains(place) && served[place] == if_warning[place];
+    const json::json_pointer pointer(path);
+    return served.contains(pointer) && served[pointer] == if_warning[pointer];
   };
   if (!agrees_in("/metadata/name")) return std::nullopt;
   return agrees_in("/spec/matchResources/namespaceSelector/matchExpressions/0") ? GuardLevel::warn : GuardLevel::refuse;

@@ -14,7 +14,8 @@ namespace konductor::core {
 /// The guard that lets only the Pod that a claim names create, change or delete the claim.
 inline constexpr const char* claims_policy = "konductor-claims";
 
-/// The guards refuse a request, or warn and let it pass, in each namespace that has no label guards_label.
+/// Guards are admission policies that protect claims from other users. The level says whether they refuse a request or
+/// only warn. It applies to each namespace without the guards_label.
 enum class GuardLevel { refuse, warn };
 
 std::string_view to_string(GuardLevel level) noexcept;
@@ -35,18 +36,17 @@ inline constexpr const char* reserved_name = "[0-9a-f]{20}[.][0-9a-f]{8}(-[0-9a-
 /// so they also guard plugins that are added to it later.
 std::vector<nlohmann::json> shared_guards(GuardLevel level);
 
-/// Returns the same for the kinds of one plugin of another API group, and nothing for a plugin of sync.konductor.io.
-/// `kinds` is an element of by_plugin().
+/// Returns the same guards for a plugin of another API group, or else nothing. `kinds` is an element of by_plugin().
 std::vector<nlohmann::json> plugin_guards(std::span<const KindDeclaration> kinds, GuardLevel level);
 
-/// Returns the admission policy that every installation has, and its binding. Claims that last until they are deleted
-/// are for controllers. It refuses in all namespaces, whatever guards they chose.
+/// Returns the policy that reserves `lifetime: UntilReleased` for controllers, and its binding. Every installation has
+/// it, and it refuses in all namespaces, whatever their GuardLevel.
 std::vector<nlohmann::json> mandatory_guards();
 
 /// Returns the policies on one plugin's claims that every installation has, and their bindings.
 std::vector<nlohmann::json> plugin_policies(std::span<const KindDeclaration> kinds);
 
-/// Returns the level of an installation, if this is the binding of shared_guards() that shows it.
+/// Returns the installed default level, if `served` is the binding of shared_guards() that reveals it.
 std::optional<GuardLevel> level_shown_by(const nlohmann::json& served);
 
 }  // namespace konductor::core

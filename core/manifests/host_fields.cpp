@@ -80,8 +80,7 @@ json pattern_text(const char* description, int max_length, const char* pattern) 
   return schema;
 }
 
-/// The operator requests the Pod by this name, so the schema accepts only valid names. Another text could request
-/// something else.
+/// The operator puts the Pod's name into a URL, so the schema accepts only valid names.
 json pod() {
   return object(
       "pod is the Pod that this claim is for. It is absent outside of Pods.",
@@ -157,11 +156,11 @@ void note_choices(const std::string& claim_spec_schema, FieldDeclaration& field)
     if (choice.is_string()) field.choices.push_back(choice.get<std::string>());
 }
 
-/// Returns whether a plugin's part of a schema has this member.
-bool declares(const std::string& fragment, const char* member) {
+/// Returns whether a plugin's part of a schema declares this field.
+bool declares(const std::string& fragment, const char* field) {
   const auto parsed = kube::parse_object(fragment.empty() ? "{}" : fragment, fragment.size() + 2);
   if (!parsed || !parsed->contains("properties")) return false;
-  return (*parsed)["properties"].is_object() && (*parsed)["properties"].contains(member);
+  return (*parsed)["properties"].is_object() && (*parsed)["properties"].contains(field);
 }
 
 json counted_claim_status_properties(const KindDeclaration& kind) {
@@ -191,7 +190,7 @@ json counted_claim_status_properties(const KindDeclaration& kind) {
 }  // namespace
 
 json primitive_rules(const KindDeclaration& kind) {
-  // Claims cannot name a longer one. Kubernetes itself allows 253 characters, and dots.
+  // Kubernetes allows 253 characters and dots, but the field by which claims name their primitive does not.
   return json::array(
       {{{"rule", "self.metadata.name.size() <= 63 && !self.metadata.name.contains('.')"},
         {"message", "the " + kind.names.kind +

@@ -4,12 +4,11 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-/// The fields that the host owns in the two resources of every kind, as OpenAPI properties. A plugin's fields are added
-/// beside them, and must have other names. Only fields that came with minor 1 may collide; then the plugin's field
-/// counts.
+/// The OpenAPI properties that the host adds to the two CRDs of every kind. A plugin's own fields must have other
+/// names. The exception is the fields added since ABI minor 1: there the plugin's field wins.
 namespace konductor::core {
 
-/// Sets own_priority and similar members by the plugin's schemas. Call this before the functions below.
+/// Sets the kind's own_* flags and the choices of its claim fields from the plugin's schemas. Call this first.
 void note_own_fields(KindDeclaration& kind);
 
 /// Returns the CEL rules at the root of a primitive.

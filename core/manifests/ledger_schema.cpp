@@ -35,8 +35,8 @@ json served_namespaces() {
 }  // namespace
 
 json given_schema(const KindDeclaration& kind) {
-  constexpr int longest = 2048;  // KONDUCTOR_LONGEST_GIVEN of the ABI
-  return schema::text(("given is the " + kind.given_word + " that was granted.").c_str(), longest);
+  constexpr int max_length = 2048;  // KONDUCTOR_LONGEST_GIVEN of the ABI
+  return schema::text(("given is the " + kind.given_word + " that was granted.").c_str(), max_length);
 }
 
 json ledger_schema(const KindDeclaration& kind) {

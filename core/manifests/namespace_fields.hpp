@@ -4,7 +4,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-/// The schemas of the fields with which a claim asks a primitive of another namespace.
+/// The schemas of the fields that let a claim use a primitive of another namespace.
 namespace konductor::core {
 
 /// Returns the schema of spec.namespace of a claim.

@@ -8,14 +8,13 @@
 #include <string>
 #include <vector>
 
-/// Each plugin has roles and admission policies of its own, so that its manifests only add (decision 0036).
+/// Each plugin has its own roles and admission policies, so installing it changes no existing object (decision 0036).
 namespace konductor::core {
 
 /// The label of a plugin's roles and policies. Its value is the plugin's name.
 inline constexpr const char* plugin_label = "sync.konductor.io/plugin";
 
-/// Returns the name of the kind's plugin, followed by the API group unless that is Konductor's. Plugins of different
-/// groups may have one name.
+/// Returns the plugin's name. A foreign API group is appended, because plugins of different groups may share a name.
 std::string plugin_id(const KindDeclaration& kind);
 
 /// Returns the kinds of each plugin_id(), in an order that does not depend on the order of loading.

@@ -29,16 +29,16 @@ std::string as_literal_pattern(const std::string& text) {
 void replace_enum_by_pattern(json& schema) {
   std::vector<std::string> values;
   std::vector<std::string> patterns;
-  std::size_t longest = 0;
+  std::size_t max_length = 0;
   for (const json& value : schema["enum"]) {
     if (!value.is_string()) continue;
     values.push_back(value.get<std::string>());
     patterns.push_back(as_literal_pattern(values.back()));
-    longest = std::max(longest, values.back().size());
+    max_length = std::max(max_length, values.back().size());
   }
   schema.erase("enum");
   schema["pattern"] = fmt::format("^({})$", fmt::join(patterns, "|"));
-  schema.emplace("maxLength", longest);  // the API server estimates the cost of CEL rules by it
+  schema.emplace("maxLength", max_length);  // the API server estimates the cost of CEL rules by it
   // `kubectl explain` shows no pattern.
   const std::string description(kube::text_at(schema, "description"));
   schema["description"] =

@@ -4,9 +4,8 @@
 
 namespace konductor::core {
 
-/// Returns the CRD with a pattern instead of each enum that has "=" or "<<". It accepts the same objects.
-/// kustomize, Helm and kubectl print these two strings without quotes. In YAML 1.1 they are then no strings, and PyYAML
-/// refuses the whole file.
+/// Returns the CRD with an equivalent pattern instead of each enum that has "=" or "<<". kustomize, Helm and kubectl
+/// print these values without quotes. In YAML 1.1 they are then no strings, and PyYAML refuses the whole file.
 nlohmann::json with_portable_enums(nlohmann::json crd);
 
 }  // namespace konductor::core

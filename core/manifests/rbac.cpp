@@ -19,15 +19,14 @@ using nlohmann::json;
 using Kinds = std::span<const KindDeclaration>;
 
 constexpr const char* observers_role = "konductor-observer";
-constexpr const char* deputies_role = "konductor-act-for-others";
+constexpr const char* for_others_role = "konductor-act-for-others";
 constexpr const char* viewers_role = "konductor-view";
 constexpr const char* editors_role = "konductor-edit";
 
 Resources scales(Kinds kinds) {
   Resources names;
-  for (const auto& kind : kinds) {
+  for (const auto& kind : kinds)
     if (kind.scales()) names[kind.group].push_back(kind.names.plural + "/scale");
-  }
   return names;
 }
 
@@ -40,8 +39,7 @@ json definitions(Kinds kinds) {
   return names;
 }
 
-/// Returns the types that the kinds declare to observe, except their own primitives: plurals by group. Secrets are left
-/// out, because no decision may see them.
+/// Returns the observed types as plurals by group, without the kinds' own primitives. No decision may see Secrets.
 std::map<std::string, std::set<std::string>> observed(Kinds kinds) {
   const auto is_own = [kinds](const ObservedType& type) {
     return std::ranges::any_of(kinds, [&type](const auto& kind) {
@@ -65,7 +63,7 @@ bool count_participants(Kinds kinds) {
 
 std::vector<json> shared_roles() {
   std::vector<json> roles = {operator_base_role(), observer_role(), wait_role()};
-  for (const char* name : {operators_role, workloads_role, deputies_role, viewers_role, editors_role})
+  for (const char* name : {operators_role, workloads_role, for_others_role, viewers_role, editors_role})
     roles.push_back(aggregating_role(name));
   return roles;
 }
@@ -82,18 +80,18 @@ std::vector<json> plugin_roles(Kinds kinds) {
 
 json operator_base_role() {
   json rules = json::array();
-  // Objects whose plugin was removed say so, after the plugin's roles were deleted.
+  // The operator reports a missing plugin on its objects, even after the plugin's roles were deleted.
   allow(rules, api_group, json::array({"*"}), json::array({"list"}));
   allow(rules, api_group, json::array({"*/status"}), json::array({"patch"}));
   allow(rules, "", {"pods"}, {"get", "list", "watch"});
   allow(rules, "", {"events"}, json::array({"create"}));
-  // Other Leases are heartbeats of nodes and locks of other programs. `create` cannot be limited to a name. The
-  // administrator chooses the namespace of the lock, so a Role for it would have to exist before an upgrade.
+  // Leader election. Other Leases belong to other programs, so access is by name, except for `create`, which has none.
+  // A Role would have to exist before an upgrade, in a namespace that the administrator chooses.
   allow(rules, "coordination.k8s.io", {"leases"}, json::array({"create"}));
   allow_named(rules, "coordination.k8s.io", "leases", json::array({lock_name}), {"get", "patch"});
   // The operator finds the kinds of other API groups whose plugins were removed, and notices new schemas.
   allow(rules, "apiextensions.k8s.io", json::array({"customresourcedefinitions"}), json::array({"list", "watch"}));
-  // The operator says which plugins lack their rights or guards.
+  // The operator warns about plugins whose roles or guards are not installed.
   allow_named(rules, "rbac.authorization.k8s.io", "clusterroles", {operators_role, workloads_role, job_starters_role},
               json::array({"get"}));
   allow(rules, "admissionregistration.k8s.io",
@@ -121,11 +119,11 @@ json operator_role(Kinds kinds) {
 }
 
 json missing_plugin_role(const KindDeclaration& kind) {
-  const Kinds one(&kind, 1);
+  const Kinds kinds(&kind, 1);
   json rules = json::array();
-  allow(rules, primitive_resources(one), json::array({"list"}));
-  allow(rules, primitive_resources(one, "/status"), json::array({"patch"}));
-  allow(rules, claim_resources(one), json::array({"list"}));
+  allow(rules, primitive_resources(kinds), json::array({"list"}));
+  allow(rules, primitive_resources(kinds, "/status"), json::array({"patch"}));
+  allow(rules, claim_resources(kinds), json::array({"list"}));
   return adding_to({observers_role}, cluster_role(("konductor-kind-" + kind.full_name()).c_str(), std::move(rules)));
 }
 
@@ -153,7 +151,7 @@ json wait_role() {
 json act_for_others_role(Kinds kinds) {
   json rules = json::array();
   allow(rules, claim_resources(kinds), json::array({act_for_others}));
-  return adding_to({deputies_role}, cluster_role(deputies_role, std::move(rules), "edit"));
+  return adding_to({for_others_role}, cluster_role(for_others_role, std::move(rules), "edit"));
 }
 
 std::vector<json> aggregated_roles(Kinds kinds) {

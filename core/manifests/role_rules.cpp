@@ -24,9 +24,8 @@ Resources primitive_resources(std::span<const KindDeclaration> kinds, const std:
 
 Resources claim_resources(std::span<const KindDeclaration> kinds, const std::string& subresource) {
   Resources names;
-  for (const auto& kind : kinds) {
+  for (const auto& kind : kinds)
     if (kind.mode != Mode::observed) names[kind.group].push_back(kind.claim.plural + subresource);
-  }
   return names;
 }
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-/// Parts of ClusterRoles.
+/// Builders of ClusterRoles and their rules.
 namespace konductor::core {
 
 /// Names of resources by API group.
@@ -20,7 +20,7 @@ using Resources = std::map<std::string, std::vector<std::string>>;
 Resources primitive_resources(std::span<const KindDeclaration> kinds, const std::string& subresource = {});
 Resources claim_resources(std::span<const KindDeclaration> kinds, const std::string& subresource = {});
 
-/// Adds a rule, unless it has no resources: that would not be valid.
+/// Adds a rule, unless `resources` is empty: such a rule would be invalid.
 void allow(nlohmann::json& rules, const char* group, nlohmann::json resources, nlohmann::json verbs);
 void allow(nlohmann::json& rules, const Resources& resources, const nlohmann::json& verbs);
 void allow_named(nlohmann::json& rules, const char* group, const char* resource, nlohmann::json names,

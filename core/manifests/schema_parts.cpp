@@ -30,9 +30,9 @@ json object(const char* description, json properties, json required) {
   return schema;
 }
 
-json atomic_list(const char* description, int most, json items) {
+json atomic_list(const char* description, int max_items, json items) {
   return {{"type", "array"},
-          {"maxItems", most},
+          {"maxItems", max_items},
           {"x-kubernetes-list-type", "atomic"},
           {"description", description},
           {"items", std::move(items)}};

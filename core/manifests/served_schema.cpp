@@ -5,7 +5,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include <algorithm>
 #include <cstdint>
 #include <string>
 
@@ -26,87 +25,84 @@ const json* served_schema_of(const json& crd) {
   return nullptr;
 }
 
-/// Returns the path of the first member of `wanted` that `served` would drop, or has with another type. Empty if there
-/// is none.
-std::string lost_member(const json& served, const json& wanted, const std::string& path) {
+/// Returns the path of the first field of `wanted` that `served` would prune or has with another type, or else "".
+std::string first_lost_field(const json& served, const json& wanted, const std::string& path) {
   if (served.value("type", "") != wanted.value("type", "")) return path;
   const auto open = [](const json& schema) { return schema.value("x-kubernetes-preserve-unknown-fields", false); };
   if (open(served)) return {};
   if (open(wanted)) return path;
   if (wanted.contains("items"))
-    return served.contains("items") ? lost_member(served["items"], wanted["items"], path + "[]") : path;
+    return served.contains("items") ? first_lost_field(served["items"], wanted["items"], path + "[]") : path;
   const json properties = wanted.value("properties", json::object());
   for (const auto& [name, schema] : properties.items()) {
-    auto member = path + "." + name;
-    if (!served.contains("properties") || !served["properties"].contains(name)) return member;
-    if (auto lost = lost_member(served["properties"][name], schema, member); !lost.empty()) return lost;
+    auto field = path + "." + name;
+    if (!served.contains("properties") || !served["properties"].contains(name)) return field;
+    if (auto lost = first_lost_field(served["properties"][name], schema, field); !lost.empty()) return lost;
   }
   return {};
 }
 
-std::string name_of(const KindDeclaration& kind, ResourceRole place) {
-  return crd_name(place == ResourceRole::claim ? kind.claim : kind.names, kind.group);
+std::string name_of(const KindDeclaration& kind, ResourceRole role) {
+  return crd_name(role == ResourceRole::claim ? kind.claim : kind.names, kind.group);
 }
 
-json composed(const KindDeclaration& kind, ResourceRole place) {
-  return place == ResourceRole::claim ? claim_crd(kind) : primitive_crd(kind);
+json composed(const KindDeclaration& kind, ResourceRole role) {
+  return role == ResourceRole::claim ? claim_crd(kind) : primitive_crd(kind);
 }
 
-/// A kind that works in a host without amounts also works with the CRDs that such a host has printed.
-json least_crd(KindDeclaration kind, ResourceRole place) {
+/// Returns the oldest CRD that the kind works with. Hosts before ABI minor 5 printed CRDs without retryAfterSeconds and
+/// remainder, so these fields are required only if the plugin needs that minor.
+json minimal_crd(KindDeclaration kind, ResourceRole role) {
   constexpr std::uint32_t minor_of_amounts = 5;
   if (kind.min_host_minor < minor_of_amounts) kind.own_amounts = true;
-  return composed(kind, place);
+  return composed(kind, role);
 }
 
 }  // namespace
 
-std::string crd_defect(const json& served, const KindDeclaration& kind, ResourceRole place) {
-  const bool claim = place == ResourceRole::claim;
-  const auto name = name_of(kind, place);
+std::string crd_defect(const json& served, const KindDeclaration& kind, ResourceRole role) {
+  const auto name = name_of(kind, role);
   const auto* schema = served_schema_of(served);
   if (schema == nullptr) return name + " does not serve version " + api_version;
-  const auto crd = least_crd(kind, place);
+  const auto crd = minimal_crd(kind, role);
   const auto& wanted = *served_schema_of(crd);
   try {
     for (const char* part : {"spec", "status"}) {
       const json there = schema->at("properties").value(part, json::object());
-      if (auto lost = lost_member(there, wanted["properties"][part], part); !lost.empty()) {
+      if (auto lost = first_lost_field(there, wanted["properties"][part], part); !lost.empty())
         return name + " in the cluster lacks the field " + lost;
-      }
     }
-    if (!claim) return {};
+    if (role != ResourceRole::claim) return {};
     // Without these rules, users could edit what was granted.
-    if (auto lost = first_missing(*schema, claim_rules(kind, wanted["properties"]["spec"])); !lost.empty()) {
+    if (auto lost = first_missing(*schema, claim_rules(kind, wanted["properties"]["spec"])); !lost.empty())
       return name + " in the cluster lacks the rule \"" + lost + "\"";
-    }
   } catch (const json::exception&) {
     return name + " in the cluster has no readable schema";
   }
   return {};
 }
 
-std::string why_not_served(const json& served, const KindDeclaration& kind, ResourceRole place) {
-  const std::string defect = crd_defect(served, kind, place);
+std::string why_not_served(const json& served, const KindDeclaration& kind, ResourceRole role) {
+  const std::string defect = crd_defect(served, kind, role);
   return defect.empty() ? defect : defect + "; run " + apply_manifests;
 }
 
-SpecSchemas spec_schemas(const json& served, const KindDeclaration& kind, ResourceRole place) {
+SpecSchemas spec_schemas(const json& served, const KindDeclaration& kind, ResourceRole role) {
   const auto spec_of = [](const json& crd) {
     const json* schema = served_schema_of(crd);
     const json* spec = schema == nullptr ? nullptr : kube::find_path(*schema, "properties.spec");
     return spec == nullptr ? nullptr : std::make_shared<const json>(*spec);
   };
-  return {spec_of(composed(kind, place)), spec_of(served), origin_of(served)};
+  return {spec_of(composed(kind, role)), spec_of(served), origin_of(served)};
 }
 
-std::string what_is_newer(const json& served, const KindDeclaration& kind, ResourceRole place) {
-  const auto schemas = spec_schemas(served, kind, place);
+std::string what_is_newer(const json& served, const KindDeclaration& kind, ResourceRole role) {
+  const auto schemas = spec_schemas(served, kind, role);
   if (!schemas.served) return {};
   try {
-    const auto field = lost_member(*schemas.known, *schemas.served, "spec");
+    const auto field = first_lost_field(*schemas.known, *schemas.served, "spec");
     if (field.empty()) return {};
-    return name_of(kind, place) + " in the cluster has " + field +
+    return name_of(kind, role) + " in the cluster has " + field +
            ", which this operator does not know. Objects that use it grant nothing: see `kondctl version`";
   } catch (const json::exception&) {
     return {};

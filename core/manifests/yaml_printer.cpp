@@ -18,12 +18,11 @@ bool is_word_character(char c) {
          c == '.' || c == '/';
 }
 
-/// Returns whether a text needs no quotes. It is strict: few characters, a letter first, and no word with a meaning in
-/// YAML 1.1.
+/// Returns whether a string needs no quotes: a letter first, only safe characters, and no keyword of YAML 1.1.
 bool is_plain(const std::string& text) {
-  static constexpr std::array own = {"y", "n", "yes", "no", "true", "false", "on", "off", "null"};
+  static constexpr std::array keywords = {"y", "n", "yes", "no", "true", "false", "on", "off", "null"};
   if (text.empty() || std::isalpha(static_cast<unsigned char>(text.front())) == 0 || text.back() == ' ') return false;
-  if (std::ranges::find(own, kube::in_lower_case(text)) != own.end()) return false;
+  if (std::ranges::find(keywords, kube::in_lower_case(text)) != keywords.end()) return false;
   return std::ranges::all_of(
       text, [](char c) { return is_word_character(c) || c == ' ' || c == ',' || c == '(' || c == ')'; });
 }
@@ -38,27 +37,27 @@ bool is_block(const json& value) {
   return value.is_structured() && !value.empty();
 }
 
-// `started`: the first line already has a "- ".
+/// Appends an object or an array. `started` is true if the first line already has its indentation and a "- ".
 void print(const json& value, int indent, bool started, std::string& out) {
   const std::string margin(static_cast<std::size_t>(indent), ' ');
-  for (const auto& [key, member] : value.items()) {
+  for (const auto& [key, child] : value.items()) {
     if (!started) out += margin;
     started = false;
     if (value.is_array()) {
       out += "- ";
-      if (is_block(member)) {
-        print(member, indent + 2, true, out);
+      if (is_block(child)) {
+        print(child, indent + 2, true, out);
       } else {
-        out += scalar(member) + '\n';
+        out += scalar(child) + '\n';
       }
       continue;
     }
     out += scalar(json(key)) + ':';
-    if (is_block(member)) {
+    if (is_block(child)) {
       out += '\n';
-      print(member, member.is_array() ? indent : indent + 2, false, out);
+      print(child, child.is_array() ? indent : indent + 2, false, out);
     } else {
-      out += ' ' + scalar(member) + '\n';
+      out += ' ' + scalar(child) + '\n';
     }
   }
 }

@@ -7,8 +7,7 @@
 
 namespace konductor::core {
 
-/// Prints JSON as block-style YAML, with sorted members and a newline at the end. Text that YAML could misread is
-/// quoted.
+/// Prints JSON as block-style YAML, with sorted keys and a final newline. Strings that YAML could misread are quoted.
 std::string to_yaml(const nlohmann::json& value);
 
 /// Begins each document with "---".
