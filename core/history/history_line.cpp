@@ -15,86 +15,86 @@
 namespace konductor::core {
 namespace {
 
-constexpr std::size_t longest_value = 1024;  // bytes
+constexpr std::size_t max_value_bytes = 1024;  // bytes
 
 template <class Value>
-struct LineMember {
+struct LineField {
   std::string_view name;
   Value HistoryLine::* value;
 };
 
-constexpr LineMember<std::string> text_members[] = {{"kind", &HistoryLine::kind},
-                                                    {"object", &HistoryLine::object},
-                                                    {"claim", &HistoryLine::claim},
-                                                    {"uid", &HistoryLine::uid},
-                                                    {"holder", &HistoryLine::holder},
-                                                    {"pod", &HistoryLine::pod},
-                                                    {"key", &HistoryLine::key},
-                                                    {"options", &HistoryLine::options},
-                                                    {"item", &HistoryLine::item},
-                                                    {"end", &HistoryLine::end},
-                                                    {"reason", &HistoryLine::reason},
-                                                    {"detail", &HistoryLine::detail},
-                                                    {"recording", &HistoryLine::recording}};
-constexpr LineMember<std::int64_t> number_members[] = {{"seq", &HistoryLine::seq},
-                                                       {"units", &HistoryLine::units},
-                                                       {"token", &HistoryLine::token},
-                                                       {"round", &HistoryLine::round},
-                                                       {"lines", &HistoryLine::lines}};
-constexpr LineMember<std::optional<kube::WallTime>> time_members[] = {
+constexpr LineField<std::string> text_fields[] = {{"kind", &HistoryLine::kind},
+                                                  {"object", &HistoryLine::object},
+                                                  {"claim", &HistoryLine::claim},
+                                                  {"uid", &HistoryLine::uid},
+                                                  {"holder", &HistoryLine::holder},
+                                                  {"pod", &HistoryLine::pod},
+                                                  {"key", &HistoryLine::key},
+                                                  {"options", &HistoryLine::options},
+                                                  {"item", &HistoryLine::item},
+                                                  {"end", &HistoryLine::end},
+                                                  {"reason", &HistoryLine::reason},
+                                                  {"detail", &HistoryLine::detail},
+                                                  {"recording", &HistoryLine::recording}};
+constexpr LineField<std::int64_t> number_fields[] = {{"seq", &HistoryLine::seq},
+                                                     {"units", &HistoryLine::units},
+                                                     {"token", &HistoryLine::token},
+                                                     {"round", &HistoryLine::round},
+                                                     {"lines", &HistoryLine::lines}};
+constexpr LineField<std::optional<kube::WallTime>> time_fields[] = {
     {"requestedAt", &HistoryLine::requested_at}, {"grantedAt", &HistoryLine::granted_at}, {"at", &HistoryLine::at}};
-constexpr std::string_view repeated_member = "repeated";
-constexpr std::string_view token_string_member = "tokenString";  // for tools that round large numbers
+constexpr std::string_view repeated_field = "repeated";
+constexpr std::string_view token_string_field = "tokenString";  // for tools that round large numbers
 
-struct EventWords {
+struct EventText {
   std::string_view name;
   std::string_view message;
 };
 
 // In the order of HistoryEvent.
-constexpr std::array<EventWords, 11> event_words{{{"unknown", ""},
-                                                  {"granted", "claim granted"},
-                                                  {"consumed", "units consumed"},
-                                                  {"ended", "claim ended"},
-                                                  {"opened", "object opened"},
-                                                  {"closed", "object closed"},
-                                                  {"failed", "object failed"},
-                                                  {"started", "history started"},
-                                                  {"alive", "history goes on"},
-                                                  {"stopped", "history stopped"},
-                                                  {"dropped", "log lines were dropped: the reader is too slow"}}};
+constexpr std::array<EventText, 11> event_texts{{{"unknown", ""},
+                                                 {"granted", "claim granted"},
+                                                 {"consumed", "units consumed"},
+                                                 {"ended", "claim ended"},
+                                                 {"opened", "object opened"},
+                                                 {"closed", "object closed"},
+                                                 {"failed", "object failed"},
+                                                 {"started", "history started"},
+                                                 {"alive", "history goes on"},
+                                                 {"stopped", "history stopped"},
+                                                 {"dropped", "log lines were dropped: the reader is too slow"}}};
 
 void replace_marker(std::string& text, std::string_view with) {
   for (auto at = text.find(history_marker); at != std::string::npos; at = text.find(history_marker, at + with.size()))
     text.replace(at, history_marker.size(), with);
 }
 
-void append_name(std::string& members, std::string_view name) {
-  members.append(",\"").append(name).append("\":");
+void append_name(std::string& fields, std::string_view name) {
+  fields.append(",\"").append(name).append("\":");
 }
 
 /// Appends a JSON string of printable ASCII, so that neither a terminal nor a log store acts on a character.
-void append_quoted(std::string& members, const std::string& text) {
+void append_quoted(std::string& fields, const std::string& text) {
   const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
-  if (text.size() <= longest_value && std::ranges::all_of(text, is_plain) &&
+  if (text.size() <= max_value_bytes && std::ranges::all_of(text, is_plain) &&
       text.find(history_marker) == std::string::npos) {
-    members.append(1, '"').append(text).append(1, '"');
+    fields.append(1, '"').append(text).append(1, '"');
     return;
   }
-  std::string quoted =
-      nlohmann::json(kube::cut_text(text, longest_value)).dump(-1, ' ', true, nlohmann::json::error_handler_t::replace);
+  std::string quoted = nlohmann::json(kube::cut_text(text, max_value_bytes))
+                           .dump(-1, ' ', true, nlohmann::json::error_handler_t::replace);
   replace_marker(quoted, R"(konductor\u0045vent)");
-  members += quoted;
+  fields += quoted;
 }
 
-void append_seconds(std::string& members, std::string_view name, kube::Duration time) {
+void append_seconds(std::string& fields, std::string_view name, kube::Duration time) {
   // The clocks of a client and of two operators can differ by a second.
   const auto ms = std::max<std::int64_t>(std::chrono::floor<std::chrono::milliseconds>(time).count(), 0);
-  append_name(members, name);
-  fmt::format_to(std::back_inserter(members), "{}.{:03}", ms / 1000, ms % 1000);
+  append_name(fields, name);
+  fmt::format_to(std::back_inserter(fields), "{}.{:03}", ms / 1000, ms % 1000);
 }
 
-/// Also reads a time that a tool has written again: "2024-01-15 10:30:00+0000".
+/// Parses RFC 3339, and also the form that log exports use: "2024-01-15 10:30:00+0000".
 Result<kube::WallTime> parse_exported_time(std::string_view value) {
   auto time = kube::parse_rfc3339(value);
   constexpr std::size_t date_end = 10;
@@ -112,7 +112,8 @@ FieldRead read_exported_number(std::string_view value, Number& number) {
   return error == std::errc{} && rest == value.data() + value.size() ? FieldRead::taken : FieldRead::malformed;
 }
 
-std::int64_t units_asked_by(const Claim& claim, const KindDeclaration& kind) {
+/// Returns spec.units, or the spent units if the claim only reports them (see spent_units_flag()).
+std::int64_t requested_units(const Claim& claim, const KindDeclaration& kind) {
   if (!kind.consumes()) return claim.spec.units;
   for (std::size_t i = 0; i < std::min(kind.claim_fields.size(), claim.spec.fields.size()); ++i) {
     const FieldValue& value = claim.spec.fields[i];
@@ -128,7 +129,7 @@ std::int64_t units_asked_by(const Claim& claim, const KindDeclaration& kind) {
 }  // namespace
 
 std::string_view to_string(HistoryEvent event) noexcept {
-  return event_words[static_cast<std::size_t>(event)].name;
+  return event_texts[static_cast<std::size_t>(event)].name;
 }
 
 std::string history_name(const KindDeclaration& kind) {
@@ -152,7 +153,7 @@ HistoryLine identity_line(const Claim& claim, const KindDeclaration& kind) {
 }
 
 void add_terms(HistoryLine& line, const Claim& claim, const KindDeclaration& kind) {
-  line.units = claim.status.held_units > 0 ? claim.status.held_units : units_asked_by(claim, kind);
+  line.units = claim.status.held_units > 0 ? claim.status.held_units : requested_units(claim, kind);
   line.requested_at = kube::WallTime{kube::Duration{claim.spec.requested_at}};
   if (claim.status.granted_at.empty()) return;
   line.item = claim.status.given;
@@ -164,70 +165,70 @@ void add_terms(HistoryLine& line, const Claim& claim, const KindDeclaration& kin
   }
 }
 
-void append_fields(std::string& members, const HistoryLine& part) {
-  for (const auto& [name, value] : text_members) {
+void append_fields(std::string& fields, const HistoryLine& part) {
+  for (const auto& [name, value] : text_fields) {
     if ((part.*value).empty()) continue;
-    append_name(members, name);
-    append_quoted(members, part.*value);
+    append_name(fields, name);
+    append_quoted(fields, part.*value);
   }
-  for (const auto& [name, value] : number_members) {
+  for (const auto& [name, value] : number_fields) {
     if (part.*value == 0) continue;
-    append_name(members, name);
-    members += std::to_string(part.*value);
+    append_name(fields, name);
+    fields += std::to_string(part.*value);
   }
   if (part.token != 0) {
-    append_name(members, token_string_member);
-    fmt::format_to(std::back_inserter(members), "\"{}\"", part.token);
+    append_name(fields, token_string_field);
+    fmt::format_to(std::back_inserter(fields), "\"{}\"", part.token);
   }
-  for (const auto& [name, value] : time_members) {
+  for (const auto& [name, value] : time_fields) {
     if (!(part.*value)) continue;
-    append_name(members, name);
-    members.append(1, '"').append(kube::to_rfc3339_micro(*(part.*value))).append(1, '"');
+    append_name(fields, name);
+    fields.append(1, '"').append(kube::to_rfc3339_micro(*(part.*value))).append(1, '"');
   }
   if (!part.repeated) return;
-  append_name(members, repeated_member);
-  members += "true";
+  append_name(fields, repeated_field);
+  fields += "true";
 }
 
-void append_durations(std::string& members, const HistoryLine& times, kube::WallTime at, bool has_ended) {
-  if (times.requested_at) append_seconds(members, "waitedSeconds", times.granted_at.value_or(at) - *times.requested_at);
-  if (times.granted_at && has_ended) append_seconds(members, "heldSeconds", at - *times.granted_at);
+void append_durations(std::string& fields, const HistoryLine& times, kube::WallTime at, bool has_ended) {
+  if (times.requested_at) append_seconds(fields, "waitedSeconds", times.granted_at.value_or(at) - *times.requested_at);
+  if (times.granted_at && has_ended) append_seconds(fields, "heldSeconds", at - *times.granted_at);
 }
 
-std::string history_text(HistoryEvent event, std::string_view members, kube::WallTime now) {
-  const EventWords& words = event_words[static_cast<std::size_t>(event)];
+std::string history_text(HistoryEvent event, std::string_view fields, kube::WallTime now) {
+  const EventText& texts = event_texts[static_cast<std::size_t>(event)];
   return fmt::format("{{\"time\":\"{}\",\"level\":\"{}\",\"message\":\"{}\",\"{}\":\"{}\"{}}}\n",
-                     kube::to_rfc3339_micro(now), event == HistoryEvent::dropped ? "warning" : "info", words.message,
-                     history_marker, words.name, members);
+                     kube::to_rfc3339_micro(now), event == HistoryEvent::dropped ? "warning" : "info", texts.message,
+                     history_marker, texts.name, fields);
 }
 
 FieldRead read_history_field(HistoryLine& line, std::string_view name, std::string_view value) {
-  for (const auto& member : text_members) {
-    if (member.name != name) continue;
-    if (value.size() > 4 * longest_value) return FieldRead::malformed;
-    line.*member.value = value;
+  for (const auto& field : text_fields) {
+    if (field.name != name) continue;
+    if (value.size() > 4 * max_value_bytes) return FieldRead::malformed;
+    line.*field.value = value;
     return FieldRead::taken;
   }
-  if (name == token_string_member) return read_exported_number(value, line.token);
-  // A log store may have rounded the number, also to the form 6.4e+18. The string counts, whichever comes first.
+  if (name == token_string_field) return read_exported_number(value, line.token);
+  // A log store may have rounded `token`, even to the form 6.4e+18. tokenString wins, whichever field comes first.
   if (double rounded = 0; name == "token" && (line.token != 0 || value.find_first_of("eE") != std::string_view::npos))
     return read_exported_number(value, rounded);
-  for (const auto& member : number_members)
-    if (member.name == name) return read_exported_number(value, line.*member.value);
-  for (const auto& member : time_members) {
-    if (member.name != name) continue;
+  for (const auto& field : number_fields)
+    if (field.name == name) return read_exported_number(value, line.*field.value);
+  for (const auto& field : time_fields) {
+    if (field.name != name) continue;
     const auto time = parse_exported_time(value);
-    if (time) line.*member.value = *time;
+    if (time) line.*field.value = *time;
     return time ? FieldRead::taken : FieldRead::malformed;
   }
-  if (name == repeated_member) {
+  if (name == repeated_field) {
     line.repeated = value == "true";
     return FieldRead::taken;
   }
   if (name != history_marker) return FieldRead::foreign;
   // An event of a later release stays `unknown`. Its line still counts in its recording.
-  const auto* found = std::ranges::find(event_words, value, &EventWords::name);
-  if (found != event_words.end()) line.event = static_cast<HistoryEvent>(found - event_words.begin());
+  const auto* found = std::ranges::find(event_texts, value, &EventText::name);
+  if (found != event_texts.end()) line.event = static_cast<HistoryEvent>(found - event_texts.begin());
   return FieldRead::taken;
 }
 

@@ -9,13 +9,14 @@
 #include <string>
 #include <string_view>
 
-/// The lines that the operator logs and `kondctl history` reads. docs/history.md promises their members.
+/// The history is a JSON line in the operator's log for each grant and each end of a claim. `kondctl history` reads
+/// these lines. docs/history.md defines their fields.
 namespace konductor::core {
 
-/// The name of the member that only these lines have. The log has this word nowhere else, so no text can forge a line.
+/// The field that marks a history line. It is escaped everywhere else in the log, so that no input can forge a line.
 inline constexpr std::string_view history_marker = "konductorEvent";
 
-/// A recording of a kind that has objects is never silent for longer.
+/// The longest gap between two lines of a recording, while its kind has objects.
 inline constexpr kube::Duration history_heartbeat = std::chrono::minutes{10};
 
 enum class HistoryEvent { unknown, granted, consumed, ended, opened, closed, failed, started, alive, stopped, dropped };
@@ -29,17 +30,17 @@ inline constexpr const char* stop_shutdown = "Shutdown";
 inline constexpr const char* stop_not_leading = "NotLeading";
 inline constexpr const char* stop_not_watching = "NotWatching";
 
-/// A line lacks the members that are empty or 0. Times are by the API server's clock.
+/// One line. Fields that are empty or 0 are not written. Times are by the API server's clock.
 struct HistoryLine {
   HistoryEvent event = HistoryEvent::unknown;
   std::optional<kube::WallTime> at = {};  // when the operator learned of it
-  std::string recording = {};             // names a time in which one process logged all that happened to one kind
+  std::string recording = {};             // ID of a period in which one process logged one kind without gaps
   std::int64_t seq = 0;                   // counts the lines of the recording from 1
-  bool repeated = false;                  // a former leader may have logged the same
+  bool repeated = false;                  // the previous leader may have logged the same event
   std::string kind = {};
   std::string object = {};  // "namespace/name"
   std::string claim = {};   // "namespace/name"
-  std::string uid = {};     // of the claim; in a line without one, of the object
+  std::string uid = {};     // of the claim; in a line without a claim, of the object
   std::string holder = {};
   std::string pod = {};
   std::string key = {};
@@ -53,7 +54,7 @@ struct HistoryLine {
   std::string reason = {};
   std::string detail = {};
   std::int64_t round = 0;
-  std::int64_t lines = 0;  // how many were dropped
+  std::int64_t lines = 0;  // only for `dropped`: the number of lost lines
 };
 
 [[nodiscard]] std::string_view to_string(HistoryEvent event) noexcept;
@@ -61,24 +62,23 @@ struct HistoryLine {
 /// Returns how lines name the kind: "Widget", or "Widget.example.com" outside of Konductor's API group.
 [[nodiscard]] std::string history_name(const KindDeclaration& kind);
 
-/// Returns the members that say whose claim this is. They stay the same from its request to its end.
+/// Returns a line with the fields that identify the claim. They never change.
 [[nodiscard]] HistoryLine identity_line(const Claim& claim, const KindDeclaration& kind);
 /// Adds what the claim asked for, and what it was granted.
 void add_terms(HistoryLine& line, const Claim& claim, const KindDeclaration& kind);
 
-/// Appends the members of `part` but its event, each as `,"name":value`. So a line can be put together from parts.
-void append_fields(std::string& members, const HistoryLine& part);
-/// Appends waitedSeconds, and heldSeconds if `has_ended`. They follow from the times, so read_history_field() ignores
-/// them.
-void append_durations(std::string& members, const HistoryLine& times, kube::WallTime at, bool has_ended);
-/// Returns one JSON object and a line break. It begins with the members that each line of the JSON log has.
-[[nodiscard]] std::string history_text(HistoryEvent event, std::string_view members, kube::WallTime now);
+/// Appends the fields of `part`, except `event`, each as `,"name":value`. So a line can be assembled from parts.
+void append_fields(std::string& fields, const HistoryLine& part);
+/// Appends waitedSeconds, and heldSeconds if `has_ended`. Both are derived, so read_history_field() ignores them.
+void append_durations(std::string& fields, const HistoryLine& times, kube::WallTime at, bool has_ended);
+/// Returns the complete line with its line break. It begins with the usual fields of the JSON log.
+[[nodiscard]] std::string history_text(HistoryEvent event, std::string_view fields, kube::WallTime now);
 
 enum class FieldRead { foreign, taken, malformed };
-/// Sets the member of this name. `value` is its text without quotes and escapes; log stores turn numbers into texts.
+/// Sets the field `name` from its unquoted, unescaped `value`. Log stores turn numbers into strings too.
 FieldRead read_history_field(HistoryLine& line, std::string_view name, std::string_view value);
 
-/// Spoils history_marker in a text that goes into any other line of the log.
+/// Alters each history_marker in a string for an ordinary log line, so that it cannot pass for a history line.
 [[nodiscard]] std::string without_marker(std::string text);
 
 }  // namespace konductor::core
