@@ -162,11 +162,11 @@ Result<PluginNote> check_before_opening(const fs::path& file) {
   if (!note) return refused_file(file, note.error().detail);
   if (auto why = why_note_does_not_fit(*note, file); !why.empty()) return refused_file(file, why);
   if (!note->has_constructors && note->needed_library.empty()) return note;
-  auto why = open_in_child(file.string(), constructor_limit);
-  if (why.empty()) return note;
-  if (!note->needed_library.empty() && why.starts_with("has a static constructor"))
-    why += "; the constructor may be in a library that the plugin needs, such as " + note->needed_library;
-  return refused_file(file, why);
+  auto failure = open_in_child(file.string(), constructor_limit);
+  if (!failure) return note;
+  if (failure->is_in_constructor && !note->needed_library.empty())
+    failure->message += "; the constructor may be in a library that the plugin needs, such as " + note->needed_library;
+  return refused_file(file, failure->message);
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <utility>
 
@@ -141,17 +142,15 @@ std::string Sink::take_reason_word(konductor_str text, bool required, std::strin
   return word;
 }
 
-std::string Sink::take_object_text(konductor_str json, std::string_view what) {
+std::string Sink::take_json(konductor_str json, std::string_view what, std::span<const char* const> host_fields) {
   const auto text = take_view(json, what);
   const auto parsed = kube::parse_object(text, max_object);
   if (!parsed) {
     fail(std::string(what) + " " + parsed.error().detail);
     return {};
   }
-  for (const char* owned : {"ledger", "state", "stateTime", "conditions", "observedGeneration", "holders"}) {
-    if (what == "status" && parsed->contains(owned))
-      fail(std::string("status names ") + owned + ", which is the host's");
-  }
+  for (const char* field : host_fields)
+    if (parsed->contains(field)) fail(std::string(what) + " names " + field + ", which is the host's");
   return std::string(text);
 }
 
@@ -260,12 +259,13 @@ void Sink::remainder(std::int64_t units) {
 
 void Sink::state(konductor_str json) {
   if (plan_.state) return fail("gives its state twice");
-  plan_.state = take_object_text(json, "state");
+  plan_.state = take_json(json, "state");
 }
 
 void Sink::status(konductor_str json) {
   if (plan_.status) return fail("gives its status twice");
-  plan_.status = take_object_text(json, "status");
+  constexpr std::array host_fields{"ledger", "state", "stateTime", "conditions", "observedGeneration", "holders"};
+  plan_.status = take_json(json, "status", host_fields);
 }
 
 void Sink::condition(konductor_str type, konductor_condition_status status, konductor_str reason,

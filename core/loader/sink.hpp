@@ -61,7 +61,7 @@ class Sink {
   std::string take_sentence(konductor_str text, std::string_view what);
   /// Returns a reason, which must be a CamelCase word for conditions and Events.
   std::string take_reason_word(konductor_str text, bool required, std::string_view what);
-  std::string take_object_text(konductor_str json, std::string_view what);
+  std::string take_json(konductor_str json, std::string_view what, std::span<const char* const> host_fields = {});
   std::string check_transition(std::size_t index, VerdictKind kind) const;
   std::string check_report(const ClaimFacts& claim, VerdictKind kind) const;
   std::string take_given(konductor_str text, VerdictKind kind);

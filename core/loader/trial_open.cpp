@@ -16,8 +16,9 @@
 namespace konductor::core {
 namespace {
 
-constexpr int opened = 0;
-constexpr int exit_refused = 1;
+// The child's report is one of these marks, or else the message about a constructor's exception.
+constexpr std::string_view opened_mark = "+";
+constexpr std::string_view dlerror_mark = "-";  // the text of dlerror() follows
 
 void report(int to, std::string_view text) {
   while (!text.empty()) {
@@ -40,7 +41,7 @@ int child_report = -1;  // only in the child: its terminate handler writes here
   } catch (...) {
     report(child_report, "has a static constructor that throws");
   }
-  ::_exit(exit_refused);
+  ::_exit(1);
 }
 
 // Opens the library and exits at once, because the library is not trusted. So nothing else runs after its constructors.
@@ -56,15 +57,15 @@ int child_report = -1;  // only in the child: its terminate handler writes here
   void* (*const volatile open_library)(const char*, int) = ::dlopen;
   try {
     if (open_library(file, RTLD_NOW | RTLD_LOCAL) != nullptr) {
-      report(report_to, "+");
-      ::_exit(opened);
+      report(report_to, opened_mark);
+      ::_exit(0);
     }
   } catch (...) {
     report_exception();
   }
-  report(report_to, "cannot be opened: ");
+  report(report_to, dlerror_mark);
   report(report_to, ::dlerror());  // NOLINT(concurrency-mt-unsafe): a forked child has one thread
-  ::_exit(exit_refused);
+  ::_exit(1);
 }
 
 /// Returns everything that the child reports until it ends, or nothing if the limit is over first.
@@ -93,9 +94,10 @@ std::string signal_text(int signal) {
 
 }  // namespace
 
-std::string open_in_child(const std::string& file, std::chrono::milliseconds limit) {
+std::optional<OpenFailure> open_in_child(const std::string& file, std::chrono::milliseconds limit) {
   std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return "cannot be tried: pipe: " + std::generic_category().message(errno);
+  if (::pipe2(ends.data(), O_CLOEXEC) != 0)
+    return OpenFailure{"cannot be tried: pipe: " + std::generic_category().message(errno), false};
   const pid_t child = ::fork();
   if (child == 0) {
     ::close(ends[0]);
@@ -104,22 +106,22 @@ std::string open_in_child(const std::string& file, std::chrono::milliseconds lim
   ::close(ends[1]);
   if (child < 0) {
     ::close(ends[0]);
-    return "cannot be tried: fork: " + std::generic_category().message(errno);
+    return OpenFailure{"cannot be tried: fork: " + std::generic_category().message(errno), false};
   }
   auto text = read_report(ends[0], limit);
   ::close(ends[0]);
-  if (text == "+") {
+  if (text == opened_mark) {
     wait_for(child);
-    return {};
+    return std::nullopt;
   }
   ::kill(child, SIGKILL);
   const int status = wait_for(child);
-  if (!text.empty()) return text;
-  if (WIFSIGNALED(status) && WTERMSIG(status) != SIGKILL) {
-    return std::string("has a static constructor that crashes (") + signal_text(WTERMSIG(status)) + ")";
-  }
-  if (WIFEXITED(status)) return "has a static constructor that ends the process";
-  return "has a static constructor that runs longer than " + std::to_string(limit.count()) + " ms";
+  if (text.starts_with(dlerror_mark)) return OpenFailure{"cannot be opened: " + text.substr(1), false};
+  if (!text.empty()) return OpenFailure{std::move(text)};
+  if (WIFSIGNALED(status) && WTERMSIG(status) != SIGKILL)
+    return OpenFailure{"has a static constructor that crashes (" + signal_text(WTERMSIG(status)) + ")"};
+  if (WIFEXITED(status)) return OpenFailure{"has a static constructor that ends the process"};
+  return OpenFailure{"has a static constructor that runs longer than " + std::to_string(limit.count()) + " ms"};
 }
 
 }  // namespace konductor::core
