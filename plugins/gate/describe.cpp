@@ -16,11 +16,12 @@ konductor_progress progress_of(const JsonObject& result) {
   return result.boolean("failed") == true ? KONDUCTOR_FAILED : KONDUCTOR_UNMET;
 }
 
-/// Returns a message without its subject, if that ends with `name` and a colon.
-std::string_view without_subject(std::string_view message, std::string_view name) {
-  const std::size_t colon = message.find(": ");
-  const bool has_subject = colon != std::string_view::npos && !name.empty() && message.substr(0, colon).ends_with(name);
-  return has_subject ? message.substr(colon + 2) : message;
+/// A dependency names its object in separate fields, so its message must not repeat the subject. The status stores
+/// subject and message as one string; the subject is rebuilt here from the condition.
+std::string_view without_subject(std::string_view message, const Condition& condition, std::string_view name) {
+  for (const std::string& subject : {condition.text + ": ", condition.subject(name) + ": "})
+    if (message.starts_with(subject)) return message.substr(subject.size());
+  return message;
 }
 
 void state_dependency(const Condition& condition, const JsonObject& result, const plugin::Facts& facts) {
@@ -37,7 +38,7 @@ void state_dependency(const Condition& condition, const JsonObject& result, cons
   dependency.label_selector = str(condition.selector);
   dependency.owner = str(owner);
   dependency.title = str(condition.text);
-  dependency.message = str(without_subject(message, message.starts_with(condition.text) ? condition.text : name));
+  dependency.message = str(without_subject(message, condition, name));
   const auto of = condition.check.of;
   dependency.needs_no_run = of == Check::Of::existence || of == Check::Of::deletion || of == Check::Of::field ? 1 : 0;
   facts.dependency(dependency);
@@ -51,7 +52,7 @@ plugin::Answer describe(const plugin::Question& question, const plugin::Facts& f
   auto results = question.status().objects("results").value_or(std::vector<JsonObject>{});
   results.resize(spec.conditions.size());
   for (std::size_t i = 0; i < results.size(); ++i) {
-    // The status may be of a former spec.
+    // The status may be from a previous spec.
     if (results[i].string("condition") != shown_text(spec.conditions[i])) results[i] = {};
     state_dependency(spec.conditions[i], results[i], facts);
   }

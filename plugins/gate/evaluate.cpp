@@ -63,8 +63,7 @@ class ObjectJudge {
   }
 
   [[nodiscard]] std::string name_of(const konductor_observed& seen) const {
-    return wanted_.kind + " " + (wanted_.ns.empty() ? "" : wanted_.ns + "/") +
-           std::string(plugin::view(seen.object_name));
+    return wanted_.subject(plugin::view(seen.object_name));
   }
 
  private:

@@ -22,11 +22,24 @@ bool is_available_by_its_stored_phase() {
   return world.describe_stored().availability == KONDUCTOR_NEVER;
 }
 
+std::string dependency_message(const std::string& stored) {
+  World world(*konductor_plugin_v1.kinds[0], R"({"conditions": [{"for": "job/d"}]})");
+  world.status = R"({"results": [{"condition": "job/d=Complete", "message": ")" + stored + R"("}]})";
+  return world.describe_stored().dependencies.at(0).message;
+}
+
+bool drops_only_the_subject_of_a_message() {
+  return dependency_message("Job d: 0 of 1 completions") == "0 of 1 completions" &&
+         dependency_message("job/d=Complete: forbidden") == "forbidden" &&
+         dependency_message("Job d failed: DeadlineExceeded") == "Job d failed: DeadlineExceeded";
+}
+
 }  // namespace
 
 int main() {
   return run_tests({
       {"names the object that it waits for", names_the_object_that_it_waits_for},
       {"is available by its stored phase", is_available_by_its_stored_phase},
+      {"drops only the subject of a message", drops_only_the_subject_of_a_message},
   });
 }

@@ -45,6 +45,10 @@ struct Condition {
   }
   /// Returns the name as people write it: "api-quota", or "team-a/api-quota" in another namespace.
   [[nodiscard]] std::string full_name() const { return ns.empty() ? name : ns + "/" + name; }
+  /// Returns the subject with which a message about this object begins: "Job team-a/load".
+  [[nodiscard]] std::string subject(std::string_view object) const {
+    return kind + " " + (ns.empty() ? "" : ns + "/") + std::string(object);
+  }
 };
 
 struct Spec {
