@@ -38,7 +38,7 @@ konductor_pod_state c_pod(PodState state) {
   return KONDUCTOR_POD_UNKNOWN;
 }
 
-/// Plugins that were built before minor 1 know nothing of its states.
+/// Plugins for ABI minor 0 do not know the states `malformed` and `deleted`, and get KONDUCTOR_UNSYNCED instead.
 konductor_observed_state c_observed(ObservedState state, bool since_minor_1) {
   switch (state) {
     case ObservedState::present: return KONDUCTOR_PRESENT;
@@ -96,7 +96,7 @@ konductor_claim c_claim(const ClaimFacts& claim) {
           .reserved = 0};
 }
 
-/// The input of one decide in the structs of the ABI; its buffers are kept from one decide to the next.
+/// Converts an Observation to the ABI's structs. The result points into the Observation and into reused buffers.
 class CInput {
  public:
   explicit CInput(const KindDeclaration& kind) : since_minor_1_(kind.min_host_minor >= 1) {
@@ -146,7 +146,7 @@ class CInput {
     }
   }
 
-  /// Exactly the declared fields: one that is missing, or of another type, is absent.
+  /// Fills one value for each declared claim field. A field that is missing or has another type is marked absent.
   void fill_values(std::span<const FieldValue> fields, std::size_t first) {
     for (std::size_t f = 0; f < types_.size(); ++f) {
       auto& value = values_[first + f];
@@ -200,38 +200,42 @@ std::string seconds(kube::Duration duration) {
   return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + " s";
 }
 
+/// Makes one `decide` call after the other, and turns each into a Plan or an Error.
 class Decider {
  public:
-  Decider(DecideCall call, const KindDeclaration& kind, std::string who)
-      : call_(std::move(call)), who_(std::move(who)), input_(kind), sink_(kind) {}
+  Decider(DecideCall call, const KindDeclaration& kind, std::string subject)
+      : call_(std::move(call)), subject_(std::move(subject)), input_(kind), sink_(kind) {}
 
   Result<Plan> run(const Observation& observation) {
     sink_.begin(observation);
     const auto input = input_.fill(observation);
-    const auto answer = call_(input, sink_.c_sink());
-    if (!answer) return answer.error();
-    const auto [returned, took] = *answer;
-    if (took > decide_limit) return Error{Errc::timeout, decision_name(who_, input) + " " + too_slow(took).detail};
+    const auto result = call_(input, sink_.c_sink());
+    if (!result) return result.error();
+    const auto [returned, took] = *result;
+    if (took > decide_limit) return Error{Errc::timeout, decision_name(subject_, input) + " " + too_slow(took).detail};
     if (!sink_.breach().empty())
-      return Error{Errc::plugin_incompatible, decision_name(who_, input) + " breaks the contract: " + sink_.breach()};
+      return Error{Errc::plugin_incompatible,
+                   decision_name(subject_, input) + " breaks the contract: " + sink_.breach()};
     const auto& left_out = observation.left_out;
-    Plan none;
+    // A plugin that saw only some claims may request more. The caller then repeats the decision.
+    Plan retry;
     const bool lacks_claims = left_out.waiting > 0 || left_out.held_units > 0;
-    none.asks_for_more = returned == KONDUCTOR_SHOW_MORE && left_out.waiting > 0 && !left_out.is_partitioned;
-    none.asks_for_all = returned == KONDUCTOR_SHOW_ALL && lacks_claims;
-    none.asks_for_partitions = returned == KONDUCTOR_SHOW_PARTITIONS && lacks_claims && !left_out.is_partitioned;
-    if (none.asks_for_claims()) return none;
+    retry.asks_for_more = returned == KONDUCTOR_SHOW_MORE && left_out.waiting > 0 && !left_out.is_partitioned;
+    retry.asks_for_all = returned == KONDUCTOR_SHOW_ALL && lacks_claims;
+    retry.asks_for_partitions = returned == KONDUCTOR_SHOW_PARTITIONS && lacks_claims && !left_out.is_partitioned;
+    if (retry.asks_for_claims()) return retry;
     if (returned != 0) {
-      if (auto words = sink_.last_words(); !words.empty()) return Error{Errc::invalid, std::move(words)};
-      return Error{Errc::invalid, who_ + " cannot understand the spec or the state of " + std::string(observation.ns) +
-                                      "/" + std::string(observation.name) + " (code " + std::to_string(returned) + ")"};
+      if (auto message = sink_.last_message(); !message.empty()) return Error{Errc::invalid, std::move(message)};
+      return Error{Errc::invalid, subject_ + " cannot understand the spec or the state of " +
+                                      std::string(observation.ns) + "/" + std::string(observation.name) + " (code " +
+                                      std::to_string(returned) + ")"};
     }
     return sink_.take_plan();
   }
 
  private:
   DecideCall call_;
-  std::string who_;
+  std::string subject_;
   CInput input_;
   Sink sink_;
 };
@@ -239,41 +243,37 @@ class Decider {
 }  // namespace
 
 std::function<Result<Plan>(const Observation&)> adapt_decide(konductor_decide decide, const KindDeclaration& kind,
-                                                             std::string who, MonoClock clock) {
+                                                             std::string subject, MonoClock clock) {
   auto call = [decide, now = std::move(clock)](const konductor_input& input, const konductor_sink& sink) {
     const auto started = now();
     const auto code = decide(&input, &sink);
-    return Result<Returned>(Returned{code, now() - started});
+    return Result<DecideReturn>(DecideReturn{code, now() - started});
   };
-  return adapt_call(std::move(call), kind, std::move(who));
+  return adapt_call(std::move(call), kind, std::move(subject));
 }
 
 std::function<Result<Plan>(const Observation&)> adapt_call(DecideCall call, const KindDeclaration& kind,
-                                                           std::string who) {
-  auto decider = std::make_shared<Decider>(std::move(call), kind, std::move(who));
+                                                           std::string subject) {
+  auto decider = std::make_shared<Decider>(std::move(call), kind, std::move(subject));
   return [decider](const Observation& observation) { return decider->run(observation); };
 }
 
 std::function<Result<Facts>(const FactsInput&)> adapt_describe(DescribeCall call, const KindDeclaration& kind,
-                                                               std::string who) {
-  return [describe = std::move(call), subject = std::move(who),
-          buffers = std::make_shared<CInput>(kind)](const FactsInput& asked) -> Result<Facts> {
-    const auto input = buffers->fill(asked.primitive);
-    auto facts = describe(
-        {sizeof(konductor_question), asked.has_claims ? 1 : 0, &input, borrow(asked.status), borrow(asked.value)});
-    if (!facts) return prefixed(subject + ": describe ", facts.error());
+                                                               std::string subject) {
+  return [describe = std::move(call), prefix = std::move(subject),
+          buffers = std::make_shared<CInput>(kind)](const FactsInput& request) -> Result<Facts> {
+    const auto input = buffers->fill(request.primitive);
+    auto facts = describe({sizeof(konductor_question), request.has_claims ? 1 : 0, &input, borrow(request.status),
+                           borrow(request.value)});
+    if (!facts) return prefixed(prefix + ": describe ", facts.error());
     return facts;
   };
 }
 
-std::string decision_name(const std::string& who, const konductor_input& input) {
-  const auto view = [](konductor_str text) { return std::string_view(text.data, text.size); };
-  if (input.name.size == 0) return who + ": a decision";
-  return std::string(who)
-      .append(": a decision on ")
-      .append(view(input.namespace_name))
-      .append("/")
-      .append(view(input.name));
+std::string decision_name(const std::string& subject, const konductor_input& input) {
+  const auto copy = [](konductor_str text) { return std::string(std::string_view(text.data, text.size)); };
+  if (input.name.size == 0) return subject + ": a decision";
+  return subject + ": a decision on " + copy(input.namespace_name) + "/" + copy(input.name);
 }
 
 Error too_slow(kube::Duration took) {

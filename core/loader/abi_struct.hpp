@@ -7,8 +7,8 @@
 
 namespace konductor::core {
 
-/// Copies a GROWS struct of the ABI. A plugin that was compiled with an older header has a shorter one. The members
-/// that it lacks are zero in the copy, which means absent.
+/// Copies an ABI struct that plugin.h marks GROWS: it begins with `struct_size`, and later versions append members. A
+/// plugin that was built with an older header has a shorter struct. The missing members are zero in the copy.
 template <class T>
 T copy_growing(const T* from) {
   T copy;
@@ -19,7 +19,7 @@ T copy_growing(const T* from) {
   return copy;
 }
 
-/// Returns whether a GROWS struct of a newer header uses members that this host does not know.
+/// Returns whether a GROWS struct has non-zero bytes after the last member that this host knows.
 template <class T>
 bool has_unknown_tail(const T* from) {
   constexpr std::uint32_t largest = 4096;  // a larger size is a mistake, and the bytes may not be readable

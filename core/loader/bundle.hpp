@@ -1,7 +1,7 @@
 #pragma once
 
-/// The bundle is a directory with kondctl, its dynamic loader, libraries and plugins. It runs in any image.
-/// packaging/bundle.py makes it.
+/// The bundle is a directory with kondctl, its dynamic loader, its libraries and its plugins, so that kondctl runs in
+/// any container image. packaging/bundle.py builds it.
 namespace konductor::core {
 
 inline constexpr const char* bundle_directory = "/konductor";
@@ -10,8 +10,8 @@ inline constexpr const char* bundled_program = "/konductor/libexec/kondctl";
 /// Returns whether this process is the bundle's kondctl.
 bool runs_from_bundle();
 
-/// Makes glibc ignore /etc/nsswitch.conf, whose modules are made for the image's own libc. Hosts, users and groups then
-/// come from /etc and DNS. Call it before there are threads.
+/// Makes glibc ignore /etc/nsswitch.conf, whose modules are built for the image's own libc. Hosts, users and groups
+/// then come from /etc and DNS. Call it before any thread starts.
 void use_built_in_name_services();
 
 }  // namespace konductor::core

@@ -37,8 +37,8 @@ bool read_from_parent(void* to, std::size_t count) {
   return true;
 }
 
-/// `buffer` is kept by the caller, so that a message needs no allocation.
-bool tell_parent(std::string_view message, std::string& buffer) {
+/// Returns false if the parent is gone. The caller reuses `buffer`, so that a message needs no allocation.
+bool write_to_parent(std::string_view message, std::string& buffer) {
   const MessageSize size = message.size();
   buffer.resize(sizeof(size));
   std::memcpy(buffer.data(), &size, sizeof(size));
@@ -51,50 +51,52 @@ bool tell_parent(std::string_view message, std::string& buffer) {
   return true;
 }
 
-/// A plugin in C seldom checks what malloc() returns.
-void on_crash(int number) {
+/// Reports a crash after a failed allocation as out of memory, because C plugins seldom check what malloc() returns.
+void on_crash(int signal_number) {
   if (errno == ENOMEM) ::_exit(child_out_of_memory);
-  std::signal(number, SIG_DFL);
-  std::raise(number);
+  std::signal(signal_number, SIG_DFL);
+  std::raise(signal_number);
 }
 
-/// Otherwise the limit would look like any crash, or like a spec that the plugin does not understand.
+/// Makes the child exit with child_out_of_memory at its memory limit. Otherwise the parent would see an ordinary crash,
+/// or a spec that the plugin does not understand.
 void report_lack_of_memory() {
   std::set_new_handler([] { ::_exit(child_out_of_memory); });
-  for (const int number : {SIGSEGV, SIGABRT}) {
+  for (const int signal_number : {SIGSEGV, SIGABRT}) {
     struct sigaction before{};  // a sanitizer keeps its handler
-    if (::sigaction(number, nullptr, &before) == 0 && before.sa_handler == SIG_DFL) std::signal(number, on_crash);
+    if (::sigaction(signal_number, nullptr, &before) == 0 && before.sa_handler == SIG_DFL)
+      std::signal(signal_number, on_crash);
   }
 }
 
 void become_child(const std::string& file) {
-  // If the parent has ended before this line, the socket says so.
+  // If the parent has ended before this call, the next read from the socket fails instead.
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   ::prctl(PR_SET_NAME, std::filesystem::path(file).filename().c_str());
   std::signal(SIGINT, SIG_IGN);
   std::signal(SIGTERM, SIG_IGN);
   ::fcntl(child_socket, F_SETFD, FD_CLOEXEC);
-  // The parent would wait for a core dump, with all kinds. Only the limit 1 also prevents a dump into a pipe.
+  // Disable core dumps, which would block the parent and so all kinds. Only the limit 1 also stops dumps to a pipe.
   rlimit core{};
   if (::getrlimit(RLIMIT_CORE, &core) == 0 && core.rlim_max > 0) {
     core.rlim_cur = 1;
     ::setrlimit(RLIMIT_CORE, &core);
   }
-  // A plugin's own lines must not be lost when the child is killed.
+  // Unbuffered, so that the plugin's output is not lost when the child is killed.
   std::setvbuf(stdout, nullptr, _IONBF, 0);
   report_lack_of_memory();
 }
 
 bool is_parents_library(const std::string& file) {
   struct stat named{};
-  struct stat kept{};
-  return ::stat(file.c_str(), &named) == 0 && ::fstat(child_library, &kept) == 0 && named.st_dev == kept.st_dev &&
-         named.st_ino == kept.st_ino;
+  struct stat inherited{};
+  return ::stat(file.c_str(), &named) == 0 && ::fstat(child_library, &inherited) == 0 &&
+         named.st_dev == inherited.st_dev && named.st_ino == inherited.st_ino;
 }
 
-/// Returns its kinds. The parent has checked this library and its declarations.
+/// Opens the file that the parent has checked, even if its path was replaced, and returns its kinds.
 Result<std::vector<konductor_kind>> open_parents_library(const std::string& file) {
-  // Only by its name does a plugin find libraries that are beside it.
+  // Prefer the path, because only then does the dynamic loader find libraries next to the plugin.
   const bool by_name = is_parents_library(file);
   const auto path = by_name ? file : "/proc/self/fd/" + std::to_string(child_library);
   void* const library = ::dlopen(path.c_str(), RTLD_NOW | RTLD_LOCAL);
@@ -111,11 +113,11 @@ Result<std::vector<konductor_kind>> open_parents_library(const std::string& file
   return kinds;
 }
 
-/// Returns nothing if the message is no question for this kind.
+/// Returns nothing if the request is malformed, or if the kind has no `describe`.
 std::optional<std::string> describe_for_parent(const konductor_kind& kind, WireReader& from, InputReader& inputs) {
   konductor_question question{};
   question.struct_size = sizeof(question);
-  from.number(question.has_claims);
+  from.signal_number(question.has_claims);
   from.text(question.status);
   from.text(question.value);
   question.input = inputs.read(from);
@@ -124,25 +126,25 @@ std::optional<std::string> describe_for_parent(const konductor_kind& kind, WireR
   return write_facts(collect_facts(facts->describe, question));
 }
 
-int answer_parent(const std::vector<konductor_kind>& kinds, const MonoClock& clock) {
-  std::vector<char> question;
+int serve_parent(const std::vector<konductor_kind>& kinds, const MonoClock& clock) {
+  std::vector<char> request;
   std::string buffer;
   InputReader inputs;
   SinkRecorder recorder;
   for (MessageSize size = 0; read_from_parent(&size, sizeof(size));) {
-    if (question.size() < size) question.resize(size);
-    if (!read_from_parent(question.data(), size)) break;
-    WireReader from({question.data(), size});
+    if (request.size() < size) request.resize(size);
+    if (!read_from_parent(request.data(), size)) break;
+    WireReader from({request.data(), size});
     ChildTask task{};
     std::size_t kind = 0;
-    from.number(task);
-    from.number(kind);
+    from.signal_number(task);
+    from.signal_number(kind);
     if (kind >= kinds.size()) return 1;
     errno = 0;  // for on_crash()
     if (task == ChildTask::describe) {
       const auto facts = describe_for_parent(kinds[kind], from, inputs);
       if (!facts) return 1;
-      if (!tell_parent(*facts, buffer)) break;
+      if (!write_to_parent(*facts, buffer)) break;
       continue;
     }
     const auto* const input = inputs.read(from);
@@ -150,7 +152,7 @@ int answer_parent(const std::vector<konductor_kind>& kinds, const MonoClock& clo
     recorder.begin(input->claim_count);
     const auto started = clock();
     const auto code = kinds[kind].decide(input, &recorder.c_sink());
-    if (!tell_parent(recorder.finish({code, clock() - started}), buffer)) break;
+    if (!write_to_parent(recorder.finish({code, clock() - started}), buffer)) break;
   }
   return 0;
 }
@@ -160,13 +162,13 @@ int answer_parent(const std::vector<konductor_kind>& kinds, const MonoClock& clo
 std::optional<int> serve_if_child(int argc, char** argv, const MonoClock& clock) {
   if (argc != 3 || std::string_view(argv[1]) != child_argument) return std::nullopt;
   struct stat socket{};
-  if (::fstat(child_socket, &socket) != 0 || !S_ISSOCK(socket.st_mode)) return std::nullopt;  // a person typed this
+  if (::fstat(child_socket, &socket) != 0 || !S_ISSOCK(socket.st_mode)) return std::nullopt;  // not started by a host
   const std::string file = argv[2];
   become_child(file);
   const auto kinds = open_parents_library(file);
   std::string buffer;
-  if (!tell_parent(kinds ? std::string{} : kinds.error().detail, buffer) || !kinds) return 1;
-  return answer_parent(*kinds, clock);
+  if (!write_to_parent(kinds ? std::string{} : kinds.error().detail, buffer) || !kinds) return 1;
+  return serve_parent(*kinds, clock);
 }
 
 }  // namespace konductor::core

@@ -10,7 +10,7 @@ namespace konductor::core {
 
 ProcessSample parse_process_stat(std::string_view stat, std::int64_t ticks_per_second) {
   constexpr int fields_between = 10;  // from the state to utime: see proc(5)
-  // The name of the process stands in parentheses, and may have some itself.
+  // The process name is in parentheses, and may itself contain some.
   const auto name_end = stat.rfind(')');
   if (name_end == std::string_view::npos || ticks_per_second <= 0) return {};
   std::istringstream fields{std::string(stat.substr(name_end + 1))};
@@ -24,7 +24,7 @@ ProcessSample parse_process_stat(std::string_view stat, std::int64_t ticks_per_s
   return {state, kube::Duration{std::chrono::seconds{user + system}} / ticks_per_second};
 }
 
-Patience::Finding Patience::after_slice(const ProcessSample& sample) {
+ChildTimeout::Finding ChildTimeout::after_slice(const ProcessSample& sample) {
   if (sample.state == 'Z') return Finding::ended;
   waited_ += slice;
   if (sample.state == 'S') slept_ += slice;
@@ -37,13 +37,13 @@ Patience::Finding Patience::after_slice(const ProcessSample& sample) {
   return stopped_ >= stop_limit || waited_ >= total_limit ? Finding::stalled : Finding::none;
 }
 
-void StartBudget::note_start(kube::MonoTime now) {
-  paid_at_ = std::max(paid_at_, now) + per_start;
+void RestartBudget::note_start(kube::MonoTime now) {
+  full_at_ = std::max(full_at_, now) + per_start;
 }
 
-void StartBudget::note_failure(kube::MonoTime began, kube::MonoTime now) {
-  // The bound is for a host that was suspended meanwhile.
-  paid_at_ = std::max(paid_at_, now + std::min<kube::Duration>(4 * (now - began), Patience::total_limit));
+void RestartBudget::note_failure(kube::MonoTime began, kube::MonoTime now) {
+  // The cap keeps a host that was suspended meanwhile from pausing the plugin for long.
+  full_at_ = std::max(full_at_, now + std::min<kube::Duration>(4 * (now - began), ChildTimeout::total_limit));
 }
 
 }  // namespace konductor::core

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string_view>
 
-/// Decides how long a host waits for a plugin's child process, and how often it starts one.
+/// Limits how long the host waits for a plugin's child process, and how often it restarts that process.
 namespace konductor::core {
 
 /// What the kernel says about a process.
@@ -16,49 +16,49 @@ struct ProcessSample {
   kube::Duration used{};  // processor time since its start
 };
 
-/// Reads the text of /proc/PID/stat. The state is unknown if it cannot.
+/// Parses /proc/PID/stat. The state is '?' if the text is malformed.
 ProcessSample parse_process_stat(std::string_view stat, std::int64_t ticks_per_second);
 
-/// Judges a child that does not answer. It counts the slices of time that the host has waited, and reads no clock. So a
-/// host that was suspended, or got no processor, blames no plugin for it.
-class Patience {
+/// Decides when to give up on a child that does not respond. It counts the poll slices that the host has waited, and
+/// reads no clock. So a host that was itself suspended or starved does not blame the plugin.
+class ChildTimeout {
  public:
   static constexpr std::chrono::milliseconds slice{100};
   static constexpr std::chrono::seconds sleep_limit{4};
-  static constexpr std::chrono::seconds stop_limit{3};    // of a child that somebody has suspended
-  static constexpr std::chrono::seconds total_limit{30};  // of a child that waits for the processor or the disk
+  static constexpr std::chrono::seconds stop_limit{3};    // for a child that a signal has stopped
+  static constexpr std::chrono::seconds total_limit{30};  // for a child that waits for the CPU or the disk
 
   enum class Finding {
     none,      // wait for another slice
-    computes,  // it has used more than decide_limit of processor time
-    sleeps,
+    computes,  // the child has used more than decide_limit of CPU time
+    sleeps,    // the child has been blocked for sleep_limit
     ended,
-    stalled  // it cannot run, which is no fault of the plugin
+    stalled  // the child cannot run, which is not the plugin's fault
   };
 
   /// Call this after each slice in which nothing has happened.
   Finding after_slice(const ProcessSample& sample);
 
  private:
-  std::optional<kube::Duration> used_before_;  // by the first sample, because most calls end without any
+  std::optional<kube::Duration> used_before_;  // CPU time at the first sample; most calls end without any sample
   kube::Duration waited_{};
   kube::Duration slept_{};
   kube::Duration stopped_{};
 };
 
-/// Limits the starts of one plugin's child, because all other kinds wait during a start.
-class StartBudget {
+/// A token bucket for the starts of one plugin's child, because all other kinds wait during a start.
+class RestartBudget {
  public:
   static constexpr std::chrono::milliseconds per_start{250};
   static constexpr std::chrono::seconds burst{2};
 
-  [[nodiscard]] bool allows(kube::MonoTime now) const { return paid_at_ <= now + burst; }
+  [[nodiscard]] bool allows(kube::MonoTime now) const { return full_at_ <= now + burst; }
   void note_start(kube::MonoTime now);
-  /// Call this after a decision that got no answer. Slow failures then take about a fifth of the host's time at most.
+  /// Charges four times the duration of a failed decision, so that failures take at most a fifth of the host's time.
   void note_failure(kube::MonoTime began, kube::MonoTime now);
 
  private:
-  kube::MonoTime paid_at_ = kube::MonoTime::min();  // from then on nothing of the past counts
+  kube::MonoTime full_at_ = kube::MonoTime::min();  // when the restart budget is full again
 };
 
 }  // namespace konductor::core

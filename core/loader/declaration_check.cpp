@@ -16,32 +16,29 @@
 namespace konductor::core {
 namespace {
 
-std::string item(const char* list, std::size_t index, const char* member) {
+// Each *_error function checks one part of a declaration. It returns a message, or an empty string if all is valid.
+std::string item_prefix(const char* list, std::size_t index, const char* member) {
   return std::string(list) + "[" + std::to_string(index) + "]." + member + ": ";
 }
 
-std::string why_not_names(const Names& names, const std::string& member) {
+std::string names_error(const Names& names, const std::string& member) {
   if (!kube::is_kind_name(names.kind)) return member + ".kind: \"" + names.kind + "\" is not a CamelCase word";
   for (const auto& [which, word] : {std::pair{"plural", names.plural}, std::pair{"singular", names.singular}}) {
-    if (!kube::is_resource_name(word)) {
+    if (!kube::is_resource_name(word))
       return member + "." + which + ": \"" + word + "\" is not a lower-case DNS label that starts with a letter";
-    }
   }
-  if (!names.short_name.empty() && !kube::is_resource_name(names.short_name)) {
+  if (!names.short_name.empty() && !kube::is_resource_name(names.short_name))
     return member + ".short_name: \"" + names.short_name + "\" is not a lower-case DNS label that starts with a letter";
-  }
   return {};
 }
 
-std::string why_not_claim_names(const KindDeclaration& kind) {
+std::string claim_names_error(const KindDeclaration& kind) {
   if (kind.mode != Mode::observed) {
-    if (auto why = why_not_names(kind.claim, "claim"); !why.empty()) return why;
-    if (!kube::is_field_name(kind.primitive_field)) {
+    if (auto why = names_error(kind.claim, "claim"); !why.empty()) return why;
+    if (!kube::is_field_name(kind.primitive_field))
       return "primitive_field: \"" + kind.primitive_field + "\" is not a camelCase member name";
-    }
-    if (!kind.units_field.empty() && !kube::is_field_name(kind.units_field)) {
+    if (!kind.units_field.empty() && !kube::is_field_name(kind.units_field))
       return "units_field: \"" + kind.units_field + "\" is not a camelCase member name";
-    }
     static constexpr std::array host_names = {"pod",      "holder",      "ttl",       "namespace",
                                               "priority", "requestedAt", "renewTime", "wait"};
     const auto taken = [](const std::string& name) { return std::ranges::find(host_names, name) != host_names.end(); };
@@ -57,66 +54,61 @@ std::string why_not_claim_names(const KindDeclaration& kind) {
   return {};
 }
 
-std::string why_not_participant(const KindDeclaration& kind) {
-  if (kind.participant_field.empty()) return {};
-  if (kind.mode == Mode::counted) return {};
+std::string participant_error(const KindDeclaration& kind) {
+  if (kind.participant_field.empty() || kind.mode == Mode::counted) return {};
   return "participant_field: only claims of a kind of mode KONDUCTOR_MODE_COUNTED stand for participants";
 }
 
-std::string why_not_wait(const KindDeclaration& kind) {
+std::string wait_error(const KindDeclaration& kind) {
   const auto& wait = kind.wait;
   const std::array rounds = {wait.rounds_field, wait.round_field, wait.served_round_field};
   const auto given = std::ranges::count_if(rounds, [](const auto& name) { return !name.empty(); });
   if (wait.open_phase.empty() && wait.failed_phase.empty() && given == 0) return {};
-  const auto no_word = [](const char* member, const std::string& phase) {
+  const auto not_camel_case = [](const char* member, const std::string& phase) {
     return std::string("wait.") + member + ": \"" + phase + "\" is not a CamelCase word";
   };
-  if (!kube::is_reason_name(wait.open_phase)) return no_word("open_phase", wait.open_phase);
+  if (!kube::is_reason_name(wait.open_phase)) return not_camel_case("open_phase", wait.open_phase);
   if (!wait.failed_phase.empty() && !kube::is_reason_name(wait.failed_phase))
-    return no_word("failed_phase", wait.failed_phase);
+    return not_camel_case("failed_phase", wait.failed_phase);
   if (wait.open_phase == wait.failed_phase) return "wait.failed_phase: is the same as open_phase";
   if (given != 0 && given != std::ssize(rounds))
     return "wait: rounds_field, round_field and served_round_field are given together, or none of them";
   return {};
 }
 
-std::string why_not_rules(const KindDeclaration& kind) {
+std::string rules_error(const KindDeclaration& kind) {
   for (std::size_t i = 0; i < kind.rules.size(); ++i) {
     const auto& rule = kind.rules[i];
-    if (rule.rule.empty()) return item("rules", i, "rule") + "is empty";
-    if (rule.message.empty() || rule.message.find('\n') != std::string::npos) {
-      return item("rules", i, "message") + "must be one line that says which values are valid";
-    }
-    if (rule.role == ResourceRole::claim && kind.mode == Mode::observed) {
-      return item("rules", i, "place") + "a kind without claims has no rules for them";
-    }
+    if (rule.rule.empty()) return item_prefix("rules", i, "rule") + "is empty";
+    if (rule.message.empty() || rule.message.find('\n') != std::string::npos)
+      return item_prefix("rules", i, "message") + "must be one line that says which values are valid";
+    if (rule.role == ResourceRole::claim && kind.mode == Mode::observed)
+      return item_prefix("rules", i, "place") + "a kind without claims has no rules for them";
   }
   return {};
 }
 
-std::string why_not_columns(const KindDeclaration& kind) {
+std::string columns_error(const KindDeclaration& kind) {
   static constexpr std::array types = {"integer", "number", "string", "boolean", "date"};
   std::set<std::pair<ResourceRole, std::string>> seen;
   for (std::size_t i = 0; i < kind.columns.size(); ++i) {
     const auto& column = kind.columns[i];
-    if (column.name.empty()) return item("columns", i, "name") + "is empty";
+    if (column.name.empty()) return item_prefix("columns", i, "name") + "is empty";
     if (!seen.emplace(column.role, column.name).second)
-      return item("columns", i, "name") + column.name + " is declared twice";
-    if (std::ranges::find(types, column.type) == types.end()) {
-      return item("columns", i, "type") + "\"" + column.type + "\" is none of integer, number, string, boolean, date";
-    }
-    if (!column.json_path.starts_with('.')) {
-      return item("columns", i, "json_path") + "\"" + column.json_path + "\" does not begin with a dot";
-    }
-    if (column.priority < 0) return item("columns", i, "priority") + "is negative";
-    if (column.role == ResourceRole::claim && kind.mode == Mode::observed) {
-      return item("columns", i, "place") + "a kind without claims has no columns for them";
-    }
+      return item_prefix("columns", i, "name") + column.name + " is declared twice";
+    if (std::ranges::find(types, column.type) == types.end())
+      return item_prefix("columns", i, "type") + "\"" + column.type +
+             "\" is none of integer, number, string, boolean, date";
+    if (!column.json_path.starts_with('.'))
+      return item_prefix("columns", i, "json_path") + "\"" + column.json_path + "\" does not begin with a dot";
+    if (column.priority < 0) return item_prefix("columns", i, "priority") + "is negative";
+    if (column.role == ResourceRole::claim && kind.mode == Mode::observed)
+      return item_prefix("columns", i, "place") + "a kind without claims has no columns for them";
   }
   return {};
 }
 
-/// Returns whether the action is for holders. Kinds that only count claims have none.
+/// Returns whether the action needs claims that are granted, as opposed to only counted.
 bool is_about_grants(Action action) {
   switch (action) {
     case Action::acquire:
@@ -133,7 +125,7 @@ bool is_about_claims(Action action) {
   return is_about_grants(action) || action == Action::release || action == Action::report;
 }
 
-std::string why_not_action(const KindDeclaration& kind, Action action) {
+std::string action_error(const KindDeclaration& kind, Action action) {
   const bool joins = action == Action::join;
   if (kind.mode == Mode::observed && (is_about_claims(action) || joins))
     return "its action needs claims, which this kind does not have";
@@ -150,7 +142,7 @@ std::string why_not_action(const KindDeclaration& kind, Action action) {
   return {};
 }
 
-/// A flag's path is dotted. One member may end with "[]": each value of the flag then adds an element to that list.
+/// A flag's path is dotted. One field may end with "[]": each value of the flag then adds an element to that list.
 bool is_flag_path(std::string path) {
   constexpr std::string_view element = "[]";
   const auto at = path.find(element);
@@ -159,58 +151,58 @@ bool is_flag_path(std::string path) {
   return (at == path.size() || path[at] == '.') && kube::is_dotted_path(path);
 }
 
-std::string why_not_letters(const CommandDeclaration& command) {
-  std::string free = "abcdefgijklmprstuxyzBCDEFGHIJKLMNOPQRSTUVWXYZ";
+std::string letters_error(const CommandDeclaration& command) {
+  std::string unused_letters = "abcdefgijklmprstuxyzBCDEFGHIJKLMNOPQRSTUVWXYZ";
   for (const auto& flag : command.flags) {
     if (flag.letter.empty()) continue;
-    const auto at = flag.letter.size() == 1 ? free.find(flag.letter) : std::string::npos;
+    const auto at = flag.letter.size() == 1 ? unused_letters.find(flag.letter) : std::string::npos;
     if (at == std::string::npos)
       return "short_flags: -" + flag.letter + " is not one letter, or is reserved by the host, or is declared twice";
-    free.erase(at, 1);
+    unused_letters.erase(at, 1);
   }
   return {};
 }
 
-std::string why_not_flags(const CommandDeclaration& command) {
+std::string flags_error(const CommandDeclaration& command) {
   std::set<std::string> seen;
   for (std::size_t i = 0; i < command.flags.size(); ++i) {
     const auto& flag = command.flags[i];
     if (!kube::is_command_name(flag.name))
-      return item("flags", i, "name") + "\"" + flag.name + "\" is not a lower-case word";
+      return item_prefix("flags", i, "name") + "\"" + flag.name + "\" is not a lower-case word";
     if (is_host_flag(command.action, flag.name))
-      return item("flags", i, "name") + "--" + flag.name + " is reserved by the host";
-    if (!seen.insert(flag.name).second) return item("flags", i, "name") + "--" + flag.name + " is declared twice";
-    if (!is_flag_path(flag.path)) return item("flags", i, "path") + "\"" + flag.path + "\" is not a dotted path";
-    if (flag.minimum > flag.maximum) return item("flags", i, "minimum") + "is above the maximum";
-    if (flag.help.empty()) return item("flags", i, "help") + "is empty";
+      return item_prefix("flags", i, "name") + "--" + flag.name + " is reserved by the host";
+    if (!seen.insert(flag.name).second)
+      return item_prefix("flags", i, "name") + "--" + flag.name + " is declared twice";
+    if (!is_flag_path(flag.path)) return item_prefix("flags", i, "path") + "\"" + flag.path + "\" is not a dotted path";
+    if (flag.minimum > flag.maximum) return item_prefix("flags", i, "minimum") + "is above the maximum";
+    if (flag.help.empty()) return item_prefix("flags", i, "help") + "is empty";
   }
   for (std::size_t i = 0; i < command.fixed.size(); ++i) {
     const auto& fixed = command.fixed[i];
     if (!kube::is_dotted_path(fixed.path))
-      return item("fixed", i, "path") + "\"" + fixed.path + "\" is not a dotted path";
+      return item_prefix("fixed", i, "path") + "\"" + fixed.path + "\" is not a dotted path";
     if (!kube::parse_object("{\"value\":" + fixed.json + "}", 4096))
-      return item("fixed", i, "json") + "is not a JSON value";
+      return item_prefix("fixed", i, "json") + "is not a JSON value";
   }
   return {};
 }
 
-std::string why_not_commands(const KindDeclaration& kind) {
+std::string commands_error(const KindDeclaration& kind) {
   std::set<std::string> verbs;
   for (const auto& command : kind.commands) {
     const std::string where = "command \"" + command.verb + "\": ";
     if (!kube::is_command_name(command.verb)) return where + "the verb is not a lower-case word";
     if (!verbs.insert(command.verb).second) return where + "the verb is declared twice";
-    if (command.summary.empty() || command.summary.find('\n') != std::string::npos) {
+    if (command.summary.empty() || command.summary.find('\n') != std::string::npos)
       return where + "the summary must be one line";
-    }
-    if (auto why = why_not_action(kind, command.action); !why.empty()) return where + why;
-    if (auto why = why_not_flags(command); !why.empty()) return where + why;
-    if (auto why = why_not_letters(command); !why.empty()) return where + why;
+    if (auto why = action_error(kind, command.action); !why.empty()) return where + why;
+    if (auto why = flags_error(command); !why.empty()) return where + why;
+    if (auto why = letters_error(command); !why.empty()) return where + why;
   }
   return {};
 }
 
-std::string why_not_observed(const KindDeclaration& kind) {
+std::string observed_error(const KindDeclaration& kind) {
   for (std::size_t i = 0; i < kind.observes.size(); ++i) {
     const auto& [group, plural] = kind.observes[i];
     const auto where = "observes[" + std::to_string(i) + "]: ";
@@ -220,7 +212,7 @@ std::string why_not_observed(const KindDeclaration& kind) {
   return {};
 }
 
-std::string why_not_for_job(const KindDeclaration& kind) {
+std::string for_job_error(const KindDeclaration& kind) {
   const auto& [word, list_field, item_field, job_field] = kind.for_job;
   if (word.empty()) return {};
   if (kind.mode != Mode::observed || kind.wait.open_phase.empty())
@@ -232,7 +224,7 @@ std::string why_not_for_job(const KindDeclaration& kind) {
   return {};
 }
 
-std::string why_not_group(const std::string& group) {
+std::string group_error(const std::string& group) {
   const auto is_below = [dotted = "." + group](std::string_view domain) { return dotted.ends_with(domain); };
   const std::string what = "group: " + kube::quoted(group);
   if (!kube::is_dns_subdomain(group)) return what + " is not a domain in lower case, such as locks.example.com";
@@ -241,7 +233,7 @@ std::string why_not_group(const std::string& group) {
   return {};
 }
 
-std::string why_not_grants(const KindDeclaration& kind) {
+std::string grants_error(const KindDeclaration& kind) {
   constexpr std::int64_t second = 1'000'000;
   const bool has_any = !kind.identity_field.empty() || !kind.given_word.empty() || kind.use_within != 0 ||
                        kind.has_outcomes() || kind.always_waits || kind.limits_starts;
@@ -268,13 +260,12 @@ std::vector<const Names*> resources(const KindDeclaration& kind) {
   return all;
 }
 
-// Within a group the API server accepts plurals, singulars and short names from one pool, kinds and list kinds from
-// another.
+// Returns a name that both resources use, or an empty string. Within an API group, plurals, singulars and short names
+// must all differ, and so must kinds and list kinds.
 std::string shared_name(const Names& a, const Names& b) {
-  for (const auto* left : {&a.plural, &a.singular, &a.short_name}) {
-    for (const auto* right : {&b.plural, &b.singular, &b.short_name}) {
-      if (!left->empty() && *left == *right) return *left;
-    }
+  for (const auto* lhs : {&a.plural, &a.singular, &a.short_name}) {
+    for (const auto* rhs : {&b.plural, &b.singular, &b.short_name})
+      if (!lhs->empty() && *lhs == *rhs) return *lhs;
   }
   if (a.kind == b.kind || a.kind == b.kind + "List") return a.kind;
   return a.kind + "List" == b.kind ? b.kind : std::string{};
@@ -290,36 +281,35 @@ bool is_host_flag(Action action, std::string_view name) {
   static constexpr std::array claiming = {"ttl", "priority", "conflict-exit-code", "claim"};
   static constexpr std::array handing_over = {"to"};
   static constexpr std::array holding = {"stop-grace", "ready-file", "probe-address", "keep"};
-  static constexpr std::array looking = {"watch", "all-namespaces"};
+  static constexpr std::array viewing = {"watch", "all-namespaces"};
   const auto in = [&](const auto& names) { return std::ranges::find(names, name) != names.end(); };
   const bool claims = is_about_claims(action);
   const bool joins = claims || action == Action::join;
   const bool waits = joins || action == Action::wait_for_phase || action == Action::evaluate;
   const bool holds = action == Action::run || action == Action::hold;
-  const bool looks = action == Action::show || action == Action::list;
+  const bool views = action == Action::show || action == Action::list;
   return in(everywhere) || (waits && in(waiting)) || (joins && in(joining)) || (claims && in(claiming)) ||
-         (action == Action::hand_over && in(handing_over)) || (holds && in(holding)) || (looks && in(looking));
+         (action == Action::hand_over && in(handing_over)) || (holds && in(holding)) || (views && in(viewing));
 }
 
 std::string why_not_valid(const KindDeclaration& kind) {
-  if (auto why = why_not_names(kind.names, "names"); !why.empty()) return why;
+  if (auto why = names_error(kind.names, "names"); !why.empty()) return why;
   if (kind.description.empty()) return "description: is missing";
-  if (auto why = why_not_claim_names(kind); !why.empty()) return why;
+  if (auto why = claim_names_error(kind); !why.empty()) return why;
   if (kind.mode != Mode::observed) {
-    if (auto name = shared_name(kind.names, kind.claim); !name.empty()) {
+    if (auto name = shared_name(kind.names, kind.claim); !name.empty())
       return "claim: shares the name \"" + name + "\" with the primitive";
-    }
   }
-  if (auto why = why_not_group(kind.group); !why.empty()) return why;
-  if (auto why = why_not_grants(kind); !why.empty()) return why;
-  if (auto why = why_not_participant(kind); !why.empty()) return why;
-  if (auto why = why_not_wait(kind); !why.empty()) return why;
+  if (auto why = group_error(kind.group); !why.empty()) return why;
+  if (auto why = grants_error(kind); !why.empty()) return why;
+  if (auto why = participant_error(kind); !why.empty()) return why;
+  if (auto why = wait_error(kind); !why.empty()) return why;
   if (auto why = why_not_valid_schemas(kind); !why.empty()) return why;
-  if (auto why = why_not_rules(kind); !why.empty()) return why;
-  if (auto why = why_not_columns(kind); !why.empty()) return why;
-  if (auto why = why_not_observed(kind); !why.empty()) return why;
-  if (auto why = why_not_for_job(kind); !why.empty()) return why;
-  return why_not_commands(kind);
+  if (auto why = rules_error(kind); !why.empty()) return why;
+  if (auto why = columns_error(kind); !why.empty()) return why;
+  if (auto why = observed_error(kind); !why.empty()) return why;
+  if (auto why = for_job_error(kind); !why.empty()) return why;
+  return commands_error(kind);
 }
 
 std::string why_names_collide(std::span<const KindDeclaration> kinds, const KindDeclaration& added) {
@@ -330,10 +320,9 @@ std::string why_names_collide(std::span<const KindDeclaration> kinds, const Kind
     for (const auto* mine : resources(added)) {
       for (const auto* theirs : resources(kind)) {
         const auto name = shared_name(*mine, *theirs);
-        if (!name.empty()) {
+        if (!name.empty())
           return "the name \"" + name + "\" of " + mine->kind + " is taken by " + theirs->kind + " of plugin " +
                  kind.plugin_name;
-        }
       }
     }
   }

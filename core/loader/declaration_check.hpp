@@ -8,15 +8,15 @@
 
 namespace konductor::core {
 
-/// Returns why a kind cannot be served, or an empty text. It names the member and the fault: "claim_fields[1].path:
-/// ...". It checks names, schemas, paths, rules, columns and commands, and that nothing collides with the host's own.
+/// Validates a kind's names, schemas, paths, rules, columns and commands, and checks that none collides with the host's
+/// own. Returns the first error, such as "claim_fields[1].path: ...", or an empty string.
 std::string why_not_valid(const KindDeclaration& kind);
 
-/// Returns a sentence with the first name that two resources of one API group would share, or an empty text. The API
-/// server would serve only one of them.
+/// Returns an error if two resources of one API group would share a name, or else an empty string. The API server would
+/// serve only one of them.
 std::string why_names_collide(std::span<const KindDeclaration> kinds, const KindDeclaration& added);
 
-/// Returns whether `kondctl` itself gives commands with this action a flag of this name (without dashes).
+/// Returns whether kondctl itself adds a flag of this name (without dashes) to commands with this action.
 bool is_host_flag(Action action, std::string_view name);
 
 }  // namespace konductor::core

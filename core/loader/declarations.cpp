@@ -18,10 +18,10 @@ constexpr std::size_t max_kinds = 64;
 constexpr std::size_t max_items = 256;
 constexpr std::size_t max_text = std::size_t{256} << 10U;
 
-/// Copies strings and lists of the ABI and keeps the first thing that is wrong with them.
+/// Copies strings and lists out of the ABI's structs, and remembers the first error. `member` names the struct member.
 class Reader {
  public:
-  /// `strict` is false for plugins of the major 1001, whose headers did not ask for zeros.
+  /// `strict` is false for plugins of ABI major 1001, whose headers did not require unused members to be zero.
   explicit Reader(bool strict) : strict_(strict) {}
 
   [[nodiscard]] const std::string& failure() const { return failure_; }
@@ -45,11 +45,11 @@ class Reader {
     return copy;
   }
 
-  /// How many items of a list can be read: none after a failure.
-  std::size_t count(const void* items, std::size_t size, std::string_view member, std::size_t most = max_items) {
+  /// Returns how many items of a list may be read: `size`, or 0 if the list is invalid.
+  std::size_t count(const void* items, std::size_t size, std::string_view member, std::size_t max_count = max_items) {
     if (size == 0) return 0;
-    if (size > most) {
-      fail(std::string(member) + ": has " + std::to_string(size) + " items, more than " + std::to_string(most));
+    if (size > max_count) {
+      fail(std::string(member) + ": has " + std::to_string(size) + " items, more than " + std::to_string(max_count));
       return 0;
     }
     if (items == nullptr) {
@@ -59,8 +59,8 @@ class Reader {
     return size;
   }
 
-  /// Fails if the plugin uses a member that only a newer host knows: this one would drop it in silence.
-  void unused(bool is_used, const std::string& member) {
+  /// Fails if the plugin sets a member that only a newer host knows, because this host would silently ignore it.
+  void reject_if_set(bool is_used, const std::string& member) {
     if (is_used && strict_)
       fail(member +
            ": a reserved or unknown member is not zero; set it to zero, or state the minor version that has it");
@@ -82,9 +82,8 @@ class Reader {
   }
 
   ResourceRole place(konductor_place from, const std::string& member) {
-    if (from != KONDUCTOR_OF_PRIMITIVE && from != KONDUCTOR_OF_CLAIM) {
+    if (from != KONDUCTOR_OF_PRIMITIVE && from != KONDUCTOR_OF_CLAIM)
       fail(member + ": " + std::to_string(from) + " is no known place");
-    }
     return from == KONDUCTOR_OF_CLAIM ? ResourceRole::claim : ResourceRole::primitive;
   }
 
@@ -147,7 +146,7 @@ FlagDeclaration flag_of(const konductor_flag& from, std::size_t i, Reader& reade
   return flag;
 }
 
-/// Since which minor version of the ABI hosts have code for an action; nothing: this one has none.
+/// Returns the ABI minor that introduced an action, or nothing if this host lacks the action.
 std::optional<std::uint32_t> known_since(konductor_action action) {
   switch (action) {
     case KONDUCTOR_ACQUIRE:
@@ -197,13 +196,13 @@ CommandDeclaration command_of(const konductor_command& from, std::size_t i, Read
   return command;
 }
 
-/// A plugin that was built for a host without minor versions counts on commands being left out that this host lacks.
+/// A command with an unknown action is an error, except in a plugin for ABI minor 0, which expects it to be dropped.
 void read_command(const konductor_command* given, std::size_t i, KindDeclaration& kind, Reader& reader) {
   if (given == nullptr) return reader.fail("commands[" + std::to_string(i) + "]: is a null pointer");
   const auto from = copy_growing(given);
   if (!member_present(from.struct_size, offsetof(konductor_command, fixed_count), sizeof(from.fixed_count)))
     return reader.fail(at("commands", i, "struct_size") + ": " + std::to_string(from.struct_size) + " is too small");
-  reader.unused(has_unknown_tail(given), "commands[" + std::to_string(i) + "]");
+  reader.reject_if_set(has_unknown_tail(given), "commands[" + std::to_string(i) + "]");
   const auto since = known_since(from.action);
   if (since && *since <= kind.min_host_minor) {
     kind.commands.push_back(command_of(from, i, reader));
@@ -214,7 +213,7 @@ void read_command(const konductor_command* given, std::size_t i, KindDeclaration
   }
 }
 
-void read_words(const konductor_kind& from, KindDeclaration& kind, Reader& reader) {
+void read_basics(const konductor_kind& from, KindDeclaration& kind, Reader& reader) {
   kind.mode = mode_of(from.mode, reader);
   kind.claim_owner = lifetime_of(from, reader);
   read_sight(from, kind, reader);
@@ -252,7 +251,7 @@ void read_grants(const konductor_kind& from, KindDeclaration& kind, Reader& read
 void read_for_job(const konductor_kind& from, KindDeclaration& kind, Reader& reader) {
   if (from.for_job == nullptr) return;
   const auto how = copy_growing(from.for_job);
-  reader.unused(how.reserved != 0 || has_unknown_tail(from.for_job), "for_job");
+  reader.reject_if_set(how.reserved != 0 || has_unknown_tail(from.for_job), "for_job");
   kind.for_job = {reader.text(how.word, "for_job.word"), reader.text(how.list_field, "for_job.list_field"),
                   reader.text(how.item_field, "for_job.item_field"), reader.text(how.job_field, "for_job.job_field")};
   if (kind.for_job.word.empty()) reader.fail("for_job.word: is missing");
@@ -263,7 +262,7 @@ void read_wait(const konductor_kind& from, KindDeclaration& kind, Reader& reader
   const auto wait = copy_growing(from.wait);
   if (!member_present(wait.struct_size, offsetof(konductor_wait, served_round_field), sizeof(konductor_str)))
     return reader.fail("wait.struct_size: " + std::to_string(wait.struct_size) + " is too small");
-  reader.unused(wait.reserved != 0 || has_unknown_tail(from.wait), "wait");
+  reader.reject_if_set(wait.reserved != 0 || has_unknown_tail(from.wait), "wait");
   kind.wait.open_phase = reader.text(wait.open_phase, "wait.open_phase");
   kind.wait.failed_phase = reader.text(wait.failed_phase, "wait.failed_phase");
   kind.wait.rounds_field = reader.text(wait.rounds_field, "wait.rounds_field");
@@ -276,14 +275,14 @@ void read_lists(const konductor_kind& from, KindDeclaration& kind, Reader& reade
   const auto fields = reader.count(from.claim_fields, from.claim_field_count, "claim_fields");
   for (std::size_t i = 0; i < fields; ++i) {
     const auto& field = from.claim_fields[i];
-    reader.unused(field.reserved != 0, at("claim_fields", i, "reserved"));
+    reader.reject_if_set(field.reserved != 0, at("claim_fields", i, "reserved"));
     kind.claim_fields.push_back({reader.text(field.path, at("claim_fields", i, "path")),
                                  reader.type(field.type, at("claim_fields", i, "type"))});
   }
   const auto rules = reader.count(from.rules, from.rule_count, "rules");
   for (std::size_t i = 0; i < rules; ++i) {
     const auto& rule = from.rules[i];
-    reader.unused(rule.reserved != 0, at("rules", i, "reserved"));
+    reader.reject_if_set(rule.reserved != 0, at("rules", i, "reserved"));
     kind.rules.push_back({reader.place(rule.place, at("rules", i, "place")),
                           reader.text(rule.rule, at("rules", i, "rule")),
                           reader.text(rule.message, at("rules", i, "message"))});
@@ -306,7 +305,7 @@ void read_lists(const konductor_kind& from, KindDeclaration& kind, Reader& reade
   for (std::size_t i = 0; i < commands; ++i) read_command(from.commands[i], i, kind, reader);
 }
 
-void read_extensions(const konductor_kind& from, const std::string& who, KindDeclaration& kind, Reader& reader) {
+void read_extensions(const konductor_kind& from, const std::string& subject, KindDeclaration& kind, Reader& reader) {
   const auto count = reader.count(from.extensions, from.extension_count, "extensions");
   for (std::size_t i = 0; i < count; ++i) {
     const std::string member = at("extensions", i, "name");
@@ -316,35 +315,35 @@ void read_extensions(const konductor_kind& from, const std::string& who, KindDec
   const auto* const given = reader.failure().empty() ? facts_extension(from) : nullptr;
   if (given == nullptr) return;
   const auto facts = copy_growing(given);
-  reader.unused(facts.reserved != 0 || has_unknown_tail(given), "facts");
+  reader.reject_if_set(facts.reserved != 0 || has_unknown_tail(given), "facts");
   if (facts.describe == nullptr) return reader.fail("facts.describe: is a null pointer");
-  kind.facts.describe = adapt_describe(std::bind_front(collect_facts, facts.describe), kind, who);
+  kind.facts.describe = adapt_describe(std::bind_front(collect_facts, facts.describe), kind, subject);
   kind.facts.phases = reader.text(facts.phases, "facts.phases");
   kind.facts.value_word = reader.text(facts.value_word, "facts.value_word");
   if (facts.limit_word.size > 0) kind.facts.limit_word = reader.text(facts.limit_word, "facts.limit_word");
 }
 
-Error refused(std::string_view who, const std::string& why) {
-  return Error{Errc::plugin_incompatible, std::string(who) + ": " + why};
+Error refused(std::string_view subject, const std::string& why) {
+  return Error{Errc::plugin_incompatible, std::string(subject) + ": " + why};
 }
 
 }  // namespace
 
-Result<KindDeclaration> declare_kind(const konductor_kind& given, std::string_view who, const MonoClock& clock,
+Result<KindDeclaration> declare_kind(const konductor_kind& given, std::string_view subject, const MonoClock& clock,
                                      std::uint32_t min_host_minor, std::uint32_t abi_major) {
   const auto from = copy_growing(&given);
-  if (!member_present(from.struct_size, offsetof(konductor_kind, decide), sizeof(from.decide))) {
-    return refused(who, "kind: struct_size " + std::to_string(from.struct_size) + " is too small, expected at least " +
-                            std::to_string(offsetof(konductor_kind, decide) + sizeof(from.decide)));
-  }
+  if (!member_present(from.struct_size, offsetof(konductor_kind, decide), sizeof(from.decide)))
+    return refused(subject, "kind: struct_size " + std::to_string(from.struct_size) +
+                                " is too small, expected at least " +
+                                std::to_string(offsetof(konductor_kind, decide) + sizeof(from.decide)));
   KindDeclaration kind;
   kind.min_host_minor = min_host_minor;
   Reader reader(abi_major != KONDUCTOR_ABI_FORMER_MAJOR);
-  reader.unused(from.reserved != 0 || has_unknown_tail(&given), "kind");
-  read_words(from, kind, reader);
+  reader.reject_if_set(from.reserved != 0 || has_unknown_tail(&given), "kind");
+  read_basics(from, kind, reader);
   read_grants(from, kind, reader);
   const std::string where =
-      std::string(who) + ": kind " + (kind.names.kind.empty() ? "without a name" : kind.names.kind);
+      std::string(subject) + ": kind " + (kind.names.kind.empty() ? "without a name" : kind.names.kind);
   read_lists(from, kind, reader);
   read_wait(from, kind, reader);
   read_for_job(from, kind, reader);
@@ -359,29 +358,28 @@ Result<KindDeclaration> declare_kind(const konductor_kind& given, std::string_vi
 
 Result<PluginDeclaration> declare_plugin(const konductor_plugin& given, const MonoClock& clock) {
   const auto from = copy_growing(&given);
-  if (!member_present(from.struct_size, offsetof(konductor_plugin, kind_count), sizeof(from.kind_count))) {
+  if (!member_present(from.struct_size, offsetof(konductor_plugin, kind_count), sizeof(from.kind_count)))
     return refused("plugin", "struct_size " + std::to_string(from.struct_size) + " is too small, expected at least " +
                                  std::to_string(offsetof(konductor_plugin, kind_count) + sizeof(from.kind_count)));
-  }
   Reader reader(from.abi_major != KONDUCTOR_ABI_FORMER_MAJOR);
-  reader.unused(from.reserved != 0 || has_unknown_tail(&given), "plugin");
+  reader.reject_if_set(from.reserved != 0 || has_unknown_tail(&given), "plugin");
   PluginDeclaration plugin{
       reader.text(from.name, "name"), reader.text(from.version, "version"), from.abi_major, from.min_host_minor, {}};
-  const std::string who = "plugin " + (plugin.name.empty() ? "without a name" : plugin.name);
+  const std::string subject = "plugin " + (plugin.name.empty() ? "without a name" : plugin.name);
   if (!kube::is_resource_name(plugin.name)) reader.fail("name: is not a lower-case DNS label");
   if (!kube::is_semantic_version(plugin.version))
     reader.fail("version: \"" + plugin.version + "\" is not of the form 1.2.3");
   if (from.kind_count == 0) reader.fail("kinds: there are none");
   const auto count = reader.count(static_cast<const void*>(from.kinds), from.kind_count, "kinds", max_kinds);
-  if (!reader.failure().empty()) return refused(who, reader.failure());
+  if (!reader.failure().empty()) return refused(subject, reader.failure());
 
   for (std::size_t i = 0; i < count; ++i) {
-    if (from.kinds[i] == nullptr) return refused(who, "kinds[" + std::to_string(i) + "]: is a null pointer");
-    auto kind = declare_kind(*from.kinds[i], who, clock, plugin.min_host_minor, plugin.abi_major);
+    if (from.kinds[i] == nullptr) return refused(subject, "kinds[" + std::to_string(i) + "]: is a null pointer");
+    auto kind = declare_kind(*from.kinds[i], subject, clock, plugin.min_host_minor, plugin.abi_major);
     if (!kind) return kind.error();
     kind->plugin_name = plugin.name;
     kind->plugin_version = plugin.version;
-    if (const auto why = why_names_collide(plugin.kinds, *kind); !why.empty()) return refused(who, why);
+    if (const auto why = why_names_collide(plugin.kinds, *kind); !why.empty()) return refused(subject, why);
     plugin.kinds.push_back(std::move(*kind));
   }
   return plugin;

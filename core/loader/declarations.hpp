@@ -13,7 +13,7 @@
 
 namespace konductor::core {
 
-/// A plugin's declarations as values, checked. Nothing here but `decide` points into the plugin.
+/// A validated copy of what a plugin declares. Only the kinds' `decide` and `describe` point into the plugin.
 struct PluginDeclaration {
   std::string name;
   std::string version;
@@ -22,14 +22,14 @@ struct PluginDeclaration {
   std::vector<KindDeclaration> kinds;
 };
 
-/// Copies and checks what a plugin declares, as untrusted input: the Error (plugin_incompatible) names plugin, kind and
-/// member. `plugin` and its `decide` functions must outlive every copy of the result.
+/// Copies and validates a plugin's declarations, as untrusted input. The Error (plugin_incompatible) names the plugin,
+/// the kind and the struct member. `plugin` and its functions must outlive every copy of the result.
 Result<PluginDeclaration> declare_plugin(const konductor_plugin& plugin, const MonoClock& clock);
 
-/// One kind of it. `who` starts every reason: "plugin widgets". `min_host_minor` is what its plugin says it needs: only
-/// a plugin that needs no minor may name an action that this host lacks. Its decide is told only what such a plugin
-/// knows.
-Result<KindDeclaration> declare_kind(const konductor_kind& kind, std::string_view who, const MonoClock& clock,
+/// Like declare_plugin(), for one kind. `subject` starts every error message: "plugin widgets". `min_host_minor` is the
+/// oldest ABI minor that the plugin requires. With 0, a command whose action this host lacks is dropped instead of
+/// refused. The kind's `decide` gets only values that this minor has.
+Result<KindDeclaration> declare_kind(const konductor_kind& kind, std::string_view subject, const MonoClock& clock,
                                      std::uint32_t min_host_minor = 0, std::uint32_t abi_major = KONDUCTOR_ABI_MAJOR);
 
 }  // namespace konductor::core

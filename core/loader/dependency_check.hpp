@@ -6,7 +6,8 @@
 
 namespace konductor::core {
 
-/// Returns why no object can answer this need, or an empty text. It is for the person who wrote the values in it.
+/// Validates a plugin's request to observe objects. Returns a message for the user who wrote the values, or an empty
+/// string if the request is valid.
 std::string why_malformed(const Dependency& need);
 
 }  // namespace konductor::core

@@ -56,9 +56,8 @@ std::string why_not_loadable(const Elf64_Ehdr& header) {
   if (header.e_ident[EI_CLASS] != ELFCLASS64) return "is not a valid ELF file: unknown class";
   if (header.e_ident[EI_DATA] != ELFDATA2LSB) return "is a big-endian file, expected a little-endian one";
   if (header.e_ident[EI_VERSION] != EV_CURRENT) return "is not a valid ELF file: unknown version";
-  if (header.e_machine != own_machine) {
+  if (header.e_machine != own_machine)
     return "is made for " + machine_name(header.e_machine) + ", expected " + machine_name(own_machine);
-  }
   if (header.e_type != ET_DYN) return "is an ELF file, but not a shared library";
   if (header.e_phentsize != sizeof(Elf64_Phdr)) return "is not a valid ELF file: odd program headers";
   return {};
@@ -73,7 +72,7 @@ std::optional<std::string> fixed_text(const char (&array)[Size]) {
 }
 
 Result<PluginNote> read_descriptor(Bytes descriptor) {
-  // A newer host's note may be longer, but it begins with the same members.
+  // The note of a newer ABI may be longer, but it begins with the same members.
   const auto note = read<konductor_note>(descriptor, 0);
   if (!note) return refused("has a Konductor note that is too short");
   const auto name = fixed_text(note->name);
@@ -109,22 +108,22 @@ std::optional<Result<PluginNote>> find_in_segment(Bytes segment) {
 }
 
 bool has_constructors(Bytes dynamic) {
-  constexpr std::uint64_t of_the_runtime = sizeof(Elf64_Addr);  // the C runtime's frame_dummy
+  constexpr std::uint64_t runtime_entries_size = sizeof(Elf64_Addr);  // the C runtime's frame_dummy
   for (std::uint64_t at = 0;; at += sizeof(Elf64_Dyn)) {
     const auto entry = read<Elf64_Dyn>(dynamic, at);
     if (!entry || entry->d_tag == DT_NULL) return false;
-    if (entry->d_tag == DT_INIT_ARRAYSZ && entry->d_un.d_val > of_the_runtime) return true;
+    if (entry->d_tag == DT_INIT_ARRAYSZ && entry->d_un.d_val > runtime_entries_size) return true;
   }
 }
 
-/// Returns the text at an address of the loaded library. It is cut where it is longer than any name of a file.
+/// Returns the C string at a virtual address of the library, cut at the maximum length of a file name.
 std::string text_at_address(Bytes file, std::span<const Elf64_Phdr> loaded, std::uint64_t address) {
-  constexpr std::size_t longest = 255;
+  constexpr std::size_t max_length = 255;
   std::string text;
   for (const auto& segment : loaded) {
     if (address < segment.p_vaddr || address - segment.p_vaddr >= segment.p_filesz) continue;
     const auto rest = file.subspan(segment.p_offset, segment.p_filesz).subspan(address - segment.p_vaddr);
-    for (const std::byte byte : rest.first(std::min(rest.size(), longest))) {
+    for (const std::byte byte : rest.first(std::min(rest.size(), max_length))) {
       if (byte == std::byte{0}) break;
       text.push_back(static_cast<char>(byte));
     }
@@ -163,12 +162,10 @@ Result<PluginNote> read_note(Bytes file) {
   if (!header) return refused("is truncated: it ends inside its header");
   if (const auto why = why_not_loadable(*header); !why.empty()) return refused(why);
 
-  // Section headers are usually at the end of the file. If they are missing, the file is cut, although it might still
-  // load.
+  // Section headers are usually last. If they are missing, the file is truncated, although it might still load.
   const auto sections = std::uint64_t{header->e_shnum} * header->e_shentsize;
-  if (header->e_shoff != 0 && !slice(file, header->e_shoff, sections)) {
+  if (header->e_shoff != 0 && !slice(file, header->e_shoff, sections))
     return refused("is truncated: it has " + std::to_string(file.size()) + " bytes and says that it has more");
-  }
   std::optional<Result<PluginNote>> found;
   Bytes dynamic;
   std::vector<Elf64_Phdr> loaded;
@@ -179,9 +176,8 @@ Result<PluginNote> read_note(Bytes file) {
     if (!segment) return refused("is truncated: it ends inside its program headers");
     const auto bytes = slice(file, segment->p_offset, segment->p_filesz);
     const bool wanted = segment->p_type == PT_LOAD || segment->p_type == PT_NOTE || segment->p_type == PT_DYNAMIC;
-    if (wanted && !bytes) {
+    if (wanted && !bytes)
       return refused("is truncated: it has " + std::to_string(file.size()) + " bytes and says that it has more");
-    }
     if (segment->p_type == PT_NOTE && !found) found = find_in_segment(*bytes);
     if (segment->p_type == PT_DYNAMIC) dynamic = *bytes;
     if (segment->p_type == PT_LOAD) loaded.push_back(*segment);

@@ -15,7 +15,7 @@ static_assert(static_cast<int>(Availability::Answer::no_answer) == KONDUCTOR_NO_
 static_assert(static_cast<int>(DependencyStatus::Progress::failed) == KONDUCTOR_FAILED);
 static_assert(Usage::no_limit == KONDUCTOR_NO_LIMIT);
 
-/// Collects the facts of one question, and notes the first rule that they break.
+/// Implements konductor_facts_sink: collects the facts of one `describe` call, and remembers the first contract breach.
 class FactsSink {
  public:
   explicit FactsSink(const konductor_input& input) : input_(input), has_blockers_(input.claim_count) {}
@@ -40,24 +40,24 @@ class FactsSink {
     const std::span read(behind, std::min<std::size_t>(count, KONDUCTOR_MOST_BLOCKERS));
     for (const std::size_t other : read)
       if (check_claim(other) && other == claim) fail("that a claim waits behind itself");
-    facts_.blocked.push_back({claim, {read.begin(), read.end()}, read.size() < count, if_ahead(until)});
+    facts_.blocked.push_back({claim, {read.begin(), read.end()}, read.size() < count, future_or_zero(until)});
   }
 
   void dependency(const konductor_dependency* given) {
     if (given == nullptr) return fail("a dependency that is a null pointer");
     if (facts_.dependencies.size() == KONDUCTOR_MOST_DEPENDENCIES)
       return fail(fmt::format("more than {} dependencies", KONDUCTOR_MOST_DEPENDENCIES));
-    const auto one = copy_growing(given);
-    if (one.progress < KONDUCTOR_NOT_JUDGED || one.progress > KONDUCTOR_FAILED)
-      return fail(fmt::format("a dependency with the unknown progress {}", one.progress));
-    facts_.dependencies.push_back({static_cast<DependencyStatus::Progress>(one.progress), take_text(one.group),
-                                   take_text(one.type), take_text(one.namespace_name), take_text(one.object_name),
-                                   take_text(one.label_selector), take_text(one.owner), take_text(one.title),
-                                   take_text(one.message), one.needs_no_run != 0});
+    const auto copy = copy_growing(given);
+    if (copy.progress < KONDUCTOR_NOT_JUDGED || copy.progress > KONDUCTOR_FAILED)
+      return fail(fmt::format("a dependency with the unknown progress {}", copy.progress));
+    facts_.dependencies.push_back({static_cast<DependencyStatus::Progress>(copy.progress), take_text(copy.group),
+                                   take_text(copy.type), take_text(copy.namespace_name), take_text(copy.object_name),
+                                   take_text(copy.label_selector), take_text(copy.owner), take_text(copy.title),
+                                   take_text(copy.message), copy.needs_no_run != 0});
   }
 
   void changes_at(std::int64_t time) {
-    if (if_ahead(time) != 0 && (facts_.changes_at == 0 || time < facts_.changes_at)) facts_.changes_at = time;
+    if (future_or_zero(time) != 0 && (facts_.changes_at == 0 || time < facts_.changes_at)) facts_.changes_at = time;
   }
 
   void remark(konductor_str text) {
@@ -81,14 +81,14 @@ class FactsSink {
   }
 
   /// Returns 0 for a time that has passed, or that is so far away that the host's arithmetic could overflow.
-  [[nodiscard]] std::int64_t if_ahead(std::int64_t time) const {
+  [[nodiscard]] std::int64_t future_or_zero(std::int64_t time) const {
     constexpr std::int64_t century = 100LL * 366 * 24 * 3600 * 1'000'000;
     return time > input_.now && time - century < input_.now ? time : 0;
   }
 
   std::string take_text(konductor_str text) {
-    constexpr std::size_t longest = 1024;
-    if (text.data != nullptr) return kube::one_line(kube::cut_text({text.data, text.size}, longest), longest);
+    constexpr std::size_t max_bytes = 1024;
+    if (text.data != nullptr) return kube::one_line(kube::cut_text({text.data, text.size}, max_bytes), max_bytes);
     if (text.size > 0) fail("a text that is a null pointer with a length");
     return {};
   }
@@ -107,9 +107,9 @@ void to_facts_sink(void* context, Arguments... arguments) noexcept {
 }  // namespace
 
 const konductor_facts* facts_extension(const konductor_kind& kind) {
-  for (const konductor_extension& one : std::span(kind.extensions, kind.extension_count))
-    if (std::string_view(one.name.data, one.name.size) == KONDUCTOR_FACTS)
-      return static_cast<const konductor_facts*>(one.data);
+  for (const konductor_extension& extension : std::span(kind.extensions, kind.extension_count))
+    if (std::string_view(extension.name.data, extension.name.size) == KONDUCTOR_FACTS)
+      return static_cast<const konductor_facts*>(extension.data);
   return nullptr;
 }
 

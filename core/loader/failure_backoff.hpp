@@ -9,12 +9,13 @@
 
 namespace konductor::core {
 
-/// Spaces out calls of a plugin that fail, because all namespaces wait while a call hangs or a child starts. The first
-/// failure in a namespace is free. Each further one pauses that namespace. If several namespaces have failures, the
-/// plugin is the likely cause, and each failure also pauses all namespaces.
+/// Backs off from a plugin whose calls fail, because all namespaces wait while a call hangs or a child restarts. The
+/// first failure in a namespace has no effect. Each further failure pauses that namespace. If several namespaces have
+/// failures, the plugin is the likely cause, and each failure also pauses all namespaces.
 class FailureBackoff {
  public:
-  static constexpr std::chrono::minutes memory{10};  // a namespace's failures count until it had none for so long
+  static constexpr std::chrono::minutes forget_after{
+      10};  // after this long without a failure, a namespace is clean again
   static constexpr std::size_t several_namespaces = 3;
 
   enum class Pause { none, of_namespace, of_plugin };
@@ -23,7 +24,7 @@ class FailureBackoff {
       : namespace_pause_(namespace_pause), plugin_pause_(plugin_pause) {}
 
   void note_failure(const std::string& ns, kube::MonoTime now) {
-    std::erase_if(failures_, [now](const auto& one) { return now >= one.second.at + memory; });
+    std::erase_if(failures_, [now](const auto& entry) { return now >= entry.second.at + forget_after; });
     const bool is_repeated = failures_.contains(ns);
     failures_[ns] = {now, is_repeated};
     if (failures_.size() >= several_namespaces) plugin_paused_until_ = now + plugin_pause_;

@@ -8,7 +8,7 @@
 namespace konductor::core {
 
 /// The result of lstat() for one path.
-struct PathFacts {
+struct PathInfo {
   enum class Type { regular, directory, link, other };
   std::string path;
   Type type = Type::other;
@@ -18,24 +18,23 @@ struct PathFacts {
 };
 
 /// The user who loads plugins.
-struct Loader {
+struct LoadingUser {
   std::uint32_t user = 0;                      // effective user id
   std::optional<std::uint32_t> private_group;  // the user's own group, if it has no other member
 };
 
-/// Returns why this path is not a plugin's file, as the rest of a sentence after its name, or an empty text.
-std::string why_not_regular(const PathFacts& file);
+/// Returns why the path is not a regular file, as a message to follow its name, or an empty string.
+std::string why_not_regular(const PathInfo& file);
 
-/// Returns why the loader does not trust a file, or an empty text. The sentence names the path and what to do. `way` is
-/// everything that the kernel passes to open the file: directories, links, and the file itself. Everybody who can
-/// change one of them could put other code there.
-std::string why_not_trusted(std::span<const PathFacts> way, const Loader& loader);
+/// Returns why a plugin's file is not trusted and how to fix that, or an empty string. `steps` has the directories and
+/// links that lead to the file, and the file itself. Any user who can change one of them could substitute other code.
+std::string why_not_trusted(std::span<const PathInfo> steps, const LoadingUser& loader);
 
-/// The same question for the bundle's kondctl. `program` is the way to its executable, which is two levels below the
-/// bundle. Directories on both ways are not checked: everybody who can change them can replace kondctl itself. The rest
-/// must belong to the executable's owner or to root, and nobody else may write. Returns nothing for a file outside of
-/// the bundle.
-std::optional<std::string> why_not_trusted_in_bundle(std::span<const PathFacts> way,
-                                                     std::span<const PathFacts> program);
+/// Like why_not_trusted(), for the bundle's kondctl. `program` has the steps to its executable, which is two levels
+/// below the bundle. Directories in both lists are not checked, because a user who can change them can replace kondctl
+/// itself. The rest must belong to the executable's owner or to root, and must not be writable by others. Returns
+/// nothing for a file outside of the bundle.
+std::optional<std::string> why_not_trusted_in_bundle(std::span<const PathInfo> steps,
+                                                     std::span<const PathInfo> program);
 
 }  // namespace konductor::core

@@ -2,8 +2,8 @@
 
 namespace konductor::core {
 
-/// Lives while a plugin's code runs in the host's own process. Its standard output goes to standard error meanwhile,
-/// and its exit(0) ends the process with 1, so that it does not look like a grant. Only for the main thread.
+/// A scope guard for running a plugin's code in the host's own process. Meanwhile stdout is redirected to stderr, and
+/// exit() ends the process with 1, because exit code 0 would look like a grant. Only for the main thread.
 class ForeignCode {
  public:
   ForeignCode();
@@ -12,7 +12,7 @@ class ForeignCode {
   ForeignCode& operator=(const ForeignCode&) = delete;
 
  private:
-  int output_;  // our standard output; negative: it was closed, or could not be kept
+  int output_;  // a duplicate of the original stdout; negative if stdout was closed or dup failed
 };
 
 /// Sends all later standard output to standard error. Call this before exit(), which runs the plugins' destructors.

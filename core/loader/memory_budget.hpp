@@ -8,18 +8,18 @@ namespace konductor::core {
 
 inline constexpr std::size_t mebibyte = std::size_t{1} << 20U;
 
-/// Decides how much memory a plugin's child may have. All sizes are bytes of private writable memory, used or not, as
-/// RLIMIT_DATA counts them. The budget grows with the largest input, because an honest plugin's needs do.
+/// The memory limit of a plugin's child process. Sizes are bytes of private writable memory, as RLIMIT_DATA counts
+/// them. The limit grows with the largest input so far, because a correct plugin needs memory in proportion.
 class MemoryBudget {
  public:
-  /// `at_start` is the size of the child with its plugin open, or 0 if that is unknown. Returns nothing if sizes mean
-  /// nothing: a sanitizer maps terabytes, and holds freed memory back.
+  /// `at_start` is the child's size with its plugin loaded, or 0 if unknown. Returns nothing if the size is unknown or
+  /// meaningless: a sanitizer maps terabytes, and delays the reuse of freed memory.
   static std::optional<MemoryBudget> for_child(std::size_t at_start) {
     if (at_start == 0 || at_start > 65536 * mebibyte) return std::nullopt;
     return MemoryBudget(at_start);
   }
 
-  /// Returns whether limit() has changed.
+  /// Records the size of a call's input. Returns whether limit() has changed.
   bool note_input(std::size_t bytes) {
     const bool is_larger = bytes > largest_input_;
     largest_input_ = std::max(largest_input_, bytes);
@@ -28,14 +28,14 @@ class MemoryBudget {
 
   /// An allocation beyond this size fails.
   [[nodiscard]] std::size_t limit() const { return base() + during_call; }
-  /// Returns whether a child of this size between two calls is to be replaced.
+  /// Returns whether a child that has this size between two calls must be replaced.
   [[nodiscard]] bool is_outgrown_by(std::size_t size) const { return size > base() + between_calls; }
 
  private:
-  // Only one child is in a call at a time. So eight that leak take 7 * 32 + 128 MiB of the Pod's 512 MiB.
+  // Only one child is in a call at a time. So eight leaking plugins take 7 * 32 + 128 MiB of the Pod's 512 MiB.
   static constexpr std::size_t during_call = 128 * mebibyte;
   static constexpr std::size_t between_calls = 32 * mebibyte;
-  static constexpr std::size_t per_input_byte = 12;  // 64 blockers for each claim take 11
+  static constexpr std::size_t per_input_byte = 12;  // the worst case, 64 blockers for each claim, takes 11
 
   explicit MemoryBudget(std::size_t at_start) : at_start_(at_start) {}
   [[nodiscard]] std::size_t base() const { return at_start_ + per_input_byte * largest_input_; }

@@ -13,49 +13,49 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr int most_links = 40;  // as Linux has it: path_resolution(7)
+constexpr int max_links = 40;  // the limit of Linux: see path_resolution(7)
 
-PathFacts facts_of(const fs::path& path, const struct stat& found) {
-  const auto type = S_ISREG(found.st_mode)   ? PathFacts::Type::regular
-                    : S_ISDIR(found.st_mode) ? PathFacts::Type::directory
-                    : S_ISLNK(found.st_mode) ? PathFacts::Type::link
-                                             : PathFacts::Type::other;
+PathInfo path_info(const fs::path& path, const struct stat& found) {
+  const auto type = S_ISREG(found.st_mode)   ? PathInfo::Type::regular
+                    : S_ISDIR(found.st_mode) ? PathInfo::Type::directory
+                    : S_ISLNK(found.st_mode) ? PathInfo::Type::link
+                                             : PathInfo::Type::other;
   return {path.string(), type, found.st_mode & 07777U, found.st_uid, found.st_gid};
 }
 
 }  // namespace
 
-Result<std::vector<PathFacts>> walk(const fs::path& path) {
+Result<std::vector<PathInfo>> walk_path(const fs::path& path) {
   const auto failed = [&path](const std::error_code& why) {
     return Error{Errc::plugin_incompatible, path.string() + " cannot be resolved: " + why.message()};
   };
-  std::vector<PathFacts> way;
-  std::deque<fs::path> ahead(path.begin(), path.end());
-  fs::path here;  // a directory, reached without links
+  std::vector<PathInfo> steps;
+  std::deque<fs::path> remaining(path.begin(), path.end());
+  fs::path current;  // a directory, reached without links
   int links = 0;
-  while (!ahead.empty()) {
-    const fs::path name = ahead.front();
-    ahead.pop_front();
+  while (!remaining.empty()) {
+    const fs::path name = remaining.front();
+    remaining.pop_front();
     if (name.empty() || name == ".") continue;
     if (name == "..") {
-      here = here.parent_path();
+      current = current.parent_path();
       continue;
     }
-    const fs::path next = here / name;  // "/" where an absolute path begins
+    const fs::path next = current / name;  // "/" where an absolute path begins
     struct stat found{};
     if (::lstat(next.c_str(), &found) != 0) return failed({errno, std::generic_category()});
-    way.push_back(facts_of(next, found));
-    if (way.back().type != PathFacts::Type::link) {
-      here = next;
+    steps.push_back(path_info(next, found));
+    if (steps.back().type != PathInfo::Type::link) {
+      current = next;
       continue;
     }
-    if (++links > most_links) return failed(std::make_error_code(std::errc::too_many_symbolic_link_levels));
+    if (++links > max_links) return failed(std::make_error_code(std::errc::too_many_symbolic_link_levels));
     std::error_code unreadable;
     const auto target = fs::read_symlink(next, unreadable);
     if (unreadable) return failed(unreadable);
-    ahead.insert(ahead.begin(), target.begin(), target.end());
+    remaining.insert(remaining.begin(), target.begin(), target.end());
   }
-  return way;
+  return steps;
 }
 
 // NOLINTBEGIN(concurrency-mt-unsafe): plugins are loaded on one thread
@@ -66,9 +66,8 @@ std::optional<std::uint32_t> private_group_of(std::uint32_t user) {
   const std::string name = account->pw_name;
   const group* const own = ::getgrgid(account->pw_gid);
   if (own == nullptr || name != own->gr_name) return std::nullopt;
-  for (char* const* member = own->gr_mem; *member != nullptr; ++member) {
+  for (char* const* member = own->gr_mem; *member != nullptr; ++member)
     if (name != *member) return std::nullopt;
-  }
   return own->gr_gid;
 }
 // NOLINTEND(concurrency-mt-unsafe)

@@ -26,7 +26,7 @@
 namespace konductor::core {
 namespace {
 
-constexpr MessageSize longest_answer = MessageSize{64} << 20U;
+constexpr MessageSize max_response_bytes = MessageSize{64} << 20U;
 
 Error cannot_start(const std::string& why) {
   return Error{Errc::unavailable, "its process cannot be started: " + why};
@@ -36,8 +36,8 @@ std::string errno_text(int number) {
   return std::generic_category().message(number);
 }
 
-/// Moves a descriptor behind those that the child gets, so that none overwrites another there.
-int out_of_the_way(int descriptor) {
+/// Moves a descriptor above child_socket and child_library, so that no dup2() in the child overwrites it.
+int move_above_child_fds(int descriptor) {
   if (descriptor < 0 || descriptor > child_library) return descriptor;
   const int moved = ::fcntl(descriptor, F_DUPFD_CLOEXEC, child_library + 1);
   ::close(descriptor);
@@ -78,7 +78,7 @@ std::size_t memory_of(pid_t process) {
   return fields ? pages * static_cast<std::size_t>(::sysconf(_SC_PAGESIZE)) : 0;
 }
 
-/// qemu-user ignores this limit. A child that has grown is still replaced there.
+/// qemu-user ignores RLIMIT_DATA. There, only end_if_grown() limits a child.
 void limit_memory(pid_t process, std::size_t bytes) {
   rlimit limit{};
   if (::getrlimit(RLIMIT_DATA, &limit) != 0) return;
@@ -106,7 +106,7 @@ void close_from(posix_spawn_file_actions_t& files, int first) {
 #endif
 }
 
-/// Returns 0 or an errno. It does not fork, because the host has threads and may have much memory.
+/// Returns 0 or an errno. Uses posix_spawn(), not fork(), because the host has threads and may have much memory.
 int spawn_self(pid_t& child, std::string file, int socket, int library, std::optional<int> output) {
   posix_spawn_file_actions_t files;
   ::posix_spawn_file_actions_init(&files);
@@ -142,12 +142,12 @@ int spawn_self(pid_t& child, std::string file, int socket, int library, std::opt
 
 PluginChild::PluginChild(std::string file, Compare compare)
     : file_(std::move(file)),
-      library_(out_of_the_way(::open(file_.c_str(), O_RDONLY | O_CLOEXEC))),
+      library_(move_above_child_fds(::open(file_.c_str(), O_RDONLY | O_CLOEXEC))),
       compare_(compare),
       fingerprint_(fingerprint()) {}
 
 PluginChild::~PluginChild() {
-  // `kondctl run` collects all children that end. Another process may have the number since.
+  // Check first: `kondctl run` reaps all children, so another process may have this PID by now.
   if (check_alive()) end();
   if (library_ >= 0) ::close(library_);
 }
@@ -160,13 +160,13 @@ std::size_t PluginChild::fingerprint() const {
          static_cast<std::size_t>(found.st_mtim.tv_nsec);
 }
 
-void PluginChild::forget() {
+void PluginChild::close_socket() {
   ::close(std::exchange(socket_, -1));
   pid_ = -1;
 }
 
 bool PluginChild::check_alive() {
-  if (pid_ > 0 && ::waitpid(pid_, nullptr, WNOHANG) != 0) forget();
+  if (pid_ > 0 && ::waitpid(pid_, nullptr, WNOHANG) != 0) close_socket();
   return pid_ > 0;
 }
 
@@ -177,7 +177,7 @@ std::string PluginChild::end() {
     ::kill(pid_, SIGKILL);
     while ((ended = ::waitpid(pid_, &status, 0)) < 0 && errno == EINTR) {
     }
-    forget();
+    close_socket();
   }
   return ended > 0 ? ending_text(status, memory_) : "ended its process";
 }
@@ -193,25 +193,25 @@ Result<void> PluginChild::spawn(std::optional<int> output) {
   if (library_ < 0) return cannot_start(file_ + " could not be opened");
   if (fingerprint() != fingerprint_)
     return cannot_start(file_ + " was overwritten after it was loaded, so this program must be restarted");
-  // If our parent made us ignore SIGCHLD, the kernel does not say how a child has ended.
+  // With an inherited SIG_IGN for SIGCHLD, waitpid() would not report how a child has ended.
   struct sigaction on_child{};
   if (::sigaction(SIGCHLD, nullptr, &on_child) == 0 && on_child.sa_handler == SIG_IGN) std::signal(SIGCHLD, SIG_DFL);
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return cannot_start(errno_text(errno));
   socket_ = ends[0];
-  const int theirs = out_of_the_way(ends[1]);
-  const int failure = theirs < 0 ? EMFILE : spawn_self(pid_, file_, theirs, library_, output);
-  if (theirs >= 0) ::close(theirs);
+  const int child_end = move_above_child_fds(ends[1]);
+  const int failure = child_end < 0 ? EMFILE : spawn_self(pid_, file_, child_end, library_, output);
+  if (child_end >= 0) ::close(child_end);
   if (failure == 0) return {};
-  forget();
+  close_socket();
   return cannot_start(errno_text(failure));
 }
 
 Result<void> PluginChild::start(std::optional<int> output) {
   std::erase_if(unreaped_, [](pid_t child) { return ::waitpid(child, nullptr, WNOHANG) != 0; });
   if (auto spawned = spawn(output); !spawned) return spawned;
-  Patience patience;
-  const auto greeting = receive(patience);
+  ChildTimeout timeout;
+  const auto greeting = receive(timeout);
   if (!greeting) return cannot_start("the start " + greeting.error().detail);
   memory_ = MemoryBudget::for_child(memory_of(pid_));
   if (greeting->empty()) return {};
@@ -219,14 +219,14 @@ Result<void> PluginChild::start(std::optional<int> output) {
   return cannot_start(kube::one_line(*greeting, 500));
 }
 
-Result<std::string_view> PluginChild::ask(std::string_view question) {
-  if (memory_ && memory_->note_input(question.size())) limit_memory(pid_, memory_->limit());
-  Patience patience;
-  if (const auto sent = send(question, patience); !sent) return sent.error();
-  return receive(patience);
+Result<std::string_view> PluginChild::call(std::string_view request) {
+  if (memory_ && memory_->note_input(request.size())) limit_memory(pid_, memory_->limit());
+  ChildTimeout timeout;
+  if (const auto sent = send(request, timeout); !sent) return sent.error();
+  return receive(timeout);
 }
 
-Result<void> PluginChild::send(std::string_view message, Patience& patience) {
+Result<void> PluginChild::send(std::string_view message, ChildTimeout& timeout) {
   const MessageSize size = message.size();
   std::array<char, sizeof(size)> head{};
   std::memcpy(head.data(), &size, sizeof(size));
@@ -249,28 +249,28 @@ Result<void> PluginChild::send(std::string_view message, Patience& patience) {
       Error failure{Errc::unavailable, "could not be asked for: " + errno_text(errno)};
       end();
       return failure;
-    } else if (auto waited = wait_for(POLLOUT, patience); !waited) {
+    } else if (auto waited = wait_for(POLLOUT, timeout); !waited) {
       return waited;
     }
   }
   return {};
 }
 
-Result<std::string_view> PluginChild::receive(Patience& patience) {
+Result<std::string_view> PluginChild::receive(ChildTimeout& timeout) {
   MessageSize size = 0;
   std::array<char, sizeof(size)> head{};
-  if (const auto got = receive_bytes(head.data(), head.size(), patience); !got) return got.error();
+  if (const auto got = receive_bytes(head.data(), head.size(), timeout); !got) return got.error();
   std::memcpy(&size, head.data(), sizeof(size));
-  if (size > longest_answer) {
+  if (size > max_response_bytes) {
     end();
-    return Error{Errc::plugin_incompatible, fmt::format("gave more than {} MiB of output", longest_answer >> 20U)};
+    return Error{Errc::plugin_incompatible, fmt::format("gave more than {} MiB of output", max_response_bytes >> 20U)};
   }
-  if (answer_.size() < size) answer_.resize(size);
-  if (const auto got = receive_bytes(answer_.data(), size, patience); !got) return got.error();
-  return std::string_view(answer_.data(), size);
+  if (response_.size() < size) response_.resize(size);
+  if (const auto got = receive_bytes(response_.data(), size, timeout); !got) return got.error();
+  return std::string_view(response_.data(), size);
 }
 
-Result<void> PluginChild::receive_bytes(char* to, std::size_t count, Patience& patience) {
+Result<void> PluginChild::receive_bytes(char* to, std::size_t count, ChildTimeout& timeout) {
   while (count > 0) {
     const auto got = ::recv(socket_, to, count, MSG_DONTWAIT);
     if (got > 0) {
@@ -278,31 +278,31 @@ Result<void> PluginChild::receive_bytes(char* to, std::size_t count, Patience& p
       count -= static_cast<std::size_t>(got);
     } else if (got == 0 || (errno != EAGAIN && errno != EINTR)) {
       return Error{Errc::plugin_incompatible, end()};
-    } else if (auto waited = wait_for(POLLIN, patience); !waited) {
+    } else if (auto waited = wait_for(POLLIN, timeout); !waited) {
       return waited;
     }
   }
   return {};
 }
 
-/// Waits for one slice at most.
-Result<void> PluginChild::wait_for(short event, Patience& patience) {
+/// Waits for the socket for at most one slice. Kills the child and returns an Error if the timeout is over.
+Result<void> PluginChild::wait_for(short event, ChildTimeout& timeout) {
   pollfd ready{socket_, event, 0};
-  if (::poll(&ready, 1, static_cast<int>(Patience::slice.count())) != 0) return {};
-  const auto finding = patience.after_slice(sample_of(pid_));
+  if (::poll(&ready, 1, static_cast<int>(ChildTimeout::slice.count())) != 0) return {};
+  const auto finding = timeout.after_slice(sample_of(pid_));
   // This process may have been suspended since the poll, and the child may have answered meanwhile.
-  if (finding == Patience::Finding::none || ::poll(&ready, 1, 0) > 0) return {};
-  if (finding == Patience::Finding::stalled) {
-    // A process that waits for a disk cannot even die.
+  if (finding == ChildTimeout::Finding::none || ::poll(&ready, 1, 0) > 0) return {};
+  if (finding == ChildTimeout::Finding::stalled) {
+    // Do not wait for the child: a process that is blocked on a disk cannot even die.
     ::kill(pid_, SIGKILL);
     unreaped_.push_back(pid_);
-    forget();
+    close_socket();
     return Error{Errc::unavailable, "was given up, because its process was suspended or got no processor time"};
   }
   auto ending = end();
-  if (finding == Patience::Finding::ended) return Error{Errc::plugin_incompatible, std::move(ending)};
-  if (finding == Patience::Finding::sleeps)
-    return Error{Errc::timeout, fmt::format("hangs: it slept for {} s", Patience::sleep_limit.count())};
+  if (finding == ChildTimeout::Finding::ended) return Error{Errc::plugin_incompatible, std::move(ending)};
+  if (finding == ChildTimeout::Finding::sleeps)
+    return Error{Errc::timeout, fmt::format("hangs: it slept for {} s", ChildTimeout::sleep_limit.count())};
   return Error{Errc::timeout,
                fmt::format("hangs: it used more than {} s of processor time", decide_limit / std::chrono::seconds{1})};
 }

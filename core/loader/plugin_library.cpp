@@ -35,16 +35,16 @@ Error refused_file(const fs::path& file, const std::string& reason) {
   return Error{Errc::plugin_incompatible, file.string() + " " + reason};
 }
 
-// Asks for the private group only if the answer may depend on it, because a directory service can be slow.
-std::string why_user_does_not_trust(std::span<const PathFacts> way) {
+// Looks up the user's private group only if the result depends on it, because a directory service can be slow.
+std::string why_user_does_not_trust(std::span<const PathInfo> steps) {
   if (runs_from_bundle()) {
-    const auto program = walk(bundled_program);
+    const auto program = walk_path(bundled_program);
     if (!program) return program.error().detail;
-    if (const auto answer = why_not_trusted_in_bundle(way, *program)) return *answer;
+    if (const auto why = why_not_trusted_in_bundle(steps, *program)) return *why;
   }
   const std::uint32_t user = ::geteuid();
-  auto why = why_not_trusted(way, {user, std::nullopt});
-  return why.empty() ? why : why_not_trusted(way, {user, private_group_of(user)});
+  auto why = why_not_trusted(steps, {user, std::nullopt});
+  return why.empty() ? why : why_not_trusted(steps, {user, private_group_of(user)});
 }
 
 Result<std::vector<char>> read_file(const fs::path& path) {
@@ -69,18 +69,15 @@ std::string abi(std::uint32_t major, std::uint32_t minor) {
 }
 
 std::string why_note_does_not_fit(const PluginNote& note, const fs::path& file) {
-  if (note.abi_major != KONDUCTOR_ABI_MAJOR && note.abi_major != KONDUCTOR_ABI_FORMER_MAJOR) {
+  if (note.abi_major != KONDUCTOR_ABI_MAJOR && note.abi_major != KONDUCTOR_ABI_FORMER_MAJOR)
     return fmt::format("has plugin ABI {}, expected {}: build it again with the headers of this version",
                        abi(note.abi_major), abi(KONDUCTOR_ABI_MAJOR));
-  }
-  if (note.min_host_minor > KONDUCTOR_ABI_MINOR) {
+  if (note.min_host_minor > KONDUCTOR_ABI_MINOR)
     return "needs a host of plugin ABI " + abi(KONDUCTOR_ABI_MAJOR, note.min_host_minor) + " or later, this one has " +
            abi(KONDUCTOR_ABI_MAJOR, KONDUCTOR_ABI_MINOR);
-  }
-  if (note.name != file.stem().string()) {
+  if (note.name != file.stem().string())
     return "says that it is the plugin \"" + note.name + "\", expected \"" + file.stem().string() +
            "\" as its file name says";
-  }
   return {};
 }
 
@@ -91,20 +88,18 @@ std::string why_symbol_differs(const konductor_plugin& plugin, const PluginNote&
     return text.data != nullptr && text.size == expected.size() &&
            std::memcmp(text.data, expected.data(), text.size) == 0;
   };
-  if (found.abi_major != note.abi_major || found.min_host_minor != note.min_host_minor) {
+  if (found.abi_major != note.abi_major || found.min_host_minor != note.min_host_minor)
     return "disagrees with itself: its note says ABI " + abi(note.abi_major, note.min_host_minor) + ", its symbol " +
            abi(found.abi_major, found.min_host_minor);
-  }
-  if (!is(found.name, note.name) || !is(found.version, note.version)) {
+  if (!is(found.name, note.name) || !is(found.version, note.version))
     return "disagrees with itself: its note says plugin " + note.name + " " + note.version + ", its symbol another";
-  }
   return {};
 }
 
 /// Keeps a library open until the process ends. Unloading it would be a risk, because its code may still be in use.
 void keep_open(boost::dll::shared_library library) {
-  static auto* const kept = new std::vector<boost::dll::shared_library>;
-  kept->push_back(std::move(library));
+  static auto* const libraries = new std::vector<boost::dll::shared_library>;
+  libraries->push_back(std::move(library));
 }
 
 Result<const konductor_plugin*> open(const fs::path& file) {
@@ -120,16 +115,14 @@ Result<const konductor_plugin*> open(const fs::path& file) {
     const auto native = library.native();
     keep_open(std::move(library));
     void* const symbol = ::dlsym(native, plugin_symbol);
-    if (symbol == nullptr) {
+    if (symbol == nullptr)
       return refused_file(file, std::string("does not export ") + plugin_symbol +
                                     ": in C++, KONDUCTOR_PLUGIN must be outside of every namespace");
-    }
     Dl_info origin{};
     std::error_code unknown;
-    if (::dladdr(symbol, &origin) == 0 || !fs::equivalent(origin.dli_fname, file, unknown)) {
+    if (::dladdr(symbol, &origin) == 0 || !fs::equivalent(origin.dli_fname, file, unknown))
       return refused_file(file, std::string("does not export ") + plugin_symbol + " itself: it comes from " +
                                     (origin.dli_fname != nullptr ? origin.dli_fname : "elsewhere"));
-    }
     return static_cast<const konductor_plugin*>(symbol);
   } catch (const std::exception& e) {
     return refused_file(file, std::string("cannot be opened: ") + e.what());
@@ -143,15 +136,14 @@ Result<fs::path> find_trusted(const fs::path& file, const PluginDirectory& direc
   std::error_code failed;
   const auto resolved = fs::canonical(directory.path, failed);
   if (failed) return refused_file(directory.path, "cannot be resolved: " + failed.message());
-  const auto way = walk(resolved / file.filename());
-  if (!way) return way.error();
-  const auto& found = way->back();
+  const auto steps = walk_path(resolved / file.filename());
+  if (!steps) return steps.error();
+  const auto& found = steps->back();
   if (auto why = why_not_regular(found); !why.empty()) return refused_file(found.path, why);
   if (directory.trusted) return fs::path(found.path);
-  if (auto why = why_user_does_not_trust(*way); !why.empty()) {
+  if (auto why = why_user_does_not_trust(*steps); !why.empty())
     return refused_file(file,
                         "is not trusted: " + why + ", or start with --trust-plugin-dir " + directory.path.string());
-  }
   return fs::path(found.path);
 }
 

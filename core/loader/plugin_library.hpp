@@ -11,10 +11,9 @@ namespace konductor::core {
 /// The one symbol that a plugin exports.
 inline constexpr const char* plugin_symbol = "konductor_plugin_v1";
 
-/// A directory in which plugins are looked for.
 struct PluginDirectory {
   std::filesystem::path path;
-  bool trusted = false;  // by --trust-plugin-dir: its plugins are loaded, whoever can change them
+  bool trusted = false;  // --trust-plugin-dir: skip the checks of owners and modes
 };
 
 /// A plugin that was loaded. It stays open until the process ends.
@@ -23,14 +22,13 @@ struct LoadedPlugin {
   PluginDeclaration declaration;
 };
 
-/// Checks a plugin and opens it. In this order:
-///  - unless the directory is trusted, nobody else can change the file, or a directory or link that leads to it;
+/// Checks a plugin's file, which is in `directory`, and loads it. The checks are, in this order:
+///  - unless the directory is trusted, no other user can change the file, or a directory or link that leads to it;
 ///  - the ELF note fits this host;
-///  - a library that has static constructors, or needs other libraries, opens in a child process first, because an
-///    exception or a crash inside dlopen() would end this process;
-///  - the symbol comes from this very file, and agrees with the note.
-/// The Error (plugin_incompatible) says what was expected and what was found. Reads files and may fork, so call it at
-/// start, before there are threads. `file` is in the directory.
+///  - a library with static constructors or other libraries loads in a child process first, because an exception or a
+///    crash inside dlopen() would end this process;
+///  - the exported symbol comes from this very file, and agrees with the note.
+/// The Error (plugin_incompatible) says what was expected and what was found. Forks, so call it before threads start.
 Result<LoadedPlugin> load_plugin(const std::filesystem::path& file, const PluginDirectory& directory,
                                  const MonoClock& clock);
 

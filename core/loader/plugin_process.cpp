@@ -27,7 +27,7 @@ std::string copy_of(konductor_str text) {
   return text.size == 0 ? std::string{} : std::string(text.data, text.size);
 }
 
-/// Gets the decisions of one plugin from its child, and starts a new child if that has ended.
+/// Calls one plugin in its child process. Restarts the child, caches failures, and backs off after them.
 class RemotePlugin {
  public:
   RemotePlugin(const LoadedPlugin& plugin, const ChildSettings& settings)
@@ -36,56 +36,56 @@ class RemotePlugin {
         child_(plugin.file, settings.is_client ? PluginChild::Compare::time : PluginChild::Compare::content) {}
 
   /// Returns whether calls must be made in this process from now on.
-  [[nodiscard]] bool is_given_up() const { return settings_.is_client && start_failed_; }
+  [[nodiscard]] bool must_call_in_process() const { return settings_.is_client && start_failed_; }
 
-  /// `kind` is an index into the plugin's kinds. `who` starts every reason.
-  Result<Returned> decide(std::size_t kind, const std::string& who, const konductor_input& input,
-                          const konductor_sink& sink) {
+  /// `kind` is an index into the plugin's kinds. `subject` starts every error message.
+  Result<DecideReturn> decide(std::size_t kind, const std::string& subject, const konductor_input& input,
+                              const konductor_sink& sink) {
     const Call call{ChildTask::decide, kind, input};
-    if (const Error* known = known_failure(call)) return *known;
+    if (const Error* known = cached_failure(call)) return *known;
     const auto began = now();
     for (const FailureBackoff* backoff : {&hangs_, &crashes_}) {
       const auto pause = backoff->pause_for(copy_of(input.namespace_name), began);
       if (pause == FailureBackoff::Pause::of_namespace)
-        return Error{Errc::too_many_requests, who + ": several decisions in this namespace have hung or crashed"};
+        return Error{Errc::too_many_requests, subject + ": several decisions in this namespace have hung or crashed"};
       if (pause == FailureBackoff::Pause::of_plugin)
-        return Error{Errc::unavailable, who + ": decisions hang in several namespaces, so it pauses briefly"};
+        return Error{Errc::unavailable, subject + ": decisions hang in several namespaces, so it pauses briefly"};
     }
-    if (!may_ask(began))
-      return Error{Errc::unavailable, who + ": its process has failed often, and is started again soon"};
-    question_.clear();
-    question_.number(ChildTask::decide);
-    question_.number(kind);
-    write_input(question_, input);
+    if (!may_call(began))
+      return Error{Errc::unavailable, subject + ": its process has failed often, and is started again soon"};
+    request_.clear();
+    request_.number(ChildTask::decide);
+    request_.number(kind);
+    write_input(request_, input);
 
-    const auto answer = ask_twice();
-    auto returned = answer ? replay_answer(*answer, sink) : Result<Returned>(answer.error());
+    const auto response = call_with_retry();
+    auto returned = response ? replay_response(*response, sink) : Result<DecideReturn>(response.error());
     if (returned && returned->took <= decide_limit) return returned;
 
     auto error = returned ? too_slow(returned->took) : returned.error();
     if (error.code == Errc::plugin_incompatible || start_failed_) budget_.note_failure(began, now());
-    error.detail = start_failed_ ? who + ": " + error.detail : decision_name(who, input) + " " + error.detail;
+    error.detail = start_failed_ ? subject + ": " + error.detail : decision_name(subject, input) + " " + error.detail;
     note_failure(call, error, error.code == Errc::timeout ? hangs_ : crashes_);
     return error;
   }
 
-  Result<Facts> describe(std::size_t kind, const konductor_question& asked) {
-    const konductor_input& input = *asked.input;
-    const Call call{ChildTask::describe, kind, input, asked.status, asked.value};
-    if (const Error* known = known_failure(call)) return *known;
+  Result<Facts> describe(std::size_t kind, const konductor_question& question) {
+    const konductor_input& input = *question.input;
+    const Call call{ChildTask::describe, kind, input, question.status, question.value};
+    if (const Error* known = cached_failure(call)) return *known;
     if (descriptions_.pause_for(copy_of(input.namespace_name), now()) != FailureBackoff::Pause::none)
       return Error{Errc::unavailable, "has failed on several objects, and is called again within a minute"};
-    if (!may_ask(now())) return Error{Errc::unavailable, "cannot be called until its process is started again"};
-    question_.clear();
-    question_.number(ChildTask::describe);
-    question_.number(kind);
-    question_.number(asked.has_claims);
-    question_.text(asked.status);
-    question_.text(asked.value);
-    write_input(question_, input);
-    const auto answer = ask_twice();
-    if (answer) return read_facts(*answer, input.claim_count);
-    Error error = answer.error();
+    if (!may_call(now())) return Error{Errc::unavailable, "cannot be called until its process is started again"};
+    request_.clear();
+    request_.number(ChildTask::describe);
+    request_.number(kind);
+    request_.number(question.has_claims);
+    request_.text(question.status);
+    request_.text(question.value);
+    write_input(request_, input);
+    const auto response = call_with_retry();
+    if (response) return read_facts(*response, input.claim_count);
+    Error error = response.error();
     if (start_failed_) error.detail.insert(0, "was not called: ");
     if (error.code == Errc::unavailable) return error;
     if (input.name.size > 0) error.detail += " on " + copy_of(input.namespace_name) + "/" + copy_of(input.name);
@@ -102,7 +102,7 @@ class RemotePlugin {
     konductor_str value = {};
 
     [[nodiscard]] auto key() const { return std::tuple(task, copy_of(input.uid), copy_of(value)); }
-    /// Changes with the object.
+    /// Changes when the object changes, which invalidates a cached failure.
     [[nodiscard]] std::size_t version() const {
       return std::hash<std::string>{}(std::to_string(input.generation) + " " + copy_of(status));
     }
@@ -112,7 +112,7 @@ class RemotePlugin {
     Error error;
   };
 
-  [[nodiscard]] const Error* known_failure(const Call& call) const {
+  [[nodiscard]] const Error* cached_failure(const Call& call) const {
     if (const auto hung = hung_.find({call.task, call.kind}); hung != hung_.end()) return &hung->second;
     const auto known = failures_.empty() ? failures_.end() : failures_.find(call.key());
     return known != failures_.end() && known->second.version == call.version() ? &known->second.error : nullptr;
@@ -127,13 +127,13 @@ class RemotePlugin {
     if (call.input.uid.size > 0) failures_.insert_or_assign(call.key(), Failure{call.version(), error});
   }
 
-  bool may_ask(kube::MonoTime time) { return child_.check_alive() || !settings_.elapsed || budget_.allows(time); }
+  bool may_call(kube::MonoTime time) { return child_.check_alive() || !settings_.elapsed || budget_.allows(time); }
 
-  /// The cause of a death may be outside of the plugin, or in an earlier call that has damaged its memory.
-  Result<std::string_view> ask_twice() {
-    auto first = ask();
+  /// Retries once if the child dies: the cause may be outside of the plugin, or damage from an earlier call.
+  Result<std::string_view> call_with_retry() {
+    auto first = call_child();
     if (first || first.error().code != Errc::plugin_incompatible) return first;
-    auto second = ask();
+    auto second = call_child();
     if (second)
       settings_.warn(fmt::format("plugin {}: a call {}, but succeeded in a new process", name_, first.error().detail));
     return second;
@@ -141,23 +141,23 @@ class RemotePlugin {
 
   [[nodiscard]] kube::MonoTime now() const { return settings_.elapsed ? settings_.elapsed() : kube::MonoTime{}; }
 
-  Result<std::string_view> ask() {
+  Result<std::string_view> call_child() {
     if (!child_.check_alive()) {
       budget_.note_start(now());
       const auto started = child_.start(settings_.is_muted ? std::nullopt : std::optional(settings_.output));
       start_failed_ = !started;
       if (!started) return started.error();
     }
-    auto answer = child_.ask(question_.bytes());
-    if (const auto size = answer ? child_.end_if_grown() : std::nullopt)
+    auto response = child_.call(request_.bytes());
+    if (const auto size = response ? child_.end_if_grown() : std::nullopt)
       settings_.warn(
           fmt::format("plugin {}: its process has grown to {} MiB, and was replaced; the plugin may leak memory", name_,
                       *size / mebibyte));
-    return answer;
+    return response;
   }
 
-  Result<Returned> replay_answer(std::string_view answer, const konductor_sink& sink) {
-    if (const auto returned = replay(answer, sink)) return *returned;
+  Result<DecideReturn> replay_response(std::string_view response, const konductor_sink& sink) {
+    if (const auto returned = replay(response, sink)) return *returned;
     child_.end();
     return Error{Errc::plugin_incompatible, "has damaged the memory of its process"};
   }
@@ -165,34 +165,34 @@ class RemotePlugin {
   std::string name_;
   ChildSettings settings_;
   PluginChild child_;
-  StartBudget budget_;
-  bool start_failed_ = false;  // the last one
-  WireWriter question_;
+  RestartBudget budget_;
+  bool start_failed_ = false;  // whether the child's last start has failed
+  WireWriter request_;
   std::map<std::tuple<ChildTask, std::string, std::string>, Failure> failures_;
-  std::map<std::pair<ChildTask, std::size_t>, Error> hung_;  // by kind; only in a client, whose user waits
+  std::map<std::pair<ChildTask, std::size_t>, Error> hung_;  // by kind; only in kondctl
   FailureBackoff hangs_{1min, 10s};
-  FailureBackoff crashes_{1s, 0s};  // a crash takes two starts, so one namespace gets half of the StartBudget
+  FailureBackoff crashes_{1s, 0s};  // a crash takes two starts, so one namespace gets half of the budget
   FailureBackoff descriptions_{1min, 10s};
 };
 
-/// Returns `in_child`, which also warns of failures, because many callers just go on without an answer. `here` is the
-/// same function of the plugin in this process.
+/// Wraps `in_child`, and logs its failures, because many callers ignore them. Falls back to `in_process`, the same
+/// function of the plugin in this process, if no child can be started.
 template <class Function>
-Function supervised(Function in_child, Function here, const std::shared_ptr<RemotePlugin>& remote,
+Function supervised(Function in_child, Function in_process, const std::shared_ptr<RemotePlugin>& remote,
                     const ChildSettings& settings) {
-  return [in_child = std::move(in_child), here = std::move(here), remote, warn = settings.warn,
-          said = std::make_shared<std::set<Errc>>()](const auto& argument) {
-    if (!remote->is_given_up()) {
+  return [in_child = std::move(in_child), in_process = std::move(in_process), remote, warn = settings.warn,
+          warned = std::make_shared<std::set<Errc>>()](const auto& argument) {
+    if (!remote->must_call_in_process()) {
       auto result = in_child(argument);
       if (result || result.error().code == Errc::invalid) return result;
-      if (!remote->is_given_up()) {
-        if (said->insert(result.error().code).second) warn(result.error().detail);
+      if (!remote->must_call_in_process()) {
+        if (warned->insert(result.error().code).second) warn(result.error().detail);
         return result;
       }
       warn(result.error().detail + "; the plugin now runs in this process, which ends if the plugin crashes");
     }
     const ForeignCode call;
-    return here(argument);
+    return in_process(argument);
   };
 }
 
@@ -203,13 +203,13 @@ void decide_in_children(PluginRegistry& registry, const ChildSettings& settings)
     const auto remote = std::make_shared<RemotePlugin>(plugin, settings);
     std::size_t index = 0;
     for (KindDeclaration& kind : plugin.declaration.kinds) {
-      const std::string who = "plugin " + plugin.declaration.name + ": kind " + kind.names.kind;
-      const auto call = [remote, index, who](const konductor_input& input, const konductor_sink& sink) {
-        return remote->decide(index, who, input, sink);
+      const std::string subject = "plugin " + plugin.declaration.name + ": kind " + kind.names.kind;
+      const auto call = [remote, index, subject](const konductor_input& input, const konductor_sink& sink) {
+        return remote->decide(index, subject, input, sink);
       };
-      kind.decide = supervised(adapt_call(call, kind, who), kind.decide, remote, settings);
+      kind.decide = supervised(adapt_call(call, kind, subject), kind.decide, remote, settings);
       if (kind.facts.describe) {
-        auto describe = adapt_describe(std::bind_front(&RemotePlugin::describe, remote, index), kind, who);
+        auto describe = adapt_describe(std::bind_front(&RemotePlugin::describe, remote, index), kind, subject);
         kind.facts.describe = supervised(std::move(describe), kind.facts.describe, remote, settings);
       }
       ++index;

@@ -14,37 +14,35 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Returns every *.so of a directory, sorted. This may be a directory too, which is refused later, by its name.
-Result<std::vector<fs::path>> libraries_in(const fs::path& folder) {
+/// Returns every *.so of a directory, sorted. A subdirectory with such a name is included, and refused later.
+Result<std::vector<fs::path>> libraries_in(const fs::path& directory) {
   std::vector<fs::path> files;
   std::error_code failed;
-  for (fs::directory_iterator entry(folder, failed), end; !failed && entry != end; entry.increment(failed)) {
+  for (fs::directory_iterator entry(directory, failed), end; !failed && entry != end; entry.increment(failed))
     if (entry->path().extension() == ".so") files.push_back(entry->path());
-  }
-  if (failed) {
-    return Error{Errc::bad_config, "cannot read the plugin directory " + folder.string() + ": " + failed.message()};
-  }
+  if (failed)
+    return Error{Errc::bad_config, "cannot read the plugin directory " + directory.string() + ": " + failed.message()};
   std::ranges::sort(files);
   return files;
 }
 
-/// Returns whether a kind of one plugin and a kind of the other are of one API group, and are `alike`.
+/// Returns whether the two plugins have a pair of kinds in the same API group for which `alike` is true.
 template <class Alike>
-bool meet_in_a_group(const PluginDeclaration& one, const PluginDeclaration& other, Alike alike) {
-  return std::ranges::any_of(one.kinds, [&](const auto& mine) {
-    return std::ranges::any_of(other.kinds,
+bool any_pair_in_same_group(const PluginDeclaration& lhs, const PluginDeclaration& rhs, Alike alike) {
+  return std::ranges::any_of(lhs.kinds, [&](const auto& mine) {
+    return std::ranges::any_of(rhs.kinds,
                                [&](const auto& theirs) { return mine.group == theirs.group && alike(mine, theirs); });
   });
 }
 
 bool is_replaced_by(std::span<const LoadedPlugin> earlier, const PluginDeclaration& added) {
-  const auto same_kind = [](const auto& one, const auto& other) { return one.names.singular == other.names.singular; };
-  return std::ranges::any_of(earlier,
-                             [&](const auto& plugin) { return meet_in_a_group(plugin.declaration, added, same_kind); });
+  const auto same_kind = [](const auto& lhs, const auto& rhs) { return lhs.names.singular == rhs.names.singular; };
+  return std::ranges::any_of(
+      earlier, [&](const auto& plugin) { return any_pair_in_same_group(plugin.declaration, added, same_kind); });
 }
 
-/// Gives the plugins of one directory the singulars that are not `taken` yet.
-void share_out_names(std::span<LoadedPlugin> plugins, std::set<std::string>& taken) {
+/// Assigns the singular names that are not `taken` yet, first to Konductor's own group. Other kinds get `yields_name`.
+void assign_singular_names(std::span<LoadedPlugin> plugins, std::set<std::string>& taken) {
   for (const bool of_our_group : {true, false}) {
     for (auto& plugin : plugins) {
       for (auto& kind : plugin.declaration.kinds)
@@ -53,10 +51,10 @@ void share_out_names(std::span<LoadedPlugin> plugins, std::set<std::string>& tak
   }
 }
 
-std::string why_in_the_way(const PluginRegistry& registry, const PluginDeclaration& added) {
+std::string conflict_error(const PluginRegistry& registry, const PluginDeclaration& added) {
   const auto any_kinds = [](const auto&, const auto&) { return true; };
   for (const auto& plugin : registry.loaded) {
-    if (plugin.declaration.name == added.name && meet_in_a_group(plugin.declaration, added, any_kinds))
+    if (plugin.declaration.name == added.name && any_pair_in_same_group(plugin.declaration, added, any_kinds))
       return "the plugin " + added.name + " is already loaded from " + plugin.file;
     for (const auto& kind : added.kinds) {
       if (auto why = why_names_collide(plugin.declaration.kinds, kind); !why.empty())
@@ -72,48 +70,47 @@ bool is_named_for_its_kind(const LoadedPlugin& plugin) {
 }
 
 /// Makes paths comparable: "/a/b", "/a/b/" and "/a/./b" all become "/a/b/".
-fs::path with_slash(const fs::path& folder) {
-  return (folder / "").lexically_normal();
+fs::path with_slash(const fs::path& directory) {
+  return (directory / "").lexically_normal();
 }
 
 }  // namespace
 
 std::vector<KindDeclaration> PluginRegistry::kinds() const {
   std::vector<KindDeclaration> all;
-  for (const auto& plugin : loaded) {
+  for (const auto& plugin : loaded)
     all.insert(all.end(), plugin.declaration.kinds.begin(), plugin.declaration.kinds.end());
-  }
   return all;
 }
 
-Result<PluginRegistry> load_plugins(std::span<const PluginDirectory> folders, const MonoClock& clock) {
+Result<PluginRegistry> load_plugins(std::span<const PluginDirectory> directories, const MonoClock& clock) {
   PluginRegistry registry;
   std::set<std::string> singulars;
-  for (const auto& folder : folders) {
-    const auto files = libraries_in(folder.path);
+  for (const auto& directory : directories) {
+    const auto files = libraries_in(directory.path);
     if (!files) return files.error();
-    if (files->empty()) registry.empty.push_back(folder.path.string());
+    if (files->empty()) registry.empty.push_back(directory.path.string());
     std::vector<std::pair<std::string, LoadedPlugin>> opened;
     for (const auto& file : *files) {
-      auto plugin = load_plugin(file, folder, clock);
+      auto plugin = load_plugin(file, directory, clock);
       if (plugin) {
         opened.emplace_back(file.string(), std::move(*plugin));
       } else {
         registry.refused.push_back({file.string(), plugin.error().detail});
       }
     }
-    // A file that somebody puts beside the plugin of a kind does not replace that plugin.
+    // Plugins that are named after their kind come first, so that another file in the directory cannot displace them.
     std::ranges::stable_partition(opened, is_named_for_its_kind, &std::pair<std::string, LoadedPlugin>::second);
     const auto earlier = registry.loaded.size();
     for (auto& [file, plugin] : opened) {
-      if (auto why = why_in_the_way(registry, plugin.declaration); !why.empty()) {
+      if (auto why = conflict_error(registry, plugin.declaration); !why.empty()) {
         const bool replaced = is_replaced_by(std::span(registry.loaded).first(earlier), plugin.declaration);
         registry.refused.push_back({file, file + " is refused: " + why, replaced});
       } else {
         registry.loaded.push_back(std::move(plugin));
       }
     }
-    share_out_names(std::span(registry.loaded).subspan(earlier), singulars);
+    assign_singular_names(std::span(registry.loaded).subspan(earlier), singulars);
     std::ranges::sort(std::span(registry.loaded).subspan(earlier), {}, &LoadedPlugin::file);
   }
   return registry;
@@ -122,40 +119,43 @@ Result<PluginRegistry> load_plugins(std::span<const PluginDirectory> folders, co
 std::vector<PluginDirectory> plugin_directories(std::span<const std::string> flags,
                                                 std::span<const std::string> trusted, std::string_view environment,
                                                 const fs::path& executable) {
-  std::vector<PluginDirectory> folders;
-  for (const auto& flag : flags) folders.push_back({flag});
+  std::vector<PluginDirectory> directories;
+  for (const auto& flag : flags) directories.push_back({flag});
   while (flags.empty() && !environment.empty()) {
     const auto end = environment.find(':');
-    if (const auto part = environment.substr(0, end); !part.empty()) folders.push_back({part});
+    if (const auto part = environment.substr(0, end); !part.empty()) directories.push_back({part});
     environment.remove_prefix(end == std::string_view::npos ? environment.size() : end + 1);
   }
-  if (folders.empty()) folders.push_back({(executable.parent_path() / "../lib/konductor/1").lexically_normal()});
-  for (const auto& one : trusted) {
-    const auto same = [&one](const PluginDirectory& folder) { return with_slash(folder.path) == with_slash(one); };
-    const auto known = std::ranges::find_if(folders, same);
-    if (known == folders.end()) {
-      folders.push_back({one, true});
+  if (directories.empty())
+    directories.push_back({(executable.parent_path() / "../lib/konductor/1").lexically_normal()});
+  for (const auto& path : trusted) {
+    const auto same = [&path](const PluginDirectory& directory) {
+      return with_slash(directory.path) == with_slash(path);
+    };
+    const auto known = std::ranges::find_if(directories, same);
+    if (known == directories.end()) {
+      directories.push_back({path, true});
     } else {
       known->trusted = true;
     }
   }
-  return folders;
+  return directories;
 }
 
-std::optional<PluginRegistry> load_plugin_of(const std::string& kind, std::span<const PluginDirectory> folders,
+std::optional<PluginRegistry> load_plugin_of(const std::string& kind, std::span<const PluginDirectory> directories,
                                              const MonoClock& clock) {
-  if (folders.size() != 1 || !kube::is_resource_name(kind)) return std::nullopt;
-  auto plugin = load_plugin(folders.front().path / (kind + ".so"), folders.front(), clock);
+  if (directories.size() != 1 || !kube::is_resource_name(kind)) return std::nullopt;
+  auto plugin = load_plugin(directories.front().path / (kind + ".so"), directories.front(), clock);
   if (!plugin) return std::nullopt;
   // A kind of another group may have to yield its name to a plugin that is not loaded here.
-  const auto is_of_kind = [&kind](const KindDeclaration& one) {
-    return one.names.singular == kind && one.group == api_group;
+  const auto is_of_kind = [&kind](const KindDeclaration& declared) {
+    return declared.names.singular == kind && declared.group == api_group;
   };
   if (std::ranges::none_of(plugin->declaration.kinds, is_of_kind)) return std::nullopt;
   PluginRegistry registry;
   registry.loaded.push_back(std::move(*plugin));
   std::set<std::string> singulars;
-  share_out_names(registry.loaded, singulars);
+  assign_singular_names(registry.loaded, singulars);
   return registry;
 }
 

@@ -14,8 +14,8 @@ namespace konductor::core {
 
 struct RefusedPlugin {
   std::string file;
-  std::string reason;        // a sentence that names the file, and says what was expected and what was found
-  bool is_replaced = false;  // an earlier directory has the same kind, which is how people replace a plugin
+  std::string reason;        // names the file, and says what was expected and what was found
+  bool is_replaced = false;  // an earlier directory has the same kind, which is how users override a plugin
 };
 
 /// The plugins of all plugin directories, loaded or refused.
@@ -24,28 +24,25 @@ struct PluginRegistry {
   std::vector<RefusedPlugin> refused;  // all other plugins still work
   std::vector<std::string> empty;      // directories without any *.so
 
-  /// Returns copies of the kinds of all loaded plugins.
   [[nodiscard]] std::vector<KindDeclaration> kinds() const;
 };
 
-/// Loads every *.so in the directories. Of two plugins of one API group that share their name, or the name of a kind,
-/// one is refused: the one in the later directory. In one directory the plugin that is named for its kind stays, else
-/// the first file. Kinds of different groups may share a singular. All but one then have `yields_name`: the earlier
-/// directory keeps the name, and in one directory the kind of sync.konductor.io.
-/// A directory that is missing or cannot be read is an Error (bad_config).
-Result<PluginRegistry> load_plugins(std::span<const PluginDirectory> folders, const MonoClock& clock);
+/// Loads every *.so in the directories. A missing or unreadable directory is an Error (bad_config).
+/// If two plugins of one API group share their name or a kind's name, the plugin in the later directory is refused.
+/// Within one directory, the plugin that is named after its kind wins, and otherwise the first file.
+/// Kinds of different groups may share a singular name; all but one then have `yields_name`. The earlier directory
+/// keeps the name, and within one directory the kind of sync.konductor.io.
+Result<PluginRegistry> load_plugins(std::span<const PluginDirectory> directories, const MonoClock& clock);
 
-/// Returns the plugin directories: those of --plugin-dir, else those of KONDUCTOR_PLUGIN_DIR (with colons between
-/// them), else ../lib/konductor/1, seen from the program's directory. Then come those of --trust-plugin-dir, which may
-/// also name one of the others.
+/// Returns the directories of --plugin-dir, else those in KONDUCTOR_PLUGIN_DIR (colon-separated), else
+/// ../lib/konductor/1 relative to the program. Those of --trust-plugin-dir are appended, or marked if already listed.
 std::vector<PluginDirectory> plugin_directories(std::span<const std::string> flags,
                                                 std::span<const std::string> trusted, std::string_view environment,
                                                 const std::filesystem::path& executable);
 
-/// Loads only the plugin that is named for this kind, for programs that need no other kind. Returns nothing if
-/// load_plugins() may find another one for it: there are several directories, or this one has no such plugin for
-/// sync.konductor.io.
-std::optional<PluginRegistry> load_plugin_of(const std::string& kind, std::span<const PluginDirectory> folders,
+/// Loads only KIND.so, as a fast path for programs that need no other kind. Returns nothing if load_plugins() might
+/// choose another plugin: there are several directories, or KIND.so does not have this kind in sync.konductor.io.
+std::optional<PluginRegistry> load_plugin_of(const std::string& kind, std::span<const PluginDirectory> directories,
                                              const MonoClock& clock);
 
 }  // namespace konductor::core

@@ -17,24 +17,25 @@ using nlohmann::json;
 constexpr std::size_t max_schema = std::size_t{256} << 10U;
 constexpr std::array schema_types = {"array", "boolean", "integer", "number", "object", "string"};
 
-std::string why_not_property(const std::string& path, const json& schema);
+// Each *_error function returns a message, or an empty string if all is valid.
+std::string property_error(const std::string& path, const json& schema);
 
-std::string why_not_properties(const std::string& path, const json& properties) {
+std::string properties_error(const std::string& path, const json& properties) {
   if (!properties.is_object()) return path + ": properties is not an object";
   for (const auto& [name, schema] : properties.items()) {
     if (!kube::is_field_name(name)) return path + "." + name + ": the name must be camelCase letters and digits";
-    if (auto why = why_not_property(path + "." + name, schema); !why.empty()) return why;
+    if (auto why = property_error(path + "." + name, schema); !why.empty()) return why;
   }
   return {};
 }
 
-std::string why_not_property(const std::string& path, const json& schema) {
+std::string property_error(const std::string& path, const json& schema) {
   if (!schema.is_object()) return path + ": a schema must be an object";
-  const auto text_of = [&](const char* member) {
-    const auto at = schema.find(member);
+  const auto text_of = [&](const char* key) {
+    const auto at = schema.find(key);
     return at != schema.end() && at->is_string() ? at->get<std::string>() : std::string{};
   };
-  const auto flag = [&](const char* member) { return schema.contains(member) && schema[member] == true; };
+  const auto flag = [&](const char* key) { return schema.contains(key) && schema[key] == true; };
   const auto type = text_of("type");
   const bool open = flag("x-kubernetes-preserve-unknown-fields") || flag("x-kubernetes-int-or-string");
   if (type.empty() && !open) return path + ": the type is missing";
@@ -43,14 +44,14 @@ std::string why_not_property(const std::string& path, const json& schema) {
   if (text_of("description").empty()) return path + ": the description is missing";
   if (type == "array") {
     if (!schema.contains("items")) return path + ": items is missing";
-    return why_not_property(path + "[]", schema["items"]);
+    return property_error(path + "[]", schema["items"]);
   }
-  if (schema.contains("additionalProperties")) return why_not_property(path + ".*", schema["additionalProperties"]);
+  if (schema.contains("additionalProperties")) return property_error(path + ".*", schema["additionalProperties"]);
   if (type == "object" && !open && !schema.contains("properties")) return path + ": an object needs properties";
-  return schema.contains("properties") ? why_not_properties(path, schema["properties"]) : std::string{};
+  return schema.contains("properties") ? properties_error(path, schema["properties"]) : std::string{};
 }
 
-std::string why_not_required(const std::string& path, const json& fragment) {
+std::string required_error(const std::string& path, const json& fragment) {
   if (!fragment.contains("required")) return {};
   if (!fragment["required"].is_array()) return path + ": required is not a list";
   for (const auto& name : fragment["required"]) {
@@ -61,30 +62,28 @@ std::string why_not_required(const std::string& path, const json& fragment) {
   return {};
 }
 
-// Adds the fragment's properties to the host's, so that paths can be checked. Returns the first fault, or an empty
-// text.
-std::string merge_fragment(const std::string& member, const std::string& text, json& host_properties) {
+// Validates a fragment, and adds its properties to the host's. Returns the first error, or an empty string.
+std::string merge_fragment(const std::string& key, const std::string& text, json& host_properties) {
   if (text.empty()) return {};
   const auto fragment = kube::parse_object(text, max_schema);
-  if (!fragment) return member + " " + fragment.error().detail;
+  if (!fragment) return key + " " + fragment.error().detail;
   for (const auto& [name, unused] : fragment->items()) {
-    if (name != "properties" && name != "required") {
-      return member + ": has the member \"" + name + "\"; only properties and required are allowed";
-    }
+    if (name != "properties" && name != "required")
+      return key + ": has the member \"" + name + "\"; only properties and required are allowed";
   }
-  if (auto why = why_not_required(member, *fragment); !why.empty()) return why;
+  if (auto why = required_error(key, *fragment); !why.empty()) return why;
   if (!fragment->contains("properties")) return {};
-  if (auto why = why_not_properties(member, (*fragment)["properties"]); !why.empty()) return why;
+  if (auto why = properties_error(key, (*fragment)["properties"]); !why.empty()) return why;
   for (const auto& [name, schema] : (*fragment)["properties"].items()) {
-    if (host_properties.contains(name)) return member + "." + name + ": this field is reserved by the host";
+    if (host_properties.contains(name)) return key + "." + name + ": this field is reserved by the host";
     host_properties[name] = schema;
   }
   return {};
 }
 
-/// Returns a fault if a field may be null. The API server does not evaluate rules on null, so the host could not keep
-/// such a field of a claim's spec from changing.
-std::string why_may_be_null(const std::string& path, const json& schema) {
+/// Rejects nullable fields. The API server does not evaluate CEL rules on null, so the host could not keep such a field
+/// of a claim's spec immutable.
+std::string nullable_error(const std::string& path, const json& schema) {
   if (!schema.is_object()) return {};
   if (schema.contains("nullable") && schema["nullable"] != false)
     return path +
@@ -92,16 +91,15 @@ std::string why_may_be_null(const std::string& path, const json& schema) {
            "out instead";
   if (schema.contains("properties") && schema["properties"].is_object()) {
     for (const auto& [name, property] : schema["properties"].items())
-      if (auto why = why_may_be_null(path + "." + name, property); !why.empty()) return why;
+      if (auto why = nullable_error(path + "." + name, property); !why.empty()) return why;
   }
   if (schema.contains("items"))
-    if (auto why = why_may_be_null(path + "[]", schema["items"]); !why.empty()) return why;
-  return schema.contains("additionalProperties") ? why_may_be_null(path + ".*", schema["additionalProperties"])
+    if (auto why = nullable_error(path + "[]", schema["items"]); !why.empty()) return why;
+  return schema.contains("additionalProperties") ? nullable_error(path + ".*", schema["additionalProperties"])
                                                  : std::string{};
 }
 
-/// Returns the schema of the field at `path`, or of the open object that contains it. Returns null if there is no such
-/// field.
+/// Returns the schema of the field at `path`, or of the schemaless object that contains it, or else null.
 const json* schema_at(const json& root, std::string_view path) {
   const json* at = &root;
   for (;;) {
@@ -123,74 +121,73 @@ json object_of(const json& spec, const json& status) {
   return {{"properties", {{"spec", {{"properties", spec}}}, {"status", {{"properties", status}}}}}};
 }
 
-std::string why_not_scale_path(const char* member, const std::string& path, const char* part, const json& root) {
-  const std::string what = std::string(member) + ": \"" + path + "\" is ";
+std::string scale_path_error(const char* key, const std::string& path, const char* part, const json& root) {
+  const std::string what = std::string(key) + ": \"" + path + "\" is ";
   if (!kube::is_dotted_path(path) || !path.starts_with(part)) return what + "no path that begins with " + part;
   const json* schema = schema_at(root, path);
   if (schema == nullptr || schema->value("type", json()) != "integer") return what + "no integer of the schema";
   return {};
 }
 
-/// Returns a fault, unless `name` is a member of `properties` and has this type.
-std::string why_not_member(const char* what, const std::string& name, const json& properties, const char* of,
-                           const char* type) {
+/// Checks that `properties` has the field `name` with this type. `what` and `of` are for the message.
+std::string field_error(const char* what, const std::string& name, const json& properties, const char* of,
+                        const char* type) {
   const auto found = properties.find(name);
   if (found != properties.end() && found->value("type", json()) == type) return {};
   return std::string(what) + ": \"" + name + "\" is no " + type + " of " + of;
 }
 
-std::string why_not_phase(const char* what, const std::string& phase, const json& schema) {
+std::string phase_error(const char* what, const std::string& phase, const json& schema) {
   if (phase.empty() || !schema.contains("enum")) return {};
   const auto& allowed = schema["enum"];
   if (std::find(allowed.begin(), allowed.end(), json(phase)) != allowed.end()) return {};
   return std::string(what) + ": \"" + phase + "\" is none of the phases in status_schema";
 }
 
-std::string why_not_wait(const WaitDeclaration& wait, const json& spec, const json& status, const json& claim_spec) {
+std::string wait_error(const WaitDeclaration& wait, const json& spec, const json& status, const json& claim_spec) {
   if (wait.open_phase.empty()) return {};
-  if (auto why = why_not_member("wait", "phase", status, "status_schema", "string"); !why.empty()) return why;
-  if (auto why = why_not_phase("wait.open_phase", wait.open_phase, status["phase"]); !why.empty()) return why;
-  if (auto why = why_not_phase("wait.failed_phase", wait.failed_phase, status["phase"]); !why.empty()) return why;
+  if (auto why = field_error("wait", "phase", status, "status_schema", "string"); !why.empty()) return why;
+  if (auto why = phase_error("wait.open_phase", wait.open_phase, status["phase"]); !why.empty()) return why;
+  if (auto why = phase_error("wait.failed_phase", wait.failed_phase, status["phase"]); !why.empty()) return why;
   if (wait.rounds_field.empty()) return {};
-  if (auto why = why_not_member("wait.rounds_field", wait.rounds_field, spec, "spec_schema", "boolean"); !why.empty())
+  if (auto why = field_error("wait.rounds_field", wait.rounds_field, spec, "spec_schema", "boolean"); !why.empty())
     return why;
-  if (auto why = why_not_member("wait.round_field", wait.round_field, claim_spec, "claim_spec_schema", "integer");
+  if (auto why = field_error("wait.round_field", wait.round_field, claim_spec, "claim_spec_schema", "integer");
       !why.empty())
     return why;
-  return why_not_member("wait.served_round_field", wait.served_round_field, status, "status_schema", "integer");
+  return field_error("wait.served_round_field", wait.served_round_field, status, "status_schema", "integer");
 }
 
-std::string why_not_scale(const ScalePaths& scale, const json& root) {
+std::string scale_error(const ScalePaths& scale, const json& root) {
   if (scale.spec.empty() && scale.status.empty()) return {};
-  auto why = why_not_scale_path("scale_spec_path", scale.spec, "spec.", root);
-  return why.empty() ? why_not_scale_path("scale_status_path", scale.status, "status.", root) : why;
+  auto why = scale_path_error("scale_spec_path", scale.spec, "spec.", root);
+  return why.empty() ? scale_path_error("scale_status_path", scale.status, "status.", root) : why;
 }
 
 /// Checks the plugin's own fields of a claim's spec. merge_fragment() must have accepted the schema.
-std::string why_not_own_claim_spec(const KindDeclaration& kind) {
+std::string own_claim_spec_error(const KindDeclaration& kind) {
   const auto own = kube::parse_object(kind.claim_spec_schema.empty() ? "{}" : kind.claim_spec_schema, max_schema);
   if (own)
-    if (auto why = why_may_be_null("claim_spec_schema", *own); !why.empty()) return why;
+    if (auto why = nullable_error("claim_spec_schema", *own); !why.empty()) return why;
   const json fields = own ? own->value("properties", json::object()) : json::object();
   if (!kind.identity_field.empty())
-    return why_not_member("identity_field", kind.identity_field, fields, "claim_spec_schema", "string");
+    return field_error("identity_field", kind.identity_field, fields, "claim_spec_schema", "string");
   if (kind.participant_field.empty()) return {};
-  return why_not_member("participant_field", kind.participant_field, fields, "claim_spec_schema", "string");
+  return field_error("participant_field", kind.participant_field, fields, "claim_spec_schema", "string");
 }
 
-std::string why_not_claim_fields(const KindDeclaration& kind, const json& root) {
+std::string claim_fields_error(const KindDeclaration& kind, const json& root) {
   for (std::size_t i = 0; i < kind.claim_fields.size(); ++i) {
     const auto& path = kind.claim_fields[i].path;
-    if (!kube::is_dotted_path(path) || schema_at(root, path) == nullptr) {
+    if (!kube::is_dotted_path(path) || schema_at(root, path) == nullptr)
       return "claim_fields[" + std::to_string(i) + "].path: the schema of " + kind.claim.kind + " has no field \"" +
              path + "\"";
-    }
   }
   return {};
 }
 
-/// Returns why the flag of a reset is not bound to a string in the elements of a list, beside their `since_field`.
-std::string why_not_reset_flag(const KindDeclaration& kind, const CommandDeclaration& command, const json& root) {
+/// Checks that a reset command's flag sets a string in the elements of a list, which also have the `since_field`.
+std::string reset_flag_error(const KindDeclaration& kind, const CommandDeclaration& command, const json& root) {
   constexpr std::string_view in_element = "[].";
   constexpr std::uint32_t first_minor = 4;
   const auto is_in_list = [](const FlagDeclaration& flag) { return flag.path.find("[]") != std::string::npos; };
@@ -206,12 +203,11 @@ std::string why_not_reset_flag(const KindDeclaration& kind, const CommandDeclara
   if (list == nullptr || !list->contains("items") || !(*list)["items"].contains("properties"))
     return "flags[0]: the flag of a reset is a string in the elements of a list of spec_schema, such as "
            "spec.resets[].key";
-  const json& members = (*list)["items"]["properties"];
-  const std::string member = flag.path.substr(at + in_element.size());
-  if (member == kind.since_field) return "flags[0].path: \"" + member + "\" is the since_field, which the host sets";
-  if (auto why = why_not_member("flags[0].path", member, members, "the list's elements", "string"); !why.empty())
-    return why;
-  return why_not_member("since_field", kind.since_field, members, "the list's elements", "string");
+  const json& fields = (*list)["items"]["properties"];
+  const std::string key = flag.path.substr(at + in_element.size());
+  if (key == kind.since_field) return "flags[0].path: \"" + key + "\" is the since_field, which the host sets";
+  if (auto why = field_error("flags[0].path", key, fields, "the list's elements", "string"); !why.empty()) return why;
+  return field_error("since_field", kind.since_field, fields, "the list's elements", "string");
 }
 
 }  // namespace
@@ -224,23 +220,23 @@ std::string why_not_valid_schemas(const KindDeclaration& kind) {
   json claim_status = claims ? claim_status_properties(kind) : json::object();
   if (auto why = merge_fragment("spec_schema", kind.spec_schema, spec); !why.empty()) return why;
   if (auto why = merge_fragment("status_schema", kind.status_schema, status); !why.empty()) return why;
-  if (auto why = why_not_scale(kind.scale, object_of(spec, status)); !why.empty()) return why;
+  if (auto why = scale_error(kind.scale, object_of(spec, status)); !why.empty()) return why;
   for (const CommandDeclaration& command : kind.commands) {
     if (command.action != Action::reset || kind.since_field.empty()) continue;
-    if (auto why = why_not_reset_flag(kind, command, object_of(spec, status)); !why.empty())
+    if (auto why = reset_flag_error(kind, command, object_of(spec, status)); !why.empty())
       return "command \"" + command.verb + "\": " + why;
   }
   if (!claims) {
-    if (auto why = why_not_wait(kind.wait, spec, status, {}); !why.empty()) return why;
+    if (auto why = wait_error(kind.wait, spec, status, {}); !why.empty()) return why;
     const bool none = kind.claim_spec_schema.empty() && kind.claim_status_schema.empty();
     return none ? std::string{} : "claim_spec_schema: a kind without claims has no schema for them";
   }
   if (auto why = merge_fragment("claim_spec_schema", kind.claim_spec_schema, claim_spec); !why.empty()) return why;
   if (auto why = merge_fragment("claim_status_schema", kind.claim_status_schema, claim_status); !why.empty())
     return why;
-  if (auto why = why_not_wait(kind.wait, spec, status, claim_spec); !why.empty()) return why;
-  if (auto why = why_not_own_claim_spec(kind); !why.empty()) return why;
-  return why_not_claim_fields(kind, object_of(claim_spec, claim_status));
+  if (auto why = wait_error(kind.wait, spec, status, claim_spec); !why.empty()) return why;
+  if (auto why = own_claim_spec_error(kind); !why.empty()) return why;
+  return claim_fields_error(kind, object_of(claim_spec, claim_status));
 }
 
 }  // namespace konductor::core

@@ -20,7 +20,7 @@ constexpr std::size_t max_object = std::size_t{64} << 10U;
 constexpr std::size_t max_entries = 64;  // conditions, events, and the fields of a need
 constexpr std::size_t max_needs = 128;
 constexpr std::size_t max_message = 1024;
-constexpr std::size_t max_word = 128;
+constexpr std::size_t max_reason_bytes = 128;
 constexpr std::int64_t max_delay = 366LL * 24 * 3600 * 1'000'000;  // microseconds
 
 std::optional<VerdictKind> verdict_kind(konductor_verdict_kind kind) {
@@ -92,7 +92,7 @@ void Sink::begin(const Observation& observation) {
   observation_ = &observation;
   plan_ = {};
   breach_.clear();
-  judged_.assign(observation.claims.size(), false);
+  has_verdict_.assign(observation.claims.size(), false);
   grants_ = 0;
   verdicts_at_amount_ = 0;
 }
@@ -101,7 +101,7 @@ Plan Sink::take_plan() {
   return std::move(plan_);
 }
 
-std::string Sink::last_words() const {
+std::string Sink::last_message() const {
   if (!plan_.conditions.empty()) return plan_.conditions.back().message;
   return plan_.events.empty() ? std::string{} : plan_.events.back().message;
 }
@@ -118,13 +118,13 @@ std::string_view Sink::take_view(konductor_str text, std::string_view what) {
   return {};
 }
 
-std::string Sink::take_words(konductor_str text, std::size_t max_bytes, std::string_view what) {
+std::string Sink::take_string(konductor_str text, std::size_t max_bytes, std::string_view what) {
   auto cut = kube::cut_text(take_view(text, what), max_bytes);
   if (!kube::is_text(cut)) fail(std::string(what) + " is not UTF-8 text");
   return cut;
 }
 
-std::string Sink::take_sentence(konductor_str text, std::string_view what) {
+std::string Sink::take_message(konductor_str text, std::string_view what) {
   auto cut = kube::cut_text(take_view(text, what), max_message);
   const auto is_control = [](char c) { return static_cast<unsigned char>(c) < ' '; };
   // Each waiting claim has such a message, and nearly all are plain. So this must be fast.
@@ -133,13 +133,12 @@ std::string Sink::take_sentence(konductor_str text, std::string_view what) {
   return kube::one_line(cut, max_message - cut_mark);
 }
 
-std::string Sink::take_reason_word(konductor_str text, bool required, std::string_view what) {
-  auto word = take_words(text, max_word + 1, what);
-  if (word.empty() && !required) return word;
-  if (word.size() > max_word || !kube::is_reason_name(word)) {
-    fail(std::string(what) + " is not a CamelCase word of at most " + std::to_string(max_word) + " characters");
-  }
-  return word;
+std::string Sink::take_reason(konductor_str text, bool required, std::string_view what) {
+  auto reason = take_string(text, max_reason_bytes + 1, what);
+  if (reason.empty() && !required) return reason;
+  if (reason.size() > max_reason_bytes || !kube::is_reason_name(reason))
+    fail(std::string(what) + " is not a CamelCase word of at most " + std::to_string(max_reason_bytes) + " characters");
+  return reason;
 }
 
 std::string Sink::take_json(konductor_str json, std::string_view what, std::span<const char* const> host_fields) {
@@ -156,11 +155,11 @@ std::string Sink::take_json(konductor_str json, std::string_view what, std::span
 
 std::string Sink::take_given(konductor_str text, VerdictKind kind) {
   const auto given = take_view(text, "the value of a grant");
-  const bool wants_one = gives_ && (kind == VerdictKind::grant || kind == VerdictKind::grant_consume);
+  const bool needs_value = gives_ && (kind == VerdictKind::grant || kind == VerdictKind::grant_consume);
   const auto is_control = [](char c) { return static_cast<unsigned char>(c) < ' ' || c == '\x7f'; };
-  if (given.empty() == wants_one) {
-    fail(wants_one ? "grants without a value, although its kind declares given_word"
-                   : "gives a value, which only grants of a kind with a given_word have");
+  if (given.empty() == needs_value) {
+    fail(needs_value ? "grants without a value, although its kind declares given_word"
+                     : "gives a value, which only grants of a kind with a given_word have");
   } else if (given.size() > KONDUCTOR_LONGEST_GIVEN || !kube::is_text(given) ||
              std::ranges::any_of(given, is_control)) {
     fail("the value of a grant is not UTF-8 text of at most " + std::to_string(KONDUCTOR_LONGEST_GIVEN) +
@@ -169,7 +168,7 @@ std::string Sink::take_given(konductor_str text, VerdictKind kind) {
   return breach_.empty() ? std::string(given) : std::string{};
 }
 
-/// Returns what is wrong with a verdict that follows from a report, as the end of a sentence, or an empty text.
+/// Checks the verdicts `finish` and `satisfied`. Returns the end of an error message, or an empty string.
 std::string Sink::check_report(const ClaimFacts& claim, VerdictKind kind) const {
   if (!(kind == VerdictKind::finish ? has_outcomes_ : holders_report_))
     return ", but its kind does not declare KONDUCTOR_HOLDERS_REPORT";
@@ -178,74 +177,70 @@ std::string Sink::check_report(const ClaimFacts& claim, VerdictKind kind) const 
   return waiting || claim.outcome.empty() ? ", which has reported no outcome" : "";
 }
 
+/// Returns why the claim cannot get this verdict, or an empty string.
 std::string Sink::check_transition(std::size_t index, VerdictKind kind) const {
   const auto& claim = observation_->claims[index];
   const bool waiting = claim.state == ClaimState::waiting;
-  std::string trouble;
+  std::string error;
   const bool grants = mode_ == Mode::granted;
   if (kind == VerdictKind::finish || kind == VerdictKind::satisfied) {
-    trouble = check_report(claim, kind);
+    error = check_report(claim, kind);
   } else if (kind == VerdictKind::grant && consumes_) {
-    trouble = " to be held, although its kind declares use_within";
+    error = " to be held, although its kind declares use_within";
   } else if (claim.intent == Intent::announce && (kind == VerdictKind::grant || kind == VerdictKind::grant_consume)) {
-    trouble = ", which is only announced";
+    error = ", which is only announced";
   } else if (kind == VerdictKind::discard) {
-    if (grants) trouble = ", but claims of this kind are not only counted";
+    if (grants) error = ", but claims of this kind are not only counted";
   } else if (!grants && kind != VerdictKind::wait && kind != VerdictKind::deny) {
-    trouble = ", but claims of this kind are only counted";
+    error = ", but claims of this kind are only counted";
   } else if (kind == VerdictKind::revoke && claim.state != ClaimState::granted && claim.state != ClaimState::revoking) {
-    trouble = ", which holds nothing";
+    error = ", which holds nothing";
   } else if (kind != VerdictKind::revoke && kind != VerdictKind::wait && !waiting) {
-    trouble = ", which does not wait";
+    error = ", which does not wait";
   }
-  return trouble.empty() ? std::string{} : std::string(verb(kind)).append(" claim ").append(claim.key).append(trouble);
+  return error.empty() ? std::string{} : std::string(verb(kind)).append(" claim ").append(claim.key).append(error);
 }
 
 void Sink::verdict(std::size_t index, const konductor_verdict* given) {
   if (!breach_.empty()) return;
   if (given == nullptr) return fail("gives a verdict that is a null pointer");
-  if (index >= judged_.size()) {
-    return fail("gives a verdict on claim " + std::to_string(index) + " of " + std::to_string(judged_.size()));
-  }
-  if (judged_[index]) return fail("gives two verdicts on claim " + std::string(observation_->claims[index].key));
-  judged_[index] = true;
+  if (index >= has_verdict_.size())
+    return fail("gives a verdict on claim " + std::to_string(index) + " of " + std::to_string(has_verdict_.size()));
+  if (has_verdict_[index]) return fail("gives two verdicts on claim " + std::string(observation_->claims[index].key));
+  has_verdict_[index] = true;
 
   if (has_unknown_tail(given)) return fail("gives a verdict with members that this host does not know");
   const auto copy = copy_growing(given);
   const auto kind = verdict_kind(copy.kind);
   if (!kind) return fail("gives a verdict of the unknown kind " + std::to_string(copy.kind));
-  if (auto trouble = check_transition(index, *kind); !trouble.empty()) return fail(trouble);
+  if (auto error = check_transition(index, *kind); !error.empty()) return fail(error);
   if (*kind == VerdictKind::grant || *kind == VerdictKind::grant_consume) {
-    if (++grants_ > observation_->max_grants) {
+    if (++grants_ > observation_->max_grants)
       return fail("grants more than the " + std::to_string(observation_->max_grants) + " of this round");
-    }
-    if (observation_->left_out.waiting > 0 && index >= observation_->left_out.from) {
+    if (observation_->left_out.waiting > 0 && index >= observation_->left_out.from)
       return fail("grants claim " + std::string(observation_->claims[index].key) +
                   " although others come first that it was not shown");
-    }
   }
-  if (copy.grace < 0 || copy.grace > max_delay) {
+  if (copy.grace < 0 || copy.grace > max_delay)
     return fail("gives a grace of " + std::to_string(copy.grace) + " microseconds; it must be from 0 to one year");
-  }
-  if (plan_.verdicts.empty()) plan_.verdicts.reserve(judged_.size());
-  plan_.verdicts.push_back({index, *kind, take_reason_word(copy.reason, false, "the reason of a verdict"),
-                            take_sentence(copy.message, "the message of a verdict"), copy.grace,
+  if (plan_.verdicts.empty()) plan_.verdicts.reserve(has_verdict_.size());
+  plan_.verdicts.push_back({index, *kind, take_reason(copy.reason, false, "the reason of a verdict"),
+                            take_message(copy.message, "the message of a verdict"), copy.grace,
                             take_given(copy.given, *kind), copy.kind == KONDUCTOR_PARK});
 }
 
 Verdict* Sink::take_amount(std::int64_t amount, VerdictKind kind, std::string_view what) {
   const std::size_t verdicts = plan_.verdicts.size();
-  std::string_view trouble;
+  std::string_view error;
   if (!offers_amounts_) {
-    trouble = consumes_ ? ", although its claim_status_schema has retryAfterSeconds or remainder"
-                        : ", but its kind does not declare use_within";
+    error = consumes_ ? ", although its claim_status_schema has retryAfterSeconds or remainder"
+                      : ", but its kind does not declare use_within";
   } else if (std::exchange(verdicts_at_amount_, verdicts) == verdicts || plan_.verdicts.back().kind != kind) {
-    trouble =
-        kind == VerdictKind::wait ? " that follows no KONDUCTOR_WAIT" : " that follows no KONDUCTOR_GRANT_CONSUME";
+    error = kind == VerdictKind::wait ? " that follows no KONDUCTOR_WAIT" : " that follows no KONDUCTOR_GRANT_CONSUME";
   } else if (amount < 0) {
-    trouble = " that is negative";
+    error = " that is negative";
   }
-  if (!trouble.empty()) fail(std::string("gives a ").append(what).append(trouble));
+  if (!error.empty()) fail(std::string("gives a ").append(what).append(error));
   return breach_.empty() ? &plan_.verdicts.back() : nullptr;
 }
 
@@ -273,28 +268,27 @@ void Sink::condition(konductor_str type, konductor_condition_status status, kond
   if (plan_.conditions.size() >= max_entries)
     return fail("gives more than " + std::to_string(max_entries) + " conditions");
   PlanCondition condition;
-  condition.type = take_reason_word(type, true, "the type of a condition");
+  condition.type = take_reason(type, true, "the type of a condition");
   condition.status = status == KONDUCTOR_TRUE    ? ConditionStatus::true_
                      : status == KONDUCTOR_FALSE ? ConditionStatus::false_
                                                  : ConditionStatus::unknown;
-  if (status < KONDUCTOR_FALSE || status > KONDUCTOR_UNKNOWN) {
+  if (status < KONDUCTOR_FALSE || status > KONDUCTOR_UNKNOWN)
     fail("gives the condition " + condition.type + " the unknown status " + std::to_string(status));
-  }
-  condition.reason = take_reason_word(reason, true, "the reason of condition " + condition.type);
-  condition.message = take_sentence(message, "the message of condition " + condition.type);
+  condition.reason = take_reason(reason, true, "the reason of condition " + condition.type);
+  condition.message = take_message(message, "the message of condition " + condition.type);
   const auto same = [&](const auto& other) { return other.type == condition.type; };
   if (std::ranges::any_of(plan_.conditions, same)) fail("gives the condition " + condition.type + " twice");
   plan_.conditions.push_back(std::move(condition));
 }
 
-/// A need can quote a user's text. So an invalid text makes the need malformed, and is not a breach by the plugin.
-std::string Sink::take_need_text(konductor_str from, std::string_view what, std::string& malformed) {
+/// A dependency can contain user input. So an invalid string makes it `malformed`, and is not the plugin's breach.
+std::string Sink::take_dependency_text(konductor_str from, std::string_view what, std::string& malformed) {
   const auto text = take_view(from, what);
-  std::string_view trouble;
-  if (text.size() > max_message) trouble = " is longer than 1024 bytes";
-  if (trouble.empty() && !kube::is_text(text)) trouble = " is not UTF-8 text, or has a NUL in it";
-  if (trouble.empty()) return std::string(text);
-  if (malformed.empty()) malformed.append(what).append(trouble);
+  std::string_view error;
+  if (text.size() > max_message) error = " is longer than 1024 bytes";
+  if (error.empty() && !kube::is_text(text)) error = " is not UTF-8 text, or has a NUL in it";
+  if (error.empty()) return std::string(text);
+  if (malformed.empty()) malformed.append(what).append(error);
   return {};
 }
 
@@ -303,27 +297,27 @@ void Sink::need(const konductor_need* given) {
   if (plan_.dependencies.size() >= max_needs) return fail("gives more than " + std::to_string(max_needs) + " needs");
   const auto copy = copy_growing(given);
   Dependency need;
-  need.id = take_words(copy.id, max_message, "the id of a need");
+  need.id = take_string(copy.id, max_message, "the id of a need");
   if (need.id.empty()) return fail("gives a need without an id");
   const auto same = [&](const auto& other) { return other.id == need.id; };
   if (std::ranges::any_of(plan_.dependencies, same)) return fail("gives the need \"" + need.id + "\" twice");
 
   std::string malformed;
-  need.group = take_need_text(copy.group, "the API group", malformed);
-  need.version = take_need_text(copy.version, "the version", malformed);
-  need.plural = take_need_text(copy.plural, "the type", malformed);
-  need.ns = take_need_text(copy.namespace_name, "the namespace", malformed);
-  need.object_name = take_need_text(copy.object_name, "the name of the object", malformed);
-  need.label_selector = take_need_text(copy.label_selector, "the label selector", malformed);
-  need.kind = take_need_text(copy.kind, "the kind", malformed);
-  need.owner = take_need_text(copy.owner, "the owner", malformed);
-  if (copy.asks_availability != 0) need.awaited = take_need_text(copy.value, "the value", malformed);
+  need.group = take_dependency_text(copy.group, "the API group", malformed);
+  need.version = take_dependency_text(copy.version, "the version", malformed);
+  need.plural = take_dependency_text(copy.plural, "the type", malformed);
+  need.ns = take_dependency_text(copy.namespace_name, "the namespace", malformed);
+  need.object_name = take_dependency_text(copy.object_name, "the name of the object", malformed);
+  need.label_selector = take_dependency_text(copy.label_selector, "the label selector", malformed);
+  need.kind = take_dependency_text(copy.kind, "the kind", malformed);
+  need.owner = take_dependency_text(copy.owner, "the owner", malformed);
+  if (copy.asks_availability != 0) need.awaited = take_dependency_text(copy.value, "the value", malformed);
   if (copy.field_count > 0 && copy.fields == nullptr) return fail("gives a need whose fields are a null pointer");
   if (copy.field_count > max_entries) {
     malformed = "more than " + std::to_string(max_entries) + " fields are asked for";
   } else {
     for (std::size_t i = 0; i < copy.field_count; ++i)
-      need.fields.push_back(take_need_text(copy.fields[i], "the path of a field", malformed));
+      need.fields.push_back(take_dependency_text(copy.fields[i], "the path of a field", malformed));
   }
   need.malformed = malformed.empty() ? why_malformed(need) : malformed;
   plan_.dependencies.push_back(std::move(need));
@@ -338,11 +332,10 @@ void Sink::look_again_at(std::int64_t time) {
 
 void Sink::event(konductor_event_type type, konductor_str reason, konductor_str message) {
   if (plan_.events.size() >= max_entries) return fail("gives more than " + std::to_string(max_entries) + " events");
-  if (type != KONDUCTOR_EVENT_NORMAL && type != KONDUCTOR_EVENT_WARNING) {
+  if (type != KONDUCTOR_EVENT_NORMAL && type != KONDUCTOR_EVENT_WARNING)
     fail("gives an event of the unknown type " + std::to_string(type));
-  }
-  plan_.events.push_back({type == KONDUCTOR_EVENT_WARNING, take_reason_word(reason, true, "the reason of an event"),
-                          take_sentence(message, "the message of an event")});
+  plan_.events.push_back({type == KONDUCTOR_EVENT_WARNING, take_reason(reason, true, "the reason of an event"),
+                          take_message(message, "the message of an event")});
 }
 
 }  // namespace konductor::core

@@ -13,14 +13,15 @@
 
 namespace konductor::core {
 
-/// konductor_sink::extension for a sink with these amounts.
+/// Implements konductor_sink::extension for a sink whose only extension is `Amounts`.
 template <const konductor_amounts* Amounts>
 const void* find_sink_extension(void* /*context*/, konductor_str name) noexcept {
   return name.data != nullptr && std::string_view(name.data, name.size) == KONDUCTOR_AMOUNTS ? Amounts : nullptr;
 }
 
-/// Collects the output of one decide in a Plan. It notes the first breach of the contract, and ignores all later
-/// output. It is reused for the next decide, to keep its buffers.
+/// Implements konductor_sink, to which a plugin's `decide` gives its output. It validates the output and collects it in
+/// a Plan. It remembers the first breach of the ABI's contract, after which the Plan must not be used. One Sink serves
+/// many decisions, to keep its buffers.
 class Sink {
  public:
   explicit Sink(Mode mode);
@@ -28,14 +29,14 @@ class Sink {
   Sink(const Sink&) = delete;  // the C struct points to its Sink
   Sink& operator=(const Sink&) = delete;
 
-  /// Starts a decide. `observation` must outlive it.
+  /// Starts a decision. `observation` must outlive that decision.
   void begin(const Observation& observation);
   [[nodiscard]] const konductor_sink& c_sink() const { return c_sink_; }
 
-  /// Says how the plugin broke its contract, as the rest of a sentence. Empty if it did not.
+  /// Returns how the plugin broke the contract, as a message without a subject, or an empty string.
   [[nodiscard]] const std::string& breach() const { return breach_; }
-  /// Returns the message of the last condition, or else of the last event, for a plugin that fails.
-  [[nodiscard]] std::string last_words() const;
+  /// Returns the message of the last condition, or else of the last event. It explains why a plugin has failed.
+  [[nodiscard]] std::string last_message() const;
   Plan take_plan();
 
   // The functions of the C struct, as members. They copy their arguments.
@@ -50,26 +51,27 @@ class Sink {
   void remainder(std::int64_t units);
 
  private:
-  /// Returns the latest verdict if it may get this amount, and null after a breach.
+  /// Returns the latest verdict if it may get this amount. Returns null after a breach.
   Verdict* take_amount(std::int64_t amount, VerdictKind kind, std::string_view what);
   void fail(const std::string& what);
-  /// Returns the text. A length without a pointer is a breach.
+  /// The take_ functions validate a string from the plugin; `what` names it in a breach. A null pointer with a length
+  /// is a breach.
   std::string_view take_view(konductor_str text, std::string_view what);
-  /// Returns the text, cut to `max_bytes`. Text that the API would refuse is a breach.
-  std::string take_words(konductor_str text, std::size_t max_bytes, std::string_view what);
-  /// Returns a message for people, on one line. It may quote a user's text, so nothing in it is a breach.
-  std::string take_sentence(konductor_str text, std::string_view what);
-  /// Returns a reason, which must be a CamelCase word for conditions and Events.
-  std::string take_reason_word(konductor_str text, bool required, std::string_view what);
+  /// Truncates to `max_bytes`. A string that the API server would refuse is a breach.
+  std::string take_string(konductor_str text, std::size_t max_bytes, std::string_view what);
+  /// Returns a message on one line. A message may quote user input, so no content is a breach.
+  std::string take_message(konductor_str text, std::string_view what);
+  /// Returns a reason, which must be CamelCase, as conditions and Events require.
+  std::string take_reason(konductor_str text, bool required, std::string_view what);
   std::string take_json(konductor_str json, std::string_view what, std::span<const char* const> host_fields = {});
   std::string check_transition(std::size_t index, VerdictKind kind) const;
   std::string check_report(const ClaimFacts& claim, VerdictKind kind) const;
   std::string take_given(konductor_str text, VerdictKind kind);
-  std::string take_need_text(konductor_str from, std::string_view what, std::string& malformed);
+  std::string take_dependency_text(konductor_str from, std::string_view what, std::string& malformed);
 
   Mode mode_;
-  bool gives_ = false;
-  bool consumes_ = false;
+  bool gives_ = false;     // grants carry a value
+  bool consumes_ = false;  // grants are used up, not held
   bool holders_report_ = false;
   bool has_outcomes_ = false;
   bool offers_amounts_ = false;
@@ -77,9 +79,9 @@ class Sink {
   const Observation* observation_ = nullptr;
   Plan plan_;
   std::string breach_;
-  std::vector<bool> judged_;  // by claim index
+  std::vector<bool> has_verdict_;  // by claim index
   std::uint32_t grants_ = 0;
-  std::size_t verdicts_at_amount_ = 0;  // how many verdicts there were at the latest amount
+  std::size_t verdicts_at_amount_ = 0;  // number of verdicts at the latest amount; each verdict takes only one
 };
 
 }  // namespace konductor::core

@@ -30,7 +30,7 @@ void report(int to, std::string_view text) {
 
 int child_report = -1;  // only in the child: its terminate handler writes here
 
-// Reports the exception while it is thrown, from a handler or from std::terminate().
+// Reports the current exception, from a catch block or from std::terminate().
 [[noreturn]] void report_exception() {
   try {
     if (const auto current = std::current_exception()) std::rethrow_exception(current);
@@ -44,16 +44,15 @@ int child_report = -1;  // only in the child: its terminate handler writes here
   ::_exit(1);
 }
 
-// Opens the library and exits at once, because the library is not trusted. So nothing else runs after its constructors.
+// Loads the library and exits at once, so that no untrusted code runs after its constructors.
 [[noreturn]] void open_and_exit(const char* file, int report_to) {
   const int null = ::open("/dev/null", O_RDWR | O_CLOEXEC);
-  for (int standard = 0; standard <= 2; ++standard) {
+  for (int standard = 0; standard <= 2; ++standard)
     if (null < 0 || ::dup2(null, standard) < 0) ::close(standard);
-  }
   for (int signal : {SIGABRT, SIGSEGV, SIGBUS, SIGILL, SIGFPE}) ::signal(signal, SIG_DFL);
   child_report = report_to;
   std::set_terminate(&report_exception);
-  // glibc declares dlopen() noexcept. In a direct call clang drops the handler, and the child would go on as the host.
+  // glibc declares dlopen() noexcept. In a direct call clang drops the catch, and the child would run on as the host.
   void* (*const volatile open_library)(const char*, int) = ::dlopen;
   try {
     if (open_library(file, RTLD_NOW | RTLD_LOCAL) != nullptr) {
@@ -68,7 +67,7 @@ int child_report = -1;  // only in the child: its terminate handler writes here
   ::_exit(1);
 }
 
-/// Returns everything that the child reports until it ends, or nothing if the limit is over first.
+/// Returns everything that the child writes until it ends, or an empty string on timeout.
 std::string read_report(int from, std::chrono::milliseconds limit) {
   std::string text;
   std::array<char, 512> buffer{};

@@ -8,39 +8,39 @@
 #include <string_view>
 #include <vector>
 
-/// Numbers and texts as bytes, between a host and its own child process. Both are the same program, so the form has no
-/// version. A decision can have ten thousands of claims, so these functions are inline and allocate rarely.
+/// The binary encoding of numbers and strings between a host and its child process. Both are the same program, so the
+/// format has no version. A decision can have tens of thousands of claims, so this code is inline and rarely allocates.
 namespace konductor::core {
 
 class WireWriter {
  public:
-  /// Forgets the bytes, and keeps the memory.
+  /// Discards the bytes, and keeps the capacity.
   void clear() noexcept { size_ = 0; }
   [[nodiscard]] std::string_view bytes() const noexcept { return {buffer_.data(), size_}; }
 
-  /// Writes seven bits in each byte, the lowest first. A negative number takes ten bytes.
+  /// Writes a varint: seven bits in each byte, the lowest first. A negative number takes ten bytes.
   template <class Integer>
   void number(Integer value) {
     auto rest = static_cast<std::uint64_t>(value);
-    char* const first = room(longest_number);
+    char* const first = reserve(max_number_bytes);
     char* at = first;
     for (; rest >= 0x80U; rest >>= 7U) *at++ = static_cast<char>(rest | 0x80U);
     *at++ = static_cast<char>(rest);
     size_ += static_cast<std::size_t>(at - first);
   }
 
-  /// A null pointer with a length stays one, with the length 1.
+  /// Writes the size plus 1, and the bytes. 0 means empty, and 1 an invalid string: a null pointer with a length.
   void text(konductor_str value) {
     if (value.size == 0 || value.data == nullptr) return number(value.size == 0 ? 0 : 1);
     number(value.size + 1);
-    std::memcpy(room(value.size), value.data, value.size);
+    std::memcpy(reserve(value.size), value.data, value.size);
     size_ += value.size;
   }
 
  private:
-  static constexpr std::size_t longest_number = 10;
+  static constexpr std::size_t max_number_bytes = 10;
 
-  char* room(std::size_t count) {
+  char* reserve(std::size_t count) {
     if (buffer_.size() - size_ < count) buffer_.resize(size_ + size_ / 2 + count);
     return buffer_.data() + size_;
   }
@@ -49,7 +49,7 @@ class WireWriter {
   std::size_t size_ = 0;
 };
 
-/// Reads nothing outside of its bytes, whatever they are. After a failure it gives zeros and empty texts.
+/// Reads what a WireWriter wrote. It is safe on any bytes; after a failure it returns zeros and empty strings.
 class WireReader {
  public:
   explicit WireReader(std::string_view bytes) noexcept : at_(bytes.data()), end_(bytes.data() + bytes.size()) {}
@@ -71,7 +71,7 @@ class WireReader {
     fail();
   }
 
-  /// The text points into the bytes.
+  /// `value` points into the reader's bytes.
   void text(konductor_str& value) noexcept {
     std::size_t code = 0;
     number(code);
@@ -82,7 +82,7 @@ class WireReader {
     at_ += value.size;
   }
 
-  /// Reads the number of things that follow. Each has at least `bytes_each` bytes.
+  /// Reads the length of a list, and fails if the remaining bytes cannot hold that many items of `bytes_each`.
   std::size_t take_count(std::size_t bytes_each) noexcept {
     std::size_t count = 0;
     number(count);

@@ -7,7 +7,7 @@
 namespace konductor::core {
 namespace {
 
-enum class FactsAnswer : std::uint8_t { stated, not_understood, breach };
+enum class FactsTag : std::uint8_t { stated, not_understood, breach };
 
 struct FactsWriter : WireWriter {
   void string(const std::string& value) { text({value.data(), value.size()}); }
@@ -24,7 +24,7 @@ struct FactsReader : WireReader {
   void count(auto& list) { list.resize(take_count(1)); }
 };
 
-/// Writes or reads all members.
+/// Writes or reads all members, depending on the type of `wire`.
 void transfer_facts(auto& wire, auto& facts) {
   wire.number(facts.usage.is_stated);
   wire.number(facts.usage.limit);
@@ -35,19 +35,19 @@ void transfer_facts(auto& wire, auto& facts) {
   wire.string(facts.availability.since);
   wire.number(facts.changes_at);
   wire.count(facts.blocked);
-  for (auto& one : facts.blocked) {
-    wire.number(one.claim);
-    wire.number(one.is_cut);
-    wire.number(one.until);
-    wire.count(one.behind);
-    for (auto& index : one.behind) wire.number(index);
+  for (auto& blockers : facts.blocked) {
+    wire.number(blockers.claim);
+    wire.number(blockers.is_cut);
+    wire.number(blockers.until);
+    wire.count(blockers.behind);
+    for (auto& index : blockers.behind) wire.number(index);
   }
   wire.count(facts.dependencies);
-  for (auto& one : facts.dependencies) {
-    wire.number(one.progress);
-    wire.number(one.needs_no_run);
-    for (auto* text :
-         {&one.group, &one.type, &one.ns, &one.name, &one.label_selector, &one.owner, &one.title, &one.message})
+  for (auto& dependency : facts.dependencies) {
+    wire.number(dependency.progress);
+    wire.number(dependency.needs_no_run);
+    for (auto* text : {&dependency.group, &dependency.type, &dependency.ns, &dependency.name,
+                       &dependency.label_selector, &dependency.owner, &dependency.title, &dependency.message})
       wire.string(*text);
   }
   wire.count(facts.remarks);
@@ -59,10 +59,10 @@ void transfer_facts(auto& wire, auto& facts) {
 std::string write_facts(const Result<Facts>& facts) {
   FactsWriter to;
   if (facts) {
-    to.number(FactsAnswer::stated);
+    to.number(FactsTag::stated);
     transfer_facts(to, *facts);
   } else {
-    to.number(facts.error().code == Errc::invalid ? FactsAnswer::not_understood : FactsAnswer::breach);
+    to.number(facts.error().code == Errc::invalid ? FactsTag::not_understood : FactsTag::breach);
     to.string(facts.error().detail);
   }
   return std::string(to.bytes());
@@ -70,23 +70,23 @@ std::string write_facts(const Result<Facts>& facts) {
 
 Result<Facts> read_facts(std::string_view bytes, std::size_t claim_count) {
   FactsReader from(bytes);
-  FactsAnswer answer{};
+  FactsTag tag{};
   Facts facts;
   std::string why;
-  from.number(answer);
-  if (answer == FactsAnswer::stated) {
+  from.number(tag);
+  if (tag == FactsTag::stated) {
     transfer_facts(from, facts);
   } else {
     from.string(why);
   }
   const auto is_claim = [claim_count](std::size_t index) { return index < claim_count; };
-  const auto names_claims = [&](const Blockers& one) {
-    return is_claim(one.claim) && std::ranges::all_of(one.behind, is_claim);
+  const auto names_claims = [&](const Blockers& blockers) {
+    return is_claim(blockers.claim) && std::ranges::all_of(blockers.behind, is_claim);
   };
   if (from.failed() || from.left() > 0 || !std::ranges::all_of(facts.blocked, names_claims))
     return Error{Errc::plugin_incompatible, "has damaged the memory of its process"};
-  if (answer == FactsAnswer::stated) return facts;
-  return Error{answer == FactsAnswer::not_understood ? Errc::invalid : Errc::plugin_incompatible, std::move(why)};
+  if (tag == FactsTag::stated) return facts;
+  return Error{tag == FactsTag::not_understood ? Errc::invalid : Errc::plugin_incompatible, std::move(why)};
 }
 
 }  // namespace konductor::core

@@ -9,12 +9,12 @@
 
 namespace konductor::core {
 
-/// A message to a child begins with this, and with the index of a kind.
+/// A request to a child begins with its task and the index of a kind.
 enum class ChildTask : std::uint8_t { decide, describe };
 
-/// A child answers with the result of collect_facts().
+/// Encodes the result of collect_facts(), as the child's response to ChildTask::describe.
 std::string write_facts(const Result<Facts>& facts);
-/// Returns Errc::plugin_incompatible also if write_facts() cannot have written these bytes for so many claims.
+/// Decodes that response. Malformed bytes, or a claim index from `claim_count` on, are Errc::plugin_incompatible.
 Result<Facts> read_facts(std::string_view bytes, std::size_t claim_count);
 
 }  // namespace konductor::core

@@ -7,13 +7,13 @@
 namespace konductor::core {
 namespace {
 
-// Each of these lists serves both directions. A member that the ABI gains must be added to its list.
+// Each transfer_ function both writes and reads, depending on `Wire`. If the ABI gains a member, add it there.
 static_assert(offsetof(konductor_input, partition_count) + sizeof(std::size_t) == sizeof(konductor_input));
 static_assert(offsetof(konductor_claim, reserved) + sizeof(std::int32_t) == sizeof(konductor_claim));
 static_assert(offsetof(konductor_observed, changes_at) + sizeof(std::int64_t) == sizeof(konductor_observed));
 
 template <class Wire, class Struct>
-void carry_primitive(Wire& wire, Struct& input) {
+void transfer_primitive(Wire& wire, Struct& input) {
   wire.number(input.max_grants);
   wire.text(input.namespace_name);
   wire.text(input.name);
@@ -30,13 +30,13 @@ void carry_primitive(Wire& wire, Struct& input) {
 }
 
 template <class Wire, class Struct>
-void carry_partition(Wire& wire, Struct& partition) {
+void transfer_partition(Wire& wire, Struct& partition) {
   wire.text(partition.value);
   wire.number(partition.units);
 }
 
 template <class Wire, class Struct>
-void carry_claim(Wire& wire, Struct& claim) {
+void transfer_claim(Wire& wire, Struct& claim) {
   wire.number(claim.state);
   wire.text(claim.uid);
   wire.text(claim.key);
@@ -66,7 +66,7 @@ void carry_claim(Wire& wire, Struct& claim) {
 }
 
 template <class Wire, class Struct>
-void carry_value(Wire& wire, Struct& value) {
+void transfer_value(Wire& wire, Struct& value) {
   wire.number(value.type);
   wire.number(value.present);
   wire.number(value.integer);
@@ -74,7 +74,7 @@ void carry_value(Wire& wire, Struct& value) {
 }
 
 template <class Wire, class Struct>
-void carry_observed(Wire& wire, Struct& object) {
+void transfer_observed(Wire& wire, Struct& object) {
   wire.number(object.state);
   wire.text(object.need_id);
   wire.text(object.object_name);
@@ -92,63 +92,63 @@ void carry_observed(Wire& wire, Struct& object) {
   wire.number(object.changes_at);
 }
 
-// The least numbers of bytes. They keep a wrong count from taking much memory.
-constexpr std::size_t least_claim = 20;
-constexpr std::size_t least_value = 4;
-constexpr std::size_t least_observed = 10;
-constexpr std::size_t least_partition = 2;
+// Minimum encoded sizes. They keep a corrupt count from causing a large allocation.
+constexpr std::size_t min_claim_bytes = 20;
+constexpr std::size_t min_value_bytes = 4;
+constexpr std::size_t min_observed_bytes = 10;
+constexpr std::size_t min_partition_bytes = 2;
 
-// An object that several needs share is sent once, if its JSON has so many bytes.
-constexpr std::size_t least_shared = 128;
+// JSON of at least this size is sent only once, if several observed entries share it.
+constexpr std::size_t min_shared_bytes = 128;
 
 }  // namespace
 
 void write_input(WireWriter& to, const konductor_input& input) {
-  carry_primitive(to, input);
+  transfer_primitive(to, input);
   to.number(input.claim_count);
   for (const auto* claim : std::span(input.claims, input.claim_count)) {
-    carry_claim(to, *claim);
+    transfer_claim(to, *claim);
     to.number(claim->field_count);
-    for (const auto& value : std::span(claim->fields, claim->field_count)) carry_value(to, value);
+    for (const auto& value : std::span(claim->fields, claim->field_count)) transfer_value(to, value);
   }
   to.number(input.observed_count);
-  std::unordered_map<const char*, std::size_t> first_with;  // by its JSON, counted from 1
+  std::unordered_map<const char*, std::size_t> first_with;  // the first entry with each JSON, counted from 1
   for (std::size_t i = 0; i < input.observed_count; ++i) {
     konductor_observed object = *input.observed[i];
     const std::size_t first =
-        object.json.size < least_shared ? i + 1 : first_with.try_emplace(object.json.data, i + 1).first->second;
+        object.json.size < min_shared_bytes ? i + 1 : first_with.try_emplace(object.json.data, i + 1).first->second;
     const bool is_repeated = first <= i && input.observed[first - 1]->json.size == object.json.size;
     if (is_repeated) object.json = {};
-    carry_observed(to, object);
+    transfer_observed(to, object);
     to.number(is_repeated ? first : 0);
   }
   to.number(input.partition_count);
-  for (const auto& partition : std::span(input.partitions, input.partition_count)) carry_partition(to, partition);
+  for (const auto& partition : std::span(input.partitions, input.partition_count)) transfer_partition(to, partition);
 }
 
 const konductor_input* InputReader::read(WireReader& from) {
   input_.struct_size = sizeof(input_);
-  carry_primitive(from, input_);
+  transfer_primitive(from, input_);
   read_claims(from);
   read_observed(from);
-  partitions_.resize(from.take_count(least_partition));
-  for (auto& partition : partitions_) carry_partition(from, partition);
+  partitions_.resize(from.take_count(min_partition_bytes));
+  for (auto& partition : partitions_) transfer_partition(from, partition);
   input_.partitions = partitions_.data();
   input_.partition_count = partitions_.size();
   return from.failed() || from.left() != 0 ? nullptr : &input_;
 }
 
 void InputReader::read_claims(WireReader& from) {
-  claims_.resize(from.take_count(least_claim));
+  claims_.resize(from.take_count(min_claim_bytes));
   values_.clear();
   for (auto& claim : claims_) {
     claim.struct_size = sizeof(claim);
-    carry_claim(from, claim);
-    claim.field_count = from.take_count(least_value);
-    for (std::size_t i = 0; i < claim.field_count && !from.failed(); ++i) carry_value(from, values_.emplace_back());
+    transfer_claim(from, claim);
+    claim.field_count = from.take_count(min_value_bytes);
+    for (std::size_t i = 0; i < claim.field_count && !from.failed(); ++i) transfer_value(from, values_.emplace_back());
   }
   if (from.failed()) return;
-  // The values have moved while they grew.
+  // Set the pointers only now, because `values_` may have been reallocated.
   claim_pointers_.clear();
   const konductor_value* next = values_.data();
   for (auto& claim : claims_) {
@@ -161,11 +161,11 @@ void InputReader::read_claims(WireReader& from) {
 }
 
 void InputReader::read_observed(WireReader& from) {
-  observed_.resize(from.take_count(least_observed));
+  observed_.resize(from.take_count(min_observed_bytes));
   observed_pointers_.clear();
   for (auto& object : observed_) {
     object.struct_size = sizeof(object);
-    carry_observed(from, object);
+    transfer_observed(from, object);
     std::size_t first = 0;
     from.number(first);
     if (first > observed_pointers_.size()) return from.fail();

@@ -8,10 +8,10 @@
 
 namespace konductor::core {
 
-/// Appends the input of a decision. Its structs must be of this host's ABI.
+/// Encodes the input of a plugin call for the child process. Its structs must be of this host's ABI version.
 void write_input(WireWriter& to, const konductor_input& input);
 
-/// Reads what write_input() wrote. It keeps its buffers from one decision to the next.
+/// Decodes what write_input() wrote. It reuses its buffers from one call to the next.
 class InputReader {
  public:
   /// Returns null if the rest of the bytes is not exactly one input. The result points into this object and into the

@@ -25,12 +25,12 @@ enum class SinkCall : std::uint8_t {
   remainder
 };
 
-/// How a plugin gave a struct. `longer`: it has something behind the last member that this host knows.
+/// What a plugin passed for a struct pointer. `longer`: the struct has non-zero members that this host does not know.
 enum class Shape : std::uint8_t { null, known, longer };
 
 constexpr std::size_t recorded_text = KONDUCTOR_LONGEST_GIVEN + 8;
 constexpr std::size_t recorded_object = std::size_t{1} << 20U;
-constexpr std::size_t recorded_objects = 3;   // one of three is given twice
+constexpr std::size_t recorded_objects = 3;   // state and status; a third call is always a breach
 constexpr std::size_t recorded_others = 300;  // more than all conditions, needs and events that are allowed
 constexpr std::size_t recorded_fields = 65;   // of a need; one more than is allowed
 
@@ -39,18 +39,20 @@ static_assert(offsetof(konductor_verdict, given) + sizeof(konductor_str) == size
 static_assert(offsetof(konductor_need, value) + sizeof(konductor_str) == sizeof(konductor_need));
 static_assert(offsetof(konductor_sink, extension) + sizeof(void*) == sizeof(konductor_sink));
 
-constexpr std::array texts_of_need{&konductor_need::id,
-                                   &konductor_need::group,
-                                   &konductor_need::version,
-                                   &konductor_need::plural,
-                                   &konductor_need::namespace_name,
-                                   &konductor_need::object_name,
-                                   &konductor_need::label_selector,
-                                   &konductor_need::kind,
-                                   &konductor_need::owner,
-                                   &konductor_need::value};
+constexpr std::array texts_of_need{
+    &konductor_need::id,
+    &konductor_need::group,
+    &konductor_need::version,
+    &konductor_need::plural,
+    &konductor_need::namespace_name,
+    &konductor_need::object_name,
+    &konductor_need::label_selector,
+    &konductor_need::kind,
+    &konductor_need::owner,
+    &konductor_need::value,
+};
 
-/// Begins to record a call. Returns null if there were too many of its sort.
+/// Starts the record of a call. Returns null if the counter `left` is used up.
 WireWriter* begin_call(void* context, SinkCall call, std::size_t SinkRecorder::Record::* left) {
   auto& record = *static_cast<SinkRecorder::Record*>(context);
   if (record.*left == 0) return nullptr;
@@ -105,12 +107,12 @@ void record_need(void* context, const konductor_need* given) noexcept {
   to->number(count);
   to->number(need.fields == nullptr ? 0 : 1);
   if (need.fields == nullptr) return;
-  // A Sink reads none of too many fields.
+  // If there are too many fields, a Sink reads none of them, so record empty strings.
   for (std::size_t i = 0; i < count; ++i)
     record_texts(*to, {count < recorded_fields ? need.fields[i] : konductor_str{}});
 }
 
-void record_look(void* context, std::int64_t time) noexcept {
+void record_look_again_at(void* context, std::int64_t time) noexcept {
   auto& earliest = static_cast<SinkRecorder::Record*>(context)->look_again_at;
   earliest = std::min(time, earliest.value_or(time));
 }
@@ -129,7 +131,7 @@ void record_amount(void* context, std::int64_t amount) noexcept {
 
 constexpr konductor_amounts recorded_amounts{record_amount<SinkCall::retry_after>, record_amount<SinkCall::remainder>};
 
-/// A struct in the shape that the plugin gave it.
+/// Rebuilds a struct with the recorded Shape. `tail` stands for the unknown members.
 template <class Struct>
 struct Shaped {
   Struct known{};
@@ -204,7 +206,7 @@ SinkRecorder::SinkRecorder() {
   c_sink_.status = record_object<SinkCall::status>;
   c_sink_.condition = record_condition;
   c_sink_.need = record_need;
-  c_sink_.look_again_at = record_look;
+  c_sink_.look_again_at = record_look_again_at;
   c_sink_.event = record_event;
   c_sink_.extension = find_sink_extension<&recorded_amounts>;
 }
@@ -218,7 +220,7 @@ void SinkRecorder::begin(std::size_t claim_count) {
   record_.look_again_at.reset();
 }
 
-std::string_view SinkRecorder::finish(const Returned& returned) {
+std::string_view SinkRecorder::finish(const DecideReturn& returned) {
   auto& to = record_.bytes;
   if (record_.look_again_at) {
     to.number(SinkCall::look_again_at);
@@ -230,7 +232,7 @@ std::string_view SinkRecorder::finish(const Returned& returned) {
   return to.bytes();
 }
 
-std::optional<Returned> replay(std::string_view record, const konductor_sink& sink) {
+std::optional<DecideReturn> replay(std::string_view record, const konductor_sink& sink) {
   constexpr std::string_view name = KONDUCTOR_AMOUNTS;
   const auto& amounts =
       *static_cast<const konductor_amounts*>(sink.extension(sink.context, {name.data(), name.size()}));
@@ -247,7 +249,7 @@ std::optional<Returned> replay(std::string_view record, const konductor_sink& si
       case SinkCall::retry_after: amounts.retry_after(sink.context, next_number<std::int64_t>(from)); break;
       case SinkCall::remainder: amounts.remainder(sink.context, next_number<std::int64_t>(from)); break;
       case SinkCall::end: {  // also after a failure
-        const Returned returned{next_number<std::int32_t>(from), kube::Duration{next_number<std::int64_t>(from)}};
+        const DecideReturn returned{next_number<std::int32_t>(from), kube::Duration{next_number<std::int64_t>(from)}};
         if (from.failed() || from.left() != 0) return std::nullopt;
         return returned;
       }

@@ -11,8 +11,9 @@
 
 namespace konductor::core {
 
-/// A sink that writes down its calls, and judges nothing. To bound its size it cuts texts and drops calls, but only far
-/// behind the limits of Sink. So replay() makes a Sink accept and refuse the same as if the plugin had called it.
+/// The sink in the child process. It records the plugin's calls without validating them, and the parent replays them on
+/// a Sink. To bound the record it truncates strings and drops calls, but only beyond the limits of Sink. So the Sink
+/// accepts and refuses the same as if the plugin had called it directly.
 class SinkRecorder {
  public:
   SinkRecorder();
@@ -22,9 +23,9 @@ class SinkRecorder {
   void begin(std::size_t claim_count);
   [[nodiscard]] const konductor_sink& c_sink() const { return c_sink_; }
   /// Returns the record, which is valid until the next begin().
-  std::string_view finish(const Returned& returned);
+  std::string_view finish(const DecideReturn& returned);
 
-  /// The functions of the C struct change this.
+  /// The context of the C struct's functions. Each `*_left` is how many more such calls are recorded.
   struct Record {
     WireWriter bytes;
     std::size_t verdicts_left = 0;
@@ -39,8 +40,8 @@ class SinkRecorder {
   konductor_sink c_sink_{};
 };
 
-/// Makes the recorded calls on `sink`, which must have all extensions. Returns nothing if the bytes are no record.
-/// Some calls may then have been made.
-std::optional<Returned> replay(std::string_view record, const konductor_sink& sink);
+/// Repeats the recorded calls on `sink`, which must have all extensions. Returns nothing if the record is malformed;
+/// some calls may have been made by then.
+std::optional<DecideReturn> replay(std::string_view record, const konductor_sink& sink);
 
 }  // namespace konductor::core

@@ -14,11 +14,11 @@
 namespace konductor::core {
 namespace {
 
-using Type = PathFacts::Type;
+using Type = PathInfo::Type;
 
 struct Case {
   const char* name;
-  std::vector<PathFacts> way;
+  std::vector<PathInfo> way;
   std::string reason;  // empty: trusted
 };
 void PrintTo(const Case& test, std::ostream* out) {
@@ -28,7 +28,7 @@ void PrintTo(const Case& test, std::ostream* out) {
 constexpr std::uint32_t me = 1000;
 constexpr std::uint32_t my_group = 1001;
 constexpr std::uint32_t team = 50;
-const PathFacts root = {"/", Type::directory, 0755, 0, 0};
+const PathInfo root = {"/", Type::directory, 0755, 0, 0};
 
 class TrustedFile : public ::testing::TestWithParam<Case> {};
 
@@ -103,13 +103,13 @@ INSTANTIATE_TEST_SUITE_P(PluginFile, TrustedFile, ::testing::ValuesIn(cases),
                          [](const auto& test) { return test.param.name; });
 
 TEST(PluginFile, in_the_bundle_is_as_safe_as_the_program) {
-  const PathFacts volume = {"/k", Type::directory, 02777, 0, team};
-  const PathFacts lib = {"/k/lib", Type::directory, 0755, 7, team};
-  const PathFacts plugin = {"/k/lib/x.so", Type::regular, 0755, 7, team};
-  const std::vector<PathFacts> program = {root,
-                                          volume,
-                                          {"/k/libexec", Type::directory, 0755, 7, team},
-                                          {"/k/libexec/kondctl", Type::regular, 0755, 7, team}};
+  const PathInfo volume = {"/k", Type::directory, 02777, 0, team};
+  const PathInfo lib = {"/k/lib", Type::directory, 0755, 7, team};
+  const PathInfo plugin = {"/k/lib/x.so", Type::regular, 0755, 7, team};
+  const std::vector<PathInfo> program = {root,
+                                         volume,
+                                         {"/k/libexec", Type::directory, 0755, 7, team},
+                                         {"/k/libexec/kondctl", Type::regular, 0755, 7, team}};
   const std::vector<Case> table = {
       {"of_the_programs_owner", {root, volume, lib, plugin}, ""},
       {"of_root", {root, volume, lib, {"/k/lib/x.so", Type::regular, 0644, 0, 0}}, ""},

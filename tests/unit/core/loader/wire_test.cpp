@@ -99,7 +99,7 @@ TEST(WireInput, keeps_every_member_and_refuses_what_is_cut_or_longer) {
   ASSERT_TRUE(FullObservation().decide([&](const konductor_input& input, const konductor_sink&) {
     write_input(written, input);
     expected = all_members(input);
-    return Result<Returned>(Returned{});
+    return Result<DecideReturn>(DecideReturn{});
   }));
   EXPECT_THAT(expected, ::testing::HasSubstr(" 8 gpu-0 Queued ["));
   EXPECT_THAT(expected, ::testing::HasSubstr(" 1 red 5\n"));
@@ -129,7 +129,7 @@ TEST(WireInput, carries_an_object_once_that_several_needs_share) {
     WireReader from(written.bytes());
     const auto* const read = inputs.read(from);
     EXPECT_EQ(read == nullptr ? "" : all_members(*read), all_members(input));
-    return Result<Returned>(Returned{});
+    return Result<DecideReturn>(DecideReturn{});
   }));
 }
 
@@ -220,14 +220,14 @@ TEST(WireOutput, gives_the_same_plan_or_breach_as_a_direct_call) {
   for (const auto& script : wire_scripts()) {
     const auto direct = full.decide([&](const konductor_input&, const konductor_sink& sink) {
       script(sink);
-      return Result<Returned>(Returned{});
+      return Result<DecideReturn>(DecideReturn{});
     });
     const auto replayed = full.decide([&](const konductor_input& input, const konductor_sink& sink) {
       recorder.begin(input.claim_count);
       script(recorder.c_sink());
       const auto record = recorder.finish({});
       EXPECT_LT(record.size(), 101'000U);
-      return Result<Returned>(replay(record, sink).value());
+      return Result<DecideReturn>(replay(record, sink).value());
     });
     EXPECT_EQ(all_members(replayed), all_members(direct));
   }
@@ -239,7 +239,7 @@ TEST(WireOutput, keeps_how_decide_returned_and_refuses_what_is_cut) {
   recorder.begin(2);
   gives_verdict(1, KONDUCTOR_WAIT, str("soon"))(recorder.c_sink());
   const auto record = recorder.finish({-7, kube::Duration{1'500'000}});
-  const auto returned = replay(record, target.c_sink()).value_or(Returned{});
+  const auto returned = replay(record, target.c_sink()).value_or(DecideReturn{});
   EXPECT_EQ(returned.code, -7);
   EXPECT_EQ(returned.took.count(), 1'500'000);
   for (std::size_t size = 0; size < record.size(); ++size)
@@ -248,7 +248,7 @@ TEST(WireOutput, keeps_how_decide_returned_and_refuses_what_is_cut) {
 
 TEST(AdaptCall, asks_for_partitions_only_once) {
   const auto show_partitions = [](const konductor_input&, const konductor_sink&) {
-    return Result<Returned>(Returned{KONDUCTOR_SHOW_PARTITIONS, {}});
+    return Result<DecideReturn>(DecideReturn{KONDUCTOR_SHOW_PARTITIONS, {}});
   };
   FullObservation full;
   EXPECT_EQ(full.decide(show_partitions).error().code, Errc::invalid);
@@ -258,7 +258,7 @@ TEST(AdaptCall, asks_for_partitions_only_once) {
 
 TEST(AdaptCall, asks_for_all_claims_only_if_some_were_left_out) {
   const auto show_all = [](const konductor_input&, const konductor_sink&) {
-    return Result<Returned>(Returned{KONDUCTOR_SHOW_ALL, {}});
+    return Result<DecideReturn>(DecideReturn{KONDUCTOR_SHOW_ALL, {}});
   };
   FullObservation full;
   const auto plan = full.decide(show_all);
