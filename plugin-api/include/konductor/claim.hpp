@@ -17,19 +17,19 @@ constexpr std::string_view view(konductor_str text) noexcept {
   return text.size == 0 ? std::string_view() : std::string_view(text.data, text.size);
 }
 
-/// One claim of the input. Borrowed, as everything of the input: valid until decide returns.
+/// A view of one claim of the input. Like all of the input, it is valid until decide returns.
 class Claim {
  public:
   Claim(const konductor_claim& claim, std::size_t index) noexcept : claim_(&claim), index_(index) {}
 
-  /// The number of this claim in the input. The functions of Sink take it to name the claim.
+  /// The claim's index in the input. The functions of Sink take it to name the claim.
   [[nodiscard]] std::size_t index() const noexcept { return index_; }
   [[nodiscard]] bool waits() const noexcept { return claim_->state == KONDUCTOR_WAITING; }
   [[nodiscard]] bool ended() const noexcept { return claim_->state == KONDUCTOR_ENDED; }
   [[nodiscard]] bool revoking() const noexcept { return claim_->state == KONDUCTOR_REVOKING; }
   /// Granted, revoking, or a state that this plugin does not know yet: that counts as holding.
   [[nodiscard]] bool holds() const noexcept { return !waits() && !ended(); }
-  /// True: the host denies it after this decide unless it is granted. So it should block nobody.
+  /// If true, the host denies the claim unless this decision grants it. So it should not block other claims.
   [[nodiscard]] bool no_wait() const noexcept { return claim_->no_wait != 0; }
 
   [[nodiscard]] std::string_view uid() const noexcept { return view(claim_->uid); }
@@ -44,8 +44,8 @@ class Claim {
   /// "Succeeded" or "Failed" once the holder has reported, for kinds with KONDUCTOR_HOLDERS_REPORT. "Unused" for
   /// kinds with KONDUCTOR_HEARS_UNUSED.
   [[nodiscard]] std::string_view outcome() const noexcept { return view(claim_->outcome); }
-  /// The identity of the participant that this claim stands for. Two claims with the same participant are one that
-  /// came again. Empty if the kind has no participant field, or if the host is older than this member.
+  /// Identifies the claim's participant. Two claims with the same participant are a retry. Empty if the kind has no
+  /// participant field, or if the host is too old.
   [[nodiscard]] std::string_view participant() const noexcept {
     constexpr std::size_t end = offsetof(konductor_claim, participant) + sizeof(konductor_str);
     return claim_->struct_size < end ? std::string_view() : view(claim_->participant);
@@ -56,8 +56,7 @@ class Claim {
     constexpr std::size_t end = offsetof(konductor_claim, granted_at) + sizeof(std::int64_t);
     return claim_->struct_size < end ? 0 : claim_->granted_at;
   }
-  /// The claim that gets the place when this holder gives it up: its name, or "*" for the next one in line. Empty if
-  /// the holder does not give its place up.
+  /// If this holder hands over: the name of the claim to follow it, or "*" for the next in line. Otherwise empty.
   [[nodiscard]] std::string_view successor() const noexcept {
     constexpr std::size_t end = offsetof(konductor_claim, successor) + sizeof(konductor_str);
     return claim_->struct_size < end ? std::string_view() : view(claim_->successor);
@@ -88,13 +87,13 @@ class Claim {
   [[nodiscard]] bool is_announced() const noexcept { return has_work() && claim_->is_announced != 0; }
   [[nodiscard]] bool is_overtaken() const noexcept { return has_work() && claim_->is_overtaken != 0; }
 
-  /// True: nobody can end this work, so it would ignore a revocation.
+  /// If true, the work cannot be stopped, so it would ignore a revocation.
   [[nodiscard]] bool is_irrevocable() const noexcept {
     constexpr std::size_t end = offsetof(konductor_claim, is_irrevocable) + sizeof(std::int32_t);
     return claim_->struct_size >= end && claim_->is_irrevocable != 0;
   }
 
-  /// The declared claim field of that number (from 0), empty where the object lacks it or it is of another type.
+  /// Returns the declared claim field with this index. Empty if the object lacks the field or has another type there.
   [[nodiscard]] std::optional<std::string_view> string(std::size_t field) const noexcept {
     const konductor_value* value = typed(field, KONDUCTOR_STRING);
     return value == nullptr ? std::nullopt : std::optional(view(value->string));

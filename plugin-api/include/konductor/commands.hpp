@@ -9,9 +9,8 @@
 #include <limits>
 #include <string_view>
 
-/// The commands that a kind gives to kondctl, as constant data: see declare.hpp. The `path` of a flag is dotted,
-/// "spec.size"; one member may end with "[]", "spec.parts[].weight": then the flag may be repeated, and each value
-/// makes an element of that list.
+/// Builds a kind's kondctl commands as constant data: see declare.hpp. A flag's `path` is dotted: "spec.size". If one
+/// name ends with "[]", as in "spec.parts[].weight", the flag may be repeated, and each value adds an element.
 namespace konductor::plugin {
 
 constexpr konductor_flag integer_flag(std::string_view name, std::string_view placeholder, std::string_view help,
@@ -53,27 +52,27 @@ constexpr konductor_command command(konductor_action action, std::string_view ve
 template <std::size_t Flags>
 constexpr konductor_command command(konductor_action action, std::string_view verb, std::string_view summary,
                                     const konductor_flag (&flags)[Flags]) noexcept {
-  konductor_command made = command(action, verb, summary);
-  made.flags = flags;
-  made.flag_count = Flags;
-  return made;
+  konductor_command result = command(action, verb, summary);
+  result.flags = flags;
+  result.flag_count = Flags;
+  return result;
 }
 
 template <std::size_t Fixed>
 constexpr konductor_command command(konductor_action action, std::string_view verb, std::string_view summary,
                                     const konductor_fixed (&fixed)[Fixed]) noexcept {
-  konductor_command made = command(action, verb, summary);
-  made.fixed = fixed;
-  made.fixed_count = Fixed;
-  return made;
+  konductor_command result = command(action, verb, summary);
+  result.fixed = fixed;
+  result.fixed_count = Fixed;
+  return result;
 }
 
 /// Gives a command values that it sets unless its flags do. `values` must have static storage.
 template <std::size_t Count>
-constexpr konductor_command with_fixed(konductor_command made, const konductor_fixed (&values)[Count]) noexcept {
-  made.fixed = values;
-  made.fixed_count = Count;
-  return made;
+constexpr konductor_command with_fixed(konductor_command result, const konductor_fixed (&values)[Count]) noexcept {
+  result.fixed = values;
+  result.fixed_count = Count;
+  return result;
 }
 
 constexpr konductor_short_flag short_flag(std::string_view name, std::string_view letter) noexcept {
@@ -82,14 +81,14 @@ constexpr konductor_short_flag short_flag(std::string_view name, std::string_vie
 
 /// Gives flags of a command a second name of one letter. Since minor 3. `flags` must have static storage.
 template <std::size_t Count>
-constexpr konductor_command with_short_flags(konductor_command made,
+constexpr konductor_command with_short_flags(konductor_command result,
                                              const konductor_short_flag (&flags)[Count]) noexcept {
-  made.short_flags = flags;
-  made.short_flag_count = Count;
-  return made;
+  result.short_flags = flags;
+  result.short_flag_count = Count;
+  return result;
 }
 
-/// The form in which growing structs cross: pointers to them. `items` must have static storage.
+/// Returns pointers to `items`, because the ABI passes GROWS structs by pointer. `items` must have static storage.
 template <class T, std::size_t Count>
 constexpr std::array<const T*, Count> pointers(const T (&items)[Count]) noexcept {
   std::array<const T*, Count> list{};

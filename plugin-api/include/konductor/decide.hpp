@@ -10,10 +10,8 @@
 #include <iterator>
 #include <string_view>
 
-/// The C++17 side of a kind's decision: its input as ranges and views, its output as calls.
+/// The C++17 wrappers for a kind's decide function: Input reads its input, and Sink takes its output.
 namespace konductor::plugin {
-
-// ---------------------------------------------------------------- input
 
 /// The input of one decision, and a range of its claims in the order in which they are to be served.
 class Input {
@@ -67,7 +65,7 @@ class Input {
   [[nodiscard]] std::int64_t left_out_units() const noexcept { return leaves_out() ? input_->left_out_units : 0; }
   /// The number of claims that wait and are not in this range. Always 0 unless the kind declares KONDUCTOR_SEES_FIRST.
   [[nodiscard]] std::int64_t left_out_waiting() const noexcept { return leaves_out() ? input_->left_out_waiting : 0; }
-  /// The number of claims that may be granted: behind them others are left out that come first.
+  /// Only claims below this index may be granted, because left-out claims come before the others.
   [[nodiscard]] std::size_t left_out_from() const noexcept {
     return left_out_waiting() == 0 ? size() : input_->left_out_from;
   }
@@ -99,8 +97,6 @@ class Input {
   const konductor_input* input_;
 };
 
-// ---------------------------------------------------------------- output
-
 /// Where decide puts its output; each call copies what it is given. Only valid during that decide.
 class Sink {
  public:
@@ -124,12 +120,12 @@ class Sink {
   void deny(std::size_t claim, std::string_view reason, std::string_view message) const noexcept {
     verdict(claim, KONDUCTOR_DENY, reason, message, 0);
   }
-  /// Asks a holder to give its place back. Its work may go on for `grace`, in microseconds; it holds until it is
-  /// released, its Pod ends, or its TTL is over, which renewals extend no longer.
+  /// Asks a holder to leave. Its work may continue for `grace` microseconds. It holds until it is released, its Pod
+  /// ends, or its TTL is over. Renewals no longer extend the TTL.
   void revoke(std::size_t claim, std::string_view reason, std::string_view message, std::int64_t grace) const noexcept {
     verdict(claim, KONDUCTOR_REVOKE, reason, message, grace);
   }
-  /// A claim that is only counted is needed no longer.
+  /// Lets the host delete a counted claim that is no longer needed.
   void discard(std::size_t claim) const noexcept { verdict(claim, KONDUCTOR_DISCARD, {}, {}, 0); }
   /// Ends a holder that has an outcome, once the state of this decision is stored.
   void finish(std::size_t claim) const noexcept { verdict(claim, KONDUCTOR_FINISH, {}, {}, 0); }
@@ -137,7 +133,7 @@ class Sink {
   void satisfied(std::size_t claim, std::string_view message) const noexcept {
     verdict(claim, KONDUCTOR_SATISFIED, {}, message, 0);
   }
-  /// Whether the host has abi/amounts.h, which explains the next two. If it has not, they do nothing.
+  /// Whether the host supports abi/amounts.h. If not, retry_after() and remainder() do nothing.
   [[nodiscard]] bool takes_amounts() const noexcept { return amounts() != nullptr; }
   /// Follows wait(). `duration` is in microseconds.
   void retry_after(std::int64_t duration) const noexcept {
@@ -180,12 +176,12 @@ class Sink {
 
 enum class Answer : std::int32_t {
   decided = 0,
-  not_understood = 1,  // the spec or the state: nothing of the output is used, the primitive grants nothing
-  /// The first claims are not enough: decide is called again with more. Only while some that wait are left out.
+  not_understood = 1,  // the spec or the state is invalid: the output is dropped, and nothing is granted
+  /// Call decide again with more claims. Valid only while waiting claims are left out.
   show_more = KONDUCTOR_SHOW_MORE,
-  /// This primitive needs all its claims: decide is called again with them. Only while Input::has_all() is false.
+  /// Call decide again with all claims. Valid only while Input::has_all() is false.
   show_all = KONDUCTOR_SHOW_ALL,
-  /// The same for the partitions that matter, while Input::is_partitioned() is false too. Since minor 4.
+  /// Like show_all, for the relevant partitions. Valid only while Input::is_partitioned() is false. Since minor 4.
   show_partitions = KONDUCTOR_SHOW_PARTITIONS
 };
 

@@ -9,8 +9,8 @@
 #include <cstdint>
 #include <string_view>
 
-/// Declarations of a plugin as constant data. All of it is constexpr, so that nothing runs when the library is opened;
-/// what a declaration points to (strings, lists) must have static storage.
+/// Builds a plugin's declarations. Everything is constexpr, so that no code runs when the library is loaded. The
+/// strings and lists that a declaration points to must have static storage.
 namespace konductor::plugin {
 
 constexpr konductor_names names(std::string_view kind, std::string_view plural, std::string_view singular,
@@ -39,13 +39,13 @@ constexpr konductor_observes observes(std::string_view group, std::string_view p
   return {str(group), str(plural)};
 }
 
-/// Over when the primitive's phase is one of these.
+/// A wait ends when the primitive reaches one of these phases.
 constexpr konductor_wait wait_for(std::string_view open_phase, std::string_view failed_phase = {}) noexcept {
   return {sizeof(konductor_wait), 0, str(open_phase), str(failed_phase), {}, {}, {}};
 }
 
-/// Adds rounds to a wait, for a kind whose primitives may serve in rounds. `rounds_field` is a member of the
-/// primitive's spec, `round_field` one of a claim's spec, and `served_round_field` one of the primitive's status.
+/// Adds rounds to a wait. `rounds_field` is in the primitive's spec, `round_field` in a claim's spec, and
+/// `served_round_field` in the primitive's status.
 constexpr konductor_wait in_rounds(konductor_wait wait, std::string_view rounds_field, std::string_view round_field,
                                    std::string_view served_round_field) noexcept {
   wait.rounds_field = str(rounds_field);
@@ -81,9 +81,9 @@ class Kind {
     kind_.claim_description = str(description);
     return *this;
   }
-  /// The member of a claim's spec that names its primitive.
+  /// The field of a claim's spec that names its primitive.
   constexpr Kind& primitive_field(std::string_view name) noexcept { return set(kind_.primitive_field, name); }
-  /// The member of a claim's spec that holds its units. The host adds it to the claim's schema: at least 1, default 1.
+  /// The field of a claim's spec with its units. The host adds it to the claim's schema: at least 1, default 1.
   constexpr Kind& units_field(std::string_view name) noexcept { return set(kind_.units_field, name); }
   constexpr Kind& claims_live(konductor_lifetime lifetime) noexcept {
     kind_.claim_lifetime = lifetime;
@@ -126,14 +126,14 @@ class Kind {
     set(kind_.scale_spec_path, spec_path);
     return set(kind_.scale_status_path, status_path);
   }
-  /// Claims stand for participants; the member of a claim's spec by which one names itself.
+  /// The field of a claim's spec that names its participant.
   constexpr Kind& participant_field(std::string_view name) noexcept { return set(kind_.participant_field, name); }
   /// How a wait for a primitive ends; `wait` must have static storage.
   constexpr Kind& waits(const konductor_wait& wait) noexcept {
     kind_.wait = &wait;
     return *this;
   }
-  /// The member of the primitive's spec with the time from which it counts. Since minor 3.
+  /// The field of the primitive's spec with the time of its last reset. Since minor 3.
   constexpr Kind& since_field(std::string_view name) noexcept { return set(kind_.since_field, name); }
   /// A Job can have a primitive of its own; `how` must have static storage. Since minor 3.
   constexpr Kind& made(const konductor_for_job& how) noexcept {
@@ -142,11 +142,11 @@ class Kind {
   }
   /// The API group of both resources: a domain that you control. Since minor 3.
   constexpr Kind& group(std::string_view name) noexcept { return set(kind_.group, name); }
-  /// The string in a claim's spec by which one holder has several claims. Since minor 3.
+  /// A string in a claim's spec; one holder can have a claim for each value. Since minor 3.
   constexpr Kind& identity_field(std::string_view name) noexcept { return set(kind_.identity_field, name); }
   /// Grants carry a value. With the word "item", holders find it in KONDUCTOR_ITEM. Since minor 3.
   constexpr Kind& gives(std::string_view word) noexcept { return set(kind_.given_word, word); }
-  /// All grants are consumed, and are void unless they are used within so many microseconds. Since minor 3.
+  /// All grants are consumed, and expire unless they are used within `time` microseconds. Since minor 3.
   constexpr Kind& use_within(std::int64_t time) noexcept {
     kind_.use_within = time;
     return *this;
@@ -156,7 +156,7 @@ class Kind {
     kind_.traits = bits;
     return *this;
   }
-  /// Which claims decide is given: all, if nothing is said.
+  /// Which claims decide gets. The default is all.
   constexpr Kind& sees(konductor_sight sight) noexcept {
     kind_.sight = sight;
     return *this;
@@ -175,7 +175,7 @@ class Kind {
     kind_.extension_count = Count;
     return *this;
   }
-  /// Last: Decide is `Answer decide(const Input&, const Sink&)`.
+  /// Finishes the kind. Decide is `Answer decide(const Input&, const Sink&)`.
   template <auto Decide>
   [[nodiscard]] constexpr konductor_kind decided_by() const noexcept {
     konductor_kind made = kind_;

@@ -6,12 +6,11 @@
 #include <optional>
 #include <string_view>
 
-/// Durations as Kubernetes writes them in a spec: "90s", "5m", "1h30m". Those of declared claim fields and flags the
-/// host reads itself; these are for the members of a primitive's own spec.
+/// Parses durations as Kubernetes writes them: "90s", "5m", "1h30m". Use it for the primitive's spec; the host itself
+/// parses declared claim fields and flags.
 namespace konductor::plugin {
 
-/// Microseconds, rounded down, as the host reads the same text. Empty where it is no such duration: no text, no unit, a
-/// sign, or more than 292 years.
+/// Returns microseconds, rounded down. Returns nothing for empty text, a missing unit, a sign, or more than 292 years.
 std::optional<std::int64_t> parse_duration(std::string_view text) noexcept;
 /// Like parse_duration(), and a day is 24 hours: "7d", "1d12h". Not for a field that Kubernetes reads as a duration.
 std::optional<std::int64_t> parse_typed_duration(std::string_view text) noexcept;
@@ -24,7 +23,7 @@ struct DurationUnit {
   std::string_view name;
   std::int64_t nanoseconds;
 };
-// Longer names stand before their own beginnings.
+// Longer names come before their prefixes: "ms" before "m".
 inline constexpr DurationUnit duration_units[] = {{"ns", 1},
                                                   {"us", 1'000},
                                                   {"\xc2\xb5s", 1'000},  // micro sign
@@ -35,7 +34,7 @@ inline constexpr DurationUnit duration_units[] = {{"ns", 1},
                                                   {"h", 3'600'000'000'000},
                                                   {"d", 86'400'000'000'000}};
 
-inline constexpr std::int64_t longest_duration = std::numeric_limits<std::int64_t>::max();  // nanoseconds
+inline constexpr std::int64_t max_duration = std::numeric_limits<std::int64_t>::max();  // nanoseconds
 
 inline std::string_view take_digits(std::string_view& text) noexcept {
   const std::size_t end = text.find_first_not_of("0123456789");
@@ -44,7 +43,7 @@ inline std::string_view take_digits(std::string_view& text) noexcept {
   return digits;
 }
 
-/// The unit that `text` begins with is taken off; null: there is none.
+/// Removes the unit from the start of `text`, and returns it. Returns null if there is none.
 inline const DurationUnit* take_unit(std::string_view& text) noexcept {
   for (const DurationUnit& unit : duration_units) {
     if (text.substr(0, unit.name.size()) != unit.name) continue;
@@ -54,20 +53,20 @@ inline const DurationUnit* take_unit(std::string_view& text) noexcept {
   return nullptr;
 }
 
-/// Adds whole.fraction units to `total`; false where that is too long.
+/// Adds whole.fraction units to `total`. Returns false on overflow.
 inline bool add_duration(std::int64_t& total, std::string_view whole, std::string_view fraction,
                          std::int64_t unit) noexcept {
   std::int64_t count = 0;
   for (const char digit : whole) {
-    if (count > (longest_duration - (digit - '0')) / 10) return false;
+    if (count > (max_duration - (digit - '0')) / 10) return false;
     count = count * 10 + (digit - '0');
   }
-  if (count > (longest_duration - total) / unit) return false;
+  if (count > (max_duration - total) / unit) return false;
   total += count * unit;
   for (const char digit : fraction) {
     unit /= 10;
     const std::int64_t part = (digit - '0') * unit;
-    if (part > longest_duration - total) return false;
+    if (part > max_duration - total) return false;
     total += part;
   }
   return true;

@@ -11,8 +11,7 @@
 #include <utility>
 #include <vector>
 
-/// The little JSON that a plugin needs: the members of the objects that it is given, and objects that it gives back.
-/// Optional: a plugin may use any JSON library instead.
+/// A minimal JSON reader and writer for specs, states and statuses. A plugin may use any JSON library instead.
 namespace konductor::plugin {
 
 /// The members of one JSON object. Views the text that it was parsed from, which must outlive it.
@@ -21,7 +20,7 @@ class JsonObject {
   /// Empty where the text is not exactly one JSON object (RFC 8259), or nests deeper than 64.
   static std::optional<JsonObject> parse(std::string_view text);
 
-  /// Where the member is absent, null, or of another type (or, for an integer, beyond 64 bits), these are empty.
+  /// These return nothing if the member is absent, null, of another type, or an integer beyond 64 bits.
   [[nodiscard]] std::optional<std::int64_t> integer(std::string_view name) const;
   [[nodiscard]] std::optional<bool> boolean(std::string_view name) const;
   [[nodiscard]] std::optional<std::string> string(std::string_view name) const;
@@ -31,13 +30,13 @@ class JsonObject {
   [[nodiscard]] std::optional<std::vector<std::string>> strings(std::string_view name) const;
   [[nodiscard]] std::optional<std::vector<std::int64_t>> integers(std::string_view name) const;
   [[nodiscard]] std::optional<std::vector<JsonObject>> objects(std::string_view name) const;
-  /// The own text of each element of a list, whatever its type.
+  /// The raw JSON of each element of a list, whatever its type.
   [[nodiscard]] std::optional<std::vector<std::string_view>> list(std::string_view name) const;
 
   /// The names of the members that are not null, sorted, each once.
   [[nodiscard]] std::vector<std::string> names() const;
 
-  /// The member's own text; empty where it is absent or null. Of a name that comes twice, the last.
+  /// The member's raw JSON; empty if it is absent or null. If a name comes twice, the last counts.
   [[nodiscard]] std::string_view raw(std::string_view name) const;
 
  private:

@@ -2,28 +2,26 @@
  *
  * This ABI is stable: a plugin that was built against it loads in every later host. docs/abi.md has the promise.
  *
- * A plugin is policy, a host is mechanism. A plugin declares kinds and, for each, one pure function `decide` that looks
- * at one primitive and its claims and says who gets what. It does no I/O, has no clock, no threads, no client. What
- * decide is given is in abi/input.h, what it says in abi/decide.h, how it sees other objects in abi/observe.h, what a
- * plugin declares in abi/declare.h and abi/commands.h. abi/facts.h and abi/amounts.h are extensions.
+ * A plugin is policy, a host is mechanism. A plugin declares kinds. Each kind has a primitive, such as a lock, and
+ * usually claims, the objects that request it. Each kind has one pure function, `decide`, which reads one primitive and
+ * its claims and gives verdicts. It has no I/O, clock, threads or client. Its input is in abi/input.h, its output in
+ * abi/decide.h, and its view of other objects in abi/observe.h. The declarations are in abi/declare.h and
+ * abi/commands.h. abi/facts.h and abi/amounts.h are extensions.
  *
  * RULES OF THE BOUNDARY
- *  - A struct is FROZEN (its layout never changes) or GROWS (it crosses by pointer only, carries its size in
- *    `struct_size`, and new members are added at its end). A reader must not look at a member beyond `struct_size`.
- *  - Enumerators are int32_t constants and are never renumbered. An unknown one is treated as the comment at its enum
- * says.
- *  - Set all members that you do not use to zero, also those called `reserved`. A host refuses a plugin whose
- *    declarations or verdicts have anything but zero there, or behind the last member that the host knows. So it never
- *    drops something in silence. A hint that an older host may ignore says so in its comment, and is a new value of an
- *    existing member, never a new member. Members called `padding` are never read.
- *  - A field, flag or word that the host gains later yields to a plugin that has one of the same name.
- *  - What a call receives is borrowed until that call returns. Nothing is allocated on one side and freed on the other.
+ *  - A struct is FROZEN (its layout never changes) or GROWS (it is passed by pointer only, has its size in
+ *    `struct_size`, and gains members at its end). A reader must not access a member beyond `struct_size`.
+ *  - Enumerators are int32_t constants and are never renumbered. Each enum says how to treat an unknown value.
+ *  - Set all unused members to zero, including those called `reserved`. A host refuses declarations and verdicts that
+ *    have anything else there, or after the last member that it knows. So it never ignores something silently. A hint
+ *    that an older host may ignore says so in its comment, and is a new value of an existing member, never a new
+ *    member. Members called `padding` are never read.
+ *  - If a later host gains a field, flag or name that a plugin already uses, the plugin's takes precedence.
+ *  - Arguments are borrowed until the call returns. Nothing is allocated on one side and freed on the other.
  *  - A string is pointer and length, UTF-8, not terminated by NUL. Length 0 means absent; then the pointer may be null.
  *  - All times are microseconds since the Unix epoch by the API server's clock; all durations are microseconds.
- *  - No exception may leave a plugin's function. [main-thread]: the host calls it on its one thread, never
- * concurrently.
- *  - Declarations are constant-initialised data that live as long as the library, which is never unloaded.
- */
+ *  - No exception may leave a plugin's function. [main-thread]: the host calls it on one thread, never concurrently.
+ *  - Declarations are constant-initialised data that live as long as the library, which is never unloaded. */
 #ifndef KONDUCTOR_PLUGIN_H
 #define KONDUCTOR_PLUGIN_H
 
@@ -41,11 +39,10 @@
 extern "C" {
 #endif
 
-/* The ABI of this header. A host loads a plugin whose major is its own and whose oldest host minor is at most its own.
- * A plugin states the oldest host minor that it *needs*: raised on purpose, never by compiling against a newer header.
- * The minors 0 to 2 were released with the major 1001. Hosts load such plugins for ever, as the same ABI.
- * "Since minor N" at a member or enumerator: a host of an older minor does not have it. A plugin that relies on it
- * states N as its oldest host minor. */
+/* The ABI version of this header. A host loads a plugin if the majors are equal and the plugin's `min_host_minor` is at
+ * most the host's minor. Raise `min_host_minor` only to use a newer feature, not because the header is newer. "Since
+ * minor N" marks what older hosts lack; a plugin that relies on it sets `min_host_minor` to N. The minors 0 to 2 were
+ * released with the major 1001. Hosts load such plugins for ever, as the same ABI. */
 #define KONDUCTOR_ABI_MAJOR 1
 #define KONDUCTOR_ABI_FORMER_MAJOR 1001
 #define KONDUCTOR_ABI_MINOR 5
@@ -68,8 +65,8 @@ typedef struct konductor_plugin {
 /* The one symbol that a plugin exports. */
 extern KONDUCTOR_EXPORT const konductor_plugin konductor_plugin_v1;
 
-/* FROZEN. The descriptor of the ELF note "Konductor" that states the same facts, read before the file is opened as a
- * library (constructors run inside dlopen). Strings are terminated by NUL. */
+/* FROZEN. The descriptor of the ELF note "Konductor". It repeats the name and versions, so that the host can check them
+ * before dlopen() runs any constructor. Strings are terminated by NUL. */
 #define KONDUCTOR_NOTE_NAME "Konductor"
 #define KONDUCTOR_NOTE_TYPE 1
 typedef struct konductor_note {

@@ -9,7 +9,7 @@
 /// Numbers and quantities as Kubernetes writes them in objects: "3", "500m", "10Gi".
 namespace konductor::plugin {
 
-/// Empty where the text is neither. As exact as a double.
+/// Returns nothing if the text is neither a number nor a quantity. The result has the precision of a double.
 inline std::optional<double> parse_quantity(std::string_view text) noexcept {
   struct Unit {
     std::string_view name;
@@ -29,13 +29,13 @@ inline std::optional<double> parse_quantity(std::string_view text) noexcept {
   return std::nullopt;
 }
 
-/// Whether `left op right` holds; `op` is =, !=, <, <=, > or >=. Numbers and quantities compare by size, other texts
+/// Whether `lhs op rhs` holds; `op` is =, !=, <, <=, > or >=. Numbers and quantities compare by value, other strings
 /// only by = and !=.
-inline bool compares(std::string_view left, std::string_view op, std::string_view right) noexcept {
-  const auto a = parse_quantity(left);
-  const auto b = parse_quantity(right);
+inline bool compares(std::string_view lhs, std::string_view op, std::string_view rhs) noexcept {
+  const auto a = parse_quantity(lhs);
+  const auto b = parse_quantity(rhs);
   const bool sized = a && b;
-  const bool equal = left == right || (sized && *a == *b);
+  const bool equal = lhs == rhs || (sized && *a == *b);
   if (op == "!=") return !equal;
   if (equal) return op == "=" || op == "<=" || op == ">=";
   return sized && (*a < *b ? op == "<" || op == "<=" : *a > *b && (op == ">" || op == ">="));

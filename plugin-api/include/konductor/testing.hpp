@@ -42,20 +42,20 @@ class World {
   }
   /// Throws std::out_of_range if there is no such claim.
   TestClaim& claim(std::string_view name) {
-    for (TestClaim& one : claims_) {
-      if (one.name == name) return one;
+    for (TestClaim& test_claim : claims_) {
+      if (test_claim.name == name) return test_claim;
     }
     throw std::out_of_range("there is no claim " + std::string(name));
   }
   /// Deletes a claim.
   void release(const std::string& name) {
     const TestClaim* gone = &claim(name);
-    claims_.remove_if([gone](const TestClaim& one) { return &one == gone; });
+    claims_.remove_if([gone](const TestClaim& test_claim) { return &test_claim == gone; });
   }
 
   /// Calls the kind's decide. Changes nothing. Throws std::out_of_range if a claim sets a field that is not declared.
   [[nodiscard]] Decision decide() const;
-  /// Carries a decision out, as the operator does. A claim that ends stays, with the state KONDUCTOR_ENDED.
+  /// Applies a decision, as the operator does. An ended claim stays, with the state KONDUCTOR_ENDED.
   void apply(const Decision& decision);
   /// Decides, and applies the decision.
   Decision step() {
@@ -78,8 +78,8 @@ class World {
  private:
   [[nodiscard]] Names names_of(bool (TestClaim::*is)() const) const {
     Names names;
-    for (const TestClaim& one : claims_) {
-      if ((one.*is)()) names.push_back(one.name);
+    for (const TestClaim& test_claim : claims_) {
+      if ((test_claim.*is)()) names.push_back(test_claim.name);
     }
     return names;
   }
@@ -99,12 +99,12 @@ class World {
 
 inline std::vector<const TestClaim*> World::in_order() const {
   std::vector<const TestClaim*> order;
-  for (const TestClaim& one : claims_) {
-    if (one.state != KONDUCTOR_ENDED || kind_->mode == KONDUCTOR_MODE_COUNTED) order.push_back(&one);
+  for (const TestClaim& test_claim : claims_) {
+    if (test_claim.state != KONDUCTOR_ENDED || kind_->mode == KONDUCTOR_MODE_COUNTED) order.push_back(&test_claim);
   }
-  std::stable_sort(order.begin(), order.end(), [](const TestClaim* left, const TestClaim* right) {
-    if (left->is_known != right->is_known) return left->is_known;
-    return left->priority != right->priority ? left->priority > right->priority : left->created < right->created;
+  std::stable_sort(order.begin(), order.end(), [](const TestClaim* lhs, const TestClaim* rhs) {
+    if (lhs->is_known != rhs->is_known) return lhs->is_known;
+    return lhs->priority != rhs->priority ? lhs->priority > rhs->priority : lhs->created < rhs->created;
   });
   return order;
 }
@@ -114,7 +114,7 @@ std::int32_t World::with_input(const std::vector<const TestClaim*>& order, Call 
   std::list<detail::ShownClaim> shown;
   std::vector<const konductor_claim*> pointers;
   pointers.reserve(order.size());
-  for (const TestClaim* one : order) pointers.push_back(&shown.emplace_back(*kind_, *one).raw);
+  for (const TestClaim* test_claim : order) pointers.push_back(&shown.emplace_back(*kind_, *test_claim).raw);
 
   konductor_input input{};
   input.struct_size = sizeof(input);
@@ -141,7 +141,8 @@ inline Decision World::decide() const {
 inline Description World::described(std::string_view value, bool has_claims) const {
   detail::FactsRecorder recorder{{}, now, {}};
   if (has_claims) recorder.claims = in_order();
-  std::stable_partition(recorder.claims.begin(), recorder.claims.end(), [](auto* one) { return one->holds(); });
+  std::stable_partition(recorder.claims.begin(), recorder.claims.end(),
+                        [](auto* test_claim) { return test_claim->holds(); });
   const konductor_facts_sink sink = recorder.sink();
   const auto call = [&](const konductor_input& input) {
     const konductor_question question{sizeof(question), has_claims ? 1 : 0, &input, str(status), str(value)};
@@ -158,27 +159,28 @@ inline void World::apply(const Decision& decision) {
   status = detail::merged(status, decision.status);
   for (const Verdict& verdict : decision.verdicts) carry_out(verdict, is_state_stored);
   if (decision.granted().size() >= max_grants) return;  // the next decision may grant more
-  for (TestClaim& one : claims_) {
-    if (one.waits() && one.no_wait && decision.of(one.name).kind != KONDUCTOR_SATISFIED) one.state = KONDUCTOR_ENDED;
+  for (TestClaim& test_claim : claims_) {
+    if (test_claim.waits() && test_claim.no_wait && decision.of(test_claim.name).kind != KONDUCTOR_SATISFIED)
+      test_claim.state = KONDUCTOR_ENDED;
   }
 }
 
 inline void World::carry_out(const Verdict& verdict, bool is_state_stored) {
-  TestClaim& one = claim(verdict.claim);
-  one.reason = verdict.reason;
+  TestClaim& test_claim = claim(verdict.claim);
+  test_claim.reason = verdict.reason;
   switch (verdict.kind) {
-    case KONDUCTOR_GRANT_CONSUME: one.units = 0; [[fallthrough]];
+    case KONDUCTOR_GRANT_CONSUME: test_claim.units = 0; [[fallthrough]];
     case KONDUCTOR_GRANT:
-      one.state = KONDUCTOR_GRANTED;
-      one.given = verdict.given;
-      one.granted_at = now;
-      one.token = ++last_token_;
+      test_claim.state = KONDUCTOR_GRANTED;
+      test_claim.given = verdict.given;
+      test_claim.granted_at = now;
+      test_claim.token = ++last_token_;
       break;
-    case KONDUCTOR_REVOKE: one.state = KONDUCTOR_REVOKING; break;
-    case KONDUCTOR_DENY: one.state = KONDUCTOR_ENDED; break;
+    case KONDUCTOR_REVOKE: test_claim.state = KONDUCTOR_REVOKING; break;
+    case KONDUCTOR_DENY: test_claim.state = KONDUCTOR_ENDED; break;
     case KONDUCTOR_FINISH:
     case KONDUCTOR_SATISFIED:
-      if (is_state_stored) one.state = KONDUCTOR_ENDED;
+      if (is_state_stored) test_claim.state = KONDUCTOR_ENDED;
       break;
     case KONDUCTOR_DISCARD:
       if (is_state_stored) release(verdict.claim);

@@ -7,8 +7,8 @@
 /// Times as Kubernetes shows them in a status.
 namespace konductor::plugin {
 
-/// RFC 3339 in UTC, of microseconds since the Unix epoch (from 0 on); what is not a whole second is rounded up, so that
-/// a deadline is over when it says so.
+/// Formats microseconds since the Unix epoch, at least 0, as RFC 3339 in UTC. Rounds up to a whole second, so that a
+/// deadline has passed at the time shown.
 inline std::string time_text(std::int64_t time) {
   const auto seconds = static_cast<std::time_t>((time + 999'999) / 1'000'000);
   std::tm utc{};

@@ -1,5 +1,4 @@
-/* Part of konductor/plugin.h, which says the rules: the extension of the sink by which a verdict gives a number to the
- * owner of its claim. Since minor 5. */
+/* Part of konductor/plugin.h: a sink extension that passes a number to a claim's owner. Since minor 5. */
 #ifndef KONDUCTOR_ABI_AMOUNTS_H
 #define KONDUCTOR_ABI_AMOUNTS_H
 
@@ -13,14 +12,14 @@ extern "C" {
 
 #define KONDUCTOR_AMOUNTS "sync.konductor.io/amounts"
 
-/* FROZEN. The data of the extension KONDUCTOR_AMOUNTS. Only a kind with `use_within` may call these, and not if its
- * `claim_status_schema` has one of the fields below. `context` is that of the sink. Each call is about the latest
- * verdict, which takes at most one. No number is negative, and 0 says nothing. [main-thread] */
+/* FROZEN. The data of the extension KONDUCTOR_AMOUNTS. Only a kind with `use_within` may call these functions, and only
+ * if its `claim_status_schema` has neither status field named below. `context` is the sink's. Each call applies to the
+ * latest verdict, at most one call per verdict. No number is negative, and 0 means none. [main-thread] */
 typedef struct konductor_amounts {
-  /* After KONDUCTOR_WAIT: time alone would serve the claim after this duration. If the claim is denied because it does
-   * not wait, it shows that in status.retryAfterSeconds, rounded up. */
+  /* After KONDUCTOR_WAIT: how long until the claim could be served. A `no_wait` claim that is denied shows this
+   * duration in status.retryAfterSeconds, rounded up. */
   void (*retry_after)(void* context, int64_t duration) KONDUCTOR_NOEXCEPT;
-  /* After KONDUCTOR_GRANT_CONSUME: the claim has reported units, and so many of them were not counted. The number is
+  /* After KONDUCTOR_GRANT_CONSUME: how many of the units that the claim reported were not counted. The number is
    * recorded with the grant, and the claim shows it in status.remainder. */
   void (*remainder)(void* context, int64_t units) KONDUCTOR_NOEXCEPT;
 } konductor_amounts;

@@ -1,4 +1,4 @@
-/* Part of konductor/plugin.h, which says the rules: what a decision says. */
+/* Part of konductor/plugin.h: the output of a decision. */
 #ifndef KONDUCTOR_ABI_DECIDE_H
 #define KONDUCTOR_ABI_DECIDE_H
 
@@ -22,38 +22,40 @@ extern "C" {
 
 typedef int32_t konductor_verdict_kind;
 enum {
-  KONDUCTOR_WAIT = 1,          /* stay; `reason` and `message` say why (for people and for no_wait's denial). The reason
-                                  "ExceedsLimit" is known to the host: the claim asks for more than could ever be
-                                  granted as things stand; it is then denied, or given up, as a refusal */
-  KONDUCTOR_GRANT = 2,         /* a waiting claim gets its units and holds them */
-  KONDUCTOR_GRANT_CONSUME = 3, /* a waiting claim gets its units and holds nothing: they are used up in `state`. Later
-                                  decisions see it as granted with 0 units. kondctl never uses such a grant twice */
-  KONDUCTOR_DENY = 4,          /* a waiting claim is refused for good. The reason "Superseded", also of a revocation, is
-                                  known to the host: a newer claim takes its place, so its owner does not ask again */
-  KONDUCTOR_REVOKE = 5,        /* a claim that holds is asked to give its place back. It holds until it is released, its
-                                  Pod ends, or its TTL is over, which renewals extend no longer: never beside the next */
-  KONDUCTOR_DISCARD = 6, /* a waiting claim that is only counted is needed no longer: the host deletes it once it has
-                           been there for as long as ended claims are kept, and the state of this decide is stored */
-  /* Since minor 3, for kinds with KONDUCTOR_HOLDERS_REPORT; the first also with KONDUCTOR_HEARS_UNUSED. The host
-   * carries out both only when the state of this decide is stored. So decide is called again first, with that state,
-   * and must repeat the verdict. */
+  /* The claim keeps waiting. `reason` and `message` say why, also in the denial of a `no_wait` claim. The reason
+   * "ExceedsLimit" tells the host that the current spec can never grant the claim; it is denied or given up. */
+  KONDUCTOR_WAIT = 1,
+  KONDUCTOR_GRANT = 2, /* a waiting claim gets its units and holds them */
+  /* A waiting claim gets its units and holds nothing; `state` must account for them. Later decisions see the claim as
+   * granted with 0 units. kondctl never uses such a grant twice. */
+  KONDUCTOR_GRANT_CONSUME = 3,
+  /* A waiting claim is refused for good. The reason "Superseded", here or in a revocation, tells the host that a newer
+   * claim replaces this claim, so its owner does not retry. */
+  KONDUCTOR_DENY = 4,
+  /* A holder is asked to leave. It holds until it is released, its Pod ends, or its TTL is over. Renewals no longer
+   * extend the TTL. It never holds together with its successor. */
+  KONDUCTOR_REVOKE = 5,
+  /* A waiting counted claim is no longer needed. The host deletes it once this decision's state is stored, and the
+   * claim has existed for as long as ended claims are kept. */
+  KONDUCTOR_DISCARD = 6,
+  /* The next two need KONDUCTOR_HOLDERS_REPORT; FINISH also works with KONDUCTOR_HEARS_UNUSED. The host applies them
+   * only once the state is stored, so decide must repeat the verdict when it sees that state. Since minor 3. */
   KONDUCTOR_FINISH = 7,    /* ends a holder that has an outcome, in the phase Finished */
   KONDUCTOR_SATISFIED = 8, /* ends a waiting claim whose work is done already: Denied, with the reason DoneAlready.
-                              `kondctl KIND run` then exits with 0, and a Job is complete without a Pod */
-  /* Since minor 4. As KONDUCTOR_WAIT, with a promise: this verdict stays, and the claim delays no other partition,
-   * until the spec or a claim of its partition changes. See KONDUCTOR_SHOW_PARTITIONS. */
+                                `kondctl KIND run` then exits with 0, and a Job is complete without a Pod */
+  /* KONDUCTOR_WAIT with a promise: until the spec or a claim of its partition changes, this verdict stays and the
+   * claim delays no other partition. See KONDUCTOR_SHOW_PARTITIONS. Since minor 4. */
   KONDUCTOR_PARK = 9
 };
 
-/* Since minor 4, `konductor jobs` knows these reasons. With the first, KONDUCTOR_WAIT says that it is not known which
- * of two claims has the newer work: both Jobs get a Warning. With the second, KONDUCTOR_DENY says that this primitive
- * takes no `identity_field`: a Job whose value is for another of its needs then asks without it. */
+/* Reasons that `konductor jobs` acts on, since minor 4. KONDUCTOR_WAIT with the first: it is unknown which of two
+ * claims has the newer work, and both Jobs get a Warning. KONDUCTOR_DENY with the second: this primitive takes no
+ * `identity_field`, so a Job whose value is meant for another primitive retries without it. */
 #define KONDUCTOR_ORDER_UNKNOWN "OrderUnknown"
 #define KONDUCTOR_KEY_UNEXPECTED "KeyUnexpected"
 
-/* Since minor 5 the operator knows the reason "Surplus" of KONDUCTOR_WAIT for a claim that is only counted: the
- * primitive has opened for others. The claim passes, and its owner gets the message as a warning. An older host ignores
- * the reason, so it needs no minor. */
+/* KONDUCTOR_WAIT with the reason "Surplus", for a counted claim: the primitive has opened for other claims. The claim
+ * passes, and its owner gets the message as a warning. A hint that hosts before minor 5 ignore. */
 
 /* GROWS. */
 typedef struct konductor_verdict {
@@ -61,9 +63,9 @@ typedef struct konductor_verdict {
   konductor_verdict_kind kind;
   konductor_str reason;  /* CamelCase word, for a condition; may be absent */
   konductor_str message; /* a sentence */
-  int64_t grace;         /* of KONDUCTOR_REVOKE, 0 to 366 days: how long the holder's work may go on within that */
-  /* Since minor 3, for a grant of a kind with a `given_word`. The value that the holder gets: text without control
-   * characters, at most KONDUCTOR_LONGEST_GIVEN bytes. It is recorded with the grant and never changes. */
+  int64_t grace;         /* for KONDUCTOR_REVOKE: how long the holder's work may continue, 0 to 366 days */
+  /* The value that a grant carries, if the kind has a `given_word`: at most KONDUCTOR_LONGEST_GIVEN bytes, without
+   * control characters. It is recorded with the grant and never changes. Since minor 3. */
   konductor_str given;
 } konductor_verdict;
 
@@ -75,69 +77,66 @@ enum { KONDUCTOR_EVENT_NORMAL = 1, KONDUCTOR_EVENT_WARNING = 2 };
 typedef int32_t konductor_condition_status;
 enum { KONDUCTOR_FALSE = 0, KONDUCTOR_TRUE = 1, KONDUCTOR_UNKNOWN = 2 };
 
-/* GROWS. Where decide puts its output. Every function copies what it is given before it returns; `context` is its first
- * argument. Only to be called during the decide that received it. [main-thread]
+/* GROWS. Receives the output of decide, and is valid only during that call. Every function takes `context` first, and
+ * copies its arguments. [main-thread]
  *
- * To break a rule said here is a breach, whatever decide returns: the primitive is not decided again until its spec
- * changes. An unknown enumerator is one; so is NUL, or what is not UTF-8, in any text but messages: those may quote
- * users, and are shown on one line with \x00 in its place. So may the members of a need but for
- * its id: what cannot be is answered. Reasons are CamelCase words of at most 128 bytes. Messages are cut at 1024 bytes.
- * JSON has at most 64 KiB, nested at most 64 deep. Of conditions and events there are at most 64 each.
- * Of needs there are at most 128; before minor 3, 64. */
+ * Breaking a rule of this header is a breach, whatever decide returns: the primitive is not decided again until its
+ * spec changes. An unknown enumerator is a breach. So is NUL or invalid UTF-8, except where user input may be quoted:
+ * messages are shown on one line with escapes such as \x00, and a need is reported as malformed, unless the fault is in
+ * its id. Reasons are CamelCase words of at most 128 bytes. Messages are cut at 1024 bytes. JSON has at most 64 KiB and
+ * 64 levels. A decision gives at most 64 conditions, 64 events and 128 needs (64 before minor 3). */
 typedef struct konductor_sink {
   uint32_t struct_size;
   uint32_t reserved;
   void* context;
-  /* About the claim at `index` of the input. At most one for each; without one a waiting claim waits and another stays.
-   * At most `max_grants` grant. Claims that are only counted wait, are denied or discarded; others are not discarded.
-   * A kind that serves in another order than the input's gives waiting claims their verdicts in that order: by it
-   * people are shown their places in the queue. */
+  /* Gives a verdict on the claim at `index` of the input, at most once. A claim without a verdict stays as it is. At
+   * most `max_grants` verdicts grant. Counted claims can only wait, be denied or be discarded; other claims cannot be
+   * discarded. Give waiting claims their verdicts in queue order, because kondctl shows positions by that order. */
   void (*verdict)(void* context, size_t index, const konductor_verdict* verdict) KONDUCTOR_NOEXCEPT;
-  /* The durable state, a JSON object, at most once; committed in the same write as the grants. Else it stays. */
+  /* Sets the durable state, a JSON object, at most once. It is stored in the same write as the grants. */
   void (*state)(void* context, konductor_str json) KONDUCTOR_NOEXCEPT;
-  /* The kind's own status fields, a JSON object, at most once, shown to people. Not ledger, state, stateTime,
-   * conditions, observedGeneration and holders, which are the host's. It is a JSON merge patch: at every depth, a
-   * member that it does not name is left as it is, and null removes one. Lists are replaced. A changed `phase` is
-   * written at once, the rest a few times a second. Of a kind of mode KONDUCTOR_MODE_GRANTED describe the state *after*
-   * the grants of this decide. */
+  /* Sets the kind's own status fields, at most once. The host owns ledger, state, stateTime, conditions,
+   * observedGeneration and holders. `json` is a merge patch: at every depth, omitted fields stay, null removes a field,
+   * and lists are replaced. A changed `phase` is written at once, the rest a few times a second. For
+   * KONDUCTOR_MODE_GRANTED, describe the primitive *after* the grants of this decision. */
   void (*status)(void* context, konductor_str json) KONDUCTOR_NOEXCEPT;
-  /* A condition of the primitive; the host keeps the times. Each type, a word as a reason is, once, with a reason. */
+  /* Sets a condition of the primitive, each type at most once. `type` and `reason` are required and CamelCase. The host
+   * keeps the times. */
   void (*condition)(void* context, konductor_str type, konductor_condition_status status, konductor_str reason,
                     konductor_str message) KONDUCTOR_NOEXCEPT;
   void (*need)(void* context, const konductor_need* need) KONDUCTOR_NOEXCEPT;
-  /* Call decide again at this time, above 0, even if nothing changes. The earliest one counts; the host looks again at
-   * least 5 ms, and at most 24 h, after this decide. */
+  /* Requests another decision at this time, which is above 0, even if nothing changes. The earliest time counts. The
+   * host waits at least 5 ms and at most 24 h. */
   void (*look_again_at)(void* context, int64_t time) KONDUCTOR_NOEXCEPT;
-  /* A Kubernetes Event on the primitive, never without a reason. The host leaves out repetitions. */
+  /* Emits a Kubernetes Event on the primitive. `reason` is required. The host drops repetitions. */
   void (*event)(void* context, konductor_event_type type, konductor_str reason,
                 konductor_str message) KONDUCTOR_NOEXCEPT;
-  /* Since minor 5, and may be null; later additions to the sink go here. Returns the data of the host's extension with
-   * this name, or null. A plugin that checks `struct_size` first, and works without the extension, needs no minor 5. */
+  /* Returns the data of the host's extension with this name, or null. The function pointer may be null. Since minor 5,
+   * but a plugin that checks `struct_size` first, and works without the extension, does not need that minor. */
   const void* (*extension)(void* context, konductor_str name)KONDUCTOR_NOEXCEPT;
 } konductor_sink;
 
-/* What decide returns if the claims that it was given are not enough: then nothing of the output is used, and it is
- * called again with more of those that wait. Since minor 2, and only while `left_out_waiting` is not 0. */
+/* A return value of decide: it needs more waiting claims. The output is dropped, and decide is called again with more.
+ * Valid only while `left_out_waiting` is not 0. Since minor 2. */
 #define KONDUCTOR_SHOW_MORE 2
 
-/* Since minor 3. decide returns this if it needs all claims of this primitive, although its kind declares
- * KONDUCTOR_SEES_FIRST. Nothing of the output is used, and it is called again with all. Only while `left_out_units` or
- * `left_out_waiting` is not 0. */
+/* A return value of decide: it needs all claims, despite KONDUCTOR_SEES_FIRST. The output is dropped, and decide is
+ * called again with all. Valid only while `left_out_units` or `left_out_waiting` is not 0. Since minor 3. */
 #define KONDUCTOR_SHOW_ALL 3
 
-/* Since minor 4. As KONDUCTOR_SHOW_ALL, for a kind whose claims have keys or modes: see konductor_partition. decide is
- * called again with `is_partitioned`, and may then still return KONDUCTOR_SHOW_ALL. That input has:
- *  - all waiting claims, but for partitions in which each has the verdict KONDUCTOR_PARK. Any of them may be granted;
+/* Like KONDUCTOR_SHOW_ALL, for a kind whose claims have keys or modes: see konductor_partition. Since minor 4. decide
+ * is called again with `is_partitioned`, and may then still return KONDUCTOR_SHOW_ALL. That input has:
+ *  - all waiting claims, except in partitions where every one is parked. Any of them may be granted;
  *  - the holders of their partitions, and of all partitions if there are at most KONDUCTOR_FEW. If a partition has more
  *    holders than that, their sum is in `partitions` instead;
  *  - holders whose objects the host lacks. All other holders are only in `left_out_units`. */
 #define KONDUCTOR_SHOW_PARTITIONS 4
 #define KONDUCTOR_FEW 16
 
-/* Returns 0, or anything else where the spec or the state cannot be understood: then nothing of the output is used, the
- * primitive grants nothing and shows a condition, with the message of the last condition given before. Pure: the same
- * input gives the same output. Must return within a second. It may run in another process than the one that read
- * the declarations, and in a new one at any time. [main-thread] */
+/* Returns 0, or non-zero if it cannot understand the spec or the state. The output is then dropped, and the primitive
+ * grants nothing and shows the message of the last condition that decide gave. Must be pure, and return within a
+ * second. It may run in another process than the one that read the declarations, and in a new process at any time.
+ * [main-thread] */
 typedef int32_t (*konductor_decide)(const konductor_input* input, const konductor_sink* sink) KONDUCTOR_NOEXCEPT;
 
 #ifdef __cplusplus

@@ -1,4 +1,4 @@
-/* Part of konductor/plugin.h, which says the rules: what a plugin declares of its kinds. */
+/* Part of konductor/plugin.h: how a plugin declares its kinds. */
 #ifndef KONDUCTOR_ABI_DECLARE_H
 #define KONDUCTOR_ABI_DECLARE_H
 
@@ -13,7 +13,7 @@
 extern "C" {
 #endif
 
-/* FROZEN. Of a custom resource. */
+/* FROZEN. The names of a custom resource. */
 typedef struct konductor_names {
   konductor_str kind;       /* "Semaphore" */
   konductor_str plural;     /* "semaphores" */
@@ -25,8 +25,8 @@ typedef struct konductor_names {
 typedef int32_t konductor_place;
 enum { KONDUCTOR_OF_PRIMITIVE = 1, KONDUCTOR_OF_CLAIM = 2 };
 
-/* FROZEN. A CEL rule at the root of an object: `self`, `oldSelf` (transition rules) as Kubernetes defines them.
- * Since minor 4 a rule with the text "oldSelf.hasValue()" gets optionalOldSelf, and so checks new objects too. */
+/* FROZEN. A CEL rule at the root of an object, with `self` and `oldSelf` as in Kubernetes. A rule that contains
+ * "oldSelf.hasValue()" gets optionalOldSelf, and so checks new objects too; that needs minor 4. */
 typedef struct konductor_rule {
   konductor_place place;
   int32_t reserved;
@@ -47,12 +47,12 @@ typedef struct konductor_column {
 /* How a kind's claims are served. */
 typedef int32_t konductor_mode;
 enum {
-  KONDUCTOR_MODE_GRANTED = 1, /* claims are granted: a ledger records them, and each is told on its own status */
+  KONDUCTOR_MODE_GRANTED = 1, /* claims are granted: a ledger records each grant, and the claim's status shows it */
   KONDUCTOR_MODE_COUNTED = 2, /* claims are only counted: one status write of the primitive serves them all */
   KONDUCTOR_MODE_OBSERVED = 3 /* no claims at all: `claim` has no names */
 };
 
-/* With whom a claim goes. */
+/* The object with which a claim is deleted. */
 typedef int32_t konductor_lifetime;
 enum { KONDUCTOR_WITH_POD = 1, KONDUCTOR_WITH_PRIMITIVE = 2 };
 
@@ -60,40 +60,35 @@ enum { KONDUCTOR_WITH_POD = 1, KONDUCTOR_WITH_PRIMITIVE = 2 };
 typedef int32_t konductor_sight;
 enum {
   KONDUCTOR_SEES_ALL = 0,
-  /* Since minor 2; a host that is older gives all. Of mode KONDUCTOR_MODE_GRANTED. Claims that hold are left out, and
-   * so are claims that wait far behind in the order: `left_out_units` and `left_out_waiting` say what they come to. A
-   * decision then costs the same however many claims there are. What decide says of a claim that waits may depend only
-   * on this claim and the spec: one that is left out keeps the answer that it had. */
+  /* For KONDUCTOR_MODE_GRANTED: holders, and claims far back in the queue, are only summed in `left_out_units` and
+   * `left_out_waiting`. A decision then costs the same for any number of claims. A left-out claim keeps its last
+   * verdict, so a wait verdict may depend only on its claim and the spec. Since minor 2; older hosts pass all. */
   KONDUCTOR_SEES_FIRST = 1
 };
 
-/* FROZEN. A type of objects that decide asks to see by `need`: the operator's role then allows it to read them. One
- * that is not declared may be asked for too, and is KONDUCTOR_FORBIDDEN unless somebody gives the operator that right.
- */
+/* FROZEN. A type that decide observes by `need`. The operator's role gets permission to read it. An undeclared type is
+ * KONDUCTOR_FORBIDDEN, unless an administrator grants the operator that permission. */
 typedef struct konductor_observes {
   konductor_str group; /* absent: the core group */
   konductor_str plural;
 } konductor_observes;
 
-/* GROWS. How somebody who watches a primitive knows that the wait for it is over, by its status. `phase` is one of the
- * kind's own status fields. With rounds, who waits for round N is served as soon as `served_round_field` is at least N,
- * and in vain once the phase is `failed_phase` and N is not served.
- * A waiting Job gets the conditions Stalled, Missing (after 30 s), Outdated and Guessed as Warnings, if True. */
+/* GROWS. Tells a client from a primitive's status when its wait is over. `phase` is one of the kind's own status
+ * fields. A wait for round N succeeds once `served_round_field` is at least N. It fails if the phase is `failed_phase`
+ * first. A waiting Job gets the conditions Stalled, Missing (after 30 s), Outdated and Guessed as Warnings, if True. */
 typedef struct konductor_wait {
   uint32_t struct_size;
   uint32_t reserved;
-  konductor_str open_phase;   /* serves all who wait: "Open" */
-  konductor_str failed_phase; /* serves nobody any more; the condition of that name says why. May be absent */
-  /* Of primitives that serve in rounds, counted from 1; all three or none. */
-  konductor_str rounds_field;       /* the boolean in the primitive's spec that says so; where it is not true there is
-                                       one round, and claims name none */
-  konductor_str round_field;        /* the integer in a claim's spec that names its round, and part of its identity */
+  konductor_str open_phase;   /* the phase that ends all waits with success: "Open" */
+  konductor_str failed_phase; /* the phase that fails all waits; the condition of that name says why. Optional */
+  /* For primitives that open in rounds, counted from 1. Set all three or none. */
+  konductor_str rounds_field;       /* the boolean in the primitive's spec that enables rounds */
+  konductor_str round_field;        /* the integer in a claim's spec with its round; part of the claim's identity */
   konductor_str served_round_field; /* the integer in the primitive's status: the last round that was served */
 } konductor_wait;
 
-/* GROWS. Since minor 3. Lets a Job ask for a primitive of its own, of mode KONDUCTOR_MODE_OBSERVED: `konductor jobs`
- * creates it from the Job's annotation sync.konductor.io/WORD, which is a list, and the Job waits for it. The Job owns
- * the primitive. If the primitive fails, so does the Job. */
+/* GROWS. Gives a Job its own primitive, of KONDUCTOR_MODE_OBSERVED. `konductor jobs` creates it from the list in the
+ * Job's annotation sync.konductor.io/WORD. The Job owns it, waits for it, and fails with it. Since minor 3. */
 typedef struct konductor_for_job {
   uint32_t struct_size;
   uint32_t reserved;
@@ -117,22 +112,20 @@ enum {
   KONDUCTOR_LIMITS_STARTS = 16 /* since minor 4; a Pod may give its grant back when it is ready, and go on running */
 };
 
-/* FROZEN. Since minor 4. An optional ability of a kind. A host asks for those that it knows by their names, and ignores
- * all others. So a kind that cannot work without one states the minor that has it. The name begins with a domain, and
- * says which struct `data` points to. */
+/* FROZEN. An optional ability of a kind. A host ignores extensions that it does not know, so a kind that requires one
+ * must require its minor. The name begins with a domain, and says which struct `data` points to. Since minor 4. */
 typedef struct konductor_extension {
   konductor_str name;
   const void* data;
 } konductor_extension;
 
-/* GROWS. A kind: its two resources, its commands, its decision.
+/* GROWS. A kind: its two custom resources, its commands and its decide function.
  *
- * The host composes both CustomResourceDefinitions: the metadata of the API, the ledger, conditions,
- * observedGeneration, the common fields of claims (pod, holder, requestedAt; phase; where they are granted ttl,
- * priority, wait, renewTime, token, units, ...; participant), of granted primitives (ttl), immutability and finality
- * are the host's. Schemas here are JSON objects
- * {"properties": {...}, "required": [...]} of the kind's *own* fields, OpenAPI v3 as a structural schema wants it, each
- * with a description; absent: none. */
+ * The host composes both CustomResourceDefinitions. It adds the API's metadata, the ledger, conditions,
+ * observedGeneration, the rules for immutability and finality, and the common fields: for claims pod, holder,
+ * requestedAt, phase and participant; for granted claims ttl, priority, wait, renewTime, token, units and more; for
+ * their primitives ttl. The schemas here have only the kind's *own* fields, each with a description, as structural
+ * OpenAPI v3: {"properties": {...}, "required": [...]}. Each schema is optional. */
 typedef struct konductor_kind {
   uint32_t struct_size;
   konductor_mode mode;
@@ -146,8 +139,8 @@ typedef struct konductor_kind {
   konductor_str status_schema;
   konductor_str claim_spec_schema;
   konductor_str claim_status_schema; /* reserved: nothing writes these fields yet */
-  konductor_str primitive_field;     /* the member of a claim's spec that names its primitive: "semaphore" */
-  konductor_str units_field; /* the member of a claim's spec that holds its units; absent: each claim is one unit */
+  konductor_str primitive_field;     /* the field of a claim's spec that names its primitive: "semaphore" */
+  konductor_str units_field;         /* the field of a claim's spec with its units; absent: each claim is one unit */
   const konductor_field* claim_fields;
   size_t claim_field_count;
   const konductor_rule* rules;
@@ -159,15 +152,15 @@ typedef struct konductor_kind {
   konductor_decide decide;
   const konductor_observes* observes;
   size_t observe_count;
-  /* Of a primitive that `kubectl scale` and autoscalers may change: the integer of its spec that they set, and the
-   * integer of its status that says what is in force; dotted, "spec.size" and "status.size". The host then adds
-   * status.selector, without which autoscalers do nothing. Both absent: it has no scale. */
+  /* For `kubectl scale` and autoscalers: the integer in the spec that they set, and the integer in the status with the
+   * applied value, such as "spec.size" and "status.size". The host then adds status.selector, which autoscalers
+   * require. Both absent: the primitive has no scale subresource. */
   konductor_str scale_spec_path;
   konductor_str scale_status_path;
-  /* Of mode KONDUCTOR_MODE_COUNTED, where claims stand for participants that may come again in another Pod: the member
-   * of a claim's spec by which one names itself, a string. Absent: each claim is one. */
+  /* For KONDUCTOR_MODE_COUNTED: the string in a claim's spec that names its participant, which may return in another
+   * Pod. Absent: each claim is its own participant. */
   konductor_str participant_field;
-  const konductor_wait* wait; /* null: nobody waits for a phase */
+  const konductor_wait* wait; /* null: the kind has no phase to wait for */
   konductor_sight sight;      /* since minor 2 */
   uint32_t padding;           /* never read: plugins of minor 2 may have any bytes here */
   /* Since minor 3. The string in the primitive's spec with the time, RFC 3339, from which the primitive counts.
@@ -184,10 +177,10 @@ typedef struct konductor_kind {
    * in status.given, in the variable KONDUCTOR_ITEM, and in the annotation sync.konductor.io/item of a Job's Pods.
    * Absent: grants carry no value. */
   konductor_str given_word;
-  /* Since minor 3. Not 0: all grants are KONDUCTOR_GRANT_CONSUME, and are void if their work has not started so long
-   * after the decision; from 2 s to an hour. The owner of a void grant asks again. The host deletes the claim after
-   * twice this time. A Job asks for such a kind last. Work with several such needs reserves them first: the host then
-   * drops the state of a decide that grants a reserving claim, and calls decide again without that claim. */
+  /* If not 0, all grants are KONDUCTOR_GRANT_CONSUME, and expire unless their work starts within this time of the
+   * decision: 2 s to an hour. The owner of an expired grant claims again. The host deletes the claim after twice this
+   * time. A Job claims such a kind last. Work that needs several such grants reserves them first: if decide grants a
+   * reserving claim, the host drops that state, and calls decide again without that claim. Since minor 3. */
   int64_t use_within;
   uint64_t traits;                       /* since minor 3: KONDUCTOR_HOLDERS_REPORT and the bits beside it */
   const konductor_extension* extensions; /* since minor 4; later additions to a kind go here */

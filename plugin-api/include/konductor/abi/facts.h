@@ -1,5 +1,5 @@
-/* Part of konductor/plugin.h, which says the rules: the extension by which a kind states facts about a primitive.
- * Since minor 4. Hosts show these facts, and let others wait by them. They store none of them. */
+/* Part of konductor/plugin.h: the extension by which a kind describes a primitive: its usage, its availability, and
+ * what its claims wait for. Hosts show these facts and end waits by them, but never store them. Since minor 4. */
 #ifndef KONDUCTOR_ABI_FACTS_H
 #define KONDUCTOR_ABI_FACTS_H
 
@@ -20,12 +20,12 @@ extern "C" {
 /* GROWS. */
 typedef struct konductor_question {
   uint32_t struct_size;
-  /* 1: `input` has all claims: the holders, and then those that wait, in the order in which they are served.
-   * 0: it has none, so answer by the status and the state. */
+  /* 1: `input` has all claims: the holders, and then the waiting claims in queue order.
+   * 0: `input` has no claims, so use the status and the state. */
   int32_t has_claims;
   const konductor_input* input; /* nothing is observed; `max_grants`, `created` and each `deadline` may be 0 */
-  konductor_str status;         /* JSON object, as it is stored; it may lack any member */
-  konductor_str value;          /* that somebody waits for, as in KIND/NAME=VALUE; may be absent */
+  konductor_str status;         /* the stored JSON object; any field may be missing */
+  konductor_str value;          /* the awaited value, as in KIND/NAME=VALUE; may be absent */
 } konductor_question;
 
 typedef int32_t konductor_progress;
@@ -42,8 +42,8 @@ typedef struct konductor_dependency {
   konductor_str label_selector;
   konductor_str owner;
   konductor_str title;   /* for people: what the spec asks for */
-  konductor_str message; /* for people: how it stands, without the name of the object */
-  int32_t needs_no_run;  /* 1: a workload can meet it without running, as if it only has to exist */
+  konductor_str message; /* for people: the current result, without the object's name */
+  int32_t needs_no_run;  /* 1: a workload can meet it without running, for example by existing */
   int32_t reserved;
 } konductor_dependency;
 
@@ -52,8 +52,8 @@ typedef struct konductor_dependency {
 #define KONDUCTOR_MOST_DEPENDENCIES 128
 #define KONDUCTOR_MOST_REMARKS 8
 
-/* GROWS. Each function is optional, and copies what it is given. Texts are cut at 1024 bytes. If a rule of these
- * comments is broken, the host uses none of the facts and says why. Decisions go on. [main-thread] */
+/* GROWS. Receives the facts. Calling each function is optional, and each copies its arguments. Strings are cut at 1024
+ * bytes. If a rule below is broken, the host drops all facts and says why. Decisions continue. [main-thread] */
 typedef struct konductor_facts_sink {
   uint32_t struct_size;
   uint32_t reserved;
@@ -61,9 +61,9 @@ typedef struct konductor_facts_sink {
   /* `used` is at least 0, and `limit` at least 0 or KONDUCTOR_NO_LIMIT. A limit of 0 means paused. `summary` says both
    * in a few words: "7 of 10 arrived". Absent: "USED of LIMIT in use". */
   void (*usage)(void* context, int64_t limit, int64_t used, konductor_str summary) KONDUCTOR_NOEXCEPT;
-  /* Whether somebody who waits for the primitive and `value` may go on: from KONDUCTOR_AVAILABLE to
-   * KONDUCTOR_WRONG_VALUE. Others store `message`, so it must not change with time alone. `since` is RFC 3339, and is
-   * absent unless the primitive has stored when it became available. */
+  /* Whether a wait for the primitive and `value` is over: KONDUCTOR_AVAILABLE to KONDUCTOR_WRONG_VALUE. Other objects
+   * store `message`, so it must not change with time alone. `since` is RFC 3339, and is absent unless the primitive has
+   * stored when it became available. */
   void (*availability)(void* context, konductor_availability answer, konductor_str message,
                        konductor_str since) KONDUCTOR_NOEXCEPT;
   /* The waiting claim at `index` waits behind these other claims, and not behind all holders. The host reads the first
@@ -71,10 +71,10 @@ typedef struct konductor_facts_sink {
   void (*blocked)(void* context, size_t index, const size_t* behind, size_t count, int64_t until) KONDUCTOR_NOEXCEPT;
   /* At most KONDUCTOR_MOST_DEPENDENCIES times. */
   void (*dependency)(void* context, const konductor_dependency* dependency) KONDUCTOR_NOEXCEPT;
-  /* Time alone changes a fact then, so the host asks again. The earliest time after `now` counts. */
+  /* When a fact changes by time alone. The host calls describe again then. The earliest time after `now` counts. */
   void (*changes_at)(void* context, int64_t time) KONDUCTOR_NOEXCEPT;
-  /* What the spec means, for the person who has just written it: `kondctl KIND create` and `set` print it. The host
-   * keeps the first KONDUCTOR_MOST_REMARKS. */
+  /* Explains the spec to its author: `kondctl KIND create` and `set` print it. The host keeps the first
+   * KONDUCTOR_MOST_REMARKS. */
   void (*remark)(void* context, konductor_str text) KONDUCTOR_NOEXCEPT;
 } konductor_facts_sink;
 
@@ -88,7 +88,7 @@ typedef struct konductor_facts {
   uint32_t struct_size;
   uint32_t reserved;
   konductor_describe describe;
-  konductor_str phases;     /* all values of status.phase, with blanks between them; KIND/NAME=PHASE names no value */
+  konductor_str phases;     /* all values of status.phase, space-separated; in KIND/NAME=PHASE they are no value */
   konductor_str value_word; /* what a value is, for people: "key". Absent: the host refuses every value */
   konductor_str limit_word; /* what a claim with the reason ExceedsLimit exceeds: "burst". Absent: "limit" */
 } konductor_facts;

@@ -1,4 +1,4 @@
-/* Part of konductor/plugin.h, which says the rules: how a decision sees other objects. */
+/* Part of konductor/plugin.h: how a decision observes other objects. */
 #ifndef KONDUCTOR_ABI_OBSERVE_H
 #define KONDUCTOR_ABI_OBSERVE_H
 
@@ -7,10 +7,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* GROWS. Something that decide wants to see: an id, a type, and one of `object_name`, `label_selector` and `owner`. The
- * type is group, version and plural, or, since minor 1, `kind`. What is malformed is answered as KONDUCTOR_MALFORMED
- * (an older host took it for a breach); only an id that is missing or given twice is a breach. The operator never shows
- * a Secret. Since minor 3 `kondctl` shows metadata and filled keys, no values, to plugins that need that minor. */
+/* GROWS. A need is decide's request to observe objects; later decisions get them as konductor_observed. It has an id, a
+ * type, and one of `object_name`, `label_selector` and `owner`. The type is group, version and plural, or `kind`. A
+ * malformed need gives KONDUCTOR_MALFORMED (before minor 1, a breach). A missing or repeated id is a breach. The
+ * operator never shows a Secret. kondctl shows its metadata and filled keys, no values, if the plugin needs minor 3. */
 typedef struct konductor_need {
   uint32_t struct_size;
   uint32_t padding;    /* never read: older plugins may have any bytes here */
@@ -18,29 +18,26 @@ typedef struct konductor_need {
   konductor_str group; /* absent: the core group */
   konductor_str version;
   konductor_str plural;
-  /* Absent: the primitive's. In another namespace the host shows one object by its name, and only if its
-   * spec.allowedNamespaces lets the primitive's in; otherwise it is KONDUCTOR_ABSENT. Types without that field are
-   * KONDUCTOR_FORBIDDEN there. Since minor 3 `kind` may name a cluster-scoped type, and this must then be absent. The
-   * operator shows such a type only if its administrator has named it; otherwise it is KONDUCTOR_FORBIDDEN. */
+  /* Absent: the primitive's namespace. In another namespace the host shows only a named object whose
+   * spec.allowedNamespaces admits the primitive's namespace; otherwise the object is KONDUCTOR_ABSENT. Types without
+   * that field are KONDUCTOR_FORBIDDEN there. Must be absent if `kind` is cluster-scoped, which needs minor 3. The
+   * operator shows such a type only if its administrator has listed it; otherwise it is KONDUCTOR_FORBIDDEN. */
   konductor_str namespace_name;
   konductor_str object_name; /* lower-case letters, digits, '-' and '.'; at most 253 bytes */
   konductor_str label_selector;
-  /* Dotted paths of camelCase names, "status.phase": the value stands under that name in `json`. Since minor 1 also
-   * JSONPath as kubectl has it, in braces: "{.status.conditions[?(@.type=='Ready')].status}", "{.data['a.b/c']}": the
-   * list of all values that it matches stands there, empty where it matches none. The list is cut after 1000 values
-   * or 1 MiB. Since minor 3 a path may have one "..". Not supported are several keys in one bracket, and "range". */
+  /* The fields to observe; each is a key of `json` in the result. A dotted camelCase path, "status.phase", gives its
+   * value. A JSONPath as in kubectl, "{.status.conditions[?(@.type=='Ready')].status}" or "{.data['a.b/c']}", gives the
+   * list of all matches, cut after 1000 values or 1 MiB. JSONPath needs minor 1, and minor 3 for one "..". Several keys
+   * in one bracket, and "range", are not supported. */
   const konductor_str* fields;
   size_t field_count; /* at most 64 */
-  /* Since minor 1, in place of `plural`: what people call the type, in any letter case: its kind, singular, plural or
-   * short name. With a version it is of that group and version. Without one, and without a group, it is looked for
-   * among the kinds of sync.konductor.io first, and then among those of Kubernetes itself. Since minor 3 a type of
-   * another group is then found too, if no second group has that name. */
+  /* Instead of `plural`: the type's kind, singular, plural or short name, in any letter case. With a version, the type
+   * is in that group and version. Without version and group, the host searches sync.konductor.io, then Kubernetes' own
+   * groups, and then (from minor 3) all others, where the name must be unique. Since minor 1. */
   konductor_str kind;
-  /* Since minor 3. Selects the objects that have this owner among their ownerReferences, as KIND/NAME: "CronJob/load".
-   */
+  /* Selects the objects with this KIND/NAME among their ownerReferences: "CronJob/load". Since minor 3. */
   konductor_str owner;
-  /* Since minor 4. 1: if the object is a primitive, the host asks its kind whether somebody who waits for it and for
-   * `value` may go on. */
+  /* 1: if the object is a primitive, its plugin says whether a wait for it and `value` is over. Since minor 4. */
   int64_t asks_availability;
   konductor_str value;
 } konductor_need;
@@ -56,25 +53,25 @@ enum {
   KONDUCTOR_TOO_MANY = 6, /* more than 1000 objects of one need, or more watches than the kind may have */
   /* Since minor 1, and given only to plugins that need it: */
   KONDUCTOR_MALFORMED = 7, /* the need itself: no such name, selector or path is possible */
-  /* It is gone, or no longer selected, and this is its last state: shown until a decision that saw it is stored. Then
-   * it is absent, or the next object of that name is present. One that went while no operator ran is absent. */
+  /* The object is gone or no longer selected. Its last state is shown until a decision that saw it is stored. An object
+   * that was deleted while no operator ran is KONDUCTOR_ABSENT at once. */
   KONDUCTOR_DELETED = 8
 };
 
-/* Since minor 4. Whether somebody who waits for a primitive may go on. An unknown one is KONDUCTOR_NOT_YET. */
+/* Whether a wait for a primitive is over. Treat an unknown value as KONDUCTOR_NOT_YET. Since minor 4. */
 typedef int32_t konductor_availability;
 enum {
   KONDUCTOR_NOT_ASKED = 0, /* the need does not ask, or the host has no plugin for this type */
   KONDUCTOR_AVAILABLE = 1,
   KONDUCTOR_NOT_YET = 2,
   KONDUCTOR_NEVER = 3,       /* it has failed */
-  KONDUCTOR_WRONG_VALUE = 4, /* somebody must change the value or the primitive */
+  KONDUCTOR_WRONG_VALUE = 4, /* the user must change the value or the primitive */
   KONDUCTOR_NOT_STATED = 5,  /* the kind does not answer this question */
   KONDUCTOR_NO_ANSWER = 6    /* the kind's plugin has failed to answer */
 };
 
-/* GROWS. Answers one `need` of an earlier decide, named by its id. A selector gives one entry for each object. Where
- * there is none, or nothing can be shown, one entry without UID and fields says so by its state. */
+/* GROWS. One object for a need of an earlier decision. A selector gives one entry for each object. If there is no
+ * object, or none can be shown, a single entry without UID and fields says so by its state. */
 typedef struct konductor_observed {
   uint32_t struct_size;
   konductor_observed_state state;
@@ -82,8 +79,8 @@ typedef struct konductor_observed {
   konductor_str object_name;
   konductor_str object_uid;
   konductor_str json; /* the projected fields: {"status.phase": ..., ...} */
-  /* Since minor 1. Why there is nothing to show, for people: the rule that is missing, what is malformed.
-   * Since minor 3 an entry with an object has one if the list of a JSONPath was cut. */
+  /* For people: why no object is shown, such as the missing RBAC rule (since minor 1), or that the matches of a
+   * JSONPath were cut (since minor 3). */
   konductor_str message;
   /* Since minor 3. The type that the `kind` of the need was found to be, also in an entry without an object. All three
    * are absent or 0 while it is not found, and for a need with `plural`. */
@@ -97,7 +94,7 @@ typedef struct konductor_observed {
   konductor_str availability_message;
   konductor_str available_since;
   konductor_str phases;
-  int64_t changes_at; /* look again then; 0: only a change of the object changes the answer */
+  int64_t changes_at; /* when to decide again; 0: only a change of the object changes its availability */
 } konductor_observed;
 
 #endif

@@ -1,4 +1,4 @@
-/* Part of konductor/plugin.h, which says the rules: text, and values of typed fields. */
+/* Part of konductor/plugin.h: strings, and the values of typed fields. */
 #ifndef KONDUCTOR_ABI_VALUES_H
 #define KONDUCTOR_ABI_VALUES_H
 

@@ -8,7 +8,7 @@
 
 namespace konductor::plugin::detail {
 
-/// Walks over JSON text. Every function returns false at the first thing that is no JSON, and then is of no more use.
+/// A JSON scanner. Each function consumes one element. After a function returns false, the position is undefined.
 class JsonScanner {
  public:
   explicit JsonScanner(std::string_view text) : rest_(text) {}
@@ -26,7 +26,7 @@ class JsonScanner {
   bool string(std::string& decoded);
   bool value(int depth);
 
-  /// `member(name, value text)` is called for each member of the object that stands here.
+  /// Consumes an object, and calls `member(name, value text)` for each of its members.
   template <class Member>
   bool object(int depth, Member member) {
     std::string name;
@@ -47,7 +47,7 @@ class JsonScanner {
     return take('}');
   }
 
-  /// `element(value text)` is called for each element of the array that stands here.
+  /// Consumes an array, and calls `element(value text)` for each of its elements.
   template <class Element>
   bool array(int depth, Element element) {
     if (!take('[')) return false;
@@ -121,7 +121,7 @@ inline bool JsonScanner::escape(std::string& decoded) {
   }
   std::uint32_t code = 0;
   if (letter != 'u' || !hex(code) || (code >= 0xDC00 && code < 0xE000)) return false;
-  if (code >= 0xD800 && code < 0xDC00) {  // the first half of a pair
+  if (code >= 0xD800 && code < 0xDC00) {  // the first half of a surrogate pair
     std::uint32_t low = 0;
     if (!word("\\u") || !hex(low) || low < 0xDC00 || low >= 0xE000) return false;
     code = 0x10000 + ((code - 0xD800) << 10) + (low - 0xDC00);

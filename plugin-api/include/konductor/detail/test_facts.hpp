@@ -24,7 +24,7 @@ struct Dependency {
   bool needs_no_run = false;
 };
 
-/// All that one call of describe has said.
+/// The output of one call of describe.
 struct Description {
   bool is_understood = false;  // describe returned 0
   std::optional<std::int64_t> limit;
@@ -43,8 +43,8 @@ namespace detail {
 
 inline const konductor_facts& facts_of(const konductor_kind& kind) {
   for (std::size_t i = 0; i < kind.extension_count; ++i) {
-    const konductor_extension& one = kind.extensions[i];
-    if (view(one.name) == KONDUCTOR_FACTS) return *static_cast<const konductor_facts*>(one.data);
+    const konductor_extension& extension = kind.extensions[i];
+    if (view(extension.name) == KONDUCTOR_FACTS) return *static_cast<const konductor_facts*>(extension.data);
   }
   throw std::out_of_range("the kind states no facts: add them to its extensions()");
 }
@@ -97,16 +97,17 @@ struct FactsRecorder {
       for (std::size_t i = 0; i < count; ++i) blocked.behind.push_back(name_at(all, behind[i]));
       blocked.until = until;
     };
-    made.dependency = [](void* self, const konductor_dependency* said) noexcept {
-      of(self).dependencies.push_back({said->progress, text(said->group), text(said->type), text(said->namespace_name),
-                                       text(said->object_name), text(said->label_selector), text(said->owner),
-                                       text(said->title), text(said->message), said->needs_no_run != 0});
+    made.dependency = [](void* self, const konductor_dependency* given) noexcept {
+      of(self).dependencies.push_back({given->progress, text(given->group), text(given->type),
+                                       text(given->namespace_name), text(given->object_name),
+                                       text(given->label_selector), text(given->owner), text(given->title),
+                                       text(given->message), given->needs_no_run != 0});
     };
     made.changes_at = [](void* self, std::int64_t time) noexcept {
       if (time > static_cast<FactsRecorder*>(self)->now)
         of(self).changes_at = std::min(time, of(self).changes_at.value_or(time));
     };
-    made.remark = [](void* self, konductor_str said) noexcept { of(self).remarks.push_back(text(said)); };
+    made.remark = [](void* self, konductor_str remark) noexcept { of(self).remarks.push_back(text(remark)); };
     return made;
   }
 };

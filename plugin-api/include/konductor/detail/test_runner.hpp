@@ -4,7 +4,7 @@
 #include <exception>
 #include <initializer_list>
 
-/// Part of konductor/testing.hpp, for those who bring no test framework.
+/// Part of konductor/testing.hpp: a minimal runner for plugins without a test framework.
 namespace konductor::plugin::testing {
 
 struct NamedTest {

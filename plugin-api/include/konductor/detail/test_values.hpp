@@ -74,7 +74,7 @@ struct Condition {
   std::string message;
 };
 
-/// All that one call of decide has said.
+/// The output of one call of decide.
 struct Decision {
   bool is_understood = false;  // decide returned 0
   std::vector<Verdict> verdicts;
@@ -108,18 +108,18 @@ struct Decision {
 
 namespace detail {
 
-/// A TestClaim as the ABI has it. It views the TestClaim and itself, so it is neither copied nor moved.
+/// A TestClaim as a konductor_claim. It points into the TestClaim and into itself, so it cannot be copied or moved.
 struct ShownClaim {
   ShownClaim(const konductor_kind& kind, const TestClaim& claim) : key(claim.namespace_name + '/' + claim.name) {
     fields.resize(kind.claim_field_count);
     const konductor_field* const end = kind.claim_fields + kind.claim_field_count;
-    for (const auto& one : claim.fields) {
+    for (const auto& entry : claim.fields) {
       const auto* field =
-          std::find_if(kind.claim_fields, end, [&](const auto& f) { return view(f.path) == one.first; });
-      if (field == end) throw std::out_of_range("the kind declares no claim field " + one.first);
+          std::find_if(kind.claim_fields, end, [&](const auto& f) { return view(f.path) == entry.first; });
+      if (field == end) throw std::out_of_range("the kind declares no claim field " + entry.first);
       if (!claim.is_known) continue;
-      fields[static_cast<std::size_t>(field - kind.claim_fields)] = {field->type, 1, one.second.second,
-                                                                     str(one.second.first)};
+      fields[static_cast<std::size_t>(field - kind.claim_fields)] = {field->type, 1, entry.second.second,
+                                                                     str(entry.second.first)};
     }
     raw.struct_size = sizeof(raw);
     raw.state = claim.state;
@@ -178,10 +178,10 @@ struct Recorder {
     konductor_sink made{};
     made.struct_size = sizeof(made);
     made.context = this;
-    made.verdict = [](void* self, std::size_t index, const konductor_verdict* said) noexcept {
+    made.verdict = [](void* self, std::size_t index, const konductor_verdict* given) noexcept {
       const auto& all = static_cast<Recorder*>(self)->claims;
-      of(self).verdicts.push_back(
-          {name_at(all, index), said->kind, text(said->reason), text(said->message), text(said->given), said->grace});
+      of(self).verdicts.push_back({name_at(all, index), given->kind, text(given->reason), text(given->message),
+                                   text(given->given), given->grace});
     };
     made.state = [](void* self, konductor_str json) noexcept { of(self).state = text(json); };
     made.status = [](void* self, konductor_str json) noexcept { of(self).status = text(json); };
