@@ -4,4 +4,4 @@ if(PROJECT_IS_TOP_LEVEL)
   find_package(konductor-plugin-api 1.4 REQUIRED COMPONENTS official)
 endif()
 
-konductor_official_plugin(barrier SOURCES codec.cpp decide.cpp words.cpp)
+konductor_official_plugin(barrier SOURCES codec.cpp decide.cpp messages.cpp)

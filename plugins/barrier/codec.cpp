@@ -10,7 +10,7 @@ namespace {
 using plugin::JsonObject;
 using plugin::JsonWriter;
 
-// These functions return false if a member is there and has a wrong value. An absent member is correct.
+// Each read_ function returns false if a field has an invalid value. An absent field is valid.
 
 bool read_quorum(const JsonObject& object, Spec& spec) {
   if (!object.raw("quorum").empty()) {
@@ -27,7 +27,7 @@ bool read_timeout(const JsonObject& object, Spec& spec) {
   if (object.raw("timeout").empty()) return true;
   spec.timeout_text = object.string("timeout").value_or("");
   spec.timeout = plugin::parse_duration(spec.timeout_text);
-  return spec.timeout && *spec.timeout >= shortest_timeout && *spec.timeout <= longest_timeout;
+  return spec.timeout && *spec.timeout >= min_timeout && *spec.timeout <= max_timeout;
 }
 
 bool read_reusable(const JsonObject& object, Spec& spec) {
@@ -39,7 +39,7 @@ bool read_reusable(const JsonObject& object, Spec& spec) {
 bool read_first_round(const JsonObject& object, Spec& spec) {
   if (object.raw("firstRound").empty()) return true;
   spec.first_round = object.integer("firstRound").value_or(0);
-  return spec.reusable && spec.first_round >= 1 && spec.first_round <= most_round;
+  return spec.reusable && spec.first_round >= 1 && spec.first_round <= max_round;
 }
 
 bool read_verdict(const JsonObject& object, State& state) {
@@ -63,7 +63,7 @@ bool read_time(const JsonObject& object, const char* name, std::optional<std::in
 std::optional<Spec> parse_spec(std::string_view json) {
   const auto object = JsonObject::parse(json);
   const auto expected = object ? object->integer("expected") : std::nullopt;
-  if (!expected || *expected < 1 || *expected > most_expected) return std::nullopt;
+  if (!expected || *expected < 1 || *expected > max_expected) return std::nullopt;
   Spec spec;
   spec.expected = *expected;
   const bool understood = read_timeout(*object, spec) && read_quorum(*object, spec) && read_reusable(*object, spec) &&
@@ -78,7 +78,7 @@ std::optional<State> parse_state(std::string_view json) {
   if (object->raw("round").empty()) return state;  // no decision was stored yet
   state.round = object->integer("round").value_or(0);
   state.opened = object->integer("opened").value_or(-1);
-  if (state.round < 1 || state.round > most_round) return std::nullopt;
+  if (state.round < 1 || state.round > max_round) return std::nullopt;
   const bool times = read_time(*object, "first", state.first) && read_time(*object, "inTime", state.in_time) &&
                      read_time(*object, "since", state.since);
   if (!times || !read_verdict(*object, state)) return std::nullopt;
@@ -125,8 +125,8 @@ std::string status_json(const State& state, const RoundSummary& summary, std::op
 }
 
 std::string_view to_string(Phase phase) {
-  constexpr std::string_view words[] = {"Waiting", "Open", "Failed"};
-  return words[static_cast<std::size_t>(phase)];
+  constexpr std::string_view names[] = {"Waiting", "Open", "Failed"};
+  return names[static_cast<std::size_t>(phase)];
 }
 
 }  // namespace konductor::barrier

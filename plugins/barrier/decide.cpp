@@ -1,6 +1,6 @@
 #include "barrier/decide.hpp"
 
-#include "barrier/words.hpp"
+#include "barrier/messages.hpp"
 
 #include <konductor/digest.hpp>
 
@@ -27,7 +27,8 @@ bool is_for(const Spec& spec, const Arrival& arrival, std::int64_t round) {
   return arrival.counts && round_of(spec, arrival) == round;
 }
 
-std::optional<std::int64_t> first_for(const Spec& spec, std::span<const Arrival> arrivals, std::int64_t round) {
+std::optional<std::int64_t> first_arrival_time(const Spec& spec, std::span<const Arrival> arrivals,
+                                               std::int64_t round) {
   std::optional<std::int64_t> first;
   for (const Arrival& arrival : arrivals) {
     if (is_for(spec, arrival, round)) first = std::min(first.value_or(arrival.created), arrival.created);
@@ -35,24 +36,24 @@ std::optional<std::int64_t> first_for(const Spec& spec, std::span<const Arrival>
   return first;
 }
 
-/// Returns `now`, or the time of the last arrival if that is later. While the host looks up a participant, it stops the
-/// clock that `now` comes from. But no decision may have an earlier time than its arrivals.
+/// Returns `now`, or the time of the last arrival if that is later. The host holds `now` back while it looks up a
+/// participant, but a decision must not be older than its arrivals.
 std::int64_t no_earlier_than_arrivals(std::span<const Arrival> arrivals, std::int64_t now) {
   for (const Arrival& arrival : arrivals) now = std::max(now, arrival.created);
   return now;
 }
 
-/// Returns the state with the round that gathers participants now. After a round has opened, the next one begins with
-/// its first arrival. If the spec skips rounds, the first one that it allows begins at once. No timeout starts before
-/// its round can begin, so an early participant takes no time from the others.
-State begun(const Spec& spec, State state, std::span<const Arrival> arrivals, std::int64_t now) {
+/// Advances the state to the round that collects participants now. After a round has opened, the next round begins with
+/// its first arrival. If the spec skips rounds, spec.first_round begins at once. A timeout never starts before its
+/// round can begin, so an early participant takes no time from the others.
+State with_current_round(const Spec& spec, State state, std::span<const Arrival> arrivals, std::int64_t now) {
   if (spec.first_round > state.round && state.phase() != Phase::failed) {
     state = {.round = spec.first_round, .opened = state.opened, .first = {}, .since = now, .verdict = {}};
-  } else if (spec.reusable && state.phase() == Phase::open && first_for(spec, arrivals, state.round + 1)) {
+  } else if (spec.reusable && state.phase() == Phase::open && first_arrival_time(spec, arrivals, state.round + 1)) {
     state = {.round = state.round + 1, .opened = state.round, .first = {}, .since = state.since, .verdict = {}};
   }
   if (state.verdict || state.first) return state;
-  if (const auto first = first_for(spec, arrivals, state.round)) {
+  if (const auto first = first_arrival_time(spec, arrivals, state.round)) {
     state.first = std::max(*first, state.since.value_or(0));
     state.since.reset();
   }
@@ -64,8 +65,8 @@ std::optional<std::int64_t> deadline_of(const Spec& spec, const State& state) {
   return *state.first + *spec.timeout;
 }
 
-/// Returns the participants of the present round. Until the round is decided, only those that arrived in time count.
-Participants gather(const Spec& spec, const State& state, std::span<const Arrival> arrivals) {
+/// Returns the participants of the current round. While the round waits, only those that arrived in time count.
+Participants participants_of(const Spec& spec, const State& state, std::span<const Arrival> arrivals) {
   const std::int64_t until = std::max(deadline_of(spec, state).value_or(max_time), state.in_time.value_or(0));
   Participants participants;
   participants.reserve(arrivals.size());
@@ -86,12 +87,12 @@ std::string_view reason_for(const Spec& spec, std::int64_t arrived, bool time_is
   return arrived >= enough ? quorum_at_timeout : timed_out;
 }
 
-/// Returns how the present round stands. A decided round keeps its verdict. Otherwise it is judged as of `now`. Without
-/// `now` it only counts participants, and waits.
-RoundSummary judge(const Spec& spec, const State& state, std::span<const Arrival> arrivals,
-                   std::optional<std::int64_t> now) {
-  const Participants here = gather(spec, state, arrivals);
-  const auto arrived = static_cast<std::int64_t>(here.size());
+/// Returns the summary of the current round as of `now`. A decided round keeps its verdict. Without `now`, this only
+/// counts the participants, and the round keeps waiting.
+RoundSummary evaluate_round(const Spec& spec, const State& state, std::span<const Arrival> arrivals,
+                            std::optional<std::int64_t> now) {
+  const Participants participants = participants_of(spec, state, arrivals);
+  const auto arrived = static_cast<std::int64_t>(participants.size());
   if (state.verdict) {
     RoundSummary summary = *state.verdict;
     // Also count participants that arrive after the round has opened.
@@ -100,13 +101,13 @@ RoundSummary judge(const Spec& spec, const State& state, std::span<const Arrival
   }
   const auto deadline = deadline_of(spec, state);
   const auto reason = now ? reason_for(spec, arrived, deadline && *now >= *deadline) : waiting;
-  RoundSummary summary{arrived, spec.expected, std::string(reason), {}, missing_of(here, spec.expected)};
+  RoundSummary summary{arrived, spec.expected, std::string(reason), {}, missing_of(participants, spec.expected)};
   summary.message = message_of(spec, state.round, summary);
   return summary;
 }
 
 /// Returns the state after its round has opened or failed, as `verdict` says.
-State ended(const Spec& spec, State state, RoundSummary verdict, std::int64_t now) {
+State with_verdict(const Spec& spec, State state, RoundSummary verdict, std::int64_t now) {
   if (verdict.reason != timed_out) {
     verdict.missing.clear();
     state.opened = state.round;
@@ -116,8 +117,8 @@ State ended(const Spec& spec, State state, RoundSummary verdict, std::int64_t no
   return state;
 }
 
-/// Returns a message if a round waits, nobody has arrived for it, and somebody has for a later one. It may wait for
-/// ever, for example if the rounds are revisions of a release.
+/// Returns a hint if the next round has no arrival, but a later round has. The Barrier may then wait for ever, for
+/// example if the rounds are revisions of a release.
 std::string gap_before(const Spec& spec, const State& state, std::span<const Arrival> arrivals) {
   if (!spec.reusable || state.phase() == Phase::failed) return {};
   const std::int64_t next = state.phase() == Phase::open ? state.round + 1 : state.round;
@@ -130,7 +131,8 @@ std::string gap_before(const Spec& spec, const State& state, std::span<const Arr
   return later ? gap_message(next, *later) : "";
 }
 
-void answer(const Spec& spec, std::span<const Arrival> arrivals, Decision& decision) {
+/// Denies arrivals with an invalid round, and discards arrivals for rounds that have opened.
+void deny_or_discard(const Spec& spec, std::span<const Arrival> arrivals, Decision& decision) {
   for (std::size_t i = 0; i < arrivals.size(); ++i) {
     if (!arrivals[i].counts) continue;
     const auto round = round_of(spec, arrivals[i]);
@@ -148,22 +150,23 @@ void answer(const Spec& spec, std::span<const Arrival> arrivals, Decision& decis
 Decision decide(const Spec& spec, const State& before, std::span<const Arrival> arrivals, std::int64_t now) {
   const std::int64_t decided_at = no_earlier_than_arrivals(arrivals, now);
   Decision decision;
-  State& state = decision.state = begun(spec, before, arrivals, decided_at);
-  decision.summary = judge(spec, state, arrivals, now);
+  State& state = decision.state = with_current_round(spec, before, arrivals, decided_at);
+  decision.summary = evaluate_round(spec, state, arrivals, now);
   if (!state.verdict && decision.summary.reason != waiting) {
-    state = ended(spec, state, decision.summary, decided_at);
+    state = with_verdict(spec, state, decision.summary, decided_at);
     if (state.phase() == Phase::open) decision.opened = decision.summary.message;
-    // Early participants of the next round are counted in the same write. That round is judged by the next decision, so
-    // that people see each round open.
-    state = begun(spec, state, arrivals, decided_at);
-    decision.summary = judge(spec, state, arrivals, std::nullopt);
+    // Early participants of the next round are counted in the same write. Only the next decision may open that round,
+    // so that watchers see each round open.
+    state = with_current_round(spec, state, arrivals, decided_at);
+    decision.summary = evaluate_round(spec, state, arrivals, std::nullopt);
   }
   decision.summary.message += gap_before(spec, state, arrivals);
   decision.deadline = deadline_of(spec, state);
-  // While the host stops the clock, no arrival has been judged by a shorter timeout yet.
-  const std::int64_t kept = decided_at > now ? state.in_time.value_or(0) : 0;
-  if (state.first && !state.verdict) state.in_time = std::clamp(decision.deadline.value_or(max_time), kept, max_time);
-  answer(spec, arrivals, decision);
+  // While the host holds `now` back, a shortened timeout has not been applied to any arrival yet. So keep `in_time`.
+  const std::int64_t earliest = decided_at > now ? state.in_time.value_or(0) : 0;
+  if (state.first && !state.verdict)
+    state.in_time = std::clamp(decision.deadline.value_or(max_time), earliest, max_time);
+  deny_or_discard(spec, arrivals, decision);
   return decision;
 }
 
@@ -171,13 +174,13 @@ Attendance attendance_of(const Spec& spec, const State& state, const Roster& sto
                          std::span<const Arrival> arrivals) {
   Attendance attendance;
   if (spec.reusable || !state.verdict || state.phase() != Phase::open) return attendance;
-  const std::int64_t places = std::max(state.verdict->expected, state.verdict->arrived);
+  const std::int64_t capacity = std::max(state.verdict->expected, state.verdict->arrived);
   std::set<std::int64_t> known(stored.begin(), stored.end());
   for (std::size_t i = 0; i < arrivals.size(); ++i) {
     if (!is_for(spec, arrivals[i], state.round)) continue;
-    // 53 bits survive a backup by a tool whose numbers are doubles.
+    // Keep 53 bits, because backup tools may store JSON numbers as doubles.
     const auto digest = static_cast<std::int64_t>(plugin::digest(arrivals[i].participant) >> 11U);
-    if (std::ssize(known) < places) known.insert(digest);
+    if (std::ssize(known) < capacity) known.insert(digest);
     if (!known.contains(digest)) attendance.surplus.push_back(i);
   }
   attendance.roster.assign(known.begin(), known.end());

@@ -28,22 +28,22 @@ constexpr konductor_column columns[] = {
 };
 
 constexpr konductor_flag round_flag = integer_flag(
-    "round", "N", "Round to arrive at or wait for; only for a reusable barrier", "spec.round", 1, most_round);
+    "round", "N", "Round to arrive at or wait for; only for a reusable barrier", "spec.round", 1, max_round);
 constexpr konductor_flag arrive_flags[] = {
     string_flag("participant", "TEXT", "Name of the participant (default: the Pod's Job and index)",
                 "spec.participant"),
     round_flag};
 constexpr konductor_flag wait_flags[] = {round_flag};
 constexpr konductor_flag set_flags[] = {
-    integer_flag("expected", "N", "Number of participants that must arrive", "spec.expected", 1, most_expected),
+    integer_flag("expected", "N", "Number of participants that must arrive", "spec.expected", 1, max_expected),
     duration_flag("timeout", "DURATION", "Fail if the barrier is not open this long after the first arrival of a round",
-                  "spec.timeout", shortest_timeout, longest_timeout),
+                  "spec.timeout", min_timeout, max_timeout),
     integer_flag("quorum", "N", "Number of participants that are enough to open the barrier (default: all)",
-                 "spec.quorum", 1, most_expected),
+                 "spec.quorum", 1, max_expected),
     string_flag("quorum-policy", "POLICY", "When the quorum opens the barrier: Immediate (default) or AtTimeout",
                 "spec.quorumPolicy"),
     integer_flag("first-round", "N", "Skip the rounds before this one; only for a reusable barrier", "spec.firstRound",
-                 1, most_round)};
+                 1, max_round)};
 constexpr konductor_flag create_flags[] = {
     required(set_flags[0]), set_flags[1],
     set_flags[2],           set_flags[3],
@@ -121,7 +121,7 @@ constexpr std::string_view surplus_message =
     "use a new Barrier, or one with rounds (reusable: true). If this is a retry, name the participants with "
     "--participant, or use an Indexed Job";
 
-void show(const Decision& decision, const Sink& sink) {
+void publish_status(const Decision& decision, const Sink& sink) {
   const std::string& reason = decision.summary.reason;
   const std::string& message = decision.summary.message;
   const Phase phase = decision.state.phase();
@@ -156,11 +156,12 @@ Answer decide_barrier(const Input& input, const Sink& sink) {
   const Attendance attendance = attendance_of(*spec, decision.state, stored, arrivals);
   for (const std::size_t arrival : attendance.surplus) sink.wait(arrival, "Surplus", surplus_message);
   if (!attendance.surplus.empty()) sink.event(KONDUCTOR_EVENT_WARNING, "Surplus", surplus_message);
-  // A roster that began after the opening could list a later run in place of the first.
-  const bool keeps_roster = (!decision.opened.empty() || !stored.empty()) && attendance.roster.size() <= longest_roster;
+  // Start a roster only when the Barrier opens. A later start could record the second run instead of the first.
+  const bool keeps_roster =
+      (!decision.opened.empty() || !stored.empty()) && attendance.roster.size() <= max_roster_size;
   const Roster& roster = keeps_roster ? attendance.roster : stored;
   if (decision.state != *state || roster != stored) sink.state(to_json(decision.state, roster));
-  show(decision, sink);
+  publish_status(decision, sink);
   return Answer::decided;
 }
 
@@ -207,4 +208,4 @@ constexpr konductor_kind barrier =
 }  // namespace
 }  // namespace konductor::barrier
 
-KONDUCTOR_PLUGIN("barrier", "0.5.0", 4, &konductor::barrier::barrier);
+KONDUCTOR_PLUGIN("barrier", "0.5.1", 4, &konductor::barrier::barrier);

@@ -6,14 +6,15 @@
 #include <string_view>
 #include <vector>
 
+/// The values of a Barrier. It opens when enough participants have arrived; a reusable Barrier does so once a round.
 /// Times are microseconds since the Unix epoch by the API server's clock. Durations are microseconds.
 namespace konductor::barrier {
 
-inline constexpr std::int64_t most_expected = 10'000;
-inline constexpr std::int64_t most_round = 2'147'483'647;
-inline constexpr std::int64_t shortest_timeout = 1'000'000;
-inline constexpr std::int64_t longest_timeout = 8760LL * 3600 * 1'000'000;
-inline constexpr std::int64_t max_time = 1'000'000'000'000'000'000;  // for times, so that a timeout can be added
+inline constexpr std::int64_t max_expected = 10'000;
+inline constexpr std::int64_t max_round = 2'147'483'647;
+inline constexpr std::int64_t min_timeout = 1'000'000;
+inline constexpr std::int64_t max_timeout = 8760LL * 3600 * 1'000'000;
+inline constexpr std::int64_t max_time = 1'000'000'000'000'000'000;  // leaves room to add a timeout without overflow
 
 struct Spec {
   std::int64_t expected = 1;
@@ -25,15 +26,15 @@ struct Spec {
   std::int64_t first_round = 1;  // earlier rounds are skipped; more than 1 only if reusable
 };
 
-/// The parts of an Arrival that a decision needs.
+/// The fields of an Arrival, the claim of a Barrier, that a decision reads.
 struct Arrival {
-  std::string_view participant;       // several arrivals with the same participant count once
-  std::int64_t created = 0;           // when it was created
-  std::optional<std::int64_t> round;  // the round that it names
-  bool counts = true;                 // false: it was denied
+  std::string_view participant;  // several arrivals with the same participant count once
+  std::int64_t created = 0;
+  std::optional<std::int64_t> round;  // spec.round
+  bool counts = true;                 // false: the Arrival was denied
 };
 
-/// The standing of a round, with its message. A decided round keeps it, whatever is edited later.
+/// The progress of a round. Once the round has opened or failed, edits of the spec no longer change it.
 struct RoundSummary {
   std::int64_t arrived = 0;
   std::int64_t expected = 0;
@@ -46,11 +47,11 @@ struct RoundSummary {
 
 enum class Phase {
   waiting,
-  open,   // until somebody arrives for the next round, if there is one
+  open,   // until a participant arrives for the next round, if there is one
   failed  // final
 };
 
-/// Digests of the participants that a Barrier without rounds has opened for. It is stored beside the State.
+/// Digests of the participants for which a non-reusable Barrier has opened. It is stored with the State.
 using Roster = std::vector<std::int64_t>;
 
 /// The state that the host stores, in the same write as the status.
@@ -58,9 +59,9 @@ struct State {
   std::int64_t round = 1;             // the round that gathers participants now, or the last one that opened or failed
   std::int64_t opened = 0;            // the last round that opened: `round` if that is open, else a lower one; or 0
   std::optional<std::int64_t> first;  // when the first arrival of `round` was created; absent: there was none yet
-  std::optional<std::int64_t> in_time = {};  // arrivals until then are in time, even if the timeout is shorter now
-  std::optional<std::int64_t> since;    // no timeout starts before: `round` opened then, or earlier rounds were skipped
-  std::optional<RoundSummary> verdict;  // the decision on `round`; absent while it waits
+  std::optional<std::int64_t> in_time = {};  // earlier arrivals still count if the timeout is shortened
+  std::optional<std::int64_t> since;    // earliest start of the next timeout: the last opening, or a skip of rounds
+  std::optional<RoundSummary> verdict;  // how `round` has ended; absent while it waits
 
   [[nodiscard]] Phase phase() const noexcept {
     if (!verdict) return Phase::waiting;

@@ -26,43 +26,43 @@ bool is_zero_value(const nlohmann::json& value) {
   return value.empty() || value == false || value == 0 || (value.is_string() && value.get<std::string>().empty());
 }
 
-/// Two parts of a spec that are still to be compared.
+/// Corresponding parts of two specs, which is_same_spec() has yet to compare.
 struct SpecPair {
-  const nlohmann::json* one;
-  const nlohmann::json* other;
-  bool is_verbatim;  // zero values count
+  const nlohmann::json* lhs;
+  const nlohmann::json* rhs;
+  bool is_verbatim;  // an absent field differs from false, 0, "" and []
 };
 
-void add_members(const SpecPair& maps, std::vector<SpecPair>& left) {
+void push_fields(const SpecPair& maps, std::vector<SpecPair>& pending) {
   const auto add = [&](const std::string& key) {
-    left.push_back(
-        {&member_of(*maps.one, key), &member_of(*maps.other, key), maps.is_verbatim || key == "valuesObject"});
+    pending.push_back(
+        {&field_of(*maps.lhs, key), &field_of(*maps.rhs, key), maps.is_verbatim || key == "valuesObject"});
   };
-  for (const auto& member : maps.one->items()) add(member.key());
-  for (const auto& member : maps.other->items())
-    if (!maps.one->contains(member.key())) add(member.key());
+  for (const auto& field : maps.lhs->items()) add(field.key());
+  for (const auto& field : maps.rhs->items())
+    if (!maps.lhs->contains(field.key())) add(field.key());
 }
 
 /// Compares a part of the spec with Argo CD's copy of it. Go may add or omit false, 0, "" and [], except in Helm's
 /// valuesObject, where they override the chart. Has no recursion, because objects can be nested 10,000 deep.
 bool is_same_spec(const nlohmann::json& original, const nlohmann::json& copy) {
-  std::vector<SpecPair> left{{&original, &copy, false}};
+  std::vector<SpecPair> pending{{&original, &copy, false}};
   const auto is_map = [](const nlohmann::json* value) { return value->is_object() || value->is_null(); };
-  while (!left.empty()) {
-    const auto [one, other, is_verbatim] = left.back();
-    left.pop_back();
-    if (is_map(one) && is_map(other)) {
-      add_members({one, other, is_verbatim}, left);
-    } else if (one->is_array() && other->is_array() && one->size() == other->size()) {
-      for (std::size_t i = 0; i < one->size(); ++i) left.push_back({&(*one)[i], &(*other)[i], is_verbatim});
-    } else if ((one->is_array() || *one != *other) && (is_verbatim || !is_zero_value(*one) || !is_zero_value(*other))) {
+  while (!pending.empty()) {
+    const auto [lhs, rhs, is_verbatim] = pending.back();
+    pending.pop_back();
+    if (is_map(lhs) && is_map(rhs)) {
+      push_fields({lhs, rhs, is_verbatim}, pending);
+    } else if (lhs->is_array() && rhs->is_array() && lhs->size() == rhs->size()) {
+      for (std::size_t i = 0; i < lhs->size(); ++i) pending.push_back({&(*lhs)[i], &(*rhs)[i], is_verbatim});
+    } else if ((lhs->is_array() || *lhs != *rhs) && (is_verbatim || !is_zero_value(*lhs) || !is_zero_value(*rhs))) {
       return false;
     }
   }
   return true;
 }
 
-/// Returns the field of the spec that Argo CD uses. It ignores the other two.
+/// Returns which of the spec's three source fields Argo CD uses. It ignores the other two.
 std::string source_field(const Object& app) {
   if (!app.value("spec.sourceHydrator").is_null()) return "sourceHydrator";
   return app.list("spec.sources").empty() ? "source" : "sources";
@@ -74,27 +74,27 @@ std::string changed_field(const Object& app) {
   if (compared.is_null()) return {};
   std::string source = source_field(app);
   const auto& copies = source == "sourceHydrator" ? app.value("status.sourceHydrator.currentOperation") : compared;
-  if (!is_same_spec(app.value("spec." + source), member_of(copies, source))) return source;
+  if (!is_same_spec(app.value("spec." + source), field_of(copies, source))) return source;
 
   // The spec names the cluster in one of two ways. The copy may have both.
   const nlohmann::json& destination = app.value("spec.destination");
-  const nlohmann::json& copy = member_of(compared, "destination");
-  for (const char* key : {"namespace", is_zero_value(member_of(destination, "name")) ? "server" : "name"})
-    if (!copy.is_null() && !is_same_spec(member_of(destination, key), member_of(copy, key))) return "destination";
+  const nlohmann::json& copy = field_of(compared, "destination");
+  for (const char* key : {"namespace", is_zero_value(field_of(destination, "name")) ? "server" : "name"})
+    if (!copy.is_null() && !is_same_spec(field_of(destination, key), field_of(copy, key))) return "destination";
 
-  // Argo CD before 2.8 has no such copy. A first rule cannot make a synced Application differ.
-  const nlohmann::json& ignored = member_of(compared, "ignoreDifferences");
+  // Argo CD before 2.8 stores no such copy. Adding a first ignore rule cannot put an Application out of sync.
+  const nlohmann::json& ignored = field_of(compared, "ignoreDifferences");
   return ignored.empty() || is_same_spec(app.value("spec.ignoreDifferences"), ignored) ? "" : "ignoreDifferences";
 }
 
 /// Argo CD reports a spec that it refuses, or a repository that it cannot read, only in a condition.
 std::string reported_error(const Object& app) {
-  for (const StatusCondition& one : app.conditions())
-    if (one.type.ends_with("Error")) return "; it reports " + one.type + app.because(one);
+  for (const StatusCondition& condition : app.conditions())
+    if (condition.type.ends_with("Error")) return "; it reports " + condition.type + app.because(condition);
   return {};
 }
 
-/// An Application has no observedGeneration, but its status repeats the spec that it is about.
+/// An Application has no observedGeneration, but its status has a copy of the spec that was reconciled.
 std::string why_application_is_old(const Object& app) {
   if (const std::string field = changed_field(app); !field.empty())
     return "spec." + field + " differs" + reported_error(app);
@@ -107,17 +107,17 @@ bool is_last_sync_current(const Object& app) {
   const std::string plural = source_field(app) == "sources" ? "s" : "";
   const nlohmann::json& synced = app.value(result + "source" + plural);
   return is_same_spec(app.value(result + "revision" + plural), app.value("status.sync.revision" + plural)) &&
-         (synced.is_null() || is_same_spec(member_of(app.value("status.sync.comparedTo"), "source" + plural), synced));
+         (synced.is_null() || is_same_spec(field_of(app.value("status.sync.comparedTo"), "source" + plural), synced));
 }
 
 std::string why_application_is_busy(const Object& app) {
-  const nlohmann::json& hydration = member_of(app.value("status.sourceHydrator.currentOperation"), "phase");
+  const nlohmann::json& hydration = field_of(app.value("status.sourceHydrator.currentOperation"), "phase");
   if (source_field(app) == "sourceHydrator" && hydration != "Hydrated")
     return hydration == "Failed" ? "its last hydration has failed" : "its manifests are not hydrated yet";
 
   const std::string phase = app.text("status.operationState.phase");
   const std::string message =
-      phase == "Succeeded" ? "" : app.if_shown(after(": ", app.text("status.operationState.message")));
+      phase == "Succeeded" ? "" : app.if_shown(prefixed(": ", app.text("status.operationState.message")));
   if (!app.value("operation").is_null()) return "operation is set" + message;
   // A dry run changes nothing, so Argo CD need not compare again after it.
   const bool is_dry_run = app.is_true("status.operationState.operation.sync.dryRun");
@@ -136,7 +136,7 @@ std::string why_application_is_busy(const Object& app) {
 }  // namespace
 
 std::vector<TypeRow> argo_rows() {
-  using enum Sign::Is;
+  using enum MatchRule::Type;
   return {{.group = "argoproj.io",
            .kinds = "Rollout",
            .why_old = why_rollout_is_old,

@@ -6,8 +6,8 @@
 
 namespace konductor::gate {
 
-/// The rows of Argo's Rollout and Argo CD's Application. They follow `kubectl argo rollouts status` and
-/// `argocd app wait`, and the rules by which Argo CD's controller finds that a status is old.
+/// Returns the readiness rules of Argo's Rollout and Argo CD's Application. They follow `kubectl argo rollouts status`,
+/// `argocd app wait`, and the way in which Argo CD's controller detects a stale status.
 [[nodiscard]] std::vector<TypeRow> argo_rows();
 
 }  // namespace konductor::gate

@@ -8,12 +8,12 @@
 namespace konductor::gate {
 namespace {
 
-bool same_letter(unsigned char left, unsigned char right) {
-  return std::tolower(left) == std::tolower(right);
+bool same_letter(unsigned char lhs, unsigned char rhs) {
+  return std::tolower(lhs) == std::tolower(rhs);
 }
 
-/// Only whole names count: SetupComplete and failedCount are states of an object that lives on.
-bool names_an_end(std::string_view name) {
+/// Only whole names match, because SetupComplete and failedCount are states of a live object.
+bool is_terminal_name(std::string_view name) {
   constexpr std::string_view ends =
       "Complete Completed Succeeded Failed Finished Terminating Terminated Deleting Deleted DisruptionTarget "
       "FailureTarget SuccessCriteriaMet completionTime finishedAt deletionTimestamp";
@@ -22,11 +22,11 @@ bool names_an_end(std::string_view name) {
   return is_of_deleted_namespace || !plugin::one_of(ends, name).empty();
 }
 
-/// Looks at the fields of a path, and at the values in its filters.
-bool path_names_an_end(std::string_view path) {
+/// Tests each field name of a JSONPath, and each value in its filters.
+bool has_terminal_name(std::string_view path) {
   while (!path.empty()) {
     const std::size_t size = std::min(path.find_first_of(".[](){}=!<>'\" "), path.size());
-    if (names_an_end(path.substr(0, size))) return true;
+    if (is_terminal_name(path.substr(0, size))) return true;
     path.remove_prefix(std::min(size + 1, path.size()));
   }
   return false;
@@ -35,10 +35,10 @@ bool path_names_an_end(std::string_view path) {
 }  // namespace
 
 std::string Check::plain_path() const {
-  constexpr std::string_view left_out = "{}$@]'\" ";
+  constexpr std::string_view dropped = "{}$@]'\" ";
   std::string plain;
   for (const char c : path)
-    if (left_out.find(c) == std::string_view::npos) plain += c == '[' ? '.' : c;
+    if (dropped.find(c) == std::string_view::npos) plain += c == '[' ? '.' : c;
   return plain;
 }
 
@@ -54,38 +54,38 @@ std::string Check::generations_path() const {
 }
 
 bool Check::reads_status() const {
-  if (of != Of::field) return of != Of::existence && of != Of::deletion;
+  if (target != Target::field) return target != Target::existence && target != Target::deletion;
   const std::string plain = plain_path() + ".";
   return plain.starts_with(".status.") || plain.starts_with("..");
 }
 
 bool Check::may_mean_ready() const {
-  if (of == Of::condition) return same_word(type, "Ready") && value == "True";
-  return of == Of::readiness || (of == Of::phase && same_word(value, "Ready"));
+  if (target == Target::condition) return equals_ignore_case(type, "Ready") && value == "True";
+  return target == Target::readiness || (target == Target::phase && equals_ignore_case(value, "Ready"));
 }
 
 bool Check::may_mean_job_end() const {
-  return of == Of::condition && value == "True" && !plugin::one_of("Complete Failed", type).empty();
+  return target == Target::condition && value == "True" && !plugin::one_of("Complete Failed", type).empty();
 }
 
 bool Check::may_mean_success() const {
   constexpr std::string_view successes = "Succeeded Completed Complete";
-  if (of == Of::condition) return !plugin::one_of(successes, type).empty() && value == "True";
-  return of == Of::phase && !plugin::one_of(successes, value).empty();
+  if (target == Target::condition) return !plugin::one_of(successes, type).empty() && value == "True";
+  return target == Target::phase && !plugin::one_of(successes, value).empty();
 }
 
-bool Check::asks_for_an_end() const {
-  return names_an_end(type) || path_names_an_end(path) || names_an_end(value);
+bool Check::awaits_terminal_state() const {
+  return is_terminal_name(type) || has_terminal_name(path) || is_terminal_name(value);
 }
 
 bool Check::is_negative() const {
-  if (of == Of::condition) return value != "True";
-  if (of != Of::field) return false;
+  if (target == Target::condition) return value != "True";
+  if (target != Target::field) return false;
   return op == "=" ? !plugin::one_of("0 false", value).empty() : !plugin::one_of("!= < <= DoesNotExist", op).empty();
 }
 
-bool same_word(std::string_view left, std::string_view right) {
-  return std::ranges::equal(left, right, same_letter);
+bool equals_ignore_case(std::string_view lhs, std::string_view rhs) {
+  return std::ranges::equal(lhs, rhs, same_letter);
 }
 
 std::string_view trimmed(std::string_view text) {

@@ -5,48 +5,47 @@
 
 namespace konductor::gate {
 
-/// The question that a Gate asks of one object.
+/// What a Gate tests on one object. `target` says which of the other fields apply.
 struct Check {
-  enum class Of {
+  enum class Target {
     existence,
     deletion,
     readiness,
-    availability,  // only the object's own kind can say whether a wait for `value` is over
+    availability,  // the plugin of the object's kind says whether a wait for `value` is over
     state,         // of a Job or one of Konductor's kinds: `value` is a state or a number of permits
     condition,     // the status condition `type` is `value`
     phase,         // the phase is `value`, in any letter case
     field          // all values at `path` compare with `value` by `op`
   };
-  Of of = Of::existence;
+  Target target = Target::existence;
   std::string type = {};
   std::string path = {};  // a JSONPath in braces
   std::string op = {};    // =, !=, <, <=, >, >=, Exists or DoesNotExist
   std::string value = {};
-  bool is_fail_on = false;  // it need not hold for all parents, or for all elements of a list
-  bool asks_kind = false;   // if a plugin serves the object's kind, its answer comes before `of`
+  bool is_fail_on = false;   // a failOn check: one matching parent or list element is enough
+  bool asks_plugin = false;  // if a plugin serves the object's kind, its availability overrides `target`
 
   /// Returns `path` without braces, brackets and quotes: ".status.replicas" for "{$.status['replicas']}".
   [[nodiscard]] std::string plain_path() const;
   /// If `path` leads into a list of conditions, returns the path of their observedGeneration. Otherwise it is empty.
   [[nodiscard]] std::string generations_path() const;
-  /// Returns whether the answer comes from the object's status. A path that begins with ".." may lead there.
+  /// Returns whether the check depends on the object's status. A path that begins with ".." may lead there.
   [[nodiscard]] bool reads_status() const;
-  /// Returns whether this asks for readiness, or for a condition or phase Ready, which a type may not have.
+  /// Returns whether the check is for readiness, or for a condition or phase Ready, which a type may not have.
   [[nodiscard]] bool may_mean_ready() const;
-  /// Returns whether this asks for the condition Complete or Failed, which are the ends of a Job.
+  /// Returns whether the check is for the condition Complete or Failed, with which a Job ends.
   [[nodiscard]] bool may_mean_job_end() const;
-  /// Returns whether this asks for a condition or phase Succeeded, Completed or Complete.
+  /// Returns whether the check is for a condition or phase Succeeded, Completed or Complete.
   [[nodiscard]] bool may_mean_success() const;
-  /// Returns whether this names a state at the end of an object's life: Complete, Terminating, DisruptionTarget.
-  [[nodiscard]] bool asks_for_an_end() const;
-  /// Returns whether this asks that something is not so: Ready=False, replicas=0, != and <.
+  /// Returns whether the check names a terminal state, such as Complete, Terminating or DisruptionTarget.
+  [[nodiscard]] bool awaits_terminal_state() const;
+  /// Returns whether the check is a negation: Ready=False, replicas=0, != or <.
   [[nodiscard]] bool is_negative() const;
 };
 
-/// Returns whether two texts are the same in any letter case.
-[[nodiscard]] bool same_word(std::string_view left, std::string_view right);
+[[nodiscard]] bool equals_ignore_case(std::string_view lhs, std::string_view rhs);
 
-/// Returns a text without blanks and line breaks at its ends.
+/// Returns `text` without leading and trailing white space.
 [[nodiscard]] std::string_view trimmed(std::string_view text);
 
 /// Returns a path in braces. Like kubectl, takes "status.phase", ".status.phase" and "{status.phase}" too.

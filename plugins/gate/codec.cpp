@@ -35,25 +35,26 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(State, generation, changed, open
 
 namespace {
 
-/// Reads the member `condition` or `field` of `entry`. Returns nothing if it has neither.
+/// Reads `entry.condition` or `entry.field`. Returns nothing if both are absent.
 std::optional<Check> read_status_check(const json& entry) {
   if (const auto status = entry.find("condition"); status != entry.end())
-    return Check{.of = Check::Of::condition, .type = status->at("type"), .value = status->value("status", "True")};
+    return Check{
+        .target = Check::Target::condition, .type = status->at("type"), .value = status->value("status", "True")};
   const auto field = entry.find("field");
   if (field == entry.end()) return std::nullopt;
   const json value = field->value("value", json(""));
-  return Check{.of = Check::Of::field,
+  return Check{.target = Check::Target::field,
                .path = in_braces(field->at("path").get<std::string>()),
                .op = field->value("op", "="),
                .value = value.is_string() ? value.get<std::string>() : value.dump()};
 }
 
 std::string short_text(const Check& check) {
-  if (check.of == Check::Of::condition) return ":" + check.type + "=" + check.value;
-  return " " + check.path + " " + check.op + after(" ", check.value);
+  if (check.target == Check::Target::condition) return ":" + check.type + "=" + check.value;
+  return " " + check.path + " " + check.op + prefixed(" ", check.value);
 }
 
-/// Reads an entry with the member `object`, which can name any type.
+/// Reads an entry of spec.conditions that has the field `object`, which can name any type.
 Condition read_object(const json& entry) {
   const json& object = entry.at("object");
   const std::string api_version = object.value("apiVersion", "");
@@ -69,12 +70,12 @@ Condition read_object(const json& entry) {
   condition.text =
       condition.kind + (condition.selector.empty() ? "/" : " ") + condition.full_name() + condition.selector;
   const std::string state = entry.value("state", "");
-  if (state == "Ready") condition.check.of = Check::Of::readiness;
-  if (state == "Deleted") condition.check.of = Check::Of::deletion;
-  condition.text += after("=", state);
+  if (state == "Ready") condition.check.target = Check::Target::readiness;
+  if (state == "Deleted") condition.check.target = Check::Target::deletion;
+  condition.text += prefixed("=", state);
   if (entry.contains("value")) {
-    condition.check = {.of = Check::Of::availability, .value = entry.at("value"), .asks_kind = true};
-    condition.text += after(" value ", condition.check.value);
+    condition.check = {.target = Check::Target::availability, .value = entry.at("value"), .asks_plugin = true};
+    condition.text += prefixed(" value ", condition.check.value);
   }
   if (auto check = read_status_check(entry)) {
     condition.text += short_text(*check);
@@ -83,7 +84,8 @@ Condition read_object(const json& entry) {
   return condition;
 }
 
-/// Reads an entry in whichever form it has. `spec` has the selector and the count for a short form without a name.
+/// Reads an entry of spec.conditions in any of its three forms: `object`, a known kind such as `job`, or `for`. A `for`
+/// without a name takes the selector and the count of `spec`.
 Condition read_form(const json& entry, const json& spec) {
   if (entry.contains("object")) return read_object(entry);
   for (const std::string kind : {"job", "cronJob", "semaphore", "barrier", "lease", "gate"}) {
@@ -91,7 +93,7 @@ Condition read_form(const json& entry, const json& spec) {
     const std::string ns = entry.value("namespace", "");
     const std::string name = (ns.empty() ? "" : ns + "/") + entry.at(kind).get<std::string>();
     const std::string permits = entry.contains("permits") ? entry.at("permits").dump() : "";
-    return parse_condition(kind + "/" + name + after("@", entry.value("within", "")) + "=" +
+    return parse_condition(kind + "/" + name + prefixed("@", entry.value("within", "")) + "=" +
                            entry.value("state", permits));
   }
   Condition condition = parse_condition(entry.value("for", ""), trimmed(spec.value("selector", "")));
@@ -105,7 +107,7 @@ Condition read_condition(const json& entry, const json& spec) {
   condition.since = parse_time(spec.value("since", "")).value_or(0);
   if (condition.count > 0) {
     condition.text += " --count " + std::to_string(condition.count);
-    if (condition.check.of == Check::Of::deletion)
+    if (condition.check.target == Check::Target::deletion)
       condition.error = "Deleted waits until no object has the labels: leave out count";
   }
   if (auto failure = read_status_check(entry.value("failOn", json::object()))) {
@@ -122,7 +124,7 @@ Condition read_condition(const json& entry, const json& spec) {
 std::string why_unused(const json& spec, const std::vector<Condition>& conditions) {
   if (spec.value("selector", "").empty())
     return spec.contains("count") ? "count says how many objects of a selection are enough: add a selector (-l)" : "";
-  const auto may_select = [](const Condition& one) { return one.name.empty(); };
+  const auto may_select = [](const Condition& condition) { return condition.name.empty(); };
   if (std::ranges::any_of(conditions, may_select)) return {};
   if (conditions.size() != 1)
     return "no condition uses the selector (-l): it is for a condition without /NAME, such as pod:Ready";
@@ -175,11 +177,11 @@ std::string shown_text(const Condition& condition) {
 }
 
 std::string status_json(const Spec& spec, const Decision& decision) {
-  constexpr std::size_t most_chain_bytes = 8192;  // a ring with longer names is not noticed
+  constexpr std::size_t max_chain_bytes = 8192;  // of status.waitsFor; a cycle with longer names goes undetected
   constexpr std::string_view phases[] = {"Waiting", "Open", "Failed"};
   json status = {{"phase", phases[static_cast<std::size_t>(decision.verdict.phase)]}};
   if (decision.verdict.phase == Phase::open)
-    status["message"] = decision.doubt.reason == job_replaced ? json(decision.doubt.message) : json();
+    status["message"] = decision.warning.reason == job_replaced ? json(decision.warning.message) : json();
   if (decision.findings.empty()) return status.dump();
   json waits_for;
   std::size_t bytes = 0;
@@ -194,7 +196,7 @@ std::string status_json(const Spec& spec, const Decision& decision) {
     status["results"].push_back(std::move(result));
     for (const auto& chain : finding.waits_for) {
       bytes += chain.size();
-      if (bytes < most_chain_bytes) waits_for.push_back(chain);
+      if (bytes < max_chain_bytes) waits_for.push_back(chain);
     }
   }
   const auto met = std::ranges::count(decision.findings, Outcome::met, &Finding::outcome);

@@ -5,19 +5,18 @@
 
 #include <optional>
 
-/// Only this file knows the JSON of a Gate.
+/// Converts the spec, state and status of a Gate from and to JSON.
 namespace konductor::gate {
 
-/// Spec::error says what is wrong with the whole spec, Condition::error what is wrong with one condition.
+/// Never fails. Spec::error reports an invalid spec, and Condition::error an invalid condition.
 Spec parse_spec(std::string_view json);
 
 /// Returns nothing if to_json() could not have written this JSON.
 std::optional<State> parse_state(std::string_view json);
 
 std::string to_json(const State& state);
-/// Returns a condition as status.results has it.
+/// Returns the condition's text as it appears in status.results.
 std::string shown_text(const Condition& condition);
-/// Returns the status that people see.
 std::string status_json(const Spec& spec, const Decision& decision);
 
 }  // namespace konductor::gate

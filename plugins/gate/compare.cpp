@@ -15,7 +15,7 @@
 namespace konductor::gate {
 namespace {
 
-/// Takes the digits off the front of `text`.
+/// Removes the leading digits from `text`, and returns them.
 std::string_view take_digits(std::string_view& text) {
   const std::string_view digits = text.substr(0, text.find_first_not_of("0123456789"));
   text.remove_prefix(digits.size());
@@ -86,10 +86,10 @@ std::optional<Quantity> parse_quantity(std::string_view text) {
   return number;
 }
 
-std::strong_ordering order_of(const Quantity& left, const Quantity& right) {
-  if (left.sign != right.sign) return left.sign <=> right.sign;
-  const auto size = left.exponent != right.exponent ? left.exponent <=> right.exponent : left.digits <=> right.digits;
-  return left.sign < 0 ? 0 <=> size : size;
+std::strong_ordering order_of(const Quantity& lhs, const Quantity& rhs) {
+  if (lhs.sign != rhs.sign) return lhs.sign <=> rhs.sign;
+  const auto size = lhs.exponent != rhs.exponent ? lhs.exponent <=> rhs.exponent : lhs.digits <=> rhs.digits;
+  return lhs.sign < 0 ? 0 <=> size : size;
 }
 
 // ---------------------------------------------------------------- versions
@@ -118,44 +118,44 @@ std::optional<Version> parse_version(std::string_view text) {
   return Version{release, text};
 }
 
-/// Numbers of any length compare by size, and come before words. An empty part is 0.
-std::strong_ordering order_of_parts(std::string_view left, std::string_view right) {
-  const auto is_word = [](std::string_view part) { return !part.empty() && !is_digits(part); };
-  if (is_word(left) || is_word(right)) return std::pair(is_word(left), left) <=> std::pair(is_word(right), right);
-  left.remove_prefix(std::min(left.size(), left.find_first_not_of('0')));
-  right.remove_prefix(std::min(right.size(), right.find_first_not_of('0')));
-  return std::pair(left.size(), left) <=> std::pair(right.size(), right);
+/// Compares two dot-separated parts. Numbers of any length compare by value, and sort before names. Empty means 0.
+std::strong_ordering order_of_parts(std::string_view lhs, std::string_view rhs) {
+  const auto is_alphanumeric = [](std::string_view part) { return !part.empty() && !is_digits(part); };
+  if (is_alphanumeric(lhs) || is_alphanumeric(rhs))
+    return std::pair(is_alphanumeric(lhs), lhs) <=> std::pair(is_alphanumeric(rhs), rhs);
+  lhs.remove_prefix(std::min(lhs.size(), lhs.find_first_not_of('0')));
+  rhs.remove_prefix(std::min(rhs.size(), rhs.find_first_not_of('0')));
+  return std::pair(lhs.size(), lhs) <=> std::pair(rhs.size(), rhs);
 }
 
 /// The order of Semantic Versioning 2.0. A release may have any number of parts; missing ones are 0.
-std::strong_ordering order_of(Version left, Version right) {
+std::strong_ordering order_of(Version lhs, Version rhs) {
   using plugin::take_until;
-  while (!left.release.empty() || !right.release.empty()) {
-    const auto order = order_of_parts(take_until('.', left.release), take_until('.', right.release));
+  while (!lhs.release.empty() || !rhs.release.empty()) {
+    const auto order = order_of_parts(take_until('.', lhs.release), take_until('.', rhs.release));
     if (std::is_neq(order)) return order;
   }
-  if (left.pre_release.empty() || right.pre_release.empty())
-    return left.pre_release.empty() <=> right.pre_release.empty();
-  while (!left.pre_release.empty() && !right.pre_release.empty()) {
-    const auto order = order_of_parts(take_until('.', left.pre_release), take_until('.', right.pre_release));
+  if (lhs.pre_release.empty() || rhs.pre_release.empty()) return lhs.pre_release.empty() <=> rhs.pre_release.empty();
+  while (!lhs.pre_release.empty() && !rhs.pre_release.empty()) {
+    const auto order = order_of_parts(take_until('.', lhs.pre_release), take_until('.', rhs.pre_release));
     if (std::is_neq(order)) return order;
   }
-  return left.pre_release.size() <=> right.pre_release.size();
+  return lhs.pre_release.size() <=> rhs.pre_release.size();
 }
 
 template <class Parse>
-std::partial_ordering order_by(Parse parse, std::string_view left, std::string_view right) {
-  const auto one = parse(left);
-  const auto other = parse(right);
-  if (!one || !other) return std::partial_ordering::unordered;
-  return order_of(*one, *other);
+std::partial_ordering order_by(Parse parse, std::string_view lhs, std::string_view rhs) {
+  const auto parsed_lhs = parse(lhs);
+  const auto parsed_rhs = parse(rhs);
+  if (!parsed_lhs || !parsed_rhs) return std::partial_ordering::unordered;
+  return order_of(*parsed_lhs, *parsed_rhs);
 }
 
 bool is_equal(Value found, std::string_view wanted) {
   if (found.text == wanted) return true;
-  const auto left = parse_quantity(found.text);
-  const auto right = parse_quantity(wanted);
-  return left && right && (found.is_number || left->has_unit || right->has_unit) && std::is_eq(order_of(*left, *right));
+  const auto lhs = parse_quantity(found.text);
+  const auto rhs = parse_quantity(wanted);
+  return lhs && rhs && (found.is_number || lhs->has_unit || rhs->has_unit) && std::is_eq(order_of(*lhs, *rhs));
 }
 
 }  // namespace

@@ -7,16 +7,17 @@
 
 namespace konductor::gate {
 
+/// The result of one evaluation of a Gate. It points into the Spec.
 struct Decision {
   State state;
-  Verdict verdict;                                // as people see it
-  std::vector<Finding> findings;                  // one for each condition; empty: open, or failed for good
-  std::map<std::string, const Condition*> needs;  // by the ids of the needs: conditions whose objects must be observed
-  std::int64_t deadline = 0;                      // decide again then; 0: never
-  Doubt doubt;                                    // about the first remembered Job that may be of a former run
+  Verdict verdict;                // for the status; `state.verdict` omits failures that may recover
+  std::vector<Finding> findings;  // one for each condition; empty if the verdict was already final
+  std::map<std::string, const Condition*> to_observe;  // conditions whose objects must be observed, by need id
+  std::int64_t deadline = 0;                           // when to decide again; 0: never
+  OutdatedWarning warning;                             // about a remembered Job that may be from a previous run
 };
 
-/// Judges the conditions, and then the Gate. An unknown condition never opens, closes or fails it.
+/// Evaluates each condition, and then the Gate. An unknown condition never opens, closes or fails the Gate.
 Decision decide(const Spec& spec, const State& before, const plugin::Input& input);
 
 }  // namespace konductor::gate

@@ -24,7 +24,7 @@ std::string_view without_subject(std::string_view message, const Condition& cond
   return message;
 }
 
-void state_dependency(const Condition& condition, const JsonObject& result, const plugin::Facts& facts) {
+void report_dependency(const Condition& condition, const JsonObject& result, const plugin::Facts& facts) {
   using plugin::str;
   const std::string name = condition.is_selection() ? result.string("object").value_or("") : condition.name;
   const std::string owner = condition.of_cron_job ? "CronJob/" + condition.name : "";
@@ -39,8 +39,9 @@ void state_dependency(const Condition& condition, const JsonObject& result, cons
   dependency.owner = str(owner);
   dependency.title = str(condition.text);
   dependency.message = str(without_subject(message, condition, name));
-  const auto of = condition.check.of;
-  dependency.needs_no_run = of == Check::Of::existence || of == Check::Of::deletion || of == Check::Of::field ? 1 : 0;
+  const auto target = condition.check.target;
+  dependency.needs_no_run =
+      target == Check::Target::existence || target == Check::Target::deletion || target == Check::Target::field ? 1 : 0;
   facts.dependency(dependency);
 }
 
@@ -54,7 +55,7 @@ plugin::Answer describe(const plugin::Question& question, const plugin::Facts& f
   for (std::size_t i = 0; i < results.size(); ++i) {
     // The status may be from a previous spec.
     if (results[i].string("condition") != shown_text(spec.conditions[i])) results[i] = {};
-    state_dependency(spec.conditions[i], results[i], facts);
+    report_dependency(spec.conditions[i], results[i], facts);
   }
   const auto met = std::ranges::count(results, konductor_progress{KONDUCTOR_MET}, progress_of);
   const std::string summary = std::to_string(met) + " of " + std::to_string(results.size()) + " met";

@@ -4,7 +4,7 @@
 
 namespace konductor::gate {
 
-/// A Gate is available when it is open. Each of its conditions is a dependency.
+/// States the facts of a Gate: it is available when it is open, and each condition is a dependency.
 plugin::Answer describe(const plugin::Question& question, const plugin::Facts& facts);
 
 }  // namespace konductor::gate

@@ -28,7 +28,7 @@ std::size_t after_bracket(std::string_view path, std::size_t open) {
   return path.size();
 }
 
-/// `step` is ".*", or a bracket.
+/// Returns whether a step is a wildcard, a filter or a slice. `step` is ".*", or an expression in brackets.
 bool matches_several(std::string_view step) {
   const std::string_view inside = trimmed(step.substr(1));
   if (inside.starts_with('\'') || inside.starts_with('"')) return false;
@@ -37,8 +37,8 @@ bool matches_several(std::string_view step) {
 
 }  // namespace
 
-std::vector<PathStart> starts_of(std::string_view path) {
-  std::vector<PathStart> starts;
+std::vector<PathPrefix> wildcard_prefixes(std::string_view path) {
+  std::vector<PathPrefix> prefixes;
   for (std::size_t at = 1; at < path.size(); ++at) {
     if (path[at] == '\\') {
       ++at;
@@ -46,25 +46,26 @@ std::vector<PathStart> starts_of(std::string_view path) {
     }
     if (path[at] != '[' && !path.substr(at).starts_with(".*")) continue;
     const std::size_t end = path[at] == '[' ? after_bracket(path, at) : at + 2;
-    // Directly after ".." the step is a search: most values that it finds are not meant.
+    // Directly after ".." the step is a recursive search, and most values that it visits are not meant to match.
     if (path[at - 1] != '.' && matches_several(path.substr(at, end - at))) {
-      if (!starts.empty()) starts.push_back({std::string(path.substr(0, at)) + "}", true});
-      if (trimmed(path.substr(end)).size() > 1) starts.push_back({std::string(path.substr(0, end)) + "}", false});
+      if (!prefixes.empty()) prefixes.push_back({std::string(path.substr(0, at)) + "}", true});
+      if (trimmed(path.substr(end)).size() > 1) prefixes.push_back({std::string(path.substr(0, end)) + "}", false});
     }
     at = end - 1;
   }
-  return starts;
+  return prefixes;
 }
 
-bool has_lacking_element(const std::string& path, const Object& object) {
+bool has_incomplete_element(const std::string& path, const Object& object) {
   const auto is_empty = [](const nlohmann::json& list) { return list.empty(); };
-  std::size_t before = 0;
-  for (const PathStart& start : starts_of(path)) {
-    const nlohmann::json& found = object.list(start.path);
-    if (found.size() < before || (start.is_list && std::any_of(found.begin(), found.end(), is_empty))) return true;
-    before = found.size();
+  std::size_t previous_count = 0;
+  for (const PathPrefix& prefix : wildcard_prefixes(path)) {
+    const nlohmann::json& found = object.list(prefix.path);
+    if (found.size() < previous_count || (prefix.is_list && std::any_of(found.begin(), found.end(), is_empty)))
+      return true;
+    previous_count = found.size();
   }
-  return object.list(path).size() < before;
+  return object.list(path).size() < previous_count;
 }
 
 }  // namespace konductor::gate

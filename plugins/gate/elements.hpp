@@ -6,20 +6,21 @@
 #include <string_view>
 #include <vector>
 
-/// A JSONPath leaves out the elements of a list that lack its field. A Gate finds them by asking for the lists too.
+/// A JSONPath such as {.items[*].ready} silently skips the elements that lack the field. To detect them, a Gate also
+/// observes the prefixes of the path, and compares the numbers of matches.
 namespace konductor::gate {
 
-/// The beginning of a path, up to a step that can match several values.
-struct PathStart {
+/// A prefix of a JSONPath that ends at a wildcard, filter or slice.
+struct PathPrefix {
   std::string path;      // in braces
-  bool is_list = false;  // it ends before that step, and so it matches the lists; otherwise their elements
-  bool operator==(const PathStart&) const = default;
+  bool is_list = false;  // true: ends before that step, and matches the lists; false: their elements
+  bool operator==(const PathPrefix&) const = default;
 };
 
-/// Returns the beginnings of a path in braces, the shortest first. It is empty if no element can lack anything.
-[[nodiscard]] std::vector<PathStart> starts_of(std::string_view path);
+/// Returns the prefixes of a path in braces, shortest first. The result is empty if the path cannot skip elements.
+[[nodiscard]] std::vector<PathPrefix> wildcard_prefixes(std::string_view path);
 
-/// Returns whether an element on the way of `path` lacks the rest of it. The object has `path` and its starts_of().
-[[nodiscard]] bool has_lacking_element(const std::string& path, const Object& object);
+/// Returns whether `path` skips an element. `object` must have been observed with `path` and its wildcard_prefixes().
+[[nodiscard]] bool has_incomplete_element(const std::string& path, const Object& object);
 
 }  // namespace konductor::gate

@@ -1,6 +1,6 @@
 #include "gate/endpoints.hpp"
 
-#include "gate/needs.hpp"
+#include "gate/observation.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -25,28 +25,28 @@ bool is_external_name(const Object& service) {
 /// The API takes an absent `ready` or `serving` for true. With publishNotReadyAddresses `ready` is always true, and
 /// only `serving` says whether the Pod is ready.
 bool is_ready_endpoint(const nlohmann::json& conditions) {
-  const auto says = [&](const char* name, bool value) {
+  const auto is_set_to = [&](const char* name, bool value) {
     return conditions.contains(name) && conditions[name] == value;
   };
-  return !says("ready", false) && !says("serving", false) && !says("terminating", true);
+  return !is_set_to("ready", false) && !is_set_to("serving", false) && !is_set_to("terminating", true);
 }
 
 }  // namespace
 
 bool Endpoints::are_needed(const Condition& wanted, const std::string& id, const plugin::Input& input) {
   if (!wanted.check.may_mean_ready()) return false;
-  return std::ranges::any_of(answers_to(id, input), [&](const konductor_observed* seen) {
+  return std::ranges::any_of(observed_entries(id, input), [&](const konductor_observed* seen) {
     return seen->type_group.size == 0 && plugin::view(seen->type_kind) == "Service" &&
            !is_external_name(Object(*seen, wanted, false));
   });
 }
 
-void Endpoints::ask_for(const Condition& wanted, const std::string& id, const plugin::Sink& sink) {
+void Endpoints::request_observation(const Condition& wanted, const std::string& id, const plugin::Sink& sink) {
   using plugin::str;
   constexpr konductor_str fields[] = {str(service_name_path), str(service_uid_path), str(endpoint_conditions_path)};
   const std::string own_id = endpoints_id(id);
-  // The slices of selected Services need not have their labels. So these come from all slices of the namespace.
-  const std::string selector = std::string(service_label) + after("=", wanted.name);
+  // A slice need not have the labels of its Service. So a selection observes all slices of the namespace.
+  const std::string selector = std::string(service_label) + prefixed("=", wanted.name);
   konductor_need need{};
   need.id = str(own_id);
   need.group = str("discovery.k8s.io");
@@ -61,13 +61,13 @@ void Endpoints::ask_for(const Condition& wanted, const std::string& id, const pl
 
 Endpoints::Endpoints(const Condition& wanted, const std::string& id, const plugin::Input& input) {
   if (!wanted.check.may_mean_ready()) return;
-  for (const konductor_observed* seen : answers_to(endpoints_id(id), input)) {
-    if (auto finding = why_not_shown(*seen)) {
+  for (const konductor_observed* seen : observed_entries(endpoints_id(id), input)) {
+    if (auto finding = why_not_observed(*seen)) {
       if (finding->outcome == Outcome::unknown) finding->why = ": its endpoints are not known yet";
-      otherwise_ = std::move(*finding);
+      if_not_ready_ = std::move(*finding);
       return;
     }
-    otherwise_ = {Outcome::unmet, " has no ready endpoint"};
+    if_not_ready_ = {Outcome::unmet, " has no ready endpoint"};
     if (seen->state != KONDUCTOR_PRESENT) continue;
     const Object slice(*seen, wanted, false);
     if (std::ranges::none_of(slice.list(endpoint_conditions_path), is_ready_endpoint)) continue;
@@ -79,11 +79,11 @@ Endpoints::Endpoints(const Condition& wanted, const std::string& id, const plugi
 
 Finding Endpoints::evaluate(const Object& service) const {
   if (is_external_name(service)) return {Outcome::met, " needs no endpoint"};
-  // A Service that was created again must not count the slices of the former one.
+  // A recreated Service must not count the slices of its predecessor.
   const std::string name(plugin::view(service.seen().object_name));
   const std::string uid(plugin::view(service.seen().object_uid));
   if (ready_.contains({name, uid}) || ready_.contains({name, ""})) return {Outcome::met, " has a ready endpoint"};
-  return otherwise_;
+  return if_not_ready_;
 }
 
 }  // namespace konductor::gate

@@ -10,24 +10,24 @@
 
 namespace konductor::gate {
 
-/// The ready endpoints of the Services of one condition, by their EndpointSlices.
+/// Knows which Services of one condition have a ready endpoint, from their EndpointSlices.
 class Endpoints {
  public:
-  /// Returns whether the condition with the need `id` waits for Services that need endpoints. Its type is known only
-  /// after the host's first answer.
+  /// Returns whether the condition waits for Services that need endpoints. `id` is the id of the condition's need. The
+  /// condition's type is known only after the host has first observed its objects.
   [[nodiscard]] static bool are_needed(const Condition& wanted, const std::string& id, const plugin::Input& input);
-  static void ask_for(const Condition& wanted, const std::string& id, const plugin::Sink& sink);
+  static void request_observation(const Condition& wanted, const std::string& id, const plugin::Sink& sink);
 
-  /// Reads the answers to ask_for(). There are none for a condition that does not need them.
+  /// Reads the EndpointSlices that request_observation() has requested, if any.
   Endpoints(const Condition& wanted, const std::string& id, const plugin::Input& input);
 
-  /// Judges whether a Service has a ready endpoint. The `why` follows the name of the Service.
+  /// Returns `met` if the Service has a ready endpoint.
   [[nodiscard]] Finding evaluate(const Object& service) const;
 
  private:
-  // The name of the Service and its UID. The UID is empty for a slice that no Service owns.
+  // The name and UID of each ready Service. The UID is empty for a slice that no Service owns.
   std::set<std::pair<std::string, std::string>> ready_;
-  Finding otherwise_{Outcome::unknown, ": its endpoints are not known yet"};
+  Finding if_not_ready_{Outcome::unknown, ": its endpoints are not known yet"};
 };
 
 }  // namespace konductor::gate

@@ -1,7 +1,7 @@
 #include "gate/codec.hpp"
 #include "gate/decide.hpp"
 #include "gate/describe.hpp"
-#include "gate/needs.hpp"
+#include "gate/observation.hpp"
 #include "gate_schemas.hpp"
 
 #include <konductor/facts.hpp>
@@ -37,16 +37,16 @@ constexpr konductor_flag flags[] = {
                   8760LL * 3600 * 1'000'000)};
 constexpr konductor_flag create_flags[] = {required(flags[0]), flags[1], flags[2], flags[3], flags[4], flags[5]};
 constexpr konductor_flag wait_flags[] = {required(flags[0]), flags[1], flags[2], flags[3], flags[4]};
-constexpr konductor_short_flag letters[] = {short_flag("selector", "l")};
+constexpr konductor_short_flag short_flags[] = {short_flag("selector", "l")};
 constexpr konductor_command commands[] = {
     with_short_flags(
         command(KONDUCTOR_EVALUATE, "wait", "Wait until a gate opens, or until conditions are met", wait_flags),
-        letters),
+        short_flags),
     command(KONDUCTOR_SHOW, "status", "Show a gate and the state of each condition"),
     command(KONDUCTOR_LIST, "list", "List gates"),
-    with_short_flags(command(KONDUCTOR_CREATE, "create", "Create a gate", create_flags), letters),
+    with_short_flags(command(KONDUCTOR_CREATE, "create", "Create a gate", create_flags), short_flags),
     with_short_flags(command(KONDUCTOR_SET, "set", "Change a gate; its conditions are then checked again", flags),
-                     letters),
+                     short_flags),
     command(KONDUCTOR_RESET, "reset", "Clear a gate's result and remembered Jobs, and check the conditions again"),
     command(KONDUCTOR_DELETE, "delete", "Delete a gate"),
 };
@@ -78,52 +78,53 @@ constexpr konductor_rule rules[] = {
          "count says how many objects of a selection are enough: add spec.selector (kondctl: -l)")};
 
 /// `konductor jobs` shows these conditions as Warnings on the Jobs that wait.
-void show_warnings(const Decision& decision, const Sink& sink) {
+void publish_warnings(const Decision& decision, const Sink& sink) {
   const auto absent = std::ranges::find_if(decision.findings, &Finding::is_absent);
   if (decision.verdict.phase == Phase::waiting && absent != decision.findings.end()) {
     sink.condition("Missing", KONDUCTOR_TRUE, "NotFound", absent->why);
   } else {
     sink.condition("Missing", KONDUCTOR_FALSE, "NothingMissing", "the Gate waits for no object to be created");
   }
-  const auto& [reason, message] = decision.doubt;
+  const auto& [reason, message] = decision.warning;
   if (reason.empty()) return sink.condition("Outdated", KONDUCTOR_FALSE, "Current", "the Gate remembers no former Job");
   sink.condition("Outdated", KONDUCTOR_TRUE, reason, message);
   sink.event(KONDUCTOR_EVENT_WARNING, reason, message);
 }
 
-void show_guesses(const Decision& decision, const Sink& sink) {
+void publish_guesses(const Decision& decision, const Sink& sink) {
   const std::string& guesses = decision.state.guesses;
   if (guesses.empty()) return sink.condition("Guessed", KONDUCTOR_FALSE, "NoGuess", "the Gate knows of no guess");
   sink.condition("Guessed", KONDUCTOR_TRUE, "NoReadyCondition", guesses);
   if (decision.verdict.phase == Phase::open) sink.event(KONDUCTOR_EVENT_WARNING, "NoReadyCondition", guesses);
 }
 
-void show(const Spec& spec, const Decision& decision, const Sink& sink) {
+void publish_status(const Spec& spec, const Decision& decision, const Sink& sink) {
   const auto& [phase, reason, message] = decision.verdict;
   const bool open = phase == Phase::open;
   const bool failed = phase == Phase::failed;
-  const auto error = std::ranges::find_if(decision.findings, [](const Finding& one) { return !one.error.empty(); });
+  const auto blocked =
+      std::ranges::find_if(decision.findings, [](const Finding& finding) { return !finding.blocked.empty(); });
   sink.status(status_json(spec, decision));
   sink.condition("Open", open ? KONDUCTOR_TRUE : KONDUCTOR_FALSE, reason, message);
   sink.condition("Failed", failed ? KONDUCTOR_TRUE : KONDUCTOR_FALSE, failed ? reason : "NotFailed",
                  failed ? message : "the Gate has not failed");
-  if (phase == Phase::waiting && error != decision.findings.end()) {
-    sink.condition("Ready", KONDUCTOR_FALSE, error->error, error->why);
-    sink.condition("Stalled", KONDUCTOR_TRUE, error->error, error->why);
+  if (phase == Phase::waiting && blocked != decision.findings.end()) {
+    sink.condition("Ready", KONDUCTOR_FALSE, blocked->error, blocked->why);
+    sink.condition("Stalled", KONDUCTOR_TRUE, blocked->error, blocked->why);
   } else {
     sink.condition("Ready", failed ? KONDUCTOR_FALSE : KONDUCTOR_TRUE, failed ? reason : "Watching",
                    failed ? message : "the Gate watches its conditions");
   }
-  show_warnings(decision, sink);
+  publish_warnings(decision, sink);
   if (open) sink.event(KONDUCTOR_EVENT_NORMAL, "Opened", message);
-  show_guesses(decision, sink);
+  publish_guesses(decision, sink);
 }
 
 Answer decide_gate(const Input& input, const Sink& sink) {
   const Spec spec = parse_spec(input.spec());
   const auto state = parse_state(input.state());
   std::string error = spec.error;
-  // A Gate that exists only on a command line has no name, and nobody can correct its spec while it waits.
+  // A Gate without a name exists only on a command line, so the user cannot correct its spec while it waits.
   for (const Condition& condition : spec.conditions)
     if (error.empty() && input.name().empty() && !condition.error.empty())
       error = condition.text + ": " + condition.error;
@@ -135,12 +136,12 @@ Answer decide_gate(const Input& input, const Sink& sink) {
     sink.condition("Ready", KONDUCTOR_FALSE, "InvalidSpec", refused->why);
     return Answer::not_understood;
   }
-  for (const auto& [id, condition] : decision.needs) ask_for(*condition, id, input, sink);
+  for (const auto& [id, condition] : decision.to_observe) request_observation(*condition, id, input, sink);
   if (decision.deadline != 0) sink.look_again_at(decision.deadline);
   for (std::size_t i = 0; i < input.observed_count(); ++i)
     if (const auto time = input.observed(i).changes_at; time > 0) sink.look_again_at(time);
   if (decision.state != *state) sink.state(to_json(decision.state));
-  show(spec, decision, sink);
+  publish_status(spec, decision, sink);
   return Answer::decided;
 }
 

@@ -6,8 +6,8 @@
 
 namespace konductor::gate {
 
-/// Judges a condition by the host's answers to the need `id`. Its standing is `unknown` until there is an answer.
-/// `remembered` comes from the condition's last judgement, and this one may add to it.
+/// Evaluates a condition on the objects that the host has observed for the need `id`. Until then the outcome is
+/// `unknown`. `remembered` comes from the condition's previous evaluation, and this call may add to it.
 Finding evaluate(const Condition& wanted, const std::string& id, const plugin::Input& input, Uids& remembered);
 
 }  // namespace konductor::gate

@@ -9,9 +9,9 @@ namespace konductor::gate {
 namespace {
 
 bool is_of_core_type(const Condition& condition, std::string_view names) {
-  std::string_view typed = condition.kind;
-  const bool is_named = !plugin::one_of(names, plugin::take_until('.', typed)).empty();
-  return is_named && condition.group.empty() && (typed.empty() || !plugin::one_of("v1 v1.", typed).empty());
+  std::string_view suffix = condition.kind;
+  const bool is_named = !plugin::one_of(names, plugin::take_until('.', suffix)).empty();
+  return is_named && condition.group.empty() && (suffix.empty() || !plugin::one_of("v1 v1.", suffix).empty());
 }
 
 bool is_of_a_secret(const Condition& condition) {
@@ -22,7 +22,7 @@ bool is_key_character(unsigned char c) {
   return std::isalnum(c) != 0 || c == '.' || c == '-' || c == '_' || c == '/';
 }
 
-/// Rewrites `path` if it leads into `map`.
+/// Rewrites {.MAP.a.b} to {.MAP['a.b']}.
 void join_key(std::string_view map, bool may_begin_with_dot, std::string& path) {
   const std::string start = "{." + std::string(map) + ".";
   if (!path.starts_with(start) || !path.ends_with('}')) return;
@@ -51,7 +51,7 @@ void refuse_secret_values(Condition& condition) {
   if (!is_of_a_secret(condition)) return;
   std::string path;
   const auto refuse = [&](const Check& check) {
-    if (check.of != Check::Of::field) return;
+    if (check.target != Check::Target::field) return;
     const std::string plain = check.plain_path() + ".";
     if (plain.starts_with(".metadata.") || plain == ".type." || plain == ".immutable.") return;
     const bool compares =
@@ -66,7 +66,7 @@ void refuse_secret_values(Condition& condition) {
   refuse(condition.check);
   std::ranges::for_each(condition.fail_on, refuse);
   if (!condition.error.empty() && !path.empty())
-    condition.text = condition.kind + after("/", condition.full_name()) + ":" + path;
+    condition.text = condition.kind + prefixed("/", condition.full_name()) + ":" + path;
 }
 
 }  // namespace konductor::gate

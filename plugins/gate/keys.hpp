@@ -2,15 +2,15 @@
 
 #include "gate/types.hpp"
 
-/// Paths to the keys of Secrets, ConfigMaps, labels and annotations.
+/// Adjusts conditions whose JSONPath names a key of a Secret, a ConfigMap, labels or annotations.
 namespace konductor::gate {
 
-/// These maps hold only texts, so "{.data.tls.crt}" can only mean the key "tls.crt". Rewrites such paths of the
-/// condition, which would match nothing.
+/// Rewrites a path such as {.data.tls.crt}, which would match nothing, to {.data['tls.crt']}. These maps hold only
+/// strings, so the dot must be part of the key.
 void join_dotted_keys(Condition& condition);
 
-/// The host shows only which keys of a Secret are filled. Gives a condition that compares a value its `error`, and
-/// takes that value out of its text.
+/// Sets `error` if the condition compares a value of a Secret, and removes that value from `text`. The host shows only
+/// which keys of a Secret are filled.
 void refuse_secret_values(Condition& condition);
 
 }  // namespace konductor::gate

@@ -11,9 +11,9 @@ namespace {
 
 constexpr std::string_view chain_link = " > ";
 
-/// Gates of other namespaces have their namespace before the name: "b > team-a/c". Returns a chain that a Gate of
-/// namespace `theirs` has published, as a Gate of namespace `ours` writes it.
-std::string rewritten(std::string_view chain, const std::string& theirs, const std::string& ours) {
+/// Converts a chain that a Gate in the namespace `theirs` has published, for a Gate in the namespace `ours`. In a
+/// chain, Gates of other namespaces have a prefix: "b > team-a/c".
+std::string translate_chain(std::string_view chain, const std::string& theirs, const std::string& ours) {
   if (theirs == ours) return std::string(chain);
   std::string written;
   while (!chain.empty()) {
@@ -28,29 +28,29 @@ std::string rewritten(std::string_view chain, const std::string& theirs, const s
   return written;
 }
 
-/// Notes that the Gate `self` waits for the Gate `next`, which is not open. Each Gate publishes whom it waits for, as
-/// chains: "b > c" means that it waits for b, and b for c. This adds the chains of `self`. If a chain comes back to
-/// `self`, the finding names the ring: "a > b > c > a". The published chain then ends before `self`, so that all Gates
-/// of a ring keep publishing what shows it.
-void follow(const std::string& self, const std::string& next, const std::vector<std::string>& published,
-            Finding& finding) {
-  const std::string then(chain_link);
+/// Detects cycles of Gates. Each Gate publishes chains in status.waitsFor: "b > c" means that it waits for b, and b for
+/// c. `self` waits for the closed Gate `next`, whose chains are `published`. This adds the chains of `self` to
+/// `finding`. If a chain returns to `self`, the finding names the cycle: "a > b > c > a". The chain is then cut before
+/// `self`, so that all Gates of the cycle keep publishing it.
+void add_wait_chains(const std::string& self, const std::string& next, const std::vector<std::string>& published,
+                     Finding& finding) {
+  const std::string arrow(chain_link);
   const auto add = [&](std::string chain) {
-    const auto back = (then + chain + then).find(then + self + then);
-    if (back != std::string::npos) {
-      chain.resize(back == 0 ? 0 : back - then.size());
+    const auto self_at = (arrow + chain + arrow).find(arrow + self + arrow);
+    if (self_at != std::string::npos) {
+      chain.resize(self_at == 0 ? 0 : self_at - arrow.size());
       finding.outcome = Outcome::never;
-      finding.why = " waits for this Gate: " + self + then + chain + (chain.empty() ? "" : then) + self;
-      finding.error = waits_in_a_ring;
+      finding.why = " waits for this Gate: " + self + arrow + chain + (chain.empty() ? "" : arrow) + self;
+      finding.error = cycle_reason;
     }
     if (!chain.empty() && std::ranges::find(finding.waits_for, chain) == finding.waits_for.end())
       finding.waits_for.push_back(std::move(chain));
   };
   add(next);
-  for (const auto& chain : published) add(next + then + chain);
+  for (const auto& chain : published) add(next + arrow + chain);
 }
 
-Finding judge_semaphore(const std::string& wanted, const Object& semaphore) {
+Finding evaluate_semaphore(const std::string& wanted, const Object& semaphore) {
   const auto free = semaphore.number("status.available").value_or(0);
   const auto all = semaphore.number("spec.permits").value_or(0);
   const int least = std::stoi(wanted);
@@ -58,34 +58,34 @@ Finding judge_semaphore(const std::string& wanted, const Object& semaphore) {
   return {met_if(free >= least), why + wanted + " must be", {}, least > all ? "ExceedsLimit" : ""};
 }
 
-Finding judge_lease(const std::string& wanted, const Object& lease) {
+Finding evaluate_lease(const std::string& wanted, const Object& lease) {
   const std::string phase = lease.text("status.phase");
   const bool held = phase == "Held" || phase == "Revoking";
   return {met_if(wanted == "Held" ? held : phase == wanted),
-          held ? " is held" + after(" by ", lease.text("status.holder")) : " is not held"};
+          held ? " is held" + prefixed(" by ", lease.text("status.holder")) : " is not held"};
 }
 
-/// Judges a Barrier or a Gate.
-Finding judge_opening(const Condition& wanted, const Object& object, const plugin::Input& input) {
+Finding evaluate_barrier_or_gate(const Condition& wanted, const Object& object, const plugin::Input& input) {
   const std::string phase = object.text("status.phase");
   const StatusCondition open = object.condition("Open");
   const StatusCondition failed = object.condition("Failed");
   if (phase == "Open") return {Outcome::met, " is open", open.since};
-  if (phase == "Failed" && failed.reason != waits_in_a_ring)
-    return {Outcome::never, " has failed" + after(": ", failed.message)};
-  Finding finding{Outcome::unmet, " is not open" + after(": ", open.message)};
-  // With a count the Gate may open without this one.
+  if (phase == "Failed" && failed.reason != cycle_reason)
+    return {Outcome::never, " has failed" + prefixed(": ", failed.message)};
+  Finding finding{Outcome::unmet, " is not open" + prefixed(": ", open.message)};
+  // With a count, the waiting Gate may open without this object, so there is no certain cycle.
   if (object.kind() != "Gate" || wanted.count > 0) return finding;
   const std::string ours(input.namespace_name());
   const std::string theirs = wanted.ns.empty() ? ours : wanted.ns;
   auto published = object.texts("status.waitsFor");
-  for (std::string& chain : published) chain = rewritten(chain, theirs, ours);
-  follow(std::string(input.name()), rewritten(plugin::view(object.seen().object_name), theirs, ours), published,
-         finding);
+  for (std::string& chain : published) chain = translate_chain(chain, theirs, ours);
+  add_wait_chains(std::string(input.name()), translate_chain(plugin::view(object.seen().object_name), theirs, ours),
+                  published, finding);
   return finding;
 }
 
-/// Returns whether the object is a primitive whose plugin the host has not loaded. In other groups its ledger tells.
+/// Returns whether the object is a primitive whose plugin the host has not loaded. Outside of Konductor's API group, a
+/// primitive is recognized by its ledger.
 bool lacks_plugin(const Object& object) {
   return object.seen().availability == KONDUCTOR_NOT_ASKED && object.number("status.observedGeneration") &&
          (object.group() == own_group || object.number(ledger_path));
@@ -93,14 +93,14 @@ bool lacks_plugin(const Object& object) {
 
 }  // namespace
 
-Finding judge_job(std::string_view wanted, const Object& job) {
+Finding evaluate_job(std::string_view wanted, const Object& job) {
   const std::string uid(plugin::view(job.seen().object_uid));
   if (wanted == "Exists") return {Outcome::met, " exists", {}, {}, uid};
   for (const std::string_view end : {"Complete", "Failed"}) {
     const StatusCondition reached = job.condition(end);
     if (!reached.is_true()) continue;
-    const std::string why = after(": ", reached.reason) + after(": ", reached.message);
-    return {same_word(wanted, end) || wanted == "Finished" ? Outcome::met : Outcome::never,
+    const std::string why = prefixed(": ", reached.reason) + prefixed(": ", reached.message);
+    return {equals_ignore_case(wanted, end) || wanted == "Finished" ? Outcome::met : Outcome::never,
             end == "Complete" ? " is complete" : " failed" + why,
             reached.since,
             {},
@@ -113,45 +113,45 @@ Finding judge_job(std::string_view wanted, const Object& job) {
                               (failed == 0 ? "" : ", " + std::to_string(failed) + " pods failed")};
 }
 
-Finding judge_primitive(const Condition& wanted, const Object& object, const plugin::Input& input) {
+Finding evaluate_primitive(const Condition& wanted, const Object& object, const plugin::Input& input) {
   if (object.is_deleting()) return being_deleted();
-  if (object.is_stale()) return of_a_former_spec(object);
-  // The numbers in its status are those of the last decision.
+  if (object.is_stale()) return stale_status(object);
+  // The status of a stalled primitive still has the numbers of its last decision.
   if (const auto stalled = object.condition("Stalled"); stalled.is_true() && object.is(own_group, "Semaphore Lease"))
     return {Outcome::unmet, ": it is not ready: " + stalled.reason};
-  if (object.kind() == "Semaphore") return judge_semaphore(wanted.check.value, object);
-  if (object.kind() == "Lease") return judge_lease(wanted.check.value, object);
-  return judge_opening(wanted, object, input);
+  if (object.kind() == "Semaphore") return evaluate_semaphore(wanted.check.value, object);
+  if (object.kind() == "Lease") return evaluate_lease(wanted.check.value, object);
+  return evaluate_barrier_or_gate(wanted, object, input);
 }
 
-std::optional<Finding> judge_by_kind(const Check& check, const Object& object) {
+std::optional<Finding> evaluate_by_plugin(const Check& check, const Object& object) {
   const konductor_observed& seen = object.seen();
   const std::string_view phases = plugin::view(seen.phases);
-  const bool has_answer = seen.availability != KONDUCTOR_NOT_ASKED && seen.availability != KONDUCTOR_NOT_STATED;
-  const bool may_be_phase = check.of == Check::Of::phase;
-  if (!check.asks_kind || !has_answer || (may_be_phase && !plugin::one_of(phases, check.value).empty()))
+  const bool has_availability = seen.availability != KONDUCTOR_NOT_ASKED && seen.availability != KONDUCTOR_NOT_STATED;
+  const bool may_be_phase = check.target == Check::Target::phase;
+  if (!check.asks_plugin || !has_availability || (may_be_phase && !plugin::one_of(phases, check.value).empty()))
     return std::nullopt;
-  std::string why = after(": ", plugin::view(seen.availability_message));
+  std::string why = prefixed(": ", plugin::view(seen.availability_message));
   if (seen.availability == KONDUCTOR_WRONG_VALUE) {
-    const bool is_word =
+    const bool looks_like_phase =
         may_be_phase && std::ranges::all_of(check.value, [](unsigned char c) { return std::isalpha(c) != 0; });
-    if (is_word) why += after("; its phases are ", phases);
+    if (looks_like_phase) why += prefixed("; its phases are ", phases);
     return Finding{.outcome = Outcome::unmet, .why = why, .error = invalid_condition, .is_wrong_value = true};
   }
   if (seen.availability == KONDUCTOR_NO_ANSWER) return Finding{Outcome::unmet, why, {}, "PluginFailed"};
   if (object.is_deleting()) return being_deleted();
-  if (object.is_stale() || !object.number("status.observedGeneration")) return of_a_former_spec(object);
+  if (object.is_stale() || !object.number("status.observedGeneration")) return stale_status(object);
   if (seen.availability == KONDUCTOR_NEVER) return Finding{Outcome::never, why};
   return Finding{met_if(seen.availability == KONDUCTOR_AVAILABLE), why,
                  std::string(plugin::view(seen.available_since))};
 }
 
-void doubt_without_kind(const Check& check, const Object& object, bool is_stored, Finding& finding) {
-  const bool is_missing = check.asks_kind && lacks_plugin(object) && !object.is(own_group, "Barrier Gate");
-  if (!check.asks_kind || (object.seen().availability != KONDUCTOR_NOT_STATED && !is_missing)) return;
+void note_missing_availability(const Check& check, const Object& object, bool is_stored, Finding& finding) {
+  const bool is_missing = check.asks_plugin && lacks_plugin(object) && !object.is(own_group, "Barrier Gate");
+  if (!check.asks_plugin || (object.seen().availability != KONDUCTOR_NOT_STATED && !is_missing)) return;
   const char* lack = is_stored ? "the operator lacks its plugin" : "this kondctl lacks its plugin";
   const std::string cause = is_missing ? lack : "its plugin does not say when a wait ends";
-  if (check.of == Check::Of::phase) {
+  if (check.target == Check::Target::phase) {
     if (finding.outcome == Outcome::unmet) finding.why = " takes only a phase, because " + cause + finding.why;
   } else if (is_missing) {
     finding = {Outcome::unmet, ": " + cause + ". Install it, or name a phase or a field", {}, "PluginMissing"};

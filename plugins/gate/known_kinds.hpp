@@ -6,23 +6,24 @@
 
 #include <optional>
 
-/// Judges the states of Jobs and of Konductor's kinds. The `why` of a finding follows the name of the object.
+/// Evaluates Jobs and Konductor's own kinds.
 namespace konductor::gate {
 
 /// Each primitive that grants claims has this field.
 inline constexpr std::string_view ledger_path = "status.ledger.lastToken";
 
 /// `wanted` is Complete, Failed, Finished or Exists. A final result has the UID of the Job.
-Finding judge_job(std::string_view wanted, const Object& job);
+Finding evaluate_job(std::string_view wanted, const Object& job);
 
-/// Judges a Semaphore, Lease, Barrier or Gate. A Barrier and a Gate must be open.
-Finding judge_primitive(const Condition& wanted, const Object& object, const plugin::Input& input);
+/// Evaluates a Semaphore, Lease, Barrier or Gate. A Barrier or Gate meets the condition when it is open.
+Finding evaluate_primitive(const Condition& wanted, const Object& object, const plugin::Input& input);
 
-/// Returns the answer of the object's own kind. Returns nothing if it has none, or if the check names one of its
-/// phases.
-std::optional<Finding> judge_by_kind(const Check& check, const Object& object);
+/// Uses the availability that the plugin of the object's kind states. Returns nothing if the plugin states none, or if
+/// the check names one of the kind's phases.
+std::optional<Finding> evaluate_by_plugin(const Check& check, const Object& object);
 
-/// Makes a guess of the finding for a primitive whose kind states no facts. If its plugin is missing, the wait goes on.
-void doubt_without_kind(const Check& check, const Object& object, bool is_stored, Finding& finding);
+/// Marks `finding` as a guess if the object's plugin states no availability, and as `unmet` if the plugin is missing.
+/// `is_stored` is false for a Gate on a command line.
+void note_missing_availability(const Check& check, const Object& object, bool is_stored, Finding& finding);
 
 }  // namespace konductor::gate

@@ -19,7 +19,7 @@ std::string text_in(const nlohmann::json& object, std::string_view field) {
   return found != object.end() && found->is_string() ? found->get<std::string>() : std::string{};
 }
 
-/// Takes a number in a text too, because Argo Rollouts writes its observedGeneration as one.
+/// Also accepts a number in a string, because Argo Rollouts writes its observedGeneration that way.
 std::optional<std::int64_t> number_in(const nlohmann::json& object, std::string_view field) {
   const auto found = object.find(field);
   if (found != object.end() && found->is_number_integer()) return found->get<std::int64_t>();
@@ -56,7 +56,7 @@ bool Object::has(std::string_view field) const {
 const nlohmann::json& Object::value(std::string_view field) const {
   static const nlohmann::json none;
   if (field.starts_with('{')) return list(field).empty() ? none : list(field).front();
-  return member_of(*fields_, field);
+  return field_of(*fields_, field);
 }
 
 std::string Object::text(std::string_view field) const {
@@ -80,8 +80,8 @@ const nlohmann::json& Object::list(std::string_view field) const {
 
 std::vector<std::string> Object::texts(std::string_view field) const {
   std::vector<std::string> all;
-  for (const nlohmann::json& one : list(field))
-    if (one.is_string()) all.push_back(one.get<std::string>());
+  for (const nlohmann::json& element : list(field))
+    if (element.is_string()) all.push_back(element.get<std::string>());
   return all;
 }
 
@@ -92,18 +92,19 @@ std::vector<StatusCondition> Object::conditions() const {
 std::vector<StatusCondition> Object::conditions_in(const nlohmann::json& entries) const {
   const auto generation = number("metadata.generation");
   std::vector<StatusCondition> all;
-  for (const nlohmann::json& one : entries) {
-    const auto observed = number_in(one, "observedGeneration");
+  for (const nlohmann::json& entry : entries) {
+    const auto observed = number_in(entry, "observedGeneration");
     const bool is_old = is_below(observed, generation);
-    all.push_back({text_in(one, "type"), text_in(one, "status"), text_in(one, "reason"), text_in(one, "message"),
-                   text_in(one, "lastTransitionTime"), is_old, observed.has_value() && !is_old});
+    all.push_back({text_in(entry, "type"), text_in(entry, "status"), text_in(entry, "reason"),
+                   text_in(entry, "message"), text_in(entry, "lastTransitionTime"), is_old,
+                   observed.has_value() && !is_old});
   }
   return all;
 }
 
 StatusCondition Object::condition(std::string_view type) const {
-  for (StatusCondition& one : conditions())
-    if (same_word(one.type, type)) return std::move(one);
+  for (StatusCondition& candidate : conditions())
+    if (equals_ignore_case(candidate.type, type)) return std::move(candidate);
   return {};
 }
 
@@ -117,34 +118,33 @@ bool Object::is_finished_pod() const {
 }
 
 std::string Object::listed_conditions() const {
-  // A check of the phase asks only for the types.
+  // A phase check observes only the types of the conditions.
   std::vector<std::string> types = texts(condition_types_path);
   if (types.empty())
-    for (StatusCondition& one : conditions()) types.push_back(std::move(one.type));
+    for (StatusCondition& candidate : conditions()) types.push_back(std::move(candidate.type));
   for (const StatusPart& part : parts_of(*this))
-    for (const StatusCondition& one : part.conditions)
-      if (std::ranges::find(types, one.type) == types.end()) types.push_back(one.type);
+    for (const StatusCondition& candidate : part.conditions)
+      if (std::ranges::find(types, candidate.type) == types.end()) types.push_back(candidate.type);
   std::string list;
   for (const std::string& type : types) list += (list.empty() ? "" : ", ") + type;
   return list.empty() ? "; it has no status.conditions" : "; its conditions are " + list;
 }
 
 std::string Object::because(const StatusCondition& condition) const {
-  return after(": ", condition.reason) + if_shown(after(": ", condition.message));
+  return prefixed(": ", condition.reason) + if_shown(prefixed(": ", condition.message));
 }
 
-const nlohmann::json& member_of(const nlohmann::json& object, std::string_view name) {
+const nlohmann::json& field_of(const nlohmann::json& object, std::string_view name) {
   static const nlohmann::json none;
   const auto found = object.find(name);
   return found == object.end() ? none : *found;
 }
 
-Finding of_a_former_spec(const Object& object) {
-  if (object.number("status.observedGeneration") == 0) {
+Finding stale_status(const Object& object) {
+  if (object.number("status.observedGeneration") == 0)
     return {Outcome::unmet,
             ": its controller has not seen the last change, or keeps no observedGeneration; if it stays 0, wait for a "
             "field: :{PATH}=VALUE"};
-  }
   const std::string generation = std::to_string(object.number("metadata.generation").value_or(0));
   return {Outcome::unmet,
           ": its controller has not seen the last change" + object.if_shown(" (generation " + generation + ")")};

@@ -17,7 +17,7 @@
 namespace konductor::gate {
 namespace {
 
-/// The groups of the API server itself that have a dot. Other groups that end in k8s.io come from CRDs.
+/// The built-in API groups whose name has a dot. Other groups that end in k8s.io come from CRDs.
 constexpr std::string_view dotted_groups =
     "admissionregistration.k8s.io apiextensions.k8s.io apiregistration.k8s.io certificates.k8s.io coordination.k8s.io "
     "discovery.k8s.io flowcontrol.apiserver.k8s.io networking.k8s.io node.k8s.io rbac.authorization.k8s.io "
@@ -27,15 +27,15 @@ constexpr std::string_view dotted_groups =
 struct Stage {
   std::string_view field;
   std::int64_t wanted;
-  std::string_view word;  // "3 of 5 Pods are WORD"
+  std::string_view adjective;  // "3 of 5 Pods are WORD"
 };
 
 std::optional<Finding> first_unfinished(const Object& workload, std::initializer_list<Stage> stages) {
-  for (const auto& [field, wanted, word] : stages) {
+  for (const auto& [field, wanted, adjective] : stages) {
     const std::int64_t reached = workload.number(field).value_or(0);
     if (reached >= wanted) continue;
     return Finding{Outcome::unmet,
-                   ": not all Pods are " + std::string(word) +
+                   ": not all Pods are " + std::string(adjective) +
                        workload.if_shown(" (" + std::to_string(reached) + " of " + std::to_string(wanted) + ")")};
   }
   return std::nullopt;
@@ -45,14 +45,14 @@ std::int64_t replicas_of(const Object& workload) {
   return workload.number("spec.replicas").value_or(1);
 }
 
-/// The end of each rollout whose Pods are all there and ready.
+/// The last check of a rollout, after all new Pods exist and are ready.
 Finding rolled_out(const Object& workload) {
   if (workload.number("status.replicas").value_or(0) > replicas_of(workload))
     return {Outcome::unmet, ": old Pods are still there"};
   return {Outcome::met, " is rolled out"};
 }
 
-Finding judge_deployment(const Object& deployment) {
+Finding evaluate_deployment(const Object& deployment) {
   const StatusCondition progressing = deployment.condition("Progressing");
   if (progressing.reason == "ProgressDeadlineExceeded")
     return {Outcome::never, " has failed" + deployment.because(progressing)};
@@ -63,7 +63,7 @@ Finding judge_deployment(const Object& deployment) {
                                                         {"status.availableReplicas", all, "available"}});
   Finding finding = unfinished.value_or(rolled_out(deployment));
   if (finding.outcome != Outcome::met) {
-    // Such a rollout does not go on by itself.
+    // Name the causes that stop a rollout until a user acts.
     const StatusCondition failure = deployment.condition("ReplicaFailure");
     if (progressing.reason == "DeploymentPaused") finding.why += ", and it is paused";
     if (failure.is_true()) finding.why += deployment.because(failure);
@@ -71,13 +71,13 @@ Finding judge_deployment(const Object& deployment) {
   }
   // The controller writes no condition Progressing for a Deployment without a deadline.
   constexpr std::int64_t no_deadline = std::numeric_limits<std::int32_t>::max();
-  const bool is_over = deployment.number("spec.progressDeadlineSeconds").value_or(no_deadline) == no_deadline ||
-                       (progressing.is_true() && progressing.reason == "NewReplicaSetAvailable");
-  if (is_over && deployment.condition("Available").is_true()) return finding;
+  const bool is_complete = deployment.number("spec.progressDeadlineSeconds").value_or(no_deadline) == no_deadline ||
+                           (progressing.is_true() && progressing.reason == "NewReplicaSetAvailable");
+  if (is_complete && deployment.condition("Available").is_true()) return finding;
   return {Outcome::unmet, ": its rollout is not over" + deployment.because(progressing)};
 }
 
-Finding judge_stateful_set(const Object& set) {
+Finding evaluate_stateful_set(const Object& set) {
   const auto all = replicas_of(set);
   if (auto finding =
           first_unfinished(set, {{"status.replicas", all, "created"}, {"status.readyReplicas", all, "ready"}}))
@@ -90,7 +90,7 @@ Finding judge_stateful_set(const Object& set) {
   return first_unfinished(set, {{"status.currentReplicas", all, "updated"}}).value_or(rolled_out(set));
 }
 
-Finding judge_daemon_set(const Object& set) {
+Finding evaluate_daemon_set(const Object& set) {
   const auto all = set.number("status.desiredNumberScheduled").value_or(0);
   return first_unfinished(set, {{"status.currentNumberScheduled", all, "created"},
                                 {"status.updatedNumberScheduled", all, "updated"},
@@ -99,7 +99,7 @@ Finding judge_daemon_set(const Object& set) {
       .value_or(Finding{Outcome::met, " is rolled out"});
 }
 
-Finding judge_replica_set(const Object& set) {
+Finding evaluate_replica_set(const Object& set) {
   if (const StatusCondition failure = set.condition("ReplicaFailure"); failure.is_true())
     return {Outcome::unmet, " cannot create or delete Pods" + set.because(failure)};
   const auto all = replicas_of(set);
@@ -109,12 +109,13 @@ Finding judge_replica_set(const Object& set) {
       .value_or(rolled_out(set));
 }
 
-Finding judge_definition(const Object& definition) {
-  for (const StatusCondition& one : definition.conditions()) {
-    const bool is_established = one.type == "Established";
-    if (is_established && one.is_true()) return {Outcome::met, " is established", one.since};
-    const bool is_decisive = one.type == "NamesAccepted" || (is_established && one.reason != "Installing");
-    if (is_decisive && one.status == "False") return {Outcome::never, " has failed" + definition.because(one)};
+Finding evaluate_crd(const Object& definition) {
+  for (const StatusCondition& condition : definition.conditions()) {
+    const bool is_established = condition.type == "Established";
+    if (is_established && condition.is_true()) return {Outcome::met, " is established", condition.since};
+    const bool is_decisive = condition.type == "NamesAccepted" || (is_established && condition.reason != "Installing");
+    if (is_decisive && condition.status == "False")
+      return {Outcome::never, " has failed" + definition.because(condition)};
   }
   return {Outcome::unmet, " is not established yet"};
 }
@@ -145,26 +146,27 @@ bool denies_readiness(std::string_view state) {
 /// Returns why an object without the condition Ready does not look ready.
 std::optional<Finding> why_not_ready(const Object& object) {
   for (const char* type : {"NotReady", "Failed", "Error"})
-    if (const StatusCondition one = object.condition(type); one.is_true())
-      return Finding{Outcome::unmet, ": " + one.type + " is True" + object.because(one)};
+    if (const StatusCondition condition = object.condition(type); condition.is_true())
+      return Finding{Outcome::unmet, ": " + condition.type + " is True" + object.because(condition)};
   for (const char* type : {"Available", "Healthy", "Succeeded", "Complete", "Completed", "Accepted", "Programmed"}) {
-    const Check check{.of = Check::Of::condition, .type = type, .value = "True"};
-    const StatusCondition one = object.condition(type);
-    if (one.is_stale) return of_a_former_spec(object);
-    if (!one.type.empty() && !one.is_true())
-      return Finding{Outcome::unmet, ": " + one.type + " is " + one.status + object.because(one)};
-    auto parts = one.type.empty() ? judge_parts(check, object) : std::nullopt;
+    const Check check{.target = Check::Target::condition, .type = type, .value = "True"};
+    const StatusCondition condition = object.condition(type);
+    if (condition.is_stale) return stale_status(object);
+    if (!condition.type.empty() && !condition.is_true())
+      return Finding{Outcome::unmet, ": " + condition.type + " is " + condition.status + object.because(condition)};
+    auto parts = condition.type.empty() ? evaluate_parts(check, object) : std::nullopt;
     if (parts && parts->outcome != Outcome::met) return parts;
   }
   if (is_built_in(object)) return std::nullopt;
   for (const std::string_view field : state_fields)
     if (const std::string state = object.text(field); denies_readiness(state))
-      return Finding{Outcome::unmet, after(": ", field) + " says that it is not ready" + object.if_shown(": " + state)};
+      return Finding{Outcome::unmet,
+                     prefixed(": ", field) + " says that it is not ready" + object.if_shown(": " + state)};
   return std::nullopt;
 }
 
-/// kstatus calls each such object ready.
-Finding judge_without_ready(const Object& object) {
+/// Evaluates an object that has no condition Ready. kstatus calls all such objects ready; a Gate is stricter.
+Finding evaluate_without_ready(const Object& object) {
   const bool has_status = object.seen().has_status != 0;
   if (object.seen().type_has_status != 0 && !has_status) return {Outcome::unmet, " has no status yet"};
   if (auto finding = why_not_ready(object)) return std::move(*finding);
@@ -180,20 +182,22 @@ Finding judge_without_ready(const Object& object) {
   return finding;
 }
 
-/// The rules for all types. They come before those of a single type.
-std::optional<Finding> judge_in_general(const Object& object) {
+/// Applies the rules for all types. They come before the rules of a single type.
+std::optional<Finding> evaluate_generic_rules(const Object& object) {
   if (object.is_deleting()) return being_deleted();
   const auto generation = object.number("metadata.generation");
   const auto observed = object.number("status.observedGeneration");
-  if (generation && observed && *generation != *observed) return of_a_former_spec(object);
-  for (const StatusCondition& one : object.conditions()) {
-    if (!one.is_true()) continue;
-    if (one.type == "Reconciling") return Finding{Outcome::unmet, " is being reconciled" + object.because(one)};
-    if (one.type != "Stalled") continue;
-    // These pass with the upgrade or the return of a plugin.
-    if (one.reason == "UnknownField" || one.reason == "NoPlugin")
-      return Finding{Outcome::unmet, " is stalled" + object.because(one)};
-    return one.is_stale ? of_a_former_spec(object) : Finding{Outcome::never, " is stalled" + object.because(one)};
+  if (generation && observed && *generation != *observed) return stale_status(object);
+  for (const StatusCondition& condition : object.conditions()) {
+    if (!condition.is_true()) continue;
+    if (condition.type == "Reconciling")
+      return Finding{Outcome::unmet, " is being reconciled" + object.because(condition)};
+    if (condition.type != "Stalled") continue;
+    // These reasons are temporary: they end when a plugin is upgraded or reinstalled.
+    if (condition.reason == "UnknownField" || condition.reason == "NoPlugin")
+      return Finding{Outcome::unmet, " is stalled" + object.because(condition)};
+    return condition.is_stale ? stale_status(object)
+                              : Finding{Outcome::never, " is stalled" + object.because(condition)};
   }
   return std::nullopt;
 }
@@ -201,35 +205,37 @@ std::optional<Finding> judge_in_general(const Object& object) {
 }  // namespace
 
 bool means_readiness(const Check& check, const Object& object) {
-  if (check.of == Check::Of::readiness) return true;
+  if (check.target == Check::Target::readiness) return true;
   if (object.is_run() && !check.is_fail_on) {
-    const bool means_any_end = !check.type.empty() && same_word(check.type, object.row()->any_end);
+    const bool means_any_end = !check.type.empty() && equals_ignore_case(check.type, object.row()->any_end);
     return check.may_mean_ready() || (check.may_mean_success() && !means_any_end);
   }
   const bool has_no_ready = object.row() != nullptr && !check.is_fail_on && object.condition("Ready").type.empty();
   return check.may_mean_ready() && (is_built_in(object) || has_no_ready);
 }
 
-Finding judge_readiness(const Object& object) {
-  const Check ready{.of = Check::Of::condition, .type = "Ready", .value = "True"};
-  if (object.is("batch", "CronJob")) return {Outcome::unmet, after(": ", cron_job_never_ends), {}, invalid_condition};
-  if (object.is("", "Pod Node")) return judge_status_condition(ready, object);
-  if (object.row() != nullptr) return judge_by_row(*object.row(), object);
-  if (auto finding = judge_in_general(object)) return std::move(*finding);
+Finding evaluate_readiness(const Object& object) {
+  const Check ready{.target = Check::Target::condition, .type = "Ready", .value = "True"};
+  if (object.is("batch", "CronJob"))
+    return {Outcome::unmet, prefixed(": ", cron_job_never_ends), {}, invalid_condition};
+  if (object.is("", "Pod Node")) return evaluate_status_condition(ready, object);
+  if (object.row() != nullptr) return evaluate_by_row(*object.row(), object);
+  if (auto finding = evaluate_generic_rules(object)) return std::move(*finding);
 
   const bool counts_replicas = object.is("apps", "ReplicaSet") || object.is("", "ReplicationController");
   const bool is_workload = counts_replicas || object.is("apps", "Deployment StatefulSet DaemonSet");
-  if (is_workload && !object.number("status.observedGeneration")) return of_a_former_spec(object);
-  if (counts_replicas) return judge_replica_set(object);
-  if (object.is("apps", "Deployment")) return judge_deployment(object);
-  if (object.is("apps", "StatefulSet")) return judge_stateful_set(object);
-  if (object.is("apps", "DaemonSet")) return judge_daemon_set(object);
-  if (object.is("apiextensions.k8s.io", "CustomResourceDefinition")) return judge_definition(object);
+  if (is_workload && !object.number("status.observedGeneration")) return stale_status(object);
+  if (counts_replicas) return evaluate_replica_set(object);
+  if (object.is("apps", "Deployment")) return evaluate_deployment(object);
+  if (object.is("apps", "StatefulSet")) return evaluate_stateful_set(object);
+  if (object.is("apps", "DaemonSet")) return evaluate_daemon_set(object);
+  if (object.is("apiextensions.k8s.io", "CustomResourceDefinition")) return evaluate_crd(object);
   if (object.is("", "PersistentVolumeClaim"))
     return object.text("status.phase") == "Bound" ? Finding{Outcome::met, " is bound"}
                                                   : Finding{Outcome::unmet, " is not bound"};
 
-  return object.condition("Ready").type.empty() ? judge_without_ready(object) : judge_status_condition(ready, object);
+  return object.condition("Ready").type.empty() ? evaluate_without_ready(object)
+                                                : evaluate_status_condition(ready, object);
 }
 
 }  // namespace konductor::gate

@@ -11,12 +11,12 @@
 namespace konductor::gate {
 namespace {
 
-constexpr std::int64_t long_ago = 3'600'000'000;  // a Job that ended this long before the Gate may be of a former run
+constexpr std::int64_t long_ago = 3'600'000'000;  // a Job that ended an hour before the wait gets a warning
 
 /// Returns whether `text` looks like `pattern`, in which 0 stands for any digit.
 bool has_form(std::string_view text, std::string_view pattern) {
   return std::ranges::equal(text, pattern, [](char c, char wanted) {
-    return wanted == '0' ? c >= '0' && c <= '9' : same_word({&c, 1}, {&wanted, 1});
+    return wanted == '0' ? c >= '0' && c <= '9' : equals_ignore_case({&c, 1}, {&wanted, 1});
   });
 }
 
@@ -54,27 +54,27 @@ std::optional<std::int64_t> parse_time(std::string_view text) {
   return microseconds(time.time_since_epoch()).count();
 }
 
-std::int64_t origin_of(const Condition& wanted, const plugin::Input& input) {
+std::int64_t wait_start(const Condition& wanted, const plugin::Input& input) {
   return wanted.since != 0 ? wanted.since : input.created();
 }
 
-bool is_of_a_former_run(const Condition& wanted, const Object& object, const plugin::Input& input) {
+bool is_from_previous_run(const Condition& wanted, const Object& object, const plugin::Input& input) {
   const bool is_run = object.is("batch", "Job") || (object.is_run() && wanted.check.reads_status());
-  if (!is_run || wanted.check.of == Check::Of::deletion) return false;
-  const std::int64_t origin = origin_of(wanted, input);
+  if (!is_run || wanted.check.target == Check::Target::deletion) return false;
+  const std::int64_t origin = wait_start(wanted, input);
   const auto deleted = parse_time(object.text("metadata.deletionTimestamp"));
   return (deleted && *deleted <= origin) || (wanted.within != 0 && time_of(object) < origin - wanted.within);
 }
 
-const konductor_observed* newest_job(const Condition& wanted, const std::vector<const konductor_observed*>& answers,
+const konductor_observed* newest_job(const Condition& wanted, const std::vector<const konductor_observed*>& entries,
                                      const plugin::Input& input) {
   const konductor_observed* newest = nullptr;
   std::tuple<std::int64_t, std::int64_t, std::string_view> newest_rank;
-  for (const konductor_observed* seen : answers) {
+  for (const konductor_observed* seen : entries) {
     if (seen->state != KONDUCTOR_PRESENT && seen->state != KONDUCTOR_DELETED) continue;
     const Object job(*seen, wanted, false);
-    if (is_of_a_former_run(wanted, job, input)) continue;
-    if (seen->state == KONDUCTOR_DELETED && judge_job("Finished", job).outcome != Outcome::met) continue;
+    if (is_from_previous_run(wanted, job, input)) continue;
+    if (seen->state == KONDUCTOR_DELETED && evaluate_job("Finished", job).outcome != Outcome::met) continue;
     const std::tuple rank(time_of(job), creation_of(job), plugin::view(seen->object_name));
     if (newest != nullptr && rank < newest_rank) continue;
     newest = seen;
@@ -85,20 +85,20 @@ const konductor_observed* newest_job(const Condition& wanted, const std::vector<
 
 std::string wanted_run(const Condition& wanted, const plugin::Input& input) {
   return (wanted.of_cron_job ? "of CronJob " : "") + wanted.full_name() + " since " +
-         plugin::time_text(std::max<std::int64_t>(origin_of(wanted, input) - wanted.within, 0));
+         plugin::time_text(std::max<std::int64_t>(wait_start(wanted, input) - wanted.within, 0));
 }
 
-Doubt doubt_about(const Condition& wanted, const Finding& reached,
-                  const std::vector<const konductor_observed*>& answers, const plugin::Input& input) {
+OutdatedWarning check_remembered_result(const Condition& wanted, const Finding& reached,
+                                        const std::vector<const konductor_observed*>& entries,
+                                        const plugin::Input& input) {
   if (reached.since.empty()) return {};  // the Job only had to exist
-  const konductor_observed* now = newest_job(wanted, answers, input);
-  if (now != nullptr && now->state == KONDUCTOR_PRESENT && plugin::view(now->object_uid) != reached.uid) {
+  const konductor_observed* now = newest_job(wanted, entries, input);
+  if (now != nullptr && now->state == KONDUCTOR_PRESENT && plugin::view(now->object_uid) != reached.uid)
     return {job_replaced, "the Gate remembers a Job that ended at " + reached.since + ", but a newer Job " +
                               std::string(plugin::view(now->object_name)) +
                               " exists. To judge that one, type: kondctl gate reset " + std::string(input.name())};
-  }
   const auto ended = parse_time(reached.since);
-  if (wanted.within != 0 || !ended || *ended >= origin_of(wanted, input) - long_ago) return {};
+  if (wanted.within != 0 || !ended || *ended >= wait_start(wanted, input) - long_ago) return {};
   return {"JobEndedLongAgo", "Job " + wanted.name + " ended at " + reached.since +
                                  ", over an hour before the wait began. To leave out former runs, write job/" +
                                  wanted.name + "@1h"};

@@ -19,7 +19,7 @@ namespace {
 /// The types of the core group whose phases the API fixes.
 struct Phases {
   std::string_view kind;
-  std::string_view words;
+  std::string_view phases;
 };
 constexpr Phases fixed_phases[] = {{"Pod", "Pending Running Succeeded Failed Unknown"},
                                    {"PersistentVolumeClaim", "Pending Bound Lost"},
@@ -55,32 +55,32 @@ bool is_omitted_zero(const Check& check, const Object& object) {
 }
 
 bool is_ruled_out_by_deletion(const Check& check, const Object& object) {
-  return object.is_deleting() && !check.asks_for_an_end() && !check.is_negative();
+  return object.is_deleting() && !check.awaits_terminal_state() && !check.is_negative();
 }
 
-/// Returns why the object's status says nothing about a phase or a field.
-std::optional<Finding> why_status_is_void(const Check& check, const Object& object) {
+/// Returns a finding if the status cannot be used, because it is stale or the object is being deleted.
+std::optional<Finding> why_status_is_unusable(const Check& check, const Object& object) {
   if (!check.reads_status()) return std::nullopt;
   if (is_ruled_out_by_deletion(check, object)) return being_deleted();
   // Without the subresource each write of the status raises the generation, so the status always seems to be old.
   const bool has_subresource = object.seen().type_has_status != 0 || object.group() == own_group;
   if (!has_subresource || check.path.find("observedGeneration") != std::string::npos) return std::nullopt;
   // A controller that does not keep an observedGeneration may write 0 for it.
-  if (object.is_stale() && object.number("status.observedGeneration") != 0) return of_a_former_spec(object);
+  if (object.is_stale() && object.number("status.observedGeneration") != 0) return stale_status(object);
   const auto is_old = [&](const nlohmann::json& observed) {
     return observed.is_number_integer() && observed != 0 && observed < object.number("metadata.generation").value_or(0);
   };
   if (std::ranges::any_of(object.list(check.generations_path()), is_old) && !object.is_finished_pod())
-    return of_a_former_spec(object);
+    return stale_status(object);
   return std::nullopt;
 }
 
-/// Some controllers write a type several times. kubectl takes the first one. A Gate takes another one if that is no
-/// older and does not meet the check.
-StatusCondition decisive(const std::vector<StatusCondition>& same_type, const Check& check) {
+/// Chooses among conditions of the same type, which some controllers write. kubectl takes the first. A Gate prefers an
+/// entry that fails the check, if that entry is not older than the first.
+StatusCondition pick_condition(const std::vector<StatusCondition>& same_type, const Check& check) {
   if (same_type.empty()) return {};
-  const auto other = std::ranges::find_if(same_type, [&](const StatusCondition& one) {
-    return !same_word(one.status, check.value) && one.since >= same_type.front().since;
+  const auto other = std::ranges::find_if(same_type, [&](const StatusCondition& candidate) {
+    return !equals_ignore_case(candidate.status, check.value) && candidate.since >= same_type.front().since;
   });
   return other == same_type.end() ? same_type.front() : *other;
 }
@@ -89,14 +89,14 @@ std::string or_quotes(const std::string& text) {
   return text.empty() ? "\"\"" : text;
 }
 
-/// Each of the `found` values must compare so. The list is not empty.
+/// Returns `met` if every value in `found` passes the comparison. `found` is not empty.
 Finding compare_all(const nlohmann::json& found, const Check& check, const Object& object) {
-  if (std::ranges::any_of(found, [](const nlohmann::json& one) { return one.is_structured(); }))
+  if (std::ranges::any_of(found, [](const nlohmann::json& element) { return element.is_structured(); }))
     return {Outcome::unmet, "is a list or an object, not a single value", {}, invalid_condition};
   const std::string comparison = check.op + " " + or_quotes(check.value);
-  for (const nlohmann::json& one : found) {
-    const std::string text = one.is_string() ? one.get<std::string>() : one.dump();
-    const Comparison result = compare({text, one.is_number()}, check.op, check.value);
+  for (const nlohmann::json& element : found) {
+    const std::string text = element.is_string() ? element.get<std::string>() : element.dump();
+    const Comparison result = compare({text, element.is_number()}, check.op, check.value);
     if (result == Comparison::holds) continue;
     std::string why = comparison + " does not hold";
     if (result == Comparison::has_no_order) why += ": < and > compare only two numbers, quantities or versions";
@@ -105,65 +105,66 @@ Finding compare_all(const nlohmann::json& found, const Check& check, const Objec
   return {Outcome::met, comparison + " holds"};
 }
 
-Finding judge_matches(const Check& check, const Object& object) {
+Finding evaluate_matches(const Check& check, const Object& object) {
   const nlohmann::json& found = object.list(check.path);
   const bool compares = check.op != "Exists" && check.op != "DoesNotExist";
   if (found.empty() && compares && is_omitted_zero(check, object))
     return compare_all(nlohmann::json::array({0}), check, object);
   if (found.empty()) return {met_if(check.op == "DoesNotExist"), "matches nothing"};
-  if (check.op != "DoesNotExist" && !check.is_fail_on && has_lacking_element(check.path, object))
+  if (check.op != "DoesNotExist" && !check.is_fail_on && has_incomplete_element(check.path, object))
     return {Outcome::unmet, "is missing in some elements"};
   return compares ? compare_all(found, check, object) : Finding{met_if(check.op == "Exists"), "exists"};
 }
 
 }  // namespace
 
-Finding judge_status_condition(const Check& check, const Object& object) {
+Finding evaluate_status_condition(const Check& check, const Object& object) {
   if (is_ruled_out_by_deletion(check, object)) return being_deleted();
   std::vector<StatusCondition> same_type = object.conditions();
-  std::erase_if(same_type, [&](const StatusCondition& one) { return !same_word(one.type, check.type); });
-  const StatusCondition found = decisive(same_type, check);
-  if (object.is_stale() || (found.is_stale && !object.is_finished_pod())) return of_a_former_spec(object);
-  if (auto finding = same_type.empty() ? judge_parts(check, object) : std::nullopt) return std::move(*finding);
-  const bool met = same_word(found.status, check.value);
+  std::erase_if(same_type,
+                [&](const StatusCondition& condition) { return !equals_ignore_case(condition.type, check.type); });
+  const StatusCondition found = pick_condition(same_type, check);
+  if (object.is_stale() || (found.is_stale && !object.is_finished_pod())) return stale_status(object);
+  if (auto finding = same_type.empty() ? evaluate_parts(check, object) : std::nullopt) return std::move(*finding);
+  const bool met = equals_ignore_case(found.status, check.value);
   std::string why = ": " + check.type + (met ? " is " : " is not ") + check.value + object.because(found);
   if (same_type.empty()) why += object.listed_conditions();
   if (same_type.size() > 1) why += "; its status has this condition " + std::to_string(same_type.size()) + " times";
   return {met_if(met), why, found.since};
 }
 
-Finding judge_phase(const Check& check, const Object& object) {
+Finding evaluate_phase(const Check& check, const Object& object) {
   const auto conditions = [&] {
-    const auto is_meant = [&](const std::string& type) { return same_word(type, check.value); };
+    const auto is_meant = [&](const std::string& type) { return equals_ignore_case(type, check.value); };
     return std::ranges::any_of(object.texts(condition_types_path), is_meant)
                ? "; for the condition write :" + check.value
                : object.listed_conditions();
   };
   const auto* fixed = std::ranges::find_if(fixed_phases, [&](const Phases& type) { return object.is("", type.kind); });
-  if (fixed != std::end(fixed_phases) && plugin::one_of(fixed->words, check.value).empty()) {
+  if (fixed != std::end(fixed_phases) && plugin::one_of(fixed->phases, check.value).empty()) {
     std::string why = " has no phase " + check.value + ", only ";
-    for (const char c : fixed->words) why += c == ' ' ? ", " : std::string(1, c);
+    for (const char c : fixed->phases) why += c == ' ' ? ", " : std::string(1, c);
     return {Outcome::unmet, why + conditions(), {}, invalid_condition};
   }
-  if (auto finding = why_status_is_void(check, object)) return std::move(*finding);
+  if (auto finding = why_status_is_unusable(check, object)) return std::move(*finding);
   std::string phase = object.row() == nullptr ? "" : object.text(object.row()->phase);
   for (const std::string_view field : state_fields)
     if (object.row() == nullptr && phase.empty()) phase = object.text(field);
-  if (same_word(phase, check.value)) return {Outcome::met, ": its phase is " + check.value};
+  if (equals_ignore_case(phase, check.value)) return {Outcome::met, ": its phase is " + check.value};
   if (phase.empty()) return {Outcome::unmet, " has no phase" + conditions()};
   const std::string why = ": its phase is not " + check.value + object.if_shown(" but " + phase);
   return {Outcome::unmet, fixed == std::end(fixed_phases) ? why + conditions() : why};
 }
 
-Finding judge_field(const Check& check, const Object& object) {
-  if (auto finding = why_status_is_void(check, object)) return std::move(*finding);
-  Finding finding = judge_matches(check, object);
+Finding evaluate_field(const Check& check, const Object& object) {
+  if (auto finding = why_status_is_unusable(check, object)) return std::move(*finding);
+  Finding finding = evaluate_matches(check, object);
   finding.why = ": " + check.path + " " + finding.why;
-  // The host has cut the list. The values that it left out may not compare so.
+  // A message from the host means that it has truncated the matches. The omitted values might fail the check.
   const std::string_view cut = plugin::view(object.seen().message);
-  if (cut.empty() || check.op == "DoesNotExist" || (check.op == "Exists" && starts_of(check.path).empty()))
+  if (cut.empty() || check.op == "DoesNotExist" || (check.op == "Exists" && wildcard_prefixes(check.path).empty()))
     return finding;
-  return {Outcome::unmet, after(": ", cut), {}, invalid_condition};
+  return {Outcome::unmet, prefixed(": ", cut), {}, invalid_condition};
 }
 
 }  // namespace konductor::gate

@@ -9,31 +9,31 @@
 namespace konductor::gate {
 namespace {
 
-/// A controller may add defaults to a reference, or leave them out.
-bool is_same_parent(const nlohmann::json& one, const nlohmann::json& other, const Object& object) {
+/// Compares two parent references. An absent field matches, because a controller may add or omit defaults.
+bool is_same_parent(const nlohmann::json& lhs, const nlohmann::json& rhs, const Object& object) {
   constexpr const char* keys[] = {"name", "namespace", "kind", "sectionName", "port"};
   const auto value_in = [&](const nlohmann::json& reference, std::string_view key) -> const nlohmann::json& {
     return key == "namespace" && !reference.contains(key) ? object.value("metadata.namespace")
-                                                          : member_of(reference, key);
+                                                          : field_of(reference, key);
   };
   return std::ranges::all_of(keys, [&](const char* key) {
-    const auto& left = value_in(one, key);
-    const auto& right = value_in(other, key);
-    return !left.is_primitive() || left.is_null() || right.is_null() || left == right;
+    const auto& lhs_value = value_in(lhs, key);
+    const auto& rhs_value = value_in(rhs, key);
+    return !lhs_value.is_primitive() || lhs_value.is_null() || rhs_value.is_null() || lhs_value == rhs_value;
   });
 }
 
 std::string part_name(const std::string& noun, const nlohmann::json& reference, const Object& object) {
-  const auto& name = member_of(reference, "name");
+  const auto& name = field_of(reference, "name");
   const std::string shown = object.if_shown(name.is_string() ? name.get<std::string>() : "");
-  const auto& section = member_of(reference, "sectionName");
+  const auto& section = field_of(reference, "sectionName");
   if (!shown.empty()) return noun + " " + shown + (section.is_string() ? "/" + section.get<std::string>() : "");
   return (noun.starts_with('a') ? "an " : "a ") + noun;
 }
 
 StatusCondition condition_in(const StatusPart& part, std::string_view type) {
-  const auto found =
-      std::ranges::find_if(part.conditions, [&](const StatusCondition& one) { return same_word(one.type, type); });
+  const auto found = std::ranges::find_if(
+      part.conditions, [&](const StatusCondition& condition) { return equals_ignore_case(condition.type, type); });
   return found == part.conditions.end() ? StatusCondition{} : *found;
 }
 
@@ -56,22 +56,22 @@ std::vector<ParentEntry> entries_of(const std::string& noun, const Object& objec
   const std::string key = noun + "Ref";
   std::vector<ParentEntry> entries;
   for (const nlohmann::json& entry : object.list(list)) {
-    const nlohmann::json& reference = member_of(entry, key);
-    StatusPart part{part_name(noun, reference, object), object.conditions_in(member_of(entry, "conditions"))};
-    entries.push_back({&reference, &member_of(entry, "controllerName"), std::move(part)});
+    const nlohmann::json& reference = field_of(entry, key);
+    StatusPart part{part_name(noun, reference, object), object.conditions_in(field_of(entry, "conditions"))};
+    entries.push_back({&reference, &field_of(entry, "controllerName"), std::move(part)});
   }
   return entries;
 }
 
-/// Returns whether this parent has answered the present spec. Its old entries then do not count: those of a previous
-/// sectionName or a previous controller may stay for ever.
+/// Returns whether the parent has a status entry for the current generation. Its stale entries are then ignored,
+/// because those of a previous sectionName or controller may stay for ever.
 bool has_current_entry(const nlohmann::json& reference, const std::vector<ParentEntry>& entries, const Object& object) {
   return std::ranges::any_of(entries, [&](const ParentEntry& entry) {
     return entry.is_current() && is_same_parent(reference, *entry.reference, object);
   });
 }
 
-/// Each controller of a cluster may answer a BackendTLSPolicy, also if another one serves its target.
+/// Every controller may write a status entry on a BackendTLSPolicy, even if another controller serves the target.
 bool is_served_by_another(const ParentEntry& entry, const std::vector<ParentEntry>& entries, const Object& object) {
   return object.kind() == "BackendTLSPolicy" && entry.lacks_target() && !entry.is_old() &&
          entry.controller->is_string() && std::ranges::any_of(entries, [&](const ParentEntry& other) {
@@ -79,7 +79,7 @@ bool is_served_by_another(const ParentEntry& entry, const std::vector<ParentEntr
          });
 }
 
-/// The entry of a parent that the spec no longer names may stay for ever.
+/// Returns parts only for spec.parentRefs, because the status entry of a removed parent may stay for ever.
 std::vector<StatusPart> parents_in_spec(const Object& object) {
   const std::vector<ParentEntry> entries = entries_of("parent", object);
   std::vector<StatusPart> parts;
@@ -108,30 +108,29 @@ std::vector<StatusPart> parts_of(const Object& object) {
   if (parts.empty()) add(entries_of("parent", object));
   add(entries_of("ancestor", object));
   for (const nlohmann::json& entry : object.list("status.listeners"))
-    parts.push_back({part_name("listener", entry, object), object.conditions_in(member_of(entry, "conditions"))});
+    parts.push_back({part_name("listener", entry, object), object.conditions_in(field_of(entry, "conditions"))});
   return parts;
 }
 
-std::optional<Finding> judge_parts(const Check& check, const Object& object) {
+std::optional<Finding> evaluate_parts(const Check& check, const Object& object) {
   const std::vector<StatusPart> parts = parts_of(object);
   const auto lacks_it = [&](const StatusPart& part) { return condition_in(part, check.type).type.empty(); };
   if (std::ranges::all_of(parts, lacks_it)) return std::nullopt;
-  if (check.is_fail_on) return judge_any_part(check.type, check.value, object);
+  if (check.is_fail_on) return evaluate_any_part(check.type, check.value, object);
   std::string since;
   for (const StatusPart& part : parts) {
     const StatusCondition found = condition_in(part, check.type);
-    if (found.is_stale) return of_a_former_spec(object);
-    if (!same_word(found.status, check.value)) {
+    if (found.is_stale) return stale_status(object);
+    if (!equals_ignore_case(found.status, check.value))
       return Finding{Outcome::unmet,
                      ": " + check.type + " is not " + check.value + " for " + part.name +
                          (part.conditions.empty() ? ", which has not answered" : object.because(found))};
-    }
     since = std::max(since, found.since);
   }
   return Finding{Outcome::met, ": " + check.type + " is " + check.value, since};
 }
 
-Finding judge_any_part(std::string_view type, std::string_view statuses, const Object& object) {
+Finding evaluate_any_part(std::string_view type, std::string_view statuses, const Object& object) {
   for (const StatusPart& part : parts_of(object)) {
     const StatusCondition found = condition_in(part, type);
     if (found.is_stale || plugin::one_of(statuses, found.status).empty()) continue;

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-/// The types of Gateway API have a list of conditions for each parent, ancestor or listener. These are the parts of a
-/// status. The `why` of a finding follows the name of the object.
+/// Gateway API types have a separate list of conditions for each parent, ancestor or listener. This code calls such a
+/// list a part of the status.
 namespace konductor::gate {
 
 inline constexpr std::string_view part_fields[] = {"status.parents", "status.ancestors", "status.listeners",
@@ -16,14 +16,15 @@ inline constexpr std::string_view part_fields[] = {"status.parents", "status.anc
 
 struct StatusPart {
   std::string name;                         // "parent edge"; only "a parent" if messages may not show values
-  std::vector<StatusCondition> conditions;  // empty for a parent in the spec that has not answered
+  std::vector<StatusCondition> conditions;  // empty for a parent in the spec that has no status entry
 };
 
 [[nodiscard]] std::vector<StatusPart> parts_of(const Object& object);
 
-/// All parts must meet the check of a condition; for `failOn` one is enough. Returns nothing if no part has that type.
-[[nodiscard]] std::optional<Finding> judge_parts(const Check& check, const Object& object);
-/// Returns `met` if the condition `type` of some part has one of these statuses, which have blanks between them.
-[[nodiscard]] Finding judge_any_part(std::string_view type, std::string_view statuses, const Object& object);
+/// Returns `met` if all parts pass the condition check; for failOn, any part. Returns nothing if no part has a
+/// condition of that type.
+[[nodiscard]] std::optional<Finding> evaluate_parts(const Check& check, const Object& object);
+/// Returns `met` if any part has the condition `type` with one of the space-separated `statuses`.
+[[nodiscard]] Finding evaluate_any_part(std::string_view type, std::string_view statuses, const Object& object);
 
 }  // namespace konductor::gate

@@ -11,13 +11,13 @@ namespace {
 
 constexpr std::string_view gateway_api = "gateway.networking.k8s.io";
 
-constexpr Sign has_condition(std::string_view type, std::string_view status = "True") {
-  return {Sign::Is::condition, type, status};
+constexpr MatchRule has_condition(std::string_view type, std::string_view status = "True") {
+  return {MatchRule::Type::condition, type, status};
 }
 
-/// The types of jobs/workloads/workload_types.yaml. A test holds both tables together. known_kinds.cpp judges Jobs.
+/// The types of jobs/workloads/workload_types.yaml; a test compares both tables. Jobs are in known_kinds.cpp.
 std::vector<TypeRow> run_rows() {
-  using enum Sign::Is;
+  using enum MatchRule::Type;
   return {{.group = "jobset.x-k8s.io",
            .kinds = "JobSet",
            .is_run = true,
@@ -62,10 +62,10 @@ std::vector<TypeRow> run_rows() {
            .failed = {has_condition("Failed")}}};
 }
 
-/// Runs that `konductor jobs` does not start.
+/// Types that run to completion, and that `konductor jobs` does not start.
 std::vector<TypeRow> other_run_rows() {
-  using enum Sign::Is;
-  // FinalizingPartiallyFailed and similar phases are no end yet: PartiallyFailed follows.
+  using enum MatchRule::Type;
+  // FinalizingPartiallyFailed and similar phases are not terminal: PartiallyFailed follows.
   return {{.group = "velero.io",
            .kinds = "Backup Restore",
            .is_run = true,
@@ -98,12 +98,12 @@ std::vector<TypeRow> other_run_rows() {
            .message = "status.message"}};
 }
 
-/// These never fail: a refusal ends when the Gateway, the Service or the certificate is created.
+/// Gateway API types never fail for good: a rejection ends when the Gateway, Service or certificate is created.
 std::vector<TypeRow> gateway_rows() {
-  using enum Sign::Is;
-  const Sign refused{part, "Accepted", "False"};
-  const Sign unresolved{part, "ResolvedRefs", "False"};
-  const Sign unprogrammed{part, "Programmed", "False Unknown"};
+  using enum MatchRule::Type;
+  const MatchRule refused{part, "Accepted", "False"};
+  const MatchRule unresolved{part, "ResolvedRefs", "False"};
+  const MatchRule unprogrammed{part, "Programmed", "False Unknown"};
   return {
       {.group = gateway_api, .kinds = "GatewayClass", .ready = {has_condition("Accepted")}},
       {.group = gateway_api,
@@ -133,8 +133,9 @@ std::vector<TypeRow> all_rows() {
 
 const TypeRow* row_of(std::string_view group, std::string_view kind) {
   static const std::vector<TypeRow> rows = all_rows();
-  const auto row = std::ranges::find_if(
-      rows, [&](const TypeRow& one) { return one.group == group && !plugin::one_of(one.kinds, kind).empty(); });
+  const auto row = std::ranges::find_if(rows, [&](const TypeRow& candidate) {
+    return candidate.group == group && !plugin::one_of(candidate.kinds, kind).empty();
+  });
   return row == rows.end() ? nullptr : &*row;
 }
 

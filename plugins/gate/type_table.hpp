@@ -8,38 +8,39 @@ namespace konductor::gate {
 
 class Object;
 
-/// One fact about an object. A `subject` that is no condition is a dotted path, or a JSONPath in braces.
-struct Sign {
-  enum class Is {
-    condition,  // the status condition `subject` has the status `words`; see status_parts.hpp for nested conditions
-    part,       // the same, for the condition of some parent, ancestor or listener
-    reason,     // the status condition `subject` has one of the reasons `words`
-    value       // the field is one of `words`
+/// A test on a status condition or a field. `subject` is a condition type, a dotted path, or a JSONPath in braces.
+struct MatchRule {
+  enum class Type {
+    condition,  // the status condition `subject` has the status `values`
+    part,       // the same, for any parent, ancestor or listener: see status_parts.hpp
+    reason,     // the status condition `subject` has one of the reasons `values`
+    value       // the field is one of `values`
   };
-  Is is = Is::value;
+  Type type = Type::value;
   std::string_view subject;
-  std::string_view words = {};  // with blanks between them
+  std::string_view values = {};  // space-separated
 };
 
-/// A rule that needs more than a sign. Returns why it applies, or an empty text.
-using Rule = std::string (*)(const Object&);
+/// A test that a MatchRule cannot express. Returns a message if it matches, and otherwise an empty string.
+using CustomRule = std::string (*)(const Object&);
 
-/// Says when the objects of a well-known custom type are ready. Rules and signs apply in this order.
+/// One row of the table of well-known custom types: when an object of the type is ready, and when it has failed. The
+/// rules apply in the order of these fields.
 struct TypeRow {
   std::string_view group;
-  std::string_view kinds;           // with blanks between them
-  bool is_run = false;              // it runs to an end, and `ready` means that it has succeeded
-  Rule why_old = nullptr;           // the status is of a previous spec, whatever its observedGeneration says
-  Rule why_busy = nullptr;          // it is neither ready nor has it failed
-  std::vector<Sign> busy = {};      // any of these: the same
-  std::vector<Sign> ready = {};     // all of these
-  std::vector<Sign> failed = {};    // any of these
-  bool failure_wins = false;        // `failed` applies before `ready`
-  std::string_view recovered = {};  // a wait for this phase means `ready`, and continues after a failure
-  std::string_view any_end = {};    // this condition is also True after a failure, and a wait for it means either end
+  std::string_view kinds;                     // space-separated
+  bool is_run = false;                        // a run: it runs to completion, and `ready` means success
+  CustomRule why_old = nullptr;               // the status is of a previous spec, whatever its observedGeneration says
+  CustomRule why_busy = nullptr;              // the object is neither ready nor failed
+  std::vector<MatchRule> busy = {};           // the same, if any of these matches
+  std::vector<MatchRule> ready = {};          // all of these must match
+  std::vector<MatchRule> failed = {};         // any of these must match
+  bool failure_wins = false;                  // `failed` applies before `ready`
+  std::string_view recovered = {};            // a wait for this phase means `ready`, and ignores `failed`
+  std::string_view any_end = {};              // a condition that is True after both success and failure
   std::string_view phase = "status.phase";    // the field that =PHASE reads
   std::string_view message = {};              // the field in which its controller explains the state
-  std::vector<std::string_view> fields = {};  // that the rules read
+  std::vector<std::string_view> fields = {};  // the fields that `why_old` and `why_busy` read
 };
 
 /// Returns the row of a type, or null.

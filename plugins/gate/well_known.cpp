@@ -13,35 +13,35 @@
 namespace konductor::gate {
 namespace {
 
-/// The host answers a JSONPath even if it matches nothing.
+/// Marks objects that were observed with a row's fields. The host returns a JSONPath even if it matches nothing.
 constexpr std::string_view row_marker = "{.kind}";
 
-/// Returns `met` if the object has this sign. `why` says so, or what it has instead.
-Finding judge_sign(const Sign& sign, const Object& object) {
-  const std::string subject(sign.subject);
-  const std::string words(sign.words);
-  switch (sign.is) {
-    case Sign::Is::condition:
-      return judge_status_condition({.of = Check::Of::condition, .type = subject, .value = words}, object);
-    case Sign::Is::part: return judge_any_part(sign.subject, sign.words, object);
-    case Sign::Is::reason: {
+/// Returns `met` if the rule matches. `why` says what the object has.
+Finding evaluate_rule(const MatchRule& rule, const Object& object) {
+  const std::string subject(rule.subject);
+  const std::string values(rule.values);
+  switch (rule.type) {
+    case MatchRule::Type::condition:
+      return evaluate_status_condition({.target = Check::Target::condition, .type = subject, .value = values}, object);
+    case MatchRule::Type::part: return evaluate_any_part(rule.subject, rule.values, object);
+    case MatchRule::Type::reason: {
       const StatusCondition found = object.condition(subject);
-      if (plugin::one_of(words, found.reason).empty())
-        return {Outcome::unmet, ": the reason of " + subject + " is not " + words};
+      if (plugin::one_of(values, found.reason).empty())
+        return {Outcome::unmet, ": the reason of " + subject + " is not " + values};
       return {Outcome::met, ": " + subject + " is " + found.status + object.because(found), found.since};
     }
-    case Sign::Is::value: break;
+    case MatchRule::Type::value: break;
   }
   const nlohmann::json& value = object.value(subject);
   const std::string text = value.is_string() ? value.get<std::string>() : "";
-  if (!plugin::one_of(words, text).empty()) return {Outcome::met, ": " + subject + " is " + text};
-  return {Outcome::unmet, ": " + subject + " is not " + words + object.if_shown(after(" but ", text))};
+  if (!plugin::one_of(values, text).empty()) return {Outcome::met, ": " + subject + " is " + text};
+  return {Outcome::unmet, ": " + subject + " is not " + values + object.if_shown(prefixed(" but ", text))};
 }
 
-/// Returns the finding of the first sign that has this standing. Its standing is `unknown` if there is none.
-Finding first_sign(const std::vector<Sign>& signs, Outcome outcome, const Object& object) {
-  for (const Sign& sign : signs)
-    if (Finding finding = judge_sign(sign, object); finding.outcome == outcome) return finding;
+/// Returns the finding of the first rule with this outcome. If there is none, the result's outcome is `unknown`.
+Finding first_with_outcome(const std::vector<MatchRule>& rules, Outcome outcome, const Object& object) {
+  for (const MatchRule& rule : rules)
+    if (Finding finding = evaluate_rule(rule, object); finding.outcome == outcome) return finding;
   return {};
 }
 
@@ -50,9 +50,9 @@ Finding first_sign(const std::vector<Sign>& signs, Outcome outcome, const Object
 std::vector<std::string_view> fields_of(const TypeRow& row) {
   std::vector<std::string_view> fields{row_marker, row.phase, row.message};
   fields.insert(fields.end(), row.fields.begin(), row.fields.end());
-  for (const auto* signs : {&row.busy, &row.ready, &row.failed})
-    for (const Sign& sign : *signs)
-      if (sign.is == Sign::Is::value) fields.push_back(sign.subject);
+  for (const auto* rules : {&row.busy, &row.ready, &row.failed})
+    for (const MatchRule& rule : *rules)
+      if (rule.type == MatchRule::Type::value) fields.push_back(rule.subject);
   return fields;
 }
 
@@ -66,28 +66,27 @@ std::optional<Finding> why_status_is_old(const TypeRow& row, const Object& objec
   return Finding{Outcome::unmet, ": its controller has not seen the last change: " + why};
 }
 
-Finding judge_by_row(const TypeRow& row, const Object& object, bool may_fail) {
+Finding evaluate_by_row(const TypeRow& row, const Object& object, bool may_fail) {
   if (object.is_deleting() && !row.is_run) return being_deleted();
-  if (object.is_stale()) return of_a_former_spec(object);
+  if (object.is_stale()) return stale_status(object);
   if (auto old = why_status_is_old(row, object)) return std::move(*old);
   if (const std::string why = row.why_busy == nullptr ? "" : row.why_busy(object); !why.empty())
     return {Outcome::unmet, ": " + why};
-  const std::string message = object.if_shown(after(": ", object.text(row.message)));
-  if (const Finding busy = first_sign(row.busy, Outcome::met, object); busy.outcome == Outcome::met)
+  const std::string message = object.if_shown(prefixed(": ", object.text(row.message)));
+  if (const Finding busy = first_with_outcome(row.busy, Outcome::met, object); busy.outcome == Outcome::met)
     return {Outcome::unmet, busy.why + message};
-  const Finding lacking = first_sign(row.ready, Outcome::unmet, object);
-  const Finding failure = first_sign(row.failed, Outcome::met, object);
+  const Finding not_ready = first_with_outcome(row.ready, Outcome::unmet, object);
+  const Finding failure = first_with_outcome(row.failed, Outcome::met, object);
   const bool has_failed = may_fail && failure.outcome == Outcome::met;
-  if (lacking.outcome == Outcome::unknown && !(has_failed && row.failure_wins)) {
+  if (not_ready.outcome == Outcome::unknown && !(has_failed && row.failure_wins))
     return {Outcome::met, row.is_run ? " has succeeded" : " is ready",
-            row.ready.empty() ? "" : judge_sign(row.ready.back(), object).since};
-  }
+            row.ready.empty() ? "" : evaluate_rule(row.ready.back(), object).since};
   if (has_failed) return {Outcome::never, " has failed" + failure.why + message, failure.since};
-  return {Outcome::unmet, lacking.why + message};
+  return {Outcome::unmet, not_ready.why + message};
 }
 
 bool is_ended_run(const Object& object) {
-  return object.is_run() && judge_by_row(*object.row(), object).outcome != Outcome::unmet;
+  return object.is_run() && evaluate_by_row(*object.row(), object).outcome != Outcome::unmet;
 }
 
 }  // namespace konductor::gate

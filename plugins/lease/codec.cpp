@@ -15,7 +15,7 @@ namespace {
 using plugin::JsonObject;
 using plugin::JsonWriter;
 
-// These functions return false if a member is there and has a wrong value. An absent member is correct.
+// Each read_ function returns false if a field has an invalid value. An absent field is valid.
 
 bool read_policy(const JsonObject& object, Spec& spec) {
   if (object.raw("preemptionPolicy").empty()) return true;
@@ -24,11 +24,11 @@ bool read_policy(const JsonObject& object, Spec& spec) {
   return spec.preempts || policy == "Never";
 }
 
-/// Reads the grace period, but at most the ttl. The ttl is the host's field.
+/// Reads the grace period, and caps it at spec.ttl, which the host adds to the spec.
 bool read_grace(const JsonObject& object, Spec& spec) {
   if (!object.raw("gracePeriod").empty()) {
     const auto grace = plugin::parse_duration(object.string("gracePeriod").value_or(""));
-    if (!grace || *grace < 0 || *grace > longest_grace) return false;
+    if (!grace || *grace < 0 || *grace > max_grace) return false;
     spec.grace = *grace;
   }
   const auto ttl = plugin::parse_duration(object.string("ttl").value_or(""));
@@ -42,25 +42,25 @@ bool read_namespace(const JsonObject& object, const char* name, std::string& ns)
   return !ns.empty() || object.raw(name).empty();
 }
 
-/// Reads the members "0", "1" and so on. The oldest is the first.
+/// Reads a list that is stored as an object with the keys "0", "1" and so on, oldest first.
 bool read_hand_overs(const JsonObject& all, std::vector<HandOver>& hand_overs) {
   for (std::size_t i = 0; !all.raw(std::to_string(i)).empty(); ++i) {
-    const auto one = all.object(std::to_string(i));
-    const auto from = one ? one->string("from") : std::nullopt;
-    const auto to = one ? one->string("to") : std::nullopt;
-    const auto until = one ? one->integer("until") : std::nullopt;
-    if (!from || !to || !until || i == most_hand_overs) return false;
+    const auto entry = all.object(std::to_string(i));
+    const auto from = entry ? entry->string("from") : std::nullopt;
+    const auto to = entry ? entry->string("to") : std::nullopt;
+    const auto until = entry ? entry->integer("until") : std::nullopt;
+    if (!from || !to || !until || i == max_hand_overs) return false;
     HandOver hand_over{*from, *to, *until};
-    if (!read_namespace(*one, "namespace", hand_over.ns)) return false;
+    if (!read_namespace(*entry, "namespace", hand_over.ns)) return false;
     hand_overs.push_back(std::move(hand_over));
   }
   return true;
 }
 
-std::string text_of(const HandOver& one) {
+std::string text_of(const HandOver& hand_over) {
   JsonWriter writer;
-  writer.string("from", one.from).string("to", one.to).integer("until", one.until);
-  if (!one.ns.empty()) writer.string("namespace", one.ns);
+  writer.string("from", hand_over.from).string("to", hand_over.to).integer("until", hand_over.until);
+  if (!hand_over.ns.empty()) writer.string("namespace", hand_over.ns);
   return writer.text();
 }
 
@@ -95,15 +95,14 @@ std::string to_json(const State& state) {
   if (!state.holder_ns.empty()) writer.string("holderNamespace", state.holder_ns);
   if (state.hand_overs.empty()) return writer.text();
   JsonWriter numbered;
-  for (std::size_t i = 0; i < state.hand_overs.size(); ++i) {
+  for (std::size_t i = 0; i < state.hand_overs.size(); ++i)
     numbered.json(std::to_string(i), text_of(state.hand_overs[i]));
-  }
   return writer.json("handOvers", numbered.text()).text();
 }
 
 std::string_view to_string(Phase phase) {
-  constexpr std::string_view words[] = {"Available", "Held", "Revoking"};
-  return words[static_cast<std::size_t>(phase)];
+  constexpr std::string_view names[] = {"Available", "Held", "Revoking"};
+  return names[static_cast<std::size_t>(phase)];
 }
 
 std::string to_json(const Status& status) {

@@ -6,10 +6,10 @@
 #include <string>
 #include <string_view>
 
-/// Only this file knows the JSON of a Lease.
+/// Converts the spec, state and status of a Lease from and to JSON.
 namespace konductor::lease {
 
-/// Returns nothing if the JSON is not a spec that can be served.
+/// Returns nothing if the JSON is not a valid spec.
 std::optional<Spec> parse_spec(std::string_view json);
 
 /// Returns nothing if to_json() could not have written this JSON.

@@ -13,7 +13,7 @@
 namespace konductor::lease {
 
 /// The reason why a holder is asked to leave.
-struct Leave {
+struct Revocation {
   std::string_view reason;  // `preempted` or `handed_over`
   std::string message;
 };
@@ -27,8 +27,8 @@ struct Wait {
 
 struct Decision {
   std::optional<std::size_t> grant;
-  std::optional<std::size_t> revoke;  // the holder that has to be asked now
-  std::optional<Leave> leave;         // set while a holder is asked to leave
+  std::optional<std::size_t> revoke;     // the holder to revoke in this decision
+  std::optional<Revocation> revocation;  // set while a holder is asked to leave
   /// Claims that are not granted, in the order in which they are served. Empty if the lease is free and stays so.
   std::vector<Wait> waits;
   State state;
@@ -36,8 +36,8 @@ struct Decision {
 };
 
 /// Grants the lease to one claim at a time: to the successor that the last holder named, or else by priority and age.
-/// It asks the holder to leave if a claim can follow and the holder gives its place up or is preempted. The holder has
-/// the lease until its claim ends.
+/// Revokes the holder if it is preempted, or if it hands over and a claim is waiting. A revoked holder keeps the lease
+/// until its claim ends.
 Decision decide(const Spec& spec, const State& before, std::span<const ClaimIn> claims, bool may_grant,
                 std::int64_t now);
 

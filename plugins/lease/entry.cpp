@@ -40,7 +40,7 @@ constexpr konductor_flag lease_flags[] = {
     string_flag("preemption-policy", "POLICY", "Whether a claim with a higher priority takes the lease from its holder",
                 "spec.preemptionPolicy"),
     duration_flag("grace-period", "DURATION", "How long a holder may keep working after it is asked to leave",
-                  "spec.gracePeriod", 0, longest_grace),
+                  "spec.gracePeriod", 0, max_grace),
     order::aging_flag,
     order::max_priority_flag,
 };
@@ -71,7 +71,7 @@ constexpr std::string_view spec_begin = R"json({
         "message": "gracePeriod is a duration from 0s to 8760h, such as 10s or 1m30s; d is no unit, and a day is 24h"}],
       "description": "gracePeriod is how long a holder may keep working once it is asked to leave, as a duration. The ttl limits it. Default: 30s."},)json";
 constexpr std::string_view spec_end = "}}";
-constexpr std::string_view spec_schema = order::joined<spec_begin, order::spec_members, spec_end>;
+constexpr std::string_view spec_schema = order::joined<spec_begin, order::spec_fields, spec_end>;
 
 constexpr std::string_view status_schema = R"({
   "properties": {
@@ -90,27 +90,26 @@ constexpr std::string_view claim_schema = R"({
 constexpr konductor_field claim_fields[] = {field("spec.preemptible", KONDUCTOR_BOOLEAN)};
 constexpr std::size_t preemptible_field = 0;
 
-/// A holder names its successor in the namespace of its own claim. Claims of several namespaces may have the same name,
-/// so one that is not in `home`, the namespace of the Lease, is known by its full name.
+/// Converts a claim. `home` is the Lease's namespace. Claims of other namespaces are named "namespace/name", because
+/// names may repeat. A holder names its successor in the namespace of its own claim.
 ClaimIn read(const Claim& claim, std::string_view home) {
   const std::string_view key = claim.key();
   const std::size_t slash = key.find('/');
   const std::string_view ns = slash == std::string_view::npos ? std::string_view() : key.substr(0, slash);
-  const bool is_away = !ns.empty() && ns != home;
-  const std::string_view name = is_away ? key : key.substr(slash + 1);
+  const bool is_foreign = !ns.empty() && ns != home;
+  const std::string_view name = is_foreign ? key : key.substr(slash + 1);
   std::string successor(claim.successor());
-  if (is_away && !successor.empty() && successor != anybody) successor.insert(0, key.substr(0, slash + 1));
-  // A grant may be recorded before the host's view shows its claim. Then only the claim's name is known, and not its
-  // priority.
+  if (is_foreign && !successor.empty() && successor != anybody) successor.insert(0, key.substr(0, slash + 1));
+  // A grant may be recorded before the host's watch shows its claim. The claim's priority is then unknown.
   const bool known = claim.created() > 0;
   return {.name = name,
           .holder = claim.holder().empty() ? name : claim.holder(),
-          .asked = {.holds = claim.holds(),
-                    .no_wait = claim.no_wait(),
-                    .priority = claim.priority(),
-                    .created = claim.created(),
-                    .ns = ns,
-                    .last_served = claim.last_served()},
+          .request = {.holds = claim.holds(),
+                      .no_wait = claim.no_wait(),
+                      .priority = claim.priority(),
+                      .created = claim.created(),
+                      .ns = ns,
+                      .last_served = claim.last_served()},
           .revoking = claim.revoking(),
           .preemptible = known && !claim.is_irrevocable() && claim.boolean(preemptible_field).value_or(true),
           .successor = std::move(successor),
@@ -118,12 +117,12 @@ ClaimIn read(const Claim& claim, std::string_view home) {
           .token = claim.raw().token};
 }
 
-void show(const Decision& decision, const Sink& sink) {
+void publish_status(const Decision& decision, const Sink& sink) {
   sink.status(to_json(decision.status));
   sink.condition("Ready", KONDUCTOR_TRUE, "Serving", "serves one holder at a time");
-  if (decision.leave) {
-    sink.condition("Revoking", KONDUCTOR_TRUE, decision.leave->reason,
-                   decision.status.holder + " is asked to leave: " + decision.leave->message +
+  if (decision.revocation) {
+    sink.condition("Revoking", KONDUCTOR_TRUE, decision.revocation->reason,
+                   decision.status.holder + " is asked to leave: " + decision.revocation->message +
                        ". The next claim waits until it has left");
   } else {
     sink.condition("Revoking", KONDUCTOR_FALSE, "NotAsked", "no holder is asked to leave");
@@ -141,10 +140,11 @@ Answer decide_lease(const Input& input, const Sink& sink) {
 
   const Decision decision = decide(*spec, *state, claims, input.max_grants() > 0, input.now());
   if (decision.grant) sink.grant(*decision.grant);
-  if (decision.revoke) sink.revoke(*decision.revoke, decision.leave->reason, decision.leave->message, spec->grace);
+  if (decision.revoke)
+    sink.revoke(*decision.revoke, decision.revocation->reason, decision.revocation->message, spec->grace);
   for (const Wait& wait : decision.waits) sink.wait(wait.claim, "Waiting", wait.message);
   if (decision.state != *state) sink.state(to_json(decision.state));
-  show(decision, sink);
+  publish_status(decision, sink);
   return Answer::decided;
 }
 
@@ -177,4 +177,4 @@ constexpr konductor_kind lease =
 }  // namespace
 }  // namespace konductor::lease
 
-KONDUCTOR_PLUGIN("lease", "0.4.1", 4, &konductor::lease::lease);
+KONDUCTOR_PLUGIN("lease", "0.4.2", 4, &konductor::lease::lease);

@@ -33,7 +33,7 @@ bool read_list(const JsonObject& object, std::string_view name,
   return values.has_value();
 }
 
-/// One text has the digest and the time of each, all hexadecimal.
+/// The older successes are stored in one string: the digest and the time of each, in hexadecimal.
 bool read_older(const JsonObject& object, std::vector<OlderSuccess>& older) {
   if (object.raw("older").empty()) return true;
   constexpr std::size_t size = digest_digits + time_digits;
@@ -74,8 +74,8 @@ OlderSuccess without_key(const Success& success) {
 }
 
 std::string shown_key(std::string_view key) {
-  constexpr std::size_t most_bytes = 80;  // the digest of an image fits
-  return plugin::one_line(std::string(key), most_bytes);
+  constexpr std::size_t max_bytes = 80;  // the digest of an image fits
+  return plugin::one_line(std::string(key), max_bytes);
 }
 
 std::optional<Spec> parse_spec(std::string_view json) {
@@ -84,8 +84,8 @@ std::optional<Spec> parse_spec(std::string_view json) {
   const auto since = since_of(*object);
   const std::int64_t parallel = object->raw("parallel").empty() ? 1 : object->integer("parallel").value_or(0);
   std::vector<JsonObject> resets;
-  if (!since || parallel < 1 || parallel > most_parallel) return std::nullopt;
-  if (!read_list(*object, "resets", &JsonObject::objects, resets) || resets.size() > most_resets) return std::nullopt;
+  if (!since || parallel < 1 || parallel > max_parallel) return std::nullopt;
+  if (!read_list(*object, "resets", &JsonObject::objects, resets) || resets.size() > max_resets) return std::nullopt;
   Spec spec{*since, parallel, {}};
   for (const JsonObject& reset : resets) {
     auto key = reset.string("key");
@@ -120,10 +120,11 @@ std::optional<State> parse_state(std::string_view json) {
 std::string to_json(const State& state) {
   std::vector<std::string> entries;
   entries.reserve(state.successes.size());
-  for (const Success& one : state.successes)
-    entries.push_back(JsonWriter().string("at", one.at).string("digest", one.digest).string("key", one.key).text());
+  for (const Success& success : state.successes)
+    entries.push_back(
+        JsonWriter().string("at", success.at).string("digest", success.digest).string("key", success.key).text());
   std::string older;
-  for (const OlderSuccess& one : state.older) plugin::append_hex(older += one.digest, one.at, time_digits);
+  for (const OlderSuccess& success : state.older) plugin::append_hex(older += success.digest, success.at, time_digits);
   std::vector<std::string> resets(state.resets.size());
   std::transform(state.resets.begin(), state.resets.end(), resets.begin(), JsonWriter::quoted);
   std::vector<std::string> running(state.running.size());

@@ -7,33 +7,34 @@
 #include <string_view>
 #include <vector>
 
-/// What a Once remembers, and its JSON.
+/// The spec and state of a Once, and their JSON. A Once remembers which keys have succeeded, so that each runs once.
 namespace konductor::once {
 
-inline constexpr std::size_t most_successes = 100;  // that the state has with their keys, at most 243 bytes each
-inline constexpr std::size_t most_older = 1000;     // that it has without, 32 bytes each
-inline constexpr std::size_t most_resets = 100;
-inline constexpr std::int64_t most_parallel = 100;
+inline constexpr std::size_t max_successes = 100;  // stored with their keys, at most 243 bytes each
+inline constexpr std::size_t max_older = 1000;     // stored without their keys, 32 bytes each
+inline constexpr std::size_t max_resets = 100;
+inline constexpr std::int64_t max_parallel = 100;
 
-/// Makes the Once forget one key, once.
+/// An element of spec.resets. It makes the Once forget the success of `key`, one time.
 struct Reset {
   std::string key;
   std::string since;
 };
 
 struct Spec {
-  std::string since;  // empty: absent
+  std::string since;  // spec.since; a new value forgets all successes
   std::int64_t parallel = 1;
   std::vector<Reset> resets;
 };
 
-/// A state has at most 64 KiB, and 100 whole keys may not fit. So a key is known by its digest.
+/// A recent success. It is identified by the key's digest, because 100 full keys may not fit into the state's 64 KiB.
 struct Success {
   std::string digest;
   std::string key;  // as shown_key() gives it
   std::string at;   // RFC 3339
 };
 
+/// The compact form of a success that is no longer among the `max_successes` newest.
 struct OlderSuccess {
   std::string digest;    // as short_digest() gives it
   std::uint32_t at = 0;  // seconds since 1970
@@ -42,10 +43,10 @@ struct OlderSuccess {
 struct State {
   std::string since;                       // the spec.since under which these successes were recorded
   std::vector<Success> successes;          // the oldest first
-  std::int64_t token = 0;                  // the highest of a holder whose success was recorded; a reset keeps it
+  std::int64_t token = 0;                  // the highest fencing token with a recorded success; survives resets
   std::vector<OlderSuccess> older = {};    // before those of `successes`, the oldest first
-  std::vector<std::int64_t> running = {};  // lower tokens than `token` whose success may still come
-  std::vector<std::string> resets = {};    // a digest of each element of spec.resets that was carried out
+  std::vector<std::int64_t> running = {};  // tokens below `token` whose holders may still report a success
+  std::vector<std::string> resets = {};    // a digest of each element of spec.resets that was applied
 };
 
 /// Returns 32 hexadecimal digits: FNV-1a with 128 bits. Stored states have them, so this function must never change.
@@ -57,7 +58,7 @@ std::string_view short_digest(std::string_view digest);
 
 OlderSuccess without_key(const Success& success);
 
-/// Returns the key for people: on one line, and shortened.
+/// Returns the key for messages: on one line, and shortened.
 std::string shown_key(std::string_view key);
 
 /// Returns nothing if the JSON is not a valid spec.

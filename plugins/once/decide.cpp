@@ -31,12 +31,11 @@ std::int64_t count_successes(const State& state) {
   return static_cast<std::int64_t>(state.successes.size() + state.older.size());
 }
 
-/// Ends the holders that have reported. Returns whether the state has changed.
+/// Records the outcomes that holders have reported, and ends those holders. Returns whether the state has changed.
 bool finish_holders(const Input& input, State& state, const Sink& sink) {
   std::vector<std::int64_t> tokens;
-  for (const Claim claim : input) {
+  for (const Claim claim : input)
     if (claim.holds()) tokens.push_back(claim.raw().token);
-  }
   bool has_changed = false;
   std::optional<Claim> failed;
   std::optional<std::string> forgotten;
@@ -58,7 +57,7 @@ bool finish_holders(const Input& input, State& state, const Sink& sink) {
   }
   if (forgotten) {
     sink.event(KONDUCTOR_EVENT_WARNING, "KeyForgotten",
-               "the Once remembers at most " + std::to_string(most_successes + most_older) +
+               "the Once remembers at most " + std::to_string(max_successes + max_older) +
                    " keys, and has forgotten the one that succeeded at " + *forgotten +
                    "; it runs again if a claim asks for it. If such keys are still in use, spread them over several "
                    "Onces");
@@ -71,7 +70,8 @@ struct Served {
   std::int64_t waiting = 0;
 };
 
-/// A holder that has reported keeps its place and its key, because its success may not be stored yet.
+/// Gives each waiting claim its verdict. A holder that has reported still occupies its slot and its key, because its
+/// success may not be stored yet.
 Served serve(const Input& input, const Spec& spec, const State& state, const Sink& sink) {
   Served served;
   std::int64_t free = spec.parallel;
@@ -114,11 +114,11 @@ std::string text_or_null(const std::string& text) {
   return text.empty() ? "null" : plugin::JsonWriter::quoted(text);
 }
 
-void show(const Spec& spec, const State& state, const Served& served, const Sink& sink) {
+void publish_status(const Spec& spec, const State& state, const Served& served, const Sink& sink) {
   const auto last = last_success(state);
-  const char* at_rest = last ? "Done" : "Idle";
+  const char* if_idle = last ? "Done" : "Idle";
   sink.status(plugin::JsonWriter()
-                  .string("phase", served.running > 0 ? "Running" : at_rest)
+                  .string("phase", served.running > 0 ? "Running" : if_idle)
                   .json("running", spec.parallel > 1 || served.running > 1 ? std::to_string(served.running) : "null")
                   .integer("waiting", served.waiting)
                   .integer("successes", count_successes(state))
@@ -139,8 +139,8 @@ std::string why_not_done(const State& state, std::string_view key) {
   return "only runs with a key have succeeded (for the last one, write =" + last + ")";
 }
 
-/// A claim waits behind the first claim of its key, if that is another one.
-void state_key_blockers(const Input& input, const plugin::Facts& facts) {
+/// States that each later claim of a key waits behind the first claim of that key.
+void report_key_blockers(const Input& input, const plugin::Facts& facts) {
   std::unordered_map<std::string_view, std::size_t> firsts;
   for (const Claim claim : input) {
     const auto [first, is_new] = firsts.try_emplace(key_of(claim), claim.index());
@@ -161,13 +161,13 @@ plugin::Answer decide(const Input& input, const Sink& sink) {
   if (!spec || !state) return plugin::Answer::not_understood;
 
   const Resets resets = apply_resets(*state, *spec);
-  if (!resets.in_vain.empty()) {
+  if (!resets.unknown_keys.empty()) {
     sink.event(KONDUCTOR_EVENT_WARNING, "NothingToReset",
-               "spec.resets names " + run_of(resets.in_vain.front()) + ", which has not succeeded");
+               "spec.resets names " + run_of(resets.unknown_keys.front()) + ", which has not succeeded");
   }
   const bool has_recorded = finish_holders(input, *state, sink);
-  if (resets.has_forgotten || !resets.in_vain.empty() || has_recorded) sink.state(to_json(*state));
-  show(*spec, *state, serve(input, *spec, *state, sink), sink);
+  if (resets.has_forgotten || !resets.unknown_keys.empty() || has_recorded) sink.state(to_json(*state));
+  publish_status(*spec, *state, serve(input, *spec, *state, sink), sink);
   return plugin::Answer::decided;
 }
 
@@ -177,16 +177,16 @@ plugin::Answer describe(const plugin::Question& question, const plugin::Facts& f
   if (!spec || !state) return plugin::Answer::not_understood;
   apply_resets(*state, *spec);
   const std::int64_t running = count_running(question);
-  const char* at_rest = last_success(*state) ? "free" : "no run has succeeded";
+  const char* if_idle = last_success(*state) ? "free" : "no run has succeeded";
   const char* in_use = spec->parallel == 1 ? "in use" : "";
-  facts.usage(spec->parallel, running, running > 0 ? in_use : at_rest);
+  facts.usage(spec->parallel, running, running > 0 ? in_use : if_idle);
   if (const auto time = time_of_success(*state, question.value())) {
     facts.availability(KONDUCTOR_AVAILABLE, run_of(question.value()) + " has succeeded", *time);
   } else {
     facts.availability(KONDUCTOR_NOT_YET, why_not_done(*state, question.value()) +
                                               (running > 0 ? "; a run is under way" : "; nothing is running"));
   }
-  if (spec->parallel > 1) state_key_blockers(question.input(), facts);
+  if (spec->parallel > 1) report_key_blockers(question.input(), facts);
   return plugin::Answer::decided;
 }
 

@@ -36,7 +36,7 @@ constexpr konductor_flag reset_flags[] = {
 };
 constexpr konductor_flag spec_flags[] = {
     integer_flag("parallel", "N", "Number of different keys that may run at a time (default 1)", "spec.parallel", 1,
-                 most_parallel),
+                 max_parallel),
 };
 
 constexpr konductor_command commands[] = {
@@ -109,4 +109,4 @@ constexpr konductor_kind once =
 }  // namespace
 }  // namespace konductor::once
 
-KONDUCTOR_PLUGIN("once", "0.5.1", 4, &konductor::once::once);
+KONDUCTOR_PLUGIN("once", "0.5.2", 4, &konductor::once::once);

@@ -17,7 +17,8 @@ bool contains(const std::vector<Value>& values, const Value& value) {
 
 template <class Successes>
 auto find_digest(Successes& successes, std::string_view digest) {
-  return std::find_if(successes.begin(), successes.end(), [digest](const auto& one) { return one.digest == digest; });
+  return std::find_if(successes.begin(), successes.end(),
+                      [digest](const auto& success) { return success.digest == digest; });
 }
 
 template <class Successes>
@@ -57,7 +58,7 @@ Resets apply_resets(State& state, const Spec& spec) {
     if (erase_digest(state.successes, digest) || erase_digest(state.older, short_digest(digest))) {
       resets.has_forgotten = true;
     } else {
-      resets.in_vain.emplace_back(reset.key);
+      resets.unknown_keys.emplace_back(reset.key);
     }
   }
   state.resets = std::move(done);
@@ -76,9 +77,8 @@ bool is_new_report(const State& state, std::int64_t token) {
 void note_report(State& state, std::int64_t token, const std::vector<std::int64_t>& holders) {
   const std::int64_t highest = std::max(state.token, token);
   std::vector<std::int64_t> running;
-  for (const std::int64_t other : holders) {
+  for (const std::int64_t other : holders)
     if (other != token && other < highest && is_new_report(state, other)) running.push_back(other);
-  }
   std::sort(running.begin(), running.end());
   state.running = std::move(running);
   state.token = highest;
@@ -89,11 +89,11 @@ std::optional<std::string> remember(State& state, std::string_view key, std::int
   constexpr std::int64_t last_second = 253'402'300'799;  // of the year 9999
   const std::int64_t at = std::clamp<std::int64_t>(now / second, 0, last_second) * second;
   state.successes.push_back({digest_of(key), shown_key(key), plugin::time_text(at)});
-  if (state.successes.size() > most_successes) {
+  if (state.successes.size() > max_successes) {
     state.older.push_back(without_key(state.successes.front()));
     state.successes.erase(state.successes.begin());
   }
-  if (state.successes.size() + state.older.size() <= most_successes + most_older || state.older.empty())
+  if (state.successes.size() + state.older.size() <= max_successes + max_older || state.older.empty())
     return std::nullopt;
   std::string forgotten = time_of(state.older.front());
   state.older.erase(state.older.begin());

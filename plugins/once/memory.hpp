@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-/// How the state of a Once learns and forgets successes.
+/// Adds successes to the state of a Once, finds them, and removes them.
 namespace konductor::once {
 
 /// Returns when the key has succeeded, in RFC 3339. Returns nothing if that is not remembered.
@@ -19,22 +19,20 @@ std::optional<Success> last_success(const State& state);
 
 struct Resets {
   bool has_forgotten = false;
-  std::vector<std::string_view> in_vain;  // keys of the spec that had no success to forget
+  std::vector<std::string_view> unknown_keys;  // keys in spec.resets that had no success to forget
 };
 
-/// Carries out the resets of the spec that are new. A spec that loses its `since`, as by `kubectl replace`, is no
-/// reset.
+/// Applies the resets that are new in the spec. Removing spec.since, as `kubectl replace` may do, is not a reset.
 Resets apply_resets(State& state, const Spec& spec);
 
-/// Returns whether the state lacks the report of the holder with this token. Decisions see the same report until its
-/// holder has ended, and a view that lags shows it even after that. The token tells, because the key may have been
-/// forgotten by a reset meanwhile.
+/// Returns whether the report of the holder with this fencing token is not recorded yet. Decisions see the same report
+/// until the holder has ended, and longer if the watch lags. The key cannot tell, because a reset may have removed it.
 bool is_new_report(const State& state, std::int64_t token);
 
 /// Notes that the holder with `token` has reported. `holders` has the tokens of all holders.
 void note_report(State& state, std::int64_t token, const std::vector<std::int64_t>& holders);
 
-/// Adds a success. Returns the time of the oldest one if that had to be forgotten for it.
+/// Adds a success. If the state is full, drops the oldest success and returns its time.
 std::optional<std::string> remember(State& state, std::string_view key, std::int64_t now);
 
 }  // namespace konductor::once

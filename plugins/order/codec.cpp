@@ -8,13 +8,13 @@ std::optional<Rules> read_rules(const plugin::JsonObject& spec) {
   Rules rules;
   if (!spec.raw("priorityAging").empty()) {
     const auto aging = plugin::parse_duration(spec.string("priorityAging").value_or(""));
-    if (!aging || *aging < shortest_aging || *aging > longest_aging) return std::nullopt;
+    if (!aging || *aging < min_aging || *aging > max_aging) return std::nullopt;
     rules.priority_aging = *aging;
   }
   if (!spec.raw("maxPriority").empty()) {
-    const auto most = spec.integer("maxPriority");
-    if (!most || *most < -most_priority || *most > most_priority) return std::nullopt;
-    rules.max_priority = static_cast<std::int32_t>(*most);
+    const auto value = spec.integer("maxPriority");
+    if (!value || *value < -priority_bound || *value > priority_bound) return std::nullopt;
+    rules.max_priority = static_cast<std::int32_t>(*value);
   }
   rules.takes_turns = spec.string("fairness") == "Namespace";  // a field of the host, which ignores any other value
   return rules;

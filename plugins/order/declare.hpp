@@ -13,7 +13,7 @@ namespace konductor::order {
 
 // clang-tidy takes template arguments that are references for parentheses.
 // NOLINTBEGIN(readability-redundant-parentheses)
-/// Joins texts into one constant. So a schema can be made of parts.
+/// Concatenates strings at compile time, so that a schema can be made of parts.
 template <const std::string_view&... Parts>
 inline constexpr auto joined_bytes = [] {
   std::array<char, (Parts.size() + ...)> bytes{};
@@ -26,7 +26,7 @@ inline constexpr std::string_view joined{joined_bytes<Parts...>.data(), joined_b
 // NOLINTEND(readability-redundant-parentheses)
 
 /// The fields for `properties` in the schema of a spec.
-inline constexpr std::string_view spec_members = R"json(
+inline constexpr std::string_view spec_fields = R"json(
     "priorityAging": {"type": "string", "maxLength": 32,
       "x-kubernetes-validations": [{
         "rule": "self.matches('^([0-9]+([.][0-9]+)?(ns|us|ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('8760h')",
@@ -37,9 +37,9 @@ inline constexpr std::string_view spec_members = R"json(
 
 inline constexpr konductor_flag aging_flag =
     plugin::duration_flag("priority-aging", "DURATION", "Raise the priority of waiting claims by 1 per DURATION",
-                          "spec.priorityAging", shortest_aging, longest_aging);
+                          "spec.priorityAging", min_aging, max_aging);
 inline constexpr konductor_flag max_priority_flag =
     plugin::integer_flag("max-priority", "N", "Highest priority that a claim can ask for; aging can raise it further",
-                         "spec.maxPriority", -most_priority, most_priority);
+                         "spec.maxPriority", -priority_bound, priority_bound);
 
 }  // namespace konductor::order

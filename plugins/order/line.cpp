@@ -9,10 +9,10 @@ namespace konductor::order {
 namespace {
 
 // All times and priorities are limited to this value, so that no sum below overflows.
-constexpr std::int64_t far = std::int64_t{1} << 61U;
+constexpr std::int64_t max_magnitude = std::int64_t{1} << 61U;
 
 std::int64_t bounded(std::int64_t now) {
-  return std::clamp<std::int64_t>(now, 0, far);
+  return std::clamp<std::int64_t>(now, 0, max_magnitude);
 }
 
 // Example: priorityAging is 10. Claim A was made at time 7 with priority 0, and claim B at time 13 with priority 1.
@@ -39,7 +39,7 @@ struct Growth {
 };
 
 Growth growth_of(const Rules& rules, const Claim& claim, std::int64_t now) {
-  const std::int64_t priority = asked_priority(rules, claim);
+  const std::int64_t priority = requested_priority(rules, claim);
   if (rules.priority_aging <= 0) return {priority, 0};
   // `now` can be earlier than `created`, because they may come from the clocks of two API servers.
   const std::int64_t since = std::clamp<std::int64_t>(claim.created, 0, bounded(now));
@@ -50,61 +50,62 @@ std::int64_t phase_of(const Rules& rules, std::int64_t now) {
   return rules.priority_aging <= 0 ? 0 : bounded(now) % rules.priority_aging;
 }
 
-/// A waiting claim with its place among the claims of its level.
-struct Place {
+/// A waiting claim with its sort keys. `level` ranks its effective priority.
+struct Entry {
   std::int64_t level = 0;
   std::int64_t created = 0;
   std::size_t index = 0;
-  // Only while take_turns() works:
-  std::size_t round = 0;         // number of turns that its queue has before this one
+  // Set by apply_round_robin():
+  std::size_t round = 0;         // how many claims of its queue come before this claim
   std::int64_t last_served = 0;  // of its queue
-  std::size_t first = 0;         // the former place of its queue's first claim
+  std::size_t first = 0;         // the previous position of its queue's first claim
 };
 
-/// The members of a claim that name its queue, and say when that was served.
-struct TurnsBy {
+/// Selects what a queue is: all claims of one namespace, or all claims of one key.
+struct QueueFields {
   std::string_view Claim::* name;
   std::int64_t Claim::* last_served;
 };
 
-/// Changes the order within each level: one claim of each queue in turn. The queue that was served the longest ago
-/// comes first, or else the one whose first claim came first. `places` are ordered by level.
-void take_turns(std::vector<Place>& places, std::span<const Claim> claims, TurnsBy by, std::int64_t max_units) {
+/// Reorders each level so that the queues alternate. The least recently served queue comes first, or else the queue
+/// with the earliest claim. `entries` must be sorted by level.
+void apply_round_robin(std::vector<Entry>& entries, std::span<const Claim> claims, QueueFields by,
+                       std::int64_t max_units) {
   struct Queue {
     std::size_t first = 0;
     std::size_t turns = 0;
   };
   std::unordered_map<std::string_view, Queue> queues;  // of one level
-  for (std::size_t i = 0; i < places.size(); ++i) {
-    if (i > 0 && places[i].level != places[i - 1].level) queues = decltype(queues)();  // clear() costs each bucket
-    Place& place = places[i];
-    const Claim& claim = claims[place.index];
-    place.round = 0;
-    place.last_served = claim.*by.last_served;
-    place.first = i;
-    // Otherwise this claim would take each turn of its queue, and the claims behind it would never be served.
-    if (units_of(claim) > max_units || claim.misses_turn) continue;
+  for (std::size_t i = 0; i < entries.size(); ++i) {
+    if (i > 0 && entries[i].level != entries[i - 1].level) queues = decltype(queues)();  // clear() visits each bucket
+    Entry& entry = entries[i];
+    const Claim& claim = claims[entry.index];
+    entry.round = 0;
+    entry.last_served = claim.*by.last_served;
+    entry.first = i;
+    // Skip a claim that cannot be granted. It would always be first in its queue, and starve the claims behind it.
+    if (units_of(claim) > max_units || claim.is_ungrantable) continue;
     Queue& queue = queues.try_emplace(claim.*by.name, Queue{i, 0}).first->second;
-    place.first = queue.first;
-    place.round = queue.turns++;
+    entry.first = queue.first;
+    entry.round = queue.turns++;
   }
-  std::sort(places.begin(), places.end(), [](const Place& left, const Place& right) {
-    return std::tie(right.level, left.round, left.last_served, left.first) <
-           std::tie(left.level, right.round, right.last_served, right.first);
+  std::sort(entries.begin(), entries.end(), [](const Entry& lhs, const Entry& rhs) {
+    return std::tie(rhs.level, lhs.round, lhs.last_served, lhs.first) <
+           std::tie(lhs.level, rhs.round, rhs.last_served, rhs.first);
   });
 }
 
 /// A claim that can come to the head of the line within one period.
 struct Candidate {
   std::int64_t phase = 0;            // when its priority rises in each period
-  std::int64_t last_served = 0;      // of its namespace; 0 if namespaces do not take turns
+  std::int64_t last_served = 0;      // of its namespace; 0 without round robin
   std::int64_t key_last_served = 0;  // the same of its key
   std::int64_t created = 0;
   std::size_t index = 0;
   bool highest = false;  // its base is the highest one; otherwise it is 1 less
   bool fits = false;
 
-  /// Compares claims of one level. With turns, this only tells which claim is the first of all.
+  /// Compares claims of one level. With round robin, this order is valid only for finding the head.
   [[nodiscard]] bool is_before(const Candidate& other) const {
     return std::tie(last_served, key_last_served, created, index) <
            std::tie(other.last_served, other.key_last_served, other.created, other.index);
@@ -115,8 +116,8 @@ const Candidate* first_of(const Candidate* known, const Candidate& added) {
   return known == nullptr || added.is_before(*known) ? &added : known;
 }
 
-/// Returns the claims that can come to the head of the line, sorted by phase. Claims with the highest base are at most
-/// 1 below it. So a claim whose base is lower by 2 or more is never at the head.
+/// Returns the claims that can reach the head of the line, sorted by phase. The level of a claim is at most 1 below its
+/// base. So a claim whose base is 2 or more below the highest base is never at the head.
 std::vector<Candidate> candidates(const Rules& rules, std::span<const Claim> claims,
                                   std::span<const std::size_t> in_line, std::int64_t free, std::int64_t now) {
   std::vector<Growth> growths;
@@ -137,35 +138,35 @@ std::vector<Candidate> candidates(const Rules& rules, std::span<const Claim> cla
                      .highest = growths[i].base == highest,
                      .fits = units_of(claim) <= free});
   }
-  std::sort(found.begin(), found.end(), [](const auto& left, const auto& right) { return left.phase < right.phase; });
+  std::sort(found.begin(), found.end(), [](const auto& lhs, const auto& rhs) { return lhs.phase < rhs.phase; });
   return found;
 }
 
 }  // namespace
 
-std::int64_t asked_priority(const Rules& rules, const Claim& claim) {
-  const std::int64_t priority = std::clamp(claim.priority, -far, far);
+std::int64_t requested_priority(const Rules& rules, const Claim& claim) {
+  const std::int64_t priority = std::clamp(claim.priority, -max_magnitude, max_magnitude);
   return rules.max_priority ? std::min<std::int64_t>(priority, *rules.max_priority) : priority;
 }
 
 Line::Line(const Rules& rules, std::span<const Claim> claims, std::int64_t now, std::int64_t max_units)
-    : as_given_(rules.priority_aging <= 0 && !rules.max_priority && !rules.takes_turns && !rules.keys_take_turns),
+    : is_input_order_(rules.priority_aging <= 0 && !rules.max_priority && !rules.takes_turns && !rules.keys_take_turns),
       count_(claims.size()) {
-  if (as_given_) return;
-  std::vector<Place> places;
+  if (is_input_order_) return;
+  std::vector<Entry> entries;
   const std::int64_t phase = phase_of(rules, now);
   for (std::size_t i = 0; i < claims.size(); ++i) {
     if (claims[i].holds) continue;
-    places.push_back(
+    entries.push_back(
         {.level = growth_of(rules, claims[i], now).level(phase), .created = claims[i].created, .index = i});
   }
-  std::sort(places.begin(), places.end(), [](const Place& left, const Place& right) {
-    return std::tie(right.level, left.created, left.index) < std::tie(left.level, right.created, right.index);
+  std::sort(entries.begin(), entries.end(), [](const Entry& lhs, const Entry& rhs) {
+    return std::tie(rhs.level, lhs.created, lhs.index) < std::tie(lhs.level, rhs.created, rhs.index);
   });
-  if (rules.keys_take_turns) take_turns(places, claims, {&Claim::key, &Claim::key_last_served}, max_units);
-  if (rules.takes_turns) take_turns(places, claims, {&Claim::ns, &Claim::last_served}, max_units);
-  order_.reserve(places.size());
-  for (const Place& place : places) order_.push_back(place.index);
+  if (rules.keys_take_turns) apply_round_robin(entries, claims, {&Claim::key, &Claim::key_last_served}, max_units);
+  if (rules.takes_turns) apply_round_robin(entries, claims, {&Claim::ns, &Claim::last_served}, max_units);
+  order_.reserve(entries.size());
+  for (const Entry& entry : entries) order_.push_back(entry.index);
 }
 
 std::optional<std::int64_t> next_to_fit(const Rules& rules, std::span<const Claim> claims,
@@ -173,31 +174,30 @@ std::optional<std::int64_t> next_to_fit(const Rules& rules, std::span<const Clai
   if (rules.priority_aging <= 0 || in_line.empty()) return std::nullopt;
   const auto all = candidates(rules, claims, in_line, free, now);
   const std::int64_t phase = phase_of(rules, now);
-  const std::int64_t turn = bounded(now) - phase;  // when the current period began
+  const std::int64_t period_start = bounded(now) - phase;  // when the current period began
 
   // A period begins with the claims of the highest base 1 below it. The other candidates rise to that same level at
   // their phase. So the first claim on this level is the head, until a claim of the highest base rises.
   const Candidate* head = nullptr;
-  for (const Candidate& one : all) {
-    if (one.highest) head = first_of(head, one);
-  }
+  for (const Candidate& candidate : all)
+    if (candidate.highest) head = first_of(head, candidate);
   bool risen = false;
-  std::optional<std::int64_t> in_next_turn;
-  for (auto one = all.begin(); one != all.end();) {
-    const std::int64_t at = one->phase;
-    for (; one != all.end() && one->phase == at; ++one) {
-      if (one->highest && !risen) {
+  std::optional<std::int64_t> in_next_period;
+  for (auto next = all.begin(); next != all.end();) {
+    const std::int64_t at = next->phase;
+    for (; next != all.end() && next->phase == at; ++next) {
+      if (next->highest && !risen) {
         risen = true;
-        head = &*one;
-      } else if (one->highest || !risen) {
-        head = first_of(head, *one);
+        head = &*next;
+      } else if (next->highest || !risen) {
+        head = first_of(head, *next);
       }
     }
     if (!head->fits) continue;
-    if (at > phase) return turn + at;
-    if (!in_next_turn) in_next_turn = turn + rules.priority_aging + at;
+    if (at > phase) return period_start + at;
+    if (!in_next_period) in_next_period = period_start + rules.priority_aging + at;
   }
-  return in_next_turn;
+  return in_next_period;
 }
 
 }  // namespace konductor::order

@@ -11,36 +11,37 @@
 
 namespace konductor::order {
 
-/// Returns the priority that a claim asks for, but at most maxPriority. Waiting does not change it.
-std::int64_t asked_priority(const Rules& rules, const Claim& claim);
+/// Returns the claim's priority, capped at maxPriority and without aging.
+std::int64_t requested_priority(const Rules& rules, const Claim& claim);
 
-/// The claims in the order in which they are served. The highest effective priority comes first, then the oldest claim,
-/// then the host's order. The effective priority is min(priority, maxPriority) + floor(waited / priorityAging). Where
-/// namespaces or keys take turns, they do so among the claims of one effective priority. If the spec has none of these
-/// fields, the order is that of the input. Then nothing is copied or sorted.
+/// The queue of a Semaphore or Lease. The highest effective priority comes first, then the oldest claim, then the order
+/// of the input. The effective priority is min(priority, maxPriority) + floor(waited / priorityAging). Round robin by
+/// namespace or key applies among claims of equal effective priority. If the spec has none of these fields, the order
+/// is that of the input, and nothing is copied or sorted.
 class Line {
  public:
-  /// A claim that asks for more than `max_units` cannot be granted, so it does not count as a turn of its namespace.
+  /// A claim for more than `max_units` cannot be granted, so the round robin skips it.
   Line(const Rules& rules, std::span<const Claim> claims, std::int64_t now,
        std::int64_t max_units = std::numeric_limits<std::int64_t>::max());
 
-  /// Returns whether the order is that of the input. Then no claim is served before an earlier one of the input.
-  [[nodiscard]] bool is_as_given() const noexcept { return as_given_; }
-  /// Returns the number of places. If the order is that of the input, holders have places too, and the caller must skip
-  /// them.
-  [[nodiscard]] std::size_t size() const noexcept { return as_given_ ? count_ : order_.size(); }
-  /// Returns the index of the claim at this place.
-  [[nodiscard]] std::size_t operator[](std::size_t place) const noexcept { return as_given_ ? place : order_[place]; }
+  /// Returns whether the order is that of the input.
+  [[nodiscard]] bool is_input_order() const noexcept { return is_input_order_; }
+  /// If is_input_order(), the line includes the holders, and the caller must skip them.
+  [[nodiscard]] std::size_t size() const noexcept { return is_input_order_ ? count_ : order_.size(); }
+  /// Returns the input index of the claim at this position.
+  [[nodiscard]] std::size_t operator[](std::size_t position) const noexcept {
+    return is_input_order_ ? position : order_[position];
+  }
 
  private:
-  bool as_given_;
+  bool is_input_order_;
   std::size_t count_;
   std::vector<std::size_t> order_;
 };
 
-/// Returns the next time after `now` at which a claim that asks for at most `free` comes to the head of the line, by
-/// waiting alone. Returns nothing if that never happens. `in_line` has the indices of the claims that nobody may pass.
-/// The one at the head now asks for more than `free`.
+/// Returns the next time after `now` at which aging alone brings a claim for at most `free` units to the head of the
+/// line, or nothing if that never happens. `in_line` has the indices of the claims that must not be overtaken. The
+/// current head requests more than `free`.
 std::optional<std::int64_t> next_to_fit(const Rules& rules, std::span<const Claim> claims,
                                         std::span<const std::size_t> in_line, std::int64_t free, std::int64_t now);
 

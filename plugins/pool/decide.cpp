@@ -19,7 +19,7 @@ using plugin::Sink;
 
 bool is_item(const std::string& item) {
   const auto is_allowed = [](char c) { return c > ' ' && c <= '~' && c != ','; };
-  return !item.empty() && item.size() <= longest_item && std::all_of(item.begin(), item.end(), is_allowed);
+  return !item.empty() && item.size() <= max_item_bytes && std::all_of(item.begin(), item.end(), is_allowed);
 }
 
 struct Spec {
@@ -32,15 +32,15 @@ std::optional<Spec> parse_spec(std::string_view json) {
   const auto spec = plugin::JsonObject::parse(json);
   if (!spec) return std::nullopt;
   auto items = spec->strings("items");
-  if (!items || items->size() > most_items || !std::all_of(items->begin(), items->end(), is_item)) return std::nullopt;
+  if (!items || items->size() > max_items || !std::all_of(items->begin(), items->end(), is_item)) return std::nullopt;
   if (std::unordered_set<std::string_view>(items->begin(), items->end()).size() != items->size()) return std::nullopt;
   const auto order = spec->string("order");
   if (!spec->raw("order").empty() && order != "First" && order != "Rotate") return std::nullopt;
   return Spec{std::move(*items), order == "Rotate"};
 }
 
-/// Returns the items in the order in which they are given: the one that was granted last comes last. If that one was
-/// removed, the item that followed it comes first. A state that names neither costs only a turn, so it is no error.
+/// Returns the items in the order for `order: Rotate`: the item that was granted last comes last. If that item was
+/// removed, its successor comes first. If both are gone, the rotation restarts, which is harmless.
 std::vector<std::string> rotated(std::vector<std::string> items, std::string_view state) {
   const auto stored = plugin::JsonObject::parse(state).value_or(plugin::JsonObject());
   const auto last = std::find(items.begin(), items.end(), stored.string("last"));
@@ -54,14 +54,14 @@ std::string state_after(const std::vector<std::string>& items, std::string_view 
   return plugin::JsonWriter().string("last", last).string("next", next == items.end() ? items.front() : *next).text();
 }
 
-/// The items of a Pool, as its holders leave them.
+/// Which items of a Pool are free and which are held.
 struct Stock {
   std::int64_t size = 0;
   std::vector<std::string_view> free;  // the next one to give is the last
-  std::int64_t in_use = 0;             // also items that were removed from the spec
+  std::int64_t in_use = 0;             // includes held items that were removed from the spec
   bool has_removed = false;            // a holder has an item that was removed
   std::string_view last_given;         // by this decision
-  std::optional<Claim> unknown;        // a holder that may have any item
+  std::optional<Claim> unknown;        // a holder whose items are unknown; it blocks all grants
 
   [[nodiscard]] std::int64_t available() const { return unknown ? 0 : static_cast<std::int64_t>(free.size()); }
 };
@@ -98,11 +98,12 @@ std::string items_text(std::int64_t count) {
   return std::to_string(count) + (count == 1 ? " item" : " items");
 }
 
-/// The host stores the message of a waiting claim once. Only the message of a denial may describe the present.
+/// Gives a claim its wait verdict. The host stores a waiting claim's message only once, so only the message for a
+/// `no_wait` claim, which is denied now, may have current numbers.
 void explain(const Claim& claim, std::int64_t count, const Stock& stock, const Sink& sink) {
   const auto asks = [count] { return "asks for " + items_text(count) + ", and "; };
-  if (count > most_count) {
-    sink.wait(claim.index(), "ExceedsLimit", asks() + "a claim can have at most " + std::to_string(most_count));
+  if (count > max_count) {
+    sink.wait(claim.index(), "ExceedsLimit", asks() + "a claim can have at most " + std::to_string(max_count));
   } else if (stock.size == 0) {
     sink.wait(claim.index(), "Paused", "paused: it has no items");
   } else if (count > stock.size) {
@@ -120,15 +121,15 @@ void explain(const Claim& claim, std::int64_t count, const Stock& stock, const S
   }
 }
 
-/// Returns how many claims still wait.
+/// Gives each waiting claim its verdict. Returns how many claims still wait.
 std::int64_t serve(const Input& input, Stock& stock, const Sink& sink) {
   std::int64_t waiting = std::count_if(input.begin(), input.end(), [](const Claim& claim) { return claim.waits(); });
   std::size_t grants = 0;
-  bool is_blocked = false;  // nobody overtakes a waiting claim, or one for many items would starve
+  bool is_blocked = false;  // no claim overtakes a waiting claim, or large claims would starve
   for (const Claim claim : input) {
     if (!claim.waits()) continue;
     const std::int64_t count = std::max<std::int64_t>(claim.units(), 1);
-    const bool is_possible = count <= std::min(stock.size, most_count);
+    const bool is_possible = count <= std::min(stock.size, max_count);
     if (is_blocked || !is_possible || count > stock.available()) {
       explain(claim, count, stock, sink);
       if (is_possible && !claim.no_wait()) is_blocked = true;
@@ -147,7 +148,7 @@ const char* phase_of(const Stock& stock) {
   return stock.unknown ? "Blocked" : "Ready";
 }
 
-void show(const Stock& stock, std::int64_t waiting, const Sink& sink) {
+void publish_status(const Stock& stock, std::int64_t waiting, const Sink& sink) {
   sink.status(plugin::JsonWriter()
                   .string("phase", phase_of(stock))
                   .integer("size", stock.size)
@@ -176,7 +177,7 @@ plugin::Answer decide(const Input& input, const Sink& sink) {
   Stock stock = stock_of(spec->items, input);
   const std::int64_t waiting = serve(input, stock, sink);
   if (spec->rotates && !stock.last_given.empty()) sink.state(state_after(spec->items, stock.last_given));
-  show(stock, waiting, sink);
+  publish_status(stock, waiting, sink);
   return plugin::Answer::decided;
 }
 

@@ -26,7 +26,7 @@ constexpr konductor_column columns[] = {
 };
 
 constexpr konductor_flag claim_flags[] = {
-    integer_flag("count", "N", "Number of items to take, at most 16 (default 1)", "spec.count", 1, most_count),
+    integer_flag("count", "N", "Number of items to take, at most 16 (default 1)", "spec.count", 1, max_count),
 };
 constexpr konductor_flag order_flag =
     string_flag("order", "ORDER",
@@ -98,4 +98,4 @@ constexpr konductor_kind pool =
 }  // namespace
 }  // namespace konductor::pool
 
-KONDUCTOR_PLUGIN("pool", "0.5.0", 4, &konductor::pool::pool);
+KONDUCTOR_PLUGIN("pool", "0.5.1", 4, &konductor::pool::pool);

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <limits>
 
-/// Times and durations are in microseconds.
+/// A token bucket in exact integer arithmetic. Times and durations are in microseconds.
 namespace konductor::ratelimit {
 
 __extension__ using Wide = __int128;  // holds the product of any two values of 64 bits
@@ -19,7 +19,8 @@ constexpr std::int64_t bounded_time(Wide time) {
   return static_cast<std::int64_t>(std::min<Wide>(time, std::numeric_limits<std::int64_t>::max()));
 }
 
-/// Counts in parts: a unit has `per` parts, and each microsecond gives `limit` parts back. So no fraction is lost.
+/// `limit` units in `per` microseconds. Buckets count in parts of a unit, so that no fraction is lost: a unit has `per`
+/// parts, and each microsecond refills `limit` parts.
 struct Rate {
   std::int64_t limit = 0;
   std::int64_t per = second;
@@ -30,8 +31,8 @@ struct Rate {
 
 /// The stored part of a bucket.
 struct Level {
-  Wide used = 0;                  // parts that have not come back; those beyond the burst are the debt
-  std::int64_t paused_until = 0;  // 0: no pause has an effect
+  Wide used = 0;                  // parts that are not refilled yet; those beyond the burst are the debt
+  std::int64_t paused_until = 0;  // 0: not paused
 
   /// In units, rounded up.
   [[nodiscard]] constexpr std::int64_t debt(const Rate& rate) const {
@@ -39,7 +40,7 @@ struct Level {
   }
 };
 
-/// A token bucket at one time. A pause leaves at most one unit at its end, so no burst follows it.
+/// A token bucket at the time `at`. At the end of a pause it has at most one unit, so no burst follows.
 class Bucket {
  public:
   Bucket(const Rate& rate, const Level& level, std::int64_t at) : rate_(rate), at_(at), used_(level.used) {

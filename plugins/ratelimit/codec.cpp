@@ -13,29 +13,29 @@ using plugin::JsonObject;
 constexpr std::int64_t invalid = -1;
 constexpr std::size_t digest_digits = 12;
 
-bool is_within(Wide value, Wide least, Wide most) {
-  return value >= least && value <= most;
+bool is_within(Wide value, Wide min, Wide max) {
+  return value >= min && value <= max;
 }
 
 std::int64_t integer_or(const JsonObject& object, std::string_view name, std::int64_t absent) {
   return object.raw(name).empty() ? absent : object.integer(name).value_or(invalid);
 }
 
-std::optional<Rate> parse_rate(const JsonObject& object, std::int64_t per, std::int64_t least_limit) {
+std::optional<Rate> parse_rate(const JsonObject& object, std::int64_t per, std::int64_t min_limit) {
   const Rate rate{integer_or(object, "limit", invalid), per, integer_or(object, "burst", 1)};
-  if (!is_within(rate.limit, least_limit, max_units) || !is_within(rate.burst, 1, max_units)) return std::nullopt;
+  if (!is_within(rate.limit, min_limit, max_units) || !is_within(rate.burst, 1, max_units)) return std::nullopt;
   return rate;
 }
 
-/// Each word is the digest, the used parts, and perhaps "/" and the end of a pause. All are hexadecimal.
+/// Reads space-separated entries in hexadecimal: the digest, the used parts, and optionally "/" and a pause's end.
 bool parse_keys(std::string_view text, State& state) {
   while (!text.empty()) {
-    std::string_view word = plugin::take_until(' ', text);
-    const std::string_view head = plugin::take_until('/', word);
+    std::string_view entry = plugin::take_until(' ', text);
+    const std::string_view head = plugin::take_until('/', entry);
     if (head.size() <= digest_digits) return false;
     const auto digest = plugin::parse_hex<KeyDigest>(head.substr(0, digest_digits));
     const auto used = plugin::parse_hex<Wide>(head.substr(digest_digits));
-    const auto until = word.empty() ? 0 : plugin::parse_hex<std::int64_t>(word).value_or(invalid);
+    const auto until = entry.empty() ? 0 : plugin::parse_hex<std::int64_t>(entry).value_or(invalid);
     if (!digest || !used || *used > Wide{max_units} * state.per || until < 0) return false;
     if (!state.keys.emplace(*digest, Level{*used, until}).second) return false;
   }
@@ -68,7 +68,7 @@ std::optional<Spec> parse_spec(std::string_view json) {
   if (!object->raw("per").empty()) spec.per_text = object->string("per").value_or("");
   const std::int64_t per = plugin::parse_duration(spec.per_text).value_or(invalid);
   const auto total = parse_rate(*object, per, 0);
-  if (!total || !is_within(per, second, longest_per)) return std::nullopt;
+  if (!total || !is_within(per, second, max_period)) return std::nullopt;
   spec.total = *total;
   if (!object->raw("perKey").empty()) {
     spec.per_key = parse_rate(object->object("perKey").value_or(JsonObject()), per, 1);
@@ -77,7 +77,7 @@ std::optional<Spec> parse_spec(std::string_view json) {
   if (!object->raw("maxPause").empty()) {
     spec.max_pause_text = object->string("maxPause").value_or("");
     spec.max_pause = plugin::parse_duration(spec.max_pause_text).value_or(invalid);
-    if (!is_within(spec.max_pause, second, longest_pause)) return std::nullopt;
+    if (!is_within(spec.max_pause, second, max_pause_duration)) return std::nullopt;
   }
   if (!object->raw("maxDebt").empty()) {
     spec.max_debt = integer_or(*object, "maxDebt", invalid);
@@ -91,13 +91,13 @@ std::optional<State> parse_state(std::string_view json) {
   if (!object) return std::nullopt;
   State state;
   if (object->names().empty()) return state;
-  const auto member = [&object](std::string_view name) { return integer_or(*object, name, invalid); };
-  state.at = member("at");
-  state.per = member("per");
-  const std::int64_t used = member("used");
-  const std::int64_t part = member("part");
+  const auto required = [&object](std::string_view name) { return integer_or(*object, name, invalid); };
+  state.at = required("at");
+  state.per = required("per");
+  const std::int64_t used = required("used");
+  const std::int64_t part = required("part");
   if (state.at < 0 || !is_within(used, 0, max_units)) return std::nullopt;
-  if (!is_within(state.per, second, longest_per) || !is_within(part, 0, state.per - 1)) return std::nullopt;
+  if (!is_within(state.per, second, max_period) || !is_within(part, 0, state.per - 1)) return std::nullopt;
   state.total = {Wide{used} * state.per + part, integer_or(*object, "pausedUntil", 0)};
   state.max_debt = integer_or(*object, "maxDebt", 0);
   if (state.total.paused_until < 0 || !is_within(state.max_debt, 0, max_units)) return std::nullopt;

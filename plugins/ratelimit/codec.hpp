@@ -16,10 +16,10 @@
 namespace konductor::ratelimit {
 
 inline constexpr std::int64_t max_units = 1'000'000'000;  // of a limit, a charge, and a burst with its debt
-inline constexpr std::int64_t longest_per = second * 3600 * 744;
-inline constexpr std::int64_t shortest_pause = 1000;
-inline constexpr std::int64_t longest_pause = longest_per;
-inline constexpr std::size_t most_keys = 1400;  // each takes at most 46 of the state's 65,536 bytes
+inline constexpr std::int64_t max_period = second * 3600 * 744;
+inline constexpr std::int64_t min_pause_duration = 1000;
+inline constexpr std::int64_t max_pause_duration = max_period;
+inline constexpr std::size_t max_keys = 1400;  // each takes at most 46 of the state's 65,536 bytes
 
 struct Spec {
   Rate total;
@@ -30,25 +30,25 @@ struct Spec {
   std::optional<std::int64_t> max_debt;  // of the total, and of each key; absent: no claim may charge it
 };
 
-/// 48 bits of a key's digest. Two keys with the same ones would share a rate, and so exceed none.
+/// 48 bits of a key's digest. Two keys that collide share one bucket, so neither exceeds its rate.
 using KeyDigest = std::uint64_t;
 
 /// The buckets at the time `at` of the last grant.
 struct State {
   std::int64_t at = 0;
-  std::int64_t per = second;        // the parts of a unit in these levels
-  Level total;                      // its pause holds for each key too
+  std::int64_t per = second;        // how many parts a unit has in the levels below
+  Level total;                      // its pause applies to each key too
   std::map<KeyDigest, Level> keys;  // only those whose bucket is not full
-  std::int64_t max_debt = 0;        // that the spec had then
+  std::int64_t max_debt = 0;        // spec.maxDebt at the time `at`
 };
 
-/// The numbers of the claim fields.
+/// The indices of the declared claim fields.
 inline constexpr std::size_t key_field = 0;
 inline constexpr std::size_t pause_field = 1;
 inline constexpr std::size_t charge_field = 2;
 inline constexpr std::size_t truncate_field = 3;
 
-/// Returns false for a pause and for a charge. Neither waits in line.
+/// Returns false for a claim that pauses or charges the RateLimit. Such a claim does not queue.
 inline bool takes_units(const plugin::Claim& claim) {
   return !claim.duration(pause_field) && !claim.integer(charge_field);
 }

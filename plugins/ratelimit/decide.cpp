@@ -1,7 +1,7 @@
 #include "ratelimit/decide.hpp"
 
 #include "ratelimit/buckets.hpp"
-#include "ratelimit/words.hpp"
+#include "ratelimit/messages.hpp"
 
 #include <konductor/json.hpp>
 #include <konductor/text.hpp>
@@ -19,7 +19,8 @@ using plugin::Claim;
 using plugin::Input;
 using plugin::Sink;
 
-/// A claim that waited before perKey was set or removed goes on waiting, and counts against the total only.
+/// Returns whether an earlier decision has let the claim wait. Such a claim keeps waiting if perKey is set or removed,
+/// and counts only against the total.
 bool was_accepted(const Claim& claim) {
   return !plugin::one_of("Throttled KeyThrottled KeyPaused TooManyKeys Paused ExceedsLimit UnitsReserved",
                          claim.reason())
@@ -27,7 +28,7 @@ bool was_accepted(const Claim& claim) {
 }
 
 /// Denies a claim that does not fit the spec. Returns false for any other claim.
-bool refuse(const Claim& claim, const Spec& spec, const Sink& sink) {
+bool deny_if_invalid(const Claim& claim, const Spec& spec, const Sink& sink) {
   const auto deny = [&](std::string_view reason, const std::string& message) {
     sink.deny(claim.index(), reason, message);
     return true;
@@ -56,8 +57,8 @@ bool refuse(const Claim& claim, const Spec& spec, const Sink& sink) {
   return false;
 }
 
-/// Gives a verdict to a claim that the spec rules out until it is edited. Returns false for any other claim.
-bool rule_out(const Claim& claim, const Spec& spec, const Sink& sink) {
+/// Lets a claim wait if it cannot be granted until the spec is edited. Returns false for any other claim.
+bool wait_if_ungrantable(const Claim& claim, const Spec& spec, const Sink& sink) {
   const bool is_by_key = key_of(claim, spec) && spec.per_key->burst < spec.total.burst;
   const std::int64_t burst = is_by_key ? spec.per_key->burst : spec.total.burst;
   if (count_of(claim) > burst) {
@@ -71,40 +72,41 @@ bool rule_out(const Claim& claim, const Spec& spec, const Sink& sink) {
 }
 
 std::string too_many_keys() {
-  return std::to_string(most_keys) + " keys have used a part of their burst, and more cannot be remembered";
+  return std::to_string(max_keys) + " keys have used a part of their burst, and more cannot be remembered";
 }
 
-/// One pass through the waiting claims, in their order.
-class Round {
+/// Gives the waiting claims their verdicts, in queue order. The public fields say what has happened.
+class Pass {
  public:
-  Round(const Input& input, const Spec& spec, Buckets& buckets, const Sink& sink)
+  Pass(const Input& input, const Spec& spec, Buckets& buckets, const Sink& sink)
       : input_(input), spec_(spec), buckets_(buckets), sink_(sink) {}
 
   std::size_t grants = 0;
   std::size_t denials = 0;
-  bool is_blocked = false;    // nobody overtakes a claim that waits for the total, or a large count would starve
+  bool is_blocked = false;    // a claim waits for the total; none overtakes it, or large claims would starve
   bool is_cut_short = false;  // by max_grants
-  std::optional<Buckets::Leaving> leaving;  // set: a new key waits for the room of this one
+  std::optional<Buckets::Eviction> eviction;  // set if a new key waits for this key to leave the state
   bool has_remainder = false;
   bool has_uncharged_key = false;
 
   void serve(const Claim& claim) {
     if (is_cut_short) return;
-    if (refuse(claim, spec_, sink_)) {
+    if (deny_if_invalid(claim, spec_, sink_)) {
       ++denials;
       return;
     }
     const auto key = key_of(claim, spec_);
     if (const auto pause = claim.duration(pause_field)) {
-      if ((!key || has_room(claim, *key)) && grant(claim))
-        buckets_.pause(key, std::clamp(*pause, shortest_pause, spec_.max_pause));
+      if ((!key || admit_key(claim, *key)) && grant(claim))
+        buckets_.pause(key, std::clamp(*pause, min_pause_duration, spec_.max_pause));
       return;
     }
     if (const auto units = claim.integer(charge_field)) {
       if (grant(claim) && *units > 0) charge(key, *units);
       return;
     }
-    if (rule_out(claim, spec_, sink_) || (key && !(has_room(claim, *key) && has_units(claim, *key)))) return;
+    if (wait_if_ungrantable(claim, spec_, sink_) || (key && !(admit_key(claim, *key) && admit_units(claim, *key))))
+      return;
     if (is_blocked || claim.index() < input_.left_out_from()) serve_from_total(claim, key);
   }
 
@@ -115,11 +117,11 @@ class Round {
     if (!is_blocked && total.has(count)) {
       if (grant(claim)) buckets_.take(key, count);
     } else if (!is_blocked && claim.no_wait()) {
-      turn_away(claim, "Throttled", std::nullopt, total.time_of(count));
+      reject_no_wait(claim, "Throttled", std::nullopt, total.time_of(count));
     } else {
       sink_.wait(claim.index(), "Throttled", "the rate does not allow it yet");
       if (!is_blocked) sink_.look_again_at(total.time_of(count));
-      if (key && !claim.no_wait()) lined_up_[*key] += count;
+      if (key && !claim.no_wait()) queued_units_[*key] += count;
       is_blocked = true;
     }
   }
@@ -132,10 +134,10 @@ class Round {
     return true;
   }
 
-  /// The cost has been spent already. So the total and the key each take what they can, whatever the other does.
+  /// The units are already spent. So the total and the key are charged independently, each up to its maxDebt.
   void charge(std::optional<KeyDigest> key, std::int64_t units) {
     std::int64_t rest = buckets_.charge(std::nullopt, units);
-    if (key && buckets_.has_room_for(*key)) {
+    if (key && buckets_.can_track(*key)) {
       rest = std::max(rest, buckets_.charge(key, units));
     } else if (key) {
       has_uncharged_key = true;
@@ -144,27 +146,29 @@ class Round {
     has_remainder = has_remainder || rest > 0;
   }
 
-  /// A key that is always in use would never leave the state. So later claims of one key yield to a new key.
-  bool has_room(const Claim& claim, KeyDigest key) {
-    if (buckets_.has_room_for(key) && (!leaving || leaving->key != key || !takes_units(claim))) return true;
-    if (!leaving && !claim.no_wait()) {
-      leaving = buckets_.first_to_leave();
-      sink_.look_again_at(leaving->time);
+  /// Returns whether the state can hold the key, and otherwise lets the claim wait. A busy key would never leave the
+  /// state, so the claims of the key that leaves next also wait.
+  bool admit_key(const Claim& claim, KeyDigest key) {
+    if (buckets_.can_track(key) && (!eviction || eviction->key != key || !takes_units(claim))) return true;
+    if (!eviction && !claim.no_wait()) {
+      eviction = buckets_.next_eviction();
+      sink_.look_again_at(eviction->time);
     }
     sink_.wait(claim.index(), "TooManyKeys", too_many_keys());
     return false;
   }
 
-  /// Counts the earlier claims of the key too. So none overtakes them, and the reason of most claims outlasts a grant.
-  bool has_units(const Claim& claim, KeyDigest key) {
+  /// Returns whether the key's bucket covers this claim and the key's earlier claims, and otherwise lets the claim
+  /// wait. So no claim overtakes another of its key, and a grant rarely changes the reasons of the others.
+  bool admit_units(const Claim& claim, KeyDigest key) {
     const Bucket bucket = buckets_.of(key);
-    std::int64_t& before = lined_up_[key];
+    std::int64_t& before = queued_units_[key];
     const std::int64_t wanted = before + count_of(claim);
     if (bucket.has(wanted)) return true;
     const bool is_paused = buckets_.pause_end(key).has_value();
     const char* reason = is_paused ? "KeyPaused" : "KeyThrottled";
     if (claim.no_wait()) {
-      turn_away(claim, reason, key, std::max(bucket.time_of(wanted), buckets_.total().time_of(count_of(claim))));
+      reject_no_wait(claim, reason, key, std::max(bucket.time_of(wanted), buckets_.total().time_of(count_of(claim))));
       return false;
     }
     sink_.wait(claim.index(), reason,
@@ -175,13 +179,14 @@ class Round {
     return false;
   }
 
-  /// Answers a claim that does not wait. It is denied now, so the message may describe the present.
-  void turn_away(const Claim& claim, std::string_view reason, std::optional<KeyDigest> key, std::int64_t time) const {
-    sink_.wait(claim.index(), reason, obstacle(key) + "; try again in " + seconds_until(time, input_.now()));
+  /// Gives the verdict for a `no_wait` claim. The host denies it now, so the message may have current numbers.
+  void reject_no_wait(const Claim& claim, std::string_view reason, std::optional<KeyDigest> key,
+                      std::int64_t time) const {
+    sink_.wait(claim.index(), reason, describe_cause(key) + "; try again in " + seconds_until(time, input_.now()));
     sink_.retry_after(time - input_.now());
   }
 
-  [[nodiscard]] std::string obstacle(std::optional<KeyDigest> key) const {
+  [[nodiscard]] std::string describe_cause(std::optional<KeyDigest> key) const {
     if (buckets_.pause_end()) return "a claim has paused it";
     if (key && buckets_.pause_end(key)) return "a claim has paused its key";
     const std::int64_t debt = buckets_.debt(key);
@@ -194,11 +199,12 @@ class Round {
   const Spec& spec_;
   Buckets& buckets_;
   const Sink& sink_;
-  std::unordered_map<KeyDigest, std::int64_t> lined_up_;  // the units of each key's earlier claims that still wait
+  std::unordered_map<KeyDigest, std::int64_t> queued_units_;  // the units of each key's earlier claims that still wait
 };
 
-/// Shows nothing that changes with time alone but the end of a pause, because each change of the status is a write.
-void show(const Spec& spec, const Buckets& buckets, const Round& round, std::int64_t waiting, const Sink& sink) {
+/// Each status change is a write. So the status has nothing that changes with time alone, except a pause's end.
+void publish_status(const Spec& spec, const Buckets& buckets, const Pass& pass, std::int64_t waiting,
+                    const Sink& sink) {
   const auto pause_end = buckets.pause_end();
   constexpr std::int64_t last_time = 253'402'300'799 * second;  // of the year 9999
   const std::string until = pause_end ? plugin::time_text(std::min(*pause_end, last_time)) : "";
@@ -209,19 +215,19 @@ void show(const Spec& spec, const Buckets& buckets, const Round& round, std::int
                   .json("pausedUntil", pause_end ? plugin::JsonWriter::quoted(until) : "null")
                   .text());
   if (pause_end) sink.look_again_at(*pause_end);
-  if (round.has_remainder)
+  if (pass.has_remainder)
     sink.event(KONDUCTOR_EVENT_WARNING, "MaxDebtReached",
                "the total or a key has counted only a part of a charge; raise spec.maxDebt, or take more units before "
                "the work");
-  if (round.has_uncharged_key)
+  if (pass.has_uncharged_key)
     sink.event(KONDUCTOR_EVENT_WARNING, "KeyNotCharged", too_many_keys() + "; a charge counted only against the total");
-  const std::string excess = excess_of_keys(spec);
+  const std::string excess = per_key_warning(spec);
   if (spec.total.limit == 0) {
     sink.condition("Ready", KONDUCTOR_TRUE, "Paused", "limit is 0: nothing is granted until it is raised");
   } else if (pause_end) {
     sink.condition("Ready", KONDUCTOR_TRUE, "Paused",
                    "a claim has paused it until " + until + "; to end the pause now, remove spec.maxPause");
-  } else if (round.leaving) {
+  } else if (pass.eviction) {
     const std::string message = too_many_keys() + "; new keys wait. Spread the keys over several rate limits";
     sink.condition("Ready", KONDUCTOR_TRUE, "TooManyKeys", message);
     sink.event(KONDUCTOR_EVENT_WARNING, "TooManyKeys", message);
@@ -239,22 +245,22 @@ plugin::Answer decide(const Input& input, const Sink& sink) {
   if (spec->per_key && input.left_out_waiting() > 0) return plugin::Answer::show_all;
 
   Buckets buckets(*spec, *state, input.now());
-  Round round(input, *spec, buckets, sink);
-  for (const Claim claim : input) {  // pauses and charges come before the line
+  Pass pass(input, *spec, buckets, sink);
+  for (const Claim claim : input) {  // pauses and charges bypass the queue
     if (!claim.waits() || takes_units(claim)) continue;
     if (claim.index() >= input.left_out_from()) return plugin::Answer::show_all;
-    round.serve(claim);
+    pass.serve(claim);
   }
   for (const Claim claim : input) {
-    if (claim.waits() && takes_units(claim)) round.serve(claim);
+    if (claim.waits() && takes_units(claim)) pass.serve(claim);
   }
-  if (!round.is_blocked && !round.is_cut_short && spec->total.limit > 0 && input.left_out_waiting() > 0)
+  if (!pass.is_blocked && !pass.is_cut_short && spec->total.limit > 0 && input.left_out_waiting() > 0)
     return plugin::Answer::show_more;
 
   if (buckets.has_changed()) sink.state(to_json(buckets.state()));
-  const auto asking = std::count_if(input.begin(), input.end(), [](const Claim& claim) { return claim.waits(); });
-  const auto answered = static_cast<std::int64_t>(round.grants + round.denials);
-  show(*spec, buckets, round, input.left_out_waiting() + asking - answered, sink);
+  const auto pending = std::count_if(input.begin(), input.end(), [](const Claim& claim) { return claim.waits(); });
+  const auto resolved = static_cast<std::int64_t>(pass.grants + pass.denials);
+  publish_status(*spec, buckets, pass, input.left_out_waiting() + pending - resolved, sink);
   return plugin::Answer::decided;
 }
 

@@ -1,6 +1,6 @@
 #include "ratelimit/buckets.hpp"
 #include "ratelimit/decide.hpp"
-#include "ratelimit/words.hpp"
+#include "ratelimit/messages.hpp"
 
 #include <algorithm>
 #include <string>
@@ -28,7 +28,7 @@ std::string time_to_pay(std::int64_t debt, const Rate& rate) {
   return part(seconds / 3600, "h") + part(seconds / 60 % 60, "m") + part(seconds % 60, "s");
 }
 
-void state_remarks(const Spec& spec, const Facts& facts) {
+void report_remarks(const Spec& spec, const Facts& facts) {
   if (spec.total.limit == 0) return facts.remark("its limit is 0, so it grants nothing");
   facts.remark("it " + summary_of(spec));
   const auto explain_burst = [&facts](const Rate& rate, const std::string& whose, const std::string& flag) {
@@ -42,10 +42,10 @@ void state_remarks(const Spec& spec, const Facts& facts) {
     facts.remark("a debt of " + std::to_string(debt) + " stops all callers for " + time_to_pay(debt, spec.total) +
                  (spec.per_key ? ", and those of its key for " + time_to_pay(debt, *spec.per_key) : ""));
   }
-  if (const std::string excess = excess_of_keys(spec); !excess.empty()) facts.remark(excess);
+  if (const std::string excess = per_key_warning(spec); !excess.empty()) facts.remark(excess);
 }
 
-void state_usage(const Question& question, const Spec& spec, const Buckets& buckets, const Facts& facts) {
+void report_usage(const Question& question, const Spec& spec, const Buckets& buckets, const Facts& facts) {
   const std::int64_t now = question.input().now();
   const std::int64_t burst = spec.total.burst;
   const std::int64_t left = buckets.total().left();
@@ -55,15 +55,15 @@ void state_usage(const Question& question, const Spec& spec, const Buckets& buck
     if (buckets.pause_end()) summary = "paused";
     if (buckets.debt() > 0) summary += ", " + debt_text(buckets.debt());
     summary += ", next in " + seconds_until(next, now);
-    // Only a view has claims, and shows the seconds. A Gate would decide again at each of these times.
+    // Only kondctl's views pass claims, and they count down each second. A Gate would decide again at each change.
     facts.changes_at(question.has_claims() ? now + second : std::max(next, now + second));
   }
   summary += ", " + rate_text(spec.total, spec);
   if (spec.per_key) summary += ", " + std::to_string(spec.per_key->limit) + " for each key";
-  const auto count_keys = [&](const char* words, const auto& matches) {
+  const auto count_keys = [&](const char* label, const auto& matches) {
     const auto count = std::count_if(buckets.state().keys.begin(), buckets.state().keys.end(), matches);
     if (count == 0) return;
-    summary += ", " + std::to_string(count) + (count == 1 ? " key is " : " keys are ") + words;
+    summary += ", " + std::to_string(count) + (count == 1 ? " key is " : " keys are ") + label;
     if (question.has_claims()) facts.changes_at(now + second);
   };
   count_keys("paused", [now](const auto& key) { return key.second.paused_until > now; });
@@ -71,12 +71,11 @@ void state_usage(const Question& question, const Spec& spec, const Buckets& buck
   facts.usage(burst, burst - left, summary);
 }
 
-void state_availability(const Question& question, const Spec& spec, const Buckets& buckets, const Facts& facts) {
+void report_availability(const Question& question, const Spec& spec, const Buckets& buckets, const Facts& facts) {
   const auto wanted = question.wanted_count();
-  if (!wanted || *wanted > spec.total.burst) {
+  if (!wanted || *wanted > spec.total.burst)
     return facts.availability(KONDUCTOR_WRONG_VALUE, "write how many units must be left, at most the burst of " +
                                                          std::to_string(spec.total.burst));
-  }
   if (spec.total.limit == 0) return facts.available_if(false, "paused: its limit is 0");
   const Bucket bucket = buckets.total();
   if (bucket.has(*wanted)) return facts.available_if(true, "enough units are left");
@@ -84,12 +83,12 @@ void state_availability(const Question& question, const Spec& spec, const Bucket
   facts.changes_at(buckets.pause_end().value_or(bucket.time_of(*wanted)));
 }
 
-/// A claim joins the line for the total when its key allows it.
-void state_times(const plugin::Input& input, const Spec& spec, const Buckets& buckets, const Facts& facts) {
+/// Estimates when each waiting claim is served. A claim joins the queue of the total when its key's bucket allows it.
+void report_wait_times(const plugin::Input& input, const Spec& spec, const Buckets& buckets, const Facts& facts) {
   std::vector<std::pair<std::int64_t, std::size_t>> line;  // when each claim joins, and its index
   std::unordered_map<KeyDigest, Bucket> keys;
   const std::int64_t now = buckets.state().at;
-  const std::int64_t room_at = buckets.state().keys.size() < most_keys ? now : buckets.first_to_leave().time;
+  const std::int64_t capacity_at = buckets.state().keys.size() < max_keys ? now : buckets.next_eviction().time;
   for (const plugin::Claim claim : input) {
     const auto key = key_of(claim, spec);
     const std::int64_t count = count_of(claim);
@@ -98,7 +97,7 @@ void state_times(const plugin::Input& input, const Spec& spec, const Buckets& bu
     line.emplace_back(now, claim.index());
     if (!key) continue;
     Bucket& bucket = keys.try_emplace(*key, buckets.of(*key)).first->second;
-    line.back().first = std::max(bucket.time_of(count), buckets.has_room_for(*key) ? now : room_at);
+    line.back().first = std::max(bucket.time_of(count), buckets.can_track(*key) ? now : capacity_at);
     bucket.take(count);
   }
   std::sort(line.begin(), line.end());
@@ -118,13 +117,13 @@ plugin::Answer describe(const Question& question, const Facts& facts) {
   const auto state = parse_state(input.state());
   if (!spec || !state) return plugin::Answer::not_understood;
   const Buckets buckets(*spec, *state, input.now());
-  state_remarks(*spec, facts);
-  state_availability(question, *spec, buckets, facts);
+  report_remarks(*spec, facts);
+  report_availability(question, *spec, buckets, facts);
   if (spec->total.limit == 0) {
     facts.usage(0, 0, "paused");
   } else {
-    state_usage(question, *spec, buckets, facts);
-    state_times(input, *spec, buckets, facts);
+    report_usage(question, *spec, buckets, facts);
+    report_wait_times(input, *spec, buckets, facts);
   }
   return plugin::Answer::decided;
 }

@@ -35,10 +35,10 @@ constexpr konductor_flag claim_flags[] = {
 };
 constexpr konductor_flag pause_flags[] = {
     required(duration_flag("for", "DURATION", "Length of the pause, at most the rate limit's --max-pause", "spec.pause",
-                           shortest_pause, longest_pause)),
+                           min_pause_duration, max_pause_duration)),
     duration_flag("retry-after", "VALUE",
                   "Instead of --for: the value of a Retry-After header; 0 or a past date does nothing", "spec.pause",
-                  shortest_pause, longest_pause),
+                  min_pause_duration, max_pause_duration),
     string_flag("key", "KEY", "Pause only this key (default: all)", "spec.key"),
 };
 constexpr konductor_flag charge_flags[] = {
@@ -49,7 +49,7 @@ constexpr konductor_flag charge_flags[] = {
 constexpr konductor_flag limit_flag = integer_flag(
     "limit", "N", "Number of units to grant in each period; 0 pauses the rate limit", "spec.limit", 0, max_units);
 constexpr konductor_flag per_flag =
-    duration_flag("per", "DURATION", "The period, from 1s to 744h (default 1s)", "spec.per", second, longest_per);
+    duration_flag("per", "DURATION", "The period, from 1s to 744h (default 1s)", "spec.per", second, max_period);
 constexpr konductor_flag burst_flag =
     integer_flag("burst", "N", "Number of units that may be granted at once (default 1)", "spec.burst", 1, max_units);
 constexpr konductor_flag per_key_flag =
@@ -60,7 +60,7 @@ constexpr konductor_flag key_burst_flag =
                  "spec.perKey.burst", 1, max_units);
 constexpr konductor_flag max_pause_flag =
     duration_flag("max-pause", "DURATION", "Longest pause that a claim may ask for (default: none is allowed)",
-                  "spec.maxPause", second, longest_pause);
+                  "spec.maxPause", second, max_pause_duration);
 constexpr konductor_flag max_debt_flag =
     integer_flag("max-debt", "N", "Largest debt that charges may cause (default: no charge is allowed)", "spec.maxDebt",
                  0, max_units);
@@ -110,7 +110,7 @@ constexpr std::string_view spec_schema = R"json({
         "message": "maxPause is a duration from 1s to 744h, such as 5m; to allow no pause, leave it out"}],
       "description": "maxPause is the longest pause that a claim may ask for, as a duration from 1s to 744h. If you remove it, all pauses end. Default: no claim may pause the RateLimit."}}})json";
 
-// An edit of the total alone always passes, so that people and autoscalers can lower it.
+// An edit of only the total always passes these rules, so that users and autoscalers can lower it.
 constexpr konductor_rule rules[] = {
     rule(KONDUCTOR_OF_PRIMITIVE,
          "!has(self.spec.perKey) || self.spec.limit == 0 || self.spec.perKey.limit <= self.spec.limit || "

@@ -10,7 +10,7 @@ namespace {
 
 using plugin::Claim;
 
-/// A holder whose claim the host lacks has no mode. It may be writing.
+/// A holder whose claim object the host lacks has no mode. It counts as a writer, to be safe.
 bool reads(const Claim& claim) {
   return claim.string(mode_field) == "Read";
 }
@@ -27,7 +27,7 @@ struct Lock {
   }
 };
 
-/// A holder that is not known to read may be writing.
+/// Counts the holders that the host passes only as sums, by mode. All that are not known to read count as writers.
 Lock left_out_holders(const plugin::Input& input) {
   Lock lock;
   for (std::size_t i = 0; i < input.partition_count(); ++i) {
@@ -37,8 +37,9 @@ Lock left_out_holders(const plugin::Input& input) {
   return lock;
 }
 
-/// The host stores the message of a waiting claim once. Only the message of a denial may describe the present.
-const char* why_not(const Claim& claim, const Lock& lock) {
+/// The host stores a waiting claim's message only once. So only the message for a `no_wait` claim, which is denied now,
+/// may name the current holders.
+const char* wait_message(const Claim& claim, const Lock& lock) {
   if (!claim.no_wait()) return reads(claim) ? "a writer comes first" : "its turn has not come";
   if (lock.writers > 0) return "a writer holds the lock";
   return reads(claim) ? "a writer waits before it" : "readers hold the lock";
@@ -57,11 +58,11 @@ plugin::Answer decide(const plugin::Input& input, const plugin::Sink& sink) {
   }
 
   std::size_t grants = 0;
-  bool is_blocked = false;  // nobody overtakes a waiting claim, or a writer would starve
+  bool is_blocked = false;  // no claim overtakes a waiting claim, or a writer would starve
   for (const Claim claim : input) {
     if (!claim.waits()) continue;
     if (is_blocked || !lock.admits(claim)) {
-      sink.wait(claim.index(), "Waiting", why_not(claim, lock));
+      sink.wait(claim.index(), "Waiting", wait_message(claim, lock));
       if (!claim.no_wait()) is_blocked = true;
       continue;
     }

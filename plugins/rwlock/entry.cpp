@@ -28,7 +28,7 @@ constexpr konductor_flag mode_flags[] = {
     boolean_flag("read", "Share the lock with other readers", "spec.mode"),
     boolean_flag("write", "Hold the lock alone (default)", "spec.mode"),
 };
-// kondctl compares only the fields that it sets with a claim that exists. Without this a writer would adopt a reader's.
+// kondctl reuses an existing claim if the fields that it sets match. So set the mode, or a writer could adopt a reader.
 constexpr konductor_fixed to_write[] = {fixed("spec.mode", R"("Write")")};
 
 constexpr konductor_command locking(konductor_action action, std::string_view verb, std::string_view summary) {
@@ -85,4 +85,4 @@ constexpr konductor_kind rwlock = Kind(KONDUCTOR_MODE_GRANTED)
 }  // namespace
 }  // namespace konductor::rwlock
 
-KONDUCTOR_PLUGIN("rwlock", "0.5.0", 4, &konductor::rwlock::rwlock);
+KONDUCTOR_PLUGIN("rwlock", "0.5.1", 4, &konductor::rwlock::rwlock);

@@ -4,4 +4,4 @@ if(PROJECT_IS_TOP_LEVEL)
   find_package(konductor-plugin-api 1.4 REQUIRED COMPONENTS official)
 endif()
 
-konductor_official_plugin(semaphore SOURCES codec.cpp decide.cpp keys.cpp newest_commands.cpp served_keys.cpp LINK konductor::order)
+konductor_official_plugin(semaphore SOURCES codec.cpp decide.cpp keys.cpp newest_work.cpp served_keys.cpp LINK konductor::order)

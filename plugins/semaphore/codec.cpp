@@ -11,25 +11,25 @@ namespace konductor::semaphore {
 namespace {
 
 std::optional<WhenBusy> parse_when_busy(const plugin::JsonObject& per_key) {
-  const auto word = per_key.string("whenBusy");
-  if (per_key.raw("whenBusy").empty() || word == "Queue") return WhenBusy::queue;
-  if (word == "KeepNewest") return WhenBusy::keep_newest;
-  if (word == "Replace") return WhenBusy::replace;
+  const auto policy = per_key.string("whenBusy");
+  if (per_key.raw("whenBusy").empty() || policy == "Queue") return WhenBusy::queue;
+  if (policy == "KeepNewest") return WhenBusy::keep_newest;
+  if (policy == "Replace") return WhenBusy::replace;
   return std::nullopt;
 }
 
 std::optional<PerKey> parse_per_key(const plugin::JsonObject& object) {
   const std::int64_t count = object.raw("permits").empty() ? 1 : object.integer("permits").value_or(0);
   const auto when_busy = parse_when_busy(object);
-  if (count < 1 || count > most_permits || !when_busy) return std::nullopt;
+  if (count < 1 || count > max_permits || !when_busy) return std::nullopt;
   PerKey per_key{static_cast<std::int32_t>(count), *when_busy};
   if (object.raw("overrides").empty()) return per_key;
   const auto overrides = object.objects("overrides");
-  if (!overrides || overrides->size() > most_overrides) return std::nullopt;
-  for (const plugin::JsonObject& one : *overrides) {
-    auto key = one.string("key");
-    const std::int64_t permits = one.integer("permits").value_or(-1);
-    if (!key || permits < 0 || permits > most_permits) return std::nullopt;
+  if (!overrides || overrides->size() > max_overrides) return std::nullopt;
+  for (const plugin::JsonObject& entry : *overrides) {
+    auto key = entry.string("key");
+    const std::int64_t permits = entry.integer("permits").value_or(-1);
+    if (!key || permits < 0 || permits > max_permits) return std::nullopt;
     if (!per_key.overrides.emplace(std::move(*key), static_cast<std::int32_t>(permits)).second) return std::nullopt;
   }
   return per_key;
@@ -41,7 +41,7 @@ std::optional<Spec> parse_spec(std::string_view json) {
   const auto object = plugin::JsonObject::parse(json);
   if (!object) return std::nullopt;
   const auto permits = object->integer("permits");
-  if (!permits || *permits < 0 || *permits > most_permits) return std::nullopt;
+  if (!permits || *permits < 0 || *permits > max_permits) return std::nullopt;
   const auto order = order::read_rules(*object);
   if (!order) return std::nullopt;
   Spec spec{.permits = static_cast<std::int32_t>(*permits), .order = *order};

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-/// The JSON of a Semaphore's spec and status. No other file knows it.
+/// Converts the spec and status of a Semaphore from and to JSON.
 namespace konductor::semaphore {
 
 /// Returns nothing if the JSON is not a valid spec.

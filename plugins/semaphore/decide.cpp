@@ -8,11 +8,11 @@
 namespace konductor::semaphore {
 namespace {
 
-constexpr std::int64_t most = std::numeric_limits<std::int64_t>::max();
+constexpr std::int64_t unbounded = std::numeric_limits<std::int64_t>::max();
 
-/// Adds two values that are not negative. A sum that is too large becomes `most`, which is certainly over the limit.
-std::int64_t plus(std::int64_t a, std::int64_t b) {
-  return a > most - b ? most : a + b;
+/// Adds two values that are not negative. A saturated sum is certainly above the limit.
+std::int64_t saturating_add(std::int64_t a, std::int64_t b) {
+  return a > unbounded - b ? unbounded : a + b;
 }
 
 struct Served {
@@ -22,19 +22,20 @@ struct Served {
   bool reached_end = false;  // the line ended while permits were free
 };
 
+/// Grants permits from the head of the line, until a claim does not fit.
 Served serve(std::int64_t limit, std::span<const ClaimIn> claims, const order::Line& line, std::size_t max_grants,
              const LeftOut& left_out, Keys& keys) {
   Served served;
   served.in_use = left_out.units;
   for (const ClaimIn& claim : claims) {
-    if (claim.holds) served.in_use = plus(served.in_use, units_of(claim));
+    if (claim.holds) served.in_use = saturating_add(served.in_use, units_of(claim));
   }
   // No claim behind the first one that was left out can be granted.
   const std::size_t end = left_out.waiting == 0 ? line.size() : std::min(line.size(), left_out.from);
-  std::size_t place = 0;
-  for (; place < end && served.in_use < limit; ++place) {
-    if (!keys.admit(line[place])) continue;
-    const std::size_t i = line[place];
+  std::size_t position = 0;
+  for (; position < end && served.in_use < limit; ++position) {
+    if (!keys.admit(line[position])) continue;
+    const std::size_t i = line[position];
     const std::int64_t units = units_of(claims[i]);
     if (claims[i].holds || units > limit) continue;
     if (units > limit - served.in_use) {
@@ -49,7 +50,7 @@ Served serve(std::int64_t limit, std::span<const ClaimIn> claims, const order::L
     served.in_use += units;
     keys.take(i);
   }
-  served.reached_end = place == end && served.in_use < limit;
+  served.reached_end = position == end && served.in_use < limit;
   return served;
 }
 
@@ -57,8 +58,8 @@ std::string permits(std::int64_t count) {
   return std::to_string(count) + (count == 1 ? " permit" : " permits");
 }
 
-/// The host stores this message when the claim starts to wait, and never updates it. So it says nothing that changes
-/// meanwhile. The host may have given the claim the same message already: kondctl then prints it once.
+/// The host stores this message when the claim starts to wait, and never updates it. So it has no numbers. If the host
+/// has given the claim the same message before, kondctl prints it only once.
 constexpr const char* waiting_message = "its turn has not come";
 
 /// Returns the message for a claim that is denied now. It describes the present state.
@@ -90,7 +91,7 @@ Wait wait_of(std::size_t index, const ClaimIn& claim, const Status& status, std:
 
 /// Returns why the key keeps a claim waiting. Returns nothing if it does not, or if spec.permits rules the claim out.
 std::optional<Wait> wait_for_key(std::size_t index, const ClaimIn& claim, const Spec& spec, Keys& keys) {
-  const bool has_room = keys.line_up(index);
+  const bool fits_key = keys.line_up(index);
   if (units_of(claim) > spec.permits) return std::nullopt;
   if (keys.is_paused(index))
     return Wait{index, key_paused, "its key is paused: perKey.overrides gives it 0 permits", true};
@@ -104,7 +105,7 @@ std::optional<Wait> wait_for_key(std::size_t index, const ClaimIn& claim, const 
                 "displaces the other, so check which one runs last"};
   }
   if (keys.is_announced(index)) return Wait{index, announced, "its work waits for another need first"};
-  if (has_room) return std::nullopt;
+  if (fits_key) return std::nullopt;
   // By aging, a claim that fits can overtake the larger one before it.
   const bool parks = !keys.has_unknown_holders() && (spec.order.priority_aging <= 0 || !keys.fits(index));
   return Wait{index, key_busy, "other claims of its key come first", parks};
@@ -115,10 +116,10 @@ bool blocks(const ClaimIn& claim, std::int64_t limit) {
   return !claim.no_wait && units_of(claim) <= limit;
 }
 
-/// Returns when the order will have changed so that a claim fits into what is free. If nothing is free, the order does
-/// not matter. Grants also change which namespace is next, but the host decides again after them.
-std::optional<std::int64_t> look_again(const Spec& spec, std::span<const ClaimIn> claims, const Decision& decision,
-                                       const Keys& keys, std::int64_t now) {
+/// Returns when aging will bring a claim that fits to the head of the line. Grants also change which namespace is next,
+/// but the host decides again after each grant anyway.
+std::optional<std::int64_t> next_grant_by_aging(const Spec& spec, std::span<const ClaimIn> claims,
+                                                const Decision& decision, const Keys& keys, std::int64_t now) {
   if (spec.order.priority_aging <= 0 || decision.status.available == 0) return std::nullopt;
   std::vector<std::size_t> in_line;
   for (const Wait& wait : decision.waits) {
@@ -128,14 +129,14 @@ std::optional<std::int64_t> look_again(const Spec& spec, std::span<const ClaimIn
   return order::next_to_fit(spec.order, claims, in_line, decision.status.available, now);
 }
 
-std::vector<Wait> explain(const Spec& spec, std::span<const ClaimIn> claims, const order::Line& line,
-                          const Served& served, const Status& status, std::size_t max_messages, Keys& keys) {
+std::vector<Wait> waits_of(const Spec& spec, std::span<const ClaimIn> claims, const order::Line& line,
+                           const Served& served, const Status& status, std::size_t max_messages, Keys& keys) {
   std::vector<Wait> waits;
   waits.reserve(static_cast<std::size_t>(status.waiting));
   auto grant = served.grants.begin();
   std::size_t ahead = 0;
-  for (std::size_t place = 0; place < line.size(); ++place) {
-    const std::size_t i = line[place];
+  for (std::size_t position = 0; position < line.size(); ++position) {
+    const std::size_t i = line[position];
     if (grant != served.grants.end() && *grant == i) {
       ++grant;
       continue;
@@ -157,7 +158,7 @@ Phase phase_of(std::int64_t limit, std::int64_t in_use) {
   return in_use > limit ? Phase::draining : Phase::ready;
 }
 
-void describe(const Spec& spec, Decision& decision) {
+void set_ready_condition(const Spec& spec, Decision& decision) {
   switch (decision.status.phase) {
     case Phase::paused:
       decision.ready_reason = paused;
@@ -172,22 +173,21 @@ void describe(const Spec& spec, Decision& decision) {
       decision.ready_reason = "Serving";
       decision.ready_message = "serves up to " + permits(decision.status.permits) + " at a time";
       if (spec.per_key) decision.ready_message += ", and " + std::to_string(spec.per_key->permits) + " for each key";
-      if (const std::string excess = excess_of_overrides(spec); !excess.empty())
-        decision.ready_message += "; " + excess;
+      if (const std::string excess = override_warning(spec); !excess.empty()) decision.ready_message += "; " + excess;
       return;
   }
 }
 
-/// Returns whether a claim that does not wait comes after claims that were left out. Its message says how many claims
-/// wait before it, so the decision has to see those too.
-bool counts_line(std::span<const ClaimIn> claims, const LeftOut& left_out) {
+/// Returns whether a `no_wait` claim comes after left-out claims. Its denial says how many claims are ahead, so the
+/// decision must see those too.
+bool has_no_wait_claim_behind(std::span<const ClaimIn> claims, const LeftOut& left_out) {
   const auto behind = claims.subspan(std::min(left_out.from, claims.size()));
   return std::any_of(behind.begin(), behind.end(), [](const ClaimIn& claim) { return !claim.holds && claim.no_wait; });
 }
 
 }  // namespace
 
-std::string excess_of_overrides(const Spec& spec) {
+std::string override_warning(const Spec& spec) {
   if (!spec.per_key || spec.permits == 0) return {};
   for (const auto& [key, count] : spec.per_key->overrides) {
     if (count > spec.permits)
@@ -199,31 +199,31 @@ std::string excess_of_overrides(const Spec& spec) {
 Decision decide(const Spec& spec, std::span<const ClaimIn> claims, const Limits& limits, std::int64_t now,
                 const LeftOut& left_out, std::span<const KeyIn> keyed) {
   const std::int64_t limit = spec.permits;
-  const order::Line line(spec.order, claims, now, limit > 0 ? limit : most);
+  const order::Line line(spec.order, claims, now, limit > 0 ? limit : unbounded);
   Keys keys(spec, claims, keyed, left_out.keys);
   Served served = serve(limit, claims, line, limits.max_grants, left_out, keys);
   const auto holding = std::count_if(claims.begin(), claims.end(), [](const ClaimIn& claim) { return claim.holds; });
 
   Decision decision;
   if (left_out.waiting > 0 && !left_out.is_by_key &&
-      (served.reached_end || !line.is_as_given() || counts_line(claims, left_out))) {
+      (served.reached_end || !line.is_input_order() || has_no_wait_claim_behind(claims, left_out))) {
     decision.needs_more = true;
     return decision;
   }
   decision.denials = keys.denials();
   decision.replaced = keys.replaced();
-  const auto answered = std::ssize(served.grants) + std::ssize(decision.denials);
+  const auto resolved = std::ssize(served.grants) + std::ssize(decision.denials);
   decision.status = {.phase = phase_of(limit, served.in_use),
                      .permits = limit,
                      .in_use = served.in_use,
                      .available = std::max<std::int64_t>(limit - served.in_use, 0),
-                     .waiting = left_out.waiting + std::ssize(claims) - holding - answered};
+                     .waiting = left_out.waiting + std::ssize(claims) - holding - resolved};
   if (!served.cut_short) {
-    decision.waits = explain(spec, claims, line, served, decision.status, limits.max_messages, keys);
-    decision.look_again_at = look_again(spec, claims, decision, keys, now);
+    decision.waits = waits_of(spec, claims, line, served, decision.status, limits.max_messages, keys);
+    decision.look_again_at = next_grant_by_aging(spec, claims, decision, keys, now);
   }
   decision.grants = std::move(served.grants);
-  describe(spec, decision);
+  set_ready_condition(spec, decision);
   return decision;
 }
 

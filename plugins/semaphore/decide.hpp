@@ -16,16 +16,16 @@
 namespace konductor::semaphore {
 
 struct Limits {
-  std::size_t max_grants = 128;   // most grants of one decision; the host records them and then decides again
-  std::size_t max_messages = 50;  // so many waiting claims get a message; claims that do not wait always get one
+  std::size_t max_grants = 128;   // per decision; the host records them and then decides again
+  std::size_t max_messages = 50;  // how many waiting claims get a message; `no_wait` claims always get one
 };
 
-/// Sums of the claims that the host left out of the decision's input.
+/// To keep a decision cheap, the host passes only the first waiting claims. These are the sums of the other claims.
 struct LeftOut {
   std::int64_t units = 0;    // permits that left-out claims hold
   std::int64_t waiting = 0;  // number of left-out claims that wait
   std::size_t from = 0;      // if `waiting` is not 0: number of given claims before the first left-out one
-  bool is_by_key = false;    // the waiting ones are parked, and the holders have other keys or are in `keys`
+  bool is_by_key = false;    // left-out claims are parked, or hold other keys, or are summed in `keys`
   std::span<const KeySum> keys = {};
 };
 
@@ -33,7 +33,7 @@ struct Wait {
   std::size_t claim = 0;
   std::string_view reason;  // points to a string literal
   std::string message;      // may be empty
-  bool parks = false;       // only a change of the spec or of a claim of its key ends this wait
+  bool parks = false;       // KONDUCTOR_PARK: only a change of the spec or of its key's claims ends the wait
 };
 
 struct Decision {
@@ -43,7 +43,7 @@ struct Decision {
   std::vector<Wait> waits;
   std::vector<Denial> denials;                // also if max_grants cut the decision short; they are not in `waits`
   std::vector<std::size_t> replaced;          // holders that are asked to leave for a newer claim of their key
-  std::optional<std::int64_t> look_again_at;  // then priorityAging alone makes a grant possible; absent: it never does
+  std::optional<std::int64_t> look_again_at;  // when aging alone makes a grant possible; absent: never
   Status status;
   std::string_view ready_reason;
   std::string ready_message;
@@ -51,24 +51,24 @@ struct Decision {
 };
 
 /// The reasons of a Wait.
-inline constexpr std::string_view waiting = "Waiting";             // the claim's turn has not come
+inline constexpr std::string_view waiting = "Waiting";  // too few permits are free, or other claims are ahead
 inline constexpr std::string_view exceeds_limit = "ExceedsLimit";  // the claim asks for more than the limit
 inline constexpr std::string_view paused = "Paused";               // the limit is 0
 inline constexpr std::string_view key_busy = "KeyBusy";      // holders or earlier claims have the permits of its key
 inline constexpr std::string_view key_paused = "KeyPaused";  // an override gives its key 0 permits
-inline constexpr std::string_view announced = "Announced";
+inline constexpr std::string_view announced = "Announced";   // its workload first waits for another primitive
 inline constexpr std::string_view order_unknown = KONDUCTOR_ORDER_UNKNOWN;
 
-/// Serves claims strictly in their order (order/line.hpp). If the first one fits the limit but not what is free, nobody
-/// overtakes it. So large requests do not starve. A claim that exceeds the limit is skipped. A claim that does not wait
-/// blocks nobody. Holders keep their permits, whatever the limit is. `now` matters only with priorityAging.
-/// A claim whose key is full is skipped, and blocks only its key: see Keys, also for `keyed`. With perKey claims may be
-/// left out only by key.
+/// Serves claims strictly in queue order (order/line.hpp). If the first claim fits the limit but not the free permits,
+/// no claim overtakes it, so large claims do not starve. A claim above the limit is skipped, and a `no_wait` claim
+/// blocks nothing. Holders keep their permits, whatever the limit is. `now` matters only with priorityAging.
+/// A claim whose key is full blocks only that key; Keys explains this and `keyed`. With perKey, `left_out` must be
+/// empty or have `is_by_key`.
 Decision decide(const Spec& spec, std::span<const ClaimIn> claims, const Limits& limits, std::int64_t now = 0,
                 const LeftOut& left_out = {}, std::span<const KeyIn> keyed = {});
 
-/// The API server lets spec.permits fall below an override, so that nothing hinders a person who must lower it quickly.
-/// Returns a sentence if it has, and otherwise an empty text.
-std::string excess_of_overrides(const Spec& spec);
+/// Returns a warning if an override is above spec.permits, or else an empty string. The CRD allows that, so that users
+/// can lower spec.permits quickly.
+std::string override_warning(const Spec& spec);
 
 }  // namespace konductor::semaphore

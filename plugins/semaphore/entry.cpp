@@ -1,7 +1,7 @@
 #include "order/declare.hpp"
 #include "semaphore/codec.hpp"
 #include "semaphore/decide.hpp"
-#include "semaphore/newest_commands.hpp"
+#include "semaphore/newest_work.hpp"
 #include "semaphore/served_keys.hpp"
 
 #include <konductor/facts.hpp>
@@ -46,10 +46,10 @@ constexpr konductor_flag claim_flags[] = {
     key_flag,
 };
 constexpr std::string_view limit_help = "Number of permits that may be held at once; 0 pauses the semaphore";
-constexpr konductor_flag limit_flag = integer_flag("permits", "N", limit_help, "spec.permits", 0, most_permits);
+constexpr konductor_flag limit_flag = integer_flag("permits", "N", limit_help, "spec.permits", 0, max_permits);
 constexpr konductor_flag per_key_flag =
     integer_flag("per-key", "N", "Number of permits for each key; every new claim then needs --key",
-                 "spec.perKey.permits", 1, most_permits);
+                 "spec.perKey.permits", 1, max_permits);
 constexpr konductor_flag when_busy_flag = string_flag(
     "when-busy", "POLICY",
     "Queue (default), KeepNewest or Replace: what a new claim does to older ones of its key; implies --per-key",
@@ -97,10 +97,11 @@ constexpr std::string_view spec_begin = R"json({
               "permits": {"type": "integer", "format": "int32", "minimum": 0, "maximum": 1000000,
                 "description": "permits is how many permits this key may hold at once. 0 pauses the key; its holders keep their permits."}}}}}},)json";
 constexpr std::string_view spec_end = "}}";
-constexpr std::string_view spec_schema = order::joined<spec_begin, order::spec_members, spec_end>;
+constexpr std::string_view spec_schema = order::joined<spec_begin, order::spec_fields, spec_end>;
 
-// An edit that raises no override above the highest one passes, so that people and autoscalers can lower permits. It
-// has a rule of its own, because the API server finds any loop over a list below oldSelf.value() too costly.
+// These rules reject an override above spec.permits. An edit that raises no override above the previous highest passes,
+// so that users and autoscalers can lower permits. Edits have a separate rule, because the API server rejects any loop
+// over a list below oldSelf.value() as too costly.
 constexpr std::string_view overrides_fit =
     "!has(self.spec.perKey) || !has(self.spec.perKey.overrides) || self.spec.permits == 0 || "
     "self.spec.perKey.overrides.all(o, o.permits <= self.spec.permits) || ";
@@ -133,13 +134,13 @@ constexpr konductor_field claim_fields[] = {field("spec.key", KONDUCTOR_STRING)}
 constexpr std::size_t key_field = 0;
 constexpr std::int64_t replace_grace = 30'000'000;  // microseconds
 
-/// The earliest time stands for no work at all. `kondctl check --try` says it, so that its grant overtakes nothing.
+/// `kondctl check --try` marks its claim with the earliest work time, so that its grant supersedes no real work.
 bool is_trial(const Claim& claim) {
   return claim.no_wait() && claim.work_created() == 1;
 }
 
-/// Returns an empty list if keys do not matter, so that a Semaphore without them does not pay for them.
-std::vector<KeyIn> keys_of(const Spec& spec, const Input& input, const NewestCommands& newest) {
+/// Returns a KeyIn for each claim, or an empty list if keys do not matter, which saves the cost.
+std::vector<KeyIn> keys_of(const Spec& spec, const Input& input, const NewestWork& newest) {
   std::vector<KeyIn> keyed;
   const auto has_key = [](const Claim& claim) { return claim.string(key_field).has_value() || claim.is_announced(); };
   if (!spec.per_key && std::none_of(input.begin(), input.end(), has_key)) return keyed;
@@ -150,16 +151,17 @@ std::vector<KeyIn> keys_of(const Spec& spec, const Input& input, const NewestCom
     const WorkAge work{claim.waits() && is_trial(claim) ? claim.created() : claim.work_created(),
                        claim.work_sequence()};
     const bool may_be_old = claim.waits() && (work.is_workload() || work.created < claim.created());
-    keyed.push_back(
-        {.key = key,
-         .is_known = claim.is_known(),
-         .is_revoking = claim.revoking(),
-         .was_accepted = reason == waiting || reason == key_busy || reason == paused || reason == exceeds_limit ||
-                         reason == key_paused || reason == announced || reason == order_unknown,
-         .is_announced = claim.is_announced(),
-         .is_overtaken = claim.is_overtaken() || (may_be_old && newest.overtake(claim.namespace_name(), key, work)),
-         .is_irrevocable = claim.is_irrevocable(),
-         .work = work});
+    keyed.push_back({.key = key,
+                     .is_known = claim.is_known(),
+                     .is_revoking = claim.revoking(),
+                     .was_accepted = reason == waiting || reason == key_busy || reason == paused ||
+                                     reason == exceeds_limit || reason == key_paused || reason == announced ||
+                                     reason == order_unknown,
+                     .is_announced = claim.is_announced(),
+                     .is_overtaken = claim.is_overtaken() ||
+                                     (may_be_old && newest.has_newer_work(claim.namespace_name(), key, work)),
+                     .is_irrevocable = claim.is_irrevocable(),
+                     .work = work});
   }
   return keyed;
 }
@@ -175,12 +177,12 @@ std::vector<ClaimIn> claims_of(const Spec& spec, const Input& input, std::span<c
     ClaimIn& waiter = claims.back();
     waiter.key = keyed[claim.index()].key;
     waiter.key_last_served = served.last_served(waiter.key);
-    waiter.misses_turn = claim.is_announced() || claim.units() > spec.per_key->limit_of(waiter.key);
+    waiter.is_ungrantable = claim.is_announced() || claim.units() > spec.per_key->limit_of(waiter.key);
   }
   return claims;
 }
 
-/// Gives all of a decision to the sink, but for its grants.
+/// Passes a decision to the sink, except for its grants.
 void report(const Decision& decision, const Input& input, const Sink& sink) {
   for (const Wait& wait : decision.waits)
     (sink.*(wait.parks ? &Sink::park : &Sink::wait))(wait.claim, wait.reason, wait.message);
@@ -204,7 +206,7 @@ Answer decide_semaphore(const Input& input, const Sink& sink) {
   const bool takes_turns = spec->order.keys_take_turns;
   const auto state = displaces || takes_turns ? JsonObject::parse(input.state()) : JsonObject();
   if (!state) return Answer::not_understood;
-  auto newest = displaces ? NewestCommands::parse(*state) : NewestCommands();
+  auto newest = displaces ? NewestWork::parse(*state) : NewestWork();
   if (!newest) return Answer::not_understood;
   ServedKeys served = takes_turns ? ServedKeys(*state) : ServedKeys();
 
@@ -216,14 +218,14 @@ Answer decide_semaphore(const Input& input, const Sink& sink) {
   const std::vector<ClaimIn> claims = claims_of(*spec, input, keyed, served);
   const Decision decision = decide(*spec, claims, {.max_grants = input.max_grants()}, input.now(), left_out, keyed);
   if (decision.needs_more) return Answer::show_more;
-  bool has_noted = false;
+  bool has_new_work = false;
   for (const std::size_t claim : decision.grants) {
     sink.grant(claim);
     if (displaces && !is_trial(input[claim]) && newest->note(claims[claim].ns, keyed[claim].key, keyed[claim].work))
-      has_noted = true;
+      has_new_work = true;
     if (takes_turns) served.note(keyed[claim].key);
   }
-  if (has_noted || (takes_turns && !decision.grants.empty())) {
+  if (has_new_work || (takes_turns && !decision.grants.empty())) {
     JsonWriter next;
     newest->write(next);
     served.write(next);
@@ -233,9 +235,8 @@ Answer decide_semaphore(const Input& input, const Sink& sink) {
   return Answer::decided;
 }
 
-/// A claim whose key has no room waits behind the holders of that key. If there are none, it waits behind the first
-/// claim of that key.
-void state_key_blockers(const Input& input, const PerKey& limits, const Facts& facts) {
+/// States that a claim whose key is full waits behind the key's holders, or else behind the key's first claim.
+void report_key_blockers(const Input& input, const PerKey& limits, const Facts& facts) {
   struct Ahead {
     std::vector<std::size_t> claims;
     std::int64_t units = 0;
@@ -243,7 +244,7 @@ void state_key_blockers(const Input& input, const PerKey& limits, const Facts& f
   std::unordered_map<std::string_view, Ahead> keys;
   for (const Claim claim : input) {
     const auto key = claim.string(key_field);
-    const auto units = std::clamp<std::int64_t>(claim.units(), 1, most_permits + 1);
+    const auto units = std::clamp<std::int64_t>(claim.units(), 1, max_permits + 1);
     if (!key || claim.is_announced()) continue;
     const std::int64_t per_key = limits.limit_of(*key);
     if (claim.waits() && per_key == 0) facts.behind(claim.index(), {});
@@ -261,8 +262,8 @@ Answer describe(const Question& question, const Facts& facts) {
   const std::int64_t used = question.held_units(question.count("inUse"));
   facts.usage(spec->permits, used);
   facts.free_units(question, std::max<std::int64_t>(spec->permits - used, 0), spec->permits, "permits");
-  if (spec->per_key) state_key_blockers(question.input(), *spec->per_key, facts);
-  if (const std::string excess = excess_of_overrides(*spec); !excess.empty()) facts.remark(excess);
+  if (spec->per_key) report_key_blockers(question.input(), *spec->per_key, facts);
+  if (const std::string excess = override_warning(*spec); !excess.empty()) facts.remark(excess);
   return Answer::decided;
 }
 
@@ -296,4 +297,4 @@ constexpr konductor_kind semaphore =
 }  // namespace
 }  // namespace konductor::semaphore
 
-KONDUCTOR_PLUGIN("semaphore", "0.6.0", 4, &konductor::semaphore::semaphore);
+KONDUCTOR_PLUGIN("semaphore", "0.6.1", 4, &konductor::semaphore::semaphore);

@@ -9,17 +9,17 @@
 namespace konductor::semaphore {
 namespace {
 
-/// Any larger number is over every limit, too. So no sum of these overflows.
+/// Caps a claim's units just above the highest limit, so that no sum overflows.
 std::int64_t bounded_units(const ClaimIn& claim) {
-  return std::min<std::int64_t>(units_of(claim), most_permits + 1);
+  return std::min<std::int64_t>(units_of(claim), max_permits + 1);
 }
 
 }  // namespace
 
 Keys::Keys(const Spec& spec, std::span<const ClaimIn> claims, std::span<const KeyIn> keyed,
            std::span<const KeySum> sums)
-    : spec_(spec), claims_(claims), keyed_(keyed), places_(keyed.size()) {
-  for (std::size_t i = 0; i < keyed.size(); ++i) check(i);
+    : spec_(spec), claims_(claims), keyed_(keyed), states_(keyed.size()) {
+  for (std::size_t i = 0; i < keyed.size(); ++i) deny_if_invalid(i);
   if (!spec.per_key) return;
   count_holders(sums);
   if (spec.per_key->when_busy == WhenBusy::queue) return;
@@ -30,8 +30,8 @@ Keys::Keys(const Spec& spec, std::span<const ClaimIn> claims, std::span<const Ke
   }
 }
 
-/// A claim that waited before perKey was set or removed goes on waiting, and counts against spec.permits only.
-void Keys::check(std::size_t claim) {
+/// A claim that already waited when perKey was set or removed keeps waiting, and counts only against spec.permits.
+void Keys::deny_if_invalid(std::size_t claim) {
   if (claims_[claim].holds) return;
   if (keyed_[claim].is_irrevocable && spec_.per_key && spec_.per_key->when_busy != WhenBusy::queue) {
     return deny(claim, "CannotBeDisplaced",
@@ -51,22 +51,22 @@ void Keys::check(std::size_t claim) {
 }
 
 void Keys::count_holders(std::span<const KeySum> sums) {
-  std::unordered_map<std::string_view, std::size_t> numbers;
+  std::unordered_map<std::string_view, std::size_t> indices;
   for (std::size_t i = 0; i < keyed_.size(); ++i) {
     if (claims_[i].holds || keyed_[i].key.empty()) continue;
-    places_[i].key = numbers.try_emplace(keyed_[i].key, numbers.size()).first->second;
+    states_[i].key = indices.try_emplace(keyed_[i].key, indices.size()).first->second;
   }
-  keys_.resize(numbers.size());
-  for (const auto& [key, number] : numbers) keys_[number].limit = spec_.per_key->limit_of(key);
+  keys_.resize(indices.size());
+  for (const auto& [key, index] : indices) keys_[index].limit = spec_.per_key->limit_of(key);
   for (const KeySum& sum : sums) {
-    if (const auto found = numbers.find(sum.key); found != numbers.end()) keys_[found->second].in_use = sum.units;
+    if (const auto found = indices.find(sum.key); found != indices.end()) keys_[found->second].in_use = sum.units;
   }
   for (std::size_t i = 0; i < keyed_.size(); ++i) {
     if (!claims_[i].holds) continue;
     if (!keyed_[i].is_known) {
       unknown_units_ += bounded_units(claims_[i]);
-    } else if (const auto found = numbers.find(keyed_[i].key); found != numbers.end()) {
-      places_[i].key = found->second;
+    } else if (const auto found = indices.find(keyed_[i].key); found != indices.end()) {
+      states_[i].key = found->second;
       keys_[found->second].in_use += bounded_units(claims_[i]);
     }
   }
@@ -74,15 +74,14 @@ void Keys::count_holders(std::span<const KeySum> sums) {
 
 void Keys::find_rivals() {
   std::vector<std::size_t> all;
-  for (std::size_t i = 0; i < places_.size(); ++i) {
-    if (places_[i].key != none) all.push_back(i);
+  for (std::size_t i = 0; i < states_.size(); ++i) {
+    if (states_[i].key != none) all.push_back(i);
   }
-  std::sort(all.begin(), all.end(), [this](std::size_t left, std::size_t right) {
-    return std::tuple(claims_[left].ns, age_of(right).rank(), right) <
-           std::tuple(claims_[right].ns, age_of(left).rank(), left);
+  std::sort(all.begin(), all.end(), [this](std::size_t lhs, std::size_t rhs) {
+    return std::tuple(claims_[lhs].ns, age_of(rhs).rank(), rhs) < std::tuple(claims_[rhs].ns, age_of(lhs).rank(), lhs);
   });
   for (const std::size_t claim : all) {
-    auto& rivals = keys_[places_[claim].key].rivals;
+    auto& rivals = keys_[states_[claim].key].rivals;
     if (rivals.empty() || claims_[rivals.back().front()].ns != claims_[claim].ns) rivals.emplace_back();
     rivals.back().push_back(claim);
   }
@@ -97,26 +96,27 @@ void Keys::find_ties(std::span<const std::size_t> rivals) {
   for (const std::size_t claim : rivals) {
     if (is_denied(claim)) continue;
     if (before != none && !age_of(before).is_ordered_with(age_of(claim)))
-      places_[before].is_tied = places_[claim].is_tied = true;
+      states_[before].is_tied = states_[claim].is_tied = true;
     before = claim;
   }
 }
 
-/// Each namespace keeps as many of its newest waiting claims as the key has free permits, and at least one. A claim
-/// that is older than a holder is denied too: its work would undo the newer work.
+/// Denies superseded claims. Each namespace keeps as many of its newest waiting claims as the key has free permits, and
+/// at least one. A claim that is older than a holder is denied too, because it would undo the newer work.
 void Keys::supersede(const Key& key) {
-  const std::int64_t kept = std::max<std::int64_t>(key.limit - key.in_use, 1);
-  for (const auto& rivals : key.rivals) supersede(rivals, kept);
+  const std::int64_t max_waiting = std::max<std::int64_t>(key.limit - key.in_use, 1);
+  for (const auto& rivals : key.rivals) supersede(rivals, max_waiting);
 }
 
-void Keys::supersede(std::span<const std::size_t> rivals, std::int64_t kept) {
+void Keys::supersede(std::span<const std::size_t> rivals, std::int64_t max_waiting) {
+  // Walks from the newest work to the oldest. An Ahead sums up rivals that were already visited.
   struct Ahead {
     std::size_t holder = none;  // the newest
     std::int64_t waiting = 0;
   };
   Ahead all;
   Ahead of_later_seconds;
-  Ahead newer;  // without the claims of this second whose order with the present one is unknown
+  Ahead newer;  // only the rivals that are known to be newer than the current claim
   WorkAge before;
   for (const std::size_t claim : rivals) {
     const WorkAge age = age_of(claim);
@@ -131,7 +131,7 @@ void Keys::supersede(std::span<const std::size_t> rivals, std::int64_t kept) {
       deny(claim, superseded, "a newer claim holds its key");
     } else if (keyed_[claim].is_overtaken) {
       deny(claim, superseded, "newer work for its key has started");
-    } else if (newer.waiting >= kept) {
+    } else if (newer.waiting >= max_waiting) {
       deny(claim, superseded, "a newer claim for its key has taken its place");
     } else if (displaces(claim)) {
       ++all.waiting;
@@ -140,18 +140,18 @@ void Keys::supersede(std::span<const std::size_t> rivals, std::int64_t kept) {
   }
 }
 
-/// A claim that does not wait, or that can never be granted, would take a place and then not use it.
+/// Returns whether the claim may block or supersede others. A `no_wait` or oversized claim would not use its slot.
 bool Keys::displaces(std::size_t claim) const {
   const bool is_too_large = exceeds(claim) || (spec_.permits > 0 && units_of(claims_[claim]) > spec_.permits);
   return !claims_[claim].no_wait && !is_too_large;
 }
 
 void Keys::deny(std::size_t claim, std::string_view reason, std::string_view message) {
-  places_[claim].is_denied = true;
+  states_[claim].is_denied = true;
   denials_.push_back({claim, reason, message});
 }
 
-std::int64_t Keys::room_of(const Key& key) const {
+std::int64_t Keys::free_permits(const Key& key) const {
   return key.limit - key.in_use - unknown_units_;
 }
 
@@ -160,7 +160,7 @@ bool Keys::exceeds(std::size_t claim) const {
 }
 
 bool Keys::fits(std::size_t claim) const {
-  return key_of(claim) == none || units_of(claims_[claim]) <= room_of(keys_[key_of(claim)]);
+  return key_of(claim) == none || units_of(claims_[claim]) <= free_permits(keys_[key_of(claim)]);
 }
 
 bool Keys::admit(std::size_t claim) {
@@ -176,16 +176,16 @@ void Keys::take(std::size_t claim) {
   if (key_of(claim) == none) return;
   Key& key = keys_[key_of(claim)];
   key.in_use += bounded_units(claims_[claim]);
-  places_[claim].is_granted = true;
+  states_[claim].is_granted = true;
   supersede(key);
 }
 
 bool Keys::line_up(std::size_t claim) {
   if (key_of(claim) == none) return true;
   Key& key = keys_[key_of(claim)];
-  const bool has_room = units_of(claims_[claim]) <= room_of(key) - key.lined_up;
+  const bool fits_key = units_of(claims_[claim]) <= free_permits(key) - key.lined_up;
   if (displaces(claim) && !is_announced(claim)) key.lined_up += bounded_units(claims_[claim]);
-  return has_room;
+  return fits_key;
 }
 
 std::vector<std::size_t> Keys::replaced() const {
@@ -199,7 +199,7 @@ std::vector<std::size_t> Keys::replaced() const {
   return holders;
 }
 
-/// Adds the oldest holders of one key and namespace to `holders`, until its waiting claims will have room.
+/// Adds the oldest holders of one key and namespace to `holders`, until their permits cover the waiting claims.
 void Keys::replace(const Key& key, std::span<const std::size_t> rivals, std::vector<std::size_t>& holders) const {
   std::int64_t missing = key.in_use - key.limit;
   std::vector<WorkAge> newest;  // of the waiting claims, the newest one on each scale

@@ -9,9 +9,9 @@ using namespace konductor::plugin::testing;
 bool is_available_for_as_many_permits_as_are_free() {
   World world(*konductor_plugin_v1.kinds[0], R"({"permits": 3})");
   world.ask("early").units = 2;
-  TestClaim& urgent = world.ask("urgent");
-  urgent.units = 2;
-  urgent.priority = 1;
+  TestClaim& important = world.ask("urgent");
+  important.units = 2;
+  important.priority = 1;
   return world.step().granted() == Names{"urgent"} && world.describe_stored().availability == KONDUCTOR_AVAILABLE &&
          world.describe_stored("2").availability == KONDUCTOR_NOT_YET;
 }

@@ -33,7 +33,7 @@ void ServedKeys::write(plugin::JsonWriter& state) const {
   for (const auto& [digest, number] : numbers_) in_order.emplace_back(number, digest);
   std::ranges::sort(in_order);
   std::string text;
-  for (std::size_t i = in_order.size() - std::min(in_order.size(), most_keys); i < in_order.size(); ++i)
+  for (std::size_t i = in_order.size() - std::min(in_order.size(), max_keys); i < in_order.size(); ++i)
     plugin::append_hex(text, in_order[i].second, served_digits);
   state.string("servedKeys", text);
 }

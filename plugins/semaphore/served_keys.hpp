@@ -10,14 +10,14 @@
 
 namespace konductor::semaphore {
 
-/// The state of a Semaphore whose keys take turns: which keys were served last.
+/// The stored state for perKey.order: Turns. It remembers the order in which keys were last served.
 class ServedKeys {
  public:
-  /// Each grant writes 8 bytes for each. Any other key counts as not served yet.
-  static constexpr std::size_t most_keys = 1000;
+  /// Each grant rewrites 8 bytes for each key. A key beyond this number counts as never served.
+  static constexpr std::size_t max_keys = 1000;
 
   ServedKeys() = default;
-  /// A state that cannot be read costs only turns, so it counts as empty.
+  /// An unreadable state counts as empty, which only restarts the round robin.
   explicit ServedKeys(const plugin::JsonObject& state);
   void write(plugin::JsonWriter& state) const;
 
@@ -26,7 +26,7 @@ class ServedKeys {
   void note(std::string_view key);
 
  private:
-  std::unordered_map<std::uint32_t, std::int64_t> numbers_;  // by digest; two keys with the same one share their turn
+  std::unordered_map<std::uint32_t, std::int64_t> numbers_;  // by digest; keys that collide share a number
   std::int64_t last_ = 0;
 };
 

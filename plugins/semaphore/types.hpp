@@ -12,18 +12,18 @@
 
 namespace konductor::semaphore {
 
-inline constexpr std::int32_t most_permits = 1'000'000;
-inline constexpr std::size_t most_overrides = 1000;
+inline constexpr std::int32_t max_permits = 1'000'000;
+inline constexpr std::size_t max_overrides = 1000;
 
 /// What a new claim does to the older claims of its key and namespace.
 enum class WhenBusy {
-  queue,        // nothing: it waits behind them
-  keep_newest,  // those that wait are denied
-  replace       // those that wait are denied, and holders are asked to leave
+  queue,        // the new claim waits behind them
+  keep_newest,  // older waiting claims are denied
+  replace       // older waiting claims are denied, and holders are revoked
 };
 
 struct PerKey {
-  std::int32_t permits = 1;  // 1 to most_permits
+  std::int32_t permits = 1;  // 1 to max_permits
   WhenBusy when_busy = WhenBusy::queue;
   std::map<std::string, std::int32_t, std::less<>> overrides = {};  // 0 pauses a key
 
@@ -34,7 +34,7 @@ struct PerKey {
 };
 
 struct Spec {
-  std::int32_t permits = 0;  // 0 to most_permits
+  std::int32_t permits = 0;  // 0 to max_permits
   order::Rules order = {};
   std::optional<PerKey> per_key = std::nullopt;  // absent: claims have no keys
 };
@@ -47,7 +47,7 @@ enum class Phase {
   draining  // the limit was lowered, and more permits are held
 };
 
-/// The status that people see. It includes the grants of the decision that made it.
+/// The Semaphore's status. It includes the grants of the same decision.
 struct Status {
   Phase phase = Phase::ready;
   std::int64_t permits = 0;  // the limit that this decision applied; spec.permits may be newer

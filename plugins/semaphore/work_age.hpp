@@ -6,16 +6,18 @@
 
 namespace konductor::semaphore {
 
-/// When the work of a claim was created. konductor_claim explains the members.
+/// When the work behind a claim was created. With whenBusy, newer work displaces older work of the same key. A command
+/// has an exact time. A workload, such as a Job, has a whole second and a sequence number within that second. So within
+/// one second, some pairs have no known order.
 struct WorkAge {
-  std::int64_t created = 0;
-  std::int64_t sequence = 0;
+  std::int64_t created = 0;   // microseconds since the Unix epoch
+  std::int64_t sequence = 0;  // 0: a command; above 0: a workload, higher is newer; -1: a workload of unknown order
 
   [[nodiscard]] std::int64_t second() const { return created / 1'000'000; }
   [[nodiscard]] bool is_workload() const { return sequence != 0; }
-  /// Within one second, times compare only with times (0), and sequences with sequences (1). -1: with nothing.
+  /// 0: exact time; 1: sequence number; -1: neither. Within one second, only equal scales of 0 or 1 are comparable.
   [[nodiscard]] std::int64_t scale() const { return std::clamp<std::int64_t>(sequence, -1, 1); }
-  /// Sorts older work first. Work that is_ordered_with() each other stays together within a second.
+  /// Sort key, oldest first. Within one second, work of the same scale stays together.
   [[nodiscard]] auto rank() const { return std::tuple(second(), sequence, created); }
   [[nodiscard]] bool is_ordered_with(const WorkAge& other) const {
     return second() != other.second() || (scale() == other.scale() && scale() >= 0);

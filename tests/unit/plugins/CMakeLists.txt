@@ -1,41 +1,41 @@
 konductor_test(NAME unit_plugins
   SOURCES
-    barrier_codec_test.cpp
-    barrier_decide_test.cpp
-    barrier_plugin_test.cpp
-    barrier_property_test.cpp
-    barrier_rounds_test.cpp
-    barrier_samples_test.cpp
+    barrier/codec_test.cpp
+    barrier/decide_test.cpp
+    barrier/plugin_test.cpp
+    barrier/property_test.cpp
+    barrier/rounds_test.cpp
+    barrier/samples_test.cpp
     bookshelf_test.cpp
     decide_glue_test.cpp
     declare_test.cpp
     duration_test.cpp
-    gate_compare_test.cpp
-    gate_conditions_test.cpp
-    gate_objects_test.cpp
-    gate_plugin_test.cpp
-    gate_policy_test.cpp
-    gate_property_test.cpp
-    gate_runs_test.cpp
-    gate_selection_test.cpp
-    gate_short_form_test.cpp
-    gate_well_known_test.cpp
-    gate_world.cpp
+    gate/compare_test.cpp
+    gate/conditions_test.cpp
+    gate/objects_test.cpp
+    gate/plugin_test.cpp
+    gate/policy_test.cpp
+    gate/property_test.cpp
+    gate/runs_test.cpp
+    gate/selection_test.cpp
+    gate/short_form_test.cpp
+    gate/well_known_test.cpp
+    gate/world.cpp
     json_test.cpp
-    lease_codec_test.cpp
-    lease_decide_test.cpp
-    lease_plugin_test.cpp
-    lease_property_test.cpp
-    lease_samples_test.cpp
-    order_line_test.cpp
-    order_turns_test.cpp
-    semaphore_aging_test.cpp
-    semaphore_codec_test.cpp
-    semaphore_decide_test.cpp
-    semaphore_first_claims_test.cpp
-    semaphore_plugin_test.cpp
-    semaphore_property_test.cpp
-    semaphore_samples_test.cpp
+    lease/codec_test.cpp
+    lease/decide_test.cpp
+    lease/plugin_test.cpp
+    lease/property_test.cpp
+    lease/samples_test.cpp
+    order/line_test.cpp
+    order/turns_test.cpp
+    semaphore/aging_test.cpp
+    semaphore/codec_test.cpp
+    semaphore/decide_test.cpp
+    semaphore/first_claims_test.cpp
+    semaphore/plugin_test.cpp
+    semaphore/property_test.cpp
+    semaphore/samples_test.cpp
     text_test.cpp
     token_bucket_test.cpp
     vtable.cpp
@@ -44,8 +44,8 @@ konductor_test(NAME unit_plugins
 
 # Kinds that are tested as a third party does it, with konductor/testing.hpp.
 konductor_test(NAME unit_kinds
-  SOURCES built_kind.cpp once_test.cpp pool_test.cpp ratelimit_charge_test.cpp ratelimit_keys_test.cpp ratelimit_test.cpp
-    rwlock_test.cpp semaphore_keys_test.cpp
+  SOURCES built_kind.cpp once/once_test.cpp pool/pool_test.cpp ratelimit/charge_test.cpp
+    ratelimit/keys_test.cpp ratelimit/ratelimit_test.cpp rwlock/rwlock_test.cpp semaphore/keys_test.cpp
   LINK konductor::once konductor::ratelimit konductor::plugin_api ${CMAKE_DL_LIBS})
 target_compile_definitions(unit_kinds PRIVATE PLUGIN_DIR="$<TARGET_FILE_DIR:once>")
 add_dependencies(unit_kinds once pool ratelimit rwlock semaphore)

@@ -1,0 +1,65 @@
+#include "barrier/messages.hpp"
+
+#include "barrier/decide.hpp"
+
+#include <charconv>
+#include <cstddef>
+#include <optional>
+
+namespace konductor::barrier {
+namespace {
+
+constexpr std::size_t max_named_missing = 10;  // how many missing participants a message names
+
+/// Parses a number below `bound`. Rejects leading zeros, because "07" and "7" are different participants.
+std::optional<std::size_t> number_below(std::size_t bound, std::string_view text) {
+  std::size_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  const bool is_canonical = text.size() == 1 || !text.starts_with('0');
+  if (error != std::errc() || end != text.data() + text.size() || !is_canonical || number >= bound) return std::nullopt;
+  return number;
+}
+
+}  // namespace
+
+std::string missing_of(const Participants& arrived, std::int64_t expected) {
+  std::vector<bool> has_arrived(static_cast<std::size_t>(expected));
+  std::optional<std::string_view> common_prefix;
+  for (const std::string_view participant : arrived) {
+    const std::string_view prefix = participant.substr(0, participant.rfind('/') + 1);  // npos + 1 is 0
+    const auto number = number_below(has_arrived.size(), participant.substr(prefix.size()));
+    if (!number || common_prefix.value_or(prefix) != prefix) return {};
+    common_prefix = prefix;
+    has_arrived[*number] = true;
+  }
+  if (!common_prefix) return {};
+  std::string text;
+  std::size_t count = 0;
+  for (std::size_t number = 0; number < has_arrived.size(); ++number)
+    if (!has_arrived[number] && ++count <= max_named_missing) text += (count > 1 ? ", " : "") + std::to_string(number);
+  return count > max_named_missing ? text + " and " + std::to_string(count - max_named_missing) + " more" : text;
+}
+
+std::string message_of(const Spec& spec, std::int64_t round, const RoundSummary& summary) {
+  const bool is_timeout_over = summary.reason == quorum_at_timeout || summary.reason == timed_out;
+  const std::string quorum = spec.quorum ? "quorum " + std::to_string(*spec.quorum) : "";
+  std::string text = spec.reusable ? "round " + std::to_string(round) + ": " : "";
+  text += std::to_string(summary.arrived) + " of " + std::to_string(spec.expected);
+  if (is_timeout_over) {
+    text += (quorum.empty() ? "" : " (" + quorum + ")") + " had arrived when the timeout of " + spec.timeout_text;
+    return text + " was over" + (summary.missing.empty() ? "" : "; missing: " + summary.missing);
+  }
+  text += " have arrived";
+  if (!quorum.empty() && summary.reason != all_arrived) text += ", " + quorum;
+  if (summary.reason == waiting && spec.at_timeout) text += " at the timeout";
+  return summary.reason != waiting || summary.missing.empty() ? text : text + "; waiting for " + summary.missing;
+}
+
+std::string gap_message(std::int64_t next, std::int64_t later) {
+  const std::string missing = "round " + std::to_string(next);
+  const std::string waits = std::to_string(later);
+  return "; round " + waits + " waits for " + missing + " (if there is no " + missing + ", set spec.firstRound to " +
+         waits + ")";
+}
+
+}  // namespace konductor::barrier

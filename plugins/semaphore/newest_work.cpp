@@ -1,0 +1,61 @@
+#include "semaphore/newest_work.hpp"
+
+#include <konductor/digest.hpp>
+
+#include <algorithm>
+#include <string>
+
+namespace konductor::semaphore {
+namespace {
+
+/// Keeps 53 bits, because backup tools may store JSON numbers as doubles.
+std::int64_t digest_of(std::string_view ns, std::string_view key, bool of_workload) {
+  return static_cast<std::int64_t>(plugin::digest(std::string(ns).append(of_workload ? ":" : "/").append(key)) >> 11U);
+}
+
+}  // namespace
+
+std::optional<NewestWork> NewestWork::parse(const plugin::JsonObject& state) {
+  NewestWork newest;
+  if (state.raw("commandKeys").empty()) return newest;
+  const auto digests = state.integers("commandKeys");
+  const auto times = state.integers("commandTimes");
+  if (!digests || !times || digests->size() != times->size()) return std::nullopt;
+  for (std::size_t i = 0; i < digests->size(); ++i) newest.commands_.push_back({(*digests)[i], (*times)[i]});
+  return newest;
+}
+
+void NewestWork::write(plugin::JsonWriter& state) const {
+  if (commands_.empty()) return;
+  using plugin::JsonWriter;
+  std::vector<std::string> digests;
+  std::vector<std::string> times;
+  for (const Command& command : commands_) {
+    digests.push_back(std::to_string(command.digest));
+    times.push_back(std::to_string(command.created));
+  }
+  state.json("commandKeys", JsonWriter::list(digests)).json("commandTimes", JsonWriter::list(times));
+}
+
+bool NewestWork::note(std::string_view ns, std::string_view key, WorkAge work) {
+  if (key.empty()) return false;
+  const Command granted{digest_of(ns, key, work.is_workload()), work.second()};
+  const auto known = std::ranges::find(commands_, granted.digest, &Command::digest);
+  if (known != commands_.end()) {
+    if (known->created >= granted.created) return false;
+    commands_.erase(known);
+  }
+  if (commands_.size() >= max_keys) commands_.erase(commands_.begin());
+  commands_.push_back(granted);
+  return true;
+}
+
+bool NewestWork::has_newer_work(std::string_view ns, std::string_view key, WorkAge work) const {
+  const auto has_newer = [&](bool of_workload) {
+    const auto known = std::ranges::find(commands_, digest_of(ns, key, of_workload), &Command::digest);
+    return known != commands_.end() && known->created > work.second();
+  };
+  return has_newer(false) || (!work.is_workload() && has_newer(true));
+}
+
+}  // namespace konductor::semaphore
