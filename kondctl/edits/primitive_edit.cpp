@@ -18,7 +18,7 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::size_t longest_value = 60;  // bytes that are shown
+constexpr std::size_t max_value_bytes = 60;  // bytes that are shown
 
 // Returns "size" for "spec.size". For a field in a list's elements it returns only that field: "weight" for
 // "spec.parts[].weight".
@@ -59,7 +59,7 @@ std::string describe_fields(std::span<const core::FixedValue> fields) {
     const std::string shown = value.is_string() ? value.get<std::string>() : field.json;
     const bool is_more = field.path.ends_with("[]") && last_path != nullptr && *last_path == field.path;
     if (!is_more) text += (text.empty() ? "" : ", ") + shown_name(field.path);
-    text += " " + kube::one_line(shown, longest_value);
+    text += " " + kube::one_line(shown, max_value_bytes);
     last_path = &field.path;
   }
   return text;
@@ -78,11 +78,11 @@ std::optional<MissingFlag> find_missing_flag(const core::KindDeclaration& kind, 
     if (required == nullptr || !required->is_array()) continue;
     for (const json& name : *required) {
       const std::string path = parent + "." + kube::text_at(name, "");
-      const core::FlagDeclaration* lacked = command.flag_for(path);
-      const json* member = field_schema(schema, path);
-      if (lacked != nullptr && member != nullptr && !member->contains("default") &&
+      const core::FlagDeclaration* flag = command.flag_for(path);
+      const json* field_spec = field_schema(schema, path);
+      if (flag != nullptr && field_spec != nullptr && !field_spec->contains("default") &&
           kube::find_path(change, path) == nullptr)
-        return MissingFlag{path, "--" + given->name + " needs --" + lacked->name};
+        return MissingFlag{path, "--" + given->name + " needs --" + flag->name};
     }
   }
   return std::nullopt;
@@ -91,15 +91,15 @@ std::optional<MissingFlag> find_missing_flag(const core::KindDeclaration& kind, 
 std::vector<ImpliedObject> implied_objects(const core::CommandDeclaration& command,
                                            std::span<const core::FixedValue> fields) {
   std::vector<ImpliedObject> implied;
-  std::set<std::string> asked_for;
+  std::set<std::string> named_by_flag;
   for (const core::FixedValue& field : fields) {
     const core::FlagDeclaration* flag = command.flag_for(field.path);
     const std::string parent = field.path.substr(0, field.path.rfind('.'));
     if (flag == nullptr || !parent.starts_with("spec.") || parent.find('[') != std::string::npos) continue;
-    if (kube::is_same_name(flag->name, shown_name(parent))) asked_for.insert(parent);
+    if (kube::is_same_name(flag->name, shown_name(parent))) named_by_flag.insert(parent);
     if (std::ranges::count(implied, parent, &ImpliedObject::path) == 0) implied.push_back({flag->name, parent});
   }
-  std::erase_if(implied, [&asked_for](const ImpliedObject& one) { return asked_for.contains(one.path); });
+  std::erase_if(implied, [&named_by_flag](const ImpliedObject& object) { return named_by_flag.contains(object.path); });
   return implied;
 }
 
@@ -127,17 +127,16 @@ std::string how_to_change(const core::KindDeclaration& kind) {
 std::string why_change_has_no_effect(const core::KindDeclaration& kind, const std::string& subject,
                                      const json& object) {
   using Kind = core::WaitVerdict::Kind;
-  // An object that observes others is judged again after a change of its spec.
+  // A kind that only observes other objects is evaluated again after a change of its spec.
   if (kind.mode == core::Mode::observed) return {};
   const auto verdict = core::wait_verdict(object, kind.wait, {});
   const std::string why = verdict.message.empty() ? "" : ": " + verdict.message;
-  if (verdict.kind == Kind::failed) {
+  if (verdict.kind == Kind::failed)
     return subject + " is " + kind.wait.failed_phase + ", which is final, so this change has no effect" + why +
            ". To try again, delete it and create it again";
-  }
   // With rounds, the change counts for the next one.
-  const bool is_over = kind.mode == core::Mode::counted && !core::has_rounds(object, kind.wait);
-  if (verdict.kind != Kind::served || !is_over) return {};
+  const bool is_final = kind.mode == core::Mode::counted && !core::has_rounds(object, kind.wait);
+  if (verdict.kind != Kind::served || !is_final) return {};
   return subject + " is " + kind.wait.open_phase +
          " already, so this change does not affect workloads that waited for it" + why;
 }

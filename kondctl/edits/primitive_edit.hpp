@@ -9,18 +9,19 @@
 #include <string>
 #include <vector>
 
-/// Returns the object for `create`, from the values of declared flags.
+/// Turns the flag values (`fields`) of `kondctl KIND create` and `set` into a primitive or a patch.
 namespace konductor::kondctl {
 
+/// Returns the object for `create`.
 [[nodiscard]] nlohmann::json compose_primitive(const core::KindDeclaration& kind, const std::string& name,
                                                std::span<const core::FixedValue> fields);
 /// Returns a merge patch of only these fields, for `set`.
 [[nodiscard]] nlohmann::json compose_change(std::span<const core::FixedValue> fields);
-/// Returns what was set, for people: "size 6, grace 10s".
+/// Returns what was set, for a message: "size 6, grace 10s".
 [[nodiscard]] std::string describe_fields(std::span<const core::FixedValue> fields);
 /// Returns the end of the error that `create` reports if the object exists: the command that changes it.
 [[nodiscard]] std::string how_to_change(const core::KindDeclaration& kind);
-/// Returns why a change of this object comes too late, and what to do, or an empty text. `subject` names the object.
+/// Returns a warning if the object has already opened or failed, or else an empty string. `subject` names the object.
 [[nodiscard]] std::string why_change_has_no_effect(const core::KindDeclaration& kind, const std::string& subject,
                                                    const nlohmann::json& object);
 
@@ -28,20 +29,20 @@ struct MissingFlag {
   std::string path;      // of the field that the schema requires
   std::string sentence;  // "--a needs --b"
 };
-/// Returns a flag that is not given, although another flag makes the object that requires its field.
+/// Returns a missing flag: a flag that sets a field of a nested object needs the flags of its required fields too.
 [[nodiscard]] std::optional<MissingFlag> find_missing_flag(const core::KindDeclaration& kind,
                                                            const core::CommandDeclaration& command,
                                                            std::span<const core::FixedValue> fields);
 
-/// An object in the spec that a flag makes in passing, because it sets one of its fields.
+/// A nested object of the spec that a flag creates as a side effect, by setting one of its fields.
 struct ImpliedObject {
   std::string flag;
   std::string path;  // "spec.perTag"
 };
-/// Leaves out an object if a given flag has its name, as --per-tag has: the user then asks for it.
+/// Omits an object that the user has asked for by name, as --per-tag does for spec.perTag.
 [[nodiscard]] std::vector<ImpliedObject> implied_objects(const core::CommandDeclaration& command,
                                                          std::span<const core::FixedValue> fields);
-/// Returns a warning if only `after` has the object, with its meaning and the way back. Otherwise it is empty.
+/// Returns a warning with the command to undo it, if `after` has the object and `before` does not. Otherwise empty.
 [[nodiscard]] std::string implied_object_warning(const core::KindDeclaration& kind, const ImpliedObject& implied,
                                                  const nlohmann::json& before, const nlohmann::json& after);
 

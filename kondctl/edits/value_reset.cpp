@@ -20,13 +20,14 @@ using nlohmann::json;
 
 constexpr std::string_view in_element = "[].";
 
-/// The operator also writes status.observedGeneration if it has decided nothing. So the condition Ready must agree.
-bool is_carried_out(const json& primitive, const core::KindDeclaration& kind) {
+/// Returns whether the plugin has applied the current spec. The operator also writes status.observedGeneration without
+/// a decision, so the condition Ready must agree.
+bool is_applied(const json& primitive, const core::KindDeclaration& kind) {
   const auto generation = kube::integer_at(primitive, "metadata.generation");
   if (!generation || kube::integer_at(primitive, "status.observedGeneration") != generation) return false;
-  // A word in notReady that is the type of a condition is about a holder, and the plugin decides all the same.
-  const std::string& word = kube::text_at(primitive, std::string("status.") + core::not_ready_field);
-  if (!kind.own_not_ready && !word.empty() && kube::condition_of(primitive, word) == nullptr) return false;
+  // If status.notReady names a condition, it is about a holder, and the plugin still decides.
+  const std::string& not_ready = kube::text_at(primitive, std::string("status.") + core::not_ready_field);
+  if (!kind.own_not_ready && !not_ready.empty() && kube::condition_of(primitive, not_ready) == nullptr) return false;
   const json* ready = kube::condition_of(primitive, "Ready");
   return ready == nullptr ||
          (kube::text_at(*ready, "status") == "True" && kube::integer_at(*ready, "observedGeneration") == generation);
@@ -35,9 +36,9 @@ bool is_carried_out(const json& primitive, const core::KindDeclaration& kind) {
 }  // namespace
 
 const core::FlagDeclaration* reset_flag(const core::CommandDeclaration& command) {
-  const bool has_one = command.action == core::Action::reset && !command.flags.empty() &&
-                       command.flags.front().path.find(in_element) != std::string::npos;
-  return has_one ? &command.flags.front() : nullptr;
+  const bool is_list_reset = command.action == core::Action::reset && !command.flags.empty() &&
+                             command.flags.front().path.find(in_element) != std::string::npos;
+  return is_list_reset ? &command.flags.front() : nullptr;
 }
 
 ValueReset::ValueReset(const core::KindDeclaration& kind, const core::CommandDeclaration& command,
@@ -47,11 +48,11 @@ ValueReset::ValueReset(const core::KindDeclaration& kind, const core::CommandDec
   if (flag == nullptr) return;
   flag_ = flag->name;
   list_path_ = flag->path.substr(0, flag->path.find(in_element));
-  member_ = flag->path.substr(list_path_.size() + in_element.size());
+  value_field_ = flag->path.substr(list_path_.size() + in_element.size());
   const json schema = json::parse(kind.spec_schema, nullptr, false);
   const json* list = field_schema(schema, list_path_);
-  const auto most = list == nullptr ? std::nullopt : kube::integer_at(*list, "maxItems");
-  most_ = most ? static_cast<std::size_t>(*most) : std::numeric_limits<std::size_t>::max();
+  const auto max_items = list == nullptr ? std::nullopt : kube::integer_at(*list, "maxItems");
+  max_items_ = max_items ? static_cast<std::size_t>(*max_items) : std::numeric_limits<std::size_t>::max();
   for (const core::FixedValue& field : fields) {
     if (field.path != flag->path) continue;
     const json value = json::parse(field.json, nullptr, false);
@@ -61,9 +62,9 @@ ValueReset::ValueReset(const core::KindDeclaration& kind, const core::CommandDec
 }
 
 std::string ValueReset::why_too_many() const {
-  if (values_.size() <= most_) return {};
+  if (values_.size() <= max_items_) return {};
   return fmt::format("--{} has {} values, and {} takes at most {}: split them over several commands", flag_,
-                     values_.size(), list_path_, most_);
+                     values_.size(), list_path_, max_items_);
 }
 
 Result<std::string> ValueReset::why_refused(const json& primitive, kube::WallTime now) const {
@@ -76,30 +77,30 @@ Result<std::string> ValueReset::why_refused(const json& primitive, kube::WallTim
   for (const std::string& value : values_) {
     const auto facts = kind_.facts.describe({core::observation_of(*stored, now), false, status, value});
     if (!facts) return facts.error();
-    const core::Availability& said = facts->availability;
-    if (said.answer == Answer::available || said.answer == Answer::not_stated) continue;
-    return said.message.empty() ? value + " is not available" : said.message;
+    const core::Availability& availability = facts->availability;
+    if (availability.answer == Answer::available || availability.answer == Answer::not_stated) continue;
+    return availability.message.empty() ? value + " is not available" : availability.message;
   }
   return std::string{};
 }
 
 std::string ValueReset::why_full(const json& primitive) const {
-  const std::size_t kept = is_carried_out(primitive, kind_) ? 0 : list_of(primitive).size();
-  if (kept + values_.size() <= most_) return {};
-  return fmt::format("{} has {} of at most {} elements, and the operator has not carried them out", list_path_, kept,
-                     most_);
+  const std::size_t unapplied = is_applied(primitive, kind_) ? 0 : list_of(primitive).size();
+  if (unapplied + values_.size() <= max_items_) return {};
+  return fmt::format("{} has {} of at most {} elements, and the operator has not carried them out", list_path_,
+                     unapplied, max_items_);
 }
 
 std::string ValueReset::since(const json& primitive, kube::WallTime now) const {
-  for (const json& former : list_of(primitive)) {
-    if (const auto time = kube::parse_rfc3339(kube::text_at(former, kind_.since_field)))
+  for (const json& entry : list_of(primitive)) {
+    if (const auto time = kube::parse_rfc3339(kube::text_at(entry, kind_.since_field)))
       now = std::max(now, *time + kube::Duration{1});
   }
   return kube::to_rfc3339_micro(now);
 }
 
 json ValueReset::patch(const json& primitive, const std::string& since) const {
-  json list = is_carried_out(primitive, kind_) ? json::array() : list_of(primitive);
+  json list = is_applied(primitive, kind_) ? json::array() : list_of(primitive);
   for (const std::string& value : values_) list.push_back(element(value, since));
   json change;
   change["metadata"]["resourceVersion"] = kube::text_at(primitive, "metadata.resourceVersion");
@@ -110,8 +111,8 @@ json ValueReset::patch(const json& primitive, const std::string& since) const {
 bool ValueReset::is_stored(const json& primitive, const std::string& since) const {
   const json list = list_of(primitive);
   return std::ranges::all_of(values_, [&](const std::string& value) {
-    return std::any_of(list.begin(), list.end(), [&](const json& one) {
-      return kube::text_at(one, member_) == value && kube::text_at(one, kind_.since_field) == since;
+    return std::any_of(list.begin(), list.end(), [&](const json& entry) {
+      return kube::text_at(entry, value_field_) == value && kube::text_at(entry, kind_.since_field) == since;
     });
   });
 }
@@ -122,10 +123,10 @@ json ValueReset::list_of(const json& primitive) const {
 }
 
 json ValueReset::element(const std::string& value, const std::string& since) const {
-  json one;
-  one[member_] = value;
-  one[kind_.since_field] = since;
-  return one;
+  json entry;
+  entry[value_field_] = value;
+  entry[kind_.since_field] = since;
+  return entry;
 }
 
 }  // namespace konductor::kondctl

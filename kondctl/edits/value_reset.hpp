@@ -11,10 +11,11 @@
 
 namespace konductor::kondctl {
 
-/// Returns the flag of a reset whose values become elements of a list, or null.
+/// Returns the flag of a reset command whose values become elements of a list, or null.
 [[nodiscard]] const core::FlagDeclaration* reset_flag(const core::CommandDeclaration& command);
 
-/// A reset of single values of a primitive. KONDUCTOR_RESET has the contract.
+/// Builds the patch for `kondctl KIND reset --FLAG VALUE`, which resets single values of a primitive. Each value
+/// becomes an element {value, time} of a list in the spec, which the plugin applies once. See KONDUCTOR_RESET.
 class ValueReset {
  public:
   /// `kind` must outlive this. `fields` are those of the command line.
@@ -25,12 +26,12 @@ class ValueReset {
   [[nodiscard]] bool empty() const { return values_.empty(); }
   /// Returns why these values cannot be reset in one command, or an empty text.
   [[nodiscard]] std::string why_too_many() const;
-  /// Returns the kind's words for the first value that is not available, or an empty text.
+  /// Returns the plugin's message for the first value that has nothing to reset, or an empty string.
   [[nodiscard]] Result<std::string> why_refused(const nlohmann::json& primitive, kube::WallTime now) const;
-  /// Returns why the list has no room until the operator has carried out its elements, or an empty text.
+  /// Returns an error if the list is too full of elements that the operator has yet to apply, or an empty string.
   [[nodiscard]] std::string why_full(const nlohmann::json& primitive) const;
-  /// Returns the time for the new elements. It is later than all in the list, because the API server's time can be as
-  /// coarse as a second, and a kind takes an equal element for one that it has carried out.
+  /// Returns the time for the new elements. It is later than all times in the list: the API server's time can be as
+  /// coarse as a second, and the plugin would take an equal element for one that it has already applied.
   [[nodiscard]] std::string since(const nlohmann::json& primitive, kube::WallTime now) const;
   /// Returns the merge patch. It has the resourceVersion, because it replaces the whole list.
   [[nodiscard]] nlohmann::json patch(const nlohmann::json& primitive, const std::string& since) const;
@@ -44,9 +45,9 @@ class ValueReset {
   const core::KindDeclaration& kind_;
   std::string flag_;
   std::string list_path_;            // "spec.resets"
-  std::string member_;               // of an element
-  std::size_t most_ = 0;             // elements that the list can have
-  std::vector<std::string> values_;  // each once
+  std::string value_field_;          // the field of an element that has the value
+  std::size_t max_items_ = 0;        // the list's maxItems
+  std::vector<std::string> values_;  // without duplicates
 };
 
 }  // namespace konductor::kondctl

@@ -31,7 +31,7 @@ std::vector<const core::Claim*> live_claims(const GroupedClaims& claims) {
   return all;
 }
 
-/// Returns what keeps the claim at `index` waiting: what its kind states, or else all holders.
+/// Returns the claims that block the claim at `index`: those that the plugin names, or else all holders.
 core::Blockers blockers_of(std::size_t index, core::AllClaims claims, const core::KindDeclaration& kind,
                            const nlohmann::json& object, kube::WallTime now) {
   if (const auto facts = core::describe(kind, std::make_shared<const nlohmann::json>(object), now, claims)) {
@@ -43,7 +43,7 @@ core::Blockers blockers_of(std::size_t index, core::AllClaims claims, const core
   return holders;
 }
 
-std::string blockers_in_words(const core::Blockers& blockers, core::AllClaims claims) {
+std::string describe_blockers(const core::Blockers& blockers, core::AllClaims claims) {
   if (blockers.behind.empty()) return {};
   std::vector<std::string> names;
   for (const std::size_t index : blockers.behind) {
@@ -90,12 +90,12 @@ std::optional<DryRunVerdicts> dry_run(std::span<const core::Claim* const> claims
 QueueOrder::QueueOrder(std::span<const core::Claim* const> claims, const core::KindDeclaration& kind,
                        const core::Primitive& primitive, kube::WallTime now) {
   for (const auto& [claim, verdict] : dry_run(claims, kind, primitive, now).value_or(DryRunVerdicts{}))
-    places_.emplace(claim->metadata.key, places_.size());
+    positions_.emplace(claim->metadata.key, positions_.size());
 }
 
 std::size_t QueueOrder::of(const core::Claim& claim) const {
-  const auto found = places_.find(claim.metadata.key);
-  return found == places_.end() ? std::numeric_limits<std::size_t>::max() : found->second;
+  const auto found = positions_.find(claim.metadata.key);
+  return found == positions_.end() ? std::numeric_limits<std::size_t>::max() : found->second;
 }
 
 void sort_by_plugin_order(GroupedClaims& claims, const core::KindDeclaration& kind, const nlohmann::json& primitive,
@@ -103,11 +103,11 @@ void sort_by_plugin_order(GroupedClaims& claims, const core::KindDeclaration& ki
   if (kind.mode != core::Mode::granted || !kind.decide || claims.waiting.empty()) return;
   const auto parsed = core::parse_primitive(std::make_shared<const nlohmann::json>(primitive));
   if (!parsed) return;
-  const QueueOrder places(live_claims(claims), kind, *parsed, now);
+  const QueueOrder order(live_claims(claims), kind, *parsed, now);
   for (ListedClaim& shown : claims.waiting)
     if (auto& spec = shown.view.claim.spec; spec.by_default) spec.priority = core::default_priority(kind, *parsed);
   std::ranges::stable_sort(claims.waiting, {},
-                           [&places](const ListedClaim& shown) { return places.of(shown.view.claim); });
+                           [&order](const ListedClaim& shown) { return order.of(shown.view.claim); });
 }
 
 std::string place_in_line(const nlohmann::json& list, const core::KindDeclaration& kind,
@@ -122,7 +122,7 @@ std::string place_in_line(const nlohmann::json& list, const core::KindDeclaratio
   const auto ahead = static_cast<std::size_t>(ours - claims.waiting.begin());
   const auto all = live_claims(claims);
   const auto blockers = blockers_of(claims.holding.size() + ahead, all, kind, primitive, now);
-  return fmt::format("{} of {} in line{}", ahead + 1, claims.waiting.size(), blockers_in_words(blockers, all));
+  return fmt::format("{} of {} in line{}", ahead + 1, claims.waiting.size(), describe_blockers(blockers, all));
 }
 
 }  // namespace konductor::kondctl

@@ -21,28 +21,29 @@ namespace {
 using kube::text_at;
 using nlohmann::json;
 
-constexpr std::size_t longest_holder = 60;
-constexpr std::size_t longest_reason = 200;
+constexpr std::size_t max_holder_bytes = 60;
+constexpr std::size_t max_reason_bytes = 200;
 
-// Leaves out the column of units if each claim is one unit.
-std::string without_units(std::vector<Row>& rows, const core::KindDeclaration& kind, std::ptrdiff_t units) {
+// Renders the rows. Drops the column at index `units` if the kind's claims always have one unit.
+std::string render_with_optional_units(std::vector<Row>& rows, const core::KindDeclaration& kind,
+                                       std::ptrdiff_t units) {
   if (kind.units_field.empty()) {
     for (Row& row : rows) row.erase(row.begin() + units);
   }
   return render_table(rows);
 }
 
-// Adds a column before the last one, if one of the claims has a text for it. `rows` has the title, and then the claims.
+// Inserts a column before the last, unless all its cells would be empty. `rows` has the header, and a row per claim.
 template <class TextOf>
 void add_column(std::vector<Row>& rows, const std::string& title, const std::vector<ListedClaim>& claims,
                 TextOf text_of) {
   if (std::ranges::all_of(claims, [&](const ListedClaim& shown) { return text_of(shown.view.claim).empty(); })) return;
   rows[0].insert(rows[0].end() - 1, column_title(title));
   for (std::size_t i = 0; i < claims.size(); ++i)
-    rows[i + 1].insert(rows[i + 1].end() - 1, kube::one_line(text_of(claims[i].view.claim), longest_reason));
+    rows[i + 1].insert(rows[i + 1].end() - 1, kube::one_line(text_of(claims[i].view.claim), max_reason_bytes));
 }
 
-// Adds the texts that claims ask with, and the values that they were granted.
+// Adds a column for each of the kind's string claim fields, and one for the value that a grant carries.
 void add_own_columns(std::vector<Row>& rows, const std::vector<ListedClaim>& claims,
                      const core::KindDeclaration& kind) {
   for (std::size_t field = 0; field < kind.claim_fields.size(); ++field) {
@@ -60,23 +61,22 @@ std::int64_t round_of(const json& claim, const core::KindDeclaration& kind) {
 // Returns a remark on a claim of a kind that counts claims: how it ended, or a problem with its participant.
 std::string remark_on(const ListedClaim& shown, const core::KindDeclaration& kind) {
   const core::Claim& claim = shown.view.claim;
-  if (core::is_terminal(claim.status.phase)) {
-    return kube::one_line(std::string(to_string(claim.status.phase)) + shown.view.because(), longest_reason);
-  }
+  if (core::is_terminal(claim.status.phase))
+    return kube::one_line(std::string(to_string(claim.status.phase)) + shown.view.because(), max_reason_bytes);
   const std::string why = why_unresolved(*shown.object);
-  if (!why.empty()) return kube::one_line(why, longest_reason);
+  if (!why.empty()) return kube::one_line(why, max_reason_bytes);
   const bool unknown = !kind.participant_field.empty() && claim.participant.empty();
   return unknown ? "the operator has not identified the participant yet" : "";
 }
 
-// The operator writes these times in one format, so their texts sort by time.
+// The operator writes these times in one format, so the strings sort by time.
 const std::string& ended_at(const ListedClaim& shown) {
   return text_at(*shown.object, "status.endedAt");
 }
 
-// Returns when the claim's TTL is over without another renewal. This is only for people: the operator counts on its own
-// clock, from when it saw the grant or the renewal.
-std::string until_when(const core::Claim& claim, kube::WallTime now) {
+// Returns when the claim expires without another renewal. This is an estimate: the operator counts on its own clock,
+// from when it saw the grant or the renewal.
+std::string expiry_text(const core::Claim& claim, kube::WallTime now) {
   if (claim.status.granted_lifetime == core::ClaimLifetime::pod) return "with its Pod";
   if (claim.status.granted_lifetime == core::ClaimLifetime::until_released) return "on release";
   if (claim.status.granted_ttl <= 0) return {};
@@ -113,15 +113,14 @@ GroupedClaims sorted_claims(std::vector<json> objects, const core::KindDeclarati
     auto& group = core::is_terminal(phase) ? claims.ended : core::holds(phase) ? claims.holding : claims.waiting;
     group.push_back({std::move(*view), std::make_shared<const json>(std::move(object))});
   }
-  std::sort(claims.holding.begin(), claims.holding.end(), [](const ListedClaim& left, const ListedClaim& right) {
-    return left.view.claim.status.token < right.view.claim.status.token;
+  std::sort(claims.holding.begin(), claims.holding.end(), [](const ListedClaim& lhs, const ListedClaim& rhs) {
+    return lhs.view.claim.status.token < rhs.view.claim.status.token;
   });
-  std::sort(claims.waiting.begin(), claims.waiting.end(), [](const ListedClaim& left, const ListedClaim& right) {
-    return core::served_before(left.view.claim, right.view.claim);
+  std::sort(claims.waiting.begin(), claims.waiting.end(), [](const ListedClaim& lhs, const ListedClaim& rhs) {
+    return core::served_before(lhs.view.claim, rhs.view.claim);
   });
-  std::sort(claims.ended.begin(), claims.ended.end(), [](const ListedClaim& left, const ListedClaim& right) {
-    return std::tie(ended_at(right), left.view.claim.metadata.key) <
-           std::tie(ended_at(left), right.view.claim.metadata.key);
+  std::sort(claims.ended.begin(), claims.ended.end(), [](const ListedClaim& lhs, const ListedClaim& rhs) {
+    return std::tie(ended_at(rhs), lhs.view.claim.metadata.key) < std::tie(ended_at(lhs), rhs.view.claim.metadata.key);
   });
   return claims;
 }
@@ -132,43 +131,43 @@ std::string holders_table(const GroupedClaims& claims, const core::KindDeclarati
   std::vector<Row> rows{{"HELD BY", "CLAIM", column_title(kind.units_field), "SINCE", "EXPIRES", "TTL", "TOKEN", ""}};
   for (const ListedClaim& shown : claims.holding) {
     const core::Claim& claim = shown.view.claim;
-    rows.push_back({kube::one_line(claim.spec.holder, longest_holder), shown.view.shown_name(),
-                    std::to_string(claim.status.held_units), age(claim.status.granted_at, now), until_when(claim, now),
+    rows.push_back({kube::one_line(claim.spec.holder, max_holder_bytes), shown.view.shown_name(),
+                    std::to_string(claim.status.held_units), age(claim.status.granted_at, now), expiry_text(claim, now),
                     ttl_of(claim), std::to_string(claim.status.token),
                     claim.status.phase == core::Phase::granted ? "" : std::string(to_string(claim.status.phase))});
   }
   add_own_columns(rows, claims.holding, kind);
-  return without_units(rows, kind, 2);
+  return render_with_optional_units(rows, kind, 2);
 }
 
 std::string queue_table(const GroupedClaims& claims, const core::KindDeclaration& kind, kube::WallTime now) {
   if (claims.waiting.empty()) return "no claims are waiting\n";
   std::vector<Row> rows{{"WAITING", "PLACE", "CLAIM", column_title(kind.units_field), "PRIORITY", "AGE", "WHY"}};
-  std::size_t place = 0;
+  std::size_t position = 0;
   for (const ListedClaim& shown : claims.waiting) {
     const core::Claim& claim = shown.view.claim;
-    // This claim is skipped: the claims after it come first.
+    // A claim that exceeds the limit is skipped, so it has no position.
     const bool in_line = claim.status.reason != core::exceeds_limit;
     rows.push_back(
-        {kube::one_line(claim.spec.holder, longest_holder), in_line ? std::to_string(++place) : "-",
+        {kube::one_line(claim.spec.holder, max_holder_bytes), in_line ? std::to_string(++position) : "-",
          shown.view.shown_name(), std::to_string(claim.spec.units), std::to_string(claim.spec.priority),
          age(text_at(*shown.object, "metadata.creationTimestamp"), now),
-         shown.view.has_status ? kube::one_line(shown.view.why(), longest_reason) : "no operator has answered yet"});
+         shown.view.has_status ? kube::one_line(shown.view.why(), max_reason_bytes) : "no operator has answered yet"});
   }
   add_own_columns(rows, claims.waiting, kind);
-  return without_units(rows, kind, 3);
+  return render_with_optional_units(rows, kind, 3);
 }
 
 std::string ended_claims_table(const GroupedClaims& claims, kube::WallTime now) {
-  constexpr std::size_t most_ended = 10;
+  constexpr std::size_t max_ended = 10;
   if (claims.ended.empty()) return {};
   std::vector<Row> rows{{"ENDED", "CLAIM", "PHASE", "REASON", "SINCE"}};
   for (const ListedClaim& shown : claims.ended) {
-    if (rows.size() > most_ended) break;
+    if (rows.size() > max_ended) break;
     const core::Claim& claim = shown.view.claim;
     const std::string& since = ended_at(shown);
-    rows.push_back({kube::one_line(claim.spec.holder, longest_holder), shown.view.shown_name(),
-                    std::string(to_string(claim.status.phase)), kube::one_line(claim.status.reason, longest_reason),
+    rows.push_back({kube::one_line(claim.spec.holder, max_holder_bytes), shown.view.shown_name(),
+                    std::string(to_string(claim.status.phase)), kube::one_line(claim.status.reason, max_reason_bytes),
                     since.empty() ? std::string{} : age(since, now)});
   }
   const std::size_t more = claims.ended.size() + 1 - rows.size();
@@ -191,7 +190,7 @@ std::vector<ListedClaim> counted_claims(std::vector<json> objects, const core::K
                            shown.view.claim.metadata.key);
   };
   std::sort(claims.begin(), claims.end(),
-            [&order](const ListedClaim& left, const ListedClaim& right) { return order(left) < order(right); });
+            [&order](const ListedClaim& lhs, const ListedClaim& rhs) { return order(lhs) < order(rhs); });
   return claims;
 }
 
@@ -206,11 +205,11 @@ std::string counted_claims_table(const std::vector<ListedClaim>& counted, const 
   rows[0].insert(rows[0].end(), {"CLAIM", "HOLDER", "AGE", ""});
   for (const ListedClaim& shown : counted) {
     Row row;
-    if (named) row.push_back(kube::one_line(shown.view.claim.participant, longest_holder));
+    if (named) row.push_back(kube::one_line(shown.view.claim.participant, max_holder_bytes));
     const std::int64_t round = round_of(*shown.object, kind);
     if (rounds) row.push_back(round == 0 ? "" : std::to_string(round));
     row.push_back(shown.view.shown_name());
-    row.push_back(kube::one_line(shown.view.claim.spec.holder, longest_holder));
+    row.push_back(kube::one_line(shown.view.claim.spec.holder, max_holder_bytes));
     row.push_back(age(text_at(*shown.object, "metadata.creationTimestamp"), now));
     row.push_back(remark_on(shown, kind));
     rows.push_back(std::move(row));
@@ -225,16 +224,16 @@ std::string status_holders_table(const json& primitive, const core::KindDeclarat
   const std::string home = text_at(primitive, "metadata.namespace") + "/";
   std::vector<Row> rows{{"HELD BY", "CLAIM", column_title(kind.units_field), "SINCE"}};
   if (!kind.given_word.empty()) rows[0].push_back(column_title(kind.given_word));
-  for (const json& one : *holders) {
-    const std::string since = text_at(one, "since");
-    std::string name = text_at(one, "name");
+  for (const json& holder : *holders) {
+    const std::string since = text_at(holder, "since");
+    std::string name = text_at(holder, "name");
     if (name.starts_with(home)) name.erase(0, home.size());
-    rows.push_back({kube::one_line(text_at(one, "holder"), longest_holder), std::move(name),
-                    std::to_string(kube::integer_at(one, "units").value_or(1)),
+    rows.push_back({kube::one_line(text_at(holder, "holder"), max_holder_bytes), std::move(name),
+                    std::to_string(kube::integer_at(holder, "units").value_or(1)),
                     since.empty() ? std::string{} : age(since, now)});
-    if (!kind.given_word.empty()) rows.back().push_back(kube::one_line(text_at(one, "given"), longest_reason));
+    if (!kind.given_word.empty()) rows.back().push_back(kube::one_line(text_at(holder, "given"), max_reason_bytes));
   }
-  return without_units(rows, kind, 2);
+  return render_with_optional_units(rows, kind, 2);
 }
 
 }  // namespace konductor::kondctl

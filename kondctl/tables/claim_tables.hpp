@@ -12,6 +12,7 @@
 
 namespace konductor::kondctl {
 
+/// A claim from a LIST response: parsed, and as JSON.
 struct ListedClaim {
   ClaimSnapshot view;
   std::shared_ptr<const nlohmann::json> object;
@@ -20,11 +21,11 @@ struct ListedClaim {
 /// Returns the namespace and the name of an object.
 [[nodiscard]] kube::NamespacedName name_of(const nlohmann::json& object);
 
-/// The claims of one primitive, in the order in which people want to see them.
+/// The claims of one primitive, grouped and sorted for `kondctl KIND status`.
 struct GroupedClaims {
   std::vector<ListedClaim> holding;  // by token, which is the order of their grants
   std::vector<ListedClaim> waiting;  // by priority, age and name, which is the host's order
-  std::vector<ListedClaim> ended;    // the last one first; the operator deletes them after 10 minutes
+  std::vector<ListedClaim> ended;    // newest first; the operator deletes them after 10 minutes
 };
 
 [[nodiscard]] GroupedClaims sorted_claims(std::vector<nlohmann::json> objects, const core::KindDeclaration& kind,
@@ -32,13 +33,13 @@ struct GroupedClaims {
 
 [[nodiscard]] std::string holders_table(const GroupedClaims& claims, const core::KindDeclaration& kind,
                                         kube::WallTime now);
-/// Shows the present place of each waiting claim. The place in a claim's own status may be old.
+/// Shows each waiting claim with its current position. The position in a claim's own status may be stale.
 [[nodiscard]] std::string queue_table(const GroupedClaims& claims, const core::KindDeclaration& kind,
                                       kube::WallTime now);
 /// Shows how the last claims ended, and why. Empty if none has ended.
 [[nodiscard]] std::string ended_claims_table(const GroupedClaims& claims, kube::WallTime now);
 
-/// Returns the claims on this very primitive, sorted by round and age. Only for kinds that count claims.
+/// For kinds that only count claims: returns the claims on the primitive with this UID, sorted by round and age.
 [[nodiscard]] std::vector<ListedClaim> counted_claims(std::vector<nlohmann::json> objects,
                                                       const core::KindDeclaration& kind,
                                                       const nlohmann::json& primitive);

@@ -5,7 +5,7 @@
 
 namespace konductor::kondctl {
 
-/// The meaning of a word for people. A terminal shows it in a colour of its own palette.
+/// What a piece of output means. The terminal's palette gives the actual colour.
 enum class Colour {
   none,
   good,       // green
@@ -15,8 +15,7 @@ enum class Colour {
 
 [[nodiscard]] std::string colourize(std::string_view text, Colour colour);
 
-/// Returns whether results may have colours: on a terminal with colours, unless NO_COLOR (no-color.org) is set and not
-/// empty.
+/// Returns true for a terminal whose TERM is not "dumb", unless NO_COLOR (no-color.org) is set and not empty.
 [[nodiscard]] bool colours_enabled(bool terminal, std::string_view no_color, std::string_view term) noexcept;
 
 }  // namespace konductor::kondctl

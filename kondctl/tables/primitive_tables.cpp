@@ -16,7 +16,7 @@ namespace {
 using kube::text_at;
 using nlohmann::json;
 
-constexpr std::size_t longest_phase = 128;
+constexpr std::size_t max_phase_bytes = 128;
 
 std::vector<const core::ColumnDeclaration*> columns_of(const core::KindDeclaration& kind, const TableOptions& shape) {
   std::vector<const core::ColumnDeclaration*> columns;
@@ -61,24 +61,23 @@ std::string StreamingTable::rows(const std::vector<json>& objects, const std::st
                                  bool with_header) {
   std::vector<Row> rows;
   if (with_header) rows.push_back(header_of(kind_, shape_));
-  CellColours tints;
+  CellColours colours;
   const auto columns = columns_of(kind_, shape_);
   const std::size_t first = shape_.with_namespace ? 2 : 1;
   for (const json& object : objects) {
-    for (std::size_t i = 0; shape_.colours && i < columns.size(); ++i) {
-      if (columns[i]->json_path == phase_path) tints[{rows.size(), first + i}] = phase_colour(object, kind_);
-    }
+    for (std::size_t i = 0; shape_.colours && i < columns.size(); ++i)
+      if (columns[i]->json_path == phase_path) colours[{rows.size(), first + i}] = phase_colour(object, kind_);
     Row row = row_of(object, kind_, shape_, now);
     if (!remark.empty()) row.push_back(remark);
     rows.push_back(std::move(row));
   }
-  return render_rows(rows, tints, widths_);
+  return render_rows(rows, colours, widths_);
 }
 
 std::string cell_of(const json& primitive, const core::ColumnDeclaration& column, const core::KindDeclaration& kind,
                     kube::WallTime now) {
   if (column.json_path != phase_path) return cell(primitive, column, now);
-  return kube::one_line(core::phase_column(primitive, kind), longest_phase);
+  return kube::one_line(core::phase_column(primitive, kind), max_phase_bytes);
 }
 
 Colour phase_colour(const json& primitive, const core::KindDeclaration& kind) {
@@ -90,7 +89,7 @@ Colour phase_colour(const json& primitive, const core::KindDeclaration& kind) {
   if (!core::problems_of(primitive).empty()) return Colour::attention;
   // If a kind has a phase "Ready", it means the same as the standard condition.
   if (phase == "Ready") return Colour::good;
-  // A kind that opens does not serve before. Others serve if they are ready, unless a condition is about this phase.
+  // A kind with an open phase is good only in that phase. Others are good if Ready, unless a condition names the phase.
   const json* ready = condition_with(primitive, "Ready", "True");
   const bool serves = ready != nullptr && kind.wait.open_phase.empty() && text_at(*ready, "reason") != phase &&
                       condition_with(primitive, phase, "True") == nullptr;

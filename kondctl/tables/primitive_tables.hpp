@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-/// The form in which `list` and `status` show primitives.
+/// The tables of primitives that `kondctl KIND list` and `status` print.
 namespace konductor::kondctl {
 
 struct TableOptions {
@@ -22,7 +22,7 @@ struct TableOptions {
   bool colours = false;
 };
 
-/// Returns the titles: the kind's columns, with the name before and the age after them.
+/// Returns the header: NAME, the kind's printer columns, and AGE.
 [[nodiscard]] Row header_of(const core::KindDeclaration& kind, const TableOptions& shape);
 [[nodiscard]] Row row_of(const nlohmann::json& object, const core::KindDeclaration& kind, const TableOptions& shape,
                          kube::WallTime now);
@@ -31,10 +31,10 @@ struct TableOptions {
                                            kube::WallTime now);
 
 inline constexpr std::string_view phase_path = ".status.phase";
-/// A table whose rows are printed as they come. Columns keep the width of earlier rows.
+/// A table that is printed in parts, as for --watch. Columns never shrink from one part to the next.
 class StreamingTable {
  public:
-  /// The kind must outlive it.
+  /// `kind` must outlive the table.
   StreamingTable(const core::KindDeclaration& kind, const TableOptions& shape) : kind_(kind), shape_(shape) {}
 
   /// `remark` is appended to each row.
@@ -52,7 +52,7 @@ class StreamingTable {
 [[nodiscard]] std::string cell_of(const nlohmann::json& primitive, const core::ColumnDeclaration& column,
                                   const core::KindDeclaration& kind, kube::WallTime now);
 
-/// Returns the colour of the phase: good if the primitive serves, bad if it says that it is not ready.
+/// Returns `good` if the primitive is open or ready, `bad` if it has failed or is not ready, and else `attention`.
 [[nodiscard]] Colour phase_colour(const nlohmann::json& primitive, const core::KindDeclaration& kind);
 
 /// Returns a v1 List, which -o json and -o yaml print for several objects.

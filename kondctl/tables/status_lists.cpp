@@ -15,9 +15,9 @@ namespace konductor::kondctl {
 namespace {
 
 using nlohmann::json;
-using Schema = nlohmann::ordered_json;  // keeps the order of the text
+using Schema = nlohmann::ordered_json;  // keeps the schema's order of fields, which is the order of columns
 
-constexpr std::size_t longest_text = 200;
+constexpr std::size_t max_cell_bytes = 200;
 
 // Returns null if the schema has no properties.
 const Schema* properties_of(const Schema& schema) {
@@ -26,26 +26,25 @@ const Schema* properties_of(const Schema& schema) {
   return found == schema.end() || !found->is_object() ? nullptr : &*found;
 }
 
-bool is_plain(const Schema& field) {
+bool is_scalar(const Schema& field) {
   const std::string type = field.is_object() ? field.value("type", "") : std::string{};
   return type == "string" || type == "integer" || type == "number" || type == "boolean";
 }
 
-std::vector<std::string> plain_fields(const Schema& list) {
+std::vector<std::string> scalar_fields(const Schema& list) {
   std::vector<std::string> names;
   if (!list.is_object() || !list.contains("items")) return names;
   const Schema* fields = properties_of(list["items"]);
   if (fields == nullptr) return names;
-  for (const auto& [name, field] : fields->items()) {
-    if (is_plain(field)) names.push_back(name);
-  }
+  for (const auto& [name, field] : fields->items())
+    if (is_scalar(field)) names.push_back(name);
   return names;
 }
 
 std::string text_of(const json& value, kube::WallTime now) {
   if (!value.is_string()) return value.dump();
   const auto text = value.get<std::string>();
-  return kube::parse_rfc3339(text) ? age(text, now) : kube::one_line(text, longest_text);
+  return kube::parse_rfc3339(text) ? age(text, now) : kube::one_line(text, max_cell_bytes);
 }
 
 std::string table_of_list(const json& list, const std::vector<std::string>& fields, kube::WallTime now) {
@@ -70,7 +69,7 @@ std::string status_lists(const json& primitive, const core::KindDeclaration& kin
   const Schema* status = properties_of(schema);
   if (status == nullptr) return text;
   for (const auto& [name, field] : status->items()) {
-    const std::vector<std::string> fields = plain_fields(field);
+    const std::vector<std::string> fields = scalar_fields(field);
     const json* list = kube::find_path(primitive, "status." + name);
     if (fields.empty() || list == nullptr || !list->is_array() || list->empty()) continue;
     text += (text.empty() ? "" : "\n") + table_of_list(*list, fields, now);

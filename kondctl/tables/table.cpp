@@ -20,23 +20,22 @@ std::size_t width(std::string_view text) {
 }
 
 // Leaves out the smaller unit if it is 0.
-std::string two_units(std::int64_t most, const char* unit, std::int64_t rest, const char* smaller) {
-  return std::to_string(most) + unit + (rest != 0 ? std::to_string(rest) + smaller : "");
+std::string two_units(std::int64_t count, const char* unit, std::int64_t rest, const char* smaller) {
+  return std::to_string(count) + unit + (rest != 0 ? std::to_string(rest) + smaller : "");
 }
 
 }  // namespace
 
-std::string render_table(const std::vector<Row>& rows, const CellColours& tints) {
+std::string render_table(const std::vector<Row>& rows, const CellColours& colours) {
   std::vector<std::size_t> widths;
-  return render_rows(rows, tints, widths);
+  return render_rows(rows, colours, widths);
 }
 
-std::string render_rows(const std::vector<Row>& raw, const CellColours& tints, std::vector<std::size_t>& widths) {
-  // Others wrote these texts. Control characters must not reach the terminal.
+std::string render_rows(const std::vector<Row>& raw, const CellColours& colours, std::vector<std::size_t>& widths) {
+  // Cells come from objects that other users wrote. Control characters must not reach the terminal.
   std::vector<Row> rows = raw;
-  for (Row& row : rows) {
+  for (Row& row : rows)
     for (std::string& text : row) text = kube::visible(text);
-  }
   for (const Row& row : rows) {
     widths.resize(std::max(widths.size(), row.size()));
     for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], width(row[i]));
@@ -46,8 +45,8 @@ std::string render_rows(const std::vector<Row>& raw, const CellColours& tints, s
     const Row& row = rows[r];
     std::string line;
     for (std::size_t i = 0; i < row.size(); ++i) {
-      const auto tint = tints.find({r, i});
-      line += tint == tints.end() ? row[i] : colourize(row[i], tint->second);
+      const auto colour = colours.find({r, i});
+      line += colour == colours.end() ? row[i] : colourize(row[i], colour->second);
       line.append(widths[i] - width(row[i]) + 3, ' ');
     }
     line.erase(line.find_last_not_of(' ') + 1);
@@ -58,9 +57,8 @@ std::string render_rows(const std::vector<Row>& raw, const CellColours& tints, s
 
 std::string column_title(std::string_view field) {
   std::string title(field);
-  for (char& c : title) {
+  for (char& c : title)
     if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
-  }
   return title;
 }
 

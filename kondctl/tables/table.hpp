@@ -19,13 +19,12 @@ using Row = std::vector<std::string>;
 /// The colours of cells, by row and column.
 using CellColours = std::map<std::pair<std::size_t, std::size_t>, Colour>;
 
-/// Pads columns to their widest cell, with three spaces between them. Rows may be shorter than the first one. Cells are
-/// made visible().
-[[nodiscard]] std::string render_table(const std::vector<Row>& rows, const CellColours& tints = {});
+/// Pads columns to their widest cell, three spaces apart. Rows may differ in length. Escapes control characters.
+[[nodiscard]] std::string render_table(const std::vector<Row>& rows, const CellColours& colours = {});
 
 /// Like render_table(), for rows that are printed in several parts. `widths` keeps the widths of the columns between
 /// the calls; they only grow.
-[[nodiscard]] std::string render_rows(const std::vector<Row>& rows, const CellColours& tints,
+[[nodiscard]] std::string render_rows(const std::vector<Row>& rows, const CellColours& colours,
                                       std::vector<std::size_t>& widths);
 
 /// Returns a field's name as the title of a column: "SIZE".

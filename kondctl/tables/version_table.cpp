@@ -15,29 +15,29 @@
 namespace konductor::kondctl {
 namespace {
 
-/// Absent: not known. Empty: this place lacks the kind.
+/// Absent: unknown. Empty: the component lacks the kind.
 using Version = std::optional<std::string>;
 
 struct KindVersions {
   std::string crd_name;
   std::string plugin;
   Version here, crd, in_operator, in_jobs, in_pods;
-  bool is_crd_unsigned = false;  // a former release has made it
+  bool is_crd_unversioned = false;  // the CRD names no version, because an older release generated it
 };
 
 std::vector<KindVersions> versions_by_kind(const PluginVersions& versions) {
   std::map<std::string, std::string> plugins;
-  for (const auto* place :
+  for (const auto* component :
        {&versions.crds, &versions.in_operator, &versions.in_jobs, &versions.in_pods, &versions.here}) {
-    for (const auto& [crd, origin] : place->value_or(core::PluginOrigins{}))
+    for (const auto& [crd, origin] : component->value_or(core::PluginOrigins{}))
       if (!origin.name.empty()) plugins.emplace(crd, origin.name);
   }
   std::vector<KindVersions> kinds;
   for (const auto& [crd, plugin] : plugins) {
-    const auto in = [&name = crd](const std::optional<core::PluginOrigins>& place) -> Version {
-      if (!place) return std::nullopt;
-      const auto found = place->find(name);
-      if (found == place->end()) return "";
+    const auto in = [&name = crd](const std::optional<core::PluginOrigins>& component) -> Version {
+      if (!component) return std::nullopt;
+      const auto found = component->find(name);
+      if (found == component->end()) return "";
       return found->second.version.empty() ? Version() : found->second.version;
     };
     kinds.push_back({crd, plugin, in(versions.here), in(versions.crds), in(versions.in_operator), in(versions.in_jobs),
@@ -51,24 +51,24 @@ bool is_present(const Version& version) {
 }
 
 /// Orders as Semantic Versioning does: numbers by their value, and "1.0.0-rc.1" before "1.0.0".
-bool is_older_version(const Version& one, const Version& other) {
-  if (!is_present(one) || !is_present(other)) return false;
-  const std::string left = one->substr(0, one->find('+'));
-  const std::string right = other->substr(0, other->find('+'));
-  if (left.starts_with(right + "-")) return true;
-  return !right.starts_with(left + "-") && strverscmp(left.c_str(), right.c_str()) < 0;
+bool is_older_version(const Version& lhs, const Version& rhs) {
+  if (!is_present(lhs) || !is_present(rhs)) return false;
+  const std::string lhs_release = lhs->substr(0, lhs->find('+'));
+  const std::string rhs_release = rhs->substr(0, rhs->find('+'));
+  if (lhs_release.starts_with(rhs_release + "-")) return true;
+  return !rhs_release.starts_with(lhs_release + "-") && strverscmp(lhs_release.c_str(), rhs_release.c_str()) < 0;
 }
 
 /// Compares the CRD with the operator.
 std::optional<VersionMismatch> advice_on_operator(const KindVersions& kind) {
-  if (kind.in_operator == "" && (is_present(kind.crd) || kind.is_crd_unsigned))
+  if (kind.in_operator == "" && (is_present(kind.crd) || kind.is_crd_unversioned))
     return VersionMismatch{"the operator lacks it, so its objects grant nothing",
                            "install it there, or look for `refused` in the operator's log"};
   if (is_older_version(kind.in_operator, kind.crd))
     return VersionMismatch{
         fmt::format("the operator has {}, so objects with newer fields grant nothing", *kind.in_operator),
         "upgrade it to " + *kind.crd};
-  const bool is_behind = kind.is_crd_unsigned || is_older_version(kind.crd, kind.in_operator);
+  const bool is_behind = kind.is_crd_unversioned || is_older_version(kind.crd, kind.in_operator);
   if (!is_present(kind.in_operator) || !(is_behind || kind.crd == "")) return std::nullopt;
   return VersionMismatch{
       is_behind ? "its CRD is older than the operator's plugin" : "its CRD is not installed",
@@ -79,7 +79,7 @@ std::optional<VersionMismatch> advice_on_operator(const KindVersions& kind) {
 
 std::vector<VersionMismatch> advice_on(const KindVersions& kind) {
   std::vector<VersionMismatch> all;
-  if (auto one = advice_on_operator(kind)) all.push_back(std::move(*one));
+  if (auto mismatch = advice_on_operator(kind)) all.push_back(std::move(*mismatch));
   const Version& served = kind.in_operator ? kind.in_operator : kind.crd;
   if (!is_present(served)) return all;
   const auto compare = [&](const char* client, const Version& version, const char* without) {
@@ -113,11 +113,11 @@ std::optional<std::pair<int, int>> parse_major_minor(std::string_view version) {
   return read;
 }
 
-bool exceeds_version_skew(std::string_view one, std::string_view other) {
-  const auto left = parse_major_minor(one);
-  const auto right = parse_major_minor(other);
-  if (!left || !right) return false;
-  return left->first != right->first || std::abs(left->second - right->second) > 1;
+bool exceeds_version_skew(std::string_view lhs, std::string_view rhs) {
+  const auto lhs_minor = parse_major_minor(lhs);
+  const auto rhs_minor = parse_major_minor(rhs);
+  if (!lhs_minor || !rhs_minor) return false;
+  return lhs_minor->first != rhs_minor->first || std::abs(lhs_minor->second - rhs_minor->second) > 1;
 }
 
 std::optional<core::PluginOrigins> plugins_of_leader(const Result<nlohmann::json>& lock) {
@@ -140,14 +140,14 @@ std::string version_table(const PluginVersions& versions) {
 nlohmann::json version_list(const PluginVersions& versions) {
   auto list = nlohmann::json::array();
   for (const auto& kind : versions_by_kind(versions)) {
-    nlohmann::json one = {{"name", kind.crd_name}, {"plugin", kind.plugin}, {"advice", nlohmann::json::array()}};
-    for (const auto& mismatch : advice_on(kind)) one["advice"].push_back(mismatch.sentence());
-    if (kind.here) one["version"] = *kind.here;
-    if (kind.crd) one["crdVersion"] = *kind.crd;
-    if (kind.in_operator) one["operatorVersion"] = *kind.in_operator;
-    if (kind.in_jobs) one["jobsVersion"] = *kind.in_jobs;
-    if (kind.in_pods) one["podsVersion"] = *kind.in_pods;
-    list.push_back(std::move(one));
+    nlohmann::json entry = {{"name", kind.crd_name}, {"plugin", kind.plugin}, {"advice", nlohmann::json::array()}};
+    for (const auto& mismatch : advice_on(kind)) entry["advice"].push_back(mismatch.sentence());
+    if (kind.here) entry["version"] = *kind.here;
+    if (kind.crd) entry["crdVersion"] = *kind.crd;
+    if (kind.in_operator) entry["operatorVersion"] = *kind.in_operator;
+    if (kind.in_jobs) entry["jobsVersion"] = *kind.in_jobs;
+    if (kind.in_pods) entry["podsVersion"] = *kind.in_pods;
+    list.push_back(std::move(entry));
   }
   return list;
 }
@@ -155,9 +155,10 @@ nlohmann::json version_list(const PluginVersions& versions) {
 std::vector<VersionMismatch> version_advice(const PluginVersions& versions) {
   std::vector<VersionMismatch> all;
   for (const auto& kind : versions_by_kind(versions)) {
-    for (auto& one : advice_on(kind)) {
-      one.problem = fmt::format("plugin {}: {}", kind.plugin, one.problem);
-      if (std::ranges::count(all, one) == 0) all.push_back(std::move(one));  // a plugin may have several kinds
+    for (auto& mismatch : advice_on(kind)) {
+      mismatch.problem = fmt::format("plugin {}: {}", kind.plugin, mismatch.problem);
+      if (std::ranges::count(all, mismatch) == 0)
+        all.push_back(std::move(mismatch));  // a plugin may have several kinds
     }
   }
   return all;

@@ -12,17 +12,17 @@
 
 namespace konductor::kondctl {
 
-/// Returns the major and minor number of "0.5.0", "v1.31.4-gke.100" or "v1.31.4+k3s1", or nothing for another text.
+/// Returns the major and minor number of "0.5.0", "v1.31.4-gke.100" or "v1.31.4+k3s1", or nothing for other text.
 [[nodiscard]] std::optional<std::pair<int, int>> parse_major_minor(std::string_view version);
 /// Returns whether two versions differ by more than one minor version. False if either text is no version.
-[[nodiscard]] bool exceeds_version_skew(std::string_view one, std::string_view other);
+[[nodiscard]] bool exceeds_version_skew(std::string_view lhs, std::string_view rhs);
 
-/// Returns the plugins that the holder of an election's Lease has published.
+/// Returns the plugins that the elected leader has published on its leader-election Lease.
 [[nodiscard]] std::optional<core::PluginOrigins> plugins_of_leader(const Result<nlohmann::json>& lock);
 
-/// The plugins in each place that has some. Absent: kondctl could not find out.
+/// The plugin versions that each component has. An absent value means that kondctl could not find out.
 struct PluginVersions {
-  std::optional<core::PluginOrigins> here;
+  std::optional<core::PluginOrigins> here;  // this kondctl
   std::optional<core::PluginOrigins> crds;
   std::optional<core::PluginOrigins> in_operator;
   std::optional<core::PluginOrigins> in_jobs;
@@ -37,12 +37,12 @@ struct PluginVersions {
 struct VersionMismatch {
   std::string problem;
   std::string fix;
-  bool is_local = false;  // it concerns only this kondctl
+  bool is_local = false;  // only this kondctl is affected
 
   [[nodiscard]] std::string sentence() const { return problem + ": " + fix; }
   bool operator==(const VersionMismatch&) const = default;
 };
-/// Returns each thing that does not fit.
+/// Returns each version mismatch between the components, with its fix.
 [[nodiscard]] std::vector<VersionMismatch> version_advice(const PluginVersions& versions);
 
 }  // namespace konductor::kondctl

@@ -8,20 +8,22 @@
 
 namespace konductor::kondctl::verify {
 
-/// The result of a kind's decisions on generated worlds.
+/// The result of check_decisions(). A world is one generated primitive with its claims.
 struct DecisionReport {
-  std::size_t worlds = 0;  // whose spec the plugin has understood; 0: nothing was checked
+  std::size_t worlds = 0;  // worlds whose spec the plugin understood; 0: nothing was checked
   std::size_t decisions = 0;
-  bool has_usage = false;  // the kind grants, and its facts have said how much is in use
+  bool has_usage = false;  // the kind grants claims, and its facts state the usage
   std::string fault;       // the first rule that was broken; empty: none was
-  std::string input;       // of the decision that broke it, in words
-  std::string refusal;     // the plugin's words for the last spec that it did not understand
+  std::string input;       // the input of the decision that broke that rule, as text
+  std::string refusal;     // the plugin's message for the last spec that it did not understand
 };
 
-/// Lets `kind.decide` serve generated claims, and checks the rules of docs/plugins.md: the same answer twice, no more
-/// grants after its own result, none beyond its stated limit, a state and a status that come to rest, a status that
-/// fits its schema, and no value of the wrong type taken for a valid one. `spec` is a JSON object; if it is empty,
-/// specs are generated from the schema. The same seed gives the same worlds.
+/// Runs `kind.decide` on random claims, and checks the rules of docs/plugins.md:
+///  - the same input gives the same output, and deciding again grants nothing more;
+///  - no grant exceeds the stated limit;
+///  - the state and the status converge, and the status fits its schema;
+///  - a value of the wrong type is not accepted.
+/// `spec` is a JSON object; if it is empty, specs are generated from the schema. The same seed gives the same worlds.
 [[nodiscard]] DecisionReport check_decisions(const core::KindDeclaration& kind, std::uint64_t seed,
                                              const std::string& spec = {});
 

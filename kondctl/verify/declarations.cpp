@@ -18,14 +18,14 @@ using core::Action;
 using core::ValueType;
 using nlohmann::json;
 
-/// One of a kind's two resources.
+/// The primitive or the claim of a kind.
 struct Resource {
   std::string kind;
   json schema;
 
-  /// Returns why `path` is no field of this type, as the rest of a sentence, or an empty text. An empty `type` fits
-  /// all fields.
-  [[nodiscard]] std::string why_not(const std::string& path, const std::string& type) const {
+  /// Checks that `path` is a field of this type; an empty `type` fits any field. Returns a message without a subject,
+  /// or an empty string.
+  [[nodiscard]] std::string field_error(const std::string& path, const std::string& type) const {
     const json* field = schema_of(schema, path);
     if (field == nullptr) return fmt::format("names {}, but the schema of {} has no such field", path, kind);
     const std::string& found = kube::text_at(*field, "type");
@@ -40,11 +40,11 @@ std::string schema_type(ValueType type) {
   return type == ValueType::boolean ? "boolean" : "string";
 }
 
-std::string why_not_flag(const core::FlagDeclaration& flag, const Resource& resource) {
+std::string flag_error(const core::FlagDeclaration& flag, const Resource& resource) {
   const json* field = schema_of(resource.schema, flag.path);
   const json* values = field == nullptr ? nullptr : kube::find_field(*field, "enum");
   if (flag.type != ValueType::boolean || values == nullptr || kube::text_at(*field, "type") != "string")
-    return resource.why_not(flag.path, schema_type(flag.type));
+    return resource.field_error(flag.path, schema_type(flag.type));
   const auto is_its_name = [&flag](const json& value) {
     return kube::in_lower_case(kube::text_at(value, "")) == flag.name;
   };
@@ -52,11 +52,11 @@ std::string why_not_flag(const core::FlagDeclaration& flag, const Resource& reso
   return fmt::format("sets {} to its own name, but the schema wants one of {}", flag.path, values->dump());
 }
 
-std::string why_not_fixed(const core::FixedValue& fixed, const Resource& resource) {
+std::string fixed_value_error(const core::FixedValue& fixed, const Resource& resource) {
   const json* field = schema_of(resource.schema, fixed.path);
-  if (field == nullptr) return resource.why_not(fixed.path, {});
+  if (field == nullptr) return resource.field_error(fixed.path, {});
   const json value = json::parse(fixed.json, nullptr, false);
-  const std::string why = value.is_null() ? std::string{} : why_unfit(value, *field, fixed.path);
+  const std::string why = value.is_null() ? std::string{} : schema_violation(value, *field, fixed.path);
   return why.empty() ? why : "does not fit: " + why;
 }
 
@@ -92,19 +92,19 @@ std::vector<std::string> check_declarations(const core::KindDeclaration& kind) {
     const std::string no_effect = sets_nothing(command.action) ? "has no effect: this action sets no field" : "";
     for (const core::FlagDeclaration& flag : command.flags) {
       note(fmt::format("the flag --{} of `{}`", flag.name, command.verb),
-           no_effect.empty() ? why_not_flag(flag, resource) : no_effect);
+           no_effect.empty() ? flag_error(flag, resource) : no_effect);
     }
     for (const core::FixedValue& fixed : command.fixed) {
       note(fmt::format("a fixed value of `{}`", command.verb),
-           no_effect.empty() ? why_not_fixed(fixed, resource) : no_effect);
+           no_effect.empty() ? fixed_value_error(fixed, resource) : no_effect);
     }
   }
   for (const core::ColumnDeclaration& column : kind.columns) {
     const Resource& resource = column.role == core::ResourceRole::claim ? claim : primitive;
-    note("the column " + column.name, resource.why_not(column.json_path, type_for_column(column)));
+    note("the column " + column.name, resource.field_error(column.json_path, type_for_column(column)));
   }
   for (const core::FieldDeclaration& field : kind.claim_fields)
-    note("a claim field", claim.why_not(field.path, schema_type(field.type)));
+    note("a claim field", claim.field_error(field.path, schema_type(field.type)));
   return faults;
 }
 

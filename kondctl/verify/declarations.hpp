@@ -7,8 +7,8 @@
 
 namespace konductor::kondctl::verify {
 
-/// Returns a sentence for each mistake in a kind's tables that a host accepts: a flag, fixed value, column or claim
-/// field that names no field of the schema or has another type, and a name that is a command of kondctl.
+/// Returns a message for each mistake that the loader does not catch: a flag, fixed value, column or claim field whose
+/// path is not in the schema or has another type, and a kind that is named like a kondctl command.
 [[nodiscard]] std::vector<std::string> check_declarations(const core::KindDeclaration& kind);
 
 }  // namespace konductor::kondctl::verify

@@ -23,7 +23,7 @@ bool keeps_unknown(const json& schema) {
   return schema.empty() || kube::find_field(schema, "x-kubernetes-preserve-unknown-fields") != nullptr;
 }
 
-const json* member_schema(const json& schema, std::string_view name) {
+const json* property_schema(const json& schema, std::string_view name) {
   static const json anything = json::object();
   const json* properties = kube::find_field(schema, "properties");
   if (const json* known = properties == nullptr ? nullptr : kube::find_field(*properties, name)) return known;
@@ -42,7 +42,7 @@ std::size_t name_length(std::string_view path) {
 const json* bracket_schema(const json& schema, std::string_view inside) {
   if (const json* items = kube::find_field(schema, "items")) return items;
   if (inside.size() > 2 && inside.front() == '\'') inside = inside.substr(1, inside.size() - 2);
-  return member_schema(schema, inside);
+  return property_schema(schema, inside);
 }
 
 bool has_type(const json& value, const std::string& type) {
@@ -62,12 +62,13 @@ bool is_listed(const json& schema, const char* list, const json& value) {
 // Returns the smallest and the largest integer of a schema.
 std::pair<std::int64_t, std::int64_t> integer_range(const json& schema) {
   const bool narrow = kube::text_at(schema, "format") == "int32";
-  const std::int64_t most =
+  const std::int64_t type_max =
       narrow ? std::numeric_limits<std::int32_t>::max() : std::numeric_limits<std::int64_t>::max();
-  return {kube::integer_at(schema, "minimum").value_or(-most - 1), kube::integer_at(schema, "maximum").value_or(most)};
+  return {kube::integer_at(schema, "minimum").value_or(-type_max - 1),
+          kube::integer_at(schema, "maximum").value_or(type_max)};
 }
 
-// Returns the limit of the schema that the value is beyond, or an empty text.
+// Returns the constraint that the value violates, such as "at least 1", or an empty string.
 std::string broken_limit(const json& value, const json& schema) {
   if (schema.contains("enum") && !is_listed(schema, "enum", value)) return "one of " + schema["enum"].dump();
   if (value.is_number_integer()) {
@@ -76,67 +77,67 @@ std::string broken_limit(const json& value, const json& schema) {
     if (number < lowest) return fmt::format("at least {}", lowest);
     if (number > highest) return fmt::format("at most {}", highest);
   }
-  const auto most_items = kube::integer_at(schema, "maxItems");
-  if (most_items && std::cmp_greater(value.size(), *most_items)) return fmt::format("at most {} items", *most_items);
+  const auto max_items = kube::integer_at(schema, "maxItems");
+  if (max_items && std::cmp_greater(value.size(), *max_items)) return fmt::format("at most {} items", *max_items);
   if (!value.is_string()) return {};
   const auto& text = value.get_ref<const std::string&>();
   if (kube::text_at(schema, "format") == "date-time" && !kube::parse_rfc3339(text)) return "a time in RFC 3339";
   const auto begins_character = [](char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; };
-  const auto longest = kube::integer_at(schema, "maxLength");
-  if (!longest || std::ranges::count_if(text, begins_character) <= *longest) return {};
-  return fmt::format("at most {} characters", *longest);
+  const auto max_length = kube::integer_at(schema, "maxLength");
+  if (!max_length || std::ranges::count_if(text, begins_character) <= *max_length) return {};
+  return fmt::format("at most {} characters", *max_length);
 }
 
-std::string why_members_unfit(const json& object, const json& schema, const std::string& path) {
+std::string field_violation(const json& object, const json& schema, const std::string& path) {
   for (const auto& [name, value] : object.items()) {
     if (value.is_null()) continue;
     const std::string inner = fmt::format("{}.{}", path, kube::one_line(name, 60));
-    const json* known = member_schema(schema, name);
+    const json* known = property_schema(schema, name);
     if (known == nullptr) return "the schema has no field " + inner;
-    if (auto why = why_unfit(value, *known, inner); !why.empty()) return why;
+    if (auto why = schema_violation(value, *known, inner); !why.empty()) return why;
   }
   return {};
 }
 
-json some_integer(const json& schema, Dice& dice) {
+json random_integer(const json& schema, RandomSource& random) {
   const auto [lowest, highest] = integer_range(schema);
-  if (schema.contains("maximum") && dice.percent(10)) return highest;
-  if (schema.contains("minimum") && dice.percent(10)) return lowest;
-  return std::min(std::max(dice.from_to(1, 4), lowest), highest);
+  if (schema.contains("maximum") && random.percent(10)) return highest;
+  if (schema.contains("minimum") && random.percent(10)) return lowest;
+  return std::min(std::max(random.from_to(1, 4), lowest), highest);
 }
 
-json some_string(const json& schema, Dice& dice) {
+json random_string(const json& schema, RandomSource& random) {
   static constexpr std::array durations = {"1s", "5s", "1m", "1h"};
   const std::string& format = kube::text_at(schema, "format");
   if (format == "date-time") return "2026-01-01T00:00:00Z";
   const json* rules = kube::find_field(schema, "x-kubernetes-validations");
   if (format == "duration" || (rules != nullptr && rules->dump().find("duration(") != std::string::npos))
-    return durations[dice.below(durations.size())];
+    return durations[random.below(durations.size())];
   const auto length = std::clamp<std::int64_t>(kube::integer_at(schema, "minLength").value_or(1), 1, 1000);
-  return std::string(static_cast<std::size_t>(length), static_cast<char>('a' + dice.below(4)));
+  return std::string(static_cast<std::size_t>(length), static_cast<char>('a' + random.below(4)));
 }
 
 // No element comes twice, because the list may be a set.
-json some_list(const json& schema, Dice& dice, std::size_t optional_percent) {
+json random_list(const json& schema, RandomSource& random, std::size_t optional_percent) {
   constexpr int tries = 100;
   json list = json::array();
   const json* items = kube::find_field(schema, "items");
-  const auto count = std::min(std::max(dice.from_to(0, 3), kube::integer_at(schema, "minItems").value_or(0)),
+  const auto count = std::min(std::max(random.from_to(0, 3), kube::integer_at(schema, "minItems").value_or(0)),
                               kube::integer_at(schema, "maxItems").value_or(tries));
   for (int i = 0; items != nullptr && i < tries && std::cmp_less(list.size(), count); ++i) {
-    json item = generate(*items, dice, optional_percent);
+    json item = generate(*items, random, optional_percent);
     if (std::find(list.begin(), list.end(), item) == list.end()) list.push_back(std::move(item));
   }
   return list;
 }
 
-json some_object(const json& schema, Dice& dice, std::size_t optional_percent) {
+json random_object(const json& schema, RandomSource& random, std::size_t optional_percent) {
   json object = json::object();
   const json* properties = kube::find_field(schema, "properties");
   if (properties == nullptr) return object;
   for (const auto& [name, field] : properties->items()) {
-    if (is_listed(schema, "required", name) || dice.percent(optional_percent)) {
-      object[name] = generate(field, dice, optional_percent);
+    if (is_listed(schema, "required", name) || random.percent(optional_percent)) {
+      object[name] = generate(field, random, optional_percent);
     } else if (const json* preset = kube::find_field(field, "default")) {
       object[name] = *preset;
     }
@@ -146,14 +147,14 @@ json some_object(const json& schema, Dice& dice, std::size_t optional_percent) {
 
 }  // namespace
 
-std::size_t Dice::below(std::size_t count) {
+std::size_t RandomSource::below(std::size_t count) {
   state_ += 0x9e3779b97f4a7c15U;
   std::uint64_t mixed = (state_ ^ (state_ >> 30U)) * 0xbf58476d1ce4e5b9U;
   mixed = (mixed ^ (mixed >> 27U)) * 0x94d049bb133111ebU;
   return (mixed ^ (mixed >> 31U)) % count;
 }
 
-std::int64_t Dice::from_to(std::int64_t lowest, std::int64_t highest) {
+std::int64_t RandomSource::from_to(std::int64_t lowest, std::int64_t highest) {
   return lowest + static_cast<std::int64_t>(below(static_cast<std::size_t>(highest - lowest) + 1));
 }
 
@@ -178,36 +179,35 @@ const json* schema_of(const json& root, std::string_view path) {
       path.remove_prefix(end + 1);
     } else {
       const std::size_t end = name_length(path);
-      at = member_schema(*at, path.substr(0, end));
+      at = property_schema(*at, path.substr(0, end));
       path.remove_prefix(end);
     }
   }
   return at;
 }
 
-std::string why_unfit(const json& value, const json& schema, const std::string& path) {
+std::string schema_violation(const json& value, const json& schema, const std::string& path) {
   const std::string& type = kube::text_at(schema, "type");
   const std::string wanted = has_type(value, type) ? broken_limit(value, schema) : "the type " + type;
   if (!wanted.empty())
     return fmt::format("{} is {}, but the schema wants {}", path, kube::one_line(value.dump(), 60), wanted);
-  if (value.is_object()) return why_members_unfit(value, schema, path);
+  if (value.is_object()) return field_violation(value, schema, path);
   const json* items = kube::find_field(schema, "items");
-  for (std::size_t i = 0; items != nullptr && value.is_array() && i < value.size(); ++i) {
-    if (auto why = why_unfit(value[i], *items, fmt::format("{}[{}]", path, i)); !why.empty()) return why;
-  }
+  for (std::size_t i = 0; items != nullptr && value.is_array() && i < value.size(); ++i)
+    if (auto why = schema_violation(value[i], *items, fmt::format("{}[{}]", path, i)); !why.empty()) return why;
   return {};
 }
 
-json generate(const json& schema, Dice& dice, std::size_t optional_percent) {
+json generate(const json& schema, RandomSource& random, std::size_t optional_percent) {
   const json* values = kube::find_field(schema, "enum");
-  if (values != nullptr && values->is_array() && !values->empty()) return (*values)[dice.below(values->size())];
+  if (values != nullptr && values->is_array() && !values->empty()) return (*values)[random.below(values->size())];
   const std::string& type = kube::text_at(schema, "type");
-  if (type == "boolean") return dice.percent(50);
-  if (type == "string") return some_string(schema, dice);
-  if (type == "array") return some_list(schema, dice, optional_percent);
+  if (type == "boolean") return random.percent(50);
+  if (type == "string") return random_string(schema, random);
+  if (type == "array") return random_list(schema, random, optional_percent);
   if (type == "integer" || type == "number" || kube::find_field(schema, "x-kubernetes-int-or-string") != nullptr)
-    return some_integer(schema, dice);
-  return some_object(schema, dice, optional_percent);
+    return random_integer(schema, random);
+  return random_object(schema, random, optional_percent);
 }
 
 }  // namespace konductor::kondctl::verify

@@ -9,13 +9,13 @@
 #include <string>
 #include <string_view>
 
-/// Reads OpenAPI schemas as the API server does, except for CEL rules and patterns.
+/// Validates and generates values by OpenAPI schemas, as the API server reads them, but without CEL rules and patterns.
 namespace konductor::kondctl::verify {
 
 /// Random numbers that are the same for a seed on every machine (SplitMix64).
-class Dice {
+class RandomSource {
  public:
-  explicit Dice(std::uint64_t seed) : state_(seed) {}
+  explicit RandomSource(std::uint64_t seed) : state_(seed) {}
   /// Returns a number from 0 to `count` - 1.
   std::size_t below(std::size_t count);
   std::int64_t from_to(std::int64_t lowest, std::int64_t highest);
@@ -32,12 +32,13 @@ class Dice {
 /// such field. Below an object that keeps unknown fields, the result is a schema without a type.
 [[nodiscard]] const nlohmann::json* schema_of(const nlohmann::json& root, std::string_view path);
 
-/// Returns why the API server would refuse or drop something of `value`, or an empty text. `path` names the value in
-/// that sentence. A member may be null or missing, as in a merge patch.
-[[nodiscard]] std::string why_unfit(const nlohmann::json& value, const nlohmann::json& schema, const std::string& path);
+/// Returns why the API server would refuse or prune part of `value`, or an empty string. `path` names the value in the
+/// message. A field may be null or missing, as in a merge patch.
+[[nodiscard]] std::string schema_violation(const nlohmann::json& value, const nlohmann::json& schema,
+                                           const std::string& path);
 
-/// Returns a value that fits the schema, most often a small one. `optional_percent` is the chance of each member that
-/// is not required.
-[[nodiscard]] nlohmann::json generate(const nlohmann::json& schema, Dice& dice, std::size_t optional_percent);
+/// Returns a random value that fits the schema, usually a small one. `optional_percent` is the chance that an optional
+/// field is set.
+[[nodiscard]] nlohmann::json generate(const nlohmann::json& schema, RandomSource& random, std::size_t optional_percent);
 
 }  // namespace konductor::kondctl::verify

@@ -20,26 +20,26 @@ using nlohmann::json;
 constexpr std::int64_t one_second = 1'000'000;
 constexpr std::int64_t world_created = 1'800'000'000 * one_second;  // in January 2027
 
-core::FieldValue some_field(const core::FieldDeclaration& field, const json& claim_schema, Dice& dice) {
+core::FieldValue random_field(const core::FieldDeclaration& field, const json& claim_schema, RandomSource& random) {
   const json* schema = schema_of(claim_schema, field.path);
   json value;
-  if (schema != nullptr) value = dice.percent(80) ? generate(*schema, dice, 0) : schema->value("default", json());
-  core::FieldValue made;
-  made.type = field.type;
+  if (schema != nullptr) value = random.percent(80) ? generate(*schema, random, 0) : schema->value("default", json());
+  core::FieldValue result;
+  result.type = field.type;
   if (field.type == core::ValueType::string && value.is_string()) {
-    made.present = true;
-    made.text = value.get<std::string>();
+    result.present = true;
+    result.text = value.get<std::string>();
   } else if (field.type == core::ValueType::duration) {
-    made.present = value.is_string();
-    made.integer = made.present ? dice.from_to(1, 60) * one_second : 0;
+    result.present = value.is_string();
+    result.integer = result.present ? random.from_to(1, 60) * one_second : 0;
   } else if (value.is_boolean() || value.is_number_integer()) {
-    made.present = true;
-    made.integer = value.is_boolean() ? std::int64_t{value.get<bool>()} : value.get<std::int64_t>();
+    result.present = true;
+    result.integer = value.is_boolean() ? std::int64_t{value.get<bool>()} : value.get<std::int64_t>();
   }
-  return made;
+  return result;
 }
 
-// The API server returns an object with its members sorted, and without blanks.
+// Normalizes JSON as the API server does: sorted keys, no white space.
 std::string as_stored(const std::string& text) {
   return json::parse(text, nullptr, false).dump();
 }
@@ -49,35 +49,35 @@ std::string as_stored(const std::string& text) {
 World::World(const core::KindDeclaration& kind, std::string spec, std::uint32_t max_grants)
     : kind_(kind), spec_(std::move(spec)), max_grants_(max_grants), now_(world_created) {}
 
-void World::add_claims(std::size_t count, const json& schema, Dice& dice) {
+void World::add_claims(std::size_t count, const json& schema, RandomSource& random) {
   if (kind_.mode == core::Mode::observed) return;
   const bool granted = kind_.mode == core::Mode::granted;
   for (std::size_t i = 0; i < count; ++i) {
     Claim claim;
     claim.name = fmt::format("claim-{:05}", ++claims_made_);
-    claim.key = (dice.percent(80) || !kind_.offers_namespaces() ? "verify/" : "other/") + claim.name;
+    claim.key = (random.percent(80) || !kind_.offers_namespaces() ? "verify/" : "other/") + claim.name;
     claim.facts.created = now_ - now_ % one_second;
-    if (!kind_.units_field.empty() && dice.percent(30)) claim.facts.units = dice.from_to(2, 3);
-    if (granted && dice.percent(20)) claim.facts.priority = dice.from_to(-1, 2);
-    claim.facts.no_wait = granted && dice.percent(15);
-    if (!kind_.participant_field.empty()) claim.participant = std::to_string(dice.below(count + 4));
-    for (const auto& field : kind_.claim_fields) claim.fields.push_back(some_field(field, schema, dice));
+    if (!kind_.units_field.empty() && random.percent(30)) claim.facts.units = random.from_to(2, 3);
+    if (granted && random.percent(20)) claim.facts.priority = random.from_to(-1, 2);
+    claim.facts.no_wait = granted && random.percent(15);
+    if (!kind_.participant_field.empty()) claim.participant = std::to_string(random.below(count + 4));
+    for (const auto& field : kind_.claim_fields) claim.fields.push_back(random_field(field, schema, random));
     claims_.push_back(std::move(claim));
   }
-  std::ranges::sort(claims_, [](const Claim& left, const Claim& right) {
-    if (left.facts.priority != right.facts.priority) return left.facts.priority > right.facts.priority;
-    return left.name < right.name;
+  std::ranges::sort(claims_, [](const Claim& lhs, const Claim& rhs) {
+    if (lhs.facts.priority != rhs.facts.priority) return lhs.facts.priority > rhs.facts.priority;
+    return lhs.name < rhs.name;
   });
 }
 
-void World::end_some(Dice& dice) {
+void World::end_some(RandomSource& random) {
   for (Claim& claim : claims_) {
     const bool waits = claim.facts.state == ClaimState::waiting;
-    if (!claim.outcome.empty() || !dice.percent(waits ? 10 : 50)) continue;
-    if (!waits && kind_.reports_unused_grants && dice.percent(30)) {
+    if (!claim.outcome.empty() || !random.percent(waits ? 10 : 50)) continue;
+    if (!waits && kind_.reports_unused_grants && random.percent(30)) {
       claim.outcome = "Unused";
-    } else if (!waits && kind_.holders_report && dice.percent(80)) {
-      claim.outcome = dice.percent(50) ? "Succeeded" : "Failed";
+    } else if (!waits && kind_.holders_report && random.percent(80)) {
+      claim.outcome = random.percent(50) ? "Succeeded" : "Failed";
     } else {
       claim.facts.state = ClaimState::ended;
     }
@@ -102,12 +102,13 @@ Result<core::Plan> World::decide(const std::string& spec, const std::string& sta
   std::vector<core::ClaimFacts> claims;
   claims.reserve(claims_.size());
   for (const Claim& claim : claims_) claims.push_back(facts_of(claim));
-  std::vector<core::ObservedObject> observed(needs_.size());
-  for (std::size_t i = 0; i < needs_.size(); ++i) {
-    observed[i].state = needs_[i].malformed.empty() ? core::ObservedState::absent : core::ObservedState::malformed;
-    observed[i].dependency_id = needs_[i].id;
-    observed[i].name = needs_[i].object_name;
-    observed[i].message = needs_[i].malformed;
+  std::vector<core::ObservedObject> observed(dependencies_.size());
+  for (std::size_t i = 0; i < dependencies_.size(); ++i) {
+    observed[i].state =
+        dependencies_[i].malformed.empty() ? core::ObservedState::absent : core::ObservedState::malformed;
+    observed[i].dependency_id = dependencies_[i].id;
+    observed[i].name = dependencies_[i].object_name;
+    observed[i].message = dependencies_[i].malformed;
   }
   core::Observation seen = observation(claims);
   seen.spec = spec;
@@ -183,7 +184,7 @@ World::Change World::apply(const core::Plan& plan) {
   Change change;
   if (plan.state) change.state = std::exchange(state_, as_stored(*plan.state)) != as_stored(*plan.state);
   if (plan.status) change.status = std::exchange(status_, as_stored(*plan.status)) != as_stored(*plan.status);
-  change.other = std::exchange(needs_, plan.dependencies) != plan.dependencies;
+  change.other = std::exchange(dependencies_, plan.dependencies) != plan.dependencies;
   for (const core::Verdict& verdict : plan.verdicts) apply_verdict(verdict, change);
   const bool is_complete = change.grants < max_grants_;
   const auto has_ended = [is_complete](const Claim& claim) {
@@ -195,11 +196,12 @@ World::Change World::apply(const core::Plan& plan) {
 }
 
 std::string World::describe() const {
-  constexpr std::size_t longest = 300;
+  constexpr std::size_t max_bytes = 300;
   const auto waits = [](const Claim& claim) { return claim.facts.state == ClaimState::waiting; };
   const auto waiting = std::ranges::count_if(claims_, waits);
-  return fmt::format("spec {}, state {}, waiting claims {}, holders {}, max_grants {}", kube::one_line(spec_, longest),
-                     kube::one_line(state_, longest), waiting, std::ssize(claims_) - waiting, max_grants_);
+  return fmt::format("spec {}, state {}, waiting claims {}, holders {}, max_grants {}",
+                     kube::one_line(spec_, max_bytes), kube::one_line(state_, max_bytes), waiting,
+                     std::ssize(claims_) - waiting, max_grants_);
 }
 
 }  // namespace konductor::kondctl::verify

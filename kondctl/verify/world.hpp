@@ -13,15 +13,15 @@
 
 namespace konductor::kondctl::verify {
 
-/// One primitive with its claims. It carries out decisions as the operator does, without an API server. Every decision
-/// sees all claims, and every object that it asks for is absent.
+/// A simulated primitive with its claims. It applies a plugin's decisions as the operator does, without an API server.
+/// Every decision sees all claims, and every object that the plugin wants to observe is absent.
 class World {
  public:
   /// What a decision has changed.
   struct Change {
     std::size_t grants = 0;
     bool ends_claim = false;
-    bool other = false;  // a holder was asked to leave, or the needs are new
+    bool other = false;  // a holder was revoked, or the dependencies have changed
     bool state = false;
     bool status = false;
   };
@@ -30,30 +30,30 @@ class World {
   World(const core::KindDeclaration& kind, std::string spec, std::uint32_t max_grants);
 
   /// `schema` is that of a whole claim.
-  void add_claims(std::size_t count, const nlohmann::json& schema, Dice& dice);
-  /// Some claims are deleted, and some holders report their outcome.
-  void end_some(Dice& dice);
-  void pass(std::int64_t microseconds) { now_ += microseconds; }
+  void add_claims(std::size_t count, const nlohmann::json& schema, RandomSource& random);
+  /// Deletes some random claims, and lets some holders report an outcome.
+  void end_some(RandomSource& random);
+  void advance(std::int64_t microseconds) { now_ += microseconds; }
 
-  /// Asks the plugin, and changes nothing.
+  /// Calls the plugin's `decide`, without applying the result.
   [[nodiscard]] Result<core::Plan> decide() const { return decide(spec_, state_); }
   [[nodiscard]] Result<core::Plan> decide(const std::string& spec, const std::string& state) const;
   Change apply(const core::Plan& plan);
-  /// Asks a kind that states facts.
+  /// Calls the plugin's `describe`. The kind must have one.
   [[nodiscard]] Result<core::Facts> describe_primitive(bool with_claims, std::string_view value) const;
-  /// Returns the usage that views would show: the stated one, or else the one that the host derives.
+  /// Returns the usage that kondctl would show: as the plugin states it, or else as the host derives it.
   [[nodiscard]] Result<core::Usage> usage() const;
 
   [[nodiscard]] std::int64_t grants() const { return last_token_; }
   [[nodiscard]] const std::string& spec() const { return spec_; }
   [[nodiscard]] const std::string& state() const { return state_; }
   [[nodiscard]] std::uint32_t max_grants() const { return max_grants_; }
-  /// Returns the input of the next decision, in words.
+  /// Returns the input of the next decision, as text for the report.
   [[nodiscard]] std::string describe() const;
 
  private:
   struct Claim {
-    core::ClaimFacts facts;  // without its views: facts_of() points them at the members below
+    core::ClaimFacts facts;  // its string_views are unset: facts_of() points them at the members below
     std::string name;
     std::string key;
     std::string participant;
@@ -76,7 +76,7 @@ class World {
   std::int64_t last_token_ = 0;
   std::size_t claims_made_ = 0;
   std::vector<Claim> claims_;  // by priority and age
-  std::vector<core::Dependency> needs_;
+  std::vector<core::Dependency> dependencies_;
 };
 
 }  // namespace konductor::kondctl::verify

@@ -40,8 +40,8 @@ konductor_test(NAME unit_kondctl
   SOURCES
     check_test.cpp
     claim_flags_test.cpp
-    claim_order_test.cpp
-    claim_tables_test.cpp
+    tables/claim_order_test.cpp
+    tables/claim_tables_test.cpp
     command_line_test.cpp
     completion_test.cpp
     console_test.cpp
@@ -52,19 +52,19 @@ konductor_test(NAME unit_kondctl
     missing_kinds_test.cpp
     missing_role_test.cpp
     object_name_test.cpp
-    primitive_edit_test.cpp
-    primitive_tables_test.cpp
+    edits/primitive_edit_test.cpp
+    tables/primitive_tables_test.cpp
     reserved_name_test.cpp
     retry_after_test.cpp
     serve_lines_test.cpp
     object_status_test.cpp
-    status_lists_test.cpp
-    table_test.cpp
+    tables/status_lists_test.cpp
+    tables/table_test.cpp
     rate_hint_test.cpp
     work_created_test.cpp
-    value_reset_test.cpp
-    verify_test.cpp
-    version_test.cpp
+    edits/value_reset_test.cpp
+    verify/verify_test.cpp
+    tables/version_table_test.cpp
   LINK konductor::kondctl)
 target_compile_definitions(unit_kondctl PRIVATE RETRY_AFTER_CASES="${PROJECT_SOURCE_DIR}/sdk/conformance/retry-after.txt")
 

@@ -1,7 +1,7 @@
 #include "kondctl/tables/claim_tables.hpp"
 
-#include "table_time.hpp"
-#include "widgets.hpp"
+#include "tests/unit/kondctl/table_time.hpp"
+#include "tests/unit/kondctl/widgets.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>

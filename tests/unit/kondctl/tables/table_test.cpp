@@ -1,7 +1,7 @@
 #include "kondctl/tables/table.hpp"
 
 #include "kube/values/json_fields.hpp"
-#include "table_time.hpp"
+#include "tests/unit/kondctl/table_time.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>

@@ -1,7 +1,7 @@
 #include "kondctl/tables/claim_order.hpp"
 
-#include "table_time.hpp"
-#include "widgets.hpp"
+#include "tests/unit/kondctl/table_time.hpp"
+#include "tests/unit/kondctl/widgets.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

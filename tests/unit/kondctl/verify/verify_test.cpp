@@ -110,10 +110,10 @@ TEST(VerifySchema, generated_values_fit_their_schema) {
     "n": {"type": "integer", "minimum": 7, "maximum": 8}, "at": {"type": "string", "format": "date-time"},
     "list": {"type": "array", "maxItems": 1, "items": {"type": "string", "enum": ["x", "y"]}},
     "on": {"type": "boolean", "default": true}}})");
-  Dice dice(1);
+  RandomSource dice(1);
   for (int i = 0; i < 100; ++i) {
     const json value = generate(schema, dice, 50);
-    EXPECT_EQ(why_unfit(value, schema, "spec"), "");
+    EXPECT_EQ(schema_violation(value, schema, "spec"), "");
     EXPECT_TRUE(value.contains("n") && value.contains("on")) << value;
   }
 }

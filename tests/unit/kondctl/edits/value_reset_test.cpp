@@ -3,7 +3,7 @@
 #include "core/loader/schema_check.hpp"
 #include "kondctl/commands/command_line.hpp"
 #include "kube/values/time.hpp"
-#include "widgets.hpp"
+#include "tests/unit/kondctl/widgets.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
