@@ -117,7 +117,7 @@ Result<std::vector<konductor_kind>> open_parents_library(const std::string& file
 std::optional<std::string> describe_for_parent(const konductor_kind& kind, WireReader& from, InputReader& inputs) {
   konductor_question question{};
   question.struct_size = sizeof(question);
-  from.signal_number(question.has_claims);
+  from.number(question.has_claims);
   from.text(question.status);
   from.text(question.value);
   question.input = inputs.read(from);
@@ -137,8 +137,8 @@ int serve_parent(const std::vector<konductor_kind>& kinds, const MonoClock& cloc
     WireReader from({request.data(), size});
     ChildTask task{};
     std::size_t kind = 0;
-    from.signal_number(task);
-    from.signal_number(kind);
+    from.number(task);
+    from.number(kind);
     if (kind >= kinds.size()) return 1;
     errno = 0;  // for on_crash()
     if (task == ChildTask::describe) {

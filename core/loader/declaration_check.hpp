@@ -12,8 +12,7 @@ namespace konductor::core {
 /// own. Returns the first error, such as "claim_fields[1].path: ...", or an empty string.
 std::string why_not_valid(const KindDeclaration& kind);
 
-/// Returns an error if two resources of one API group would share a name, or else an empty string. The API server would
-/// serve only one of them.
+/// Returns an error if two resources of one API group would share a name, which the API server refuses. Else empty.
 std::string why_names_collide(std::span<const KindDeclaration> kinds, const KindDeclaration& added);
 
 /// Returns whether kondctl itself adds a flag of this name (without dashes) to commands with this action.

@@ -54,8 +54,7 @@ class Sink {
   /// Returns the latest verdict if it may get this amount. Returns null after a breach.
   Verdict* take_amount(std::int64_t amount, VerdictKind kind, std::string_view what);
   void fail(const std::string& what);
-  /// The take_ functions validate a string from the plugin; `what` names it in a breach. A null pointer with a length
-  /// is a breach.
+  /// A null pointer with a length is a breach. In all take_ functions, `what` names the string in the breach.
   std::string_view take_view(konductor_str text, std::string_view what);
   /// Truncates to `max_bytes`. A string that the API server would refuse is a breach.
   std::string take_string(konductor_str text, std::size_t max_bytes, std::string_view what);

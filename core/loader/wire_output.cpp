@@ -39,18 +39,16 @@ static_assert(offsetof(konductor_verdict, given) + sizeof(konductor_str) == size
 static_assert(offsetof(konductor_need, value) + sizeof(konductor_str) == sizeof(konductor_need));
 static_assert(offsetof(konductor_sink, extension) + sizeof(void*) == sizeof(konductor_sink));
 
-constexpr std::array texts_of_need{
-    &konductor_need::id,
-    &konductor_need::group,
-    &konductor_need::version,
-    &konductor_need::plural,
-    &konductor_need::namespace_name,
-    &konductor_need::object_name,
-    &konductor_need::label_selector,
-    &konductor_need::kind,
-    &konductor_need::owner,
-    &konductor_need::value,
-};
+constexpr std::array texts_of_need{&konductor_need::id,
+                                   &konductor_need::group,
+                                   &konductor_need::version,
+                                   &konductor_need::plural,
+                                   &konductor_need::namespace_name,
+                                   &konductor_need::object_name,
+                                   &konductor_need::label_selector,
+                                   &konductor_need::kind,
+                                   &konductor_need::owner,
+                                   &konductor_need::value};
 
 /// Starts the record of a call. Returns null if the counter `left` is used up.
 WireWriter* begin_call(void* context, SinkCall call, std::size_t SinkRecorder::Record::* left) {

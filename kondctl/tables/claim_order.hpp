@@ -30,7 +30,7 @@ class QueueOrder {
  public:
   QueueOrder(std::span<const core::Claim* const> claims, const core::KindDeclaration& kind,
              const core::Primitive& primitive, kube::WallTime now);
-  [[nodiscard]] std::size_t position_of(const core::Claim& claim) const;
+  [[nodiscard]] std::size_t of(const core::Claim& claim) const;
 
  private:
   std::map<std::string, std::size_t> positions_;  // by the claim's "namespace/name"

@@ -34,9 +34,8 @@ std::string render_table(const std::vector<Row>& rows, const CellColours& colour
 std::string render_rows(const std::vector<Row>& raw, const CellColours& colours, std::vector<std::size_t>& widths) {
   // Cells come from objects that other users wrote. Control characters must not reach the terminal.
   std::vector<Row> rows = raw;
-  for (Row& row : rows)
+  for (Row& row : rows) {
     for (std::string& text : row) text = kube::visible(text);
-  for (const Row& row : rows) {
     widths.resize(std::max(widths.size(), row.size()));
     for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], width(row[i]));
   }

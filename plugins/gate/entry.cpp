@@ -103,7 +103,7 @@ void publish_status(const Spec& spec, const Decision& decision, const Sink& sink
   const bool open = phase == Phase::open;
   const bool failed = phase == Phase::failed;
   const auto blocked =
-      std::ranges::find_if(decision.findings, [](const Finding& finding) { return !finding.blocked.empty(); });
+      std::ranges::find_if(decision.findings, [](const Finding& finding) { return !finding.error.empty(); });
   sink.status(status_json(spec, decision));
   sink.condition("Open", open ? KONDUCTOR_TRUE : KONDUCTOR_FALSE, reason, message);
   sink.condition("Failed", failed ? KONDUCTOR_TRUE : KONDUCTOR_FALSE, failed ? reason : "NotFailed",

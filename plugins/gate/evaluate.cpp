@@ -30,8 +30,7 @@ class ObjectEvaluator {
   ObjectEvaluator(const Condition& wanted, const std::string& id, const plugin::Input& input)
       : wanted_(wanted), input_(input), endpoints_(wanted, id, input) {}
 
-  /// Messages may show field values only for a Gate on a command line, which has no name. Its user has read the object
-  /// with their own permissions.
+  /// Only a Gate on a command line, which has no name, may quote values: its user has permission to read them.
   [[nodiscard]] Object read(const konductor_observed& seen) const { return {seen, wanted_, input_.name().empty()}; }
 
   [[nodiscard]] bool counts(const Object& object) const { return !is_from_previous_run(wanted_, object, input_); }

@@ -7,8 +7,7 @@
 #include <string_view>
 #include <vector>
 
-/// Gateway API types have a separate list of conditions for each parent, ancestor or listener. This code calls such a
-/// list a part of the status.
+/// Gateway API types have a list of conditions for each parent, ancestor or listener: the parts of their status.
 namespace konductor::gate {
 
 inline constexpr std::string_view part_fields[] = {"status.parents", "status.ancestors", "status.listeners",
@@ -21,8 +20,7 @@ struct StatusPart {
 
 [[nodiscard]] std::vector<StatusPart> parts_of(const Object& object);
 
-/// Returns `met` if all parts pass the condition check; for failOn, any part. Returns nothing if no part has a
-/// condition of that type.
+/// All parts must pass the check; for failOn, any part. Returns nothing if no part has a condition of that type.
 [[nodiscard]] std::optional<Finding> evaluate_parts(const Check& check, const Object& object);
 /// Returns `met` if any part has the condition `type` with one of the space-separated `statuses`.
 [[nodiscard]] Finding evaluate_any_part(std::string_view type, std::string_view statuses, const Object& object);

@@ -42,13 +42,13 @@ ClaimIn gives_way_to(std::string_view successor, ClaimIn claim) {
   return claim;
 }
 
-/// The reason for which a holder is asked to leave is `leave`; nobody is where it is null.
+/// The reason for which a holder is asked to leave is `revocation`; nobody is where it is null.
 struct Case {
   const char* what;
   Spec spec;
   std::vector<ClaimIn> claims;  // as the host sorts them
   std::optional<std::size_t> grant;
-  const char* leave;
+  const char* revocation;
   Phase phase;
 };
 

@@ -24,7 +24,7 @@ class Scene {
     std::string name;
     std::string holder;
     std::string successor;
-    order::Claim asked;
+    order::Claim request;
     bool revoking = false;
     bool preemptible = true;
     std::int64_t granted_at = 0;
