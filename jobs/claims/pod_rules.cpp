@@ -10,8 +10,18 @@
 namespace konductor::jobs {
 namespace {
 
-/// kondctl of other releases reads these words from the waiting_annotation.
-constexpr std::string_view behind_other_gates = "another controller must first remove the scheduling gate ";
+// The message about blocking gates is a wire format, so it must never change. kondctl reads it from the
+// waiting_annotation, which is the only record of these gates that any release of `konductor pods` writes.
+constexpr std::string_view blocking_gates_lead = "another controller must first remove the scheduling gate ";
+
+std::string encode_blocking_gates(const std::vector<std::string>& gates) {
+  return std::string(blocking_gates_lead) + joined(gates, " and ");
+}
+
+std::vector<std::string> decode_blocking_gates(std::string_view annotation) {
+  const auto at = annotation.find(blocking_gates_lead);
+  return split_list(at == std::string_view::npos ? "" : annotation.substr(at + blocking_gates_lead.size()));
+}
 
 }  // namespace
 
@@ -64,16 +74,15 @@ std::optional<core::PlanEvent> other_gates_event(const Workload& pod) {
   auto others = other_gates(pod);
   for (const std::string& later : pod.type->later_gates) std::erase(others, later);
   if (others.empty()) return std::nullopt;
-  return core::PlanEvent{false, waiting_reason, std::string(behind_other_gates) + joined(others, " and ")};
+  return core::PlanEvent{false, waiting_reason, encode_blocking_gates(others)};
 }
 
 void hide_later_gates(Workload& pod) {
   const std::string_view note = pod.annotation(waiting_annotation);
   if (note.empty() || needs_of_idle_pod(pod)) return;
-  const auto at = note.find(behind_other_gates);
-  const auto named = split_list(at == std::string_view::npos ? "" : note.substr(at + behind_other_gates.size()));
+  const auto blocking = decode_blocking_gates(note);
   for (const std::string& gate : other_gates(pod))
-    if (std::ranges::count(named, gate) == 0) std::erase(pod.scheduling_gates, gate);
+    if (std::ranges::count(blocking, gate) == 0) std::erase(pod.scheduling_gates, gate);
 }
 
 std::optional<core::PlanEvent> pod_group_event(const Workload& pod, const std::vector<Requirement>& needs) {

@@ -113,9 +113,11 @@ Explanation on_watched(const Workload& job, const Requirement& need, const KeptC
   const auto& state = need.watched->state;
   if (state.is_unanswered) return on_silence(need);
   if (need.is_open) return {};
-  if (!state.stalled.reason.empty()) return {on_condition(need, state.stalled)};
+  if (!state.stalled.reason.empty())
+    return {.event = on_condition(need, state.stalled), .cause = state.stalled.message};
   const auto& words = need.watched->message;
-  return {on_closed(need), on_condition(need, state.missing), words.empty() ? "" : ": " + words};
+  return {on_closed(need), on_condition(need, state.missing), words.empty() ? "" : ": " + words, &need,
+          state.missing.message};
 }
 
 bool is_worth_telling(const KeptClaim& kept) {
@@ -156,8 +158,10 @@ Explanation explain(const Workload& job, const std::vector<KeptClaim>& claims, c
     if (job.type->is_batch_job()) return {{false, core::done_already, words_for(*done)}};
     return {{true, core::done_already, words_for(*done) + ". This " + job.type->kind + " is not started: delete it"}};
   }
-  if (const auto failure = failure_of(job, claims, needs, situation.now))
-    return about_need(failure->need, {failure->why});
+  if (const auto failure = failure_of(job, claims, needs, situation.now)) {
+    const auto* failed = failure->need == nullptr ? nullptr : failure->need->watched;
+    return {.event = failure->why, .need = failure->need, .cause = failed == nullptr ? "" : failed->message};
+  }
   if (!job.suspended && job.type->is_pod()) {
     const auto event = event_of_running_pod(job, claims, needs.options, situation.now);
     return {event.reason.empty() ? needs.event : event, lost_claim_event(job, claims)};

@@ -18,7 +18,8 @@ struct Explanation {
   core::PlanEvent event = {};
   core::PlanEvent late_warning = {};  // takes the place of `event` after a while
   std::string progress = {};          // ends the message of the Event. It changes while the reason stays
-  const Requirement* need = nullptr;  // that a waiting Job lacks; points into its Needs
+  const Requirement* need = nullptr;  // that a waiting Job lacks; points into the Requirements
+  std::string cause = {};             // what the warning quotes from a watched primitive; for obstacle_of()
 };
 
 /// The same state always gives the same text, so each text is published once.

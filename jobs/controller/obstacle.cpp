@@ -16,14 +16,6 @@ kube::WallTime waiting_since(const Workload& job) {
   return job.suspended_since.value_or(kube::WallTime{kube::Duration{job.created}});
 }
 
-/// Each Job's own primitive has another name, which messages quote.
-std::string without_name_of(const Requirement* need, std::string message) {
-  if (need == nullptr) return message;
-  const std::string name = to_string(*need);
-  if (const auto at = message.find(name); at != std::string::npos) message.erase(at, name.size());
-  return message;
-}
-
 }  // namespace
 
 std::optional<Obstacle> obstacle_of(const Workload& job, const Explanation& explanation,
@@ -41,7 +33,8 @@ std::optional<Obstacle> obstacle_of(const Workload& job, const Explanation& expl
   if (event.reason == core::order_unknown) return std::nullopt;  // the Job gets its turn all the same
   const auto cause = event.reason == dependency_failed ? Obstacle::failed : Obstacle::other;
   if (need == nullptr || need->is_own())
-    return Obstacle{cause, event.reason, {}, {ns, {}}, fingerprint(without_name_of(need, event.message))};
+    return Obstacle{
+        cause, event.reason, {}, {ns, {}}, fingerprint(need == nullptr ? event.message : explanation.cause)};
   return Obstacle{event.reason == not_found_reason ? Obstacle::not_found : cause,
                   event.reason,
                   need->kind->names.kind + (need->kind->yields_name ? "." + need->kind->group : ""),

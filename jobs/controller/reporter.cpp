@@ -65,7 +65,8 @@ PlanEvent Reporter::report(const Workload& job, const Requirements& needs, Expla
   // A running Pod names no needs, so each kind whose claims are not listed yet may have the one that it lacks.
   const bool is_certain = job.suspended || use_.view.synced();
   if (!late.empty() && is_due && is_certain) {
-    explanation = {.event = explanation.late_warning, .need = explanation.need};
+    explanation.event = std::exchange(explanation.late_warning, {});
+    explanation.progress.clear();
   } else if (!late.empty()) {
     use_.due.add(key, is_due ? now.mono + use_.settings.warn_after : warn_at);
   }

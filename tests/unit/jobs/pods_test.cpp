@@ -1,4 +1,5 @@
 // Pods that wait behind scheduling gates.
+#include "jobs/claims/pod_rules.hpp"
 #include "jobs/controller/workload_patches.hpp"
 #include "jobs/workloads/pod.hpp"
 #include "tests/support/view_events.hpp"
@@ -139,6 +140,15 @@ TEST(GatedPod, does_not_wait_for_a_later_gate_and_leaves_it_closed) {
             R"({"schedulingGates":[{"name":"Last"}]})");
   EXPECT_THAT(jobs::requirements_of(*jobs::parse_workload(pod({"Last", "First", gate}), type), all).event.message,
               testing::EndsWith("gate First"));
+}
+
+TEST(GatedPod, names_its_blocking_gates_in_the_form_that_every_release_reads) {
+  const std::string message = "another controller must first remove the scheduling gate A and B";
+  EXPECT_EQ(needs(pod({"A", "B", gate})).event.message, message);
+  auto read =
+      *jobs::parse_workload(pod({"A", "B", "Last", gate}, {{"waiting", "Waiting: " + message}}), jobs::pod_type());
+  jobs::hide_later_gates(read);
+  EXPECT_THAT(read.scheduling_gates, ElementsAre("A", "B", gate));
 }
 
 TEST(GatedPod, gets_its_token_behind_that_of_its_job_in_the_write_that_opens_the_gate) {
