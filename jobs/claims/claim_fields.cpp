@@ -10,11 +10,11 @@
 namespace konductor::jobs {
 namespace {
 
-/// A member of a claim's spec that annotations can set.
+/// A field of a claim's spec that annotations can set.
 struct Settable {
   std::string name;
-  std::string for_all;   // key of the annotation
-  std::string for_kind;  // likewise
+  std::string for_all;   // key of the annotation for all kinds
+  std::string for_kind;  // key of the annotation for one kind
   const std::vector<std::string>* choices = nullptr;
 };
 
@@ -25,7 +25,7 @@ std::vector<Settable> settable_fields(const core::KindDeclaration& kind) {
   for (const auto& field : kind.claim_fields) {
     if (field.type != core::ValueType::string || !field.path.starts_with(spec)) continue;
     const std::string name = field.path.substr(spec.size());
-    // Fields of the host are not the Job's to choose.
+    // A workload may set only fields that the plugin declares, not those of the host.
     const bool is_own = kind.claim_spec_schema.find('"' + name + '"') != std::string::npos;
     if (is_own && !core::is_reserved_key(name))
       all.push_back({name, prefix + name, prefix + kind.display_name() + "-" + name, &field.choices});
@@ -33,7 +33,7 @@ std::vector<Settable> settable_fields(const core::KindDeclaration& kind) {
   return all;
 }
 
-/// Returns the value as the claim must have it. The error is the rest of a sentence.
+/// Validates and normalizes the value. An error completes a sentence that begins with the field's name.
 Result<std::string> value_for(const Settable& field, std::string_view text, const core::KindDeclaration& kind) {
   if (field.name == kind.identity_field) {
     if (auto why = core::why_unexpanded(text); !why.empty()) return Error{Errc::invalid, std::move(why)};
@@ -56,16 +56,16 @@ std::vector<std::string> field_annotations(const core::KindDeclaration& kind) {
   return keys;
 }
 
-Result<StringMap> fields_of(const Workload& job, const core::KindDeclaration& kind) {
+Result<StringMap> fields_of(const Workload& workload, const core::KindDeclaration& kind) {
   StringMap fields;
   for (const auto& field : settable_fields(kind)) {
-    const bool is_for_kind = job.has_annotation(field.for_kind);
+    const bool is_for_kind = workload.has_annotation(field.for_kind);
     const std::string& key = is_for_kind ? field.for_kind : field.for_all;
-    if (!job.has_annotation(key)) {
-      if (job.labels.contains(key)) return Error{Errc::invalid, key + " must be an annotation, not a label"};
+    if (!workload.has_annotation(key)) {
+      if (workload.labels.contains(key)) return Error{Errc::invalid, key + " must be an annotation, not a label"};
       continue;
     }
-    const auto text = kube::trimmed(job.annotation(key));
+    const auto text = kube::trimmed(workload.annotation(key));
     if (is_for_kind && text.empty()) continue;
     auto value = value_for(field, text, kind);
     if (!value) return Error{Errc::invalid, fmt::format("annotation {} {}", key, value.error().detail)};

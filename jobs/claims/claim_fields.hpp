@@ -7,18 +7,17 @@
 #include <string>
 #include <vector>
 
-/// A Job sets the texts that decisions read in its claim. The annotation sync.konductor.io/FIELD counts for all kinds
-/// that have this field. sync.konductor.io/KIND-FIELD counts for one kind and comes first; if it is empty, that kind
-/// gets no value.
+/// Annotations of a workload set string fields in the spec of its claims. sync.konductor.io/FIELD applies to all kinds
+/// that have the field. sync.konductor.io/KIND-FIELD overrides it for one kind; an empty value leaves the field unset.
 namespace konductor::jobs {
 
-/// Returns the keys of these annotations.
+/// Returns two annotation keys for each such field of the kind: the key for all kinds, then the key for this kind.
 [[nodiscard]] std::vector<std::string> field_annotations(const core::KindDeclaration& kind);
 
-/// Returns the members of the claim's spec. The error is the message for people.
-[[nodiscard]] Result<StringMap> fields_of(const Workload& job, const core::KindDeclaration& kind);
+/// Returns the fields that the workload's annotations set in a claim of this kind. An error is meant for users.
+[[nodiscard]] Result<StringMap> fields_of(const Workload& workload, const core::KindDeclaration& kind);
 
-/// Reads an option of one item of a list, which comes before both annotations. An empty value means none.
+/// Parses FIELD=VALUE of an item in the for_annotation. It overrides both annotations, even if VALUE is empty.
 [[nodiscard]] Result<std::pair<std::string, std::string>> item_field(const core::ListedOption::Spelling& option,
                                                                      const core::KindDeclaration& kind);
 

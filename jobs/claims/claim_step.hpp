@@ -2,7 +2,6 @@
 
 #include "jobs/claims/managed_claim.hpp"
 #include "jobs/claims/requirements.hpp"
-#include "jobs/workloads/workload.hpp"
 
 #include <chrono>
 #include <optional>
@@ -11,89 +10,88 @@
 
 namespace konductor::jobs {
 
-/// A Job that has waited so long for a consumed grant takes its turn to be far away. docs/decisions/0049 has the rules.
+/// A workload that has waited this long for a consumed grant is "throttled": it gives its held grants back, and waits
+/// for a reservation first. See docs/decisions/0049. Requirement::is_held() explains "held" and "consumed".
 inline constexpr kube::Duration long_wait = std::chrono::seconds{10};
 
-/// The next write that a Job needs. Decided again on its own result, the answer is the step after it.
+/// The next write for a workload. After that write, deciding again returns the following step.
 struct Step {
   enum class Kind {
-    rest,       // nothing, until something changes
-    make,       // create the Job's own primitive `need`, or give it the present list
-    ask,        // create the claim for `need`
-    confirm,    // let `claim`, which is announced or reserved, ask for its grant
-    defer,      // let `claim`, which waits for a consumed grant, only reserve it
-    overtake,   // say on `claim`, which waits, that a newer Job has started
-    yield,      // delete `claim`, which is reserved, because the Job waits too long for another one
-    reorder,    // give `claim`, which waits, the Job's priority
-    start,      // the Job has all that it needs: let it run
-    fail,       // the Job waits in vain, or is replaced: end it
-    complete,   // somebody else has done the Job's work: end it
-    spend,      // the Job no longer asks for `claim`, which holds: mark it, so that nobody starts the Job with it
-    give_back,  // the same, because the Job lacks another claim
-    hold,       // the Job's run is over: suspend it, so that another run must wait
-    remove,     // delete `claim`. If it holds, no Pod of the Job may still run
+    none,             // nothing to do until something changes
+    write_primitive,  // create or update the own primitive of `requirement`
+    create_claim,     // create the claim for `requirement`
+    confirm,          // let the announced or reserved `claim` ask for its grant
+    defer,            // let `claim`, which waits for a consumed grant, only reserve it
+    mark_overtaken,   // record on the waiting `claim` that a newer workload has started
+    yield,            // delete the reserved `claim`, because another reservation takes too long
+    set_priority,     // give the waiting `claim` the workload's priority
+    start,            // all requirements are met: let the workload run
+    fail,             // the workload can never start, or is replaced: end it
+    complete,         // the work was done elsewhere: end the workload as a success
+    mark_spent,       // list the unwanted grant `claim` in the started_annotation, so that no replica uses it
+    give_back,        // like mark_spent, because the workload lacks another grant
+    suspend,          // the run is over: suspend the workload, so that another run must wait
+    remove,           // delete `claim`; if it is granted, first wait until no Pod of the workload runs
   };
-  Kind kind = Kind::rest;
-  const Requirement* need = nullptr;
-  const KeptClaim* claim = nullptr;
-  const char* outcome = nullptr;                // for `remove`: report this on the claim, and do not delete it yet
-  core::Intent intent = core::Intent::acquire;  // for `ask`
-  std::optional<kube::Duration> rest_for = {};  // for `rest`: time alone changes the step then
+  Kind kind = Kind::none;
+  const Requirement* requirement = nullptr;
+  const ManagedClaim* claim = nullptr;
+  const char* outcome = nullptr;                     // for `remove`: report this on the claim, and do not delete it yet
+  core::Intent intent = core::Intent::acquire;       // for `create_claim`
+  std::optional<kube::Duration> requeue_after = {};  // for `none`: decide again after this time
 };
 
-/// A step depends on these facts, and on the Job's own objects.
-struct Situation {
+/// The inputs of a step besides the workload and its claims. ClaimAcquirer::update() computes them.
+struct StepContext {
   kube::WallTime now{};
-  bool is_first = true;               // WaitQueues::is_first()
-  bool insists = false;               // WaitQueues::insists()
-  bool has_waited = false;            // the awaited_claim() was not granted at once
-  const Workload* deleted = nullptr;  // the last state of a Job that no longer exists, if that is known
-  kube::Duration waited{0};           // for the awaited_claim(), since the operator's answer
-  int yields = 0;                     // the Job's steps `yield`
-  bool may_announce = true;           // false: the operator has granted a claim that was only announced
-  bool is_turn_far = false;           // it, or a Job with the same needs, awaits_turn() for longer than long_wait
-  bool is_throttled = false;          // its turn was far at some time of this wait
-  bool follows_throttled = false;     // it is throttled, and another such Job with the same needs goes first
-  bool insists_on_turn = false;       // WaitQueues::insists(), among the throttled Jobs
+  bool is_first = true;                  // WaitQueues::is_first()
+  bool insists = false;                  // WaitQueues::insists()
+  bool has_waited = false;               // `waited` has reached MachineSettings::give_back_after
+  const Workload* deleted = nullptr;     // the last known state of a deleted workload
+  kube::Duration waited{0};              // for the awaited_claim(), since the operator acknowledged it
+  int yields = 0;                        // how many `yield` steps the workload has taken
+  bool may_announce = true;              // false: an old operator granted a claim that was only announced
+  bool expects_long_wait = false;        // it, or a workload with equal requirements, has exceeded long_wait
+  bool is_throttled = false;             // it has exceeded long_wait at some time since it began to wait
+  bool follows_throttled = false;        // a throttled workload with equal requirements goes first
+  bool insists_while_throttled = false;  // WaitQueues::insists(), among the throttled workloads
 };
 
-/// Returns the next step towards all the claims of these needs, for a workload that has not started. It does not depend
-/// on how the workload is held back or started, so it is never `fail`, `complete` or `hold`.
-[[nodiscard]] Step next_claim_step(const std::vector<KeptClaim>& claims, const Requirements& needs,
-                                   const Situation& situation);
+/// Returns the next step towards meeting all requirements of a workload that has not started. The result does not
+/// depend on how the workload is suspended or started, so it is never `fail`, `complete` or `suspend`.
+[[nodiscard]] Step next_claim_step(const Claims& claims, const Requirements& requirements, const StepContext& context);
 
 enum class RequirementStage {
-  met,           // and so are all needs before it
-  out_of_order,  // it is met, but an earlier need is not. The Job gives such a grant back, also if it insists
-  next,          // the Job asks for it now
+  met,           // this requirement and all earlier ones are met
+  out_of_order,  // met, but an earlier requirement is not; such a grant is always given back
+  next,          // the workload asks for it now
   later
 };
-/// `met` has an element for each need, in their order. A Job whose claim waits asks for nothing else meanwhile.
+/// `met` has an element for each requirement, in order. While a claim waits, the workload asks for nothing else.
 [[nodiscard]] std::vector<RequirementStage> stages_of(const std::vector<bool>& met, bool has_waiting_claim);
 
-/// Returns the step that begins to get rid of a claim which no Pod has used.
-[[nodiscard]] Step drop_claim(const KeptClaim& claim);
+/// Returns the first step in deleting a claim that no Pod has used.
+[[nodiscard]] Step drop_claim(const ManagedClaim& claim);
 
-/// Returns whether the Job has what it needs of this primitive.
-[[nodiscard]] bool is_met(const Requirement& need, const std::vector<KeptClaim>& claims);
-/// Returns whether the Job lacks a grant that it would keep while it runs.
-[[nodiscard]] bool lacks_held(const std::vector<KeptClaim>& claims, const Requirements& needs);
-/// Returns the needs for grants that a start uses up. They are the last ones.
-[[nodiscard]] std::span<const Requirement> consumed_of(const Requirements& needs);
+[[nodiscard]] bool is_met(const Requirement& requirement, const Claims& claims);
+/// Returns whether a requirement for a held grant is not met.
+[[nodiscard]] bool lacks_held(const Claims& claims, const Requirements& requirements);
+/// Returns the requirements for consumed grants. They come last in `requirements.all`.
+[[nodiscard]] std::span<const Requirement> consumed_of(const Requirements& requirements);
 
-/// Returns the claim that says that the Job's work is done already, or null.
-[[nodiscard]] const KeptClaim* done_claim(const std::vector<KeptClaim>& claims, const Requirements& needs);
+/// Returns the claim that says that the workload's work is done already, or null.
+[[nodiscard]] const ManagedClaim* done_claim(const Claims& claims, const Requirements& requirements);
 
-/// Returns the claim for a grant that the Job waits for, or null.
-[[nodiscard]] const KeptClaim* awaited_claim(const std::vector<KeptClaim>& claims);
+/// Returns the claim whose grant the workload is waiting for, or null.
+[[nodiscard]] const ManagedClaim* awaited_claim(const Claims& claims);
 
-/// Returns the first grant that the Job has and would keep while it runs, or null.
-[[nodiscard]] const KeptClaim* held_grant(const std::vector<KeptClaim>& claims);
-/// Returns whether the Job has such a grant, or asks for one.
-[[nodiscard]] bool competes_for_held(const std::vector<KeptClaim>& claims);
-/// Returns whether the awaited_claim() is for a consumed grant, and its turn has yet to come.
-[[nodiscard]] bool awaits_turn(const std::vector<KeptClaim>& claims);
-/// Returns whether the Job reserves a consumed grant while it lacks a held one. It is throttled then.
-[[nodiscard]] bool reserves_without_held(const std::vector<KeptClaim>& claims, const Requirements& needs);
+/// Returns the first claim that has a held grant, or null.
+[[nodiscard]] const ManagedClaim* held_grant(const Claims& claims);
+/// Returns whether the workload has a held grant, or waits for one.
+[[nodiscard]] bool competes_for_held(const Claims& claims);
+/// Returns whether the awaited_claim() is for a consumed grant, and is not reserved yet.
+[[nodiscard]] bool awaits_consumed_grant(const Claims& claims);
+/// Returns whether the workload reserves a consumed grant while it lacks a held grant. That means it is throttled.
+[[nodiscard]] bool reserves_without_held(const Claims& claims, const Requirements& requirements);
 
 }  // namespace konductor::jobs

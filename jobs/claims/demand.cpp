@@ -8,65 +8,67 @@
 namespace konductor::jobs {
 namespace {
 
+/// After this many rounds of giving its grants back, a workload is starved, and may insist (see WaitQueues).
 constexpr std::int64_t rounds_until_starved = 3;
 
-std::string primitive_path(const Workload& job, const Requirement& need) {
-  return fmt::format("{}/{}/{}", need.kind->display_name(), need.ns.empty() ? job.name.ns : need.ns, need.primitive);
+std::string primitive_path(const Workload& workload, const Requirement& requirement) {
+  return fmt::format("{}/{}/{}", requirement.kind->display_name(), requirement.namespace_for(workload),
+                     requirement.primitive);
 }
 
-std::string name_in_queue(const Workload& job, const Requirement& need) {
-  std::string text = fmt::format(" {}={}", primitive_path(job, need), need.units);
-  for (const auto& [name, value] : need.fields) text += fmt::format(",{}={}", name, value);
+std::string name_in_queue(const Workload& workload, const Requirement& requirement) {
+  std::string text = fmt::format(" {}={}", primitive_path(workload, requirement), requirement.units);
+  for (const auto& [name, value] : requirement.fields) text += fmt::format(",{}={}", name, value);
   return text;
 }
 
-/// Returns a demand that is in no queue yet. Returns nothing unless the Job waits, and only for grants.
-std::optional<Demand> demand_for_held(const Workload* job, const std::vector<KeptClaim>& claims,
-                                      const Requirements& needs) {
-  if (job == nullptr || !job->suspended || job->is_over()) return std::nullopt;
-  Demand demand{.queue = {}, .primitives = {}, .priority = needs.options.priority.value_or(0), .created = job->created};
-  for (const auto& need : needs.all) {
-    if (need.kind->mode != core::Mode::granted && !is_met(need, claims)) return std::nullopt;
-    if (need.is_held()) demand.primitives.push_back(primitive_path(*job, need));
+/// Returns a Demand without a queue name. Returns nothing unless the workload is suspended and waits only for grants.
+std::optional<Demand> demand_for_held(const Workload* workload, const Claims& claims,
+                                      const Requirements& requirements) {
+  if (workload == nullptr || !workload->suspended || workload->is_over()) return std::nullopt;
+  Demand demand{.priority = requirements.options.priority.value_or(0), .created = workload->created};
+  for (const auto& requirement : requirements.all) {
+    if (requirement.kind->mode != core::Mode::granted && !is_met(requirement, claims)) return std::nullopt;
+    if (requirement.is_held()) demand.primitives.push_back(primitive_path(*workload, requirement));
   }
   return demand;
 }
 
 }  // namespace
 
-std::string queue_of(const Workload& job, const Requirements& needs) {
-  std::string queue = job.name.ns;
-  for (const auto& need : needs.all)
-    if (need.is_held()) queue += name_in_queue(job, need);
+std::string queue_of(const Workload& workload, const Requirements& requirements) {
+  std::string queue = workload.name.ns;
+  for (const auto& requirement : requirements.all)
+    if (requirement.is_held()) queue += name_in_queue(workload, requirement);
   return queue;
 }
 
-std::optional<Demand> demand_of(const Workload* job, const std::vector<KeptClaim>& claims, const Requirements& needs) {
-  auto demand = demand_for_held(job, claims, needs);
-  if (!demand || demand->primitives.size() < 2 || !lacks_held(claims, needs)) return std::nullopt;
-  demand->queue = queue_of(*job, needs);
-  demand->is_starved = times_given_back(*job) >= rounds_until_starved * (std::ssize(demand->primitives) - 1);
+std::optional<Demand> demand_of(const Workload* workload, const Claims& claims, const Requirements& requirements) {
+  auto demand = demand_for_held(workload, claims, requirements);
+  if (!demand || demand->primitives.size() < 2 || !lacks_held(claims, requirements)) return std::nullopt;
+  demand->queue = queue_of(*workload, requirements);
+  demand->is_starved = times_given_back(*workload) >= rounds_until_starved * (std::ssize(demand->primitives) - 1);
   return demand;
 }
 
-std::string throttled_queue_of(const Workload& job, const Requirements& needs) {
-  std::string queue = queue_of(job, needs);
-  for (const auto& need : consumed_of(needs)) queue += name_in_queue(job, need);
+std::string throttled_queue_of(const Workload& workload, const Requirements& requirements) {
+  std::string queue = queue_of(workload, requirements);
+  for (const auto& requirement : consumed_of(requirements)) queue += name_in_queue(workload, requirement);
   return queue;
 }
 
-std::optional<Demand> throttled_demand_of(const Workload* job, const std::vector<KeptClaim>& claims,
-                                          const Requirements& needs) {
-  if (consumed_of(needs).empty()) return std::nullopt;
-  auto demand = demand_for_held(job, claims, needs);
+std::optional<Demand> throttled_demand_of(const Workload* workload, const Claims& claims,
+                                          const Requirements& requirements) {
+  if (consumed_of(requirements).empty()) return std::nullopt;
+  auto demand = demand_for_held(workload, claims, requirements);
   if (!demand || demand->primitives.empty()) return std::nullopt;
-  demand->queue = throttled_queue_of(*job, needs);
-  demand->is_starved = times_given_back(*job) >= rounds_until_starved * std::ssize(demand->primitives);
+  demand->queue = throttled_queue_of(*workload, requirements);
+  demand->is_starved = times_given_back(*workload) >= rounds_until_starved * std::ssize(demand->primitives);
   return demand;
 }
 
-std::int64_t times_given_back(const Workload& job) {
-  return parse_integer(job.annotation(gave_back_annotation)).value_or(0);
+std::int64_t times_given_back(const Workload& workload) {
+  return parse_integer(workload.annotation(gave_back_annotation)).value_or(0);
 }
 
 }  // namespace konductor::jobs

@@ -3,29 +3,27 @@
 #include "jobs/claims/managed_claim.hpp"
 #include "jobs/claims/requirements.hpp"
 #include "jobs/claims/wait_queues.hpp"
-#include "jobs/workloads/workload.hpp"
 
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <vector>
 
-/// In which of the WaitQueues a Job stands.
+/// Decides which queue of WaitQueues a workload joins. Requirement::is_held() explains "held" and "consumed" grants.
 namespace konductor::jobs {
 
-/// Returns a text that is equal for Jobs that ask for the same held grants.
-[[nodiscard]] std::string queue_of(const Workload& job, const Requirements& needs);
-/// Returns nothing unless the Job needs several grants, lacks one of them, and waits for nothing else.
-[[nodiscard]] std::optional<Demand> demand_of(const Workload* job, const std::vector<KeptClaim>& claims,
-                                              const Requirements& needs);
+/// Returns the name of the queue. It is equal for workloads of a namespace that ask for the same held grants.
+[[nodiscard]] std::string queue_of(const Workload& workload, const Requirements& requirements);
+/// Returns nothing unless the workload needs several held grants, lacks one of them, and waits only for grants.
+[[nodiscard]] std::optional<Demand> demand_of(const Workload* workload, const Claims& claims,
+                                              const Requirements& requirements);
 
 /// Like queue_of(), but the consumed grants must be the same too.
-[[nodiscard]] std::string throttled_queue_of(const Workload& job, const Requirements& needs);
-/// Returns nothing unless the Job needs both held and consumed grants, and waits for nothing else.
-[[nodiscard]] std::optional<Demand> throttled_demand_of(const Workload* job, const std::vector<KeptClaim>& claims,
-                                                        const Requirements& needs);
+[[nodiscard]] std::string throttled_queue_of(const Workload& workload, const Requirements& requirements);
+/// Returns nothing unless the workload needs both held and consumed grants, and waits only for grants.
+[[nodiscard]] std::optional<Demand> throttled_demand_of(const Workload* workload, const Claims& claims,
+                                                        const Requirements& requirements);
 
 /// Returns the value of the gave_back_annotation.
-[[nodiscard]] std::int64_t times_given_back(const Workload& job);
+[[nodiscard]] std::int64_t times_given_back(const Workload& workload);
 
 }  // namespace konductor::jobs

@@ -6,17 +6,17 @@
 #include <optional>
 #include <string>
 
-/// Whether a Job can wait at all, whatever it waits for.
+/// Checks whether a workload can wait at all, whatever it waits for.
 namespace konductor::jobs {
 
-/// Returns nothing unless Kueue's label or annotation keeps the Job from asking. An Event without a reason says
-/// nothing.
-[[nodiscard]] std::optional<core::PlanEvent> kueue_event(const Workload& job, bool has_our_label);
+/// Returns a value if Kueue's label or annotation keeps the workload from asking for claims. The value is the Event to
+/// publish, or has an empty reason if there is nothing to report.
+[[nodiscard]] std::optional<core::PlanEvent> kueue_event(const Workload& workload, bool has_our_label);
 
-/// Returns why the Job's place could not be freed when it ends, or an empty text.
-[[nodiscard]] std::string why_it_cannot_wait(const Workload& job);
+/// Returns why Konductor could not tell when the workload's Pods have ended, or an empty string.
+[[nodiscard]] std::string why_it_cannot_wait(const Workload& workload);
 
-/// Returns why the Job's Pods cannot get the value of a grant, or an empty text.
-[[nodiscard]] std::string why_pods_cannot_be_told(const Workload& job);
+/// Returns why the value of a grant cannot be written into the workload's Pod template, or an empty string.
+[[nodiscard]] std::string why_cannot_annotate_pods(const Workload& workload);
 
 }  // namespace konductor::jobs

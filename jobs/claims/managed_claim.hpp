@@ -3,7 +3,6 @@
 #include "core/model/claim.hpp"
 #include "core/model/kind.hpp"
 #include "jobs/claims/requirements.hpp"
-#include "jobs/workloads/workload.hpp"
 #include "kube/client/clock.hpp"
 #include "kube/values/request.hpp"
 
@@ -15,99 +14,101 @@
 #include <string>
 #include <vector>
 
-/// The claims that this program makes for Jobs, and its writes on them.
+/// The claims that this controller creates for workloads, and the requests that write them.
 namespace konductor::jobs {
 
-/// The label of a claim that this program made. Its value is the UID of the Job.
+/// The label of a claim that `konductor jobs` created. Its value is the UID of the workload.
 inline constexpr const char* job_uid_label = "sync.konductor.io/job-uid";
-/// The annotation of such a claim that has the name of the Job, which can be too long for a label.
+/// On such a claim: the name of the workload, which can be too long for a label.
 inline constexpr const char* job_name_annotation = "sync.konductor.io/job-name";
-/// The annotation of such a claim that has the type of the Job, as KIND.GROUP. Types that are always on have no group
-/// here, because former releases read it so. Without the annotation, this is a batch/v1 Job.
+/// On such a claim: the type of the workload, as KIND.GROUP. The default_types() have no group here, because previous
+/// releases expect that. Without the annotation, the workload is a batch/v1 Job.
 inline constexpr const char* job_kind_annotation = "sync.konductor.io/job-kind";
 
-/// The annotation of such a claim that has the fields that it got from the Job's annotations, as JSON.
+/// On such a claim: the spec fields that came from the workload's annotations, as JSON.
 inline constexpr const char* job_fields_annotation = "sync.konductor.io/job-fields";
 
 /// The label of a claim that `konductor pods` made. Its value is the UID in spec.pod.
 inline constexpr const char* pod_uid_label = "sync.konductor.io/gated-pod";
-/// The annotation of such a claim that has the Requirement::spec_version() of its creation.
+/// On such a claim: Requirement::spec_version() at the time of the claim's creation.
 inline constexpr const char* spec_version_annotation = "sync.konductor.io/spec-version";
 
-/// Returns the label of the claims for workloads of this type.
 [[nodiscard]] inline const char* uid_label_of(const WorkloadType& type) {
   return type.is_pod() ? pod_uid_label : job_uid_label;
 }
 
-/// A claim that this program keeps for a Job.
-struct KeptClaim {
+/// A claim that this controller creates, renews and deletes on behalf of a workload.
+struct ManagedClaim {
   const core::KindDeclaration* kind = nullptr;
   core::Claim claim;
-  const WorkloadType* type = &default_types().front();  // of the Job
-  std::string job_uid;
-  std::string job_name;
-  std::int64_t round = 0;                         // that it is for; 0: none is named
-  std::string message;                            // of the condition Granted: why it waits, or why it ended
-  std::optional<std::int64_t> job_priority = {};  // the priority that it got from its Job
-  StringMap job_fields = {};                      // the fields that it got from its Job, each as its fingerprint()
-  std::uint64_t list = 0;                         // number of the list or watch that showed the claim last
-  /// Its spec.requestedAt: when this program asked, by its own idea of the API server's time.
+  const WorkloadType* type = &default_types().front();  // of the workload
+  std::string workload_uid;
+  std::string workload_name = {};
+  std::int64_t round = 0;                              // the round that it waits for; 0: none
+  std::string message = {};                            // of its condition Granted: why it waits or ended
+  std::optional<std::int64_t> workload_priority = {};  // copied from the workload
+  StringMap workload_fields = {};                      // copied from the workload, as fingerprint()s
+  std::uint64_t list = 0;                              // ListTracker::number() when it was last seen
+  /// Its spec.requestedAt: when this controller created it, by the controller's estimate of the API server's time.
   std::optional<kube::WallTime> requested_at = {};
   std::string spec_version = {};  // its spec_version_annotation
 
-  /// Returns whether it is a Pod's, and was granted only for a TTL. Nobody would renew it while the Pod runs.
+  /// Returns whether this claim of a Pod was granted only for a TTL. Nobody would renew it while the Pod runs.
   [[nodiscard]] bool would_expire() const;
-  /// Returns whether its grant is consumed, and too old to start a Job with.
-  [[nodiscard]] bool is_void(kube::WallTime now) const;
-  /// Returns Workload::key() of its Job.
-  [[nodiscard]] std::string job_key() const { return claim.metadata.name.ns + "/" + job_uid; }
+  /// Returns whether the claim has a consumed grant that is too old to start a workload with.
+  [[nodiscard]] bool is_grant_expired(kube::WallTime now) const;
+  /// Returns Workload::key() of its workload.
+  [[nodiscard]] std::string workload_key() const { return claim.metadata.name.ns + "/" + workload_uid; }
   [[nodiscard]] bool holds() const { return core::holds(claim.status.phase); }
-  /// Returns whether the operator has answered on this claim that the Job may go on.
+  /// Returns whether the claim's status allows the workload to start.
   [[nodiscard]] bool lets_pass() const {
     return kind->mode == core::Mode::granted ? claim.status.phase == core::Phase::granted && !would_expire()
                                              : claim.status.served == "True";
   }
 };
 
-/// Returns nothing if the object is not a claim that this program made, or if `types` lacks the type of its Job.
-[[nodiscard]] std::optional<KeptClaim> parse_kept_claim(const nlohmann::json& object, const core::KindDeclaration& kind,
-                                                        std::span<const WorkloadType> types = default_types());
+using Claims = std::vector<ManagedClaim>;
 
-/// Returns the claim's job_kind_annotation if `types` lacks that type, else an empty text.
+/// Returns nothing if this controller did not create the claim, or if `types` lacks the type of its workload.
+[[nodiscard]] std::optional<ManagedClaim> parse_managed_claim(const nlohmann::json& object,
+                                                              const core::KindDeclaration& kind,
+                                                              std::span<const WorkloadType> types = default_types());
+
+/// Returns the claim's job_kind_annotation if `types` lacks that type, else an empty string.
 [[nodiscard]] std::string unserved_type_of(const nlohmann::json& claim, std::span<const WorkloadType> types);
 
-/// Takes a claim with the job_uid_label. Returns it if it never expires and does not name its Job: nobody would release
-/// it.
+/// Returns a claim with the job_uid_label if nobody would release it: it never expires, and names no workload.
 [[nodiscard]] std::optional<core::Claim> parse_stranded_claim(const nlohmann::json& object,
                                                               const core::KindDeclaration& kind);
 
 /// Returns "KIND NAME" or "KIND NAMESPACE/NAME" of the claim's primitive, for messages.
-[[nodiscard]] std::string primitive_of(const KeptClaim& claim);
+[[nodiscard]] std::string primitive_of(const ManagedClaim& claim);
 
-/// Returns whether this claim asks exactly for that.
-[[nodiscard]] bool is_for(const KeptClaim& claim, const Requirement& need);
+/// Returns whether the claim matches the requirement in kind, primitive, units, round and fields.
+[[nodiscard]] bool is_for(const ManagedClaim& claim, const Requirement& requirement);
 
-/// Returns the claim that asks exactly for that, or null.
-[[nodiscard]] const KeptClaim* claim_for(const Requirement& need, const std::vector<KeptClaim>& claims);
+[[nodiscard]] const ManagedClaim* claim_for(const Requirement& requirement, const Claims& claims);
 
-/// Takes the shared identity from each need whose primitive takes none, as long as another need keeps it. `refusing`
-/// has primitive_of() the claims that were denied for their identity. A claim that lives without one shows the same.
-/// A kind that consumes loses it in any case, and the annotation is then idle: release 0.3.0 started such Jobs.
-void drop_unexpected_identities(Requirements& needs, const std::vector<KeptClaim>& claims,
-                                const std::set<std::string>& refusing);
+/// One annotation can set the identity field of several requirements, although some of their primitives accept none.
+/// Removes the identity from such a requirement if another requirement keeps it. A primitive accepts none if
+/// `identity_refusals` has its primitive_of(), or if it has a live claim without an identity. A requirement for a
+/// consumed grant loses the identity even as the last one, because release 0.3.0 started such workloads.
+void drop_unexpected_identities(Requirements& requirements, const Claims& claims,
+                                const std::set<std::string>& identity_refusals);
 
-/// Creates the claim for a need of the Job. `asked_at` orders claims that are created in the same second.
-[[nodiscard]] kube::Request create_claim(const Workload& job, const Requirement& need, const WaitOptions& options,
-                                         kube::WallTime asked_at, core::Intent intent = core::Intent::acquire);
+/// Creates the claim for a requirement. `requested_at` orders claims that are created in the same second.
+[[nodiscard]] kube::Request create_claim(const Workload& workload, const Requirement& requirement,
+                                         const WaitOptions& options, kube::WallTime requested_at,
+                                         core::Intent intent = core::Intent::acquire);
 /// Lets a claim that is announced or reserved ask for its grant.
-[[nodiscard]] kube::Request confirm_claim(const KeptClaim& claim);
+[[nodiscard]] kube::Request confirm_claim(const ManagedClaim& claim);
 /// Lets a claim that waits for a consumed grant only reserve it. The claim keeps its position in the queue.
-[[nodiscard]] kube::Request defer_claim(const KeptClaim& claim);
-/// Says on a waiting claim that newer work has started.
-[[nodiscard]] kube::Request mark_overtaken(const KeptClaim& claim);
-/// Gives a waiting claim the priority of its Job.
-[[nodiscard]] kube::Request reorder_claim(const KeptClaim& claim, const WaitOptions& options);
-/// Shows the operator that somebody still takes care of the claim.
-[[nodiscard]] kube::Request renew_claim(const KeptClaim& claim, kube::WallTime server_now);
+[[nodiscard]] kube::Request defer_claim(const ManagedClaim& claim);
+/// Records on a waiting claim that newer work has started.
+[[nodiscard]] kube::Request mark_overtaken(const ManagedClaim& claim);
+/// Gives a waiting claim the priority of its workload.
+[[nodiscard]] kube::Request reorder_claim(const ManagedClaim& claim, const WaitOptions& options);
+/// Sets spec.renewTime, which shows the operator that the claim is not abandoned.
+[[nodiscard]] kube::Request renew_claim(const ManagedClaim& claim, kube::WallTime server_now);
 
 }  // namespace konductor::jobs

@@ -16,41 +16,43 @@
 namespace konductor::jobs {
 namespace {
 
-nlohmann::json spec_with_items(const Requirement& need) {
-  const auto& fields = need.kind->for_job;
+nlohmann::json spec_with_items(const Requirement& requirement) {
+  const auto& fields = requirement.kind->for_job;
   nlohmann::json spec;
-  for (const auto& item : need.items) spec[fields.list_field].push_back({{fields.item_field, item}});
+  for (const auto& item : requirement.items) spec[fields.list_field].push_back({{fields.item_field, item}});
   return spec;
 }
 
 }  // namespace
 
-std::string name_of_own_primitive(const Workload& job) {
-  constexpr std::size_t of_uid = 10;
-  std::string name = job.name.name.substr(0, 62 - of_uid);
+std::string name_of_own_primitive(const Workload& workload) {
+  constexpr std::size_t uid_length = 10;
+  std::string name = workload.name.name.substr(0, 62 - uid_length);
   std::ranges::replace(name, '.', '-');
-  return name + "-" + job.uid.substr(job.uid.size() - std::min(job.uid.size(), of_uid));
+  return name + "-" + workload.uid.substr(workload.uid.size() - std::min(workload.uid.size(), uid_length));
 }
 
-kube::Request write_own_primitive(const Workload& job, const Requirement& need) {
+kube::Request write_own_primitive(const Workload& workload, const Requirement& requirement) {
   using nlohmann::json;
-  const auto& kind = *need.kind;
+  const auto& kind = *requirement.kind;
+  const auto& type = *workload.type;
   json object;
   json& metadata = object["metadata"];
-  json& spec = object["spec"] = spec_with_items(need);
-  metadata["annotations"][prefix + kind.for_job.word] = joined(need.items);
-  if (need.watched != nullptr) {
-    metadata["resourceVersion"] = need.watched->resource_version;
-    return kube::strict(kube::merge_patch(kind.primitive_resource(), {job.name.ns, need.primitive}, object));
+  json& spec = object["spec"] = spec_with_items(requirement);
+  metadata["annotations"][prefix + kind.for_job.word] = joined(requirement.items);
+  if (requirement.watched != nullptr) {
+    metadata["resourceVersion"] = requirement.watched->resource_version;
+    return kube::strict(
+        kube::merge_patch(kind.primitive_resource(), {workload.name.ns, requirement.primitive}, object));
   }
   object["apiVersion"] = kind.group_version();
   object["kind"] = kind.names.kind;
-  metadata["name"] = need.primitive;
-  metadata["ownerReferences"] = json::array(
-      {{{"apiVersion", job.type->api_version()}, {"kind", job.type->kind}, {"name", job.name.name}, {"uid", job.uid}}});
-  spec[kind.for_job.job_field] = job.type->singular + "/" + job.name.name;
-  if (!kind.since_field.empty()) spec[kind.since_field] = kube::to_rfc3339(job.scheduled);
-  return kube::strict(kube::create(kind.primitive_resource(), job.name.ns, object));
+  metadata["name"] = requirement.primitive;
+  metadata["ownerReferences"][0] = {
+      {"apiVersion", type.api_version()}, {"kind", type.kind}, {"name", workload.name.name}, {"uid", workload.uid}};
+  spec[kind.for_job.job_field] = type.singular + "/" + workload.name.name;
+  if (!kind.since_field.empty()) spec[kind.since_field] = kube::to_rfc3339(workload.scheduled);
+  return kube::strict(kube::create(kind.primitive_resource(), workload.name.ns, object));
 }
 
 bool limits_work(const core::KindDeclaration& kind) {
@@ -64,26 +66,27 @@ std::string takes_nothing(std::string_view item, std::string_view key) {
       item, key, for_annotation);
 }
 
-std::string why_nothing_is_taken(const std::vector<Requirement>& needs, std::span<const core::KindDeclaration> kinds) {
-  for (const Requirement& need : needs) {
-    for (const std::string& item : need.items) {
+std::string why_nothing_is_taken(const std::vector<Requirement>& requirements, Kinds kinds) {
+  for (const Requirement& requirement : requirements) {
+    for (const std::string& item : requirement.items) {
       if (item.find_first_of("=:") != std::string::npos) continue;
       const auto* kind = core::kind_named(kinds, kube::in_lower_case(item.substr(0, item.find('/'))));
-      if (kind != nullptr && limits_work(*kind)) return takes_nothing(item, prefix + need.kind->for_job.word);
+      if (kind != nullptr && limits_work(*kind)) return takes_nothing(item, prefix + requirement.kind->for_job.word);
     }
   }
   return {};
 }
 
-std::vector<std::string> jobs_awaited_by(const Requirement& need, const Workload& job) {
-  const auto& type = *job.type;
-  const std::string& ns = job.name.ns;
+std::vector<std::string> workloads_awaited_by(const Requirement& requirement, const Workload& workload) {
+  const auto& type = *workload.type;
+  const std::string& ns = workload.name.ns;
   std::vector<std::string> names;
-  for (auto& one : core::dependencies_in_spec(*need.kind, ns, spec_with_items(need).dump())) {
-    const std::string word = kube::in_lower_case(one.type);
-    const bool is_job = (word == type.singular || word == type.resource.plural) &&
-                        (one.group.empty() || one.group == type.resource.group);
-    if (is_job && one.ns == ns && !one.is_selection() && !one.needs_no_run) names.push_back(std::move(one.name));
+  for (auto& dependency : core::dependencies_in_spec(*requirement.kind, ns, spec_with_items(requirement).dump())) {
+    const std::string type_name = kube::in_lower_case(dependency.type);
+    const bool is_same_type = (type_name == type.singular || type_name == type.resource.plural) &&
+                              (dependency.group.empty() || dependency.group == type.resource.group);
+    if (is_same_type && dependency.ns == ns && !dependency.is_selection() && !dependency.needs_no_run)
+      names.push_back(std::move(dependency.name));
   }
   return names;
 }

@@ -25,7 +25,7 @@ std::vector<std::string> decode_blocking_gates(std::string_view annotation) {
 
 }  // namespace
 
-std::optional<Requirements> needs_of_idle_pod(const Workload& pod) {
+std::optional<Requirements> requirements_of_idle_pod(const Workload& pod) {
   const auto wrong = [](std::string why) { return Requirements{{}, {true, invalid_request, std::move(why)}}; };
   for (const std::string& gate : pod.scheduling_gates) {
     if (parse_gate_name(gate) || gate.find("konductor") >= gate.find('/')) continue;
@@ -38,34 +38,34 @@ std::optional<Requirements> needs_of_idle_pod(const Workload& pod) {
   }
   const auto [options, error] = wait_options_of(pod);
   // A Pod that never had a gate may have copies of its workload's annotations.
-  Requirements needs = error.empty() || !pod.has_annotation(opened_annotation) ? Requirements{} : wrong(error);
-  needs.options = options;
-  return needs;
+  Requirements requirements = error.empty() || !pod.has_annotation(opened_annotation) ? Requirements{} : wrong(error);
+  requirements.options = options;
+  return requirements;
 }
 
-std::string why_pod_cannot_have(const Workload& pod, const std::vector<Requirement>& needs,
+std::string why_pod_cannot_have(const Workload& pod, const std::vector<Requirement>& requirements,
                                 const WaitOptions& options) {
-  for (const Requirement& need : needs) {
-    const auto& kind = *need.kind;
+  for (const Requirement& requirement : requirements) {
+    const auto& kind = *requirement.kind;
     if (kind.holders_report) {
       return fmt::format(
           "a Pod cannot hold {0}, because Konductor cannot end a Pod whose work is done already. Let a suspended Job "
           "hold it, or use `kondctl {1} run` in the Pod. To wait until the work is done, write the gate {2} and the "
           "annotation {3}after: {1}/{4}",
-          to_string(need), kind.display_name(), wait_gate, prefix, need.primitive);
+          to_string(requirement), kind.display_name(), wait_gate, prefix, requirement.primitive);
     }
-    if (options.holds_until_ready && need.is_held() && !kind.limits_starts) {
+    if (options.holds_until_ready && requirement.is_held() && !kind.limits_starts) {
       return fmt::format("annotation {} is Ready, but a Pod must hold {} for as long as it runs. Remove the annotation",
-                         until_annotation, to_string(need));
+                         until_annotation, to_string(requirement));
     }
     if (pod.is_of_job && !kind.given_word.empty() && !pod.annotation(prefix + kind.given_word).empty()) {
       return fmt::format(
           "it has the annotation {}{} from its Job, and {} would overwrite it. Let only the Job or only "
           "its Pods wait for this kind",
-          prefix, kind.given_word, to_string(need));
+          prefix, kind.given_word, to_string(requirement));
     }
   }
-  if (options.holds_until_ready && std::ranges::none_of(needs, &Requirement::is_held))
+  if (options.holds_until_ready && std::ranges::none_of(requirements, &Requirement::is_held))
     return fmt::format("annotation {} is Ready, but the Pod holds nothing. Remove the annotation", until_annotation);
   return {};
 }
@@ -79,15 +79,15 @@ std::optional<core::PlanEvent> other_gates_event(const Workload& pod) {
 
 void hide_later_gates(Workload& pod) {
   const std::string_view note = pod.annotation(waiting_annotation);
-  if (note.empty() || needs_of_idle_pod(pod)) return;
+  if (note.empty() || requirements_of_idle_pod(pod)) return;
   const auto blocking = decode_blocking_gates(note);
   for (const std::string& gate : other_gates(pod))
     if (std::ranges::count(blocking, gate) == 0) std::erase(pod.scheduling_gates, gate);
 }
 
-std::optional<core::PlanEvent> pod_group_event(const Workload& pod, const std::vector<Requirement>& needs) {
-  const auto held = std::ranges::find_if(needs, &Requirement::is_held);
-  if (pod.pod_group.empty() || held == needs.end()) return std::nullopt;
+std::optional<core::PlanEvent> pod_group_event(const Workload& pod, const std::vector<Requirement>& requirements) {
+  const auto held = std::ranges::find_if(requirements, &Requirement::is_held);
+  if (pod.pod_group.empty() || held == requirements.end()) return std::nullopt;
   return core::PlanEvent{
       true, "PartOfPodGroup",
       fmt::format(
@@ -96,11 +96,11 @@ std::optional<core::PlanEvent> pod_group_event(const Workload& pod, const std::v
           kube::quoted(pod.pod_group), to_string(*held))};
 }
 
-core::PlanEvent needs_renewal_event(const Requirement& need) {
+core::PlanEvent needs_renewal_event(const Requirement& requirement) {
   return {true, needs_renewal,
           fmt::format("{} has lifetime: TTL, and nobody would renew the claim of a gated Pod. Remove its "
                       "spec.lifetime, or use `kondctl {} run` in the Pod instead of the gate",
-                      to_string(need), need.kind->display_name())};
+                      to_string(requirement), requirement.kind->display_name())};
 }
 
 }  // namespace konductor::jobs

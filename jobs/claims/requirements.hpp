@@ -5,7 +5,6 @@
 #include "jobs/claims/wait_options.hpp"
 #include "jobs/claims/watched_primitive.hpp"
 #include "jobs/workloads/keys.hpp"
-#include "jobs/workloads/workload.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -15,86 +14,91 @@
 
 namespace konductor::jobs {
 
-/// A primitive that a Job has to wait for.
+using Kinds = std::span<const core::KindDeclaration>;
+
+/// One primitive that a workload must acquire or pass before it starts.
 struct Requirement {
   const core::KindDeclaration* kind = nullptr;
-  std::string ns = {};  // namespace of the primitive; empty: the Job's own
+  std::string ns = {};  // namespace of the primitive; empty: the workload's namespace
   std::string primitive;
   std::int64_t units = 1;
-  std::int64_t round = 0;               // 0: none is named
-  std::vector<std::string> items = {};  // not empty: the primitive is made for this Job, from this list
-  StringMap fields = {};                // more members of the claim's spec, from the Job's annotations
-  bool shares_identity = false;  // its identity comes from the annotation for all needs, and may be meant for another
-  bool is_irrevocable = false;   // it is a Pod's, and nobody can end the Pod
-  // The state of the primitive, unless the Job's claim has the answer. requirements_of() does not know it.
-  std::string primitive_uid = {};  // empty: there is no such primitive, or it does not allow the Job's namespace
+  std::int64_t round = 0;               // the round to wait for; 0: none
+  std::vector<std::string> items = {};  // the list of an own primitive (see own_primitive.hpp)
+  StringMap fields = {};                // more fields of the claim's spec, from annotations
+  bool shares_identity = false;         // its identity field comes from an annotation that applies to all requirements
+  bool is_irrevocable = false;          // the workload is a Pod, which Konductor cannot end
+  // The state of the primitive, if this controller watches it. Only WorkloadView::requirements_of() sets these fields.
+  std::string primitive_uid = {};  // empty: the primitive does not exist, or does not allow the workload's namespace
   bool is_open = false;
   const WatchedPrimitive* watched = nullptr;  // valid until the view changes
-  // Only if has_ordered_work(). requirements_of() does not know these either.
+  // WorkOrder::describe() sets these fields if has_ordered_work().
   core::WorkAge work = {};
-  bool is_overtaken = false;  // a newer Job with this primitive and identity has started
+  bool is_overtaken = false;  // a newer workload with this primitive and identity has started
 
-  /// Returns whether the work keeps this grant while it runs.
+  /// Returns whether this is for a "held" grant, which the workload keeps while it runs. The other sort of grant is
+  /// "consumed": the start uses it up, like a unit of a rate.
   [[nodiscard]] bool is_held() const { return kind->mode == core::Mode::granted && !kind->consumes(); }
+  [[nodiscard]] const std::string& namespace_for(const Workload& owner) const {
+    return ns.empty() ? owner.name.ns : ns;
+  }
+  [[nodiscard]] bool is_consumed() const { return kind->consumes(); }
   [[nodiscard]] bool is_own() const { return !items.empty(); }
-  /// Returns whether newer Jobs may displace this one.
+  /// Returns whether newer workloads may displace this one.
   [[nodiscard]] bool has_ordered_work() const {
     return kind->orders_work && !is_irrevocable && fields.contains(kind->identity_field);
   }
-  /// Returns whether `watched` exists, and is not made from a former list of the Job.
+  /// Returns whether `watched` exists and, for an own primitive, was made from the present `items`.
   [[nodiscard]] bool is_current() const;
-  /// Returns a text that changes when the operator applies another spec of `watched`.
+  /// Returns a string that changes whenever the operator applies a new spec of `watched`.
   [[nodiscard]] std::string spec_version() const;
 };
 
-/// Returns whether the Job's claim says when the Job may go on. Otherwise this program looks at the primitive. The
-/// operator also answers claims that are only counted, if their primitive is in another namespace.
-[[nodiscard]] bool is_answered_on_claim(const Requirement& need);
+/// Returns whether the status of the claim says when the workload may start. Otherwise this controller watches the
+/// primitive. The operator also sets that status on counted claims whose primitive is in another namespace.
+[[nodiscard]] bool is_decided_on_claim(const Requirement& requirement);
 
-/// Returns whether this program looks at primitives of this kind in other namespaces. It then applies their
-/// spec.allowedNamespaces itself, because there is no claim that the operator could refuse.
-[[nodiscard]] bool is_seen_elsewhere(const core::KindDeclaration& kind);
+/// Returns whether this controller reads primitives of this kind in other namespaces. It then applies their
+/// spec.allowedNamespaces itself, because there is no claim that the operator could deny.
+[[nodiscard]] bool is_read_across_namespaces(const core::KindDeclaration& kind);
 
 /// Returns whether the program that serves this type watches the primitives of this kind.
 [[nodiscard]] bool is_watched(const core::KindDeclaration& kind, const WorkloadType& type);
 
-/// Returns the names by which labels and annotations of Jobs can mean this kind.
-[[nodiscard]] std::vector<std::string> words_of(const core::KindDeclaration& kind);
+/// Returns the names of this kind in labels and scheduling gates.
+[[nodiscard]] std::vector<std::string> label_names_of(const core::KindDeclaration& kind);
 
 /// Returns "KIND NAME" or "KIND NAMESPACE/NAME", for messages.
-[[nodiscard]] std::string to_string(const Requirement& need);
+[[nodiscard]] std::string to_string(const Requirement& requirement);
 
-/// The reason of an Event about a Job that waits and goes on by itself.
+/// The reason of an Event about a normal wait, which needs no action from the user.
 inline constexpr const char* waiting_reason = "Waiting";
-
-/// The reason of an Event about a Job whose start the API server refuses.
+/// The reason of an Event about a workload whose start the API server refuses.
 inline constexpr const char* start_refused = "StartRefused";
 /// The reason of an Event about a request that keeps failing.
 inline constexpr const char* request_failed = "RequestFailed";
-/// How long a Job keeps its position while its dry runs fail without a verdict. After that its start counts as refused.
+/// How long a workload keeps its queue positions while its dry runs get no verdict. Then its start counts as refused.
 inline constexpr kube::Duration outage_grace = std::chrono::seconds{60};
-/// The reason of a Job whose timeout is over.
+/// The reason of an Event about a workload that has exceeded its timeout.
 inline constexpr const char* wait_timed_out = "WaitTimedOut";
-
-/// The reason of an Event about a Job whose labels or annotations are wrong.
+/// The reason of an Event about a workload whose labels or annotations are wrong.
 inline constexpr const char* invalid_request = "InvalidRequest";
 inline constexpr const char* kueue_comes_first =
     "this Job also has the label kueue.x-k8s.io/queue-name, so Kueue starts it, and it does not wait for Konductor. "
     "Kueue adds that label by itself if a LocalQueue is called default. To wait for both, create it with the "
     "annotation kueue.x-k8s.io/admission-gated-by: sync.konductor.io/jobs";
 
+/// What a workload waits for and how, as read from its labels, annotations and scheduling gates.
 struct Requirements {
-  /// In the order in which they are asked: the Job's own primitives, others that grant nothing, and then grants. The
-  /// order of grants is the same for all Jobs.
+  /// In the order of acquisition: own primitives, others that grant nothing, then grants in one global order.
   std::vector<Requirement> all;
-  core::PlanEvent event = {};  // why a Job that names a primitive asks for nothing; no reason: nothing to say
+  core::PlanEvent event = {};  // why `all` is empty; without a reason there is nothing to report
   WaitOptions options = {};
-  std::vector<std::string> idle = {};  // keys of annotations for kinds that the Job does not name
-  std::string not_taken = {};          // why_nothing_is_taken()
+  std::vector<std::string> ignored = {};  // the result of ignored_annotations()
+  std::string nothing_taken = {};         // the result of why_nothing_is_taken()
 };
 
-/// Reads what the Job waits for. Asks for nothing if it waits for nothing, if people have stopped it, if another
-/// controller starts it, or if its labels and annotations are wrong.
-[[nodiscard]] Requirements requirements_of(const Workload& job, std::span<const core::KindDeclaration> kinds);
+/// Reads what the workload waits for. `all` is empty if the workload names no primitive, has the stop_annotation, is
+/// started by another controller, or has invalid labels or annotations.
+[[nodiscard]] Requirements requirements_of(const Workload& workload, Kinds kinds);
 
 }  // namespace konductor::jobs

@@ -11,57 +11,58 @@
 namespace konductor::jobs {
 namespace {
 
-// These read one annotation, whose value `word` is in lower case. They return what to write instead, or an empty text.
+// Each function reads one annotation, whose `value` is in lower case. It returns a fix, or an empty string if valid.
 
-std::string read_timeout(const std::string& word, std::optional<kube::Duration>& into) {
-  const auto timeout = kube::parse_duration_with_days(word);
+std::string read_timeout(const std::string& value, std::optional<kube::Duration>& into) {
+  const auto timeout = kube::parse_duration_with_days(value);
   if (!timeout || timeout->count() <= 0) return "write a duration such as 90m, 6h or 2d";
   into = *timeout;
   return {};
 }
 
-std::string read_term(const Workload& job, const std::string& key, const std::string& word, WaitOptions& options) {
-  if (key == timeout_annotation) return read_timeout(word, options.timeout);
+std::string read_option(const Workload& workload, const std::string& key, const std::string& value,
+                        WaitOptions& options) {
+  if (key == timeout_annotation) return read_timeout(value, options.timeout);
   if (key == priority_annotation) {
-    options.priority = parse_integer(word);
+    options.priority = parse_integer(value);
     if (!options.priority) return "write a whole number in quotes; a higher one is served first";
   } else if (key == on_failure_annotation) {
-    if (word != "fail" && word != "wait") return "write Fail or Wait";
-    options.fails_with_its_need = word == "fail";
+    if (value != "fail" && value != "wait") return "write Fail or Wait";
+    options.fails_with_dependency = value == "fail";
   } else if (key == on_replace_annotation) {
-    if (word != "cancel" && word != "finish") return "write Cancel or Finish";
-    if (word == "cancel" && !job.type->can_be_failed())
-      return fmt::format("Konductor cannot cancel a {}, so remove the annotation", job.type->kind);
-    options.ends_when_replaced = word == "cancel";
+    if (value != "cancel" && value != "finish") return "write Cancel or Finish";
+    if (value == "cancel" && !workload.type->can_be_failed())
+      return fmt::format("Konductor cannot cancel a {}, so remove the annotation", workload.type->kind);
+    options.ends_when_replaced = value == "cancel";
   } else if (key == replacement_annotation) {
-    if (word != "failed" && word != "terminatingorfailed") return "write Failed or TerminatingOrFailed";
-    options.keeps_replacement_policy = word != "failed";
+    if (value != "failed" && value != "terminatingorfailed") return "write Failed or TerminatingOrFailed";
+    options.keeps_replacement_policy = value != "failed";
   }
   return {};
 }
 
-std::string read_term_of_pod(const Workload& pod, const std::string& key, const std::string& word,
-                             WaitOptions& options) {
-  if (key == timeout_annotation || (key == on_failure_annotation && word == "fail"))
+std::string read_pod_option(const Workload& pod, const std::string& key, const std::string& value,
+                            WaitOptions& options) {
+  if (key == timeout_annotation || (key == on_failure_annotation && value == "fail"))
     return "Konductor cannot end a Pod. Remove the annotation. Set activeDeadlineSeconds on the Pod's Job, or let a "
            "suspended Job wait";
-  if (key == ready_timeout_annotation) return read_timeout(word, options.ready_timeout);
-  if (key != until_annotation) return read_term(pod, key, word, options);
-  if (word != "ready") return "write Ready. Without the annotation, the Pod holds until it has ended";
+  if (key == ready_timeout_annotation) return read_timeout(value, options.ready_timeout);
+  if (key != until_annotation) return read_option(pod, key, value, options);
+  if (value != "ready") return "write Ready. Without the annotation, the Pod holds until it has ended";
   options.holds_until_ready = true;
   return {};
 }
 
 }  // namespace
 
-ReadTerms wait_options_of(const Workload& job) {
-  const auto read = job.type->is_pod() ? read_term_of_pod : read_term;
+ParsedWaitOptions wait_options_of(const Workload& workload) {
+  const auto read = workload.type->is_pod() ? read_pod_option : read_option;
   WaitOptions options;
   std::string error;
-  for (const auto& [key, value] : job.annotations) {
+  for (const auto& [key, value] : workload.annotations) {
     if (!key.starts_with(prefix)) continue;
-    const std::string cure = read(job, key, kube::in_lower_case(kube::trimmed(value)), options);
-    if (!cure.empty() && error.empty()) error = fmt::format("annotation {} is {}: {}", key, kube::quoted(value), cure);
+    const std::string fix = read(workload, key, kube::in_lower_case(kube::trimmed(value)), options);
+    if (!fix.empty() && error.empty()) error = fmt::format("annotation {} is {}: {}", key, kube::quoted(value), fix);
   }
   if (options.ready_timeout && !options.holds_until_ready) {
     options.ready_timeout.reset();

@@ -9,22 +9,22 @@
 
 namespace konductor::jobs {
 
-/// How a Job wants to wait, by its annotations.
+/// How a workload waits, as set by its annotations.
 struct WaitOptions {
-  std::optional<std::int64_t> priority;     // of its claims; absent: the default of each primitive
-  std::optional<kube::Duration> timeout;    // the Job fails when it has waited so long
-  std::optional<bool> fails_with_its_need;  // absent: only if the primitive was made for the Job
-  bool keeps_replacement_policy = false;    // the Job controller may replace a Pod that is still terminating
-  bool ends_when_replaced = false;          // it is ended while it runs, if newer work asks it to leave
-  // Only Pods have these.
+  std::optional<std::int64_t> priority;       // of its claims; absent: the default of each primitive
+  std::optional<kube::Duration> timeout;      // the workload fails after waiting this long
+  std::optional<bool> fails_with_dependency;  // absent: true only for an own primitive
+  bool keeps_replacement_policy = false;      // the Job controller may replace a Pod that is still terminating
+  bool ends_when_replaced = false;            // cancel the running workload if newer work supersedes it
+  // Only for Pods.
   bool holds_until_ready = false;
   std::optional<kube::Duration> ready_timeout = {};
 };
 
-struct ReadTerms {
-  WaitOptions options;  // of the annotations that are right: a running Pod must still give its grant back
-  std::string error;    // the first one, as a message for people
+struct ParsedWaitOptions {
+  WaitOptions options;  // from the valid annotations, because a running Pod must still give its grant back
+  std::string error;    // about the first invalid annotation; a message for users
 };
-[[nodiscard]] ReadTerms wait_options_of(const Workload& job);
+[[nodiscard]] ParsedWaitOptions wait_options_of(const Workload& workload);
 
 }  // namespace konductor::jobs

@@ -8,19 +8,19 @@ namespace konductor::jobs {
 
 std::optional<std::string> WaitQueues::put(const std::string& key, std::optional<Demand> demand) {
   const bool was_first = is_first(key);
-  auto before = members_.extract(key);
+  auto before = entries_.extract(key);
   if (before) {
-    const Member& member = before.mapped();
-    queues_.at(member.demand.queue).erase(rank_of(member));
-    for (const auto& primitive : member.demand.primitives)
-      starved_.erase({primitive, member.demand.created, member.number});
+    const Entry& entry = before.mapped();
+    queues_.at(entry.demand.queue).erase(rank_of(entry));
+    for (const auto& primitive : entry.demand.primitives)
+      starved_.erase({primitive, entry.demand.created, entry.number});
   }
   if (demand) {
-    const Member& member = members_[key] = {std::move(*demand), before ? before.mapped().number : ++joined_};
-    queues_[member.demand.queue].emplace(rank_of(member), key);
-    if (member.demand.is_starved)
-      for (const auto& primitive : member.demand.primitives)
-        starved_.emplace(primitive, member.demand.created, member.number);
+    const Entry& entry = entries_[key] = {std::move(*demand), before ? before.mapped().number : ++joined_};
+    queues_[entry.demand.queue].emplace(rank_of(entry), key);
+    if (entry.demand.is_starved)
+      for (const auto& primitive : entry.demand.primitives)
+        starved_.emplace(primitive, entry.demand.created, entry.number);
   }
   if (!before) return std::nullopt;
   const auto queue = queues_.find(before.mapped().demand.queue);
@@ -33,14 +33,14 @@ std::optional<std::string> WaitQueues::put(const std::string& key, std::optional
 }
 
 bool WaitQueues::is_first(const std::string& key) const {
-  const auto member = members_.find(key);
-  return member == members_.end() || queues_.at(member->second.demand.queue).begin()->second == key;
+  const auto entry = entries_.find(key);
+  return entry == entries_.end() || queues_.at(entry->second.demand.queue).begin()->second == key;
 }
 
 bool WaitQueues::insists(const std::string& key) const {
-  const auto member = members_.find(key);
-  if (member == members_.end() || !member->second.demand.is_starved) return false;
-  const Member& self = member->second;
+  const auto entry = entries_.find(key);
+  if (entry == entries_.end() || !entry->second.demand.is_starved) return false;
+  const Entry& self = entry->second;
   return std::ranges::all_of(self.demand.primitives, [&](const std::string& primitive) {
     const auto own = starved_.find({primitive, self.demand.created, self.number});
     return own == starved_.begin() || std::get<std::string>(*std::prev(own)) != primitive;

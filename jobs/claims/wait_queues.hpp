@@ -10,41 +10,42 @@
 
 namespace konductor::jobs {
 
-/// The needs of a Job that must have several grants at once, and lacks one of them.
+/// What a waiting workload asks for, if it must have several grants at once.
 struct Demand {
-  std::string queue;                    // the same for all Jobs of a namespace that need the same units
-  std::vector<std::string> primitives;  // as "KIND/NAMESPACE/NAME"
+  std::string queue = {};                    // equal for workloads of a namespace with equal requirements
+  std::vector<std::string> primitives = {};  // as "KIND/NAMESPACE/NAME"
   std::int64_t priority = 0;
   std::int64_t created = 0;
-  bool is_starved = false;  // it has given back too often
+  bool is_starved = false;  // it has given grants back too often
 };
 
-/// Decides which of these Jobs may ask, and which may keep what it gets. docs/decisions/0026 has the reasons. A new
-/// leader builds the same queues from the Jobs.
+/// Keeps workloads that need several grants from taking grants away from each other forever. Among workloads with the
+/// same demand, only the first asks. The oldest starved workload "insists": it keeps its grants while it waits for
+/// more. docs/decisions/0026 has the reasons. A new leader rebuilds the same queues from the workloads.
 class WaitQueues {
  public:
-  /// Sets the demand of a Job, or ends it. Returns the key of another Job that is first in its queue because of this.
+  /// Sets or removes the demand of a workload. Returns the key of another workload that has become first in its queue.
   std::optional<std::string> put(const std::string& key, std::optional<Demand> demand);
 
-  [[nodiscard]] bool has_job(const std::string& key) const { return members_.contains(key); }
+  [[nodiscard]] bool contains(const std::string& key) const { return entries_.contains(key); }
   [[nodiscard]] bool has_queue(const std::string& queue) const { return queues_.contains(queue); }
-  /// Returns false if another Job that needs the same goes before this one.
+  /// Returns false if another workload with the same demand goes first.
   [[nodiscard]] bool is_first(const std::string& key) const;
-  /// Returns whether this is the oldest starved Job among those that share a primitive with it.
+  /// Returns whether this is the oldest starved workload among those that share a primitive with it.
   [[nodiscard]] bool insists(const std::string& key) const;
 
  private:
-  struct Member {
+  struct Entry {
     Demand demand;
-    std::uint64_t number = 0;  // orders Jobs that were created in the same second
+    std::uint64_t number = 0;  // orders workloads that were created in the same second
   };
   using Rank = std::tuple<std::int64_t, std::int64_t, std::uint64_t>;
-  using Starved = std::tuple<std::string, std::int64_t, std::uint64_t>;  // primitive, creation, Member::number
-  static Rank rank_of(const Member& member) { return {-member.demand.priority, member.demand.created, member.number}; }
+  using Starved = std::tuple<std::string, std::int64_t, std::uint64_t>;  // primitive, creation time, Entry::number
+  static Rank rank_of(const Entry& entry) { return {-entry.demand.priority, entry.demand.created, entry.number}; }
 
-  std::map<std::string, Member> members_;                      // by the keys of the Jobs
+  std::map<std::string, Entry> entries_;                       // by workload key
   std::map<std::string, std::map<Rank, std::string>> queues_;  // the keys in each queue
-  std::set<Starved> starved_;                                  // an element for each primitive of each starved Job
+  std::set<Starved> starved_;                                  // an element for each primitive of each starved workload
   std::uint64_t joined_ = 0;
 };
 

@@ -39,9 +39,9 @@ WatchedPrimitive parse_watched_primitive(const nlohmann::json& object, const cor
   if (!kind.for_job.word.empty()) state.items = fingerprint(kube::annotation_at(object, prefix + kind.for_job.word));
   state.is_open = verdict.kind == Verdict::served;
   state.has_failed = verdict.kind == Verdict::failed;
-  state.is_unanswered = !core::has_status(object) || core::has_stale_phase(object, kind.wait);
+  state.is_stale = !core::has_status(object) || core::has_stale_phase(object, kind.wait);
   state.served_round = served.empty() ? 0 : kube::integer_at(object, "status." + served).value_or(0);
-  if (state.is_unanswered) return watched;
+  if (state.is_stale) return watched;
   state.stalled = true_condition(object, "Stalled");
   state.missing = true_condition(object, "Missing");
   state.outdated = true_condition(object, "Outdated");

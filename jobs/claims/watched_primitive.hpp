@@ -11,22 +11,22 @@
 
 namespace konductor::jobs {
 
-/// A primitive of a kind that grants nothing. Jobs pass it by its state. `konductor pods` also watches those that
-/// grant: their state is `uid`, `allowed` and the last two members, so that a grant wakes no Pod.
+/// The state of a primitive whose kind grants nothing: workloads wait until it is open. `konductor pods` also watches
+/// primitives that grant. Their State has only `uid`, `allowed` and the last two fields, so that a grant wakes no Pod.
 struct WatchedPrimitive {
-  /// A condition of the primitive whose status is True. It has no reason otherwise.
+  /// A status condition of the primitive. Both fields are empty unless its status is True.
   struct Condition {
     std::string reason;
     std::string message;
     bool operator==(const Condition&) const = default;
   };
-  /// All that can change what happens to a Job.
+  /// A change of any of these fields wakes the waiting workloads.
   struct State {
     std::string uid;
-    std::string items;  // fingerprint() of the list that it was made from, if it was made for one Job
+    std::string items;  // fingerprint() of its list, if it is an own primitive
     bool is_open = false;
     bool has_failed = false;
-    bool is_unanswered = false;  // no operator has seen its present spec
+    bool is_stale = false;  // the operator has not reconciled its present spec
     std::int64_t served_round = 0;
     core::AllowedNamespaces allowed;
     Condition stalled;
@@ -41,7 +41,7 @@ struct WatchedPrimitive {
   State state;
   std::string message;  // why it is not open. It may count progress, so it changes often
   std::string resource_version;
-  std::uint64_t list = 0;  // number of the list or watch that showed it last
+  std::uint64_t list = 0;  // ListTracker::number() when it was last seen
 };
 
 [[nodiscard]] WatchedPrimitive parse_watched_primitive(const nlohmann::json& object, const core::KindDeclaration& kind);

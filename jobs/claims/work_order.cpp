@@ -1,94 +1,97 @@
 #include "jobs/claims/work_order.hpp"
 
-#include <algorithm>
-
 namespace konductor::jobs {
 namespace {
 
 using core::WorkAge;
 
-std::string rivals_name(const Workload& job, const Requirement& need) {
-  return job.name.ns + " " + to_string(need) + " " + need.fields.at(need.kind->identity_field);
+std::string group_name(const Workload& workload, const Requirement& requirement) {
+  return workload.name.ns + " " + to_string(requirement) + " " +
+         requirement.fields.at(requirement.kind->identity_field);
 }
 
+/// Within one second, an age without a sequence number has no known order.
 bool is_older(const WorkAge& age, const WorkAge& other) {
   return age < other && (age.created != other.created || age.sequence != WorkAge::no_sequence);
 }
 
-/// A Job that has only given claims back has the started_annotation too. But it says why it waits, or was ended.
-bool has_begun_work(const Workload& job) {
-  return job.has_annotation(started_annotation) && !job.has_annotation(waiting_annotation) &&
-         (!job.suspended || job.finished);
+/// A workload that has only given claims back also has the started_annotation. But that workload has the
+/// waiting_annotation, or is still suspended.
+bool has_begun_work(const Workload& workload) {
+  return workload.has_annotation(started_annotation) && !workload.has_annotation(waiting_annotation) &&
+         (!workload.suspended || workload.finished);
 }
 
 }  // namespace
 
-std::vector<std::string> WorkOrder::put(const Workload& job, const std::vector<Requirement>& needs, Sighting sighting) {
-  const std::string key = job.key();
-  const bool is_seen = sighting.is_creation && job.rv != 0;
-  Member member{job.type, {job.created, is_seen ? static_cast<std::int64_t>(job.rv) : WorkAge::no_sequence}};
-  if (const auto known = members_.find(key); known != members_.end()) member = known->second;
+std::vector<std::string> WorkOrder::put(const Workload& workload, const std::vector<Requirement>& requirements,
+                                        Sighting sighting) {
+  const std::string key = workload.key();
+  const bool is_seen = sighting.is_creation && workload.rv != 0;
+  Entry entry{workload.type,
+              {workload.created, is_seen ? static_cast<std::int64_t>(workload.rv) : WorkAge::no_sequence}};
+  if (const auto known = entries_.find(key); known != entries_.end()) entry = known->second;
   remove(key);
-  const bool starts = !member.has_started && has_begun_work(job);
-  member.list = sighting.list;
-  // The work that has begun stays the same, whatever the Job asks for later.
-  if (!member.has_started) {
-    member.groups.clear();
-    member.has_started = starts;
-    for (const Requirement& need : needs)
-      if (need.has_ordered_work() && (starts || !job.is_over())) member.groups.push_back(rivals_name(job, need));
+  const bool starts = !entry.has_started && has_begun_work(workload);
+  entry.list = sighting.list;
+  // Once a workload has started, its groups stay the same, whatever it asks for later.
+  if (!entry.has_started) {
+    entry.groups.clear();
+    entry.has_started = starts;
+    for (const Requirement& requirement : requirements)
+      if (requirement.has_ordered_work() && (starts || !workload.is_over()))
+        entry.groups.push_back(group_name(workload, requirement));
   }
   std::vector<std::string> overtaken;
-  for (const std::string& name : member.groups) {
+  for (const std::string& name : entry.groups) {
     Group& group = groups_[name];
-    // Those before the newest Job that had started were overtaken by that one.
+    // Workloads that are older than the newest started one have been reported as overtaken already.
     const WorkAge from{group.started.empty() ? 0 : group.started.rbegin()->first.created, WorkAge::no_sequence};
-    for (auto one = group.waiting.lower_bound({from, {}});
-         starts && one != group.waiting.end() && one->first < member.age; ++one)
-      overtaken.push_back(one->second);
-    (member.has_started ? group.started : group.waiting).emplace(member.age, key);
+    auto it = group.waiting.lower_bound({from, {}});
+    for (; starts && it != group.waiting.end() && it->first < entry.age; ++it) overtaken.push_back(it->second);
+    (entry.has_started ? group.started : group.waiting).emplace(entry.age, key);
   }
-  if (!member.groups.empty()) members_.emplace(key, std::move(member));
+  if (!entry.groups.empty()) entries_.emplace(key, std::move(entry));
   return overtaken;
 }
 
 void WorkOrder::remove(const std::string& key) {
-  const auto known = members_.extract(key);
+  const auto known = entries_.extract(key);
   if (!known) return;
-  const Member& member = known.mapped();
-  for (const std::string& name : member.groups) {
+  const Entry& entry = known.mapped();
+  for (const std::string& name : entry.groups) {
     Group& group = groups_.at(name);
-    (member.has_started ? group.started : group.waiting).erase({member.age, key});
+    (entry.has_started ? group.started : group.waiting).erase({entry.age, key});
     if (group.started.empty() && group.waiting.empty()) groups_.erase(name);
   }
 }
 
 void WorkOrder::remove_unlisted(const WorkloadType& type, std::uint64_t list) {
   std::vector<std::string> gone;
-  for (const auto& [key, member] : members_)
-    if (member.type == &type && member.list < list) gone.push_back(key);
+  for (const auto& [key, entry] : entries_)
+    if (entry.type == &type && entry.list < list) gone.push_back(key);
   for (const std::string& key : gone) remove(key);
 }
 
-void WorkOrder::describe(const Workload& job, Requirement& need) const {
-  if (!need.has_ordered_work()) return;
-  const auto member = members_.find(job.key());
-  need.work = member == members_.end() ? WorkAge{job.created, WorkAge::no_sequence} : member->second.age;
-  const auto group = groups_.find(rivals_name(job, need));
-  need.is_overtaken = group != groups_.end() && !group->second.started.empty() &&
-                      is_older(need.work, group->second.started.rbegin()->first);
+void WorkOrder::describe(const Workload& workload, Requirement& requirement) const {
+  if (!requirement.has_ordered_work()) return;
+  const auto entry = entries_.find(workload.key());
+  requirement.work = entry == entries_.end() ? WorkAge{workload.created, WorkAge::no_sequence} : entry->second.age;
+  const auto group = groups_.find(group_name(workload, requirement));
+  requirement.is_overtaken = group != groups_.end() && !group->second.started.empty() &&
+                             is_older(requirement.work, group->second.started.rbegin()->first);
 }
 
-std::vector<std::string> WorkOrder::tied_with(const Workload& job, const Requirement& need) const {
+std::vector<std::string> WorkOrder::tied_with(const Workload& workload, const Requirement& requirement) const {
   std::vector<std::string> keys;
-  const auto group = need.has_ordered_work() ? groups_.find(rivals_name(job, need)) : groups_.end();
+  const auto group = requirement.has_ordered_work() ? groups_.find(group_name(workload, requirement)) : groups_.end();
   if (group == groups_.end()) return keys;
   for (const Line* line : {&group->second.started, &group->second.waiting}) {
-    for (auto one = line->lower_bound({{job.created, WorkAge::no_sequence}, {}});
-         one != line->end() && one->first.created == job.created; ++one)
-      if (!is_older(one->first, need.work) && !is_older(need.work, one->first)) keys.push_back(one->second);
+    for (auto it = line->lower_bound({{workload.created, WorkAge::no_sequence}, {}});
+         it != line->end() && it->first.created == workload.created; ++it)
+      if (!is_older(it->first, requirement.work) && !is_older(requirement.work, it->first)) keys.push_back(it->second);
   }
-  std::erase(keys, job.key());
+  std::erase(keys, workload.key());
   return keys;
 }
 

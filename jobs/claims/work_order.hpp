@@ -1,7 +1,6 @@
 #pragma once
 
 #include "jobs/claims/requirements.hpp"
-#include "jobs/workloads/workload.hpp"
 
 #include <cstdint>
 #include <map>
@@ -12,42 +11,43 @@
 
 namespace konductor::jobs {
 
-/// Knows which Jobs have the same primitive and identity, and in which order they were created. That includes Jobs
-/// which have ended, and so have no claim.
+/// Orders by creation the workloads that share a primitive and an identity, so that newer work can displace older work.
+/// It includes workloads that have ended and have no claim left.
 class WorkOrder {
  public:
   struct Sighting {
-    std::uint64_t list = 0;    // number of the list or watch
-    bool is_creation = false;  // the Job's resourceVersion is its first one
+    std::uint64_t list = 0;    // ListTracker::number()
+    bool is_creation = false;  // the workload's resourceVersion is its first one
   };
 
-  /// Takes a new state of a Job. Returns the keys of the waiting Jobs that it has overtaken by its start.
-  std::vector<std::string> put(const Workload& job, const std::vector<Requirement>& needs, Sighting sighting);
+  /// Records a new state of a workload. If it has just started, returns the keys of older workloads that still wait.
+  std::vector<std::string> put(const Workload& workload, const std::vector<Requirement>& requirements,
+                               Sighting sighting);
   void remove(const std::string& key);
-  /// Removes the Jobs of this type that the list with this number has lacked.
+  /// Removes the workloads of this type that are missing from the list with this number.
   void remove_unlisted(const WorkloadType& type, std::uint64_t list);
 
   /// Sets Requirement::work and Requirement::is_overtaken.
-  void describe(const Workload& job, Requirement& need) const;
-  /// Returns the keys of the other Jobs of the same second that may be older or newer.
-  [[nodiscard]] std::vector<std::string> tied_with(const Workload& job, const Requirement& need) const;
+  void describe(const Workload& workload, Requirement& requirement) const;
+  /// Returns the keys of the workloads from the same second whose order relative to this workload is unknown.
+  [[nodiscard]] std::vector<std::string> tied_with(const Workload& workload, const Requirement& requirement) const;
 
  private:
-  struct Member {
+  struct Entry {
     const WorkloadType* type = nullptr;
     core::WorkAge age;
     std::uint64_t list = 0;
     bool has_started = false;
     std::vector<std::string> groups = {};
   };
-  using Line = std::set<std::pair<core::WorkAge, std::string>>;  // keys of Jobs, the oldest first
+  using Line = std::set<std::pair<core::WorkAge, std::string>>;  // workload keys, oldest first
   struct Group {
     Line waiting;
     Line started;
   };
 
-  std::map<std::string, Member> members_;  // by the keys of the Jobs
-  std::map<std::string, Group> groups_;    // by namespace, primitive and identity
+  std::map<std::string, Entry> entries_;  // by workload key
+  std::map<std::string, Group> groups_;   // by namespace, primitive and identity
 };
 
 }  // namespace konductor::jobs

@@ -23,7 +23,6 @@ konductor_library(jobs_controller
     explanation.hpp
     failure.hpp
     workload_calls.hpp
-    workload_keys.hpp
     workload_machine.hpp
     machine_settings.hpp
     workload_view.hpp

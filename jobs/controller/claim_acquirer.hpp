@@ -12,63 +12,63 @@
 
 namespace konductor::jobs {
 
-/// Gets the claims of a Job, keeps them alive and ends them. It writes claims and primitives, and never a workload: it
-/// does not know how one is held back or started.
+/// Creates, renews and deletes the claims of workloads. It never writes a workload; WorkloadWriter does that.
 class ClaimAcquirer {
  public:
-  explicit ClaimAcquirer(const MachineParts& parts) : use_(parts) {}
+  explicit ClaimAcquirer(const MachineParts& parts) : parts_(parts) {}
 
-  /// Puts the Job into its queue, and returns what next_step() needs to know. The Job is due again when it has waited
-  /// for long enough to give a claim back.
-  Situation update(const std::string& key, const KnownJob& known, const Requirements& needs, kube::Now now);
-  /// Lets the Jobs behind this one ask, until its next update().
+  /// Updates the workload's timers and WaitQueues, and returns the input of next_step(). Schedules a reconcile for the
+  /// time when the workload has waited long enough to give a grant back.
+  StepContext update(const std::string& key, const KnownWorkload& known, const Requirements& requirements,
+                     kube::Now now);
+  /// Removes the workload from the WaitQueues until its next update(), so that the workloads behind it can ask.
   void stand_aside(const std::string& key);
-  /// Call this when the Job asks for nothing any more.
-  void leave_queue(const std::string& key, const KnownJob& known);
+  /// Call this when the workload asks for nothing any more.
+  void leave_queue(const std::string& key, const KnownWorkload& known);
 
-  /// Takes one of the steps make, ask, confirm, defer, overtake, yield and reorder.
-  void take_step(const Step& step, const Workload& job, const WaitOptions& options, kube::Now now);
+  /// Executes a step that writes a claim or a primitive, except `remove`.
+  void take_step(const Step& step, const Workload& workload, const WaitOptions& options, kube::Now now);
 
-  /// Returns whether the claim still existed when this state of the Job was known. Otherwise asks the API server. The
-  /// view of the claims may be old, and show a claim that another replica has deleted.
-  bool verify(const Workload& job, const KeptClaim& claim);
-  /// Renews the claim that needs it first. Otherwise the Job is due again when one does.
-  void renew(const KnownJob& known, kube::Now now);
+  /// Returns whether the claim is known to have existed after this state of the workload. Otherwise sends a GET for it,
+  /// because a stale view may show a claim that another replica has deleted.
+  bool verify(const Workload& workload, const ManagedClaim& claim);
+  /// Renews the first claim that is due, or else schedules a reconcile for the next renewal.
+  void renew(const KnownWorkload& known, kube::Now now);
   /// Reports the outcome on the claim, or deletes the claim if `outcome` is null. No Pod may still use it.
-  void release(const KeptClaim& claim, const char* outcome);
+  void release(const ManagedClaim& claim, const char* outcome);
 
   void forget(const std::string& key);
 
  private:
   enum class Verb { get, patch, remove };
-  struct PerJob {
-    kube::MonoTime primitive_lags_until{};  // until then the watch may lack the primitive that was written
-    StateTimer awaited;                     // of the UID and the intent of the awaited_claim()
-    StateTimer idle;                        // of the UID of the held_grant(), from its first wait for a turn
-    std::string verified_for;               // resourceVersion of the Job when `verified` was begun
-    std::set<std::string> verified;         // UIDs of claims that the API server has shown since then
-    int yields = 0;                         // of the Situation, like the next one
+  struct PerWorkload {
+    kube::MonoTime primitive_lags_until{};  // until then the watch may lag behind our write
+    StateTimer awaited;                     // keyed by the UID and intent of the awaited_claim()
+    StateTimer idle;                        // since when the held_grant() has idled for a consumed grant
+    std::string verified_for;               // the workload's resourceVersion that `verified` applies to
+    std::set<std::string> verified;         // UIDs of the claims that a GET has shown since then
+    int yields = 0;                         // see StepContext
     bool may_announce = true;
   };
 
-  void write_primitive(const Workload& job, const Requirement& need, kube::Now now);
-  void create(const Workload& job, const Step& step, const WaitOptions& options, kube::Now now);
-  [[nodiscard]] bool counts_a_former_job(const Workload& job, const Requirement& need) const;
-  void join_queues(const std::string& key, const KnownJob& known, const Requirements& needs, kube::Duration for_turn,
-                   Situation& situation);
+  void write_primitive(const Workload& workload, const Requirement& requirement, kube::Now now);
+  void create(const Workload& workload, const Step& step, const WaitOptions& options, kube::Now now);
+  [[nodiscard]] bool counts_predecessor(const Workload& workload, const Requirement& requirement) const;
+  void join_queues(const std::string& key, const KnownWorkload& known, const Requirements& requirements,
+                   kube::Duration consumed_wait, StepContext& context);
   void set_demand(WaitQueues& queues, const std::string& key, std::optional<Demand> demand);
-  void send(const KeptClaim& claim, Verb verb, kube::Request request);
+  void send(const ManagedClaim& claim, Verb verb, kube::Request request);
 
-  MachineParts use_;
-  std::map<std::string, PerJob> jobs_;  // by their keys
+  MachineParts parts_;
+  std::map<std::string, PerWorkload> workloads_;  // by workload key
   WaitQueues queues_;
-  WaitQueues throttled_;             // a Job stays here until it starts
-  WaitQueues far_turns_;             // those of them that have waited long, and still lack their turn
-  std::set<std::string> leaving_;    // keys of Jobs that may be over, and still have a claim that is counted
+  WaitQueues throttled_;             // a throttled workload stays here until it starts
+  WaitQueues long_waiters_;          // throttled workloads that have exceeded long_wait and still wait
+  std::set<std::string> leaving_;    // keys of workloads that may be over, but still have a counted claim
   kube::WallTime last_requested_{};  // spec.requestedAt of the last claim
 };
 
-/// Returns the error for a stored claim that lacks the label or the annotation of its Job.
-[[nodiscard]] Error claim_names_no_job(const std::string& doing);
+/// Returns the error for a stored claim that lacks the label or the annotation of its workload.
+[[nodiscard]] Error claim_names_no_workload(const std::string& operation);
 
 }  // namespace konductor::jobs

@@ -5,47 +5,49 @@
 namespace konductor::jobs {
 namespace {
 
-/// Returns the message for people if the primitive has failed.
-std::optional<std::string> why_failed(const Requirement& need, const std::vector<KeptClaim>& claims) {
-  std::string fact = to_string(need) + " has failed";
-  if (is_answered_on_claim(need)) {
-    const auto* claim = claim_for(need, claims);
+std::optional<std::string> why_failed(const Requirement& requirement, const Claims& claims) {
+  std::string fact = to_string(requirement) + " has failed";
+  if (is_decided_on_claim(requirement)) {
+    const auto* claim = claim_for(requirement, claims);
     return claim != nullptr && claim->claim.status.served == "False" ? std::optional(fact) : std::nullopt;
   }
-  if (!need.is_current() || need.is_open || !need.watched->state.has_failed) return std::nullopt;
-  const auto& words = need.watched->message;
-  if (words.empty()) return fact;
-  // The next Job of a pipeline quotes this message. So it is short, and the first cause stays in sight.
-  return need.is_own() ? words : fact + ": " + words;
+  if (!requirement.is_current() || requirement.is_open || !requirement.watched->state.has_failed) return std::nullopt;
+  const auto& message = requirement.watched->message;
+  if (message.empty()) return fact;
+  // The next workload of a pipeline quotes this message. Keep it short, so that the root cause stays visible.
+  return requirement.is_own() ? message : fact + ": " + message;
 }
 
 }  // namespace
 
-std::optional<kube::WallTime> deadline_of(const Workload& job, const Requirements& needs) {
-  if (!job.suspended || job.is_over() || !job.suspended_since || !needs.options.timeout) return std::nullopt;
-  return *job.suspended_since + *needs.options.timeout;
+std::optional<kube::WallTime> deadline_of(const Workload& workload, const Requirements& requirements) {
+  if (!workload.suspended || workload.is_over() || !workload.suspended_since || !requirements.options.timeout)
+    return std::nullopt;
+  return *workload.suspended_since + *requirements.options.timeout;
 }
 
-std::optional<Failure> failure_of(const Workload& job, const std::vector<KeptClaim>& claims, const Requirements& needs,
+std::optional<Failure> failure_of(const Workload& workload, const Claims& claims, const Requirements& requirements,
                                   kube::WallTime now) {
-  const bool may_be_replaced = needs.options.ends_when_replaced && !job.is_cancelled && !job.is_failing;
-  if (job.is_over() || !(job.suspended || may_be_replaced)) return std::nullopt;
+  const WaitOptions& options = requirements.options;
+  const bool can_fail = workload.type->can_be_failed();
+  const bool may_be_replaced = options.ends_when_replaced && !workload.is_cancelled && !workload.is_failing;
+  if (workload.is_over() || !(workload.suspended || may_be_replaced)) return std::nullopt;
   std::optional<Failure> failure;
-  for (const auto& need : needs.all) {
-    if (const auto* claim = claim_for(need, claims); claim != nullptr && is_superseded(claim->claim))
-      return Failure{{true, core::superseded, to_string(need) + ": " + claim->message}, job.type->can_be_failed()};
-    if (!job.suspended) continue;
-    auto why = why_failed(need, claims);
+  for (const auto& requirement : requirements.all) {
+    if (const auto* claim = claim_for(requirement, claims); claim != nullptr && is_superseded(claim->claim))
+      return Failure{{true, core::superseded, to_string(requirement) + ": " + claim->message}, can_fail};
+    if (!workload.suspended) continue;
+    auto why = why_failed(requirement, claims);
     if (!why) continue;
-    const bool ends_job = job.type->can_be_failed() && needs.options.fails_with_its_need.value_or(need.is_own());
-    failure = Failure{{true, dependency_failed, std::move(*why)}, ends_job, &need};
-    if (ends_job) return failure;
+    const bool ends_workload = can_fail && options.fails_with_dependency.value_or(requirement.is_own());
+    failure = Failure{{true, dependency_failed, std::move(*why)}, ends_workload, &requirement};
+    if (ends_workload) return failure;
   }
-  const auto deadline = deadline_of(job, needs);
-  if (!deadline || !needs.options.timeout || now < *deadline) return failure;
-  const auto why = fmt::format("the {} did not start within its timeout of {}", job.type->kind,
-                               kube::to_string(*needs.options.timeout));
-  return Failure{{true, wait_timed_out, why}, job.type->can_be_failed()};
+  const auto deadline = deadline_of(workload, requirements);
+  if (!deadline || !options.timeout || now < *deadline) return failure;
+  const auto why = fmt::format("the {} did not start within its timeout of {}", workload.type->kind,
+                               kube::to_string(*options.timeout));
+  return Failure{{true, wait_timed_out, why}, can_fail};
 }
 
 }  // namespace konductor::jobs

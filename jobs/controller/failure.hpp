@@ -3,27 +3,25 @@
 #include "core/model/plan.hpp"
 #include "jobs/claims/managed_claim.hpp"
 #include "jobs/claims/requirements.hpp"
-#include "jobs/workloads/workload.hpp"
 
 #include <optional>
-#include <vector>
 
 namespace konductor::jobs {
 
-/// The reason of a Job that waits for a primitive that has failed.
+/// The reason of an Event about a workload that waits for a failed primitive.
 inline constexpr const char* dependency_failed = "DependencyFailed";
 
-/// Why a suspended Job waits in vain, or why a running one is to be cancelled.
+/// Why a suspended workload cannot start, or why a running workload must be cancelled.
 struct Failure {
   core::PlanEvent why;
-  bool ends_job = false;              // otherwise the Job goes on waiting
-  const Requirement* need = nullptr;  // whose primitive has failed
+  bool ends_workload = false;                // false: the workload continues to wait
+  const Requirement* requirement = nullptr;  // set if its primitive has failed
 };
 
-[[nodiscard]] std::optional<Failure> failure_of(const Workload& job, const std::vector<KeptClaim>& claims,
-                                                const Requirements& needs, kube::WallTime now);
+[[nodiscard]] std::optional<Failure> failure_of(const Workload& workload, const Claims& claims,
+                                                const Requirements& requirements, kube::WallTime now);
 
-/// Returns when the Job has waited for as long as it wants to.
-[[nodiscard]] std::optional<kube::WallTime> deadline_of(const Workload& job, const Requirements& needs);
+/// Returns when the timeout of a waiting workload expires.
+[[nodiscard]] std::optional<kube::WallTime> deadline_of(const Workload& workload, const Requirements& requirements);
 
 }  // namespace konductor::jobs

@@ -10,15 +10,15 @@
 
 namespace konductor::jobs {
 
-/// Tells which objects of a view were missing from the last list of its watch. Each object has the number of the list
-/// or watch that showed it last.
-class ListMarks {
+/// Follows the lists of one watch, to find the objects that were deleted between two lists. It numbers the lists, and
+/// each cached object stores the number at which it was last seen.
+class ListTracker {
  public:
-  /// Takes an event that is about the list itself. Returns true if the list is complete: older objects are gone.
-  bool take(const kube::ViewEvent& event) {
+  /// Call this for each event. Returns true if a list has just completed: objects with a lower number may be gone.
+  bool on_event(const kube::ViewEvent& event) {
     using Kind = kube::ViewEvent::Kind;
     if (event.kind == Kind::begin) ++number_;
-    trouble_ = event.kind == Kind::failed ? event.message : "";
+    error_ = event.kind == Kind::failed ? event.message : "";
     // Without its CRD a type has no objects.
     const bool no_such_type = event.kind == Kind::failed && event.code == Errc::not_installed;
     if (no_such_type) ++number_;
@@ -28,16 +28,15 @@ class ListMarks {
     return complete;
   }
 
-  /// Returns why the list or the watch fails. Empty if it works.
-  [[nodiscard]] const std::string& trouble() const { return trouble_; }
-  /// Call this if others should no longer wait for the first list.
-  void do_without() { synced_ = true; }
+  /// Empty while the list and the watch work.
+  [[nodiscard]] const std::string& error() const { return error_; }
+  /// Counts the view as synced, although no list has completed.
+  void skip_initial_list() { synced_ = true; }
 
   [[nodiscard]] std::uint64_t number() const { return number_; }
-  /// Returns whether the list that has just ended proves that an object is gone. `list` is the number that the object
-  /// has. An object from the answer to a write can be newer than the list, and is then missing there although it
-  /// exists.
-  [[nodiscard]] bool shows_gone(std::uint64_t list, std::uint64_t rv) const {
+  /// Returns whether the list that has just completed proves that an object is deleted. `list` is the object's number.
+  /// An object from the response to a write can be newer than the list, and is then missing although it exists.
+  [[nodiscard]] bool proves_deleted(std::uint64_t list, std::uint64_t rv) const {
     return list < number_ && (!version_ || covers(rv));
   }
   /// Returns whether the last complete list is at least as new as this resourceVersion.
@@ -49,7 +48,7 @@ class ListMarks {
   std::uint64_t number_ = 0;
   std::optional<std::uint64_t> version_;  // of the last complete list
   bool synced_ = false;
-  std::string trouble_;
+  std::string error_;
 };
 
 }  // namespace konductor::jobs

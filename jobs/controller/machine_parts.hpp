@@ -7,12 +7,12 @@
 
 namespace konductor::jobs {
 
-/// The members of a WorkloadMachine that its other members use. The machine owns them.
+/// The objects that the components of a WorkloadMachine share. The machine owns them.
 struct MachineParts {
-  const JobSettings& settings;
-  JobView& view;
+  const MachineSettings& settings;
+  WorkloadView& view;
   Outbox& outbox;
-  DueJobs& due;
+  ReconcileQueue& due;
 };
 
 }  // namespace konductor::jobs

@@ -8,25 +8,23 @@
 
 namespace konductor::jobs {
 
-struct JobSettings {
-  std::size_t parallel = 32;  // requests at a time; one namespace gets half of them
+struct MachineSettings {
+  std::size_t parallel = 32;  // requests in flight; one namespace gets at most half
   kube::Duration renew = std::chrono::minutes{5};
-  kube::Duration pod_poll = std::chrono::seconds{1};  // between two lists of the Pods of a Job that is over
-  /// A Job that was suspended or deleted while it ran can get one more Pod from a Job controller that has not seen this
-  /// yet. So its Pods are listed only this much later.
+  kube::Duration pod_poll = std::chrono::seconds{1};  // between two Pod lists for a workload that is over
+  /// Delays the first Pod list: a Job controller that has not yet seen a suspension or deletion can add a Pod.
   kube::Duration last_pod_delay = std::chrono::seconds{1};
-  /// A busy Job controller can create the first Pods of a Job this long after the start, also if the Job was suspended
-  /// or deleted meanwhile.
+  /// A busy Job controller can create a Job's first Pods this long after the start, even if it is suspended or deleted.
   kube::Duration first_pod_delay = std::chrono::seconds{10};
-  /// The operator ends the claim of a Pod that has ended. It is deleted this much later, so that no write conflicts.
-  kube::Duration tidy_after = std::chrono::seconds{1};
-  /// A Job gives back what it holds when another claim has waited this long. A free primitive grants sooner.
+  /// The operator ends the claim of a finished Pod. Deleting the claim waits this long, to avoid a write conflict.
+  kube::Duration pod_claim_delay = std::chrono::seconds{1};
+  /// A workload gives its grants back when another of its claims has waited this long. A free primitive grants sooner.
   kube::Duration give_back_after = core::immediate_grant_window;
-  /// A Job waits at most this long for the dry run of an older Job that needs one of its primitives.
+  /// A workload waits at most this long for the dry run of an older workload that shares a primitive with it.
   kube::Duration keep_order_for = std::chrono::seconds{1};
-  /// The watch may lack a primitive this long after it was written.
+  /// The watch may show a write of a primitive this much later.
   kube::Duration watch_lag = std::chrono::milliseconds{500};
-  kube::Duration warn_after = std::chrono::seconds{30};  // of a name that does not exist, or a silent operator
+  kube::Duration warn_after = std::chrono::seconds{30};  // for a missing primitive or a silent operator
   kube::Duration retry_first = std::chrono::milliseconds{100};
   kube::Duration retry_max = std::chrono::seconds{30};
 };

@@ -9,59 +9,61 @@
 namespace konductor::jobs {
 namespace {
 
-bool has_start_mark(const Workload& job, const std::string& mark) {
-  return fmt::format(",{},", job.annotation(started_annotation)).find("," + mark + ",") != std::string::npos;
+bool started_annotation_has(const Workload& workload, const std::string& mark) {
+  return fmt::format(",{},", workload.annotation(started_annotation)).find("," + mark + ",") != std::string::npos;
 }
 
-/// The Job has given the claim back, or has ended while it waited.
-bool was_unused(const KeptClaim& claim, const Workload& job) {
-  return has_start_mark(job, unused_mark + claim.claim.metadata.uid) ||
-         ((job.suspended || job.is_cancelled) && !was_started_with(job, claim));
+/// Returns whether the workload gave the claim back, or ended while it waited.
+bool was_unused(const ManagedClaim& claim, const Workload& workload) {
+  return started_annotation_has(workload, unused_mark + claim.claim.metadata.uid) ||
+         ((workload.suspended || workload.is_cancelled) && !was_started_with(workload, claim));
 }
 
-/// `spec.suspend` does not show this, because a tool may apply the manifest of a finished Job again.
-bool was_ended_while_waiting(const Workload& job) {
-  return job.end_reason == core::done_already || job.end_reason == dependency_failed ||
-         job.end_reason == wait_timed_out || (job.end_reason == core::superseded && job.suspended);
+/// Reads the reason, because `spec.suspend` does not show this: a tool may apply a finished Job's manifest again.
+bool was_ended_while_waiting(const Workload& workload) {
+  return workload.end_reason == core::done_already || workload.end_reason == dependency_failed ||
+         workload.end_reason == wait_timed_out || (workload.end_reason == core::superseded && workload.suspended);
 }
 
-/// Returns what to report on a claim that its Job needs no more, or null. `job` is null if nobody saw how it ended.
-const char* outcome_for(const KeptClaim& claim, const Workload* job) {
-  if (claim.kind->reports_unused_grants && claim.holds() && job != nullptr && was_unused(claim, *job))
+/// Returns the outcome to report on a claim before its deletion, or null. `workload` is null if its end was not seen.
+const char* outcome_for(const ManagedClaim& claim, const Workload* workload) {
+  if (claim.kind->reports_unused_grants && claim.holds() && workload != nullptr && was_unused(claim, *workload))
     return core::grant_unused;
   if (!claim.kind->holders_report || !claim.holds()) return nullptr;
-  if (job == nullptr || !job->finished || !was_started_with(*job, claim) || was_ended_while_waiting(*job))
+  if (workload == nullptr || !workload->finished || !was_started_with(*workload, claim) ||
+      was_ended_while_waiting(*workload))
     return nullptr;
-  return job->succeeded ? core::work_succeeded : core::work_failed;
+  return workload->succeeded ? core::work_succeeded : core::work_failed;
 }
 
 }  // namespace
 
-bool was_started_with(const Workload& job, const KeptClaim& claim) {
-  return has_start_mark(job, claim.claim.metadata.uid);
+bool was_started_with(const Workload& workload, const ManagedClaim& claim) {
+  return started_annotation_has(workload, claim.claim.metadata.uid);
 }
 
-Step next_step(const Workload* job, const std::vector<KeptClaim>& claims, const Requirements& needs,
-               const Situation& situation) {
-  const bool is_over = job == nullptr || job->is_over();
-  if (job != nullptr && job->must_be_held_again()) return {Step::Kind::hold, nullptr, nullptr};
-  if (!is_over && !job->suspended && job->type->is_pod())
-    return step_of_running_pod(*job, claims, needs.options, situation.now);
-  if (!is_over && !job->suspended)
-    return {failure_of(*job, claims, needs, situation.now) ? Step::Kind::fail : Step::Kind::rest};
-  const bool may_run_again = job != nullptr && !job->deleting && job->type->can_restart;
+Step next_step(const Workload* workload, const Claims& claims, const Requirements& requirements,
+               const StepContext& context) {
+  const bool is_over = workload == nullptr || workload->is_over();
+  if (workload != nullptr && workload->must_suspend_again()) return {Step::Kind::suspend};
+  if (!is_over && !workload->suspended && workload->type->is_pod())
+    return step_of_running_pod(*workload, claims, requirements.options, context.now);
+  if (!is_over && !workload->suspended)
+    return {failure_of(*workload, claims, requirements, context.now) ? Step::Kind::fail : Step::Kind::none};
+  // The workload is over or suspended. First release the claims of its last run.
+  const bool may_run_again = workload != nullptr && !workload->deleting && workload->type->can_restart;
   for (const auto& claim : claims) {
-    if (claim.claim.awaits_record() || !(is_over || was_started_with(*job, claim))) continue;
+    if (claim.claim.awaits_record() || !(is_over || was_started_with(*workload, claim))) continue;
     // The claim may be for the next run, which this view does not show yet.
-    if (may_run_again && !was_started_with(*job, claim)) return drop_claim(claim);
-    return {Step::Kind::remove, nullptr, &claim, outcome_for(claim, job == nullptr ? situation.deleted : job)};
+    if (may_run_again && !was_started_with(*workload, claim)) return drop_claim(claim);
+    return {Step::Kind::remove, nullptr, &claim, outcome_for(claim, workload == nullptr ? context.deleted : workload)};
   }
-  if (is_over || std::ranges::any_of(claims, [](const KeptClaim& one) { return one.claim.awaits_record(); })) return {};
-  if (job->type->is_batch_job() && done_claim(claims, needs) != nullptr)
-    return {Step::Kind::complete, nullptr, nullptr};
-  if (const auto failure = failure_of(*job, claims, needs, situation.now); failure && failure->ends_job)
-    return {Step::Kind::fail, nullptr, nullptr};
-  return next_claim_step(claims, needs, situation);
+  if (is_over || std::ranges::any_of(claims, [](const auto& managed) { return managed.claim.awaits_record(); }))
+    return {};
+  if (workload->type->is_batch_job() && done_claim(claims, requirements) != nullptr) return {Step::Kind::complete};
+  if (const auto failure = failure_of(*workload, claims, requirements, context.now); failure && failure->ends_workload)
+    return {Step::Kind::fail};
+  return next_claim_step(claims, requirements, context);
 }
 
 }  // namespace konductor::jobs

@@ -12,63 +12,76 @@
 namespace konductor::jobs {
 namespace {
 
-kube::WallTime waiting_since(const Workload& job) {
-  return job.suspended_since.value_or(kube::WallTime{kube::Duration{job.created}});
+kube::WallTime waiting_since(const Workload& workload) {
+  return workload.suspended_since.value_or(kube::WallTime{kube::Duration{workload.created}});
+}
+
+/// Leaves out a workload that only waits for another waiting workload: that other workload has the root cause.
+std::map<Obstacle, std::vector<const WaitingWorkload*>> group_by_obstacle(std::span<const WaitingWorkload> waiting) {
+  std::set<std::pair<std::string_view, std::string_view>>
+      waiting_names;  // dependencies are known only for native types
+  for (const auto& entry : waiting)
+    if (entry.workload->type->is_native()) waiting_names.emplace(entry.workload->name.ns, entry.workload->name.name);
+  std::map<Obstacle, std::vector<const WaitingWorkload*>> groups;
+  for (const auto& entry : waiting) {
+    if (!entry.obstacle) continue;
+    const auto waits = [&](const std::string& name) { return waiting_names.contains({entry.workload->name.ns, name}); };
+    const bool only_follows = entry.obstacle->cause == Obstacle::closed && std::ranges::any_of(entry.awaited, waits);
+    if (!only_follows) groups[*entry.obstacle].push_back(&entry);
+  }
+  return groups;
 }
 
 }  // namespace
 
-std::optional<Obstacle> obstacle_of(const Workload& job, const Explanation& explanation,
+std::optional<Obstacle> obstacle_of(const Workload& workload, const Explanation& explanation,
                                     const std::vector<std::string>& cycle) {
-  const std::string& ns = job.name.ns;
-  if (!cycle.empty()) return Obstacle{Obstacle::deadlock, "Deadlock", job.type->kind, {ns, std::ranges::min(cycle)}};
-  // The metrics show a missing object at once, so that an alert about the wait does not resolve when it is deleted.
+  const std::string& ns = workload.name.ns;
+  // All workloads of a cycle name the same member, so that they have equal obstacles.
+  if (!cycle.empty())
+    return Obstacle{Obstacle::deadlock, "Deadlock", workload.type->kind, {ns, std::ranges::min(cycle)}};
+  // A missing primitive counts before its warning is due. Otherwise deleting it would resolve the alert for a while.
   const bool is_missing = explanation.late_warning.reason == not_found_reason;
   const core::PlanEvent& event = is_missing ? explanation.late_warning : explanation.event;
-  const Requirement* need = explanation.need;
-  if (!event.warning) {
-    if (need == nullptr || !need->is_own()) return std::nullopt;
-    return Obstacle{.cause = Obstacle::closed, .object = {ns, {}}, .detail = fingerprint(joined(need->items))};
+  const Requirement* unmet = explanation.requirement;
+  // Each own primitive has another name. So such obstacles are compared by `detail`, and name no object.
+  const bool is_own = unmet != nullptr && unmet->is_own();
+  if (!event.warning && is_own)
+    return Obstacle{.cause = Obstacle::closed, .object = {ns, {}}, .detail = fingerprint(joined(unmet->items))};
+  if (!event.warning || event.reason == core::order_unknown) return std::nullopt;  // the workload starts by itself
+
+  Obstacle obstacle{event.reason == dependency_failed ? Obstacle::failed : Obstacle::other, event.reason, {}, {ns, {}}};
+  if (unmet == nullptr || is_own) {
+    obstacle.detail = fingerprint(is_own ? explanation.cause : event.message);
+    return obstacle;
   }
-  if (event.reason == core::order_unknown) return std::nullopt;  // the Job gets its turn all the same
-  const auto cause = event.reason == dependency_failed ? Obstacle::failed : Obstacle::other;
-  if (need == nullptr || need->is_own())
-    return Obstacle{
-        cause, event.reason, {}, {ns, {}}, fingerprint(need == nullptr ? event.message : explanation.cause)};
-  return Obstacle{event.reason == not_found_reason ? Obstacle::not_found : cause,
-                  event.reason,
-                  need->kind->names.kind + (need->kind->yields_name ? "." + need->kind->group : ""),
-                  {need->ns.empty() ? ns : need->ns, need->primitive}};
+  // The primitive of the unmet requirement is at fault.
+  if (event.reason == not_found_reason) obstacle.cause = Obstacle::not_found;
+  obstacle.kind = unmet->kind->names.kind + (unmet->kind->yields_name ? "." + unmet->kind->group : "");
+  obstacle.object = {unmet->namespace_for(workload), unmet->primitive};
+  return obstacle;
 }
 
-std::vector<BlockedJobs> by_root_cause(std::span<const WaitingJob> waiting) {
-  std::set<std::pair<std::string_view, std::string_view>> awaitable;
-  for (const auto& one : waiting)
-    if (one.job->type->is_native()) awaitable.emplace(one.job->name.ns, one.job->name.name);
-  std::map<Obstacle, std::vector<const WaitingJob*>> groups;
-  for (const auto& one : waiting) {
-    if (!one.obstacle) continue;
-    const auto waits_too = [&](const std::string& name) { return awaitable.contains({one.job->name.ns, name}); };
-    if (one.obstacle->cause != Obstacle::closed || std::ranges::none_of(one.awaited, waits_too))
-      groups[*one.obstacle].push_back(&one);
-  }
-  std::multimap<std::size_t, BlockedJobs> ranked;
-  std::map<std::pair<std::string_view, bool>, std::size_t> causes;  // by namespace, for each of the two metrics
-  for (const auto& [obstacle, jobs] : groups) {
-    const WaitingJob* longest = std::ranges::min(
-        jobs, {}, [](const WaitingJob* one) { return std::tuple(waiting_since(*one->job), one->job->name.name); });
-    const Workload& first = *longest->job;
-    BlockedJobs blocked{obstacle, jobs.size(), waiting_since(first),
-                        obstacle.reason == start_refused ? longest->refusal : ""};
+std::vector<BlockedWorkloads> by_root_cause(std::span<const WaitingWorkload> waiting) {
+  // The n-th cause of each namespace gets the rank n. Closed obstacles have a metric of their own, so they count apart.
+  std::map<std::pair<std::string_view, bool>, std::size_t> next_rank;
+  std::multimap<std::size_t, BlockedWorkloads> by_rank;
+  for (const auto& [obstacle, group] : group_by_obstacle(waiting)) {
+    const WaitingWorkload* oldest = std::ranges::min(group, {}, [](const WaitingWorkload* entry) {
+      return std::tuple(waiting_since(*entry->workload), entry->workload->name.name);
+    });
+    const Workload& workload = *oldest->workload;
+    BlockedWorkloads blocked{obstacle, group.size(), waiting_since(workload)};
+    if (obstacle.reason == start_refused) blocked.refusal = oldest->refusal;
     if (obstacle.kind.empty()) {
-      blocked.obstacle.kind = first.type->kind;
-      blocked.obstacle.object = first.name;
+      blocked.obstacle.kind = workload.type->kind;
+      blocked.obstacle.object = workload.name;
     }
-    ranked.emplace(causes[{first.name.ns, obstacle.cause == Obstacle::closed}]++, std::move(blocked));
+    by_rank.emplace(next_rank[{workload.name.ns, obstacle.cause == Obstacle::closed}]++, std::move(blocked));
   }
-  std::vector<BlockedJobs> all;
-  all.reserve(ranked.size());
-  for (auto& [rank, blocked] : ranked) all.push_back(std::move(blocked));
+  std::vector<BlockedWorkloads> all;
+  all.reserve(by_rank.size());
+  for (auto& [rank, blocked] : by_rank) all.push_back(std::move(blocked));
   return all;
 }
 

@@ -1,7 +1,6 @@
 #pragma once
 
 #include "jobs/controller/explanation.hpp"
-#include "jobs/workloads/workload.hpp"
 #include "kube/values/resource.hpp"
 #include "kube/values/time.hpp"
 
@@ -14,45 +13,45 @@
 
 namespace konductor::jobs {
 
-/// The cause of a Job's wait, if the operator's metrics may not show it. Jobs with one cause have equal obstacles.
+/// Why a workload is blocked, for the metrics and alerts. Workloads with the same root cause have equal obstacles.
 struct Obstacle {
-  // Alerts select by these causes.
+  // The values of `cause`. Alerts select by them.
   static constexpr std::string_view not_found = "NotFound";
   static constexpr std::string_view failed = "Failed";
   static constexpr std::string_view deadlock = "Deadlock";
   static constexpr std::string_view other = "Other";
-  static constexpr std::string_view closed = "Closed";  // nothing is wrong: the Job's own primitive is not open yet
+  static constexpr std::string_view closed = "Closed";  // no error: the workload's own primitive is not open yet
 
   std::string_view cause;
   std::string reason = {};
-  std::string kind = {};  // of the object to look at; empty: look at the Job, and `object` has only its namespace
+  std::string kind = {};  // kind of the object at fault; empty: the workload itself is at fault
   kube::NamespacedName object = {};
-  std::string detail = {};  // without a `kind`: tells causes apart. It is only compared
+  std::string detail = {};  // without `kind`: an opaque string that tells causes apart
 
   auto operator<=>(const Obstacle&) const = default;
 };
 
-/// Absent if the Job just waits for its turn. `cycle` has the Jobs through which it waits for itself.
-[[nodiscard]] std::optional<Obstacle> obstacle_of(const Workload& job, const Explanation& explanation,
+/// Returns nothing if the workload only waits in a queue. `cycle` is its dependency cycle, if it is in one.
+[[nodiscard]] std::optional<Obstacle> obstacle_of(const Workload& workload, const Explanation& explanation,
                                                   const std::vector<std::string>& cycle = {});
 
-struct WaitingJob {
-  const Workload* job = nullptr;
+struct WaitingWorkload {
+  const Workload* workload = nullptr;
   std::optional<Obstacle> obstacle = {};
-  std::span<const std::string> awaited = {};  // names of the Jobs that its own primitive waits for
-  std::string refusal = {};                   // of its start
+  std::span<const std::string> awaited = {};  // names of the workloads that its own primitive waits for
+  std::string refusal = {};                   // why the API server refuses its start
 };
 
-/// One cause, and the Jobs that it keeps waiting.
-struct BlockedJobs {
-  Obstacle obstacle;  // always names an object: the Job that has waited longest, if no other
-  std::size_t jobs = 0;
+/// One cause, and the workloads that it keeps waiting.
+struct BlockedWorkloads {
+  Obstacle obstacle;  // always names an object: by default, the workload that has waited longest
+  std::size_t count = 0;
   kube::WallTime since{};    // when the longest of these waits began
-  std::string refusal = {};  // of that Job's start, if that is the cause
+  std::string refusal = {};  // why that workload's start is refused, if that is the cause
 };
 
-/// Returns each cause once. A Job that only waits for another waiting Job is no cause, and is left out. The
-/// namespaces of the Jobs take turns in the result, because the metrics name only the first causes.
-[[nodiscard]] std::vector<BlockedJobs> by_root_cause(std::span<const WaitingJob> waiting);
+/// Groups the workloads by obstacle. Leaves out a workload that only waits for another waiting workload. The result
+/// alternates between namespaces, because the metrics name only the first causes.
+[[nodiscard]] std::vector<BlockedWorkloads> by_root_cause(std::span<const WaitingWorkload> waiting);
 
 }  // namespace konductor::jobs

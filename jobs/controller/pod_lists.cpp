@@ -1,7 +1,6 @@
 #include "jobs/controller/pod_lists.hpp"
 
 #include "core/decision/running_pods.hpp"
-#include "jobs/workloads/keys.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
@@ -14,80 +13,80 @@ namespace konductor::jobs {
 
 namespace {
 
-/// Returns the selector of the Job's Pods and members, and of those of earlier and later objects of its name.
-std::string widest_selector(const KeptClaim& claim) {
+/// Returns the selector of the workload's Pods and children. It may also match those of workloads with the same name.
+std::string widest_selector(const ManagedClaim& claim) {
   const auto& pods = claim.type->pods;
   std::string selector =
-      pods.name_label.empty() ? pods.uid_label + "=" + claim.job_uid : pods.name_label + "=" + claim.job_name;
+      pods.name_label.empty() ? pods.uid_label + "=" + claim.workload_uid : pods.name_label + "=" + claim.workload_name;
   for (const auto& [key, value] : pods.labels) selector.append(",").append(key).append("=").append(value);
   return selector;
 }
 
 /// Returns the type of the objects in this list of nested objects. Null: they are Pods.
-const WorkloadType* type_in_nested_list(const KeptClaim& claim, std::size_t index) {
+const WorkloadType* type_in_nested_list(const ManagedClaim& claim, std::size_t index) {
   if (index == 0) return claim.type;
   return index == 1 ? claim.type->pods.through.get() : nullptr;
 }
 
 }  // namespace
 
-kube::Request list_members(const KeptClaim& claim, const kube::PagedList& pages) {
+kube::Request list_children(const ManagedClaim& claim, const kube::PagedList& pages) {
   kube::ListOptions options;
   options.label_selector = widest_selector(claim);
   pages.set_next_page(options);
   return kube::list(claim.type->pods.through->resource, claim.claim.metadata.name.ns, options);
 }
 
-Members with_page(Members members, const KeptClaim& claim, const nlohmann::json& page) {
+ChildSummary with_page(ChildSummary children, const ManagedClaim& claim, const nlohmann::json& page) {
   const auto& pods = claim.type->pods;
   const auto* items = kube::find_field(page, "items");
   if (items == nullptr || !items->is_array()) return {.may_create_pods = true, .others = {}};
   for (const auto& item : *items) {
-    const auto member = parse_workload(item, *pods.through);
-    if (!member) return {.may_create_pods = true, .others = {}};
-    const auto uid = member->labels.find(pods.uid_label);
-    if (uid != member->labels.end() && uid->second != claim.job_uid) {
-      members.others.insert(uid->second);
-    } else if ((!member->is_over() && !member->suspended) || member->has_remote_pods) {
-      members.may_create_pods = true;
+    const auto child = parse_workload(item, *pods.through);
+    if (!child) return {.may_create_pods = true, .others = {}};
+    const auto uid = child->labels.find(pods.uid_label);
+    if (uid != child->labels.end() && uid->second != claim.workload_uid) {
+      children.others.insert(uid->second);
+    } else if ((!child->is_over() && !child->suspended) || child->has_remote_pods) {
+      children.may_create_pods = true;
     }
   }
-  return members;
+  return children;
 }
 
-std::string selector_of_pods(const KeptClaim& claim, const Members& members) {
-  if (members.may_create_pods) return {};
-  if (members.others.empty()) return widest_selector(claim);
+std::string selector_of_pods(const ManagedClaim& claim, const ChildSummary& children) {
+  if (children.may_create_pods) return {};
+  if (children.others.empty()) return widest_selector(claim);
   return fmt::format("{},{} notin ({})", widest_selector(claim), claim.type->pods.uid_label,
-                     fmt::join(members.others, ","));
+                     fmt::join(children.others, ","));
 }
 
-std::string selector_of_pods(const KeptClaim& claim) {
+std::string selector_of_pods(const ManagedClaim& claim) {
   return claim.type->pods.through == nullptr ? widest_selector(claim) : "";
 }
 
-std::size_t nested_lists(const KeptClaim& claim) {
+std::size_t nested_lists(const ManagedClaim& claim) {
   const auto& pods = claim.type->pods;
   if (!pods.nested) return 0;
   return pods.through == nullptr ? 2 : 3;
 }
 
-kube::Request list_nested(const KeptClaim& claim, std::size_t index, const kube::PagedList& pages) {
+kube::Request list_nested(const ManagedClaim& claim, std::size_t index, const kube::PagedList& pages) {
   const auto& ns = claim.claim.metadata.name.ns;
   kube::ListOptions options;
-  options.label_selector = fmt::format("{}={}", run_label, claim.job_uid);
+  options.label_selector = fmt::format("{}={}", run_label, claim.workload_uid);
   pages.set_next_page(options);
   const auto* type = type_in_nested_list(claim, index);
   return type == nullptr ? core::list_running_pod(ns, options.label_selector) : kube::list(type->resource, ns, options);
 }
 
-bool shows_nested_ended(const KeptClaim& claim, std::size_t index, const nlohmann::json& list) {
+bool shows_nested_ended(const ManagedClaim& claim, std::size_t index, const nlohmann::json& list) {
   const auto* type = type_in_nested_list(claim, index);
   if (type == nullptr) return !core::shows_running_pod(list);
   const auto* items = kube::find_field(list, "items");
   return items != nullptr && items->is_array() && std::ranges::all_of(*items, [type](const nlohmann::json& item) {
-           const auto one = parse_workload(item, *type);
-           return one && (one->is_over() || one->suspended);
+           const auto nested = parse_workload(item, *type);
+           return nested && (nested->is_over() || nested->suspended);
          });
 }
 

@@ -10,30 +10,30 @@
 #include <set>
 #include <string>
 
-/// Finds out whether a Pod of a Job that is over still runs. If other Jobs create its Pods, these are looked at first.
+/// The list requests by which TerminationCheck finds the Pods of a workload that is over. Some workloads create their
+/// Pods through child objects, as a JobSet does through Jobs. Those children are listed first.
 namespace konductor::jobs {
 
-/// The result of a list of the objects that create the Pods of one workload. Pages are added as they come.
-struct Members {
+/// What a list of the children of one workload has shown so far.
+struct ChildSummary {
   bool may_create_pods = false;
-  std::set<std::string> others;  // UIDs of earlier and later workloads of this name
+  std::set<std::string> others;  // UIDs of earlier and later workloads with the same name
 };
 
-/// Lists the objects that create the Pods. Only for types that have WorkloadType::Pods::through.
-[[nodiscard]] kube::Request list_members(const KeptClaim& claim, const kube::PagedList& pages);
-[[nodiscard]] Members with_page(Members members, const KeptClaim& claim, const nlohmann::json& page);
-/// Returns the label selector of the Pods, if `members` shows that no more are created. Otherwise returns an empty
-/// text.
-[[nodiscard]] std::string selector_of_pods(const KeptClaim& claim, const Members& members);
-/// Returns the label selector of the Pods of a Job that creates them itself, else an empty text.
-[[nodiscard]] std::string selector_of_pods(const KeptClaim& claim);
+/// Lists the children. Only for types that have WorkloadType::Pods::through.
+[[nodiscard]] kube::Request list_children(const ManagedClaim& claim, const kube::PagedList& pages);
+[[nodiscard]] ChildSummary with_page(ChildSummary children, const ManagedClaim& claim, const nlohmann::json& page);
+/// Returns the label selector of the Pods if the children create no more Pods, else an empty string.
+[[nodiscard]] std::string selector_of_pods(const ManagedClaim& claim, const ChildSummary& children);
+/// Returns the label selector of the Pods of a workload that creates them itself, else an empty string.
+[[nodiscard]] std::string selector_of_pods(const ManagedClaim& claim);
 
-/// Returns how many lists show what a Job has left in nested Jobs: these Jobs, then their members, then their Pods. A
-/// list counts only after the one before it has shown nothing that goes on. The result is 0 if the type cannot nest.
-[[nodiscard]] std::size_t nested_lists(const KeptClaim& claim);
-/// `index` is below nested_lists(). The last list is of one Pod, and has no pages.
-[[nodiscard]] kube::Request list_nested(const KeptClaim& claim, std::size_t index, const kube::PagedList& pages);
+/// Returns how many lists are needed to check nested workloads (WorkloadType::Pods::nested): one of those workloads,
+/// one of their children, and one of their Pods. Each list counts only after the previous one has shown an end.
+[[nodiscard]] std::size_t nested_lists(const ManagedClaim& claim);
+/// `index` is less than nested_lists(). The last list fetches at most one Pod, so it has no pages.
+[[nodiscard]] kube::Request list_nested(const ManagedClaim& claim, std::size_t index, const kube::PagedList& pages);
 /// Returns whether this page of list_nested() shows nothing that runs or can create a Pod.
-[[nodiscard]] bool shows_nested_ended(const KeptClaim& claim, std::size_t index, const nlohmann::json& list);
+[[nodiscard]] bool shows_nested_ended(const ManagedClaim& claim, std::size_t index, const nlohmann::json& list);
 
 }  // namespace konductor::jobs

@@ -1,12 +1,10 @@
 #include "jobs/controller/reconcile_queue.hpp"
 
-#include "jobs/controller/workload_keys.hpp"
-
 #include <algorithm>
 
 namespace konductor::jobs {
 
-void DueJobs::add(const std::string& key, kube::MonoTime at) {
+void ReconcileQueue::add(const std::string& key, kube::MonoTime at) {
   const auto [stored, is_new] = by_key_.try_emplace(key);
   Entry& entry = stored->second;
   if (!is_new) {
@@ -14,22 +12,23 @@ void DueJobs::add(const std::string& key, kube::MonoTime at) {
     if (timers_.erase(entry) == 0) dequeue(entry, /*is_taken=*/false);
   }
   const auto* known = view_.find(key);
-  entry = known != nullptr && known->job ? Entry{at, known->job->created, known->first_rv, key} : Entry{at, 0, 0, key};
+  entry = known != nullptr && known->workload ? Entry{at, known->workload->created, known->first_rv, key}
+                                              : Entry{at, 0, 0, key};
   timers_.insert(entry);
 }
 
-std::optional<kube::MonoTime> DueJobs::next_time() const {
+std::optional<kube::MonoTime> ReconcileQueue::next_time() const {
   if (outbox_.is_full()) return std::nullopt;
-  const Entry* next = first_with_room();
+  const Entry* next = first_with_capacity();
   if (next == nullptr && !timers_.empty()) next = &*timers_.begin();
   return next == nullptr ? std::nullopt : std::optional(std::get<kube::MonoTime>(*next));
 }
 
-std::optional<std::string> DueJobs::take(kube::MonoTime now) {
+std::optional<std::string> ReconcileQueue::take(kube::MonoTime now) {
   if (outbox_.is_full()) return std::nullopt;
   while (!timers_.empty() && std::get<kube::MonoTime>(*timers_.begin()) <= now)
     enqueue(std::move(timers_.extract(timers_.begin()).value()));
-  const Entry* next = first_with_room();
+  const Entry* next = first_with_capacity();
   if (next == nullptr) return std::nullopt;
   auto taken = by_key_.extract(std::get<std::string>(*next));
   ++taken_;
@@ -38,26 +37,27 @@ std::optional<std::string> DueJobs::take(kube::MonoTime now) {
 }
 
 /// Unless the outbox is full, this skips only namespaces that have a request in flight.
-const DueJobs::Entry* DueJobs::first_with_room() const {
-  const auto found = std::ranges::find_if(
-      heads_, [this](const auto& head) { return outbox_.has_room(namespace_in(std::get<std::string>(head.second))); });
+const ReconcileQueue::Entry* ReconcileQueue::first_with_capacity() const {
+  const auto found = std::ranges::find_if(heads_, [this](const auto& head) {
+    return outbox_.has_capacity(namespace_in(std::get<std::string>(head.second)));
+  });
   return found == heads_.end() ? nullptr : &found->second;
 }
 
-void DueJobs::enqueue(Entry entry) {
-  Queue& queue =
-      queues_.try_emplace(namespace_in(std::get<std::string>(entry)), Queue{.round = taken_ / turn}).first->second;
+void ReconcileQueue::enqueue(Entry entry) {
+  Queue& queue = queues_.try_emplace(namespace_in(std::get<std::string>(entry)), Queue{.round = taken_ / batch_size})
+                     .first->second;
   if (!queue.due.empty()) heads_.erase({queue.round, *queue.due.begin()});
   queue.due.insert(std::move(entry));
   heads_.emplace(queue.round, *queue.due.begin());
 }
 
-void DueJobs::dequeue(const Entry& entry, bool is_taken) {
+void ReconcileQueue::dequeue(const Entry& entry, bool is_taken) {
   const auto found = queues_.find(namespace_in(std::get<std::string>(entry)));
   Queue& queue = found->second;
   heads_.erase({queue.round, *queue.due.begin()});
   queue.due.erase(entry);
-  if (is_taken && ++queue.taken % turn == 0) queue.round = taken_ / turn + 1;
+  if (is_taken && ++queue.taken % batch_size == 0) queue.round = taken_ / batch_size + 1;
   if (queue.due.empty()) {
     queues_.erase(found);
   } else {

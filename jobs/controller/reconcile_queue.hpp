@@ -14,42 +14,42 @@
 
 namespace konductor::jobs {
 
-/// Knows when each Job must be reconciled. Of Jobs that are due together, the oldest comes first, and so asks first.
-/// But a namespace lets the others go first after `turn` Jobs, and whenever it has no room in the outbox.
-class DueJobs {
+/// The work queue: knows when each workload must be reconciled. Among due workloads, the oldest comes first. For
+/// fairness, a namespace yields to the others after `batch_size` workloads, and while it has no capacity in the outbox.
+class ReconcileQueue {
  public:
-  static constexpr std::uint64_t turn = 16;
+  static constexpr std::uint64_t batch_size = 16;
 
   /// `view` and `outbox` must outlive this object.
-  DueJobs(const JobView& view, const Outbox& outbox) : view_(view), outbox_(outbox) {}
+  ReconcileQueue(const WorkloadView& view, const Outbox& outbox) : view_(view), outbox_(outbox) {}
 
-  /// Keeps an earlier time that the Job already has. Without `at` the Job is due now.
+  /// Schedules a reconcile at `at`, by default now. If an earlier one is scheduled, that one stays.
   void add(const std::string& key, kube::MonoTime at = kube::MonoTime::min());
-  /// Returns when take() may have a Job. Returns nothing if that needs an event or an answer.
+  /// Returns when take() may next return a key. Returns nothing if that depends on an event or a response.
   [[nodiscard]] std::optional<kube::MonoTime> next_time() const;
-  /// Removes the next Job that is due and may send a request, and returns its key.
+  /// Removes the next workload that is due and may send a request, and returns its key.
   std::optional<std::string> take(kube::MonoTime now);
 
  private:
-  /// The time, the Job's creation, its first resourceVersion, and its key.
+  /// The due time, then the workload's creation time, first resourceVersion and key.
   using Entry = std::tuple<kube::MonoTime, std::int64_t, std::uint64_t, std::string>;
-  /// The due Jobs of one namespace.
+  /// The due workloads of one namespace.
   struct Queue {
-    std::uint64_t round = 0;  // a lower one is served first
+    std::uint64_t round = 0;  // the queue with the lowest round is served first
     std::uint64_t taken = 0;
     std::set<Entry> due = {};  // never empty
   };
 
   void enqueue(Entry entry);
   void dequeue(const Entry& entry, bool is_taken);
-  [[nodiscard]] const Entry* first_with_room() const;
+  [[nodiscard]] const Entry* first_with_capacity() const;
 
-  const JobView& view_;
+  const WorkloadView& view_;
   const Outbox& outbox_;
-  std::map<std::string, Entry> by_key_;              // each is either in timers_ or in a queue
+  std::map<std::string, Entry> by_key_;              // each entry is also in timers_ or in a queue
   std::set<Entry> timers_;                           // take() moves them to the queues when their time has come
   std::map<std::string, Queue> queues_;              // by namespace
-  std::set<std::pair<std::uint64_t, Entry>> heads_;  // the round and the first Job of each queue
+  std::set<std::pair<std::uint64_t, Entry>> heads_;  // the round and the first workload of each queue
   std::uint64_t taken_ = 0;
 };
 

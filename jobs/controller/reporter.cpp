@@ -2,7 +2,6 @@
 
 #include "core/model/event_write.hpp"
 #include "jobs/controller/workload_calls.hpp"
-#include "jobs/controller/workload_keys.hpp"
 #include "jobs/controller/workload_patches.hpp"
 #include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/trimming.hpp"
@@ -18,160 +17,173 @@ namespace {
 
 using core::PlanEvent;
 
-constexpr auto refusal_pause = std::chrono::seconds{10};    // at least, between two writes about a refused start
-constexpr auto refusal_refresh = std::chrono::minutes{20};  // by default the API server keeps an Event for an hour
-constexpr std::size_t max_place = 1000;                     // Jobs further back in line are not counted
-constexpr std::size_t max_published = 256;  // after so many different Events of one Job, earlier ones may repeat
+constexpr auto refusal_pause = std::chrono::seconds{10};    // minimum time between two writes about a refused start
+constexpr auto refusal_refresh = std::chrono::minutes{20};  // repeats the Event, which expires after an hour
+constexpr std::size_t max_position = 1000;                  // counting the claims ahead stops here
+constexpr std::size_t max_published = 256;  // Events remembered per workload; older ones may be published again
 
 std::size_t hash_of(const PlanEvent& event) {
   return std::hash<std::string>{}(event.reason + event.message);
 }
 
-/// Returns the place in line of a Job that waits for a grant, as a clause for messages. It is empty for the first one.
-std::string place_in_line(const JobView& view, const KnownJob& known) {
-  const auto waits = std::ranges::find_if(known.claims, [](const KeptClaim& one) {
-    return one.kind->mode == core::Mode::granted && one.claim.status.phase == core::Phase::pending &&
-           !one.claim.stands_by();
+/// Returns a clause such as "; 3 Jobs wait before it", or an empty string if no workload is ahead.
+std::string position_clause(const WorkloadView& view, const KnownWorkload& known) {
+  const auto waits = std::ranges::find_if(known.claims, [](const auto& managed) {
+    return managed.kind->mode == core::Mode::granted && managed.claim.status.phase == core::Phase::pending &&
+           !managed.claim.stands_by();
   });
-  const auto ahead = waits == known.claims.end() ? 0 : view.jobs_before(*waits, max_place);
+  const auto ahead = waits == known.claims.end() ? 0 : view.claims_ahead(*waits, max_position);
   if (ahead == 0) return {};
-  return fmt::format("; {}{} {}{} before it", ahead == max_place ? "at least " : "", ahead, waits->type->noun(),
+  return fmt::format("; {}{} {}{} before it", ahead == max_position ? "at least " : "", ahead, waits->type->noun(),
                      ahead == 1 ? " waits" : "s wait");
 }
 
-std::string annotation_text(const PlanEvent& reason) {
-  return reason.reason.empty() ? "" : reason.reason + ": " + kube::one_line(reason.message);
+/// Returns the value of the waiting_annotation for this Event.
+std::string annotation_text(const PlanEvent& event) {
+  return event.reason.empty() ? "" : event.reason + ": " + kube::one_line(event.message);
 }
 
 }  // namespace
 
-PlanEvent Reporter::report(const Workload& job, const Requirements& needs, Explanation explanation, kube::Now now) {
-  const std::string key = job.key();
-  if (job.suspended && !job.is_over())
-    for (const auto& warning : warnings_about(job, needs)) publish(key, warning, now);
-  const auto cycle = explanation.event.warning ? std::vector<std::string>{} : use_.view.cycle_of(job);
-  PerJob& known = jobs_[key];
-  note_cycle(key, cycle);
+PlanEvent Reporter::report(const Workload& workload, const Requirements& requirements, Explanation explanation,
+                           kube::Now now) {
+  const std::string key = workload.key();
+  if (workload.suspended && !workload.is_over())
+    for (const auto& warning : warnings_about(workload, requirements)) publish(key, warning, now);
+
+  // A dependency cycle is reported only if nothing else is wrong.
+  const auto cycle = explanation.event.warning ? std::vector<std::string>{} : parts_.view.cycle_of(workload);
+  update_cycle(key, cycle);
   if (!cycle.empty()) {
-    known.obstacle = obstacle_of(job, explanation, cycle);
-    auto warning = deadlock_event(job, cycle);
+    workloads_[key].obstacle = obstacle_of(workload, explanation, cycle);
+    auto warning = deadlock_event(workload, cycle);
     publish(key, warning, now);
     return warning;
   }
-  const std::string late = annotation_text(explanation.late_warning);
-  const auto warn_at = known.late_warning.since(late, now.mono) + use_.settings.warn_after;
-  // A former leader may have warned already.
-  const bool is_due = now.mono >= warn_at || job.annotation(waiting_annotation) == late;
-  // A running Pod names no needs, so each kind whose claims are not listed yet may have the one that it lacks.
-  const bool is_certain = job.suspended || use_.view.synced();
-  if (!late.empty() && is_due && is_certain) {
-    explanation.event = std::exchange(explanation.late_warning, {});
-    explanation.progress.clear();
-  } else if (!late.empty()) {
-    use_.due.add(key, is_due ? now.mono + use_.settings.warn_after : warn_at);
+
+  promote_late_warning(workload, explanation, now.mono);
+  const PlanEvent& event = explanation.event;
+  // A waiting workload briefly has no reason between two reasons. Keep its obstacle, so that no alert resolves.
+  const bool is_between_reasons = event.reason.empty() && !requirements.all.empty() && workload.suspended;
+  if (!is_between_reasons) workloads_[key].obstacle = obstacle_of(workload, explanation);
+  // The annotation shows that this wait has been reported. A new leader must not repeat the Event of every workload.
+  if (!event.warning && workload.annotation(waiting_annotation) == annotation_text(event)) return event;
+  if (publish(key, event, now, explanation.progress) && event.reason == core::order_unknown) {
+    // Also warn the other workloads of the tie: a claim that is granted already does not show this reason.
+    for (const Requirement& requirement : requirements.all)
+      for (const auto& other : parts_.view.work_order().tied_with(workload, requirement)) publish(other, event, now);
   }
-  // Between two reasons a Job has none for a moment. An alert must not resolve then.
-  if (!explanation.event.reason.empty() || needs.all.empty() || !job.suspended)
-    known.obstacle = obstacle_of(job, explanation);
-  // A new leader must not repeat the Event of each Job that waits.
-  if (!explanation.event.warning && job.annotation(waiting_annotation) == annotation_text(explanation.event))
-    return explanation.event;
-  if (publish(key, explanation.event, now, explanation.progress) && explanation.event.reason == core::order_unknown) {
-    // A Job that has its grant learns nothing from its own claim.
-    for (const Requirement& need : needs.all)
-      for (const auto& other : use_.view.work_order().tied_with(job, need)) publish(other, explanation.event, now);
-  }
-  return explanation.event;
+  return event;
 }
 
-/// If the annotation is refused too, `kondctl why` needs an Event that names the Job's present resourceVersion.
-void Reporter::report_refusal(const Workload& job, const PlanEvent& refusal, kube::Now now) {
-  PerJob& known = jobs_[job.key()];
-  // The server's words name the Job. Without them the refused Jobs of a namespace have one cause.
-  known.obstacle = obstacle_of(job, {{true, refusal.reason, {}}});
-  if (job.annotation(waiting_annotation) == annotation_text(refusal)) return;
-  std::string state = job.resource_version + refusal.message;
-  if (now.mono < known.refusal_published + (state == known.refused_state ? refusal_refresh : refusal_pause)) return;
-  known.published.erase(hash_of(refusal));
-  if (!publish(job.key(), refusal, now)) return;
-  known.refused_state = std::move(state);
-  known.refusal_published = now.mono;
+/// Makes the late warning the main Event once it has lasted for warn_after. Until then, schedules another reconcile.
+void Reporter::promote_late_warning(const Workload& workload, Explanation& explanation, kube::MonoTime now) {
+  const std::string text = annotation_text(explanation.late_warning);
+  const auto warn_at = workloads_[workload.key()].late_warning.since(text, now) + parts_.settings.warn_after;
+  if (text.empty()) return;
+  // If the annotation has the warning, a previous leader has waited already.
+  if (now < warn_at && workload.annotation(waiting_annotation) != text) return parts_.due.add(workload.key(), warn_at);
+  // A running Pod no longer names its kinds. So its claim counts as lost only when the claims of all kinds are listed.
+  if (!workload.suspended && !parts_.view.synced())
+    return parts_.due.add(workload.key(), now + parts_.settings.warn_after);
+  explanation.event = std::exchange(explanation.late_warning, {});
+  explanation.progress.clear();
 }
 
-/// The other Jobs of a cycle see no change of their own when it begins or ends. So this wakes them.
-void Reporter::note_cycle(const std::string& key, const std::vector<std::string>& cycle) {
+/// Admission may refuse the annotation too. Then `kondctl why` needs a recent Event with the workload's present
+/// resourceVersion, so this repeats the Event.
+void Reporter::report_refusal(const Workload& workload, const PlanEvent& refusal, kube::Now now) {
+  PerWorkload& state = workloads_[workload.key()];
+  // Leave out the message, which names the workload. So all refused workloads of a namespace share one cause.
+  state.obstacle = obstacle_of(workload, {{true, refusal.reason, {}}});
+  if (workload.annotation(waiting_annotation) == annotation_text(refusal)) return;
+  std::string version = workload.resource_version + refusal.message;
+  if (now.mono < state.refusal_published + (version == state.refused_state ? refusal_refresh : refusal_pause)) return;
+  state.published.erase(hash_of(refusal));
+  if (!publish(workload.key(), refusal, now)) return;
+  state.refused_state = std::move(version);
+  state.refusal_published = now.mono;
+}
+
+/// Records the workload's dependency cycle, which may be empty. The other workloads of a cycle get no watch event when
+/// it forms or breaks, so this queues them.
+void Reporter::update_cycle(const std::string& key, const std::vector<std::string>& cycle) {
   const std::string ns = namespace_in(key);
-  const std::string members = fingerprint(joined(cycle));
-  if (const auto before = cycles_.find(key); before != cycles_.end()) {
-    if (before->second == members) return;
+  const std::string cycle_id = fingerprint(joined(cycle));
+  if (const auto previous = cycles_.find(key); previous != cycles_.end()) {
+    if (previous->second == cycle_id) return;
+    // The cycle has changed. Let all workloads in cycles of this namespace search again.
     const auto stale = of_namespace(cycles_, ns);
-    for (const auto& [other, its_cycle] : stale) use_.due.add(other);
+    for (const auto& [other, other_id] : stale) parts_.due.add(other);
     cycles_.erase(stale.begin(), stale.end());
   }
   if (cycle.empty()) return;
-  cycles_[key] = members;
+  cycles_[key] = cycle_id;
   for (const auto& name : cycle)
-    if (const auto other = use_.view.key_of({ns, name}); !other.empty() && !cycles_.contains(other))
-      use_.due.add(other);
+    if (const auto other = parts_.view.key_of_dependent({ns, name}); !other.empty() && !cycles_.contains(other))
+      parts_.due.add(other);
 }
 
 void Reporter::forget(const std::string& key) {
-  note_cycle(key, {});
-  jobs_.erase(key);
-  if (const std::string ns = namespace_in(key); of_namespace(jobs_, ns).empty()) namespace_rates_.erase(ns);
+  update_cycle(key, {});
+  workloads_.erase(key);
+  if (const std::string ns = namespace_in(key); of_namespace(workloads_, ns).empty()) namespace_rates_.erase(ns);
 }
 
+/// Takes a token from both the namespace's and the global rate limit. Returns false if the Event must be dropped.
 bool Reporter::take_event_slot(const std::string& ns, bool is_warning, kube::MonoTime now) {
-  // Events do not wait for room in the outbox, and one reconcile can have hundreds.
-  if (use_.outbox.in_flight(ns) >= use_.settings.parallel * 3 / 4) return false;
-  const auto rate = is_warning ? &EventRates::warnings : &EventRates::normal;
-  kube::Pacer& own = namespace_rates_.try_emplace(ns, EventRates{{20, 200}, {20, 200}}).first->second.*rate;
-  return own.next(now) <= now && (rates_.*rate).take(now) && own.take(now);
+  // Events bypass Outbox::has_capacity(), and one reconcile can have hundreds. So they need a limit of their own.
+  if (parts_.outbox.in_flight(ns) >= parts_.settings.parallel * 3 / 4) return false;
+  EventRates& rates = namespace_rates_.try_emplace(ns, EventRates{{20, 200}, {20, 200}}).first->second;
+  kube::Pacer& local = is_warning ? rates.warnings : rates.normal;
+  kube::Pacer& global = is_warning ? rates_.warnings : rates_.normal;
+  return local.next(now) <= now && global.take(now) && local.take(now);
 }
 
 std::optional<Obstacle> Reporter::obstacle(const std::string& key) const {
-  const auto known = jobs_.find(key);
-  return known == jobs_.end() ? std::nullopt : known->second.obstacle;
+  const auto found = workloads_.find(key);
+  return found == workloads_.end() ? std::nullopt : found->second.obstacle;
 }
 
 bool Reporter::publish(const std::string& key, const PlanEvent& event, kube::Now now, const std::string& progress) {
-  const auto* known = use_.view.find(key);
-  if (event.reason.empty() || known == nullptr || !known->job) return false;
-  auto& published = jobs_[key].published;
-  const Workload& job = *known->job;
-  if (published.contains(hash_of(event)) || !take_event_slot(job.name.ns, event.warning, now.mono)) return false;
+  const auto* known = parts_.view.find(key);
+  if (event.reason.empty() || known == nullptr || !known->workload) return false;
+  auto& published = workloads_[key].published;
+  const Workload& workload = *known->workload;
+  if (published.contains(hash_of(event)) || !take_event_slot(workload.name.ns, event.warning, now.mono)) return false;
   if (published.size() >= max_published) published.clear();
   published.insert(hash_of(event));
-  core::Announcement announcement{{job.type->kind, job.name, job.uid, job.resource_version, job.type->api_version()},
-                                  event};
+  const WorkloadType& type = *workload.type;
+  core::Announcement announcement{
+      {type.kind, workload.name, workload.uid, workload.resource_version, type.api_version()}, event};
   std::string& message = announcement.event.message;
-  // The place changes, and the Event does not. So it is no part of `published`.
-  if (event.reason == waiting_reason) message += progress + place_in_line(use_.view, *known);
+  // Progress and position are added after the hash, so that their changes cause no new Event.
+  if (event.reason == waiting_reason) message += progress + position_clause(parts_.view, *known);
   message = kube::one_line(message);
-  log_.push_back(
-      {.is_warning = event.warning, .text = job.type->singular + " " + to_string(job.name) + ": " + message});
-  const std::string component = fmt::format("konductor-{}", job.type->program());
-  auto request = core::event_write(announcement, component, use_.outbox.next_id(), now.server);
-  use_.outbox.send({.job = key, .doing = "create events", .take = {}, .lane = Call::Lane::event}, std::move(request));
+  log_.push_back({event.warning, type.singular + " " + to_string(workload.name) + ": " + message});
+  const std::string component = fmt::format("konductor-{}", type.program());
+  auto request = core::event_write(announcement, component, parts_.outbox.next_id(), now.server);
+  parts_.outbox.send({key, "create events", {}, Call::Lane::event}, std::move(request));
   return true;
 }
 
-bool Reporter::annotate(const Workload& job, const PlanEvent& reason, kube::Now now) {
-  if (job.type->is_pod() && !job.suspended) return false;  // the admission policy would refuse it
-  const std::string text = job.is_waiting() ? annotation_text(reason) : "";
-  if (job.is_over() || job.is_cancelled || job.annotation(waiting_annotation) == text) return false;
-  if (const auto not_before = use_.outbox.retry(job.key(), Call::Lane::annotation).not_before; now.mono < not_before) {
-    use_.due.add(job.key(), not_before);
+bool Reporter::annotate(const Workload& workload, const PlanEvent& reason, kube::Now now) {
+  if (workload.type->is_pod() && !workload.suspended) return false;  // the admission policy would refuse it
+  const std::string text = workload.is_waiting() ? annotation_text(reason) : "";
+  if (workload.is_over() || workload.is_cancelled || workload.annotation(waiting_annotation) == text) return false;
+  const std::string key = workload.key();
+  if (const auto not_before = parts_.outbox.retry(key, Call::Lane::annotation).not_before; now.mono < not_before) {
+    parts_.due.add(key, not_before);
     return false;
   }
-  // A second leader may not know of the refusal. The two must not overwrite each other without a pause.
+  // A second leader may not know of the refusal. The pause keeps the two from overwriting each other in a loop.
   const bool is_refusal = reason.reason == start_refused;
-  if (is_refusal && now.mono < jobs_[job.key()].refusal_annotated + refusal_pause) return false;
-  Call call = job_write_call(use_.view, job, [this, is_refusal, key = job.key()](kube::Now then) {
-    if (is_refusal) jobs_[key].refusal_annotated = then.mono;
+  if (is_refusal && now.mono < workloads_[key].refusal_annotated + refusal_pause) return false;
+  Call call = patch_call(parts_.view, workload, [this, is_refusal, key](kube::Now then) {
+    if (is_refusal) workloads_[key].refusal_annotated = then.mono;
   });
   call.lane = Call::Lane::annotation;
-  use_.outbox.send(std::move(call), annotate_waiting(job, text));
+  parts_.outbox.send(std::move(call), annotate_waiting(workload, text));
   return true;
 }
 

@@ -21,50 +21,51 @@ struct LogLine {
   std::string text;
 };
 
-/// Tells people about a Job: by Events, by an annotation that stays when they have expired, and in the log.
+/// Tells users about a workload: in Events, in the log, and in the waiting_annotation, which outlasts the Events.
 class Reporter {
  public:
-  explicit Reporter(const MachineParts& parts) : use_(parts) {}
+  explicit Reporter(const MachineParts& parts) : parts_(parts) {}
 
-  /// Publishes the Events about this state of the Job. Returns the reason why it waits.
-  core::PlanEvent report(const Workload& job, const Requirements& needs, Explanation explanation, kube::Now now);
-  /// Takes the place of report() for a Job whose start is refused.
-  void report_refusal(const Workload& job, const core::PlanEvent& refusal, kube::Now now);
-  /// Publishes an Event, unless it was published before. Returns whether it did.
+  /// Publishes the Events about this state of the workload. Returns the reason why it waits.
+  core::PlanEvent report(const Workload& workload, const Requirements& requirements, Explanation explanation,
+                         kube::Now now);
+  /// Replaces report() for a workload whose start the API server refuses.
+  void report_refusal(const Workload& workload, const core::PlanEvent& refusal, kube::Now now);
+  /// Publishes an Event, unless it was published before or exceeds a rate limit. Returns whether it did.
   bool publish(const std::string& key, const core::PlanEvent& event, kube::Now now, const std::string& progress = {});
-  /// Writes the reason into the waiting_annotation, or removes that. Returns whether it has sent a request.
-  bool annotate(const Workload& job, const core::PlanEvent& reason, kube::Now now);
+  /// Writes the reason into the waiting_annotation, or removes the annotation. Returns whether it sent a request.
+  bool annotate(const Workload& workload, const core::PlanEvent& reason, kube::Now now);
 
   void log_warning(std::string text) { log_.push_back({.is_warning = true, .text = std::move(text)}); }
   std::vector<LogLine> take_log() { return std::exchange(log_, {}); }
   void forget(const std::string& key);
-  /// Returns what kept the Job waiting at its last report().
+  /// Returns what kept the workload waiting at its last report().
   [[nodiscard]] std::optional<Obstacle> obstacle(const std::string& key) const;
 
  private:
-  struct PerJob {
-    StateTimer late_warning;          // of Explanation::late_warning
+  struct PerWorkload {
+    StateTimer late_warning;          // since when Explanation::late_warning has been the same
     std::set<std::size_t> published;  // hashes of the reasons and messages of Events
     std::optional<Obstacle> obstacle;
-    std::string refused_state;  // the Job's resourceVersion and the message, at the last Event about a refused start
+    std::string refused_state;  // resourceVersion and message at the last Event about a refused start
     kube::MonoTime refusal_published = kube::MonoTime::min();
     kube::MonoTime refusal_annotated = kube::MonoTime::min();
   };
-  /// Events are only for people, so some are dropped if there are too many.
+  /// Rate limits for Events. Events over the limit are dropped.
   struct EventRates {
     kube::Pacer normal;
-    kube::Pacer warnings;  // so a crowd that waits displaces no Warning
+    kube::Pacer warnings;  // separate, so that many waiting workloads displace no Warning
   };
 
-  void note_cycle(const std::string& key, const std::vector<std::string>& cycle);
+  void promote_late_warning(const Workload& workload, Explanation& explanation, kube::MonoTime now);
+  void update_cycle(const std::string& key, const std::vector<std::string>& cycle);
   bool take_event_slot(const std::string& ns, bool is_warning, kube::MonoTime now);
 
-  MachineParts use_;
-  std::map<std::string, PerJob> jobs_;  // by their keys
-  std::map<std::string, std::string>
-      cycles_;  // by the keys of Jobs that wait for themselves: fingerprint() of the cycle
-  EventRates rates_{{40, 400}, {40, 400}};
-  std::map<std::string, EventRates> namespace_rates_;  // each is half of rates_; only for namespaces in jobs_
+  MachineParts parts_;
+  std::map<std::string, PerWorkload> workloads_;       // by workload key
+  std::map<std::string, std::string> cycles_;          // by workload key: fingerprint() of its cycle
+  EventRates rates_{{40, 400}, {40, 400}};             // per second, and burst
+  std::map<std::string, EventRates> namespace_rates_;  // half of rates_ each; only for known namespaces
   std::vector<LogLine> log_;
 };
 

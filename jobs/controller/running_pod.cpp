@@ -10,42 +10,44 @@ namespace konductor::jobs {
 namespace {
 
 /// Returns when a Pod that is not ready gives this claim back, or nothing.
-std::optional<kube::WallTime> ready_deadline(const Workload& pod, const KeptClaim& kept, const WaitOptions& options) {
-  if (!options.ready_timeout || !kept.kind->limits_starts || !kept.holds() || pod.is_ready) return std::nullopt;
+std::optional<kube::WallTime> ready_deadline(const Workload& pod, const ManagedClaim& managed,
+                                             const WaitOptions& options) {
+  if (!options.ready_timeout || !managed.kind->limits_starts || !managed.holds() || pod.is_ready) return std::nullopt;
   const auto opened = kube::parse_rfc3339(pod.annotation(opened_annotation));
-  return (opened ? *opened : kube::WallTime{kube::Duration{kept.claim.status.granted_time}}) + *options.ready_timeout;
+  return (opened ? *opened : kube::WallTime{kube::Duration{managed.claim.status.granted_time}}) +
+         *options.ready_timeout;
 }
 
 }  // namespace
 
-Step step_of_running_pod(const Workload& pod, const std::vector<KeptClaim>& claims, const WaitOptions& options,
-                         kube::WallTime now) {
+Step step_of_running_pod(const Workload& pod, const Claims& claims, const WaitOptions& options, kube::WallTime now) {
   Step rest;
-  for (const auto& kept : claims) {
-    const auto deadline = ready_deadline(pod, kept, options);
-    const bool has_started = options.holds_until_ready && kept.kind->limits_starts && pod.is_ready;
-    // If people have removed the gates, the Pod's other claims stay: it counts against those limits from its turn on.
-    const bool comes_too_late = kept.kind->consumes() && kept.claim.status.phase == core::Phase::pending;
-    if (has_started || comes_too_late || (deadline && now >= *deadline)) return {Step::Kind::remove, nullptr, &kept};
-    if (deadline) rest.rest_for = *deadline - now;
+  for (const auto& managed : claims) {
+    const auto deadline = ready_deadline(pod, managed, options);
+    const bool has_started = options.holds_until_ready && managed.kind->limits_starts && pod.is_ready;
+    // If a user has removed the gates, drop the pending claims for consumed grants. The other claims stay, so that the
+    // Pod counts against those limits once they are granted.
+    const bool comes_too_late = managed.kind->consumes() && managed.claim.status.phase == core::Phase::pending;
+    if (has_started || comes_too_late || (deadline && now >= *deadline)) return {Step::Kind::remove, nullptr, &managed};
+    if (deadline) rest.requeue_after = *deadline - now;
   }
   return rest;
 }
 
-core::PlanEvent event_of_running_pod(const Workload& pod, const std::vector<KeptClaim>& claims,
-                                     const WaitOptions& options, kube::WallTime now) {
-  for (const auto& kept : claims) {
-    if (const auto deadline = ready_deadline(pod, kept, options); deadline && now >= *deadline) {
+core::PlanEvent event_of_running_pod(const Workload& pod, const Claims& claims, const WaitOptions& options,
+                                     kube::WallTime now) {
+  for (const auto& managed : claims) {
+    if (const auto deadline = ready_deadline(pod, managed, options); deadline && now >= *deadline) {
       return {
           true, "ReadyTimedOut",
           fmt::format("the Pod is not ready after its ready-timeout of {}. It goes on, and no longer counts against {}",
-                      kube::to_string(options.ready_timeout.value_or(kube::Duration{0})), primitive_of(kept))};
+                      kube::to_string(options.ready_timeout.value_or(kube::Duration{0})), primitive_of(managed))};
     }
-    if (kept.claim.status.phase == core::Phase::revoking) {
+    if (managed.claim.status.phase == core::Phase::revoking) {
       return {
           true, "RevocationIgnored",
           fmt::format("{} asks the Pod to leave, but Konductor cannot end a Pod. Delete the Pod, or wait for its end",
-                      primitive_of(kept))};
+                      primitive_of(managed))};
     }
   }
   if (pod.has_annotation(stop_annotation))
@@ -59,10 +61,10 @@ core::PlanEvent event_of_running_pod(const Workload& pod, const std::vector<Kept
           "harm"};
 }
 
-core::PlanEvent lost_claim_event(const Workload& pod, const std::vector<KeptClaim>& claims) {
+core::PlanEvent lost_claim_event(const Workload& pod, const Claims& claims) {
   const auto is_held = [&claims](const std::string& uid) {
     return std::ranges::any_of(
-        claims, [&uid](const KeptClaim& kept) { return kept.holds() && kept.claim.metadata.uid == uid; });
+        claims, [&](const auto& managed) { return managed.holds() && managed.claim.metadata.uid == uid; });
   };
   if (std::ranges::all_of(uids_to_hold(pod), is_held)) return {};
   return {true, "RunsWithoutClaim",

@@ -3,20 +3,18 @@
 #include "core/model/plan.hpp"
 #include "jobs/claims/claim_step.hpp"
 
-#include <vector>
-
-/// A Pod whose gates are open, and which has not ended. This program may no longer write it.
+/// The rules for a Pod whose gates are open and that has not ended. This controller may no longer patch such a Pod.
 namespace konductor::jobs {
 
-/// Returns `remove` or `rest`.
-[[nodiscard]] Step step_of_running_pod(const Workload& pod, const std::vector<KeptClaim>& claims,
-                                       const WaitOptions& options, kube::WallTime now);
+/// Returns `remove` for a claim that the Pod must give up now, else `none`.
+[[nodiscard]] Step step_of_running_pod(const Workload& pod, const Claims& claims, const WaitOptions& options,
+                                       kube::WallTime now);
 
-/// An Event without a reason says nothing.
-[[nodiscard]] core::PlanEvent event_of_running_pod(const Workload& pod, const std::vector<KeptClaim>& claims,
+/// Returns a Warning about the Pod, or an Event with an empty reason if all is well.
+[[nodiscard]] core::PlanEvent event_of_running_pod(const Workload& pod, const Claims& claims,
                                                    const WaitOptions& options, kube::WallTime now);
 
 /// Returns a Warning if the Pod has lost a claim. At the Pod's end that is normal for a moment.
-[[nodiscard]] core::PlanEvent lost_claim_event(const Workload& pod, const std::vector<KeptClaim>& claims);
+[[nodiscard]] core::PlanEvent lost_claim_event(const Workload& pod, const Claims& claims);
 
 }  // namespace konductor::jobs

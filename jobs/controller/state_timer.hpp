@@ -10,7 +10,7 @@ namespace konductor::jobs {
 /// Remembers since when a state has been the same.
 class StateTimer {
  public:
-  /// Takes the present state, in any words, and returns when it began.
+  /// Takes any string that identifies the present state, and returns when that state began.
   kube::MonoTime since(std::string_view state, kube::MonoTime now) {
     if (state != state_) since_ = now;
     state_ = state;

@@ -14,118 +14,119 @@ using kube::Now;
 using nlohmann::json;
 
 void TerminationCheck::on_unused(const std::string& key, const std::string& claim_uid) {
-  auto& unused = jobs_[key].unused_claims;
-  // A Job can give claims back for as long as it waits.
-  const auto* known = use_.view.find(key);
+  auto& unused = workloads_[key].unused_claims;
+  // Forget deleted claims. Otherwise the set would grow for as long as the workload waits.
+  const auto* known = parts_.view.find(key);
   std::erase_if(unused, [known](const std::string& uid) {
     return known == nullptr ||
-           std::ranges::none_of(known->claims, [&uid](const KeptClaim& one) { return one.claim.metadata.uid == uid; });
+           std::ranges::none_of(known->claims, [&](const auto& managed) { return managed.claim.metadata.uid == uid; });
   });
   unused.insert(claim_uid);
 }
 
 void TerminationCheck::reset(const std::string& key) {
-  const auto found = jobs_.find(key);
-  if (found == jobs_.end()) return;
+  const auto found = workloads_.find(key);
+  if (found == workloads_.end()) return;
   found->second.progress = {};
   found->second.pages = found->second.pages.again();
-  found->second.members = {};
+  found->second.children = {};
 }
 
-/// The view shows the only Pod of these claims, so this needs no list.
-bool TerminationCheck::confirm_end_of_pod(const KnownJob& known, const std::string& key, Now now) {
-  if (known.job && !known.job->finished) return true;
-  auto& tidy_at = jobs_[key].progress.next_list;
-  if (!tidy_at) tidy_at = now.mono + use_.settings.tidy_after;
+/// The workload is itself the Pod, and the view shows it. So no list is needed.
+bool TerminationCheck::confirm_end_of_pod(const KnownWorkload& known, const std::string& key, Now now) {
+  if (known.workload && !known.workload->finished) return true;
+  auto& tidy_at = workloads_[key].progress.next_list;
+  if (!tidy_at) tidy_at = now.mono + parts_.settings.pod_claim_delay;
   if (now.mono >= *tidy_at) return true;
-  use_.due.add(key, *tidy_at);
+  parts_.due.add(key, *tidy_at);
   return false;
 }
 
-bool TerminationCheck::confirm_end(const KnownJob& known, const KeptClaim& claim, Now now) {
+bool TerminationCheck::confirm_end(const KnownWorkload& known, const ManagedClaim& claim, Now now) {
   if (claim.type->is_pod() && claim.kind->mode == core::Mode::granted)
-    return confirm_end_of_pod(known, claim.job_key(), now);
+    return confirm_end_of_pod(known, claim.workload_key(), now);
   if (!claim.holds()) return true;
-  auto& state = jobs_[claim.job_key()];
+  auto& state = workloads_[claim.workload_key()];
   auto& progress = state.progress;
   if (state.unused_claims.contains(claim.claim.metadata.uid)) return true;
-  if (known.job && known.job->has_remote_pods) {
-    reset(claim.job_key());
+  if (known.workload && known.workload->has_remote_pods) {
+    reset(claim.workload_key());
     return false;  // the watch shows when its manager reports their end
   }
   if (progress.pods_ended) return true;
   if (!progress.next_list) {
     const auto last_pod_at =
-        std::max(now.mono + use_.settings.last_pod_delay, state.started + use_.settings.first_pod_delay);
-    progress.next_list = known.job && known.job->finished ? now.mono : last_pod_at;
+        std::max(now.mono + parts_.settings.last_pod_delay, state.started + parts_.settings.first_pod_delay);
+    progress.next_list = known.workload && known.workload->finished ? now.mono : last_pod_at;
   }
   if (now.mono < *progress.next_list) {
-    use_.due.add(claim.job_key(), *progress.next_list);
+    parts_.due.add(claim.workload_key(), *progress.next_list);
     return false;
   }
-  const auto list_parts = [&](std::string doing, kube::Request request) {
-    auto take = [this, claim](const Result<json>& page, Now then) { return take_parts(claim, page, then); };
-    use_.outbox.send({claim.job_key(), std::move(doing), std::move(take)}, std::move(request));
+  const auto list_parts = [&](std::string operation, kube::Request request) {
+    auto handle = [this, claim](const Result<json>& page, Now then) { return on_page(claim, page, then); };
+    parts_.outbox.send({claim.workload_key(), std::move(operation), std::move(handle)}, std::move(request));
   };
   if (progress.nested_ended < nested_lists(claim)) {
-    list_parts("list the parts of " + claim.job_name, list_nested(claim, progress.nested_ended, state.pages));
+    list_parts("list the parts of " + claim.workload_name, list_nested(claim, progress.nested_ended, state.pages));
     return false;
   }
-  // The Job may have been started without the label that the lists above select by.
+  // Also list the workload's own Pods: it may have been started without the run_label that nested lists select by.
   if (progress.pod_selector.empty()) progress.pod_selector = selector_of_pods(claim);
   if (progress.pod_selector.empty()) {
-    list_parts("list " + claim.type->pods.through->resource.plural + " of " + claim.job_name,
-               list_members(claim, state.pages));
+    list_parts("list " + claim.type->pods.through->resource.plural + " of " + claim.workload_name,
+               list_children(claim, state.pages));
   } else {
     list_pods(claim, progress.pod_selector);
   }
   return false;
 }
 
-/// Takes a page of list_nested() or list_members(), and keeps none of its objects.
-Result<Answered> TerminationCheck::take_parts(const KeptClaim& claim, const Result<json>& page, Now now) {
-  const std::string key = claim.job_key();
-  auto& state = jobs_[key];
+/// Handles a page of list_nested() or list_children(), and keeps none of its objects.
+Result<CallResult> TerminationCheck::on_page(const ManagedClaim& claim, const Result<json>& page, Now now) {
+  const std::string key = claim.workload_key();
+  auto& state = workloads_[key];
   auto& progress = state.progress;
   const bool is_nested = progress.nested_ended < nested_lists(claim);
   const bool is_paged = progress.nested_ended + 1 != nested_lists(claim);
-  if (!page && is_paged && state.pages.reduce_after(page.error())) return Answered::undecided;
-  if (page && !is_nested) state.members = with_page(std::move(state.members), claim, *page);
+  if (!page && is_paged && state.pages.reduce_after(page.error())) return CallResult::undecided;
+  if (page && !is_nested) state.children = with_page(std::move(state.children), claim, *page);
   if (page && is_nested && !shows_nested_ended(claim, progress.nested_ended, *page))
-    state.members.may_create_pods = true;
+    state.children.may_create_pods = true;
   const bool is_stuck = page && is_paged && !state.pages.take(*page);
-  if (page && !is_stuck && state.pages.has_more()) return Answered::undecided;
+  if (page && !is_stuck && state.pages.has_more()) return CallResult::undecided;
 
+  // The list is complete, or has failed.
   state.pages = state.pages.again();
-  Members members = std::exchange(state.members, {});
+  ChildSummary children = std::exchange(state.children, {});
   if (is_stuck) return Error{Errc::protocol_violation, "the API server sent the same continue token twice in a list"};
   if (!page) {
-    // The parts of a Job that is gone were deleted with their CRD.
-    const auto* known = use_.view.find(key);
+    // If the workload is gone and the listed type has no CRD, the objects were deleted with that CRD.
+    const auto* known = parts_.view.find(key);
     const bool has_no_type = page.error().code == Errc::not_installed && known != nullptr && known->is_gone;
-    if (!has_no_type) return lose_job_if_gone(use_.view, key, page.error());
-    members = {};
+    if (!has_no_type) return mark_deleted_if_gone(parts_.view, key, page.error());
+    children = {};
   }
-  if (is_nested && !members.may_create_pods) {
+  if (is_nested && !children.may_create_pods) {
     ++progress.nested_ended;
   } else {
-    // The list of Pods waits too: the controller of a member may not have seen its end yet.
-    if (!is_nested) progress.pod_selector = selector_of_pods(claim, members);
-    progress.next_list = now.mono + use_.settings.pod_poll;
+    // Delay the Pod list too: the controller of a child may not have seen the child's end yet.
+    if (!is_nested) progress.pod_selector = selector_of_pods(claim, children);
+    progress.next_list = now.mono + parts_.settings.pod_poll;
   }
-  return page ? Answered::succeeded : Answered::undecided;
+  return page ? CallResult::succeeded : CallResult::undecided;
 }
 
-void TerminationCheck::list_pods(const KeptClaim& claim, const std::string& selector) {
-  auto take = [this, key = claim.job_key()](const Result<json>& list, Now now) -> Result<Answered> {
-    if (!list) return lose_job_if_gone(use_.view, key, list.error());
-    auto& progress = jobs_[key].progress;
+void TerminationCheck::list_pods(const ManagedClaim& claim, const std::string& selector) {
+  auto handle = [this, key = claim.workload_key()](const Result<json>& list, Now now) -> Result<CallResult> {
+    if (!list) return mark_deleted_if_gone(parts_.view, key, list.error());
+    auto& progress = workloads_[key].progress;
     progress.pods_ended = !core::shows_running_pod(*list);
-    if (!progress.pods_ended) progress.next_list = now.mono + use_.settings.pod_poll;
-    return Answered::succeeded;
+    if (!progress.pods_ended) progress.next_list = now.mono + parts_.settings.pod_poll;
+    return CallResult::succeeded;
   };
-  use_.outbox.send({claim.job_key(), "list pods of " + claim.job_name, std::move(take)},
-                   core::list_running_pod(claim.claim.metadata.name.ns, selector));
+  parts_.outbox.send({claim.workload_key(), "list pods of " + claim.workload_name, std::move(handle)},
+                     core::list_running_pod(claim.claim.metadata.name.ns, selector));
 }
 
 }  // namespace konductor::jobs

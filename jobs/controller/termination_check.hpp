@@ -11,23 +11,23 @@
 
 namespace konductor::jobs {
 
-/// Finds out when no Pod of a Job runs any more, so that its claims can go. It lists the nested workloads, then the
-/// objects that create the Pods, and then the Pods. Each list counts only if those before it have shown an end.
+/// Finds out when no Pod of a workload runs any more, so that its claims can be deleted. It lists nested workloads,
+/// then the children that create Pods, then the Pods. Each list counts only after the previous ones have shown an end.
 class TerminationCheck {
  public:
-  explicit TerminationCheck(const MachineParts& parts) : use_(parts) {}
+  explicit TerminationCheck(const MachineParts& parts) : parts_(parts) {}
 
-  /// Call this when the request that starts the Job is sent.
-  void on_start(const std::string& key, kube::MonoTime now) { jobs_[key].started = now; }
-  /// Call this when the Job says that it never starts with this claim. No Pod has used the claim.
+  /// Call this when the request that starts the workload is sent.
+  void on_start(const std::string& key, kube::MonoTime now) { workloads_[key].started = now; }
+  /// Call this when the workload lists the claim as spent. No Pod has used the claim.
   void on_unused(const std::string& key, const std::string& claim_uid);
-  /// Drops what the lists have shown. Call this whenever the Job may get new Pods.
+  /// Drops what the lists have shown. Call this whenever the workload may get new Pods.
   void reset(const std::string& key);
 
-  /// Returns whether no Pod can still work under the claim. Otherwise sends the next list, or makes the Job due then.
-  bool confirm_end(const KnownJob& known, const KeptClaim& claim, kube::Now now);
+  /// Returns whether no Pod can still use the claim. Otherwise sends the next list request, or schedules it.
+  bool confirm_end(const KnownWorkload& known, const ManagedClaim& claim, kube::Now now);
 
-  void forget(const std::string& key) { jobs_.erase(key); }
+  void forget(const std::string& key) { workloads_.erase(key); }
 
  private:
   /// What the lists have shown.
@@ -37,20 +37,20 @@ class TerminationCheck {
     std::string pod_selector;                 // empty: more Pods may be created
     bool pods_ended = false;
   };
-  struct PerJob {
-    kube::MonoTime started = kube::MonoTime::min();    // when this process last started the Job
+  struct PerWorkload {
+    kube::MonoTime started = kube::MonoTime::min();    // when this process last started the workload
     std::set<std::string> unused_claims;               // UIDs
     kube::PagedList pages{kube::ListOptions{}.limit};  // of the list in progress
-    Members members;                                   // on its pages so far
+    ChildSummary children;                             // from the pages so far
     Progress progress;
   };
 
-  bool confirm_end_of_pod(const KnownJob& known, const std::string& key, kube::Now now);
-  Result<Answered> take_parts(const KeptClaim& claim, const Result<nlohmann::json>& page, kube::Now now);
-  void list_pods(const KeptClaim& claim, const std::string& selector);
+  bool confirm_end_of_pod(const KnownWorkload& known, const std::string& key, kube::Now now);
+  Result<CallResult> on_page(const ManagedClaim& claim, const Result<nlohmann::json>& page, kube::Now now);
+  void list_pods(const ManagedClaim& claim, const std::string& selector);
 
-  MachineParts use_;
-  std::map<std::string, PerJob> jobs_;  // by their keys
+  MachineParts parts_;
+  std::map<std::string, PerWorkload> workloads_;  // by workload key
 };
 
 }  // namespace konductor::jobs

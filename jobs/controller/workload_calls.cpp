@@ -18,64 +18,65 @@ Error version_is_not_served(const WorkloadType& type) {
                   to_string(type.resource), type.resource.version)};
 }
 
-/// The objects of a type can outlast one of its versions, but not its CRD.
-void look_up_crd(JobView& view, Outbox& outbox, const std::string& key, const WorkloadType& type) {
-  auto take = [&view, key, &type](const Result<json>& answer, kube::Now) -> Result<Answered> {
-    if (answer) return version_is_not_served(type);
-    if (answer.error().code != Errc::not_found) return answer.error();
-    view.miss_job(key);
-    return Answered::undecided;
+/// Finds out whether a workload of an unserved type is gone. Objects can outlast an API version, but not their CRD.
+void fetch_crd(WorkloadView& view, Outbox& outbox, const std::string& key, const WorkloadType& type) {
+  auto handle = [&view, key, &type](const Result<json>& response, kube::Now) -> Result<CallResult> {
+    if (response) return version_is_not_served(type);
+    if (response.error().code != Errc::not_found) return response.error();
+    view.mark_type_missing(key);
+    return CallResult::undecided;
   };
   const std::string name = to_string(type.resource);
-  outbox.send({key, "get crd " + name, std::move(take)},
+  outbox.send({key, "get crd " + name, std::move(handle)},
               kube::get({"apiextensions.k8s.io", "v1", "customresourcedefinitions"}, {"", name}));
 }
 
 }  // namespace
 
-Call job_write_call(JobView& view, const Workload& job, std::function<void(kube::Now)> then) {
-  auto take = [&view, key = job.key(), &type = *job.type, list = view.list_number(*job.type), then = std::move(then)](
-                  const Result<json>& answer, kube::Now now) -> Result<Answered> {
-    if (!answer) return lose_job_if_gone(view, key, answer.error());
-    view.put_job(*answer, type, list);
+Call patch_call(WorkloadView& view, const Workload& workload, std::function<void(kube::Now)> then) {
+  auto handle = [&view, key = workload.key(), &type = *workload.type, list = view.list_number(*workload.type),
+                 then = std::move(then)](const Result<json>& response, kube::Now now) -> Result<CallResult> {
+    if (!response) return mark_deleted_if_gone(view, key, response.error());
+    view.put_workload(*response, type, list);
     if (then) then(now);
-    return Answered::succeeded;
+    return CallResult::succeeded;
   };
-  return {job.key(), "patch " + job.type->resource.plural + " " + to_string(job.name), std::move(take)};
+  return {workload.key(), "patch " + workload.type->resource.plural + " " + to_string(workload.name),
+          std::move(handle)};
 }
 
-void look_up_job(JobView& view, Outbox& outbox, const KeptClaim& claim) {
-  const std::string key = claim.job_key();
+void fetch_workload(WorkloadView& view, Outbox& outbox, const ManagedClaim& claim) {
+  const std::string key = claim.workload_key();
   const WorkloadType& type = *claim.type;
-  auto take = [&view, &outbox, key, &type, list = view.list_number(type)](const Result<json>& answer,
-                                                                          kube::Now) -> Result<Answered> {
-    if (answer) {
-      const auto job = parse_workload(*answer, type);
-      if (job && job->key() != key) {
-        view.lose_job(key);  // another Job has its name
+  auto handle = [&view, &outbox, key, &type, list = view.list_number(type)](const Result<json>& response,
+                                                                            kube::Now) -> Result<CallResult> {
+    if (response) {
+      const auto workload = parse_workload(*response, type);
+      if (workload && workload->key() != key) {
+        view.mark_deleted(key);  // another workload has its name
       } else {
-        view.put_job(*answer, type, list);
+        view.put_workload(*response, type, list);
       }
-      return Answered::succeeded;
+      return CallResult::succeeded;
     }
-    if (answer.error().code != Errc::not_installed || type.is_native())
-      return lose_job_if_gone(view, key, answer.error());
+    if (response.error().code != Errc::not_installed || type.is_native())
+      return mark_deleted_if_gone(view, key, response.error());
     if (is_always_on(type)) {
-      view.miss_job(key);
+      view.mark_type_missing(key);
     } else {
-      look_up_crd(view, outbox, key, type);
+      fetch_crd(view, outbox, key, type);
     }
-    return Answered::undecided;
+    return CallResult::undecided;
   };
-  const kube::NamespacedName name{claim.claim.metadata.name.ns, claim.job_name};
-  outbox.send({key, "get " + type.resource.plural + " " + to_string(name), std::move(take)},
+  const kube::NamespacedName name{claim.claim.metadata.name.ns, claim.workload_name};
+  outbox.send({key, "get " + type.resource.plural + " " + to_string(name), std::move(handle)},
               kube::get(type.resource, name));
 }
 
-Result<Answered> lose_job_if_gone(JobView& view, const std::string& key, const Error& error) {
+Result<CallResult> mark_deleted_if_gone(WorkloadView& view, const std::string& key, const Error& error) {
   if (error.code != Errc::not_found) return error;
-  view.lose_job(key);
-  return Answered::undecided;
+  view.mark_deleted(key);
+  return CallResult::undecided;
 }
 
 }  // namespace konductor::jobs

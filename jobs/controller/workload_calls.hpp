@@ -8,15 +8,15 @@
 
 namespace konductor::jobs {
 
-// Requests whose answer is a Job. The view and the outbox must outlive them.
+// Requests whose response is a workload. The view and the outbox must outlive them.
 
-/// Returns the call for a write on the Job. It gives the answer to the view, and then calls `then`, if there is one.
-[[nodiscard]] Call job_write_call(JobView& view, const Workload& job, std::function<void(kube::Now)> then = {});
+/// Returns the Call for a patch of the workload. On success it stores the response in the view, then calls `then`.
+[[nodiscard]] Call patch_call(WorkloadView& view, const Workload& workload, std::function<void(kube::Now)> then = {});
 
-/// Reads the Job of a claim, if the watch has not shown it. The view learns its state, or that it is gone.
-void look_up_job(JobView& view, Outbox& outbox, const KeptClaim& claim);
+/// Sends a GET for a claim's workload that the watch has not shown. The view then has its state, or knows it is gone.
+void fetch_workload(WorkloadView& view, Outbox& outbox, const ManagedClaim& claim);
 
-/// Takes the error of a request about the Job. Returns it, unless it says that the Job is gone.
-[[nodiscard]] Result<Answered> lose_job_if_gone(JobView& view, const std::string& key, const Error& error);
+/// Marks the workload as deleted if the error is "not found". Returns any other error unchanged.
+[[nodiscard]] Result<CallResult> mark_deleted_if_gone(WorkloadView& view, const std::string& key, const Error& error);
 
 }  // namespace konductor::jobs

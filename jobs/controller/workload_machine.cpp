@@ -18,42 +18,43 @@ namespace {
 
 using kube::Now;
 
-/// Returns what people have asked for on the Job, as one text.
-std::string user_settings_of(const KnownJob& known) {
+/// Returns a fingerprint() of the Konductor labels and annotations that users have set on the workload.
+std::string user_settings_of(const KnownWorkload& known) {
   std::string settings;
-  if (!known.job) return settings;
-  for (const auto* texts : {&known.job->labels, &known.job->annotations})
+  if (!known.workload) return settings;
+  for (const auto* texts : {&known.workload->labels, &known.workload->annotations})
     for (const auto& [key, value] : *texts)
-      if (key.starts_with(prefix) && std::ranges::count(written_by_program, key) == 0)
+      if (key.starts_with(prefix) && std::ranges::count(output_annotations, key) == 0)
         settings += key + "=" + value + "\n";
   return fingerprint(settings);
 }
 
-/// Returns whether no write can follow from what is known of this Job.
-bool is_idle(const KnownJob* known) {
+/// Returns whether the workload needs no more writes, so that it can be forgotten.
+bool is_idle(const KnownWorkload* known) {
   if (known == nullptr) return true;
-  return known->claims.empty() && (!known->job || (known->job->is_over() && !known->job->must_be_held_again()));
+  return known->claims.empty() &&
+         (!known->workload || (known->workload->is_over() && !known->workload->must_suspend_again()));
 }
 
 }  // namespace
 
-WorkloadMachine::WorkloadMachine(std::vector<core::KindDeclaration> kinds, const JobSettings& settings,
+WorkloadMachine::WorkloadMachine(std::vector<core::KindDeclaration> kinds, const MachineSettings& settings,
                                  std::span<const WorkloadType> types)
     : settings_(settings), view_(std::move(kinds), types) {}
 
 void WorkloadMachine::lead(bool leading) {
   if (leading && !leading_)
-    for (const auto& [key, known] : view_.jobs()) due_.add(key);
+    for (const auto& [key, known] : view_.workloads()) due_.add(key);
   leading_ = leading;
 }
 
 std::optional<kube::MonoTime> WorkloadMachine::wake_at() const {
-  return leading_ && view_.knows_jobs() ? due_.next_time() : std::nullopt;
+  return leading_ && view_.workloads_synced() ? due_.next_time() : std::nullopt;
 }
 
-std::vector<Outgoing> WorkloadMachine::work(Now now, std::size_t max_jobs) {
+std::vector<Outgoing> WorkloadMachine::work(Now now, std::size_t max_workloads) {
   if (!leading_) forget_idle();
-  for (std::size_t jobs = 0; leading_ && view_.knows_jobs() && jobs < max_jobs; ++jobs) {
+  for (std::size_t count = 0; leading_ && view_.workloads_synced() && count < max_workloads; ++count) {
     const auto key = due_.take(now.mono);
     if (!key) break;
     reconcile(*key, now);
@@ -61,16 +62,16 @@ std::vector<Outgoing> WorkloadMachine::work(Now now, std::size_t max_jobs) {
   return outbox_.take_requests();
 }
 
-std::vector<BlockedJobs> WorkloadMachine::blocked_jobs() const {
+std::vector<BlockedWorkloads> WorkloadMachine::blocked_workloads() const {
   if (!leading_) return {};
-  std::vector<WaitingJob> waiting;
-  for (const auto& [key, known] : view_.jobs()) {
-    if (!known.job || !known.job->is_waiting()) continue;
-    waiting.push_back({&*known.job, reporter_.obstacle(key), known.awaited_jobs});
+  std::vector<WaitingWorkload> waiting;
+  for (const auto& [key, known] : view_.workloads()) {
+    if (!known.workload || !known.workload->is_waiting()) continue;
+    waiting.push_back({&*known.workload, reporter_.obstacle(key), known.awaited_workloads});
     if (auto refusal = starts_.refusal(key)) waiting.back().refusal = std::move(refusal->message);
-    // The server's words name the Job. Without them the Jobs of a namespace that lacks a right have one cause.
+    // Leave out the message, which names the workload. So all workloads that lack a permission share one cause.
     if (const auto refusal = refusals_.find(key); refusal != refusals_.end())
-      waiting.back().obstacle = obstacle_of(*known.job, {{true, refusal->second.reason.reason, {}}});
+      waiting.back().obstacle = obstacle_of(*known.workload, {{true, refusal->second.reason.reason, {}}});
   }
   return by_root_cause(waiting);
 }
@@ -79,118 +80,122 @@ void WorkloadMachine::wake(const std::vector<std::string>& keys) {
   for (const auto& key : keys) due_.add(key);
 }
 
-/// A standby reconciles nothing, and must not keep each Job that has ended. lead() makes all others due again.
+/// A standby does not reconcile, but must still forget workloads that have ended. lead() queues all others again.
 void WorkloadMachine::forget_idle() {
   while (const auto key = due_.take(kube::MonoTime::max()))
     if (!outbox_.is_busy(*key) && is_idle(view_.find(*key))) forget(*key);
 }
 
 void WorkloadMachine::reconcile(const std::string& key, Now now) {
-  if (outbox_.is_busy(key)) return;  // the answer wakes the Job again
+  if (outbox_.is_busy(key)) return;  // the response queues the workload again
   const auto* known = view_.find(key);
   if (is_idle(known)) return forget(key);
-  const bool may_ask = known->job && !known->job->is_over();
+  const bool may_ask = known->workload && !known->workload->is_over();
   if (!may_ask) claims_.leave_queue(key, *known);
   if (backs_off(key, *known, now)) return;
-  if (!known->job && !known->is_gone) return look_up_job(view_, outbox_, known->claims.front());
-  const auto needs = known->job ? view_.requirements_of(*known->job) : Requirements{};
-  const auto missing = may_ask ? view_.unlisted(*known->job, needs.all) : JobView::Unlisted{};
+  if (!known->workload && !known->is_gone) return fetch_workload(view_, outbox_, known->claims.front());
+  const auto requirements = known->workload ? view_.requirements_of(*known->workload) : Requirements{};
+  const auto missing = may_ask ? view_.unsynced(*known->workload, requirements.all) : WorkloadView::Unsynced{};
   if (missing.kind == nullptr) {
-    take_step(key, *known, needs, now);
-  } else if (!missing.trouble.empty() && known->job->suspended) {
+    take_step(key, *known, requirements, now);
+  } else if (!missing.error.empty() && known->workload->suspended) {
     const core::PlanEvent reason{
         false, waiting_reason,
-        fmt::format("konductor {} cannot serve it: {}", known->job->type->program(), missing.trouble)};
+        fmt::format("konductor {} cannot serve it: {}", known->workload->type->program(), missing.error)};
     reporter_.publish(key, reason, now);
-    reporter_.annotate(*known->job, reason, now);
+    reporter_.annotate(*known->workload, reason, now);
   }
   if (!outbox_.is_busy(key)) claims_.renew(*known, now);
 }
 
-/// Returns whether the Job has to wait after a failed step. Meanwhile its annotation says why the step was refused.
-bool WorkloadMachine::backs_off(const std::string& key, const KnownJob& known, Now now) {
+/// Returns whether the workload is in back-off after a failed step. Meanwhile its annotation shows the error.
+bool WorkloadMachine::backs_off(const std::string& key, const KnownWorkload& known, Now now) {
   auto& retry = outbox_.retry(key, Call::Lane::step);
   const auto refusal = refusals_.find(key);
   const bool is_refused = refusal != refusals_.end();
-  // People may have corrected what the server refused.
+  // Users may have corrected what the server refused.
   if (is_refused && refusal->second.user_settings != user_settings_of(known)) {
     refusals_.erase(refusal);
     retry = {};
     return false;
   }
   if (now.mono >= retry.not_before) return false;
-  if (is_refused && known.job) reporter_.annotate(*known.job, refusal->second.reason, now);
+  if (is_refused && known.workload) reporter_.annotate(*known.workload, refusal->second.reason, now);
   due_.add(key, retry.not_before);
   return true;
 }
 
-void WorkloadMachine::take_step(const std::string& key, const KnownJob& known, const Requirements& needs, Now now) {
-  const Workload* job = known.job ? &*known.job : nullptr;
-  const auto situation = claims_.update(key, known, needs, now);
+void WorkloadMachine::take_step(const std::string& key, const KnownWorkload& known, const Requirements& requirements,
+                                Now now) {
+  const Workload* workload = known.workload ? &*known.workload : nullptr;
+  const auto context = claims_.update(key, known, requirements, now);
   if (starts_.has_withdrawn(key)) {
     claims_.stand_aside(key);
-    claims_.renew(known, now);  // first, because the step that gives a claim back may be refused for ever
+    claims_.renew(known, now);  // first, because the write that gives a claim back may be refused forever
     if (outbox_.is_busy(key)) return;
   }
-  const auto admitted = starts_.admit(key, known, needs, next_step(job, known.claims, needs, situation), now);
+  const auto admitted =
+      starts_.admit(key, known, requirements, next_step(workload, known.claims, requirements, context), now);
   if (!admitted) return;
   const Step& step = *admitted;
-  const auto reason = job == nullptr ? core::PlanEvent{} : report(known, needs, situation, now);
+  const auto reason = workload == nullptr ? core::PlanEvent{} : report(known, requirements, context, now);
   if (step.kind == Step::Kind::remove) {
-    // The reason of a refused claim must outlast it.
-    if (job != nullptr && reason.warning && reporter_.annotate(*job, reason, now)) return;
+    // Write the warning to the annotation first, so that it outlasts the denied claim.
+    if (workload != nullptr && reason.warning && reporter_.annotate(*workload, reason, now)) return;
     if (termination_.confirm_end(known, *step.claim, now)) claims_.release(*step.claim, step.outcome);
     return;
   }
   termination_.reset(key);
-  if (job == nullptr) return;
+  if (workload == nullptr) return;
   switch (step.kind) {
-    case Step::Kind::make:
-    case Step::Kind::ask:
+    case Step::Kind::write_primitive:
+    case Step::Kind::create_claim:
     case Step::Kind::confirm:
     case Step::Kind::defer:
-    case Step::Kind::overtake:
+    case Step::Kind::mark_overtaken:
     case Step::Kind::yield:
-    case Step::Kind::reorder: return claims_.take_step(step, *job, needs.options, now);
-    case Step::Kind::start: return workloads_.start(*job, known.claims, needs.options, now);
-    case Step::Kind::hold: return workloads_.hold(*job);
-    case Step::Kind::spend:
-    case Step::Kind::give_back: return workloads_.spend(*job, *step.claim, step.kind == Step::Kind::give_back);
+    case Step::Kind::set_priority: return claims_.take_step(step, *workload, requirements.options, now);
+    case Step::Kind::start: return writer_.start(*workload, known.claims, requirements.options, now);
+    case Step::Kind::suspend: return writer_.suspend(*workload);
+    case Step::Kind::mark_spent:
+    case Step::Kind::give_back: return writer_.mark_spent(*workload, *step.claim, step.kind == Step::Kind::give_back);
     case Step::Kind::fail:
-    case Step::Kind::complete: return workloads_.end(*job, reason, step.kind == Step::Kind::fail, now);
-    case Step::Kind::rest:
-      if (step.rest_for) due_.add(key, now.mono + *step.rest_for);
-      // Between two reasons a Job has none for a moment. The last one stays meanwhile.
-      if (!reason.reason.empty() || needs.all.empty() || !job->suspended) reporter_.annotate(*job, reason, now);
+    case Step::Kind::complete: return writer_.end(*workload, reason, step.kind == Step::Kind::fail, now);
+    case Step::Kind::none:
+      if (step.requeue_after) due_.add(key, now.mono + *step.requeue_after);
+      // A waiting workload briefly has no reason between two reasons. Keep the last annotation meanwhile.
+      if (!reason.reason.empty() || requirements.all.empty() || !workload->suspended)
+        reporter_.annotate(*workload, reason, now);
       return;
     case Step::Kind::remove: return;
   }
 }
 
-/// Returns why the Job waits, or why it ends.
-core::PlanEvent WorkloadMachine::report(const KnownJob& known, const Requirements& needs, const Situation& situation,
-                                        Now now) {
-  const Workload& job = *known.job;
-  if (const auto deadline = deadline_of(job, needs); deadline && now.server < *deadline)
-    due_.add(job.key(), now.mono + (*deadline - now.server));
-  for (const KeptClaim& kept : known.claims) {
-    if (kept.claim.status.participant_reason != core::surplus) continue;
-    const auto warning = fmt::format("{} {}: {}", kept.kind->display_name(), kept.claim.spec.primitive.name,
-                                     core::participant_warning(kept.claim));
-    reporter_.publish(job.key(), {true, core::surplus, warning}, now);
+/// Publishes the Events about the workload. Returns why it waits, or why it ends.
+core::PlanEvent WorkloadMachine::report(const KnownWorkload& known, const Requirements& requirements,
+                                        const StepContext& context, Now now) {
+  const Workload& workload = *known.workload;
+  if (const auto deadline = deadline_of(workload, requirements); deadline && now.server < *deadline)
+    due_.add(workload.key(), now.mono + (*deadline - now.server));
+  for (const ManagedClaim& managed : known.claims) {
+    if (managed.claim.status.participant_reason != core::surplus) continue;
+    const auto warning = fmt::format("{} {}: {}", managed.kind->display_name(), managed.claim.spec.primitive.name,
+                                     core::participant_warning(managed.claim));
+    reporter_.publish(workload.key(), {true, core::surplus, warning}, now);
   }
-  if (const auto outage = starts_.outage(job.key())) reporter_.publish(job.key(), *outage, now);
-  auto explanation = explain(job, known.claims, needs, situation);
-  const auto refusal = starts_.refusal(job.key());
-  const bool is_late = explanation.event.reason == wait_timed_out;
-  if (!refusal || (explanation.event.warning && !is_late) || explanation.event.reason == core::done_already)
-    return reporter_.report(job, needs, std::move(explanation), now);
-  refusals_.erase(job.key());
-  reporter_.report_refusal(job, *refusal, now);
-  if (!is_late) return *refusal;
+  if (const auto outage = starts_.outage(workload.key())) reporter_.publish(workload.key(), *outage, now);
+  auto explanation = explain(workload, known.claims, requirements, context);
+  const auto refusal = starts_.refusal(workload.key());
+  const bool is_timed_out = explanation.event.reason == wait_timed_out;
+  // A refused start replaces the normal explanation, but not a warning or "done already". A timeout quotes it.
+  if (!refusal || (explanation.event.warning && !is_timed_out) || explanation.event.reason == core::done_already)
+    return reporter_.report(workload, requirements, std::move(explanation), now);
+  refusals_.erase(workload.key());
+  reporter_.report_refusal(workload, *refusal, now);
+  if (!is_timed_out) return *refusal;
   explanation.event.message += ": " + refusal->message;
-  reporter_.publish(job.key(), explanation.event, now);
-  return job.type->can_be_failed() ? explanation.event : *refusal;
+  reporter_.publish(workload.key(), explanation.event, now);
+  return workload.type->can_be_failed() ? explanation.event : *refusal;
 }
 
 void WorkloadMachine::forget(const std::string& key) {
@@ -215,50 +220,51 @@ void WorkloadMachine::on_claim(std::size_t kind, const kube::ViewEvent& event) {
         kube::text_at(*event.object, "metadata.name"), kube::one_line(type)));
   }
   if (const auto claim = parse_stranded_claim(*event.object, declared)) {
-    const std::string doing = "watch " + to_string(declared.claim_resource()) + " " + claim->metadata.key;
-    reporter_.log_warning(claim_names_no_job(doing).detail);
+    const std::string operation = "watch " + to_string(declared.claim_resource()) + " " + claim->metadata.key;
+    reporter_.log_warning(claim_names_no_workload(operation).detail);
   }
 }
 
-void WorkloadMachine::on_response(std::uint64_t id, const Result<kube::Response>& answer, Now now) {
+void WorkloadMachine::on_response(std::uint64_t id, const Result<kube::Response>& response, Now now) {
   const auto call = outbox_.finish(id);
   if (!call) return;
-  auto object = kube::parse_response(answer, call->doing);
+  auto object = kube::parse_response(response, call->operation);
   if (call->lane == Call::Lane::event) {
     if (!object) reporter_.log_warning(object.error().detail);
     return;
   }
-  const auto answered = call->take(std::move(object), now);
-  if (!answered) {
-    on_failure(*call, answered.error(), now);
-  } else if (*answered == Answered::succeeded) {
-    outbox_.retry(call->job, call->lane) = {};
-    if (call->lane == Call::Lane::step) refusals_.erase(call->job);
+  const auto result = call->handle(std::move(object), now);
+  if (!result) {
+    on_failure(*call, result.error(), now);
+  } else if (*result == CallResult::succeeded) {
+    outbox_.retry(call->workload, call->lane) = {};
+    if (call->lane == Call::Lane::step) refusals_.erase(call->workload);
   }
-  due_.add(call->job);
+  due_.add(call->workload);
 }
 
 void WorkloadMachine::on_failure(const Call& call, const Error& error, Now now) {
-  auto& retry = outbox_.retry(call.job, call.lane);
-  // The object has changed, and the watch will show how. Normally nobody needs to hear of that.
-  const bool is_old = error.code == Errc::conflict || error.code == Errc::already_exists;
-  if (is_old) {
+  auto& retry = outbox_.retry(call.workload, call.lane);
+  // A conflict is normal: the watch will show the new state. Users hear of it only if it keeps happening.
+  const bool is_conflict = error.code == Errc::conflict || error.code == Errc::already_exists;
+  if (is_conflict) {
     retry.poll_later(settings_.retry_first, now.mono);
   } else {
     // An API server that is starting denies requests for a moment, so the first pauses are short.
-    const bool may_pass = error.code == Errc::forbidden || error.code == Errc::unauthorized;
-    retry.fail(may_pass ? Error{Errc::unavailable, {}} : error, {settings_.retry_first, settings_.retry_max}, now.mono);
-    // Admission that refuses the start often refuses each write of the Job. People have been told of it.
-    if (is_refused_write(error) && starts_.has_withdrawn(call.job)) return;
+    const bool is_denied = error.code == Errc::forbidden || error.code == Errc::unauthorized;
+    retry.fail(is_denied ? Error{Errc::unavailable, {}} : error, {settings_.retry_first, settings_.retry_max},
+               now.mono);
+    // Admission that refuses the start often refuses every write of the workload. That has been reported already.
+    if (is_refused_write(error) && starts_.has_withdrawn(call.workload)) return;
     reporter_.log_warning(error.detail);
   }
-  const bool helps_to_wait = is_old || is_retryable(error.code);
-  if (helps_to_wait && retry.failures < kube::many_failures) return;
+  const bool is_transient = is_conflict || is_retryable(error.code);
+  if (is_transient && retry.failures < kube::many_failures) return;
   const bool is_wrong_text = call.has_user_text && error.code == Errc::invalid;
   const core::PlanEvent reason{true, is_wrong_text ? invalid_request : request_failed, error.detail};
-  reporter_.publish(call.job, reason, now);
-  const auto* known = view_.find(call.job);
-  if (call.lane == Call::Lane::step && known != nullptr) refusals_[call.job] = {reason, user_settings_of(*known)};
+  reporter_.publish(call.workload, reason, now);
+  const auto* known = view_.find(call.workload);
+  if (call.lane == Call::Lane::step && known != nullptr) refusals_[call.workload] = {reason, user_settings_of(*known)};
 }
 
 }  // namespace konductor::jobs

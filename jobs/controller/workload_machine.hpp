@@ -19,17 +19,16 @@
 
 namespace konductor::jobs {
 
-/// Starts suspended Jobs when they have what their labels ask for: it creates claims for them, starts the Jobs
-/// when these are granted, and deletes them when no Pod of the Job runs any more. It does no I/O: events and answers
-/// come in as values, and requests go out as values. With pod_types() it does the same for Pods behind scheduling
-/// gates.
+/// The logic of `konductor jobs`. It creates the claims that a suspended workload requires, starts the workload when
+/// they are granted, and deletes them when none of its Pods runs any more. With pod_types() it is `konductor pods`. It
+/// does no I/O: watch events and responses come in as values, and requests go out as values.
 ///
-/// next_step() decides, and one of the parts sends the request. The parts remember nothing that another process needs
-/// in order to continue.
+/// next_step() decides, and one of the member objects sends the request. They remember nothing that another replica
+/// would need to take over.
 class WorkloadMachine {
  public:
   /// `types` must outlive the machine, and be pod_types() or begin with default_types().
-  explicit WorkloadMachine(std::vector<core::KindDeclaration> kinds, const JobSettings& settings = {},
+  explicit WorkloadMachine(std::vector<core::KindDeclaration> kinds, const MachineSettings& settings = {},
                            std::span<const WorkloadType> types = default_types());
 
   // Events of the watches. `kind` is an index of view().kinds(), and `type` one of view().types().
@@ -37,47 +36,48 @@ class WorkloadMachine {
   void on_claim(std::size_t kind, const kube::ViewEvent& event);
   void on_primitive(std::size_t kind, const kube::ViewEvent& event) { wake(view_.on_primitive(kind, event)); }
   void on_namespace(const kube::ViewEvent& event) { wake(view_.on_namespace(event)); }
-  void on_response(std::uint64_t id, const Result<kube::Response>& answer, kube::Now now);
+  void on_response(std::uint64_t id, const Result<kube::Response>& response, kube::Now now);
 
-  /// Sends requests only while this process leads. Two leaders are safe, but do the work twice.
+  /// The machine sends requests only while it leads. Two leaders are safe, but do the work twice.
   void lead(bool leading);
-  /// Returns the requests that are due. If more than `max_jobs` are due, wake_at() has passed afterwards.
-  std::vector<Outgoing> work(kube::Now now, std::size_t max_jobs = std::numeric_limits<std::size_t>::max());
+  /// Reconciles at most `max_workloads`, and returns the requests to send. If more are due, wake_at() is in the past.
+  std::vector<Outgoing> work(kube::Now now, std::size_t max_workloads = std::numeric_limits<std::size_t>::max());
   /// Returns when to call work() again if nothing else happens.
   [[nodiscard]] std::optional<kube::MonoTime> wake_at() const;
 
-  [[nodiscard]] const JobView& view() const { return view_; }
-  /// Returns what keeps Jobs waiting, each cause once. Only the leader knows that.
-  [[nodiscard]] std::vector<BlockedJobs> blocked_jobs() const;
+  [[nodiscard]] const WorkloadView& view() const { return view_; }
+  /// Returns the root causes that keep workloads waiting. Empty unless this replica leads.
+  [[nodiscard]] std::vector<BlockedWorkloads> blocked_workloads() const;
   /// Returns lines for the log, and forgets them.
   std::vector<LogLine> take_log() { return reporter_.take_log(); }
 
  private:
-  /// Why the last step of a Job failed, if people must know.
+  /// Why the last step of a workload failed, if users must be told.
   struct Refusal {
     core::PlanEvent reason;
-    std::string user_settings;  // fingerprint() of the labels and annotations that people had set then
+    std::string user_settings;  // user_settings_of() the workload at that time
   };
 
   void wake(const std::vector<std::string>& keys);
   void forget_idle();
   void reconcile(const std::string& key, kube::Now now);
-  bool backs_off(const std::string& key, const KnownJob& known, kube::Now now);
-  void take_step(const std::string& key, const KnownJob& known, const Requirements& needs, kube::Now now);
-  core::PlanEvent report(const KnownJob& known, const Requirements& needs, const Situation& situation, kube::Now now);
+  bool backs_off(const std::string& key, const KnownWorkload& known, kube::Now now);
+  void take_step(const std::string& key, const KnownWorkload& known, const Requirements& requirements, kube::Now now);
+  core::PlanEvent report(const KnownWorkload& known, const Requirements& requirements, const StepContext& context,
+                         kube::Now now);
   void on_failure(const Call& call, const Error& error, kube::Now now);
   void forget(const std::string& key);
 
-  const JobSettings settings_;
-  JobView view_;
+  const MachineSettings settings_;
+  WorkloadView view_;
   Outbox outbox_{settings_.parallel};
-  DueJobs due_{view_, outbox_};
+  ReconcileQueue due_{view_, outbox_};
   Reporter reporter_{{settings_, view_, outbox_, due_}};
   ClaimAcquirer claims_{{settings_, view_, outbox_, due_}};
   TerminationCheck termination_{{settings_, view_, outbox_, due_}};
   StartCheck starts_{{settings_, view_, outbox_, due_}};
-  WorkloadWriter workloads_{{view_, outbox_, claims_, termination_, reporter_, starts_}};
-  std::map<std::string, Refusal> refusals_;  // by the keys of the Jobs
+  WorkloadWriter writer_{{view_, outbox_, claims_, termination_, reporter_, starts_}};
+  std::map<std::string, Refusal> refusals_;  // by workload key
   bool leading_ = false;
 };
 

@@ -9,42 +9,41 @@
 
 namespace konductor::jobs {
 
-void WorkloadWriter::start(const Workload& job, const std::vector<KeptClaim>& claims, const WaitOptions& options,
-                           kube::Now now) {
+void WorkloadWriter::start(const Workload& workload, const Claims& claims, const WaitOptions& options, kube::Now now) {
   for (const auto& claim : claims)
-    if (!use_.claims.verify(job, claim)) return;
-  use_.termination.on_start(job.key(), now.mono);
-  const auto announce = [this, key = job.key()](kube::Now then) {
-    if (const auto* known = use_.view.find(key)) use_.reporter.publish(key, start_event(known->claims), then);
+    if (!parts_.claims.verify(workload, claim)) return;
+  parts_.termination.on_start(workload.key(), now.mono);
+  const auto announce = [this, key = workload.key()](kube::Now then) {
+    if (const auto* known = parts_.view.find(key)) parts_.reporter.publish(key, start_event(known->claims), then);
   };
-  Call call = job_write_call(use_.view, job, announce);
-  call.take = [this, key = job.key(), take = call.take](Result<nlohmann::json> answer,
-                                                        kube::Now then) -> Result<Answered> {
-    if (answer || !is_refused_write(answer.error())) return take(std::move(answer), then);
-    use_.starts.on_refused_start(key, answer.error(), then.mono);
-    return Answered::undecided;
+  Call call = patch_call(parts_.view, workload, announce);
+  call.handle = [this, key = workload.key(), handle = call.handle](Result<nlohmann::json> response,
+                                                                   kube::Now then) -> Result<CallResult> {
+    if (response || !is_refused_write(response.error())) return handle(std::move(response), then);
+    parts_.starts.on_refused_start(key, response.error(), then.mono);
+    return CallResult::undecided;
   };
-  use_.outbox.send(std::move(call), start_workload(job, claims, options, now.server));
+  parts_.outbox.send(std::move(call), start_workload(workload, claims, options, now.server));
 }
 
-void WorkloadWriter::hold(const Workload& job) {
-  use_.outbox.send(job_write_call(use_.view, job), hold_job(job));
+void WorkloadWriter::suspend(const Workload& workload) {
+  parts_.outbox.send(patch_call(parts_.view, workload), suspend_workload(workload));
 }
 
-void WorkloadWriter::spend(const Workload& job, const KeptClaim& claim, bool is_given_back) {
-  if (!use_.claims.verify(job, claim)) return;
-  const auto mark_unused = [this, key = job.key(), uid = claim.claim.metadata.uid](kube::Now) {
-    use_.termination.on_unused(key, uid);
+void WorkloadWriter::mark_spent(const Workload& workload, const ManagedClaim& claim, bool is_given_back) {
+  if (!parts_.claims.verify(workload, claim)) return;
+  const auto mark_unused = [this, key = workload.key(), uid = claim.claim.metadata.uid](kube::Now) {
+    parts_.termination.on_unused(key, uid);
   };
-  use_.outbox.send(job_write_call(use_.view, job, mark_unused), spend_claim(job, claim, is_given_back));
+  parts_.outbox.send(patch_call(parts_.view, workload, mark_unused), mark_claim_spent(workload, claim, is_given_back));
 }
 
-void WorkloadWriter::end(const Workload& job, const core::PlanEvent& reason, bool has_failed, kube::Now now) {
-  if (use_.reporter.annotate(job, reason, now)) return;
-  Call call = job_write_call(use_.view, job);
-  call.doing = "end " + job.type->singular + " " + to_string(job.name);
-  use_.outbox.send(std::move(call),
-                   has_failed ? fail_job(job, reason, now.server) : complete_job(job, reason, now.server));
+void WorkloadWriter::end(const Workload& workload, const core::PlanEvent& reason, bool has_failed, kube::Now now) {
+  if (parts_.reporter.annotate(workload, reason, now)) return;
+  Call call = patch_call(parts_.view, workload);
+  call.operation = "end " + workload.type->singular + " " + to_string(workload.name);
+  parts_.outbox.send(std::move(call), has_failed ? fail_workload(workload, reason, now.server)
+                                                 : complete_job(workload, reason, now.server));
 }
 
 }  // namespace konductor::jobs

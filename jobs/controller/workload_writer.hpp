@@ -5,33 +5,32 @@
 #include "jobs/controller/start_check.hpp"
 #include "jobs/controller/termination_check.hpp"
 
-#include <vector>
-
 namespace konductor::jobs {
 
-/// Starts a Job, holds it back, and ends one that waits in vain. Each function is one step, and sends one request.
+/// Executes the steps that patch a workload. Each function sends at most one request. If it must send a preliminary
+/// request, the next reconcile calls it again.
 class WorkloadWriter {
  public:
   struct Uses {
-    JobView& view;
+    WorkloadView& view;
     Outbox& outbox;
     ClaimAcquirer& claims;
     TerminationCheck& termination;
     Reporter& reporter;
     StartCheck& starts;
   };
-  explicit WorkloadWriter(const Uses& uses) : use_(uses) {}
+  explicit WorkloadWriter(const Uses& uses) : parts_(uses) {}
 
-  /// Confirms each claim first.
-  void start(const Workload& job, const std::vector<KeptClaim>& claims, const WaitOptions& options, kube::Now now);
-  void hold(const Workload& job);
-  /// Marks the claim on the Job, so that no replica starts the Job with it. Confirms the claim first.
-  void spend(const Workload& job, const KeptClaim& claim, bool is_given_back);
+  /// Verifies each claim first.
+  void start(const Workload& workload, const Claims& claims, const WaitOptions& options, kube::Now now);
+  void suspend(const Workload& workload);
+  /// Lists the claim in the started_annotation, so that no replica starts the workload with it. Verifies it first.
+  void mark_spent(const Workload& workload, const ManagedClaim& claim, bool is_given_back);
   /// Writes the reason into the waiting_annotation first.
-  void end(const Workload& job, const core::PlanEvent& reason, bool has_failed, kube::Now now);
+  void end(const Workload& workload, const core::PlanEvent& reason, bool has_failed, kube::Now now);
 
  private:
-  Uses use_;
+  Uses parts_;
 };
 
 }  // namespace konductor::jobs

@@ -25,9 +25,9 @@ const json& value_at(const json& object, std::string_view path) {
   return value == nullptr ? absent : *value;
 }
 
-bool list_covers(const json& object, std::string_view path, const char* word) {
+bool list_covers(const json& object, std::string_view path, const char* value) {
   const json& list = value_at(object, path);
-  return std::any_of(list.begin(), list.end(), [word](const json& one) { return one == word || one == "*"; });
+  return std::any_of(list.begin(), list.end(), [value](const json& item) { return item == value || item == "*"; });
 }
 
 bool covers_pod_updates(const json& rules) {
@@ -43,7 +43,7 @@ bool has_exceptions(const json& match) {
          !value_at(match, "excludeResourceRules").empty();
 }
 
-/// Returns the rest of a sentence about the policy. Empty: all is well.
+/// Returns what is wrong with the policy, as the end of a sentence. Empty if nothing is wrong.
 std::string_view flaw_of_policy(const json& policy) {
   const json& match = value_at(policy, "spec.matchConstraints");
   if (has_exceptions(match) || !covers_pod_updates(value_at(match, "resourceRules")))
@@ -56,7 +56,7 @@ std::string_view flaw_of_policy(const json& policy) {
   return {};
 }
 
-/// Returns the rest of a sentence about the binding. Empty: all is well.
+/// Returns what is wrong with the binding, as the end of a sentence. Empty if nothing is wrong.
 std::string_view flaw_of_binding(const json& binding) {
   if (kube::text_at(binding, "spec.policyName") != pods_name) return "binds another policy";
   if (!list_covers(binding, "spec.validationActions", "Deny")) return "lacks Deny in spec.validationActions";
@@ -67,26 +67,26 @@ std::string_view flaw_of_binding(const json& binding) {
   return {};
 }
 
-Confinement unconfined(const std::string& cause, std::string_view cure) {
-  return {Confinement::State::unconfined, fmt::format("the right to patch Pods is not confined: {}. {}", cause, cure)};
+Confinement unconfined(const std::string& cause, std::string_view fix) {
+  return {Confinement::State::unconfined, fmt::format("the right to patch Pods is not confined: {}. {}", cause, fix)};
 }
 
 }  // namespace
 
-Confinement confinement_of(const ConfinementAnswers& answers) {
+Confinement confinement_of(const ConfinementResponses& responses) {
   const auto the_policy = fmt::format("the ValidatingAdmissionPolicy {}", pods_name);
   const auto the_binding = fmt::format("the ValidatingAdmissionPolicyBinding {}", pods_name);
-  const auto review = kube::parse_response(answers.user, "create a SelfSubjectReview");
-  const auto policy = kube::parse_response(answers.policy, "get " + the_policy);
-  const auto binding = kube::parse_response(answers.binding, "get " + the_binding);
-  for (const auto* answer : {&review, &policy, &binding}) {
-    if (answer->has_value()) continue;
-    const Error error = answer->error();
-    if (error.code == Errc::not_found && answer != &review)
-      return unconfined(fmt::format("{} does not exist", answer == &policy ? the_policy : the_binding), apply_policy);
+  const auto review = kube::parse_response(responses.user, "create a SelfSubjectReview");
+  const auto policy = kube::parse_response(responses.policy, "get " + the_policy);
+  const auto binding = kube::parse_response(responses.binding, "get " + the_binding);
+  for (const auto* response : {&review, &policy, &binding}) {
+    if (response->has_value()) continue;
+    const Error error = response->error();
+    if (error.code == Errc::not_found && response != &review)
+      return unconfined(fmt::format("{} does not exist", response == &policy ? the_policy : the_binding), apply_policy);
     const auto why = fmt::format("cannot check that the right to patch Pods is confined: {}", error.detail);
     const bool is_refusal = error.code == Errc::forbidden || error.code == Errc::not_installed;
-    if (!is_refusal || !answers.server_is_ready) return {Confinement::State::unknown, why};
+    if (!is_refusal || !responses.server_is_ready) return {Confinement::State::unknown, why};
     return {Confinement::State::unconfined,
             fmt::format("{}. {}, and use the service account {}", why, apply_policy, pods_name)};
   }

@@ -7,22 +7,22 @@
 
 namespace konductor::jobs {
 
-/// What the API server has answered to `konductor pods`.
-struct ConfinementAnswers {
+/// The responses from which `konductor pods` checks its own admission policy.
+struct ConfinementResponses {
   Result<kube::Response> user;  // a SelfSubjectReview
   Result<kube::Response> policy;
   Result<kube::Response> binding;
   bool server_is_ready = true;  // by its /readyz; a server that is starting refuses requests that it will allow
 };
 
-/// Whether the admission policy confines this process's right to patch Pods.
+/// Whether the admission policy confines this process's permission to patch Pods.
 struct Confinement {
   enum class State { unknown, confined, unconfined };
   State state = State::unknown;
-  std::string why;  // for people, with the cure; empty if it is confined
+  std::string why;  // a message for users, with the fix; empty if confined
 };
 
 /// Accepts the pod_policy() of any release, if nobody has narrowed it or edited its rules.
-[[nodiscard]] Confinement confinement_of(const ConfinementAnswers& answers);
+[[nodiscard]] Confinement confinement_of(const ConfinementResponses& responses);
 
 }  // namespace konductor::jobs

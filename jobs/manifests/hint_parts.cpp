@@ -25,9 +25,9 @@ constexpr int max_hinted_keys = 2000;
 constexpr int max_hinted_gates = 100;
 constexpr const char* maps_of_metadata = "['labels', 'annotations', 'labelsFrom']";
 
-// The resources in job_keys_role(). The API server has none of these names.
+// Made-up resource names, under which job_keys_role() lists keys and kinds.
 constexpr const char* declared_labels = "job-labels";
-constexpr const char* declared_notes = "job-annotations";
+constexpr const char* declared_annotations = "job-annotations";
 constexpr const char* declared_outputs = "job-outputs";
 constexpr const char* declared_kinds = "job-kinds";
 constexpr const char* declared_taken_kinds = "job-taken-kinds";
@@ -43,14 +43,15 @@ std::vector<std::string> names_in_lists(const core::KindDeclaration& kind) {
   return names;
 }
 
-/// Returns by the resource in job_keys_role() what the warnings must know.
+/// Returns the keys and kind names that the hints must know, by their made-up resource name.
 std::map<std::string, Keys> declared_by(std::span<const core::KindDeclaration> kinds) {
   std::map<std::string, Keys> all;
   for (const KeyRow& row : key_table(kinds)) {
     if (row.form == KeyRow::Form::output) {
       all[declared_outputs].insert(row.keys.begin(), row.keys.end());
     } else if (row.on != KeyRow::On::pod) {
-      all[row.form == KeyRow::Form::label ? declared_labels : declared_notes].insert(row.keys.begin(), row.keys.end());
+      all[row.form == KeyRow::Form::label ? declared_labels : declared_annotations].insert(row.keys.begin(),
+                                                                                           row.keys.end());
     }
   }
   for (const auto& kind : kinds) {
@@ -95,17 +96,17 @@ json with_key_variables(std::span<const core::KindDeclaration> kinds, const json
   const auto names = [&known](const char* resource) {
     return fmt::format("({}).map(n, n.split(','))", known(resource));
   };
-  json variables =
-      json::array({core::named("rules", "has(params.rules) && dyn(params.rules) != null ? dyn(params.rules) : []"),
-                   core::named("declared", "variables.rules.filter(r, r.verbs[0] == 'declare')"),
-                   core::named("labelKeys", known(declared_labels)), core::named("noteKeys", known(declared_notes)),
-                   core::named("onlyOnJobs", annotations_only_on(KeyRow::On::job)),
-                   core::named("onlyOnPods", annotations_only_on(KeyRow::On::pod)),
-                   core::named("outputKeys", known(declared_outputs)),
-                   // The role of a plugin from before release 0.5.0 names its kinds only by their labels.
-                   core::named("kindNames", names(declared_kinds) + " + variables.labelKeys.map(k, [k.split('/')[1]])"),
-                   core::named("takenKinds", names(declared_taken_kinds))});
-  for (const json& one : more) variables.push_back(one);
+  json variables = json::array(
+      {core::named("rules", "has(params.rules) && dyn(params.rules) != null ? dyn(params.rules) : []"),
+       core::named("declared", "variables.rules.filter(r, r.verbs[0] == 'declare')"),
+       core::named("labelKeys", known(declared_labels)), core::named("noteKeys", known(declared_annotations)),
+       core::named("onlyOnJobs", annotations_only_on(KeyRow::On::job)),
+       core::named("onlyOnPods", annotations_only_on(KeyRow::On::pod)),
+       core::named("outputKeys", known(declared_outputs)),
+       // The role of a plugin from before release 0.5.0 names its kinds only by their labels.
+       core::named("kindNames", names(declared_kinds) + " + variables.labelKeys.map(k, [k.split('/')[1]])"),
+       core::named("takenKinds", names(declared_taken_kinds))});
+  for (const json& variable : more) variables.push_back(variable);
   return variables;
 }
 

@@ -8,7 +8,6 @@
 #include <algorithm>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <vector>
 
 namespace konductor::jobs {
 namespace {
@@ -16,12 +15,11 @@ namespace {
 using nlohmann::json;
 
 std::string name_in_metadata(const json& object) {
-  const json::json_pointer name("/metadata/name");
-  return object.contains(name) && object[name].is_string() ? object[name].get<std::string>() : "";
+  return kube::text_at(object, "metadata.name");
 }
 
-/// A list that is absent counts as one empty text.
-std::vector<std::string> texts_of_rule(const json& rule, const char* list) {
+/// An absent list counts as a list of one empty string.
+std::vector<std::string> strings_of_rule(const json& rule, const char* list) {
   if (!rule.contains(list)) return {""};
   std::vector<std::string> texts;
   for (const json& text : rule[list])
@@ -52,14 +50,15 @@ kube::Request list_our_bindings() {
 }
 
 std::set<Permission> permissions_of(const json& role) {
-  std::set<Permission> rights;
-  if (!role.contains("rules")) return rights;
+  std::set<Permission> permissions;
+  if (!role.contains("rules")) return permissions;
   for (const json& rule : role["rules"])
-    for (const auto& group : texts_of_rule(rule, "apiGroups"))
-      for (const auto& resource : texts_of_rule(rule, "resources"))
-        for (const auto& verb : texts_of_rule(rule, "verbs"))
-          for (const auto& name : texts_of_rule(rule, "resourceNames")) rights.insert({group, resource, verb, name});
-  return rights;
+    for (const auto& group : strings_of_rule(rule, "apiGroups"))
+      for (const auto& resource : strings_of_rule(rule, "resources"))
+        for (const auto& verb : strings_of_rule(rule, "verbs"))
+          for (const auto& name : strings_of_rule(rule, "resourceNames"))
+            permissions.insert({group, resource, verb, name});
+  return permissions;
 }
 
 void Installation::add_role(const json& role) {
@@ -91,7 +90,7 @@ std::set<std::string> Installation::absent(const std::vector<json>& objects) con
     const auto& present = object["kind"] == "ValidatingAdmissionPolicy" ? policies_ : bindings_;
     if (!present.contains(name_in_metadata(object))) names.insert(name_in_metadata(object));
   }
-  // Only a hint may fail open. Its binding has its name.
+  // Hints are optional. Only they have failurePolicy: Ignore, and a hint's binding has the same name.
   for (const json& object : objects)
     if (kube::text_at(object, "spec.failurePolicy") == "Ignore") names.erase(name_in_metadata(object));
   return names;

@@ -27,23 +27,23 @@ inline constexpr std::array checked_roles = {core::operators_role, core::workloa
 using Permission = std::array<std::string, 4>;  // API group, resource, verb, and the object's name or ""
 [[nodiscard]] std::set<Permission> permissions_of(const nlohmann::json& role);
 
-/// The roles and admission policies of Konductor that a cluster has.
+/// The roles and admission policies of Konductor that exist in a cluster. It reports what is missing for a plugin.
 class Installation {
  public:
-  /// A role that was not added lacks nothing: the installation has no `konductor jobs`, or has roles of its own.
+  /// A role that is never added counts as complete: the cluster has no `konductor jobs`, or uses custom roles.
   void add_role(const nlohmann::json& role);
   void add_policy(const nlohmann::json& policy);
   void add_binding(const nlohmann::json& binding);
 
-  /// Returns a sentence with what one plugin lacks, and the command that adds it. Empty if it lacks nothing. It needs
-  /// guards only if Konductor's own kinds have them. `kinds` is an element of core::by_plugin().
+  /// Returns a sentence that says what one plugin lacks and how to add it, or an empty string. A plugin needs guards
+  /// only if the cluster has guards for the built-in kinds. `kinds` is an element of core::by_plugin().
   [[nodiscard]] std::string why_incomplete(std::span<const core::KindDeclaration> kinds) const;
   /// Returns the command that installs the manifests of this kind's plugin, with the guards that the cluster has.
   [[nodiscard]] std::string apply_command(const core::KindDeclaration& kind) const;
 
   /// Returns the names of the roles that lack a rule for one plugin.
   [[nodiscard]] std::vector<std::string> incomplete_roles(std::span<const core::KindDeclaration> kinds) const;
-  /// Takes policies and their bindings, and returns the names of those that the cluster lacks. Hints are optional.
+  /// Returns the names of those of these policies and bindings that the cluster lacks, except for optional hints.
   [[nodiscard]] std::set<std::string> absent(const std::vector<nlohmann::json>& objects) const;
   /// Returns whether a policy and a binding have this name.
   [[nodiscard]] bool enforces(const std::string& name) const {

@@ -13,7 +13,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <set>
-#include <string>
 #include <utility>
 #include <variant>
 
@@ -21,7 +20,6 @@ namespace konductor::jobs {
 namespace {
 
 using nlohmann::json;
-using Kinds = std::span<const core::KindDeclaration>;
 
 constexpr const char* suspend_policy = "konductor-jobs-suspend";
 constexpr const char* cron_policy = "konductor-jobs-cron";
@@ -48,11 +46,11 @@ std::string has_any(const std::string& labels, const std::vector<std::string>& k
   return core::cel_list(keys) + ".exists(l, l in " + labels + ")";
 }
 
-std::string new_note(const std::string& name) {
+std::string new_annotation(const std::string& name) {
   return "variables.notes[?" + core::cel_text(name) + "].orValue('')";
 }
 
-std::string old_note(const std::string& name) {
+std::string old_annotation(const std::string& name) {
   return "variables.oldNotes[?" + core::cel_text(name) + "].orValue('')";
 }
 
@@ -73,6 +71,7 @@ std::string requested_job(const WorkloadType& type) {
   return type.is_batch_job() ? "object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object)" : new_object;
 }
 
+/// The CEL variables of job_guards(). `asks`: Konductor starts this workload. `started`: Konductor makes this write.
 json job_variables(const WorkloadType& type) {
   const bool cron = type.is_batch_job();
   std::string labelled = cel_asks("variables.labels");
@@ -87,8 +86,8 @@ json job_variables(const WorkloadType& type) {
        core::named("oldNotes", "dyn(oldObject).metadata.?annotations.orValue({})"), core::named("labelled", labelled),
        core::named("asks", asks), core::named("idle", is_idle("variables.job", type.hold)),
        core::named("wasIdle", is_idle(old_object, type.hold)),
-       core::named("keepsClaims", old_note(running_annotation) + " == dyn(oldObject).metadata.uid"),
-       core::named("started", new_note(started_annotation) + " != " + old_note(started_annotation))});
+       core::named("keepsClaims", old_annotation(running_annotation) + " == dyn(oldObject).metadata.uid"),
+       core::named("started", new_annotation(started_annotation) + " != " + old_annotation(started_annotation))});
 }
 
 json job_check(const std::string& all_is_well, std::string message) {
@@ -108,7 +107,7 @@ std::string flags_for(const WorkloadType& type) {
   return is_built_in ? " --workloads " + type.singular : " --workload-types FILE";
 }
 
-/// A new object has to wait, and must be able to.
+/// A new object must be suspended, and must match WorkloadType::required.
 void check_creation(const WorkloadType& type, json& checks) {
   const std::string other = "!variables.asks || !variables.isNew || ";
   const auto advice = [&type](const char* prefix) {
@@ -133,13 +132,13 @@ void check_creation(const WorkloadType& type, json& checks) {
                                          " : " + core::cel_text(advice(""));
     checks.back().erase("message");
   }
-  for (const auto& sign : type.required) {
-    checks.push_back(job_check(other + cel_shows_any("variables.job", {&sign, 1}),
-                               fmt::format("this {} cannot wait for its turn: {}", type.kind, requirement_of(sign))));
+  for (const auto& rule : type.required) {
+    checks.push_back(job_check(other + cel_matches_any("variables.job", {&rule, 1}),
+                               fmt::format("this {} cannot wait for its turn: {}", type.kind, describe_rule(rule))));
   }
 }
 
-/// `konductor jobs` alone starts an object: in the same write it changes the annotation about the start.
+/// Only `konductor jobs` may start an object. The policy recognizes its write by a change of the started_annotation.
 void check_start(const WorkloadType& type, json& checks) {
   const auto& hold = type.hold;
   const auto change = is_given(hold.start) ? hold.path + ": " + to_string(hold.start) : "this change of " + hold.path;
@@ -147,9 +146,9 @@ void check_start(const WorkloadType& type, json& checks) {
       "!variables.asks || variables.isNew || !variables.wasIdle || variables.idle || variables.started || "
       "variables.keepsClaims";
   if (const auto& graceful = hold.graceful; !graceful.values.empty()) {
-    const Sign is_graceful{Sign::Source::field, hold.path, graceful.values};
+    const MatchRule is_graceful{MatchRule::Source::field, hold.path, graceful.values};
     checks.push_back(job_check(
-        no_early_start + " || !" + cel_shows_any("variables.job", {&is_graceful, 1}),
+        no_early_start + " || !" + cel_matches_any("variables.job", {&is_graceful, 1}),
         fmt::format("this {0} waits for its turn, and a graceful cancel would start it too early: its cleanup would "
                     "run, in {1} or in what it refers to. To end it without a Pod, set {2}: {3}",
                     type.kind, graceful.cleanup, hold.path, to_string(hold.cancel))));
@@ -161,7 +160,7 @@ void check_start(const WorkloadType& type, json& checks) {
                   type.kind, change, hold_setting(type))));
 }
 
-/// `konductor jobs` alone removes its name from Kueue's annotation, and nobody adds it again.
+/// Only `konductor jobs` may remove its name from Kueue's annotation, and nobody may add the name again.
 void check_queue(const WorkloadType& type, json& checks) {
   if (!type.started_by_kueue) return;
   checks.push_back(job_check(
@@ -170,7 +169,7 @@ void check_queue(const WorkloadType& type, json& checks) {
       fmt::format("this {} waits for its turn, and this change would let Kueue start it too early. Keep {} in the "
                   "annotation {}. To start it at once, remove its label of Konductor too",
                   type.kind, admission_name, admission_annotation)));
-  // Kueue's webhook would refuse this next, but names no cure.
+  // Kueue's webhook would refuse this too, but its message names no fix.
   checks.push_back(job_check(
       fmt::format("!variables.labelled || variables.asks || variables.isNew || !variables.keepsClaims || {} || !{}",
                   cel_kueue_waits("variables.oldNotes"), cel_kueue_waits("variables.notes")),
@@ -179,21 +178,22 @@ void check_queue(const WorkloadType& type, json& checks) {
                   type.kind, admission_name, admission_annotation)));
 }
 
-/// A manifest that is applied again still has the hold value.
+/// Applying the original manifest again must not suspend a running object by accident.
 void check_stop(const WorkloadType& type, json& checks) {
   if (!type.hold.ends_pods) return;
   checks.push_back(job_check(
       fmt::format("!variables.asks || variables.isNew || variables.wasIdle || !({}) || {} || {}",
                   cel_has_value("variables.job", type.hold.path, type.hold.value),
-                  has_key("variables.notes", stop_annotation), cel_shows_any(old_object, type.finished)),
+                  has_key("variables.notes", stop_annotation), cel_matches_any(old_object, type.finished)),
       fmt::format("this {} is running, and {} would kill its Pods. If you mean it, also set the annotation {}",
                   type.kind, hold_setting(type), stop_annotation)));
 }
 
+/// The number of units must be valid. A running object with one unit for each Pod must not get more Pods.
 void check_units(Kinds kinds, const WorkloadType& type, json& checks) {
   const auto& count = type.pods.count;
   const bool counts = !count.product.empty();
-  std::string for_each_pod = fmt::format("{}.contains('={}')", old_note(for_annotation), one_for_each_pod);
+  std::string for_each_pod = fmt::format("{}.contains('={}')", old_annotation(for_annotation), one_for_each_pod);
   std::set<std::string> units;
   for (const auto& kind : kinds)
     if (!kind.units_field.empty()) units.insert(jobs::prefix + kind.units_field);
@@ -203,7 +203,7 @@ void check_units(Kinds kinds, const WorkloadType& type, json& checks) {
                     core::cel_text(name), "[1-9][0-9]{0,8}", counts ? std::string("|") + one_for_each_pod : ""),
         fmt::format("annotation {} must be {}a whole number of at least 1, in quotes{}", name,
                     counts ? "\"pods\" or " : "", counts ? "" : ". Konductor cannot count the Pods of this type")));
-    for_each_pod += " || " + old_note(name) + " == " + core::cel_text(one_for_each_pod);
+    for_each_pod += " || " + old_annotation(name) + " == " + core::cel_text(one_for_each_pod);
   }
   if (!counts) return;
   const auto keep = [&](const std::string& fields, const std::string& now, const std::string& before) {
@@ -241,7 +241,7 @@ json mutating_policy(const char* name, json rule, json conditions, const std::st
 std::vector<std::string> label_keys(Kinds kinds) {
   std::vector<std::string> keys = {wait_label};
   for (const auto& kind : kinds)
-    for (const auto& word : words_of(kind)) keys.push_back(jobs::prefix + word);
+    for (const auto& name : label_names_of(kind)) keys.push_back(jobs::prefix + name);
   return keys;
 }
 

@@ -11,14 +11,13 @@
 
 namespace konductor::jobs {
 
-/// A policy of job_suspension() gives it to a CronJob. So job_guards() know that its Jobs will be suspended.
+/// job_suspension() sets this on a CronJob. It tells job_guards() that the CronJob's Jobs will be suspended.
 inline constexpr const char* suspends_jobs_annotation = "sync.konductor.io/suspends-jobs";
 
 /// Returns the labels that make a Job wait.
 std::vector<std::string> label_keys(std::span<const core::KindDeclaration> kinds);
 
-/// Matches new and changed objects of these types, and CronJobs together with Jobs. A rule about a type that the
-/// cluster lacks does no harm.
+/// Matches creations and updates of these types, and of CronJobs along with Jobs. A type need not be installed.
 nlohmann::json workload_rules(std::span<const WorkloadType> types);
 
 /// Returns the name of the type's admission policy, of its binding, and of its role.
@@ -32,8 +31,7 @@ std::vector<nlohmann::json> job_guards(std::span<const core::KindDeclaration> ki
 /// Returns job_guards() for the objects with a label of one plugin. `kinds` is an element of core::by_plugin().
 std::vector<nlohmann::json> plugin_job_guards(std::span<const core::KindDeclaration> kinds, const WorkloadType& type);
 
-/// Returns admission policies that set `spec.suspend` of batch/v1 Jobs, so that people can leave it out, also in
-/// a CronJob. They need Kubernetes 1.36.
+/// Returns admission policies that set `spec.suspend` of Jobs, also those of a CronJob. They need Kubernetes 1.36.
 std::vector<nlohmann::json> job_suspension();
 
 }  // namespace konductor::jobs

@@ -23,11 +23,13 @@ using Keys = std::set<std::string>;
 
 constexpr const char* hints_policy = "konductor-job-hints";
 
-/// CEL: the keys that are missing on the Job, but stand in its other map, on its CronJob or on its Pod template.
-std::string astray(const char* keys, const char* of_job) {
+/// CEL: the keys in the variable `keys` that are missing from the Job's map `of_job`, but appear nearby: in its other
+/// map, on its CronJob, or on its Pod template.
+std::string misplaced_keys(const char* keys, const char* of_job) {
   return fmt::format("variables.{}.filter(k, !(k in variables.{}) && variables.near.exists(m, k in m))", keys, of_job);
 }
 
+/// The CEL variables for hints(). `notes` are annotations, and `place` is the path where the keys belong.
 json hint_variables() {
   return json::array(
       {core::named("job", "object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object)"),
@@ -41,8 +43,8 @@ json hint_variables() {
            "near",
            "request.resource.group == 'batch' ? variables.maps : [dyn(variables.labels), dyn(variables.notes)]"),
        core::named("hasLabel", "variables.labelKeys.exists(k, k in variables.labels)"),
-       core::named("strayLabels", astray("labelKeys", "labels")),
-       core::named("strayNotes", astray("noteKeys", "notes") +
+       core::named("strayLabels", misplaced_keys("labelKeys", "labels")),
+       core::named("strayNotes", misplaced_keys("noteKeys", "notes") +
                                      ".filter(k, !variables.hasGate || k in variables.labels || variables.hasLabel && "
                                      "k in object.metadata.?annotations.orValue({}))"),
        // pod_hints() says where they belong on a Job.
@@ -132,7 +134,7 @@ std::vector<json> job_hints(std::span<const core::KindDeclaration> kinds) {
                {"matchConditions", json::array({may_be_wrong})},
                {"variables", hint_variables()},
                {"validations", hints()}};
-  // Server-side apply keeps variables of release 0.3.0 that another manager owns too, and they no longer compile.
+  // Overwrite the variables of release 0.3.0, which no longer compile: server-side apply may keep them otherwise.
   for (const char* retired : {"keys", "unknown", "word", "same", "begun", "similar"})
     spec["variables"].push_back(core::named(retired, "[]"));
   return hint_policy(hints_policy, with_spelling_hints(kinds, metadata, WaitsBy::label, spec));

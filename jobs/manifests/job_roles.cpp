@@ -41,7 +41,7 @@ json shared_jobs_role() {
 
 json jobs_role(std::span<const KindDeclaration> kinds) {
   json rules = json::array();
-  // It makes claims for Jobs whose Pods do not exist yet, so it acts for others.
+  // The controller creates claims for workloads whose Pods do not exist yet, so it acts for others.
   core::allow(rules, core::claim_resources(kinds),
               {"get", "list", "watch", "create", "patch", "delete", core::act_for_others});
   std::vector<KindDeclaration> passed;  // a Job waits for the state of their primitives, not for a grant
@@ -50,8 +50,8 @@ json jobs_role(std::span<const KindDeclaration> kinds) {
   core::allow(rules, core::primitive_resources(passed), {"list", "watch"});
   std::erase_if(passed, [](const auto& kind) { return kind.for_job.word.empty(); });
   core::allow(rules, core::primitive_resources(passed), {"create", "patch"});
-  // A primitive that has no claims can choose by labels which namespaces may see it.
-  if (std::ranges::any_of(kinds, is_seen_elsewhere))
+  // For a kind without claims, this controller itself matches the labels of namespaces against allowedNamespaces.
+  if (std::ranges::any_of(kinds, is_read_across_namespaces))
     core::allow(rules, "", json::array({"namespaces"}), {"list", "watch"});
   // In release 0.3.0 only konductor-jobs-workloads aggregates. It is bound to `konductor jobs` too.
   return core::adding_to({core::job_starters_role, jobs_workloads_name},

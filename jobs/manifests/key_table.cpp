@@ -54,7 +54,7 @@ std::vector<KeyRow> rows_of_host() {
                  "On Pods: fencing tokens, separated by commas, ordered by kind and name. The Job's come first."),
       output_row(On::job, suspends_jobs_annotation, "On a CronJob: a policy suspends its new Jobs."),
       output_row(On::pod, opened_annotation, "When the gates opened.")};
-  for (const char* key : written_by_program)
+  for (const char* key : output_annotations)
     if (std::ranges::none_of(rows, [key](const KeyRow& row) { return row.keys.front() == key; }))
       rows.push_back(output_row(On::both, key, "Internal state. Do not change it."));
   return rows;
@@ -82,11 +82,11 @@ void add_field_rows(const core::KindDeclaration& kind, On on, std::vector<KeyRow
 std::vector<KeyRow> rows_of_kind(const core::KindDeclaration& kind) {
   const On on = kind.holders_report ? On::job : On::both;
   const std::string& name = kind.names.kind;
-  const std::string one = "Wait for the primitive NAME, and take what it grants.";
+  const std::string meaning = "Wait for the primitive NAME, and take what it grants.";
   std::vector<KeyRow> rows;
-  for (const auto& word : words_of(kind)) {
-    rows.push_back({Form::label, On::job, {prefix + word}, "NAME", one});
-    if (on == On::both) rows.push_back({Form::scheduling_gate, On::pod, {word + "." + prefix + "NAME"}, "", one});
+  for (const auto& label : label_names_of(kind)) {
+    rows.push_back({Form::label, On::job, {prefix + label}, "NAME", meaning});
+    if (on == On::both) rows.push_back({Form::scheduling_gate, On::pod, {label + "." + prefix + "NAME"}, "", meaning});
   }
   if (!kind.for_job.word.empty()) {
     rows.push_back(annotation_row(on, prefix + kind.for_job.word, "TYPE/NAME, ...",
@@ -108,7 +108,7 @@ std::vector<KeyRow> rows_of_kind(const core::KindDeclaration& kind) {
   return rows;
 }
 
-/// Adds a row with one key. It joins an earlier row that differs only in its keys, or only in its meaning.
+/// Adds a row that has one key. Merges it into an earlier row that differs only in its keys, or only in its meaning.
 void merge_row(KeyRow row, std::vector<KeyRow>& table) {
   const auto alike = std::ranges::find_if(table, [&row](const KeyRow& other) {
     return other.form == row.form && other.on == row.on && other.value == row.value &&

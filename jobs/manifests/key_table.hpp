@@ -10,7 +10,7 @@
 /// is made from that output, and the hint policies know its keys.
 namespace konductor::jobs {
 
-/// Keys that have the same meaning.
+/// One row of the table: keys that have the same meaning.
 struct KeyRow {
   enum class Form { label, scheduling_gate, annotation, output };  // Konductor writes an output
   enum class On { job, pod, both };
@@ -18,11 +18,11 @@ struct KeyRow {
   Form form = Form::annotation;
   On on = On::both;
   std::vector<std::string> keys;
-  std::string value;  // as in a synopsis; empty: people write none
+  std::string value;  // as in a synopsis; empty: users write none
   std::string meaning;
 };
 
-/// Returns the host's rows, and those that follow from these kinds.
+/// Returns the rows for these kinds, and the rows that apply to all kinds.
 [[nodiscard]] std::vector<KeyRow> key_table(std::span<const core::KindDeclaration> kinds);
 
 }  // namespace konductor::jobs

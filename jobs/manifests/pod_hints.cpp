@@ -36,12 +36,12 @@ json types_with_pods() {
   return {{"resourceRules", std::move(rules)}};
 }
 
-/// The API server evaluates nothing else for an ordinary Pod. A Pod with an owner is made from a template.
+/// The match condition, which is all that an ordinary Pod costs. It skips owned Pods, whose template was checked.
 json may_mean_to_wait() {
-  const auto has_our_note = any_key("m.?annotations", fmt::format("k.startsWith('{}')", prefix));
+  const auto has_our_annotation = any_key("m.?annotations", fmt::format("k.startsWith('{}')", prefix));
   const auto test =
       fmt::format("has({}.spec.schedulingGates) || (request.resource.group != 'batch' ? {} : places.exists(m, {}))",
-                  requested_pod, has_key_like_ours(), has_our_note);
+                  requested_pod, has_key_like_ours(), has_our_annotation);
   return core::named("has-a-gate-or-our-key",
                      "!(object.kind == 'Pod' && has(dyn(object).metadata.ownerReferences)) && " +
                          is_small_and(native_metadata(), test));
@@ -54,6 +54,7 @@ std::string gates_for_labels(const char* labels) {
       labels, wait_label, wait_gate, prefix);
 }
 
+/// The CEL variables for pod_hint_checks(). Most are lists of offending gates or keys. `notes` are annotations.
 json pod_hint_variables() {
   const std::string is_ours = cel_is_our_gate("g");
   const auto gates_for_items =
@@ -84,7 +85,7 @@ json pod_hint_variables() {
                                          "!(g.split('.{0}')[0] in variables.kinds))",
                                          prefix)),
       core::named("isGated", "size(variables.ours) + size(variables.misspelled) > 0"),
-      // The warnings for Jobs judge the annotations that may be meant for the Job.
+      // job_hints() checks the annotations that may be meant for the Job.
       core::named("keys",
                   "variables.onlyOnPods + (variables.isJob && (variables.jobAsks || size(variables.ours) == 0) ? [] : "
                   "variables.noteKeys.filter(k, !(k in variables.onlyOnJobs)))"),

@@ -9,8 +9,8 @@
 
 namespace konductor::jobs {
 
-/// Returns the admission policy that warns of a Pod or Pod template that would not wait as its author means, and its
-/// bindings. It refuses nothing, and is installed also without `konductor pods`.
+/// Returns an admission policy and its bindings. The policy warns about a Pod or Pod template that would not wait as
+/// its author intends. It refuses nothing, and is installed even without `konductor pods`.
 std::vector<nlohmann::json> pod_hints(std::span<const core::KindDeclaration> kinds);
 
 }  // namespace konductor::jobs

@@ -44,7 +44,7 @@ json pods_base_role() {
   core::allow(rules, "", json::array({"events"}), json::array({"create"}));
   core::allow(rules, "coordination.k8s.io", json::array({"leases"}), json::array({"create"}));
   core::allow_named(rules, "coordination.k8s.io", "leases", json::array({core::pods_lock_name}), {"get", "patch"});
-  // The program checks that its right to patch Pods is confined.
+  // The program checks that its permission to patch Pods is confined.
   for (const char* plural : {"validatingadmissionpolicies", "validatingadmissionpolicybindings"})
     core::allow_named(rules, "admissionregistration.k8s.io", plural, json::array({pods_name}), json::array({"get"}));
   return core::adding_to({pods_name, jobs_installed_name}, core::cluster_role("konductor-pods-base", std::move(rules)));

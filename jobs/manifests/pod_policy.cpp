@@ -22,7 +22,7 @@ constexpr std::array written_on_pods = {waiting_annotation, started_annotation, 
                                         token_annotation};
 /// OpenShift's admission sets these at each update of a Pod, whatever the request says, and before any policy looks.
 constexpr std::array written_by_openshift = {"openshift.io/scc", "security.openshift.io/validated-scc-subject-type"};
-constexpr int most_given_words = 4;  // of one Pod
+constexpr int max_granted_values = 4;  // annotations with granted values on one Pod
 
 /// CEL: the keys in which two maps or objects differ. So it also covers the fields of later Kubernetes releases.
 std::string changed_keys(const char* before, const char* after) {
@@ -31,6 +31,7 @@ std::string changed_keys(const char* before, const char* after) {
                      core::cel_filter(before, "k", fmt::format("!(k in {})", after)));
 }
 
+/// The CEL variable `given` lists the changed annotations that only a plugin's role can allow.
 json confining_variables() {
   return json::array(
       {core::named("was", "dyn(oldObject)"), core::named("now", "dyn(object)"),
@@ -57,22 +58,22 @@ json confining_checks() {
       "konductor pods may remove only its own scheduling gates");
   add(changed_keys("variables.was.spec", "variables.now.spec") + ".all(k, k == 'schedulingGates')",
       "konductor pods may change nothing in the spec of a Pod but its scheduling gates");
-  // The API server writes the first two itself.
+  // The API server itself changes managedFields and generation.
   add(changed_keys("variables.was.metadata", "variables.now.metadata") +
           ".all(k, k in ['managedFields', 'generation', 'annotations'])",
       "konductor pods may change no label, owner or finalizer of a Pod");
-  const std::string own_notes = "konductor pods may write only its own annotations";
-  add(fmt::format("variables.given.all(k, k.startsWith('{}'))", prefix), own_notes);
+  const std::string own_annotations = "konductor pods may write only its own annotations";
+  add(fmt::format("variables.given.all(k, k.startsWith('{}'))", prefix), own_annotations);
   // A loop over calls of the authorizer would exceed the cost limit of one expression. A parameter is no alternative:
   // if it is missing, the API server either skips the policy, or refuses the Pod updates of all users.
-  for (int index = 0; index < most_given_words; ++index) {
+  for (int index = 0; index < max_granted_values; ++index) {
     add(fmt::format("size(variables.given) <= {0} || authorizer.group('{1}').resource('{2}')"
                     ".name(string(variables.given[{0}]).split('/')[1]).check('{3}').allowed()",
                     index, core::api_group, given_resource, given_verb),
-        own_notes);
+        own_annotations);
   }
-  add(fmt::format("size(variables.given) <= {}", most_given_words),
-      fmt::format("konductor pods may give a Pod the values of at most {} kinds", most_given_words));
+  add(fmt::format("size(variables.given) <= {}", max_granted_values),
+      fmt::format("konductor pods may give a Pod the values of at most {} kinds", max_granted_values));
   return checks;
 }
 

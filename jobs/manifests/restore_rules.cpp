@@ -2,7 +2,6 @@
 
 #include "jobs/manifests/job_guards.hpp"
 #include "jobs/workloads/keys.hpp"
-#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -20,14 +19,7 @@ json label_test(const std::string& key, const char* test) {
   return {{"key", key}, {"operator", test}};
 }
 
-json patch_of_hold(const WorkloadType& type, const FieldValue& value) {
-  json patch = json::object();
-  kube::set_path(patch, type.hold.path, to_json(value));
-  return patch;
-}
-
-/// The rule applies if the labels pass all tests, and if the hold's field has the value `only_if`, unless that is
-/// absent.
+/// The rule applies if the labels pass all tests and, unless `only_if` is absent, the field Hold::path has that value.
 json modifier_rule(const WorkloadType& type, const json& labels, const FieldValue& only_if, const json& patch) {
   json conditions = {{"groupResource", kube::to_string(type.resource)}};
   if (!labels.empty()) conditions["labelSelector"]["matchExpressions"] = labels;
@@ -42,7 +34,7 @@ json modifier_rule(const WorkloadType& type, const json& labels, const FieldValu
 void add_holding_rules(const WorkloadType& type, const std::string& key, json& rules) {
   json labels = json::array({label_test(key, "Exists")});
   for (const auto& of_child : type.skip_if_label) labels.push_back(label_test(of_child, "DoesNotExist"));
-  json patch = patch_of_hold(type, type.hold.value);
+  json patch = hold_patch(type, type.hold.value);
   rules.push_back(modifier_rule(type, labels, {}, patch));
   // Only an object that Kueue has started is known to have no other names in the annotation.
   if (!type.started_by_kueue || std::holds_alternative<std::monostate>(type.hold.start)) return;
@@ -60,7 +52,7 @@ json restore_rules(std::span<const core::KindDeclaration> kinds, std::span<const
     for (const auto& key : label_keys(kinds)) add_holding_rules(type, key, rules);
     if (!type.can_be_cancelled()) continue;
     // A cancelled object stays cancelled. Velero matches each rule against the object as it is in the backup.
-    const json cancel = patch_of_hold(type, type.hold.cancel);
+    const json cancel = hold_patch(type, type.hold.cancel);
     rules.push_back(modifier_rule(type, json::array(), type.hold.cancel, cancel));
     for (const auto& value : type.hold.graceful.values)
       for (const auto& key : label_keys(kinds))

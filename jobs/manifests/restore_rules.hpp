@@ -9,8 +9,8 @@
 
 namespace konductor::jobs {
 
-/// Returns Velero's resource modifiers that hold each restored object of these types, if it has a label that makes it
-/// wait. A restored object has a new UID, so no claim of its former run is its own.
+/// Returns Velero's resource modifiers that suspend each restored object of these types that has a label of Konductor.
+/// A restored object has a new UID, so the claims of its previous run do not apply to it.
 nlohmann::json restore_rules(std::span<const core::KindDeclaration> kinds, std::span<const WorkloadType> types);
 
 }  // namespace konductor::jobs

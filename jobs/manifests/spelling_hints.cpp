@@ -21,7 +21,7 @@ using nlohmann::json;
 
 constexpr int max_hinted_items = 1000;  // `konductor jobs` refuses a longer list
 
-/// Returns by kind the paths of the metadata in an object's templates.
+/// Returns, for each kind of object, the paths of the metadata in its templates.
 std::map<std::string, std::vector<std::string>> template_paths() {
   using Paths = std::vector<std::string>;
   const auto argo = [](const std::string& spec) {
@@ -52,19 +52,19 @@ std::map<std::string, std::vector<std::string>> template_paths() {
   return paths;
 }
 
-/// CEL: the rest of the sentence about the unknown key `k`. CEL has no `let`, so a list of one element binds a name.
+/// CEL: ": did you mean ...?" for the unknown key `k`. CEL has no `let`, so a list of one element binds the name `w`.
 std::string spelling_advice(WaitsBy waits_by) {
   const std::string name = "(k.contains('/') ? k.split('/')[1] : 'NAME')";
-  const std::string right = waits_by == WaitsBy::label
-                                ? fmt::format("'the label ' + n + ': ' + {}", name)
-                                : fmt::format("'the scheduling gate ' + n.split('/')[1] + '.{}' + {}", prefix, name);
-  // The first guess that finds a key counts: an annotation with the same word; a kind in front of our domain; then
-  // any key with the same word, beginning or end.
+  const std::string suggestion =
+      waits_by == WaitsBy::label ? fmt::format("'the label ' + n + ': ' + {}", name)
+                                 : fmt::format("'the scheduling gate ' + n.split('/')[1] + '.{}' + {}", prefix, name);
+  // `w` is the last word of `k`. The first guess with a result wins: an annotation with that word; a kind in front of
+  // our domain; any key with the same word, the same first three letters, or the same last three.
   const std::vector<std::string> guesses = {
       "variables.noteKeys.filter(n, n.endsWith('/' + w))",
       fmt::format("variables.labelKeys.filter(n, n != '{}' && !k.startsWith('sync.') && n.contains('/' + "
                   "k.substring(0, 3))).map(n, {})",
-                  wait_label, right),
+                  wait_label, suggestion),
       "variables.inputKeys.filter(n, n.endsWith('/' + w))",
       "variables.inputKeys.filter(n, size(w) > 2 && n.contains('/' + w.substring(0, 3)))",
       "variables.inputKeys.filter(n, size(w) > 2 && n.endsWith(w.substring(size(w) - 3)))"};
@@ -74,6 +74,7 @@ std::string spelling_advice(WaitsBy waits_by) {
       fmt::join(guesses, "), dyn("));
 }
 
+/// Adds the warning about unknown keys that look like Konductor's. It names at most eight of them.
 void add_key_hint(WaitsBy waits_by, json& spec) {
   json& variables = spec["variables"];
   variables.push_back(core::named("inputKeys", "variables.labelKeys + variables.noteKeys + variables.onlyOnPods"));
@@ -95,7 +96,7 @@ void add_key_hint(WaitsBy waits_by, json& spec) {
                   "variables.unknownKeys", spelling_advice(waits_by), waits_by == WaitsBy::label ? "job" : "pod")));
 }
 
-/// `awaited` has the keys of the annotations whose items a workload waits for, and does not take.
+/// Adds the warnings about items in the wrong list. `awaited` has the keys of the lists that take no grant.
 void add_list_hints(const std::vector<std::string>& awaited, json& spec) {
   const auto items = [](const std::vector<std::string>& keys) {
     return cel_items(fmt::format("{}.map(k, {}.map(m, string(m[k])).join(',')).join(',')", core::cel_list(keys),

@@ -8,18 +8,16 @@
 #include <string>
 #include <vector>
 
-/// The warnings that do not depend on where a key stands: a key that nothing reads, and an item in the wrong list.
+/// The warnings that all hint policies share: about a misspelled key, and about an item in the wrong list.
 namespace konductor::jobs {
 
-/// CEL: a list of all that has labels and annotations in the object, which is of a framework. These are its own
-/// metadata and, if it has one of these kinds, that of its templates.
+/// CEL: a list of the metadata blocks in a framework's object: its own and, for these kinds, those of its templates.
 std::string framework_metadata(const std::vector<std::string>& kinds);
 
 /// CEL: the same list for an object of Kubernetes' own kinds.
 std::string native_metadata();
 
-/// CEL: the items KIND/NAME among the first 1,000 of the list that this expression has. They are in lower case, and
-/// without Konductor's API group.
+/// CEL: the KIND/NAME items among the first 1,000 items of the string `list`, in lower case and without our API group.
 std::string cel_items(const std::string& list);
 
 enum class WaitsBy { label, scheduling_gate };

@@ -24,9 +24,9 @@ constexpr const char* templates_policy = "konductor-template-hints";
 /// A way to write an object so that its work does not wait as its author means.
 struct Mistake {
   std::vector<kube::Resource> types;
-  std::string is_made;  // CEL
+  std::string is_made;  // CEL: the object has this mistake
   std::string warning;
-  bool only_new = false;  // a controller changes the object all the time, and nobody would read its warnings
+  bool only_new = false;  // skip updates: a controller changes the object all the time
 };
 
 /// CEL: one of these maps has a label that makes a Job wait.
@@ -44,7 +44,7 @@ std::string field_is(const char* path, const FieldValue& value) {
 /// Tekton copies the labels of a Pipeline or Task to a run only after the start of that run.
 std::vector<Mistake> tekton_mistakes() {
   const auto type = [](const char* plural) { return kube::Resource{"tekton.dev", "v1", plural}; };
-  const std::string one_task =
+  const std::string task_warning =
       "a single task cannot wait by a label of Konductor, and runs without that limit. Put the label on the "
       "PipelineRun, or use kondctl in the task's step: see docs/frameworks/tekton.md";
   return {{{type("pipelines")},
@@ -57,11 +57,11 @@ std::vector<Mistake> tekton_mistakes() {
            "each TaskRun. For a task of a Pipeline, use kondctl in its step: see docs/frameworks/tekton.md"},
           {{type("pipelines")},
            label_in({"spec.tasks[].taskSpec.metadata.labels", "spec.finally[].taskSpec.metadata.labels"}),
-           one_task},
+           task_warning},
           {{type("pipelineruns")},
            label_in({"spec.pipelineSpec.tasks[].taskSpec.metadata.labels",
                      "spec.pipelineSpec.finally[].taskSpec.metadata.labels", "spec.taskRunSpecs[].metadata.labels"}),
-           one_task,
+           task_warning,
            true}};
 }
 
@@ -75,7 +75,7 @@ std::vector<Mistake> argo_mistakes() {
   const auto for_pods = [](const std::string& spec) {
     return label_in({spec + ".podMetadata.labels", spec + ".templates[].metadata.labels"});
   };
-  const std::string one_step =
+  const std::string step_warning =
       "a label of Konductor on the Pods of a Workflow limits nothing. Put the label on the Workflow, or give the step "
       "the scheduling gate KIND.sync.konductor.io/NAME in its podSpecPatch: see docs/frameworks/argo.md";
   const std::string scheduled = "(" + for_runs("spec") + " || " + for_runs("spec.workflowSpec") + ")";
@@ -83,9 +83,9 @@ std::vector<Mistake> argo_mistakes() {
            "`argo submit --from` and the UI run this template without Konductor's limit, because they cannot suspend "
            "the Workflow. Submit a Workflow that has the label, spec.suspend: true and spec.workflowTemplateRef: see "
            "docs/frameworks/argo.md"},
-          {templates, for_pods("spec"), one_step},
-          {{type("workflows")}, for_pods("spec"), one_step, true},
-          {{type("cronworkflows")}, for_pods("spec.workflowSpec"), one_step},
+          {templates, for_pods("spec"), step_warning},
+          {{type("workflows")}, for_pods("spec"), step_warning, true},
+          {{type("cronworkflows")}, for_pods("spec.workflowSpec"), step_warning},
           {{type("workflows")},
            for_runs("spec") + " && !" + field_is("spec.suspend", true),
            "this Workflow gets its label of Konductor after its start, and runs without the limit. Move the label to "

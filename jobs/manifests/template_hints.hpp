@@ -9,8 +9,8 @@
 
 namespace konductor::jobs {
 
-/// Returns the admission policy that warns of a label of Konductor on a framework's template or schedule, if the work
-/// that comes from it would not wait as its author means. Then comes its binding. It refuses nothing.
+/// Returns an admission policy and its binding. The policy warns about a label of Konductor on a framework's template
+/// or schedule, if the resulting workloads would not wait as the author intends. It refuses nothing.
 std::vector<nlohmann::json> template_hints(std::span<const core::KindDeclaration> kinds);
 
 }  // namespace konductor::jobs

@@ -24,7 +24,7 @@ std::string cel_value(const FieldValue& value) {
   return "null";
 }
 
-/// CEL: an optional value.
+/// CEL: the field at this dotted path, as an optional value.
 std::string cel_field(std::string object, const std::string& path) {
   for (const auto name : std::views::split(path, '.'))
     object += "[?" + core::cel_text(std::string(name.begin(), name.end())) + "]";
@@ -43,13 +43,13 @@ std::string cel_is_one_of(const std::string& field, std::span<const FieldValue> 
   return tests.size() == 1 ? tests.front() : fmt::format("({})", fmt::join(tests, " || "));
 }
 
-std::string cel_shows(const std::string& object, const Sign& sign) {
-  if (sign.source == Sign::Source::field) return cel_is_one_of(cel_field(object, sign.name), sign.values);
-  if (sign.source == Sign::Source::label)
-    return cel_is_one_of(cel_field(object, "metadata.labels") + "[?" + core::cel_text(sign.name) + "]", sign.values);
+std::string cel_matches(const std::string& object, const MatchRule& rule) {
+  if (rule.source == MatchRule::Source::field) return cel_is_one_of(cel_field(object, rule.name), rule.values);
+  if (rule.source == MatchRule::Source::label)
+    return cel_is_one_of(cel_field(object, "metadata.labels") + "[?" + core::cel_text(rule.name) + "]", rule.values);
   return core::cel_any(
       cel_or(cel_field(object, "status.conditions"), "[]"), "c",
-      cel_has_value("c", "type", sign.name) + " && " + cel_is_one_of(cel_field("c", "status"), sign.values));
+      cel_has_value("c", "type", rule.name) + " && " + cel_is_one_of(cel_field("c", "status"), rule.values));
 }
 
 /// CEL: the label with the key `k` makes a workload wait.
@@ -89,11 +89,11 @@ std::string cel_maps_at(const std::string& object, const std::string& path) {
                      cel_or(cel_field("e", path.substr(list + each.size())), "{}"), max_hinted_templates);
 }
 
-std::string cel_shows_any(const std::string& object, std::span<const Sign> signs) {
+std::string cel_matches_any(const std::string& object, std::span<const MatchRule> rules) {
   std::vector<std::string> tests;
-  for (const auto& sign : signs) {
-    tests.push_back(cel_shows(object, sign));
-    if (!sign.if_set.empty()) tests.back() += " && " + cel_or(cel_field(object, sign.if_set), "null") + " != null";
+  for (const auto& rule : rules) {
+    tests.push_back(cel_matches(object, rule));
+    if (!rule.if_set.empty()) tests.back() += " && " + cel_or(cel_field(object, rule.if_set), "null") + " != null";
   }
   return fmt::format("({})", fmt::join(tests, " || "));
 }
@@ -108,10 +108,10 @@ std::string cel_pod_count(const std::string& object, const WorkloadType::Count& 
                             : core::cel_map(cel_or(cel_field(object, count.each), "[]"), "e", product) + ".sum()";
 }
 
-std::string cel_kueue_waits(const std::string& notes) {
+std::string cel_kueue_waits(const std::string& annotations) {
   constexpr const char* spaces = R"([\s\v\x85\pZ]*)";  // what Go's strings.TrimSpace() removes
   // The cost grows with the pattern's length. Two searches in 256 KiB must stay below the limit of one expression.
-  return fmt::format(R"({0}[?{1}].orValue('').matches(r'(^|,){2}\Q{3}\E{2}(,|$)'))", notes,
+  return fmt::format(R"({0}[?{1}].orValue('').matches(r'(^|,){2}\Q{3}\E{2}(,|$)'))", annotations,
                      core::cel_text(admission_annotation), spaces, admission_name);
 }
 

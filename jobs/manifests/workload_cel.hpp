@@ -5,8 +5,8 @@
 #include <span>
 #include <string>
 
-/// Writes the parts of a row of the table of workload types as CEL. `object`, `labels` and `notes` are expressions.
-/// Names and values of the row appear only in string literals, so a field may be called `in` or `namespace`.
+/// Translates parts of a WorkloadType into CEL. `object`, `labels` and `annotations` are CEL expressions. Names and
+/// values of the type appear only in string literals, so a field may be called `in` or `namespace`.
 namespace konductor::jobs {
 
 /// CEL: the field at this dotted path has the value. A field that is null counts as absent.
@@ -15,26 +15,25 @@ std::string cel_has_value(const std::string& object, const std::string& path, co
 /// CEL: the object is cancelled gracefully, and is known to have no cleanup. The hold must have such values.
 std::string cel_ends_without_cleanup(const std::string& object, const WorkloadType::Hold& hold);
 
-/// CEL: one of these labels makes a workload wait. Each key of Konductor counts that has no other meaning. So a policy
-/// needs no list of plugins, and a workload does not start just because its plugin is missing.
+/// CEL: one of these labels makes a workload wait. Every key of Konductor counts, unless it has another meaning. So a
+/// policy needs no list of plugins, and a workload does not start just because its plugin is missing.
 std::string cel_asks(const std::string& labels);
 
-/// CEL: cel_asks() of the map at this dotted path. One name in the path may end with "[]": it is a list, and any of its
-/// elements counts.
+/// CEL: cel_asks() of the map at this dotted path. One name in the path may end with "[]", for any element of a list.
 std::string cel_asks_at(const std::string& object, const std::string& path);
 
 /// CEL: a list of the maps at a path as in cel_asks_at(). An absent map is empty.
 /// Both functions are only for hints: they take a list of more than 500 elements for empty.
 std::string cel_maps_at(const std::string& object, const std::string& path);
 
-/// CEL: the object shows at least one of the signs.
-std::string cel_shows_any(const std::string& object, std::span<const Sign> signs);
+/// CEL: the object matches at least one of the rules.
+std::string cel_matches_any(const std::string& object, std::span<const MatchRule> rules);
 
 /// CEL: the number of Pods that the object runs at once. The count must have a product.
 std::string cel_pod_count(const std::string& object, const WorkloadType::Count& count);
 
 /// CEL: these annotations make Kueue wait for `konductor jobs`.
-std::string cel_kueue_waits(const std::string& notes);
+std::string cel_kueue_waits(const std::string& annotations);
 
 /// CEL: the labels of a Job. Kubernetes gives a Job without labels those of its Pod template.
 std::string cel_job_labels(const std::string& object);
@@ -42,7 +41,7 @@ std::string cel_job_labels(const std::string& object);
 /// CEL: the names of the scheduling gates of a Pod or a Pod template.
 std::string cel_gates(const std::string& object);
 
-/// CEL: parse_gate_name() accepts the name that this expression has.
+/// CEL: parse_gate_name() accepts the value of the expression `name`.
 std::string cel_is_our_gate(const std::string& name);
 
 }  // namespace konductor::jobs

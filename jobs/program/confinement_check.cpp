@@ -30,8 +30,8 @@ kube::Request who_am_i() {
                       {{"apiVersion", "authentication.k8s.io/v1"}, {"kind", "SelfSubjectReview"}});
 }
 
-bool is_success(const Result<kube::Response>& answer) {
-  return answer && answer->status / 100 == 2;
+bool is_success(const Result<kube::Response>& response) {
+  return response && response->status / 100 == 2;
 }
 
 }  // namespace
@@ -41,7 +41,7 @@ ConfinementCheck::ConfinementCheck(const asio::any_io_executor& executor, kube::
 
 asio::awaitable<Confinement> ConfinementCheck::at_start() {
   for (int refusals = 0; !stopped_;) {
-    const Confinement found = co_await ask();
+    const Confinement found = co_await check();
     if (stopped_) break;
     if (found.state == Confinement::State::unknown && found.why != problem_) spdlog::warn("{}", found.why);
     problem_ = found.why;
@@ -56,7 +56,7 @@ asio::awaitable<void> ConfinementCheck::repeat() {
   while (!stopped_) {
     co_await pause(between_checks);
     if (stopped_) break;
-    const Confinement found = co_await ask();
+    const Confinement found = co_await check();
     if (found.state == Confinement::State::unknown || found.why == problem_) continue;
     problem_ = found.why;
     if (problem_.empty()) {
@@ -72,18 +72,18 @@ void ConfinementCheck::stop() {
   timer_.cancel();
 }
 
-asio::awaitable<Confinement> ConfinementCheck::ask() {
+asio::awaitable<Confinement> ConfinementCheck::check() {
   kube::Request request;
   request.target = "/readyz";
   const auto readiness = co_await client_.send(request, check_deadline);
-  answers_.server_is_ready = is_success(readiness);
+  responses_.server_is_ready = is_success(readiness);
   request = who_am_i();
-  if (!is_success(answers_.user)) answers_.user = co_await client_.send(request, check_deadline);
+  if (!is_success(responses_.user)) responses_.user = co_await client_.send(request, check_deadline);
   request = get_admission("validatingadmissionpolicies");
-  answers_.policy = co_await client_.send(request, check_deadline);
+  responses_.policy = co_await client_.send(request, check_deadline);
   request = get_admission("validatingadmissionpolicybindings");
-  answers_.binding = co_await client_.send(request, check_deadline);
-  co_return confinement_of(answers_);
+  responses_.binding = co_await client_.send(request, check_deadline);
+  co_return confinement_of(responses_);
 }
 
 asio::awaitable<void> ConfinementCheck::pause(kube::Duration time) {

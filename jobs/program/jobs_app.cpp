@@ -12,7 +12,6 @@
 #include <spdlog/spdlog.h>
 
 #include <memory>
-#include <string>
 #include <utility>
 
 namespace konductor::jobs {
@@ -24,14 +23,14 @@ class JobsApp final : public core::ControllerProcess {
   JobsApp(const core::ControllerOptions& options, Configuration configuration)
       : core::ControllerProcess(
             options, {.lock = configuration.types.front().is_pod() ? core::pods_lock_name : core::jobs_lock_name,
-                      .connections = 2 * JobSettings{}.parallel,
+                      .connections = 2 * MachineSettings{}.parallel,
                       .plugins = core::origins_of(configuration.kinds)}),
         configuration_(std::move(configuration)) {}
 
  private:
   void start() override {
-    runner_ = std::make_unique<JobRunner>(executor(), client(), pacer(), configuration_.kinds, configuration_.types,
-                                          [this] { return may_lead(); });
+    runner_ = std::make_unique<WorkloadRunner>(executor(), client(), pacer(), configuration_.kinds,
+                                               configuration_.types, [this] { return may_lead(); });
     if (configuration_.types.front().is_pod() && !configuration_.allow_unconfined) {
       confinement_ = std::make_unique<ConfinementCheck>(executor(), client());
       return kube::run_in_background(executor(), start_if_confined());
@@ -72,14 +71,14 @@ class JobsApp final : public core::ControllerProcess {
   }
 
   [[nodiscard]] std::string metrics() const override {
-    std::string text = render(configuration_.types.front(), job_numbers(runner_->machine(), client().now().server),
+    std::string text = render(configuration_.types.front(), collect_metrics(runner_->machine(), client().now().server),
                               may_lead(), why_not_ready().empty());
     core::append_throttled(text, throttled());
     return text;
   }
 
   const Configuration configuration_;
-  std::unique_ptr<JobRunner> runner_;
+  std::unique_ptr<WorkloadRunner> runner_;
   std::unique_ptr<ConfinementCheck> confinement_;  // null: nothing is checked
 };
 

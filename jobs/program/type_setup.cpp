@@ -6,7 +6,6 @@
 #include <cstdio>
 #include <fmt/format.h>
 #include <memory>
-#include <string>
 #include <system_error>
 #include <utility>
 
@@ -22,7 +21,7 @@ Result<TypeFile> read_type_file(const std::string& path) {
   const auto close_file = [](std::FILE* open) { std::fclose(open); };
   const std::unique_ptr<std::FILE, decltype(close_file)> file(std::fopen(path.c_str(), "rbe"), close_file);
   if (!file) return unreadable();
-  std::string text(largest_type_file + 1, '\0');
+  std::string text(max_type_file_bytes + 1, '\0');
   const auto size = std::fread(text.data(), 1, text.size(), file.get());
   if (std::ferror(file.get()) != 0) return unreadable();
   text.resize(size);

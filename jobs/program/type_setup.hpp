@@ -14,8 +14,8 @@ namespace konductor::jobs {
 Result<std::vector<WorkloadType>> read_workload_types(const std::vector<std::string>& built_in,
                                                       const std::vector<std::string>& paths);
 
-/// Returns an event of the type's watch as the log shows it. If the type is missing or forbidden, the message says what
-/// to do, and is the same for each attempt. Returns nothing if a type is missing that nobody has turned on.
+/// Prepares an event of the type's watch for the log. If the type is missing or forbidden, the message says what to do,
+/// and is the same for each attempt. Returns nothing if a type is missing that is on only by default.
 std::optional<kube::ViewEvent> with_advice(kube::ViewEvent event, const WorkloadType& type);
 
 }  // namespace konductor::jobs

@@ -12,17 +12,19 @@
 namespace konductor::jobs {
 namespace {
 
-/// So many causes have a series of their own in each metric. All others share series without kind, namespace and name.
-constexpr std::size_t most_causes = 1000;
-constexpr std::size_t longest_quote = 300;  // bytes
+/// This many causes get their own series in each metric. All others share series without kind, namespace and name.
+constexpr std::size_t max_causes = 1000;
+constexpr std::size_t max_quote_bytes = 300;  // bytes
 
-void append_blocked(std::string& out, const WorkloadType& type, const JobNumbers& numbers) {
+void append_blocked(std::string& out, const WorkloadType& type, const WorkloadMetrics& numbers) {
   std::map<std::string, std::int64_t> blocked;  // by labels
   std::map<std::string, std::int64_t> closed;
-  for (const auto& [obstacle, jobs, since, refusal] : numbers.blocked) {
+  for (const auto& [obstacle, count, since, refusal] : numbers.blocked) {
     const bool is_closed = obstacle.cause == Obstacle::closed;
-    const bool has_room = (is_closed ? closed : blocked).size() < most_causes;
-    const auto shown = [has_room](const std::string& text) { return has_room ? core::escaped(text) : std::string{}; };
+    const bool has_capacity = (is_closed ? closed : blocked).size() < max_causes;
+    const auto shown = [has_capacity](const std::string& text) {
+      return has_capacity ? core::escaped(text) : std::string{};
+    };
     const auto labels = fmt::format(R"(kind="{}",namespace="{}",name="{}")", shown(obstacle.kind),
                                     shown(obstacle.object.ns), shown(obstacle.object.name));
     if (is_closed) {
@@ -30,12 +32,12 @@ void append_blocked(std::string& out, const WorkloadType& type, const JobNumbers
       closed[labels] = std::max(closed[labels], waited);
     } else {
       auto series = fmt::format(R"({},cause="{}",reason="{}")", labels, obstacle.cause, core::escaped(obstacle.reason));
-      if (!refusal.empty()) series += fmt::format(R"(,message="{}")", shown(kube::one_line(refusal, longest_quote)));
-      blocked[series] += static_cast<std::int64_t>(jobs);
+      if (!refusal.empty()) series += fmt::format(R"(,message="{}")", shown(kube::one_line(refusal, max_quote_bytes)));
+      blocked[series] += static_cast<std::int64_t>(count);
     }
   }
-  const auto add = [&](std::string_view word, std::string_view help, const std::map<std::string, std::int64_t>& all) {
-    const auto name = fmt::format("konductor_{}_{}", type.program(), word);
+  const auto add = [&](std::string_view suffix, std::string_view help, const std::map<std::string, std::int64_t>& all) {
+    const auto name = fmt::format("konductor_{}_{}", type.program(), suffix);
     core::append_metric_header(out, name, "gauge", help);
     for (const auto& [labels, value] : all) out += fmt::format("{}{{{}}} {}\n", name, labels, value);
   };
@@ -47,19 +49,19 @@ void append_blocked(std::string& out, const WorkloadType& type, const JobNumbers
 
 }  // namespace
 
-JobNumbers job_numbers(const WorkloadMachine& machine, kube::WallTime now) {
-  JobNumbers numbers{.blocked = machine.blocked_jobs(), .now = now};
-  for (const auto& [uid, known] : machine.view().jobs()) {
-    if (std::ranges::any_of(known.claims, &KeptClaim::holds)) ++numbers.holding;
-    if (known.job && known.job->is_waiting()) ++numbers.waiting;
+WorkloadMetrics collect_metrics(const WorkloadMachine& machine, kube::WallTime now) {
+  WorkloadMetrics numbers{.blocked = machine.blocked_workloads(), .now = now};
+  for (const auto& [uid, known] : machine.view().workloads()) {
+    if (std::ranges::any_of(known.claims, &ManagedClaim::holds)) ++numbers.holding;
+    if (known.workload && known.workload->is_waiting()) ++numbers.waiting;
   }
   return numbers;
 }
 
-std::string render(const WorkloadType& type, const JobNumbers& numbers, bool leading, bool synced) {
+std::string render(const WorkloadType& type, const WorkloadMetrics& numbers, bool leading, bool synced) {
   std::string out;
-  const auto add = [&](std::string_view word, std::string_view help, std::size_t value) {
-    const auto name = fmt::format("konductor_{}_{}", type.program(), word);
+  const auto add = [&](std::string_view suffix, std::string_view help, std::size_t value) {
+    const auto name = fmt::format("konductor_{}_{}", type.program(), suffix);
     core::append_metric_header(out, name, "gauge", help);
     out.append(name).append(" ").append(std::to_string(value)).append("\n");
   };

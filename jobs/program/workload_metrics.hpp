@@ -8,16 +8,16 @@
 
 namespace konductor::jobs {
 
-struct JobNumbers {
-  std::size_t waiting = 0;                // suspended Jobs that wait for something
-  std::size_t holding = 0;                // Jobs with a claim that holds
-  std::vector<BlockedJobs> blocked = {};  // empty if another replica leads
+struct WorkloadMetrics {
+  std::size_t waiting = 0;                     // suspended workloads that wait for something
+  std::size_t holding = 0;                     // Workloads with a claim that holds
+  std::vector<BlockedWorkloads> blocked = {};  // empty if another replica leads
   kube::WallTime now = {};
 };
 
-[[nodiscard]] JobNumbers job_numbers(const WorkloadMachine& machine, kube::WallTime now);
+[[nodiscard]] WorkloadMetrics collect_metrics(const WorkloadMachine& machine, kube::WallTime now);
 
 /// Writes the metrics of the program that serves this type, in Prometheus' text exposition format 0.0.4.
-[[nodiscard]] std::string render(const WorkloadType& type, const JobNumbers& numbers, bool leading, bool synced);
+[[nodiscard]] std::string render(const WorkloadType& type, const WorkloadMetrics& numbers, bool leading, bool synced);
 
 }  // namespace konductor::jobs

@@ -5,7 +5,6 @@
 #include "core/drivers/pacing.hpp"
 #include "jobs/program/type_setup.hpp"
 #include "kube/os/background.hpp"
-#include "kube/os/clock.hpp"
 
 #include <boost/asio/post.hpp>
 #include <spdlog/spdlog.h>
@@ -20,31 +19,31 @@ namespace {
 
 namespace asio = boost::asio;
 
-constexpr auto answer_deadline = std::chrono::seconds{10};
-constexpr int pods_in_a_page = 200;         // a parsed Pod takes about 100 KB
-constexpr std::size_t jobs_in_a_round = 8;  // events and answers of other namespaces are read between two rounds
+constexpr auto response_timeout = std::chrono::seconds{10};
+constexpr int pods_in_a_page = 200;             // a parsed Pod takes about 100 KB
+constexpr std::size_t workloads_per_round = 8;  // events and responses of other namespaces are read between two rounds
 
 }  // namespace
 
-JobRunner::JobRunner(asio::any_io_executor executor, kube::KubeClient& client, kube::Pacer& pacer,
-                     std::vector<core::KindDeclaration> kinds, std::span<const WorkloadType> types,
-                     std::function<bool()> may_lead)
+WorkloadRunner::WorkloadRunner(asio::any_io_executor executor, kube::KubeClient& client, kube::Pacer& pacer,
+                               std::vector<core::KindDeclaration> kinds, std::span<const WorkloadType> types,
+                               std::function<bool()> may_lead)
     : executor_(std::move(executor)),
       client_(client),
       pacer_(pacer),
       machine_(std::move(kinds), {}, types),
       may_lead_(std::move(may_lead)),
       timer_(executor_) {
-  // All Jobs, not only those with a label: a running Job keeps its place if somebody removes the label.
+  // Watch all workloads, with or without a label: a running workload keeps its claims if somebody removes the label.
   for (std::size_t type = 0; type < types.size(); ++type) {
-    kube::WatchSettings all_jobs;
-    all_jobs.resource = types[type].resource;
-    all_jobs.by_page = true;
+    kube::WatchSettings all_workloads;
+    all_workloads.resource = types[type].resource;
+    all_workloads.by_page = true;
     if (types[type].is_pod()) {
-      all_jobs.field_selector = core::running_pods;  // no selector finds those with a gate, or those that had one
-      all_jobs.page = pods_in_a_page;
+      all_workloads.field_selector = core::running_pods;  // no selector can find Pods by their gates
+      all_workloads.page = pods_in_a_page;
     }
-    add_watch(all_jobs, [this, type](const kube::ViewEvent& event) { machine_.on_workload(event, type); });
+    add_watch(all_workloads, [this, type](const kube::ViewEvent& event) { machine_.on_workload(event, type); });
     watches_.back()->is_optional = !types[type].is_native();
     watches_.back()->type = &types[type];
   }
@@ -60,26 +59,26 @@ JobRunner::JobRunner(asio::any_io_executor executor, kube::KubeClient& client, k
     if (is_watched(known[kind], types.front())) {
       kube::WatchSettings primitives;
       primitives.resource = known[kind].primitive_resource();
-      primitives.by_page = true;  // each waiting workload can have one
+      primitives.by_page = true;  // each waiting workload can have an own primitive
       add_watch(primitives, [this, kind](const kube::ViewEvent& event) { machine_.on_primitive(kind, event); });
     }
   }
-  if (types.front().is_pod() || std::ranges::any_of(known, is_seen_elsewhere)) watch_namespaces();
+  if (types.front().is_pod() || std::ranges::any_of(known, is_read_across_namespaces)) watch_namespaces();
 }
 
-void JobRunner::watch_namespaces() {
+void WorkloadRunner::watch_namespaces() {
   add_watch(core::namespace_watch(), [this](const kube::ViewEvent& event) { machine_.on_namespace(event); });
   watches_.back()->is_optional = true;
 }
 
-void JobRunner::add_watch(kube::WatchSettings settings, Feed feed) {
+void WorkloadRunner::add_watch(kube::WatchSettings settings, Feed feed) {
   auto watch = std::make_unique<Watch>();
   auto* seen = watch.get();
   const auto consume = [this, seen, feed = std::move(feed)](const kube::ViewEvent& event) {
     if (seen->type == nullptr) {
-      seen->trouble.see(event);
+      seen->errors.see(event);
     } else if (const auto advised = with_advice(event, *seen->type)) {
-      seen->trouble.see(*advised);
+      seen->errors.see(*advised);
     }
     feed(event);
     schedule();
@@ -88,23 +87,23 @@ void JobRunner::add_watch(kube::WatchSettings settings, Feed feed) {
   watches_.push_back(std::move(watch));
 }
 
-void JobRunner::start() {
+void WorkloadRunner::start() {
   for (const auto& watch : watches_) kube::run_in_background(executor_, watch->driver->run());
 }
 
-void JobRunner::stop() {
+void WorkloadRunner::stop() {
   stopped_ = true;
   for (const auto& watch : watches_) watch->driver->stop();
   timer_.cancel();
 }
 
-std::string JobRunner::problem() const {
+std::string WorkloadRunner::problem() const {
   for (const auto& watch : watches_)
-    if (!watch->is_optional && !watch->trouble.why().empty()) return watch->trouble.why();
+    if (!watch->is_optional && !watch->errors.why().empty()) return watch->errors.why();
   return machine_.view().synced() ? "" : "not everything is listed yet";
 }
 
-void JobRunner::schedule() {
+void WorkloadRunner::schedule() {
   if (scheduled_ || stopped_) return;
   scheduled_ = true;
   // Events that arrive together share one round.
@@ -114,11 +113,11 @@ void JobRunner::schedule() {
   });
 }
 
-void JobRunner::pump() {
+void WorkloadRunner::pump() {
   if (stopped_) return;
   machine_.lead(may_lead_());
   const auto now = client_.exact_now();
-  for (auto& outgoing : machine_.work(now, jobs_in_a_round))
+  for (auto& outgoing : machine_.work(now, workloads_per_round))
     kube::run_in_background(executor_, send(std::move(outgoing)));
   for (const auto& line : machine_.take_log())
     spdlog::log(line.is_warning ? spdlog::level::warn : spdlog::level::info, "{}", line.text);
@@ -131,13 +130,13 @@ void JobRunner::pump() {
   });
 }
 
-asio::awaitable<void> JobRunner::send(Outgoing outgoing) {
+asio::awaitable<void> WorkloadRunner::send(Outgoing outgoing) {
   co_await core::wait_for_pacer(pacer_);
-  // Each write names the state that it was decided on. So it does no harm if another replica leads by now.
-  const auto answer = co_await client_.send(outgoing.request, answer_deadline);
+  // Each write carries the resourceVersion that it was decided on. So it is safe even if another replica leads by now.
+  const auto response = co_await client_.send(outgoing.request, response_timeout);
   spdlog::debug("{} {} -> {}", kube::to_string(outgoing.request.method), outgoing.request.target,
-                answer ? std::to_string(answer->status) : answer.error().detail);
-  machine_.on_response(outgoing.id, answer, client_.exact_now());
+                response ? std::to_string(response->status) : response.error().detail);
+  machine_.on_response(outgoing.id, response, client_.exact_now());
   schedule();
 }
 

@@ -18,18 +18,16 @@
 
 namespace konductor::jobs {
 
-/// Drives a WorkloadMachine: feeds it events of its watches, sends its requests, and wakes it in time. It decides
-/// nothing. The client, the pacer, the types and the executor must outlive it. Keep it until the event loop has ended.
-class JobRunner {
+/// Drives a WorkloadMachine: feeds it watch events, sends its requests, and wakes it on time. It decides nothing. The
+/// client, the pacer, the types and the executor must outlive it. Keep it until the event loop has ended.
+class WorkloadRunner {
  public:
   /// Calls `may_lead` before each round. While that returns false, the machine sends no requests.
-  JobRunner(boost::asio::any_io_executor executor, kube::KubeClient& client, kube::Pacer& pacer,
-            std::vector<core::KindDeclaration> kinds, std::span<const WorkloadType> types,
-            std::function<bool()> may_lead);
+  WorkloadRunner(boost::asio::any_io_executor executor, kube::KubeClient& client, kube::Pacer& pacer,
+                 std::vector<core::KindDeclaration> kinds, std::span<const WorkloadType> types,
+                 std::function<bool()> may_lead);
 
-  /// Starts the watches.
   void start();
-  /// Call this when may_lead() may have changed its answer.
   void on_leadership_change() { schedule(); }
   void stop();
 
@@ -39,8 +37,8 @@ class JobRunner {
 
  private:
   struct Watch {
-    core::WatchHealth trouble;
-    bool is_optional = false;            // most Jobs do not need it. So its failures are no problem
+    core::WatchHealth errors;
+    bool is_optional = false;            // its failures do not count as a problem()
     const WorkloadType* type = nullptr;  // null: it watches no workloads
     std::unique_ptr<kube::WatchDriver> driver;
   };

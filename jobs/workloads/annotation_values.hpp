@@ -6,14 +6,14 @@
 #include <string_view>
 #include <vector>
 
-/// Reads annotations as people type them.
+/// Parses and formats the values that users write in annotations.
 namespace konductor::jobs {
 
-/// Reads a whole number of 32 bits.
+/// Returns nothing unless the text is a 32-bit integer.
 [[nodiscard]] std::optional<std::int64_t> parse_integer(std::string_view text);
 
-/// Splits a list at commas, line breaks and blanks, and leaves out empty items. From a "{" on, an item keeps its
-/// blanks, and the commas in its braces and quotation marks.
+/// Splits a list at commas, line breaks and spaces, and drops empty items. After a "{", an item keeps its spaces, and
+/// also the commas inside braces and quotes.
 [[nodiscard]] std::vector<std::string> split_list(std::string_view list);
 [[nodiscard]] std::string joined(const std::vector<std::string>& items, std::string_view between = ", ");
 

@@ -12,7 +12,7 @@
 namespace konductor::jobs {
 namespace {
 
-/// Reads the marks of kube-scheduler, its plugin Coscheduling, Kueue, LeaderWorkerSet, YuniKorn and Volcano.
+/// Reads the gang-scheduling group of kube-scheduler, Coscheduling, Kueue, LeaderWorkerSet, YuniKorn or Volcano.
 std::string pod_group_of(const nlohmann::json& object, const Workload& pod) {
   for (const char* path : {"spec.schedulingGroup.podGroupName", "spec.workloadRef.podGroup"})
     if (const std::string& name = kube::text_at(object, path); !name.empty()) return name;
@@ -69,8 +69,8 @@ void read_pod_state(const nlohmann::json& object, Workload& pod) {
       std::ranges::any_of(pod.scheduling_gates, [](const auto& gate) { return parse_gate_name(gate).has_value(); });
   if (pod.suspended) pod.pod_group = pod_group_of(object, pod);
   for (StringMap* texts : {&pod.labels, &pod.annotations})
-    std::erase_if(*texts, [](const auto& one) { return !one.first.starts_with(prefix); });
-  // The API server binds no Pod that is being deleted. A Pod on a node works until it has ended.
+    std::erase_if(*texts, [](const auto& entry) { return !entry.first.starts_with(prefix); });
+  // A deleted Pod without a node never runs. A deleted Pod on a node works until it has ended.
   pod.deleting = pod.deleting && kube::text_at(object, "spec.nodeName").empty();
   const std::string& phase = kube::text_at(object, "status.phase");
   pod.succeeded = phase == "Succeeded";

@@ -10,27 +10,26 @@
 #include <string_view>
 #include <vector>
 
-/// A Pod as a workload of `konductor pods`. It waits behind scheduling gates, and not by labels.
+/// A Pod as a workload of `konductor pods`. Scheduling gates make it wait, as labels do for a Job.
 namespace konductor::jobs {
 
 /// Makes a Pod wait for what its annotations list. All other gates are "KIND.sync.konductor.io/NAME".
 inline constexpr const char* wait_gate = "sync.konductor.io/wait";
 /// With the value "Ready", the Pod gives its grants back when it is ready.
 inline constexpr const char* until_annotation = "sync.konductor.io/until";
-/// Such a Pod also gives them back if it is not ready so long after its gates were opened.
+/// With the until_annotation: the Pod also gives its grants back if it is not ready this long after its gates opened.
 inline constexpr const char* ready_timeout_annotation = "sync.konductor.io/ready-timeout";
 /// Has the time at which the Pod's gates were opened.
 inline constexpr const char* opened_annotation = "sync.konductor.io/opened-at";
-/// With this in front, a UID in the started_annotation says that the Pod holds this claim until it has ended.
+/// Prefix of a UID in the started_annotation: the Pod holds this claim until the Pod has ended.
 inline constexpr const char* held_mark = "held-";
 
 [[nodiscard]] const WorkloadType& pod_type();
-/// Returns the types of `konductor pods`: only pod_type().
 [[nodiscard]] inline std::span<const WorkloadType> pod_types() {
   return {&pod_type(), 1};
 }
 
-/// The parts of a scheduling gate of Konductor. They refer to the gate's text.
+/// The parts of a scheduling gate "KIND.sync.konductor.io/NAME". They point into the gate's string.
 struct GateName {
   std::string_view kind;  // empty: the gate is "sync.konductor.io/NAME"
   std::string_view name;

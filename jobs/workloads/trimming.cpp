@@ -18,11 +18,11 @@ constexpr std::size_t max_value_bytes = 2048;  // more than the waiting_annotati
 constexpr std::size_t max_name_bytes = 256;
 constexpr std::size_t max_other_gates = 64;
 
-/// These change while a workload waits. They do not count, so that no write of this program exceeds a limit.
+/// These annotations change while a workload waits. The limits ignore them, so that our own writes exceed no limit.
 constexpr std::array uncounted = {started_annotation, running_annotation, waiting_annotation, gave_back_annotation};
 
-/// Includes misspelt keys, which get a warning.
-bool is_own(std::string_view key) {
+/// Returns whether the key is meant for Konductor. That includes misspelled keys, which get a warning.
+bool is_our_key(std::string_view key) {
   return key.find("konductor") != std::string_view::npos || key == admission_annotation;
 }
 
@@ -30,32 +30,32 @@ bool is_uncounted(const std::string& key) {
   return std::ranges::count(uncounted, key) > 0;
 }
 
+/// Returns whether the annotation is kept even on a workload that is too large.
 bool is_state(const std::string& key) {
   constexpr std::array others = {until_annotation, ready_timeout_annotation, opened_annotation, admission_annotation};
   return is_uncounted(key) || std::ranges::count(others, key) > 0 ||
          (key != for_annotation && std::ranges::count(input_annotations, key) > 0);
 }
 
-bool names_other_controller(const Workload& job, const std::string& label) {
-  return label == queue_label || std::ranges::count(job.type->skip_if_label, label) > 0;
+bool names_other_controller(const Workload& workload, const std::string& label) {
+  return label == queue_label || std::ranges::count(workload.type->skip_if_label, label) > 0;
 }
 
-/// Returns an empty string if the Job is within the limits.
-std::string why_too_large(const Workload& job) {
+std::string why_too_large(const Workload& workload) {
   std::size_t keys = 0;
   std::size_t bytes = 0;
   std::pair<std::size_t, std::string_view> largest;
   const auto count = [&](const std::string& key, std::string_view value) {
-    if (!is_own(key)) return;
+    if (!is_our_key(key)) return;
     ++keys;
     bytes += key.size() + value.size();
     largest = std::max(largest, {value.size(), key});
   };
-  for (const auto& [key, value] : job.labels) count(key, value);
-  for (const auto& [key, value] : job.annotations)
+  for (const auto& [key, value] : workload.labels) count(key, value);
+  for (const auto& [key, value] : workload.annotations)
     if (!is_uncounted(key)) count(key, value);
-  for (const std::string& gate : job.scheduling_gates) count(gate, {});
-  const char* what = job.type->is_pod() ? "labels, annotations and scheduling gates" : "labels and annotations";
+  for (const std::string& gate : workload.scheduling_gates) count(gate, {});
+  const char* what = workload.type->is_pod() ? "labels, annotations and scheduling gates" : "labels and annotations";
   if (keys > max_own_keys)
     return fmt::format("it has {} {} of Konductor, and the limit is {}", keys, what, max_own_keys);
   if (bytes <= max_own_bytes) return {};
@@ -63,27 +63,28 @@ std::string why_too_large(const Workload& job) {
                      max_own_bytes, largest.second);
 }
 
-/// Keeps the newest marks. A marked claim is deleted before the Job asks for another, so older marks name no claim.
+/// Shortens the started_annotation to its newest UIDs. A listed claim is deleted before the workload gets another
+/// claim, so the older UIDs name no existing claim.
 std::string newest_marks(const std::string& marks) {
   if (marks.size() <= max_own_bytes) return marks;
   const std::size_t comma = marks.find(',', marks.size() - max_own_bytes);
   return comma == std::string::npos ? "" : marks.substr(comma + 1);
 }
 
-/// An assignment could keep the large buffer.
+/// Swaps, because an assignment could keep the large buffer.
 void replace(std::string& text, std::string shorter) {
   text.swap(shorter);
 }
 
-/// A Pod does not start while it has a gate of another controller, except for the later_gates. So no patch is ever
-/// made from a shortened list.
+/// Bounds the list of scheduling gates. A Pod does not start while it has a gate of another controller, except for the
+/// later_gates, which are all kept. So no patch is ever made from a shortened list.
 void trim_gates(Workload& pod) {
   std::vector<std::string> kept;
   std::size_t own = 0;
   std::size_t others = 0;
   for (std::string& gate : pod.scheduling_gates) {
     const bool is_later = std::ranges::count(pod.type->later_gates, gate) > 0;
-    if (is_later || (is_own(gate) ? ++own <= max_own_keys : ++others <= max_other_gates))
+    if (is_later || (is_our_key(gate) ? ++own <= max_own_keys : ++others <= max_other_gates))
       kept.push_back(std::move(gate));
   }
   pod.scheduling_gates = std::move(kept);
@@ -91,24 +92,28 @@ void trim_gates(Workload& pod) {
 
 }  // namespace
 
-void trim(Workload& job) {
-  job.too_large = why_too_large(job);
-  const bool fits = job.too_large.empty();
-  std::erase_if(job.annotations, [fits](const auto& one) { return fits ? !is_own(one.first) : !is_state(one.first); });
-  for (auto& [key, value] : job.annotations) {
+void trim(Workload& workload) {
+  workload.too_large = why_too_large(workload);
+  const bool fits = workload.too_large.empty();
+  std::erase_if(workload.annotations,
+                [fits](const auto& entry) { return fits ? !is_our_key(entry.first) : !is_state(entry.first); });
+  for (auto& [key, value] : workload.annotations) {
     if (value.size() <= max_value_bytes || (fits && !is_uncounted(key))) continue;
     replace(value, key == started_annotation ? newest_marks(value) : kube::cut_text(value, max_value_bytes));
   }
-  if (!fits)
-    std::erase_if(job.labels,
-                  [&job](const auto& one) { return is_own(one.first) && !names_other_controller(job, one.first); });
-  trim_gates(job);
-  for (std::string* name : {&job.pod_group, &job.end_reason}) replace(*name, kube::cut_text(*name, max_name_bytes));
+  const auto is_our_label = [&](const auto& label) {
+    return is_our_key(label.first) && !names_other_controller(workload, label.first);
+  };
+  if (!fits) std::erase_if(workload.labels, is_our_label);
+  trim_gates(workload);
+  for (std::string* name : {&workload.pod_group, &workload.end_reason})
+    replace(*name, kube::cut_text(*name, max_name_bytes));
 }
 
-void drop_unread_labels(Workload& job) {
-  std::erase_if(job.labels,
-                [&job](const auto& one) { return !is_own(one.first) && !names_other_controller(job, one.first); });
+void drop_unread_labels(Workload& workload) {
+  std::erase_if(workload.labels, [&workload](const auto& entry) {
+    return !is_our_key(entry.first) && !names_other_controller(workload, entry.first);
+  });
 }
 
 std::string fingerprint(std::string_view text) {

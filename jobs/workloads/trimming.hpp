@@ -6,23 +6,21 @@
 #include <string>
 #include <string_view>
 
-/// Bounds the memory of one workload, whatever its users write into it. Writes are merge patches, so they leave the
-/// dropped keys alone.
+/// Bounds the memory that users can make one workload take. Writes are merge patches, so they keep the dropped keys.
 namespace konductor::jobs {
 
 /// The limits for Konductor's labels, annotations and scheduling gates of one workload together.
 inline constexpr std::size_t max_own_bytes = std::size_t{32} << 10U;
 inline constexpr std::size_t max_own_keys = 128;
 
-/// Drops the annotations and scheduling gates that no decision reads. Beyond the limits it sets Workload::too_large,
-/// and keeps only what is needed to end a run. This is the last step of parse_workload().
-void trim(Workload& job);
+/// Drops the annotations and scheduling gates that no decision reads. If the workload exceeds a limit, sets
+/// Workload::too_large and keeps only what is needed to end a run. This is the last step of parse_workload().
+void trim(Workload& workload);
 
 /// Drops the labels that no decision reads. parse_workload() keeps them, for callers that apply selectors.
-void drop_unread_labels(Workload& job);
+void drop_unread_labels(Workload& workload);
 
-/// Returns a short string as it is, and a hash of a long one. Users can forge equal hashes, so compare only the
-/// fingerprints of one namespace.
+/// Returns a short string unchanged, else its hash. Users can forge hashes, so compare only within one namespace.
 [[nodiscard]] std::string fingerprint(std::string_view text);
 
 }  // namespace konductor::jobs

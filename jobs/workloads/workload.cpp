@@ -18,15 +18,15 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::int64_t most_units = 2147483647;  // claims have 32 bits for them
+constexpr std::int64_t max_units = 2147483647;  // a claim stores its units in 32 bits
 
 bool has_condition(const json& object, std::string_view type) {
   const json* condition = kube::condition_of(object, type);
   return condition != nullptr && kube::text_at(*condition, "status") == "True";
 }
 
-bool shows_any(const json& object, const std::vector<Sign>& signs) {
-  return std::ranges::any_of(signs, [&object](const Sign& sign) { return shows(object, sign); });
+bool matches_any(const json& object, const std::vector<MatchRule>& rules) {
+  return std::ranges::any_of(rules, [&object](const MatchRule& rule) { return matches(object, rule); });
 }
 
 kube::WallTime time_or(std::string_view text, kube::WallTime otherwise) {
@@ -38,39 +38,40 @@ std::int64_t pods_at_once(const json& object, const WorkloadType::Count& count) 
   const auto product = [&count](const json& group) {
     std::int64_t pods = 1;
     for (const auto& path : count.product)
-      pods = std::min(pods * std::clamp<std::int64_t>(kube::integer_at(group, path).value_or(1), 0, most_units),
-                      most_units);
+      pods =
+          std::min(pods * std::clamp<std::int64_t>(kube::integer_at(group, path).value_or(1), 0, max_units), max_units);
     return pods;
   };
   if (count.each.empty()) return product(object);
   const json* groups = kube::find_path(object, count.each);
   if (groups == nullptr) return 1;
   std::int64_t pods = 0;
-  for (const auto& group : *groups) pods = std::min(pods + product(group), most_units);
+  for (const auto& group : *groups) pods = std::min(pods + product(group), max_units);
   return pods;
 }
 
-/// Reads whether the Job waits, runs or has ended. Needs its labels and annotations.
-void read_state(const json& object, Workload& job) {
-  const auto& type = *job.type;
+/// Reads whether the workload waits, runs or has ended. Its labels and annotations must be set already.
+void read_state(const json& object, Workload& workload) {
+  const auto& type = *workload.type;
   const auto& hold = type.hold;
-  job.is_held = has_value(object, hold.path, hold.value);
-  job.is_running = job.annotation(running_annotation) == job.uid;
-  job.suspended = job.is_held && !job.is_running;
+  workload.is_held = has_value(object, hold.path, hold.value);
+  workload.is_running = workload.annotation(running_annotation) == workload.uid;
+  workload.suspended = workload.is_held && !workload.is_running;
   const auto has = [&](const FieldValue& value) { return has_value(object, hold.path, value); };
-  job.is_cancelled = type.can_be_cancelled() && (has(hold.cancel) || std::ranges::any_of(hold.graceful.values, has));
-  job.is_failing = type.is_batch_job() && has_condition(object, failing_condition);
-  job.finished = shows_any(object, type.finished) || (job.suspended && job.is_failing);
-  job.succeeded = shows_any(object, type.succeeded) && !shows_any(object, type.failed);
-  const auto unmet = std::ranges::find_if(type.required, [&object](const Sign& sign) { return !shows(object, sign); });
-  if (unmet != type.required.end()) job.unmet = &*unmet;
+  workload.is_cancelled =
+      type.can_be_cancelled() && (has(hold.cancel) || std::ranges::any_of(hold.graceful.values, has));
+  workload.is_failing = type.is_batch_job() && has_condition(object, failing_condition);
+  workload.finished = matches_any(object, type.finished) || (workload.suspended && workload.is_failing);
+  workload.succeeded = matches_any(object, type.succeeded) && !matches_any(object, type.failed);
+  const auto unmet = std::ranges::find_if(type.required, [&](const auto& rule) { return !matches(object, rule); });
+  if (unmet != type.required.end()) workload.unmet = &*unmet;
 }
 
 void read_batch_job(const json& object, Workload& job) {
   job.was_started = !kube::text_at(object, "status.startTime").empty();
   job.pods = std::clamp<std::int64_t>(kube::integer_at(object, "spec.completions").value_or(job.pods), 0, job.pods);
   job.wants_pods = job.pods != 0;
-  job.own_selector = kube::boolean_at(object, "spec.manualSelector").value_or(false);
+  job.has_manual_selector = kube::boolean_at(object, "spec.manualSelector").value_or(false);
   for (const char* type : {"Complete", failing_condition})
     if (has_condition(object, type)) job.end_reason = kube::text_at(*kube::condition_of(object, type), "reason");
   const std::string& manager = kube::text_at(object, "spec.managedBy");
@@ -94,9 +95,9 @@ bool Workload::is_child() const {
   return std::ranges::any_of(type->skip_if_label, [this](const std::string& key) { return labels.contains(key); });
 }
 
-bool Workload::must_be_held_again() const {
+bool Workload::must_suspend_again() const {
   if (deleting) return false;
-  // Kueue would resume a stopped Job at once.
+  // Kueue would resume a stopped workload at once.
   if (is_running && is_held && has_annotation(stop_annotation) && !is_managed_by_kueue()) return true;
   if (!finished || !type->can_restart) return false;
   return is_running || (!is_held && !is_managed_by_kueue() && !is_child() && has_annotation(started_annotation));
@@ -114,32 +115,32 @@ StringMap annotations_of(const json& object) {
 Result<Workload> parse_workload(const json& object, const WorkloadType& type) {
   auto meta = kube::parse_meta(object);
   if (!meta) return meta.error();
-  Workload job;
-  job.type = &type;
-  job.name = meta->key();
-  job.uid = meta->uid;
-  job.resource_version = meta->resource_version;
-  job.rv = kube::parse_resource_version(meta->resource_version).value_or(0);
-  job.created = meta->creation.time_since_epoch().count();
-  job.deleting = meta->deleting;
-  job.labels = std::move(meta->labels);
-  job.annotations = annotations_of(object);
+  Workload workload;
+  workload.type = &type;
+  workload.name = meta->key();
+  workload.uid = meta->uid;
+  workload.resource_version = meta->resource_version;
+  workload.rv = kube::parse_resource_version(meta->resource_version).value_or(0);
+  workload.created = meta->creation.time_since_epoch().count();
+  workload.deleting = meta->deleting;
+  workload.labels = std::move(meta->labels);
+  workload.annotations = annotations_of(object);
   if (type.is_pod()) {
-    read_pod_state(object, job);
+    read_pod_state(object, workload);
   } else {
-    read_state(object, job);
+    read_state(object, workload);
   }
-  job.pods = pods_at_once(object, type.pods.count);
-  if (type.is_batch_job()) read_batch_job(object, job);
-  job.scheduled = time_or(job.annotation("batch.kubernetes.io/cronjob-scheduled-timestamp"), meta->creation);
+  workload.pods = pods_at_once(object, type.pods.count);
+  if (type.is_batch_job()) read_batch_job(object, workload);
+  workload.scheduled = time_or(workload.annotation("batch.kubernetes.io/cronjob-scheduled-timestamp"), meta->creation);
   const json* suspension = kube::condition_of(object, "Suspended");
   if (suspension == nullptr) {
-    job.suspended_since = meta->creation;
+    workload.suspended_since = meta->creation;
   } else if (has_condition(object, "Suspended")) {
-    job.suspended_since = time_or(kube::text_at(*suspension, "lastTransitionTime"), meta->creation);
+    workload.suspended_since = time_or(kube::text_at(*suspension, "lastTransitionTime"), meta->creation);
   }
-  trim(job);
-  return job;
+  trim(workload);
+  return workload;
 }
 
 }  // namespace konductor::jobs

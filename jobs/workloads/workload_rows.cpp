@@ -20,11 +20,12 @@ namespace {
 
 using YAML::Node;
 
-/// Of the rows of a table, and of the elements of a list in a row. Aliases cannot multiply the work beyond that.
-constexpr std::size_t most_elements = 100;
-constexpr std::size_t most_documents = 1000;
-constexpr std::size_t longest_word = 317;  // bytes; a label's key can have as many
+/// Limits the rows of a table and the elements of each list, so that YAML aliases cannot multiply the work.
+constexpr std::size_t max_elements = 100;
+constexpr std::size_t max_documents = 1000;
+constexpr std::size_t max_string_bytes = 317;  // the longest valid label key
 
+/// Lets documents_of() count the YAML documents without building them.
 class IgnoredEvents final : public YAML::EventHandler {
   using Mark = YAML::Mark;
   using Anchor = YAML::anchor_t;
@@ -48,8 +49,8 @@ Result<std::vector<Node>> documents_of(const std::string& yaml) {
     YAML::Parser parser(stream);
     IgnoredEvents ignored;
     for (std::size_t count = 0; parser.HandleNextDocument(ignored);) {
-      if (++count > most_documents)
-        return Error{Errc::bad_config, fmt::format("it has a stray comma, or more than {} documents", most_documents)};
+      if (++count > max_documents)
+        return Error{Errc::bad_config, fmt::format("it has a stray comma, or more than {} documents", max_documents)};
     }
     return YAML::LoadAll(yaml);
   } catch (const YAML::Exception& error) {
@@ -73,7 +74,7 @@ bool is_label_key(std::string_view text) {
   return kube::is_dns_subdomain(text.substr(0, slash)) && is_label_value(text.substr(slash + 1));
 }
 
-/// A rule for a text, and its name for people.
+/// A check of a string, and its description for error messages.
 struct Form {
   bool (*fits)(std::string_view);
   const char* name;
@@ -84,36 +85,37 @@ constexpr Form a_path{kube::is_dotted_path, "a path such as spec.suspend"};
 constexpr Form a_label{is_label_key, "the key of a label"};
 constexpr Form a_label_value{is_label_value, "the value of a label"};
 
-/// A node of a row, and its path for messages. All places of a row share the first mistake that was found.
-class Place {
+/// A YAML node in a row, with its path for error messages. Reading never fails: the first error goes into a string that
+/// all fields of the row share, and the reader returns an empty value.
+class RowField {
  public:
-  Place(const Node& node, std::string path, std::string& mistake)
-      : node_(node), path_(std::move(path)), mistake_(&mistake) {}
+  RowField(const Node& node, std::string path, std::string& error)
+      : node_(node), path_(std::move(path)), error_(&error) {}
 
   [[nodiscard]] bool exists() const { return node_.IsDefined() && !node_.IsNull(); }
 
   void refuse(std::string_view why) const {
-    if (mistake_->empty()) *mistake_ = fmt::format("{} {}", path_.empty() ? "it" : path_, why);
+    if (error_->empty()) *error_ = fmt::format("{} {}", path_.empty() ? "it" : path_, why);
   }
 
-  [[nodiscard]] Place operator[](const std::string& key) const {
+  [[nodiscard]] RowField operator[](const std::string& key) const {
     return {exists() && node_.IsMap() ? node_[key] : Node(), (path_.empty() ? "" : path_ + ".") + kube::one_line(key),
-            *mistake_};
+            *error_};
   }
 
-  /// Returns the keys of a mapping.
   [[nodiscard]] std::set<std::string> keys() const {
     std::set<std::string> all;
     if (!exists()) return all;
-    if (!node_.IsMap() || node_.size() > most_elements) refuse("must be a mapping of a few keys");
-    if (!mistake_->empty()) return all;
+    if (!node_.IsMap() || node_.size() > max_elements) refuse("must be a mapping of a few keys");
+    if (!error_->empty()) return all;
     for (const auto& entry : node_) {
-      const std::string key = entry.first.Scalar().substr(0, longest_word + 1);
+      const std::string key = entry.first.Scalar().substr(0, max_string_bytes + 1);
       if (!all.insert(key).second) refuse(fmt::format("has the key {} twice", kube::quoted(key)));
     }
     return all;
   }
 
+  // Refuses a mapping that has any other key.
   void allow(std::initializer_list<std::string_view> known) const {
     for (const auto& key : keys())
       if (std::ranges::count(known, key) == 0)
@@ -121,21 +123,21 @@ class Place {
   }
 
   /// Returns the elements of a list. A single value counts as a list of one.
-  [[nodiscard]] std::vector<Place> elements() const {
-    if (!exists() || !mistake_->empty()) return {};
+  [[nodiscard]] std::vector<RowField> elements() const {
+    if (!exists() || !error_->empty()) return {};
     if (!node_.IsSequence()) return {*this};
-    if (node_.size() > most_elements) refuse(fmt::format("has more than {} elements", most_elements));
-    std::vector<Place> all;
-    for (std::size_t i = 0; i < node_.size() && mistake_->empty(); ++i)
-      all.emplace_back(node_[i], fmt::format("{}[{}]", path_, i), *mistake_);
+    if (node_.size() > max_elements) refuse(fmt::format("has more than {} elements", max_elements));
+    std::vector<RowField> all;
+    for (std::size_t i = 0; i < node_.size() && error_->empty(); ++i)
+      all.emplace_back(node_[i], fmt::format("{}[{}]", path_, i), *error_);
     return all;
   }
 
   [[nodiscard]] std::string text(Form form) const {
     if (!exists()) {
       refuse(fmt::format("is missing: write {}", form.name));
-    } else if (!node_.IsScalar() || node_.Scalar().empty() || node_.Scalar().size() > longest_word) {
-      refuse(fmt::format("must be {} of 1 to {} bytes", form.name, longest_word));
+    } else if (!node_.IsScalar() || node_.Scalar().empty() || node_.Scalar().size() > max_string_bytes) {
+      refuse(fmt::format("must be {} of 1 to {} bytes", form.name, max_string_bytes));
     } else if (!form.fits(node_.Scalar())) {
       refuse(fmt::format("is {}: write {}", kube::quoted(node_.Scalar()), form.name));
     } else {
@@ -146,7 +148,7 @@ class Place {
 
   [[nodiscard]] std::string optional_text(Form form) const { return exists() ? text(form) : ""; }
 
-  /// Reads a text or a boolean, as kubectl would.
+  /// Reads a string or a boolean, as kubectl would.
   [[nodiscard]] FieldValue value() const {
     if (!exists()) return {};
     bool flag = false;
@@ -165,91 +167,92 @@ class Place {
  private:
   Node node_;
   std::string path_;
-  std::string* mistake_;
+  std::string* error_;
 };
 
-kube::Resource read_resource(const Place& place) {
-  const std::string text = place.text({kube::is_text, "GROUP/VERSION/PLURAL"});
+kube::Resource read_resource(const RowField& field) {
+  const std::string text = field.text({kube::is_text, "GROUP/VERSION/PLURAL"});
   std::istringstream parts(text);
   kube::Resource resource;
   std::getline(std::getline(std::getline(parts, resource.group, '/'), resource.version, '/'), resource.plural, '\0');
   if (!kube::is_dns_name(resource.group) || !kube::is_resource_name(resource.version) ||
       !kube::is_resource_name(resource.plural))
-    place.refuse(fmt::format("is {}: write GROUP/VERSION/PLURAL in lower case", kube::quoted(text)));
+    field.refuse(fmt::format("is {}: write GROUP/VERSION/PLURAL in lower case", kube::quoted(text)));
   return resource;
 }
 
-WorkloadType::GracefulCancel read_graceful_cancel(const Place& place, const WorkloadType::Hold& hold) {
-  if (!place.exists()) return {};
-  place.allow({"values", "cleanup"});
-  WorkloadType::GracefulCancel graceful{{}, place["cleanup"].text(a_path)};
-  if (!graceful.cleanup.starts_with("spec.")) place["cleanup"].refuse("must begin with \"spec.\"");
-  for (const auto& element : place["values"].elements()) {
+WorkloadType::GracefulCancel read_graceful_cancel(const RowField& field, const WorkloadType::Hold& hold) {
+  if (!field.exists()) return {};
+  field.allow({"values", "cleanup"});
+  WorkloadType::GracefulCancel graceful{{}, field["cleanup"].text(a_path)};
+  if (!graceful.cleanup.starts_with("spec.")) field["cleanup"].refuse("must begin with \"spec.\"");
+  for (const auto& element : field["values"].elements()) {
     const auto& value = graceful.values.emplace_back(element.text(any_text));
     if (value == hold.value || value == hold.start) element.refuse("must differ from value and start");
   }
-  if (graceful.values.empty()) place["values"].refuse("is missing or empty: list the values that run the cleanup");
-  if (!std::holds_alternative<std::string>(hold.cancel)) place.refuse("needs a text in hold.cancel");
+  if (graceful.values.empty()) field["values"].refuse("is missing or empty: list the values that run the cleanup");
+  if (!std::holds_alternative<std::string>(hold.cancel)) field.refuse("needs a text in hold.cancel");
   return graceful;
 }
 
-WorkloadType::Hold read_hold(const Place& place) {
-  if (!place.exists()) place.refuse("is missing: say which field keeps the object from creating Pods");
-  place.allow({"path", "value", "start", "cancel", "gracefulCancel", "endsPods"});
-  WorkloadType::Hold hold{place["path"].text(a_path), place["value"].value(), place["start"].value(),
-                          place["cancel"].value(), place["endsPods"].flag(true)};
-  if (!hold.path.starts_with("spec.")) place["path"].refuse("must begin with \"spec.\"");
-  if (!place["value"].exists()) place["value"].refuse("is missing: write the value that holds the object");
-  if (const auto* flag = std::get_if<bool>(&hold.value); flag != nullptr && !place["start"].exists())
+WorkloadType::Hold read_hold(const RowField& field) {
+  if (!field.exists()) field.refuse("is missing: say which field keeps the object from creating Pods");
+  field.allow({"path", "value", "start", "cancel", "gracefulCancel", "endsPods"});
+  WorkloadType::Hold hold{field["path"].text(a_path), field["value"].value(), field["start"].value(),
+                          field["cancel"].value(), field["endsPods"].flag(true)};
+  if (!hold.path.starts_with("spec.")) field["path"].refuse("must begin with \"spec.\"");
+  if (!field["value"].exists()) field["value"].refuse("is missing: write the value that holds the object");
+  if (const auto* flag = std::get_if<bool>(&hold.value); flag != nullptr && !field["start"].exists())
     hold.start = !*flag;
   for (const char* key : {"start", "cancel"})
-    if (place[key].exists() && place[key].value().index() != hold.value.index())
-      place[key].refuse("must have the same type as the value that holds");
-  if (hold.start == hold.value || hold.cancel == hold.value || (place["cancel"].exists() && hold.cancel == hold.start))
-    place.refuse("has the same value twice: value, start and cancel must differ");
-  hold.graceful = read_graceful_cancel(place["gracefulCancel"], hold);
+    if (field[key].exists() && field[key].value().index() != hold.value.index())
+      field[key].refuse("must have the same type as the value that holds");
+  if (hold.start == hold.value || hold.cancel == hold.value || (field["cancel"].exists() && hold.cancel == hold.start))
+    field.refuse("has the same value twice: value, start and cancel must differ");
+  hold.graceful = read_graceful_cancel(field["gracefulCancel"], hold);
   return hold;
 }
 
-FieldValue read_status(const Place& place) {
-  const std::string word = kube::in_lower_case(place.text(any_text));
+FieldValue read_status(const RowField& field) {
+  const std::string lower = kube::in_lower_case(field.text(any_text));
   for (const char* status : {"True", "False", "Unknown"})
-    if (word == kube::in_lower_case(status)) return std::string(status);
-  place.refuse("must be True, False or Unknown");
+    if (lower == kube::in_lower_case(status)) return std::string(status);
+  field.refuse("must be True, False or Unknown");
   return {};
 }
 
-Sign read_sign(const Place& place) {
-  place.allow({"condition", "label", "path", "in", "ifSet"});
-  const auto keys = place.keys();
+MatchRule read_rule(const RowField& field) {
+  field.allow({"condition", "label", "path", "in", "ifSet"});
+  const auto keys = field.keys();
   if (keys.size() - keys.count("in") - keys.count("ifSet") != 1)
-    place.refuse("must have exactly one of the keys condition, label and path");
-  const auto values = place["in"].elements();
-  Sign sign;
+    field.refuse("must have exactly one of the keys condition, label and path");
+  const auto values = field["in"].elements();
+  MatchRule rule;
   if (keys.contains("condition")) {
-    sign = {Sign::Source::condition, place["condition"].text(any_text), {}};
-    for (const auto& value : values) sign.values.push_back(read_status(value));
-    if (!keys.contains("in")) sign.values.emplace_back(std::string("True"));
+    rule = {MatchRule::Source::condition, field["condition"].text(any_text), {}};
+    for (const auto& value : values) rule.values.push_back(read_status(value));
+    if (!keys.contains("in")) rule.values.emplace_back(std::string("True"));
   } else if (keys.contains("label")) {
-    sign = {Sign::Source::label, place["label"].text(a_label), {}};
-    for (const auto& value : values) sign.values.emplace_back(value.text(a_label_value));
+    rule = {MatchRule::Source::label, field["label"].text(a_label), {}};
+    for (const auto& value : values) rule.values.emplace_back(value.text(a_label_value));
   } else {
-    sign = {Sign::Source::field, place["path"].text(a_path), {}};
-    for (const auto& value : values) sign.values.push_back(value.exists() ? value.value() : value.text(any_text));
+    rule = {MatchRule::Source::field, field["path"].text(a_path), {}};
+    for (const auto& value : values) rule.values.push_back(value.exists() ? value.value() : value.text(any_text));
   }
-  if (sign.values.empty()) place["in"].refuse("is missing or empty: list the values that count");
-  sign.if_set = place["ifSet"].optional_text(a_path);
-  return sign;
+  if (rule.values.empty()) field["in"].refuse("is missing or empty: list the values that count");
+  rule.if_set = field["ifSet"].optional_text(a_path);
+  return rule;
 }
 
-std::vector<Sign> read_signs(const Place& place) {
-  std::vector<Sign> signs;
-  for (const auto& element : place.elements()) signs.push_back(read_sign(element));
-  return signs;
+std::vector<MatchRule> read_rules(const RowField& field) {
+  std::vector<MatchRule> rules;
+  for (const auto& element : field.elements()) rules.push_back(read_rule(element));
+  return rules;
 }
 
-/// A success that is no end would keep its place for ever. Only signs with the same subject can be compared.
-void check_success(const WorkloadType& type, const Place& place) {
+/// Each `succeeded` value must also be a `finished` value, or the workload would keep its claims forever. Only rules
+/// about the same condition, label or field can be compared.
+void check_success(const WorkloadType& type, const RowField& field) {
   for (const auto& success : type.succeeded) {
     std::vector<FieldValue> ends;
     for (const auto& end : type.finished)
@@ -257,45 +260,46 @@ void check_success(const WorkloadType& type, const Place& place) {
         ends.insert(ends.end(), end.values.begin(), end.values.end());
     for (const auto& value : success.values)
       if (!ends.empty() && std::ranges::count(ends, value) == 0)
-        place.refuse(
+        field.refuse(
             fmt::format("has the value {}, which finished lacks: add it there", kube::quoted(to_string(value))));
   }
 }
 
-std::vector<std::string> read_texts(const Place& place, Form form) {
+std::vector<std::string> read_strings(const RowField& field, Form form) {
   std::vector<std::string> texts;
-  for (const auto& element : place.elements()) texts.push_back(element.text(form));
+  for (const auto& element : field.elements()) texts.push_back(element.text(form));
   return texts;
 }
 
-WorkloadType::Pods read_pods(const Place& place, std::span<const WorkloadType> earlier,
+WorkloadType::Pods read_pods(const RowField& field, std::span<const WorkloadType> earlier,
                              std::span<const WorkloadType> others) {
-  place.allow({"uidLabel", "nameLabel", "labels", "through", "nested", "count"});
+  field.allow({"uidLabel", "nameLabel", "labels", "through", "nested", "count"});
   WorkloadType::Pods pods;
-  pods.uid_label = place["uidLabel"].optional_text(a_label);
-  pods.name_label = place["nameLabel"].optional_text(a_label);
+  pods.uid_label = field["uidLabel"].optional_text(a_label);
+  pods.name_label = field["nameLabel"].optional_text(a_label);
   if (pods.uid_label.empty() && pods.name_label.empty())
-    place.refuse("needs uidLabel or nameLabel: a place is free only when no Pod of the object runs");
-  for (const auto& key : place["labels"].keys()) {
-    if (!is_label_key(key)) place["labels"][key].refuse("is not the key of a label");
-    pods.labels[key] = place["labels"][key].text(a_label_value);
+    field.refuse("needs uidLabel or nameLabel: a place is free only when no Pod of the object runs");
+  for (const auto& key : field["labels"].keys()) {
+    if (!is_label_key(key)) field["labels"][key].refuse("is not the key of a label");
+    pods.labels[key] = field["labels"][key].text(a_label_value);
   }
-  if (const auto name = place["through"].optional_text(any_text); !name.empty()) {
+  if (const auto name = field["through"].optional_text(any_text); !name.empty()) {
     const auto* type = find_workload_type(name, earlier);
     if (type == nullptr) type = find_workload_type(name, others);
     if (type != nullptr) pods.through = std::make_shared<const WorkloadType>(*type);
     if (type == nullptr)
-      place["through"].refuse(fmt::format("is {}: write the kind of a built-in or earlier row", kube::quoted(name)));
+      field["through"].refuse(fmt::format("is {}: write the kind of a built-in or earlier row", kube::quoted(name)));
   }
-  pods.nested = place["nested"].flag(false);
-  const Place count = place["count"];
+  pods.nested = field["nested"].flag(false);
+  const RowField count = field["count"];
   count.allow({"each", "product"});
-  pods.count = {count["each"].optional_text(a_path), read_texts(count["product"], a_path)};
+  pods.count = {count["each"].optional_text(a_path), read_strings(count["product"], a_path)};
   if (count.exists() && pods.count.product.empty()) count["product"].refuse("is missing: list the fields to multiply");
   return pods;
 }
 
-WorkloadType read_row(const Place& row, std::span<const WorkloadType> earlier, std::span<const WorkloadType> others) {
+WorkloadType read_row(const RowField& row, std::span<const WorkloadType> earlier,
+                      std::span<const WorkloadType> others) {
   row.allow({"kind", "resource", "hold", "finished", "succeeded", "failed", "pods", "skipIfLabel", "requires",
              "canRestart", "startedByKueue"});
   WorkloadType type;
@@ -311,17 +315,17 @@ WorkloadType read_row(const Place& row, std::span<const WorkloadType> earlier, s
         fmt::format("is the second row for {}: an earlier or built-in row of that type is on. Remove one of them",
                     to_string(type.resource)));
   type.hold = read_hold(row["hold"]);
-  type.finished = read_signs(row["finished"]);
+  type.finished = read_rules(row["finished"]);
   if (type.finished.empty())
     row["finished"].refuse("is missing or empty: say which condition, label or field shows the object's end");
-  type.succeeded = read_signs(row["succeeded"]);
+  type.succeeded = read_rules(row["succeeded"]);
   check_success(type, row["succeeded"]);
-  type.failed = read_signs(row["failed"]);
+  type.failed = read_rules(row["failed"]);
   type.pods = read_pods(row["pods"], earlier, others);
-  type.skip_if_label = read_texts(row["skipIfLabel"], a_label);
-  type.required = read_signs(row["requires"]);
-  const auto is_plain_field = [](const Sign& sign) {
-    return sign.source == Sign::Source::field && sign.if_set.empty();
+  type.skip_if_label = read_strings(row["skipIfLabel"], a_label);
+  type.required = read_rules(row["requires"]);
+  const auto is_plain_field = [](const MatchRule& rule) {
+    return rule.source == MatchRule::Source::field && rule.if_set.empty();
   };
   if (!std::ranges::all_of(type.required, is_plain_field)) row["requires"].refuse("can only have the keys path and in");
   type.can_restart = row["canRestart"].flag(false);
@@ -343,25 +347,25 @@ Result<std::vector<WorkloadType>> append_rows(std::vector<WorkloadType> earlier,
       rows.push_back(document);
     }
   }
-  if (earlier.size() + rows.size() > most_elements)
+  if (earlier.size() + rows.size() > max_elements)
     return Error{Errc::bad_config,
-                 fmt::format("it has {} rows, and at most {} types can be on", rows.size(), most_elements)};
+                 fmt::format("it has {} rows, and at most {} types can be on", rows.size(), max_elements)};
   for (std::size_t i = 0; i < rows.size(); ++i) {
-    std::string mistake;
-    auto type = read_row({rows[i], "", mistake}, earlier, others);
-    if (!mistake.empty())
-      return Error{Errc::bad_config, fmt::format("row {} (line {}): {}", i + 1, rows[i].Mark().line + 1, mistake)};
+    std::string error;
+    auto type = read_row({rows[i], "", error}, earlier, others);
+    if (!error.empty())
+      return Error{Errc::bad_config, fmt::format("row {} (line {}): {}", i + 1, rows[i].Mark().line + 1, error)};
     earlier.push_back(std::move(type));
   }
   return earlier;
 }
 
 const WorkloadType* find_workload_type(const std::string& name, std::span<const WorkloadType> types) {
-  const std::string word = kube::in_lower_case(name);
-  const auto found = std::ranges::find_if(types, [&word](const WorkloadType& type) {
+  const std::string lower = kube::in_lower_case(name);
+  const auto found = std::ranges::find_if(types, [&lower](const WorkloadType& type) {
     const auto& resource = type.resource;
-    return word == type.singular || word == resource.plural || word == type.singular + "." + resource.group ||
-           word == to_string(resource);
+    return lower == type.singular || lower == resource.plural || lower == type.singular + "." + resource.group ||
+           lower == to_string(resource);
   });
   return found == types.end() ? nullptr : &*found;
 }

@@ -54,7 +54,8 @@ Result<std::vector<WorkloadType>> enabled_types(std::span<const std::string> nam
     const auto wrong = [&file](const std::string& why) {
       return Error{Errc::bad_config, fmt::format("--workload-types {}: {}", kube::one_line(file.name), why)};
     };
-    if (file.text.size() > largest_type_file) return wrong(fmt::format("it has more than {} bytes", largest_type_file));
+    if (file.text.size() > max_type_file_bytes)
+      return wrong(fmt::format("it has more than {} bytes", max_type_file_bytes));
     const std::size_t before = types.size();
     auto more = append_rows(std::move(types), file.text, built_in_types());
     if (!more) return wrong(more.error().detail);

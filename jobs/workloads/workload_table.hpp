@@ -9,7 +9,7 @@
 
 namespace konductor::jobs {
 
-/// Returns the rows of default_types.yaml.
+/// Returns the rows of workload_types.yaml.
 [[nodiscard]] std::span<const WorkloadType> built_in_types();
 
 /// Returns the built-in types that are always on. The first one is the batch/v1 Job.
@@ -17,16 +17,16 @@ namespace konductor::jobs {
 
 [[nodiscard]] bool is_always_on(const WorkloadType& type);
 
-/// A file with rows of the user's own.
+/// A file of --workload-types, which defines more types.
 struct TypeFile {
   std::string name;  // for messages
   std::string text;
 };
 
-inline constexpr std::size_t largest_type_file = std::size_t{256} * 1024;  // bytes
+inline constexpr std::size_t max_type_file_bytes = std::size_t{256} * 1024;  // bytes
 
-/// Returns default_types(), then the built-in types that `names` turns on, then the rows of the files. Each of `names`
-/// is a list as people type it. The error names the file, the row and the cause.
+/// Returns default_types(), then the built-in types that `names` turns on, then the types in `files`. Each element of
+/// `names` is a list for split_list(). An error names the file, the row and the cause.
 [[nodiscard]] Result<std::vector<WorkloadType>> enabled_types(std::span<const std::string> names,
                                                               std::span<const TypeFile> files);
 

@@ -10,11 +10,11 @@
 namespace konductor::jobs {
 namespace {
 
-const nlohmann::json* subject_of(const nlohmann::json& object, const Sign& sign) {
-  if (sign.source == Sign::Source::field) return kube::find_path(object, sign.name);
-  const bool is_label = sign.source == Sign::Source::label;
-  const auto* owner = is_label ? kube::find_path(object, "metadata.labels") : kube::condition_of(object, sign.name);
-  return owner == nullptr ? nullptr : kube::find_field(*owner, is_label ? sign.name : "status");
+const nlohmann::json* subject_of(const nlohmann::json& object, const MatchRule& rule) {
+  if (rule.source == MatchRule::Source::field) return kube::find_path(object, rule.name);
+  const bool is_label = rule.source == MatchRule::Source::label;
+  const auto* owner = is_label ? kube::find_path(object, "metadata.labels") : kube::condition_of(object, rule.name);
+  return owner == nullptr ? nullptr : kube::find_field(*owner, is_label ? rule.name : "status");
 }
 
 }  // namespace
@@ -23,6 +23,12 @@ nlohmann::json to_json(const FieldValue& value) {
   if (const auto* flag = std::get_if<bool>(&value)) return *flag;
   if (const auto* text = std::get_if<std::string>(&value)) return *text;
   return nullptr;
+}
+
+nlohmann::json hold_patch(const WorkloadType& type, const FieldValue& value) {
+  auto patch = nlohmann::json::object();
+  kube::set_path(patch, type.hold.path, to_json(value));
+  return patch;
 }
 
 std::string to_string(const FieldValue& value) {
@@ -35,18 +41,18 @@ bool has_value(const nlohmann::json& object, const std::string& path, const Fiel
   return found == nullptr ? std::holds_alternative<std::monostate>(value) : *found == to_json(value);
 }
 
-bool shows(const nlohmann::json& object, const Sign& sign) {
-  if (!sign.if_set.empty() && has_value(object, sign.if_set, FieldValue{})) return false;
-  const auto* found = subject_of(object, sign);
+bool matches(const nlohmann::json& object, const MatchRule& rule) {
+  if (!rule.if_set.empty() && has_value(object, rule.if_set, FieldValue{})) return false;
+  const auto* found = subject_of(object, rule);
   return found != nullptr &&
-         std::ranges::any_of(sign.values, [found](const FieldValue& value) { return *found == to_json(value); });
+         std::ranges::any_of(rule.values, [found](const FieldValue& value) { return *found == to_json(value); });
 }
 
-std::string requirement_of(const Sign& sign) {
+std::string describe_rule(const MatchRule& rule) {
   std::vector<std::string> values;
-  values.reserve(sign.values.size());
-  for (const auto& value : sign.values) values.push_back(to_string(value));
-  return sign.name + " must be " + joined(values, " or ");
+  values.reserve(rule.values.size());
+  for (const auto& value : rule.values) values.push_back(to_string(value));
+  return rule.name + " must be " + joined(values, " or ");
 }
 
 }  // namespace konductor::jobs

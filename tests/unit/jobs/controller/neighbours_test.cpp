@@ -47,7 +47,7 @@ std::size_t count_in(const std::string& ns, const std::vector<jobs::Outgoing>& s
 }
 
 const jobs::Workload& only_job(const JobBench& bench) {
-  return bench.machine.view().jobs().begin()->second.job.value();
+  return bench.machine.view().workloads().begin()->second.workload.value();
 }
 
 TEST(LargeJob, is_kept_without_the_keys_that_nothing_reads) {
@@ -59,7 +59,7 @@ TEST(LargeJob, is_kept_without_the_keys_that_nothing_reads) {
   EXPECT_THAT(only_job(bench).labels, ElementsAre(Key("sync.konductor.io/widget"), Key("widget.sync.konductor.io/w")));
   EXPECT_EQ(body(bench.only())["spec"]["priority"], 3);
   bench.job_gone(job.object());
-  EXPECT_EQ(bench.machine.view().jobs().begin()->second.deleted.value().labels.size(), 2U);
+  EXPECT_EQ(bench.machine.view().workloads().begin()->second.deleted.value().labels.size(), 2U);
 }
 
 TEST(LargeJob, asks_for_nothing_if_our_own_keys_are_beyond_a_limit) {
@@ -120,9 +120,10 @@ TEST(LargeClaim, is_kept_without_its_long_strings) {
       {{jobs::spec_version_annotation, large}, {jobs::job_fields_annotation, fields.dump()}});
   object["metadata"]["ownerReferences"] = {
       {{"apiVersion", kind.group_version()}, {"kind", kind.names.kind}, {"uid", large}}};
-  const auto kept = jobs::parse_kept_claim(object, kind).value();
-  EXPECT_LT(kept.spec_version.size() + kept.job_fields.at("a").size() + kept.claim.metadata.owner_uid.size(), 1000U);
-  EXPECT_LT(kept.job_fields.size(), 20U);
+  const auto kept = jobs::parse_managed_claim(object, kind).value();
+  EXPECT_LT(kept.spec_version.size() + kept.workload_fields.at("a").size() + kept.claim.metadata.owner_uid.size(),
+            1000U);
+  EXPECT_LT(kept.workload_fields.size(), 20U);
 }
 
 TEST(Neighbour, starts_its_job_while_no_request_of_a_crowd_is_answered) {
@@ -178,7 +179,7 @@ TEST(Neighbour, has_its_turn_among_older_jobs_that_send_nothing) {
   EXPECT_THAT(bench.machine.work(bench.now, 8), IsEmpty());
   EXPECT_LE(bench.machine.wake_at().value(), bench.now.mono);
   bench.job(JobObject{.rv = 5000}.object());
-  EXPECT_EQ(count_in("ns", bench.machine.work(bench.now, jobs::DueJobs::turn)), 1U);
+  EXPECT_EQ(count_in("ns", bench.machine.work(bench.now, jobs::ReconcileQueue::batch_size)), 1U);
 }
 
 TEST(Neighbour, gets_its_event_and_its_series_beside_a_crowd_of_wrong_jobs) {
@@ -195,7 +196,7 @@ TEST(Neighbour, gets_its_event_and_its_series_beside_a_crowd_of_wrong_jobs) {
   bench.job(wrong(999));
   bench.work();
   EXPECT_THAT(bench.events.back(), HasSubstr("j999"));
-  EXPECT_EQ(bench.machine.blocked_jobs().at(1).obstacle.object.ns, "ns");
+  EXPECT_EQ(bench.machine.blocked_workloads().at(1).obstacle.object.ns, "ns");
 }
 
 TEST(Neighbour, is_served_in_each_of_1000_namespaces) {
@@ -211,16 +212,16 @@ TEST(Neighbour, is_served_in_each_of_1000_namespaces) {
   EXPECT_EQ(asked, 1000U);
 }
 
-TEST(JobView, wakes_only_the_jobs_of_a_namespace_that_has_changed) {
-  jobs::JobView view({widgets()});
+TEST(WorkloadView, wakes_only_the_jobs_of_a_namespace_that_has_changed) {
+  jobs::WorkloadView view({widgets()});
   for (const char* ns : {"a", "a-b", "a0", "b"})
     view.on_workload(event_about(Kind::apply, in(ns, JobObject{}.object())), 0);
   EXPECT_THAT(view.on_namespace(event_about(Kind::apply, {{"metadata", {{"name", "a"}, {"resourceVersion", "5"}}}})),
               ElementsAre("a/j1"));
 }
 
-TEST(JobView, counts_only_the_pending_claims_of_the_same_primitive_up_to_a_limit) {
-  jobs::JobView view({widgets()});
+TEST(WorkloadView, counts_only_the_pending_claims_of_the_same_primitive_up_to_a_limit) {
+  jobs::WorkloadView view({widgets()});
   const auto show = [&view](Kind kind, const char* job, const char* widget, const char* phase) {
     view.on_claim(
         0, event_about(kind,
@@ -228,7 +229,9 @@ TEST(JobView, counts_only_the_pending_claims_of_the_same_primitive_up_to_a_limit
   };
   show(Kind::apply, "a", "v", "Pending");
   for (const char* job : {"b", "c", "d", "e"}) show(Kind::apply, job, "w", "Pending");
-  const auto before = [&view](std::size_t limit) { return view.jobs_before(view.find("ns/e")->claims.front(), limit); };
+  const auto before = [&view](std::size_t limit) {
+    return view.claims_ahead(view.find("ns/e")->claims.front(), limit);
+  };
   EXPECT_EQ(before(10), 3U);
   EXPECT_EQ(before(2), 2U);
   show(Kind::apply, "b", "w", "Granted");

@@ -15,7 +15,7 @@ namespace konductor::test {
 namespace {
 
 using core::Phase;
-using jobs::KeptClaim;
+using jobs::ManagedClaim;
 using jobs::Step;
 using jobs::Workload;
 
@@ -45,11 +45,11 @@ class Replicas {
   }
 
  private:
-  using States = std::vector<std::vector<KeptClaim>>;  // each has one claim or none
+  using States = std::vector<std::vector<ManagedClaim>>;  // each has one claim or none
   struct Write {
     std::size_t version = 0;  // of the Job
-    Step::Kind kind = Step::Kind::rest;
-    std::vector<KeptClaim> claims;
+    Step::Kind kind = Step::Kind::none;
+    std::vector<ManagedClaim> claims;
   };
 
   std::size_t pick(std::size_t below) {
@@ -94,7 +94,8 @@ class Replicas {
     if (one.version != jobs_.size()) return;  // conflict
     Workload job = jobs_.back();
     const bool starts = one.kind == Step::Kind::start;
-    const auto request = starts ? jobs::start_job(job, one.claims) : jobs::spend_claim(job, one.claims.front());
+    const auto request =
+        starts ? jobs::resume_workload(job, one.claims) : jobs::mark_claim_spent(job, one.claims.front());
     const auto patch = nlohmann::json::parse(request.body);
     job.annotations[jobs::started_annotation] = patch["metadata"]["annotations"][jobs::started_annotation];
     job.suspended = !starts;
@@ -106,27 +107,27 @@ class Replicas {
   void decide() {
     const auto seen_job = look(jobs_.size());
     const std::array seen = {look(claims_[0].size()), look(claims_[1].size())};
-    std::vector<KeptClaim> claims = claims_[0].at(seen[0]);
+    std::vector<ManagedClaim> claims = claims_[0].at(seen[0]);
     const auto& b = claims_[1].at(seen[1]);
     claims.insert(claims.end(), b.begin(), b.end());
     const Workload& job = jobs_.at(seen_job);
     const auto needs = jobs::requirements_of(job, kinds_);
     const Step step = jobs::next_step(&job, claims, needs, {.insists = pick(2) == 0, .has_waited = pick(2) == 0});
-    if (step.kind == Step::Kind::ask) {
-      auto& states = claims_.at(step.need->primitive == "a" ? 0 : 1);
-      if (states.back().empty()) states.push_back({new_claim(step.need->primitive)});
+    if (step.kind == Step::Kind::create_claim) {
+      auto& states = claims_.at(step.requirement->primitive == "a" ? 0 : 1);
+      if (states.back().empty()) states.push_back({new_claim(step.requirement->primitive)});
     } else if (step.kind == Step::Kind::remove) {
       const std::size_t which = step.claim->claim.spec.primitive.name == "a" ? 0 : 1;
       if (seen.at(which) + 1 == claims_.at(which).size()) claims_.at(which).emplace_back();
-    } else if (step.kind != Step::Kind::rest) {
+    } else if (step.kind != Step::Kind::none) {
       if (step.kind != Step::Kind::start) claims = {*step.claim};
       if (seen_job + 1 == jobs_.size() && std::ranges::all_of(claims, [this](const auto& one) { return exists(one); }))
         writes_.push_back({jobs_.size(), step.kind, std::move(claims)});
     }
   }
 
-  KeptClaim new_claim(const std::string& widget) {
-    KeptClaim kept;
+  ManagedClaim new_claim(const std::string& widget) {
+    ManagedClaim kept;
     kept.kind = kinds_.data();
     kept.claim.metadata.uid = "t" + std::to_string(++made_);
     kept.claim.metadata.name = {"ns", widget};
@@ -134,7 +135,7 @@ class Replicas {
     return kept;
   }
 
-  [[nodiscard]] bool exists(const KeptClaim& claim) const {
+  [[nodiscard]] bool exists(const ManagedClaim& claim) const {
     return std::ranges::any_of(claims_, [&claim](const States& states) {
       return !states.back().empty() && states.back().front().claim.metadata.uid == claim.claim.metadata.uid;
     });

@@ -30,7 +30,7 @@ core::KindDeclaration tagged_widgets() {
 
 jobs::Step::Kind step_with(const core::KindDeclaration& kind, const nlohmann::json& ticket, kube::WallTime now = {}) {
   const auto job = *jobs::parse_workload(JobObject{}.object());
-  const std::vector claims = {*jobs::parse_kept_claim(ticket, kind)};
+  const std::vector claims = {*jobs::parse_managed_claim(ticket, kind)};
   return jobs::next_step(&job, claims, jobs::requirements_of(job, {&kind, 1}), {.now = now}).kind;
 }
 
@@ -38,7 +38,7 @@ TEST(JobGrants, end_a_waiting_job_whose_work_is_done_or_taken_over) {
   using Kind = jobs::Step::Kind;
   const auto done = KeptTicket{.phase = "Denied", .reason = "DoneAlready"}.object();
   EXPECT_EQ(step_with(reporting_widgets(), done), Kind::complete);
-  EXPECT_EQ(step_with(widgets(), done), Kind::rest);
+  EXPECT_EQ(step_with(widgets(), done), Kind::none);
   for (const char* phase : {"Denied", "Revoking"})
     EXPECT_EQ(step_with(widgets(), KeptTicket{.phase = phase, .reason = "Superseded"}.object()), Kind::fail) << phase;
 }
@@ -49,11 +49,11 @@ TEST(JobGrants, start_no_job_with_a_void_grant) {
   auto ticket = KeptTicket{.phase = "Granted"}.object();
   ticket["status"]["grantedAt"] = "1970-01-01T00:01:00Z";
   EXPECT_EQ(step_with(kind, ticket, kube::WallTime{std::chrono::seconds{65}}), jobs::Step::Kind::start);
-  EXPECT_EQ(step_with(kind, ticket, kube::WallTime{std::chrono::seconds{66}}), jobs::Step::Kind::rest);
+  EXPECT_EQ(step_with(kind, ticket, kube::WallTime{std::chrono::seconds{66}}), jobs::Step::Kind::none);
   // Our Date header is 7 s ahead of the operator's.
   ticket["spec"]["requestedAt"] = "1970-01-01T00:01:07Z";
   EXPECT_EQ(step_with(kind, ticket, kube::WallTime{std::chrono::seconds{72}}), jobs::Step::Kind::start);
-  EXPECT_EQ(step_with(kind, ticket, kube::WallTime{std::chrono::seconds{73}}), jobs::Step::Kind::rest);
+  EXPECT_EQ(step_with(kind, ticket, kube::WallTime{std::chrono::seconds{73}}), jobs::Step::Kind::none);
 }
 
 TEST(JobGrants, report_the_outcome_of_a_job_that_is_deleted_as_it_finishes) {
@@ -100,7 +100,7 @@ TEST(JobGrants, name_annotations_that_are_for_another_kind) {
   std::vector kinds = {widgets(), tagged_widgets()};
   kinds[1].names.singular = "other";
   const JobObject job{.annotations = {{"sync.konductor.io/units", "2"}, {"sync.konductor.io/tag", "a"}}};
-  EXPECT_THAT(jobs::requirements_of(*jobs::parse_workload(job.object()), kinds).idle,
+  EXPECT_THAT(jobs::requirements_of(*jobs::parse_workload(job.object()), kinds).ignored,
               testing::ElementsAre("sync.konductor.io/tag"));
 }
 
@@ -112,7 +112,7 @@ TEST(JobGrants, name_a_label_that_is_spelled_like_a_scheduling_gate) {
   job.labels.emplace_back("sync.konductor.io/widget", "w");
   const auto needs = jobs::requirements_of(*jobs::parse_workload(job.object()), kinds);
   EXPECT_EQ(needs.all.size(), 1U);
-  EXPECT_THAT(needs.idle, testing::ElementsAre("widget.sync.konductor.io/db"));
+  EXPECT_THAT(needs.ignored, testing::ElementsAre("widget.sync.konductor.io/db"));
 }
 
 TEST(JobGrants, are_refused_if_the_pods_cannot_be_told_the_value) {
@@ -121,7 +121,7 @@ TEST(JobGrants, are_refused_if_the_pods_cannot_be_told_the_value) {
   auto job = *jobs::parse_workload(JobObject{}.object());
   auto ticket = KeptTicket{.phase = "Granted"}.object();
   ticket["status"]["given"] = "7a";
-  const auto start = jobs::start_job(job, {*jobs::parse_kept_claim(ticket, kinds.front())});
+  const auto start = jobs::resume_workload(job, {*jobs::parse_managed_claim(ticket, kinds.front())});
   EXPECT_EQ(nlohmann::json::parse(start.body)["spec"]["template"]["metadata"]["annotations"]["sync.konductor.io/seat"],
             "7a");
   job.was_started = true;

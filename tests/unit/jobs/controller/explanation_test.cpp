@@ -10,8 +10,8 @@ namespace {
 std::string said(const JobObject& object, const std::vector<KeptTicket>& tickets) {
   const std::vector kinds = {widgets()};
   const auto job = *jobs::parse_workload(object.object());
-  std::vector<jobs::KeptClaim> claims;
-  for (const auto& ticket : tickets) claims.push_back(*jobs::parse_kept_claim(ticket.object(), kinds.front()));
+  std::vector<jobs::ManagedClaim> claims;
+  for (const auto& ticket : tickets) claims.push_back(*jobs::parse_managed_claim(ticket.object(), kinds.front()));
   const auto remark = jobs::explain(job, claims, jobs::requirements_of(job, kinds)).event;
   if (remark.reason.empty()) return {};
   return (remark.warning ? "Warning " : "Normal ") + remark.reason + ": " + remark.message;

@@ -100,8 +100,8 @@ TEST(StartCheck, keeps_a_refused_job_from_asking_until_a_dry_run_passes) {
     EXPECT_THAT(bench.refuse_for(2min), IsEmpty());
     EXPECT_THAT(bench.events, ElementsAre(AllOf(StartsWith("Warning StartRefused: "), HasSubstr(words))));
     EXPECT_THAT(bench.notes, ElementsAre(AllOf(StartsWith("StartRefused: "), HasSubstr(words))));
-    EXPECT_THAT(bench.machine.blocked_jobs(),
-                ElementsAre(testing::Field(&jobs::BlockedJobs::refusal, HasSubstr(words))));
+    EXPECT_THAT(bench.machine.blocked_workloads(),
+                ElementsAre(testing::Field(&jobs::BlockedWorkloads::refusal, HasSubstr(words))));
     bench.passes_dry_runs = true;
     EXPECT_THAT(bench.refuse_for(31s), ElementsAre("POST tickets"));
   }

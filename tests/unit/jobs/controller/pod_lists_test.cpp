@@ -25,7 +25,7 @@ nlohmann::json ticket_of_jobset(const std::string& phase) {
 
 TEST(Remains, of_a_jobset_are_pods_that_run_or_that_its_jobs_can_still_create) {
   const auto kind = widgets();
-  const auto claim = *jobs::parse_kept_claim(ticket_of_jobset("Granted"), kind);
+  const auto claim = *jobs::parse_managed_claim(ticket_of_jobset("Granted"), kind);
   const std::string of_name = "jobset.sigs.k8s.io/jobset-name=nightly";
   const JobObject runs{.suspended = false, .labels = {{uid_label, "j1"}}};
   const JobObject is_suspended{.labels = {{uid_label, "j1"}}};

@@ -9,56 +9,56 @@ namespace {
 
 /// The step of a Job that needs the widgets a, b and c, in words. Each letter of `phases` is about one of them:
 /// Granted, Pending, or eXceeds the limit.
-std::string step_with(std::string_view phases, const jobs::Situation& situation) {
+std::string step_with(std::string_view phases, const jobs::StepContext& situation) {
   const std::vector kinds = {widgets()};
   const auto job = *jobs::parse_workload(JobObject{
       .labels = {{jobs::wait_label, "true"}}, .annotations = {{jobs::for_annotation, "widget/c, widget/a, widget/b"}}}
                                              .object());
-  std::vector<jobs::KeptClaim> claims;
+  std::vector<jobs::ManagedClaim> claims;
   for (std::size_t i = 0; i < phases.size(); ++i) {
     const std::string name(1, "abc"[i]);
     const KeptTicket ticket{.uid = name,
                             .widget = name,
                             .phase = phases[i] == 'G' ? "Granted" : "Pending",
                             .reason = phases[i] == 'X' ? "ExceedsLimit" : "Queued"};
-    if (phases[i] != '-') claims.push_back(*jobs::parse_kept_claim(ticket.object(), kinds.front()));
+    if (phases[i] != '-') claims.push_back(*jobs::parse_managed_claim(ticket.object(), kinds.front()));
   }
   const auto needs = jobs::requirements_of(job, kinds);
   const auto step = jobs::next_step(&job, claims, needs, situation);
-  if (step.kind == jobs::Step::Kind::ask) return "ask " + step.need->primitive;
+  if (step.kind == jobs::Step::Kind::create_claim) return "ask " + step.requirement->primitive;
   if (step.kind == jobs::Step::Kind::give_back) return "give back " + step.claim->claim.metadata.uid;
-  return step.kind == jobs::Step::Kind::rest ? "rest" : "other";
+  return step.kind == jobs::Step::Kind::none ? "rest" : "other";
 }
 
 TEST(SeveralNeeds, are_given_back_while_one_is_lacking) {
-  const jobs::Situation waited{.has_waited = true};
-  const jobs::Situation insists{.insists = true, .has_waited = true};
-  const jobs::Situation behind{.is_first = false};
-  const std::vector<std::tuple<const char*, jobs::Situation, const char*>> cases = {{"---", {}, "ask a"},
-                                                                                    {"GP-", {}, "rest"},
-                                                                                    {"GP-", waited, "give back a"},
-                                                                                    {"-P-", waited, "rest"},
-                                                                                    {"-G-", waited, "ask a"},
-                                                                                    {"PG-", waited, "give back b"},
-                                                                                    {"GGP", insists, "rest"},
-                                                                                    {"GPG", insists, "give back c"},
-                                                                                    {"-GP", insists, "give back b"},
-                                                                                    {"GX-", insists, "give back a"},
-                                                                                    {"---", behind, "rest"},
-                                                                                    {"-G-", behind, "ask a"}};
+  const jobs::StepContext waited{.has_waited = true};
+  const jobs::StepContext insists{.insists = true, .has_waited = true};
+  const jobs::StepContext behind{.is_first = false};
+  const std::vector<std::tuple<const char*, jobs::StepContext, const char*>> cases = {{"---", {}, "ask a"},
+                                                                                      {"GP-", {}, "rest"},
+                                                                                      {"GP-", waited, "give back a"},
+                                                                                      {"-P-", waited, "rest"},
+                                                                                      {"-G-", waited, "ask a"},
+                                                                                      {"PG-", waited, "give back b"},
+                                                                                      {"GGP", insists, "rest"},
+                                                                                      {"GPG", insists, "give back c"},
+                                                                                      {"-GP", insists, "give back b"},
+                                                                                      {"GX-", insists, "give back a"},
+                                                                                      {"---", behind, "rest"},
+                                                                                      {"-G-", behind, "ask a"}};
   for (const auto& [phases, situation, expected] : cases) EXPECT_EQ(step_with(phases, situation), expected) << phases;
 }
 
 /// The step of a Job that needs the widget a and the consumed meter b, in words. Each letter of `states` is about one
 /// of them: Granted, Pending, Deferred, Reserved or Confirmed.
-std::string step_at_meter(std::string_view states, const jobs::Situation& situation) {
+std::string step_at_meter(std::string_view states, const jobs::StepContext& situation) {
   using Kind = jobs::Step::Kind;
   std::vector kinds = {widgets(), widgets()};
   kinds[1].names = {"Meter", "meters", "meter", {}};
   kinds[1].use_within = 5'000'000;
   const auto job = *jobs::parse_workload(
       JobObject{.labels = {{"sync.konductor.io/widget", "a"}, {"sync.konductor.io/meter", "b"}}}.object());
-  std::vector<jobs::KeptClaim> claims;
+  std::vector<jobs::ManagedClaim> claims;
   for (std::size_t i = 0; i < states.size(); ++i) {
     const char state = states[i];
     const std::string name(1, "ab"[i]);
@@ -68,26 +68,26 @@ std::string step_at_meter(std::string_view states, const jobs::Situation& situat
                              .reason = state == 'R' || state == 'C' ? "UnitsReserved" : "Queued"}
                       .object();
     if (state == 'D' || state == 'R') core::describe_work(ticket, core::Intent::reserve, {});
-    if (state != '-') claims.push_back(*jobs::parse_kept_claim(ticket, kinds[i]));
+    if (state != '-') claims.push_back(*jobs::parse_managed_claim(ticket, kinds[i]));
   }
   const auto needs = jobs::requirements_of(job, kinds);
   const auto step = jobs::next_step(&job, claims, needs, situation);
-  if (step.kind == Kind::ask)
-    return (step.intent == core::Intent::reserve ? "reserve " : "ask ") + step.need->primitive;
+  if (step.kind == Kind::create_claim)
+    return (step.intent == core::Intent::reserve ? "reserve " : "ask ") + step.requirement->primitive;
   const std::map<Kind, std::string> verbs = {
       {Kind::defer, "defer "}, {Kind::give_back, "give back "}, {Kind::confirm, "confirm "}, {Kind::remove, "remove "}};
-  return step.kind == Kind::rest ? "rest" : verbs.at(step.kind) + step.claim->claim.metadata.uid;
+  return step.kind == Kind::none ? "rest" : verbs.at(step.kind) + step.claim->claim.metadata.uid;
 }
 
 TEST(SeveralNeeds, are_given_back_only_while_the_turn_for_a_consumed_one_is_far) {
-  const jobs::Situation brief{.has_waited = true};
-  const jobs::Situation far{.has_waited = true, .is_turn_far = true, .is_throttled = true};
-  const jobs::Situation first{.is_throttled = true};
-  const jobs::Situation second{.is_first = false, .is_throttled = true, .follows_throttled = true};
-  const jobs::Situation newcomer{.has_waited = true, .is_turn_far = true};
-  jobs::Situation insists = far;
-  insists.insists_on_turn = true;
-  const std::vector<std::tuple<const char*, jobs::Situation, const char*>> cases = {
+  const jobs::StepContext brief{.has_waited = true};
+  const jobs::StepContext far{.has_waited = true, .expects_long_wait = true, .is_throttled = true};
+  const jobs::StepContext first{.is_throttled = true};
+  const jobs::StepContext second{.is_first = false, .is_throttled = true, .follows_throttled = true};
+  const jobs::StepContext newcomer{.has_waited = true, .expects_long_wait = true};
+  jobs::StepContext insists = far;
+  insists.insists_while_throttled = true;
+  const std::vector<std::tuple<const char*, jobs::StepContext, const char*>> cases = {
       {"--", {}, "ask a"},         {"G-", {}, "ask b"},       {"GP", brief, "rest"},      {"GP", far, "defer b"},
       {"GP", newcomer, "defer b"}, {"GP", insists, "rest"},   {"GD", first, "rest"},      {"GD", brief, "give back a"},
       {"-D", far, "rest"},         {"-D", second, "rest"},    {"-P", first, "remove b"},  {"-R", first, "ask a"},
@@ -106,10 +106,10 @@ TEST(SeveralNeeds, keep_no_grant_for_a_primitive_that_is_closed) {
   const auto job = *jobs::parse_workload(
       JobObject{.labels = {{"sync.konductor.io/widget", "w"}, {"sync.konductor.io/door", "d"}}}.object());
   const auto step_in = [&](const char* phase) {
-    const std::vector claims = {*jobs::parse_kept_claim(KeptTicket{.phase = phase}.object(), kinds.front())};
+    const std::vector claims = {*jobs::parse_managed_claim(KeptTicket{.phase = phase}.object(), kinds.front())};
     return jobs::next_step(&job, claims, jobs::requirements_of(job, kinds)).kind;
   };
-  EXPECT_EQ(step_in("Granted"), jobs::Step::Kind::spend);
+  EXPECT_EQ(step_in("Granted"), jobs::Step::Kind::mark_spent);
   EXPECT_EQ(step_in("Pending"), jobs::Step::Kind::remove);
 }
 

@@ -37,7 +37,7 @@ json granted_for(const jobs::WorkloadType& type, const std::string& uid = "t1") 
 struct WorkloadBench {
   WorkloadBench(const std::string& name, const json& spec) : type(&built_in(name)), object(JobObject{}.object()) {
     object["spec"] = spec;
-    claims = {jobs::parse_kept_claim(granted_for(*type), kinds.front(), jobs::built_in_types()).value()};
+    claims = {jobs::parse_managed_claim(granted_for(*type), kinds.front(), jobs::built_in_types()).value()};
   }
   WorkloadBench(const WorkloadBench&) = delete;
   WorkloadBench& operator=(const WorkloadBench&) = delete;
@@ -52,14 +52,14 @@ struct WorkloadBench {
     return event.reason.empty() ? "" : event.reason + ": " + event.message;
   }
   void write(const kube::Request& request) { object.merge_patch(json::parse(request.body)); }
-  void start() { write(jobs::start_job(job(), claims)); }
+  void start() { write(jobs::resume_workload(job(), claims)); }
   json& labels() { return object["metadata"]["labels"]; }
   json& annotations() { return object["metadata"]["annotations"]; }
 
   std::vector<core::KindDeclaration> kinds = {widgets()};
   const jobs::WorkloadType* type;
   json object;
-  std::vector<jobs::KeptClaim> claims;
+  std::vector<jobs::ManagedClaim> claims;
 };
 
 json with_condition(const char* type, const char* status) {
@@ -103,10 +103,10 @@ TEST(Workloads, start_and_end_by_their_rows) {
     workload.start();
     EXPECT_EQ(workload.object["spec"].dump(), one.started);
     workload.object.merge_patch(one.goes_on);
-    EXPECT_EQ(workload.step(), Step::Kind::rest);
+    EXPECT_EQ(workload.step(), Step::Kind::none);
     workload.object.merge_patch(one.fails);
     EXPECT_FALSE(workload.job().succeeded);
-    EXPECT_EQ(workload.step(), workload.type->can_restart ? Step::Kind::hold : Step::Kind::remove);
+    EXPECT_EQ(workload.step(), workload.type->can_restart ? Step::Kind::suspend : Step::Kind::remove);
     EXPECT_EQ(jobs::selector_of_pods(workload.claims.front()), one.pods);
   }
 }
@@ -134,7 +134,7 @@ TEST(Workloads, a_child_asks_for_nothing) {
 TEST(Workloads, a_parent_keeps_its_place_while_a_child_can_create_a_pod) {
   const WorkloadBench parent("pipelinerun", json::object());
   const auto& claim = parent.claims.front();
-  EXPECT_THAT(jobs::list_members(claim, kube::PagedList(500)).target, HasSubstr("/taskruns?"));
+  EXPECT_THAT(jobs::list_children(claim, kube::PagedList(500)).target, HasSubstr("/taskruns?"));
   json child = JobObject{.labels = {{"tekton.dev/pipelineRunUID", "j1"}}}.object();
   EXPECT_EQ(jobs::selector_of_pods(claim, jobs::with_page({}, claim, {{"items", json::array({child})}})), "");
   child.merge_patch(with_condition("Succeeded", "False"));
@@ -177,7 +177,7 @@ TEST(Workloads, a_graceful_cancel_is_no_start) {
   for (const char* status : {"CancelledRunFinally", "StoppedRunFinally"}) {
     WorkloadBench run("pipelinerun", {{"status", status}});
     run.claims.clear();
-    EXPECT_EQ(run.step(), Step::Kind::rest);
+    EXPECT_EQ(run.step(), Step::Kind::none);
     EXPECT_EQ(run.remark(), "");
   }
 }
@@ -187,7 +187,7 @@ TEST(Workloads, start_without_kueue_if_it_admits_only_their_pods) {
     for (const bool is_gated : {false, true}) {
       SCOPED_TRACE(name);
       WorkloadBench workload(name, json::object());
-      workload.write(jobs::hold_job(workload.job()));
+      workload.write(jobs::suspend_workload(workload.job()));
       workload.labels()[jobs::queue_label] = "q";
       if (is_gated) workload.annotations()[jobs::admission_annotation] = jobs::admission_name;
       EXPECT_EQ(workload.step(), Step::Kind::start);
@@ -206,11 +206,11 @@ TEST(Workloads, one_that_waits_in_vain_is_cancelled_if_its_type_allows_that) {
     one->claims.clear();
     one->annotations()[jobs::timeout_annotation] = "1m";
   }
-  EXPECT_EQ(workflow.step(), Step::Kind::ask);
+  EXPECT_EQ(workflow.step(), Step::Kind::create_claim);
   EXPECT_EQ(run.step(), Step::Kind::fail);
-  run.write(jobs::fail_job(run.job(), {}, {}));
+  run.write(jobs::fail_workload(run.job(), {}, {}));
   EXPECT_EQ(run.object["spec"]["status"], "Cancelled");
-  EXPECT_EQ(run.step(), Step::Kind::rest);
+  EXPECT_EQ(run.step(), Step::Kind::none);
   EXPECT_EQ(run.remark(), "") << "cancelling is no start";
 }
 
@@ -218,14 +218,14 @@ TEST(Workloads, a_pause_keeps_the_claim_and_a_stop_gives_it_up) {
   WorkloadBench workflow("workflow", {{"suspend", true}});
   workflow.start();
   workflow.object["spec"]["suspend"] = true;
-  EXPECT_EQ(workflow.step(), Step::Kind::rest);
+  EXPECT_EQ(workflow.step(), Step::Kind::none);
   EXPECT_THAT(workflow.remark(), HasSubstr("Paused: the Workflow is suspended, and keeps widget w"));
   json copy = workflow.object;
   copy["metadata"]["uid"] = "j2";
   EXPECT_TRUE(jobs::parse_workload(copy, *workflow.type)->is_waiting());
   workflow.annotations()[jobs::stop_annotation] = "";
-  EXPECT_EQ(workflow.step(), Step::Kind::hold);
-  workflow.write(jobs::hold_job(workflow.job()));
+  EXPECT_EQ(workflow.step(), Step::Kind::suspend);
+  workflow.write(jobs::suspend_workload(workflow.job()));
   EXPECT_EQ(workflow.step(), Step::Kind::remove);
 }
 
@@ -235,7 +235,7 @@ TEST(Workloads, a_success_is_reported_after_the_object_is_held_again) {
   workflow.start();
   workflow.labels()[completed_label] = "true";
   workflow.object["status"]["phase"] = "Succeeded";
-  workflow.write(jobs::hold_job(workflow.job()));
+  workflow.write(jobs::suspend_workload(workflow.job()));
   const auto job = workflow.job();
   EXPECT_STREQ(jobs::next_step(&job, workflow.claims, {}).outcome, core::work_succeeded);
 }
@@ -260,10 +260,10 @@ TEST(QueuedJob, lets_kueue_admit_it_and_keeps_its_claim_through_evictions) {
     queued.start();
     EXPECT_EQ(queued.object["spec"], (json{{"suspend", true}, {"podReplacementPolicy", "Failed"}}));
     EXPECT_EQ(queued.annotations().value(jobs::admission_annotation, "none"), others.empty() ? "none" : others);
-    EXPECT_EQ(queued.step(), Step::Kind::rest);
+    EXPECT_EQ(queued.step(), Step::Kind::none);
     EXPECT_EQ(queued.remark(), "");
     queued.annotations()[jobs::stop_annotation] = "";
-    EXPECT_EQ(queued.step(), Step::Kind::rest);
+    EXPECT_EQ(queued.step(), Step::Kind::none);
     EXPECT_THAT(queued.remark(), HasSubstr("AnnotationIgnored: sync.konductor.io/stop has no effect"));
     queued.object.merge_patch(with_condition("Complete", "True"));
     EXPECT_EQ(queued.step(), Step::Kind::remove);
@@ -351,18 +351,19 @@ class Restarts {
   void decide() {
     const auto seen = look(objects_.size());
     const std::string uid = claims_.at(look(claims_.size()));
-    auto claims = uid.empty() ? std::vector<jobs::KeptClaim>{} : first_.claims;
+    auto claims = uid.empty() ? std::vector<jobs::ManagedClaim>{} : first_.claims;
     for (auto& claim : claims) claim.claim.metadata.uid = uid;
     const auto job = jobs::parse_workload(objects_.at(seen), *first_.type).value();
     const auto step = jobs::next_step(&job, claims, jobs::requirements_of(job, first_.kinds)).kind;
     const bool is_confirmed = uid == claims_.back();
-    if (step == Step::Kind::ask && claims_.back().empty()) claims_.push_back("t" + std::to_string(claims_.size()));
+    if (step == Step::Kind::create_claim && claims_.back().empty())
+      claims_.push_back("t" + std::to_string(claims_.size()));
     if (step == Step::Kind::remove && is_confirmed) claims_.emplace_back();
     if (seen + 1 != objects_.size()) return;  // a write would be a conflict
-    if (step == Step::Kind::hold) write(jobs::hold_job(job));
-    if (step == Step::Kind::spend && is_confirmed) write(jobs::spend_claim(job, claims.front()));
+    if (step == Step::Kind::suspend) write(jobs::suspend_workload(job));
+    if (step == Step::Kind::mark_spent && is_confirmed) write(jobs::mark_claim_spent(job, claims.front()));
     if (step != Step::Kind::start || !is_confirmed) return;
-    write(jobs::start_job(job, claims));
+    write(jobs::resume_workload(job, claims));
     started_with_ = uid;
     ++starts;
   }

@@ -22,7 +22,7 @@ kube::Response response_with(int status, const json& body) {
   return {status, body.dump(), 0, ""};
 }
 
-ConfinementAnswers answers_with(const json& all) {
+ConfinementResponses answers_with(const json& all) {
   return {response_with(201, all["user"]), response_with(200, all["policy"]), response_with(200, all["binding"])};
 }
 
@@ -92,7 +92,7 @@ TEST(Confinement, is_unknown_while_the_server_is_away_or_starting) {
       {status(404, "NotFound"), true, State::unconfined},
   };
   for (const auto& [answer, server_is_ready, state] : cases) {
-    for (const auto which : {&ConfinementAnswers::policy, &ConfinementAnswers::binding}) {
+    for (const auto which : {&ConfinementResponses::policy, &ConfinementResponses::binding}) {
       auto answers = answers_with(installed_objects());
       answers.*which = answer;
       answers.server_is_ready = server_is_ready;

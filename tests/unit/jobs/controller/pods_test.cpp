@@ -86,7 +86,7 @@ TEST(GatedPod, needs_what_its_gates_and_lists_name_and_not_its_labels) {
   named.reserve(found.all.size());
   for (const auto& need : found.all) named.push_back(to_string(need) + "=" + std::to_string(need.units));
   EXPECT_THAT(named, ElementsAre("lock l=2", "widget w=2", "widget team/x=3"));
-  EXPECT_THAT(found.idle, ElementsAre("sync.konductor.io/untill"));
+  EXPECT_THAT(found.ignored, ElementsAre("sync.konductor.io/untill"));
 }
 
 TEST(GatedPod, is_told_what_to_write_instead) {
@@ -116,7 +116,7 @@ TEST(GatedPod, is_told_what_to_write_instead) {
 
 TEST(GatedPod, is_left_alone_without_a_gate_of_ours) {
   PodBench bench(pod({"example.com/konductor"}, {{"timeout", "1h"}, {"waiting", "copied"}}));
-  EXPECT_TRUE(bench.machine.view().jobs().empty());
+  EXPECT_TRUE(bench.machine.view().workloads().empty());
 }
 
 TEST(GatedPod, asks_only_after_other_controllers) {
@@ -340,10 +340,10 @@ TEST(GatedPod, is_forgotten_by_a_standby_when_it_has_ended) {
   bench.machine.lead(false);
   bench.job_gone(running_pod());
   EXPECT_TRUE(bench.work().empty());
-  EXPECT_EQ(bench.machine.view().jobs().size(), 1U);
+  EXPECT_EQ(bench.machine.view().workloads().size(), 1U);
   bench.ticket_gone(claim("Expired"));
   EXPECT_TRUE(bench.work().empty());
-  EXPECT_TRUE(bench.machine.view().jobs().empty());
+  EXPECT_TRUE(bench.machine.view().workloads().empty());
 }
 
 }  // namespace

@@ -19,15 +19,15 @@ std::string step_of(const std::optional<JobObject>& object, const std::vector<Ke
   jobs::Requirements needs;
   if (object) job = *jobs::parse_workload(object->object());
   if (job) needs = jobs::requirements_of(*job, kinds);
-  std::vector<jobs::KeptClaim> claims;
-  for (const auto& ticket : tickets) claims.push_back(*jobs::parse_kept_claim(ticket.object(), kinds.front()));
+  std::vector<jobs::ManagedClaim> claims;
+  for (const auto& ticket : tickets) claims.push_back(*jobs::parse_managed_claim(ticket.object(), kinds.front()));
   const auto step = jobs::next_step(job ? &*job : nullptr, claims, needs);
   switch (step.kind) {
-    case jobs::Step::Kind::rest: return "rest";
-    case jobs::Step::Kind::ask: return "ask " + step.need->primitive;
+    case jobs::Step::Kind::none: return "rest";
+    case jobs::Step::Kind::create_claim: return "ask " + step.requirement->primitive;
     case jobs::Step::Kind::start: return "start";
-    case jobs::Step::Kind::reorder: return "reorder " + step.claim->claim.metadata.uid;
-    case jobs::Step::Kind::spend: return "spend " + step.claim->claim.metadata.uid;
+    case jobs::Step::Kind::set_priority: return "reorder " + step.claim->claim.metadata.uid;
+    case jobs::Step::Kind::mark_spent: return "spend " + step.claim->claim.metadata.uid;
     case jobs::Step::Kind::remove: return "remove " + step.claim->claim.metadata.uid;
     default: return "?";
   }
@@ -95,7 +95,7 @@ TEST(NextStep, of_a_job_that_has_started_is_to_give_back_when_it_is_over_or_susp
 TEST(NextStep, reports_the_outcome_of_a_suspended_job_unless_this_program_has_ended_it) {
   auto kind = widgets();
   kind.holders_report = true;
-  const std::vector claims = {*jobs::parse_kept_claim(granted_ticket.object(), kind)};
+  const std::vector claims = {*jobs::parse_managed_claim(granted_ticket.object(), kind)};
   struct End {
     const char* condition;
     const char* reason;
@@ -156,13 +156,13 @@ TEST(NextStep, waits_until_a_primitive_that_grants_nothing_is_open) {
   kind.wait.open_phase = "Open";
   const auto job = *jobs::parse_workload(JobObject{}.object());
   auto ticket = KeptTicket{}.object();
-  const std::vector claims = {*jobs::parse_kept_claim(ticket, kind)};
+  const std::vector claims = {*jobs::parse_managed_claim(ticket, kind)};
   jobs::Requirement need{.kind = &kind, .primitive = "w"};
   using Kind = jobs::Step::Kind;
-  EXPECT_EQ(jobs::next_step(&job, {}, {.all = {need}}).kind, Kind::rest) << "there is no such widget yet";
+  EXPECT_EQ(jobs::next_step(&job, {}, {.all = {need}}).kind, Kind::none) << "there is no such widget yet";
   need.primitive_uid = "w-1";
-  EXPECT_EQ(jobs::next_step(&job, {}, {.all = {need}}).kind, Kind::ask);
-  EXPECT_EQ(jobs::next_step(&job, claims, {.all = {need}}).kind, Kind::rest);
+  EXPECT_EQ(jobs::next_step(&job, {}, {.all = {need}}).kind, Kind::create_claim);
+  EXPECT_EQ(jobs::next_step(&job, claims, {.all = {need}}).kind, Kind::none);
   need.is_open = true;
   EXPECT_EQ(jobs::next_step(&job, claims, {.all = {need}}).kind, Kind::start);
   kind.mode = core::Mode::observed;
@@ -175,24 +175,24 @@ TEST(NextStep, follows_the_answer_on_the_claim_that_a_widget_of_another_namespac
   const auto job = *jobs::parse_workload(JobObject{}.object());
   const jobs::Requirement need{.kind = &kind, .ns = "team-a", .primitive = "w"};
   using Kind = jobs::Step::Kind;
-  EXPECT_EQ(jobs::next_step(&job, {}, {.all = {need}}).kind, Kind::ask)
+  EXPECT_EQ(jobs::next_step(&job, {}, {.all = {need}}).kind, Kind::create_claim)
       << "the Job cannot see whether there is such a widget";
   struct Answer {
     const char* status;
     Kind expected;
   };
   const std::vector<Answer> answers = {
-      {"{}", Kind::rest},
-      {R"({"primitiveUID": "w-1"})", Kind::rest},
-      {R"({"primitiveUID": "w-1", "conditions": [{"type": "Served", "status": "False"}]})", Kind::rest},
+      {"{}", Kind::none},
+      {R"({"primitiveUID": "w-1"})", Kind::none},
+      {R"({"primitiveUID": "w-1", "conditions": [{"type": "Served", "status": "False"}]})", Kind::none},
       {R"({"primitiveUID": "w-1", "conditions": [{"type": "Served", "status": "True"}]})", Kind::start},
-      {R"({"phase": "Denied"})", Kind::rest},
+      {R"({"phase": "Denied"})", Kind::none},
   };
   for (const auto& [status, expected] : answers) {
     auto ticket = KeptTicket{}.object();
     ticket["spec"]["namespace"] = "team-a";
     ticket["status"] = nlohmann::json::parse(status);
-    const std::vector claims = {*jobs::parse_kept_claim(ticket, kind)};
+    const std::vector claims = {*jobs::parse_managed_claim(ticket, kind)};
     EXPECT_EQ(jobs::next_step(&job, claims, {.all = {need}}).kind, expected) << status;
   }
 }

@@ -21,14 +21,14 @@ class JobViewList : public testing::Test {
     view_.on_workload(event_about(Kind::apply, job_), 0);
     view_.on_claim(0, event_about(Kind::apply, claim_));
   }
-  [[nodiscard]] const jobs::KnownJob& known() const { return view_.jobs().begin()->second; }
-  void answer_with_job(std::uint64_t list_when_asked) {
-    view_.put_job(job_, jobs::default_types()[0], list_when_asked);
+  [[nodiscard]] const jobs::KnownWorkload& known() const { return view_.workloads().begin()->second; }
+  void answer_with_job(std::uint64_t list_at_request) {
+    view_.put_workload(job_, jobs::default_types()[0], list_at_request);
   }
 
   json job_ = JobObject{}.object();
   json claim_ = KeptTicket{}.object();
-  jobs::JobView view_{{widgets()}};
+  jobs::WorkloadView view_{{widgets()}};
 };
 
 TEST_F(JobViewList, loses_a_claim_although_an_older_answer_comes_between_its_pages) {
@@ -68,7 +68,7 @@ TEST_F(JobViewList, loses_a_job_although_an_older_answer_comes_between_its_pages
 }
 
 TEST_F(JobViewList, keeps_a_job_that_it_has_passed_before_a_claim_led_to_it) {
-  view_.forget(std::string(view_.jobs().begin()->first));
+  view_.forget(std::string(view_.workloads().begin()->first));
   job_ = JobObject{.labels = {}}.object();
   view_.on_workload(mark(Kind::begin), 0);
   view_.on_workload(event_about(Kind::apply, job_), 0);

@@ -71,7 +71,7 @@ TEST(WorkloadTable, reads_a_file_as_people_save_it) {
     EXPECT_EQ(type.resource, (kube::Resource{"example.com", "v1", "renders"}));
     EXPECT_EQ(type.hold.value, jobs::FieldValue{true});
     EXPECT_EQ(type.hold.start, jobs::FieldValue{false});
-    EXPECT_EQ(jobs::requirement_of(type.finished.at(0)), "status.phase must be Done or Broken");
+    EXPECT_EQ(jobs::describe_rule(type.finished.at(0)), "status.phase must be Done or Broken");
     EXPECT_EQ(type.pods.uid_label, "example.com/uid");
   }
 }
@@ -82,7 +82,7 @@ TEST(WorkloadTable, reads_statuses_and_labels_without_quotes_as_texts) {
   ASSERT_TRUE(types) << types.error().detail;
   EXPECT_THAT(types->back().finished.at(0).values, ElementsAre(std::string("True"), std::string("False")));
   EXPECT_THAT(types->back().finished.at(1).values, ElementsAre(std::string("true"), std::string("1")));
-  EXPECT_EQ(jobs::requirement_of(types->back().finished.at(1)), "done must be \"true\" or 1");
+  EXPECT_EQ(jobs::describe_rule(types->back().finished.at(1)), "done must be \"true\" or 1");
 }
 
 TEST(WorkloadTable, refuses_a_mistake_with_file_row_and_cause) {
@@ -129,7 +129,7 @@ TEST(WorkloadTable, refuses_a_mistake_with_file_row_and_cause) {
       {",", "stray comma"},
       {"# nothing\n", "it has no row"},
       {many, "it has 101 rows"},
-      {std::string(jobs::largest_type_file + 1, '#'), "it has more than 262144 bytes"},
+      {std::string(jobs::max_type_file_bytes + 1, '#'), "it has more than 262144 bytes"},
   };
   for (const auto& [file, cause] : cases) {
     const auto types = types_with(file);
