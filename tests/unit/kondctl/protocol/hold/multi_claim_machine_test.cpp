@@ -1,0 +1,244 @@
+#include "kondctl/protocol/create/enclosing.hpp"
+#include "kube/values/json_fields.hpp"
+#include "tests/unit/kondctl/protocol/joint_world.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <array>
+#include <random>
+
+namespace konductor::kondctl::test::joint {
+namespace {
+
+using testing::HasSubstr;
+using Kind = JointWorld::Kind;
+using Widget = JointWorld::Widget;
+using Widgets = std::vector<Widget>;
+
+constexpr Duration forever = std::chrono::hours{48};
+const Widget unlocked{Kind::held};
+const Widget locked{Kind::held, forever};
+const Widget keyed{Kind::keyed};
+const Widget rate{Kind::rate};
+
+struct Row {
+  const char* name;
+  Widgets widgets;
+  const char* history;
+};
+
+TEST(MultiClaimMachine, gets_all_claims_in_order_and_releases_them) {
+  const std::vector<Row> rows = {
+      {"one lock", {unlocked}, "create a, grant a, start, delete a"},
+      {"a wait of several TTLs for the second lock",
+       {unlocked, {Kind::held, seconds{100}}},
+       "create a, grant a, create b, grant b, start, delete a, delete b"},
+      {"a brief wait announces nothing",
+       {{Kind::held, milliseconds{400}}, keyed},
+       "create a, grant a, create b, grant b, start, delete a, delete b"},
+      {"a longer wait announces only the key",
+       {{Kind::held, seconds{2}}, unlocked, keyed},
+       "create a, announce c, grant a, create b, grant b, confirm c, grant c, start, delete a, delete b, delete c"},
+      {"one rate needs no reservation", {unlocked, rate}, "create a, grant a, create b, grant b, start, delete a"},
+      {"two rates are confirmed together",
+       {rate, {Kind::rate, seconds{25}}},
+       "reserve a, reserve b, confirm a, confirm b, grant a, grant b, start"},
+      {"a rate with a key comes first",
+       {rate, {Kind::keyed_rate}},
+       "reserve b, reserve a, confirm b, confirm a, grant b, grant a, start"},
+      {"a reservation goes back during a long wait",
+       {rate, {Kind::rate, seconds{45}}},
+       "reserve a, reserve b, delete a, reserve a, confirm a, confirm b, grant a, grant b, start"}};
+  for (const Row& row : rows) {
+    SCOPED_TRACE(row.name);
+    JointWorld world(row.widgets);
+    world.run();
+    EXPECT_EQ(world.history, row.history);
+    EXPECT_EQ(world.released, "");
+    EXPECT_EQ(world.errors, "");
+  }
+}
+
+TEST(MultiClaimMachine, withdraws_before_it_releases_after_timeout_or_signal) {
+  const std::vector<Row> rows = {
+      {"the first lock", {locked, unlocked}, "create a, delete a"},
+      {"the second lock", {unlocked, locked}, "create a, grant a, create b, delete b, delete a"},
+      {"an unused grant is reported",
+       {{Kind::reports_unused_grants}, locked},
+       "create a, grant a, create b, delete b, Unused a, delete a"}};
+  for (const Row& row : rows) {
+    for (const ExitCode code : {ExitCode::timed_out, ExitCode::interrupted, ExitCode::terminated}) {
+      SCOPED_TRACE(row.name);
+      JointWorld world(row.widgets);
+      const Signal sent = code == ExitCode::interrupted ? Signal::interrupt : Signal::terminate;
+      if (code == ExitCode::timed_out) world.timeout = seconds{3};
+      world.after(seconds{5}, [&] { world.signal(sent); });
+      world.run();
+      EXPECT_EQ(world.history, row.history);
+      EXPECT_EQ(world.failure, code);
+    }
+  }
+}
+
+TEST(MultiClaimMachine, blames_timeout_only_on_awaited_claim) {
+  for (const Widgets& widgets : {Widgets{unlocked, locked, keyed}, Widgets{rate, {Kind::rate, forever}}}) {
+    JointWorld world(widgets);
+    world.timeout = seconds{3};
+    world.run();
+    EXPECT_EQ(world.failure, ExitCode::timed_out);
+    EXPECT_THAT(world.errors, HasSubstr("widget team/b"));
+    EXPECT_EQ(std::ranges::count(world.errors, '\n'), 1) << world.errors;
+  }
+}
+
+TEST(MultiClaimMachine, keeps_waiting_claim_of_terminated_pod_only_if_it_is_the_only_one) {
+  const std::vector<Row> rows = {{"one", {locked}, "create a"},
+                                 {"two", {unlocked, locked}, "create a, grant a, create b, delete b, delete a"}};
+  for (const Row& row : rows) {
+    JointWorld world(row.widgets);
+    world.pod = PodReference{"pod-1", "u-pod"};
+    world.after(seconds{3}, [&] { world.signal(Signal::terminate); });
+    world.run();
+    EXPECT_EQ(world.history, row.history) << row.name;
+    EXPECT_EQ(world.failure, ExitCode::terminated) << row.name;
+  }
+}
+
+TEST(MultiClaimMachine, gives_up_when_announced_claim_is_denied) {
+  JointWorld world(Widgets{unlocked, locked, keyed});
+  world.after(seconds{3}, [&] { world.deny("c"); });
+  world.run();
+  EXPECT_EQ(world.history, "create a, grant a, create b, announce c, deny c, delete b, delete a");
+  EXPECT_EQ(world.failure, ExitCode::refused);
+}
+
+TEST(MultiClaimMachine, starts_nothing_after_loss_during_wait) {
+  JointWorld world(Widgets{unlocked, {Kind::held, seconds{5}}});
+  world.after(seconds{3}, [&] { world.delete_claim("a"); });
+  world.run();
+  EXPECT_EQ(world.history, "create a, grant a, create b, lose a, delete b");
+  EXPECT_EQ(world.failure, ExitCode::lost);
+  EXPECT_THAT(world.errors, HasSubstr("widget team/a: somebody deleted"));
+}
+
+TEST(MultiClaimMachine, names_lost_claim_and_holds_the_other_until_work_ends) {
+  JointWorld world(Widgets{unlocked, unlocked});
+  world.after(milliseconds{500}, [&] { world.delete_claim("a"); });
+  world.run();
+  ASSERT_EQ(world.losses.size(), 1U);
+  EXPECT_THAT(world.losses.front().why, testing::StartsWith("widget team/a: "));
+  EXPECT_THAT(world.history, testing::EndsWith("start, lose a, delete b"));
+  EXPECT_GT(world.elapsed(), world.work_time);
+}
+
+TEST(MultiClaimMachine, takes_deadline_from_claim_that_expires_first) {
+  const Widget brief{Kind::held, seconds{0}, seconds{6}};
+  for (const Widgets& widgets : {Widgets{brief, unlocked}, Widgets{unlocked, brief}}) {
+    JointWorld world(widgets);
+    world.work_time = seconds{60};
+    std::vector<Duration> left;
+    for (int second = 1; second < 60; ++second)
+      world.after(seconds{second}, [&] { left.push_back(world.term.value().lost_at - world.now()); });
+    world.run();
+    ASSERT_EQ(left.size(), 59U);
+    EXPECT_GT(std::ranges::min(left), brief.ttl / 2);
+    EXPECT_LE(std::ranges::max(left), brief.ttl);
+  }
+}
+
+TEST(MultiClaimMachine, reports_grant_as_unused_only_if_work_did_not_begin) {
+  for (const bool begins : {true, false}) {
+    JointWorld world(Widgets{Widget{Kind::reports_unused_grants}});
+    world.work_begins = begins;
+    world.run();
+    EXPECT_THAT(world.history, testing::EndsWith(begins ? "start, delete a" : "start, Unused a, delete a"));
+  }
+}
+
+TEST(MultiClaimMachine, names_each_claim_that_it_cannot_release) {
+  JointWorld world(Widgets{unlocked, unlocked});
+  world.refusals["DELETE"] = status_of(403, "Forbidden", "no deletes");
+  world.run();
+  EXPECT_THAT(world.released.value_or(""), HasSubstr("team/a could not be released"));
+  EXPECT_THAT(world.released.value_or(""), HasSubstr("team/b could not be released"));
+}
+
+TEST(MultiClaimMachine, writes_held_claims_on_waiting_claim) {
+  JointWorld world(Widgets{unlocked, locked});
+  world.timeout = seconds{3};
+  world.refusals["DELETE"] = status_of(403, "Forbidden", "no deletes");
+  world.run();
+  ASSERT_TRUE(world.is_granted("a"));
+  EXPECT_EQ(annotation_of(world.claim("b"), enclosing_annotation), kube::text_at(world.claim("a"), "metadata.uid"));
+}
+
+TEST(MultiClaimMachine, returns_announced_claim_that_previous_operator_grants) {
+  JointWorld world(Widgets{{Kind::held, seconds{2}}, keyed});
+  world.operator_knows_intents = false;
+  world.run();
+  EXPECT_EQ(world.history,
+            "create a, announce b, grant b, delete b, grant a, create b, grant b, start, delete a, delete b");
+}
+
+// ---- properties
+
+/// Half of the times fall among the first requests, where events race.
+Duration random_time(std::mt19937& dice) {
+  const unsigned most = dice() % 2 == 0 ? 25 : 40'000;
+  return milliseconds{static_cast<int>(dice() % most)};
+}
+
+Widgets random_widgets(std::mt19937& dice) {
+  Widgets widgets(1 + dice() % 4);
+  for (Widget& widget : widgets) widget = {static_cast<Kind>(dice() % 5), random_time(dice)};
+  std::ranges::stable_partition(widgets, [](const Widget& widget) { return widget.kind < Kind::rate; });
+  return widgets;
+}
+
+/// No claim is granted without the locks before it, and the work starts only with all grants.
+void expect_order(const JointWorld& world, const Widgets& widgets) {
+  bool has_earlier_locks = true;
+  std::string name = "a";
+  for (const Widget& widget : widgets) {
+    EXPECT_TRUE(has_earlier_locks || !world.history.ends_with("grant " + name)) << world.history;
+    EXPECT_TRUE(world.is_granted(name) || !world.history.ends_with("start")) << world.history;
+    if (widget.kind < Kind::rate && !world.is_granted(name)) has_earlier_locks = false;
+    ++name.front();
+  }
+}
+
+/// The operator deletes the grants of rates.
+void expect_no_claim_left(const JointWorld& world, const Widgets& widgets) {
+  std::string name = "a";
+  for (const Widget& widget : widgets) {
+    EXPECT_TRUE(world.claim(name).is_null() || (widget.kind >= Kind::rate && world.is_granted(name))) << world.history;
+    ++name.front();
+  }
+}
+
+TEST(MultiClaimMachine, keeps_order_and_leaves_no_claim_with_lost_answers_timeouts_and_signals) {
+  std::map<ExitCode, int> endings;
+  for (unsigned seed = 0; seed < 150; ++seed) {
+    SCOPED_TRACE(seed);
+    std::mt19937 dice(seed);
+    const Widgets widgets = random_widgets(dice);
+    JointWorld world(widgets);
+    for (int i = 0; i < 3; ++i) world.faults[static_cast<int>(dice() % 20)] = JointWorld::Fault::answer_lost;
+    const ExitCode planned = std::array{ExitCode::done, ExitCode::timed_out, ExitCode::terminated}.at(seed % 3);
+    if (planned == ExitCode::timed_out) world.timeout = random_time(dice);
+    world.after(random_time(dice), [&] {
+      if (planned == ExitCode::terminated && !world.term) world.signal(Signal::terminate);
+    });
+    world.on_change = [&] { expect_order(world, widgets); };
+    world.run();
+    EXPECT_TRUE(world.term ? world.released == "" : world.failure == planned) << world.history << world.errors;
+    expect_no_claim_left(world, widgets);
+    ++endings[world.failure.value_or(ExitCode::done)];
+  }
+  EXPECT_EQ(endings.size(), 3U);
+}
+
+}  // namespace
+}  // namespace konductor::kondctl::test::joint
