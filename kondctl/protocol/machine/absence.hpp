@@ -8,37 +8,32 @@
 
 namespace konductor::kondctl {
 
-/// Tells how long kondctl waits for an object that does not exist yet. Helm creates a chart's custom resources after
-/// the workloads that use them. An object that is being deleted counts as absent, because a new one with its name may
-/// follow.
-class Absence {
+/// Limits the wait for an object that does not exist yet: Helm creates a chart's custom resources after the workloads
+/// that use them. An object that is being deleted counts as absent, because a new object with its name may follow.
+class AbsenceTimer {
  public:
-  static constexpr Duration longest = std::chrono::seconds{30};
-  /// The longest pause between two looks at the API server.
-  static constexpr Duration longest_pause = std::chrono::seconds{2};
+  static constexpr Duration max_wait = std::chrono::seconds{30};
+  static constexpr Duration max_pause = std::chrono::seconds{2};  // between two polls
   enum class Kind { missing, being_deleted };
 
-  explicit Absence(const MachineSettings& settings) : deadline_(settings.deadline) {}
+  explicit AbsenceTimer(const MachineSettings& settings) : deadline_(settings.deadline) {}
 
-  /// Call this when the API server has said at `now` that the object is absent. Returns true the first time in a row.
+  /// Records that the API server reports the object as absent. Returns true if this starts a new absence.
   bool begin(MonoTime now, Kind kind);
   void end() { since_.reset(); }
 
-  [[nodiscard]] bool lasts() const { return since_.has_value(); }
-  /// Returns when kondctl gives up waiting for the object: after `longest`, but at --timeout at the latest. Returns
-  /// nothing if the object exists.
+  [[nodiscard]] bool is_absent() const { return since_.has_value(); }
+  /// Returns when to give up: after `max_wait`, or at --timeout if that is earlier. Empty if the object exists.
   [[nodiscard]] std::optional<MonoTime> until() const;
-  /// Returns the pause before the next look. While the object is being deleted it is always `longest_pause`. Each look
-  /// succeeds then, which would reset `delay`.
+  /// Returns the pause before the next poll. During a deletion it is `max_pause`, because each poll resets `delay`.
   [[nodiscard]] Duration pause(RetryDelay& delay) const;
 
-  // Call the functions below only while lasts() is true.
+  // Call the functions below only while is_absent() is true.
   /// Returns "does not exist" or "is being deleted".
   [[nodiscard]] std::string state() const;
-  /// Returns the message that kondctl starts to wait for `subject`.
-  [[nodiscard]] std::string announcement(const std::string& subject) const;
-  /// Returns the message that kondctl has stopped waiting for `subject`.
-  [[nodiscard]] std::string sentence(const std::string& subject) const;
+  /// Return the messages for the start of the wait and for its timeout. `subject` names the object.
+  [[nodiscard]] std::string waiting_message(const std::string& subject) const;
+  [[nodiscard]] std::string timeout_message(const std::string& subject) const;
 
  private:
   std::optional<MonoTime> deadline_;

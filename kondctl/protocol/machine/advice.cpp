@@ -7,9 +7,8 @@ namespace konductor::kondctl {
 
 std::string message_with_advice(const Error& error) {
   std::string text = error.detail.empty() ? std::string(to_string(error.code)) : error.detail;
-  if (error.code == Errc::not_installed) {
+  if (error.code == Errc::not_installed)
     text += std::string(": to install the CRDs of Konductor run ") + core::apply_manifests;
-  }
   if (kube::has_unknown_field(error)) {
     text += std::string(": the installed CRDs are older than the plugins of this kondctl; to update them run ") +
             core::apply_manifests;
@@ -28,7 +27,7 @@ std::string message_with_advice(const Error& error, const core::KindDeclaration&
   return text;
 }
 
-bool lacks_lifetime(const Error& error) {
+bool is_lifetime_unknown(const Error& error) {
   return kube::has_unknown_field(error, "spec.lifetime");
 }
 
@@ -44,7 +43,7 @@ std::string release_command(const core::KindDeclaration& kind, const kube::Names
   return "kubectl delete " + to_string(kind.claim_resource()) + " -n " + claim.ns + " " + claim.name;
 }
 
-std::string exceeding_advice(const core::KindDeclaration& kind) {
+std::string over_limit_advice(const core::KindDeclaration& kind) {
   return "ask for less, or have the " + kind.facts.limit_word + " raised first";
 }
 

@@ -9,33 +9,33 @@
 
 namespace konductor::kondctl {
 
-/// The deadlines of a machine, each with an action. The machine asks the same list which action is due, and when to
-/// wake up.
-template <class What>
+/// The deadlines of a state machine, each with an action. One list tells both what is due and when to wake up.
+template <class Action>
 class Deadlines {
  public:
-  /// Adds an action, unless `at` is absent. If several actions are due, the one that was added first comes first.
-  void add(std::optional<kube::MonoTime> at, What what) {
-    if (at) all_.emplace_back(*at, what);
+  /// Ignores an absent `at`. If several actions are due, due() returns the action that was added first.
+  void add(std::optional<kube::MonoTime> at, Action action) {
+    if (at) entries_.emplace_back(*at, action);
   }
 
-  [[nodiscard]] std::optional<What> due(kube::MonoTime now) const {
-    const auto found = std::find_if(all_.begin(), all_.end(), [now](const auto& one) { return one.first <= now; });
-    return found == all_.end() ? std::nullopt : std::optional(found->second);
+  [[nodiscard]] std::optional<Action> due(kube::MonoTime now) const {
+    const auto found =
+        std::find_if(entries_.begin(), entries_.end(), [now](const auto& entry) { return entry.first <= now; });
+    return found == entries_.end() ? std::nullopt : std::optional(found->second);
   }
   [[nodiscard]] std::optional<kube::MonoTime> next() const {
-    const auto first = std::min_element(all_.begin(), all_.end());
-    return first == all_.end() ? std::nullopt : std::optional(first->first);
+    const auto first = std::min_element(entries_.begin(), entries_.end());
+    return first == entries_.end() ? std::nullopt : std::optional(first->first);
   }
 
  private:
-  std::vector<std::pair<kube::MonoTime, What>> all_;
+  std::vector<std::pair<kube::MonoTime, Action>> entries_;
 };
 
 /// Returns the earlier of two times. If only one is set, returns that one.
-[[nodiscard]] inline std::optional<kube::MonoTime> earlier(std::optional<kube::MonoTime> one,
-                                                           std::optional<kube::MonoTime> other) {
-  return one && other ? std::min(*one, *other) : one ? one : other;
+[[nodiscard]] inline std::optional<kube::MonoTime> earlier(std::optional<kube::MonoTime> lhs,
+                                                           std::optional<kube::MonoTime> rhs) {
+  return lhs && rhs ? std::min(*lhs, *rhs) : lhs ? lhs : rhs;
 }
 
 }  // namespace konductor::kondctl

@@ -16,8 +16,8 @@
 #include <variant>
 #include <vector>
 
-/// The messages between a machine and its driver. A machine does no I/O, and accepts each event in each state. So the
-/// simulation runs the same objects as kondctl.
+/// kondctl's protocol logic is in state machines that do no I/O. A driver passes each MachineEvent to the machine's
+/// resume(), and executes the MachineStep that it returns. A machine accepts every event in every state.
 namespace konductor::kondctl {
 
 using kube::Duration;
@@ -25,24 +25,23 @@ using kube::MonoTime;
 using kube::Now;
 
 struct MachineSettings {
-  std::optional<MonoTime> deadline;                  // --timeout; without --wait it replaces the patience
-  Duration patience = std::chrono::seconds{10};      // without --wait: how long to wait for an answer
-  Duration request_time = std::chrono::seconds{10};  // longest time for one request
+  std::optional<MonoTime> deadline;                   // --timeout; without --wait it replaces reply_timeout
+  Duration reply_timeout = std::chrono::seconds{10};  // without --wait: for the operator's decision
+  Duration request_time = std::chrono::seconds{10};   // timeout of one API request
   Duration retry_first = std::chrono::milliseconds{100};
   Duration retry_max = std::chrono::seconds{5};
   Duration poll_first = std::chrono::milliseconds{250};  // first pause between GETs, if watches are forbidden
   Duration progress_every = std::chrono::minutes{1};     // shortest time between messages with the same reason
-  bool progress_again = true;                            // repeat a message that has not changed
+  bool repeats_progress = true;                          // repeat a message that has not changed
   std::uint64_t seed = 0;                                // for the jitter
-  std::string server_description = "the API server";     // named in messages if nothing answers
-  std::uint64_t ids_after = 0;  // the ids of requests and watches are higher, so that machines can share a driver
+  std::string server_description = "the API server";     // named in messages if no response comes
+  std::uint64_t ids_after = 0;  // request and watch ids start above this, so that machines can share a driver
 };
 
-/// The types below are the events for a machine. It ignores answers and watch events that it does not wait for any
-/// more.
+/// A machine ignores a response or watch event whose id it no longer waits for.
 struct ResponseReceived {
   std::uint64_t id = 0;
-  Result<kube::Response> answer;  // an Error: no answer came, but the server may have executed the request
+  Result<kube::Response> response;  // an Error: no response, but the server may have executed the request
 };
 struct ObjectUpdated {
   std::uint64_t watch = 0;
@@ -67,21 +66,21 @@ struct MachineStep {
   struct SendRequest {
     std::uint64_t id = 0;
     kube::Request request;
-    Duration time{0};  // longest time for the request
+    Duration time{0};  // the request's timeout
     Operation op = Operation::look_up;
-    bool keeps_grant = false;  // it renews a claim that is held
+    bool keeps_grant = false;  // the request renews a held claim
   };
   struct StartWatch {
     std::uint64_t id = 0;
     kube::Request request;
-    std::size_t lane = 0;  // each lane has one watch at a time
-    // The parts of `request`, for a driver that serves many watches by one stream.
+    std::size_t lane = 0;  // the index of the claim; each lane has one watch at a time
+    // The parts of `request`, for a driver that multiplexes watches (SharedWatch).
     kube::Resource resource = {};
     kube::NamespacedName object = {};
     std::string resource_version = {};
   };
-  std::vector<SendRequest> send;    // send them all at once
-  std::optional<StartWatch> watch;  // start this watch, and stop the earlier one of its lane
+  std::vector<SendRequest> send;    // the driver sends these concurrently
+  std::optional<StartWatch> watch;  // replaces the running watch of the same lane
   bool prepare = false;             // open a connection for later requests: the watch may have taken the only one
   std::optional<MonoTime> wake_at;  // send Woken at this time, unless another event comes first
   std::vector<Note> notes;

@@ -12,7 +12,7 @@ enum class ExitCode : int {
   not_available = 3,  // not available now, and --wait was not given
   no_such_object = 4,
   refused = 5,      // the server or the primitive refused: forbidden, denied, invalid
-  unreachable = 6,  // the API server or the operator does not answer
+  unreachable = 6,  // the API server or the operator does not respond
   not_met = 7,      // a condition that kondctl waited for has failed
   timed_out = 124,
   lost = 125,  // the claim was held, and then lost
@@ -20,7 +20,6 @@ enum class ExitCode : int {
   terminated = 143
 };
 
-/// Returns the exit code that tells the caller's script of this error.
 [[nodiscard]] ExitCode exit_code_for(Errc code) noexcept;
 [[nodiscard]] ExitCode exit_code_for(const Error& error) noexcept;
 

@@ -5,8 +5,8 @@
 namespace konductor::kondctl {
 namespace {
 
-std::string flow_name(const FlowKey& turn) {
-  return turn.command + ' ' + turn.object;
+std::string flow_name(const FlowKey& flow_key) {
+  return flow_key.command + ' ' + flow_key.object;
 }
 
 FairQueue::Task take_first_task(std::deque<FairQueue::Task>& tasks) {
@@ -17,13 +17,13 @@ FairQueue::Task take_first_task(std::deque<FairQueue::Task>& tasks) {
 
 }  // namespace
 
-void FairQueue::push_request(const FlowKey& turn, bool is_urgent, Task send) {
-  Flow& flow = flows_[flow_name(turn)];
-  (is_urgent ? flow.urgent : flow.others).push_back(std::move(send));
+void FairQueue::push_request(const FlowKey& flow_key, bool has_priority, Task send) {
+  Flow& flow = flows_[flow_name(flow_key)];
+  (has_priority ? flow.priority : flow.others).push_back(std::move(send));
 }
 
-void FairQueue::push_call(const FlowKey& turn, Task begin) {
-  calls_[turn.command][flow_name(turn)][turn.key].push_back(std::move(begin));
+void FairQueue::push_call(const FlowKey& flow_key, Task begin) {
+  calls_[flow_key.command][flow_name(flow_key)][flow_key.key].push_back(std::move(begin));
 }
 
 FairQueue::Task FairQueue::pop() {
@@ -33,7 +33,7 @@ FairQueue::Task FairQueue::pop() {
   }
   --left_in_round_;
   Flow& flow = flows_.front();
-  Task send = take_first_task(flow.urgent.empty() ? flow.others : flow.urgent);
+  Task send = take_first_task(flow.priority.empty() ? flow.others : flow.priority);
   flows_.rotate();
   return send;
 }

@@ -8,35 +8,35 @@
 
 namespace konductor::kondctl {
 
-/// Calls with equal Turns begin in the order in which they come.
+/// Classifies a call, which is one command that an SDK sends to `kondctl serve`. Calls with equal keys begin in order.
 struct FlowKey {
   std::string command;  // differs for calls that wait and calls that do not
   std::string object;
   std::string key;
 };
 
-/// Decides what a process with many calls does next: send a request of a call that has begun, or begin a new call.
+/// Decides what `kondctl serve` does next: send an API request of a running call, or begin a new call.
 ///
-/// Each command on each object has a flow of requests, and the flows take turns. After each round one new call begins,
-/// of a flow in which no request waits. So a slow API server gets few new claims, and a backlog delays only its own
-/// flow. New calls take turns by command, then by object, then by key.
+/// A flow is the API requests of one command on one object. Flows are served round-robin. After each round one new call
+/// begins, if its flow has no queued request. So a slow API server gets few new claims, and a backlog delays only its
+/// own flow. New calls are chosen round-robin by command, then by object, then by key.
 class FairQueue {
  public:
   using Task = std::function<void()>;
 
-  /// An urgent request comes before the others of its flow.
-  void push_request(const FlowKey& turn, bool is_urgent, Task send);
-  void push_call(const FlowKey& turn, Task begin);
+  /// A request with priority is sent before the other requests of its flow.
+  void push_request(const FlowKey& flow_key, bool has_priority, Task send);
+  void push_call(const FlowKey& flow_key, Task begin);
   /// Returns an empty Task if nothing waits.
   [[nodiscard]] Task pop();
-  /// Returns a new call although requests of its flow may wait, or an empty Task if there is none.
+  /// Returns a new call even if its flow has queued requests. Returns an empty Task if no call waits.
   [[nodiscard]] Task pop_any_call() { return pop_call({}); }
 
   [[nodiscard]] bool has_requests() const { return !flows_.empty(); }
   [[nodiscard]] bool has_calls() const { return !calls_.empty(); }
 
  private:
-  /// Queues by name, of which none is empty.
+  /// Named queues that are visited in rotation. Empty queues are dropped.
   template <class Queue>
   class RoundRobin {
    public:
@@ -45,7 +45,7 @@ class FairQueue {
       return queues_[name];
     }
     Queue& front() { return queues_.at(front_name()); }
-    /// Ends the turn of front(), and drops it if it has become empty.
+    /// Moves front() to the back, or drops it if it is empty.
     void rotate() {
       if (front().empty()) {
         queues_.erase(front_name());
@@ -65,17 +65,17 @@ class FairQueue {
   };
 
   struct Flow {
-    std::deque<Task> urgent;
+    std::deque<Task> priority;
     std::deque<Task> others;
 
-    [[nodiscard]] bool empty() const { return urgent.empty() && others.empty(); }
+    [[nodiscard]] bool empty() const { return priority.empty() && others.empty(); }
   };
 
   Task pop_call(const RoundRobin<Flow>& skipped);
 
   RoundRobin<Flow> flows_;
   RoundRobin<RoundRobin<RoundRobin<std::deque<Task>>>> calls_;  // by command, flow and key
-  std::size_t left_in_round_ = 0;                               // flows that come before the next new call
+  std::size_t left_in_round_ = 0;                               // flows to serve before the next new call
 };
 
 }  // namespace konductor::kondctl

@@ -14,29 +14,29 @@
 
 namespace konductor::kondctl {
 
-/// The request that a stage of a machine wants to send next.
+/// The API request that a state machine wants to send next.
 struct NextOperation {
   Operation op = Operation::look_up;
-  std::optional<Error> after;  // the failure that it follows, after a pause; absent: send it at once
+  std::optional<Error> after;  // the error that is retried, after a back-off; absent: send at once
 };
 
-/// The state that each machine with a driver needs. `Step` derives from MachineStep. `Settings` is MachineSettings or
-/// derives from it.
+/// What every state machine keeps: settings, time, back-off, and the step that it is building for its driver. `Step`
+/// derives from MachineStep, and `Settings` from MachineSettings.
 template <class Step, class Settings>
 struct MachineState {
-  MachineState(Settings with, MonoTime at)
-      : settings(std::move(with)),
+  MachineState(Settings initial, MonoTime at)
+      : settings(std::move(initial)),
         started(at),
-        patient_from(at),
+        reply_timer_start(at),
         delay(settings.retry_first, settings.retry_max, settings.seed) {}
 
   Settings settings;
   MonoTime started;
-  MonoTime patient_from;  // the patience counts from here: the start, or when the primitive was created
+  MonoTime reply_timer_start;  // start of reply_timeout; reset when an awaited object appears or becomes free
   RetryDelay delay;
   std::uint64_t last_id = settings.ids_after;  // the latest id of a request or watch
   Now now;                                     // time of the current event
-  Step step;                                   // the machine's answer to the current event
+  Step step;                                   // what resume() returns for the current event
 
   void begin(Now at) {
     now = at;
@@ -45,40 +45,39 @@ struct MachineState {
   void note(std::string text, Topic topic = Topic::none) { step.notes.push_back({std::move(text), topic}); }
 
   void plan(RequestSlot& slot, NextOperation next) {
-    // An overloaded server asks for up to 32 s. By then the claim may have expired, or the time to delete it is over.
+    // Retry-After can be up to 32 s. By then the claim may have expired, or the time to delete it is over.
     if (next.after && (next.op == Operation::renew || next.op == Operation::withdraw))
       next.after->retry_after_s = std::min(next.after->retry_after_s, 1);
     slot.plan(next.op, next.after ? now.mono + delay.next(*next.after) : now.mono);
   }
   /// Watches one object from this resourceVersion on, unless a watch runs already or watches are forbidden.
-  void watch(WatchTracker& turn, const kube::Resource& resource, const kube::NamespacedName& object,
+  void watch(WatchTracker& tracker, const kube::Resource& resource, const kube::NamespacedName& object,
              const std::string& resource_version) {
-    if (turn.runs() || !turn.is_allowed()) return;
-    const int timeout_s = turn.begin(++last_id, now.mono);
+    if (tracker.is_running() || !tracker.is_allowed()) return;
+    const int timeout_s = tracker.begin(++last_id, now.mono);
     const kube::WatchOptions options{.field_selector = "metadata.name=" + object.name,
                                      .label_selector = {},
                                      .resource_version = resource_version,
                                      .timeout_s = timeout_s};
     step.watch = {last_id, kube::watch(resource, object.ns, options), 0, resource, object, resource_version};
   }
-  /// Takes an event of a watch. Returns its news, if any.
-  [[nodiscard]] std::optional<WatchTracker::News> follow(WatchTracker& turn, const MachineEvent& event) {
-    return turn.follow(event, now.mono, delay);
+  [[nodiscard]] std::optional<WatchTracker::Update> on_watch_event(WatchTracker& tracker, const MachineEvent& event) {
+    return tracker.on_event(event, now.mono, delay);
   }
 
-  /// Sends the planned request if it is due. `compose` makes the request. `most` is the longest time that it may take.
+  /// Adds the slot's planned request to `step` if it is due. `compose` turns an Operation into a kube::Request.
   template <class Compose>
-  void send_due(RequestSlot& slot, Duration most, const Compose& compose) {
+  void send_due(RequestSlot& slot, Duration timeout, const Compose& compose) {
     const auto due = slot.due();
     if (!due || now.mono < *due) return;
     const Operation op = slot.send(++last_id, now.mono);
-    step.send.push_back({last_id, compose(op), most, op});
+    step.send.push_back({last_id, compose(op), timeout, op});
   }
-  /// As send_due(), for a slot whose renewals keep a grant, and not a place in the queue.
+  /// Like send_due(), but marks renewals with `keeps_grant`. For a claim that is held, not for a queued claim.
   template <class Compose>
-  void send_due_as_holder(RequestSlot& slot, Duration most, const Compose& compose) {
+  void send_due_as_holder(RequestSlot& slot, Duration timeout, const Compose& compose) {
     const std::size_t before = step.send.size();
-    send_due(slot, most, compose);
+    send_due(slot, timeout, compose);
     if (step.send.size() > before) step.send.back().keeps_grant = step.send.back().op == Operation::renew;
   }
 };

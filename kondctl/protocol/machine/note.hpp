@@ -4,14 +4,14 @@
 
 namespace konductor::kondctl {
 
-/// Lets a program choose how to log a message without reading it. docs/stdio.md lists the topics and their levels.
+/// Classifies a Note, so that an SDK can choose a log level without parsing the text. docs/stdio.md lists the topics.
 enum class Topic {
   none,
   waiting,
   retry,
   deadlock,
   permission,  // the command that grants a missing permission
-  setup,       // each such command repeats it until somebody changes a flag or an object
+  setup,       // a configuration problem, which recurs until a flag or an object is changed
   error
 };
 

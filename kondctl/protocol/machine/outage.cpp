@@ -4,26 +4,26 @@
 
 namespace konductor::kondctl {
 
-void Outage::begin(MonoTime now, std::string why) {
+void OutageTracker::begin(MonoTime now, std::string why) {
   if (!since_) since_ = now;
   why_ = std::move(why);
 }
 
-void Outage::end() {
+void OutageTracker::end() {
   since_.reset();
   why_.clear();
 }
 
-std::optional<std::string> Outage::take_due(MonoTime now) {
+std::optional<std::string> OutageTracker::take_due(MonoTime now) {
   const auto at = next();
   if (!at || now < *at) return std::nullopt;
-  said_ = true;
+  is_reported_ = true;
   return why_ + "; trying again";
 }
 
-std::optional<MonoTime> Outage::next() const {
-  if (said_ || !since_) return std::nullopt;
-  return *since_ + worth_a_word;
+std::optional<MonoTime> OutageTracker::next() const {
+  if (is_reported_ || !since_) return std::nullopt;
+  return *since_ + report_after;
 }
 
 bool is_permanent_failure(Errc code, bool was_read) {

@@ -8,32 +8,30 @@
 
 namespace konductor::kondctl {
 
-/// A time during which the API server does not answer, or answers with failures. kondctl tries again. It tells the user
-/// once, after an outage has lasted for a while.
-class Outage {
+/// Tracks a series of failed API requests that kondctl retries. The user gets one message, after `report_after`.
+class OutageTracker {
  public:
-  /// The user is not told of shorter outages.
-  static constexpr Duration worth_a_word = std::chrono::seconds{3};
+  static constexpr Duration report_after = std::chrono::seconds{3};
 
-  /// Call this when a request failed at `now`. The outage lasts since the first failure in a row.
+  /// Records a failed request. The outage counts from the first failure since end().
   void begin(MonoTime now, std::string why);
   void end();
-  /// Returns why the last request failed, for people. Empty if there is no outage.
+  /// Returns the message of the last failure. Empty if there is no outage.
   [[nodiscard]] const std::string& why() const { return why_; }
 
-  /// Returns the message to the user if it is due now, and counts it as said.
+  /// Returns the message for the user if it is due, and marks it as reported.
   [[nodiscard]] std::optional<std::string> take_due(MonoTime now);
-  /// Returns when the message to the user is due, if the outage lasts.
+  /// Returns when that message is due. Empty if there is no outage, or if it was reported.
   [[nodiscard]] std::optional<MonoTime> next() const;
 
  private:
   std::optional<MonoTime> since_;
   std::string why_;
-  bool said_ = false;
+  bool is_reported_ = false;
 };
 
-/// Returns whether a list or watch that has failed with `code` is not worth another attempt. A server that starts may
-/// refuse requests for a moment, so one that `was_read` before always is.
+/// Returns whether a failed list or watch should not be retried. `was_read` means that it has succeeded before. Then it
+/// is always retried, because an API server that is starting may refuse requests for a moment.
 [[nodiscard]] bool is_permanent_failure(Errc code, bool was_read);
 
 }  // namespace konductor::kondctl

@@ -6,21 +6,21 @@
 
 namespace konductor::kondctl {
 
-std::optional<std::string> Progress::take_due(MonoTime now) {
-  const auto next_one = next();
-  if (!next_one || now < *next_one) return std::nullopt;
-  const bool same = words_ == said_;
-  said_reason_ = reason_;
-  said_ = words_;
-  said_at_ = now;
-  if (!same) return words_;
+std::optional<std::string> ProgressReporter::take_due(MonoTime now) {
+  const auto due = next();
+  if (!due || now < *due) return std::nullopt;
+  const bool same = message_ == printed_;
+  printed_reason_ = reason_;
+  printed_ = message_;
+  printed_at_ = now;
+  if (!same) return message_;
   const auto waited = std::chrono::duration_cast<std::chrono::seconds>(now - started_);
-  return words_ + " (for " + kube::to_string(waited) + " so far)";
+  return message_ + " (for " + kube::to_string(waited) + " so far)";
 }
 
-std::optional<MonoTime> Progress::next() const {
-  if (words_.empty() || (words_ == said_ && !again_)) return std::nullopt;
-  return said_at_ && (reason_ == said_reason_ || words_ == said_) ? *said_at_ + every_ : started_;
+std::optional<MonoTime> ProgressReporter::next() const {
+  if (message_.empty() || (message_ == printed_ && !repeats_)) return std::nullopt;
+  return printed_at_ && (reason_ == printed_reason_ || message_ == printed_) ? *printed_at_ + every_ : started_;
 }
 
 }  // namespace konductor::kondctl

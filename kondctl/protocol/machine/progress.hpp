@@ -8,33 +8,32 @@
 
 namespace konductor::kondctl {
 
-/// Decides when to tell the user why kondctl waits. The user hears of a new reason at once. Messages with the same
-/// reason, and the same message for another reason, come at most once per MachineSettings::progress_every.
-class Progress {
+/// Rate-limits the messages that say why kondctl waits. A message is due at once if both its reason and its text are
+/// new. Otherwise it is due MachineSettings::progress_every after the previous message.
+class ProgressReporter {
  public:
-  Progress(const MachineSettings& settings, MonoTime started)
-      : every_(settings.progress_every), again_(settings.progress_again), started_(started) {}
+  ProgressReporter(const MachineSettings& settings, MonoTime started)
+      : every_(settings.progress_every), repeats_(settings.repeats_progress), started_(started) {}
 
-  /// Sets the reason of the wait and the message about it. Call this as often as you like.
-  void about(std::string reason, std::string words) {
+  /// Sets the current reason and message. Repeated calls are harmless.
+  void set(std::string reason, std::string message) {
     reason_ = std::move(reason);
-    words_ = std::move(words);
+    message_ = std::move(message);
   }
-  /// Call this when kondctl does not wait.
-  void nothing() { words_.clear(); }
+  void clear() { message_.clear(); }
 
-  /// Returns the message if it is due now, and counts it as said.
+  /// Returns the message if it is due now, and marks it as printed.
   [[nodiscard]] std::optional<std::string> take_due(MonoTime now);
   /// Returns when the next message is due, unless the reason changes before that.
   [[nodiscard]] std::optional<MonoTime> next() const;
 
  private:
   Duration every_;
-  bool again_;
+  bool repeats_;
   MonoTime started_;
-  std::string reason_, words_;
-  std::string said_reason_, said_;
-  std::optional<MonoTime> said_at_;
+  std::string reason_, message_;
+  std::string printed_reason_, printed_;
+  std::optional<MonoTime> printed_at_;
 };
 
 }  // namespace konductor::kondctl

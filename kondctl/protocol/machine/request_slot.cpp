@@ -1,7 +1,6 @@
 #include "kondctl/protocol/machine/request_slot.hpp"
 
 #include <cassert>
-#include <utility>
 
 namespace konductor::kondctl {
 

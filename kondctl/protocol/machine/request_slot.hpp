@@ -7,23 +7,23 @@
 
 namespace konductor::kondctl {
 
-/// The requests that the machines send.
+/// The purpose of an API request of a state machine.
 enum class Operation {
-  look_up,     // GET the primitive, or LIST it by its name
-  look_again,  // GET the primitive while a claim waits: does it say why no operator replies?
-  identify,    // POST a SelfSubjectReview: who are we to the API server?
-  search,      // GET the claim that has the reserved name: does this Pod have it already?
-  create,      // POST the claim
-  inspect,     // GET the claim that has the wished name already: can it be used?
-  remove,      // DELETE the claim that has the wished name already, to replace it
-  refresh,     // GET the claim that waits: what has become of it?
-  renew,       // PATCH the claim with a new renewTime
-  report,      // PATCH the claim with the outcome of the work
-  list,        // LIST the claims of the primitive
-  withdraw     // DELETE the claim, because nobody will use it
+  look_up,            // GET the primitive, or LIST it by its name
+  recheck_primitive,  // GET the primitive again: its status may say why no operator replies
+  identify,           // POST a SelfSubjectReview, to learn our user name
+  get_reserved,       // GET the claim with ClaimRequest::reserved_name
+  create,             // POST the claim
+  get_existing,       // GET the claim that already has the requested name
+  delete_existing,    // DELETE that existing claim, to replace it
+  refresh,            // GET our own claim
+  renew,              // PATCH the claim with a new renewTime
+  report,             // PATCH the claim with the outcome of the work
+  list,               // LIST the claims of the primitive
+  withdraw            // DELETE our own claim
 };
 
-/// Holds the request in flight, and the one that comes next.
+/// Sends API requests one at a time: holds at most one planned request and one request in flight.
 class RequestSlot {
  public:
   struct Sent {
@@ -31,17 +31,15 @@ class RequestSlot {
     kube::MonoTime at;
   };
 
-  /// Plans the next request, and forgets an earlier plan. The request is sent at `at`, but not before the one in flight
-  /// is answered.
+  /// Replaces the planned request. It is sent at `at`, but not before the request in flight has its response.
   void plan(Operation op, kube::MonoTime at) { next_ = Sent{op, at}; }
   void drop_plan() { next_.reset(); }
-  /// Forgets the plan, and ignores the answer to the request in flight.
+  /// Drops the planned request, and ignores the response to the request in flight.
   void clear() { *this = {}; }
 
-  /// Returns whether no request is planned or in flight.
   [[nodiscard]] bool is_idle() const { return !next_ && !in_flight(); }
   [[nodiscard]] bool in_flight() const { return id_ != 0; }
-  /// Returns whether such a request is planned or in flight.
+  /// Returns whether `op` is planned or in flight.
   [[nodiscard]] bool is_for(Operation op) const {
     return (next_ && next_->op == op) || (in_flight() && sent_.op == op);
   }
@@ -50,7 +48,7 @@ class RequestSlot {
 
   /// Marks the planned request as sent with this id, and returns it.
   Operation send(std::uint64_t id, kube::MonoTime now);
-  /// Call this when a request was answered. Returns the request in flight if it has this id.
+  /// Call this with the id of a response. Returns the request in flight if the id matches, and frees the slot.
   std::optional<Sent> take(std::uint64_t id);
 
  private:

@@ -8,7 +8,7 @@
 
 namespace konductor::kondctl {
 
-/// Random numbers that keep clients apart that began together. The same seed gives the same numbers.
+/// Random numbers that spread out clients which started together. The same seed gives the same numbers.
 class Jitter {
  public:
   explicit Jitter(std::uint64_t seed) : random_(seed) {}
@@ -20,10 +20,10 @@ class Jitter {
   std::uint64_t random_;
 };
 
-/// A back-off that makes its jitter from a seed. It respects the pause that a server asks for.
+/// Exponential back-off with seeded jitter. It respects the server's Retry-After.
 class RetryDelay {
  public:
-  RetryDelay(kube::Duration first, kube::Duration most, std::uint64_t seed) : backoff_(first, most), jitter_(seed) {}
+  RetryDelay(kube::Duration first, kube::Duration max, std::uint64_t seed) : backoff_(first, max), jitter_(seed) {}
 
   [[nodiscard]] kube::Duration next(const Error& error);
   [[nodiscard]] kube::Duration next() { return next(Error{}); }

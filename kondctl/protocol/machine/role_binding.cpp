@@ -5,24 +5,25 @@
 
 namespace konductor::kondctl {
 
-bool is_anonymous(const kube::MissingPermission& right) {
-  return right.user.empty() || right.user == "system:anonymous";
+bool is_anonymous(const kube::MissingPermission& permission) {
+  return permission.user.empty() || permission.user == "system:anonymous";
 }
 
-std::string binding_command(const kube::MissingPermission& right, const std::string& option, const std::string& role) {
-  const std::string& user = right.user;
+std::string binding_command(const kube::MissingPermission& permission, const std::string& option,
+                            const std::string& role) {
+  const std::string& user = permission.user;
   const auto is_plain = [](char c) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
            std::string_view("@.:_-").find(c) != std::string_view::npos;
   };
-  if (is_anonymous(right) || !std::ranges::all_of(user, is_plain)) return {};
+  if (is_anonymous(permission) || !std::ranges::all_of(user, is_plain)) return {};
   // Each user needs another name, because `kubectl create` refuses a second binding of the same name.
   const std::string name = user.ends_with(":default") ? role : role + "-" + user.substr(user.rfind(':') + 1);
   const std::string subject = user.starts_with(service_account_prefix)
                                   ? "--serviceaccount=" + user.substr(service_account_prefix.size())
                                   : "--user=" + user;
-  return "kubectl create " + (right.ns.empty() ? "clusterrolebinding " : "rolebinding -n " + right.ns + " ") + name +
-         " " + option + "=" + role + " " + subject;
+  return "kubectl create " + (permission.ns.empty() ? "clusterrolebinding " : "rolebinding -n " + permission.ns + " ") +
+         name + " " + option + "=" + role + " " + subject;
 }
 
 }  // namespace konductor::kondctl

@@ -10,11 +10,11 @@ namespace konductor::kondctl {
 inline constexpr std::string_view service_account_prefix = "system:serviceaccount:";
 
 /// Returns whether the API server saw no credentials.
-[[nodiscard]] bool is_anonymous(const kube::MissingPermission& right);
+[[nodiscard]] bool is_anonymous(const kube::MissingPermission& permission);
 
-/// Returns the command that binds a role to the user who lacks the right. `option` is "--role" or "--clusterrole".
-/// The result is empty if the user is nobody, or if a shell could misread the user's name.
-[[nodiscard]] std::string binding_command(const kube::MissingPermission& right, const std::string& option,
+/// Returns the kubectl command that binds `role` to the user who lacks the permission. `option` is "--role" or
+/// "--clusterrole". The result is empty if the user is anonymous, or if a shell could misread the user's name.
+[[nodiscard]] std::string binding_command(const kube::MissingPermission& permission, const std::string& option,
                                           const std::string& role);
 
 }  // namespace konductor::kondctl

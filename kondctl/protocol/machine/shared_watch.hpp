@@ -15,52 +15,54 @@
 
 namespace konductor::kondctl {
 
-/// Serves the watches of many machines, each on one object, by one stream. The stream begins with the resourceVersion
-/// 0: it first shows each object in some recent state, and then all later changes. It cannot show that an object was
-/// deleted before that. So a watch whose object it does not show in time ends, and its machine looks for itself.
+/// Multiplexes the single-object watches of many state machines onto one watch stream, for `kondctl serve`.
+///
+/// The stream starts at resourceVersion 0: it delivers each object in some recent state, and then all later changes. It
+/// cannot deliver a deletion that happened before. So if a subscriber's object does not appear within
+/// `delivery_timeout`, the subscriber gets WatchEnded, and its machine falls back to a GET.
 class SharedWatch {
  public:
-  /// Identifies a subscriber. The ids of watches are unique only in one machine.
+  /// Identifies a subscriber. A watch id would not do: it is unique only within one machine.
   using Key = std::uint64_t;
   struct Step {
     std::vector<std::pair<Key, MachineEvent>> events;
     bool open = false;  // open a new stream, and close the present one
   };
-  static constexpr Duration show_within = std::chrono::seconds{5};
-  static constexpr Duration keep_unused = std::chrono::minutes{1};
+  static constexpr Duration delivery_timeout = std::chrono::seconds{5};
+  static constexpr Duration idle_timeout = std::chrono::minutes{1};
 
-  [[nodiscard]] Step subscribe(Key key, const MachineStep::StartWatch& watching, MonoTime now);
-  /// Does nothing if that watch has ended.
+  [[nodiscard]] Step subscribe(Key key, const MachineStep::StartWatch& watch, MonoTime now);
+  /// Does nothing if the subscriber's watch has already ended.
   void unsubscribe(Key key, MonoTime now);
   [[nodiscard]] Step on_event(const kube::WatchEvent& event, MonoTime now);
   [[nodiscard]] Step on_end(const std::optional<Error>& error, MonoTime now);
   /// Call this about once a second.
   [[nodiscard]] Step on_time(MonoTime now);
-  /// Returns whether the driver should close the stream, and forget this object.
-  [[nodiscard]] bool is_unused(MonoTime now) const { return subscribers_.empty() && now >= left_at_ + keep_unused; }
+  /// Returns whether the driver should close the stream and destroy this SharedWatch.
+  [[nodiscard]] bool is_unused(MonoTime now) const { return subscribers_.empty() && now >= idle_since_ + idle_timeout; }
 
  private:
   struct Subscriber {
     std::uint64_t watch = 0;
     std::string name;
-    std::uint64_t version = 0;        // the machine knows the object up to this one
-    std::optional<MonoTime> show_by;  // absent: the stream has shown the object
+    std::uint64_t version = 0;           // the latest resourceVersion that the subscriber has seen
+    std::optional<MonoTime> deliver_by;  // absent: the stream has delivered the object
   };
   struct Object {
     std::set<Key> subscribers;
-    // Null: the stream has not shown it, or it is gone. A grant can come before the answer that makes a machine watch.
+    // Null: not seen yet, or deleted. Kept without subscribers too: a grant can arrive before its machine subscribes.
     std::shared_ptr<const nlohmann::json> state;
     std::uint64_t version = 0;
   };
 
   Step reopen(MonoTime now);
-  void show(Key key, const Object& object, Step& step);
+  void deliver(Key key, const Object& object, Step& step);
 
   std::map<Key, Subscriber> subscribers_;
   std::map<std::string, Object> objects_;  // by name; each has a subscriber or a state
   std::optional<MonoTime> opened_at_;      // absent: there is no stream
-  MonoTime heard_at_;                      // the last event of the stream, or its start
-  MonoTime left_at_;                       // when the last subscriber left
+  MonoTime last_event_at_;                 // or the start of the stream
+  MonoTime idle_since_;
 };
 
 }  // namespace konductor::kondctl

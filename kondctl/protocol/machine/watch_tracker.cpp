@@ -4,11 +4,10 @@
 #include <variant>
 
 namespace konductor::kondctl {
-
 namespace {
 
-constexpr Duration long_watch = std::chrono::seconds{1};
-constexpr int least_timeout_s = 240, most_timeout_s = 290;
+constexpr Duration min_healthy_watch = std::chrono::seconds{1};
+constexpr int min_timeout_s = 240, max_timeout_s = 290;
 
 }  // namespace
 
@@ -19,17 +18,15 @@ void WatchTracker::adopt(std::uint64_t id, MonoTime now) {
 
 int WatchTracker::begin(std::uint64_t id, MonoTime now) {
   adopt(id, now);
-  return least_timeout_s + static_cast<int>(jitter_.next() * (most_timeout_s - least_timeout_s + 1));
+  return min_timeout_s + static_cast<int>(jitter_.next() * (max_timeout_s - min_timeout_s + 1));
 }
 
-std::optional<WatchTracker::News> WatchTracker::follow(const MachineEvent& event, MonoTime now, RetryDelay& delay) {
-  if (const auto* seen = std::get_if<ObjectUpdated>(&event); seen != nullptr && is(seen->watch) && seen->object) {
-    return News{seen->object};
-  }
-  if (const auto* gone = std::get_if<ObjectDeleted>(&event); gone != nullptr && is(gone->watch)) return News{};
-  if (const auto* ended = std::get_if<WatchEnded>(&event); ended != nullptr && is(ended->watch)) {
+std::optional<WatchTracker::Update> WatchTracker::on_event(const MachineEvent& event, MonoTime now, RetryDelay& delay) {
+  if (const auto* seen = std::get_if<ObjectUpdated>(&event); seen != nullptr && has_id(seen->watch) && seen->object)
+    return Update{seen->object};
+  if (const auto* gone = std::get_if<ObjectDeleted>(&event); gone != nullptr && has_id(gone->watch)) return Update{};
+  if (const auto* ended = std::get_if<WatchEnded>(&event); ended != nullptr && has_id(ended->watch))
     end(ended->error, now, delay);
-  }
   return std::nullopt;
 }
 
@@ -37,17 +34,17 @@ void WatchTracker::end(const std::optional<Error>& error, MonoTime now, RetryDel
   id_ = 0;
   if (error && error->code == Errc::forbidden) {
     polling_ = true;
-    look_at_ = now + poll_delay_;
+    poll_at_ = now + poll_delay_;
     return;
   }
-  // If the watch ended after its normal time, or if its resourceVersion is too old, look at once.
+  // After a normal end or an expired resourceVersion, GET at once. Back off if the watch was very short.
   const bool expected = !error || error->code == Errc::expired;
-  look_at_ = now + (expected && now - since_ >= long_watch ? Duration{0} : delay.next(error.value_or(Error{})));
+  poll_at_ = now + (expected && now - since_ >= min_healthy_watch ? Duration{0} : delay.next(error.value_or(Error{})));
 }
 
-void WatchTracker::plan_look(MonoTime now) {
-  poll_delay_ = std::min(poll_delay_ * 2, poll_most_);
-  look_at_ = now + poll_delay_;
+void WatchTracker::plan_poll(MonoTime now) {
+  poll_delay_ = std::min(poll_delay_ * 2, max_poll_delay_);
+  poll_at_ = now + poll_delay_;
 }
 
 }  // namespace konductor::kondctl

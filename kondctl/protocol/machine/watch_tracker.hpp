@@ -12,50 +12,51 @@
 
 namespace konductor::kondctl {
 
-/// Tracks the only watch of a machine, and says when to look instead. A look follows when the watch has ended. If
-/// watches are forbidden, looks come again and again.
+/// Tracks a state machine's watch of one object, and schedules the GET that follows when the watch ends. If RBAC
+/// forbids watches, it schedules GETs with growing pauses instead.
 class WatchTracker {
  public:
   WatchTracker(const MachineSettings& settings, MonoTime started)
-      : look_at_(started), poll_delay_(settings.poll_first), poll_most_(settings.retry_max), jitter_(settings.seed) {}
+      : poll_at_(started),
+        poll_delay_(settings.poll_first),
+        max_poll_delay_(settings.retry_max),
+        jitter_(settings.seed) {}
 
-  /// The news that a watch brings.
-  struct News {
+  struct Update {
     std::shared_ptr<const nlohmann::json> object;  // null: the object was deleted
   };
 
-  [[nodiscard]] bool runs() const { return id_ != 0; }
+  [[nodiscard]] bool is_running() const { return id_ != 0; }
   [[nodiscard]] bool is_allowed() const { return !polling_; }
   /// Returns 0 while no watch runs.
   [[nodiscard]] std::uint64_t id() const { return id_; }
-  /// Returns when to look while no watch runs.
-  [[nodiscard]] MonoTime look_at() const { return look_at_; }
+  /// Returns when to send the next GET while no watch runs.
+  [[nodiscard]] MonoTime poll_at() const { return poll_at_; }
 
-  /// Begins a watch. Returns how many seconds the server shall let it run. This is a random number: if a thousand
-  /// clients began together, their watches must not end together.
+  /// Begins a watch, and returns its timeoutSeconds. The value is random, so that the watches of many clients that
+  /// started together do not end together.
   [[nodiscard]] int begin(std::uint64_t id, MonoTime now);
-  /// Tracks a watch that runs already.
+  /// Takes over a running watch from another machine.
   void adopt(std::uint64_t id, MonoTime now);
   /// Ignores all further events of the watch.
   void drop() { id_ = 0; }
-  void look_at(MonoTime time) { look_at_ = time; }
+  void set_poll_at(MonoTime time) { poll_at_ = time; }
   void forbid() { polling_ = true; }
-  /// Takes an event of the watch. Returns its news, if any. If the watch has ended, the next look is due after a pause.
-  /// Ignores all other events.
-  [[nodiscard]] std::optional<News> follow(const MachineEvent& event, MonoTime now, RetryDelay& delay);
-  /// Call this when a look was answered. The pauses between looks grow.
-  void plan_look(MonoTime now);
+  /// Returns the update if the event belongs to this watch and carries one. If the watch has ended, schedules a GET.
+  [[nodiscard]] std::optional<Update> on_event(const MachineEvent& event, MonoTime now, RetryDelay& delay);
+  /// Schedules the next GET. The pause doubles with each call.
+  void plan_poll(MonoTime now);
 
  private:
-  [[nodiscard]] bool is(std::uint64_t id) const { return id != 0 && id == id_; }
+  [[nodiscard]] bool has_id(std::uint64_t id) const { return id != 0 && id == id_; }
   void end(const std::optional<Error>& error, MonoTime now, RetryDelay& delay);
 
   std::uint64_t id_ = 0;
   bool polling_ = false;
   MonoTime since_;
-  MonoTime look_at_;
+  MonoTime poll_at_;
   Duration poll_delay_;
-  Duration poll_most_;
+  Duration max_poll_delay_;
   Jitter jitter_;
 };
 

@@ -22,7 +22,7 @@ using testing::Not;
 
 constexpr const char* announced = "does not exist yet; waiting for it to be created";
 
-TEST(Absence, lasts_for_30_seconds_or_until_the_deadline) {
+TEST(AbsenceTimer, lasts_for_30_seconds_or_until_the_deadline) {
   struct Case {
     std::optional<seconds> deadline;
     seconds began;
@@ -35,15 +35,17 @@ TEST(Absence, lasts_for_30_seconds_or_until_the_deadline) {
         Case{seconds{60}, seconds{1}, seconds{31}, "30s"}}) {
     MachineSettings settings;
     if (one.deadline) settings.deadline = MonoTime{*one.deadline};
-    Absence absence(settings);
+    AbsenceTimer absence(settings);
     EXPECT_EQ(absence.until(), std::nullopt);
-    EXPECT_TRUE(absence.begin(MonoTime{one.began}, Absence::Kind::being_deleted));
-    EXPECT_EQ(absence.sentence("widget q"), "widget q is being deleted: no new one was created within " + one.said);
-    EXPECT_FALSE(absence.begin(MonoTime{one.began + seconds{3}}, Absence::Kind::missing)) << "it counts from the first";
+    EXPECT_TRUE(absence.begin(MonoTime{one.began}, AbsenceTimer::Kind::being_deleted));
+    EXPECT_EQ(absence.timeout_message("widget q"),
+              "widget q is being deleted: no new one was created within " + one.said);
+    EXPECT_FALSE(absence.begin(MonoTime{one.began + seconds{3}}, AbsenceTimer::Kind::missing))
+        << "it counts from the first";
     EXPECT_EQ(absence.until(), MonoTime{one.until});
-    EXPECT_EQ(absence.sentence("widget q"), "widget q does not exist: it was not created within " + one.said);
+    EXPECT_EQ(absence.timeout_message("widget q"), "widget q does not exist: it was not created within " + one.said);
     absence.end();
-    EXPECT_FALSE(absence.lasts());
+    EXPECT_FALSE(absence.is_absent());
   }
 }
 

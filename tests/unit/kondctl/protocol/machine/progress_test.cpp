@@ -18,15 +18,15 @@ using testing::IsEmpty;
 
 constexpr MonoTime wait_began{seconds{1000}};
 
-Progress progress(Duration every, bool again) {
+ProgressReporter progress(Duration every, bool again) {
   MachineSettings settings;
   settings.progress_every = every;
-  settings.progress_again = again;
+  settings.repeats_progress = again;
   return {settings, wait_began};
 }
 
 /// Returns the messages from one time to another, if the machine wakes up whenever next() says.
-std::vector<std::string> said(Progress& progress, MonoTime from, Duration time) {
+std::vector<std::string> said(ProgressReporter& progress, MonoTime from, Duration time) {
   std::vector<std::string> all;
   for (MonoTime now = from; now < from + time;) {
     if (const auto words = progress.take_due(now)) all.push_back(*words);
@@ -38,8 +38,8 @@ std::vector<std::string> said(Progress& progress, MonoTime from, Duration time) 
   return all;
 }
 
-TEST(Outage, is_said_once_when_it_has_lasted_for_3_seconds) {
-  Outage outage;
+TEST(OutageTracker, is_said_once_when_it_has_lasted_for_3_seconds) {
+  OutageTracker outage;
   EXPECT_EQ(outage.next(), std::nullopt);
   outage.begin(wait_began, "cut");
   outage.end();
@@ -53,58 +53,58 @@ TEST(Outage, is_said_once_when_it_has_lasted_for_3_seconds) {
   EXPECT_EQ(outage.next(), std::nullopt) << "once";
 }
 
-TEST(Progress, says_nothing_without_a_reason) {
-  Progress one = progress(seconds{1}, true);
+TEST(ProgressReporter, says_nothing_without_a_reason) {
+  ProgressReporter one = progress(seconds{1}, true);
   EXPECT_THAT(said(one, wait_began, seconds{100}), IsEmpty());
-  one.about("Waiting", "waiting");
-  one.nothing();
+  one.set("Waiting", "waiting");
+  one.clear();
   EXPECT_THAT(said(one, wait_began, seconds{100}), IsEmpty());
 }
 
-TEST(Progress, says_the_first_words_at_once_and_the_same_once_a_minute_with_the_time) {
-  Progress one = progress(seconds{60}, true);
-  one.about("Waiting", "waiting");
+TEST(ProgressReporter, says_the_first_words_at_once_and_the_same_once_a_minute_with_the_time) {
+  ProgressReporter one = progress(seconds{60}, true);
+  one.set("Waiting", "waiting");
   EXPECT_THAT(said(one, wait_began + seconds{5}, seconds{130}),
               ElementsAre("waiting", "waiting (for 1m5s so far)", "waiting (for 2m5s so far)"));
 }
 
-TEST(Progress, says_only_the_newest_words_when_the_time_is_over) {
-  Progress one = progress(seconds{60}, true);
-  one.about("Waiting", "0 of 3");
+TEST(ProgressReporter, says_only_the_newest_words_when_the_time_is_over) {
+  ProgressReporter one = progress(seconds{60}, true);
+  one.set("Waiting", "0 of 3");
   EXPECT_EQ(one.take_due(wait_began), "0 of 3");
-  one.about("Waiting", "1 of 3");
+  one.set("Waiting", "1 of 3");
   EXPECT_FALSE(one.take_due(wait_began + seconds{1}));
-  one.about("Waiting", "2 of 3");
+  one.set("Waiting", "2 of 3");
   EXPECT_FALSE(one.take_due(wait_began + seconds{60} - milliseconds{1}));
   EXPECT_EQ(one.next(), wait_began + seconds{60});
   EXPECT_EQ(one.take_due(wait_began + seconds{60}), "2 of 3");
 }
 
-TEST(Progress, says_another_reason_at_once) {
-  Progress one = progress(seconds{60}, true);
-  one.about("Waiting", "0 of 3");
+TEST(ProgressReporter, says_another_reason_at_once) {
+  ProgressReporter one = progress(seconds{60}, true);
+  one.set("Waiting", "0 of 3");
   EXPECT_EQ(one.take_due(wait_began), "0 of 3");
-  one.about("Missing", "it is gone");
+  one.set("Missing", "it is gone");
   EXPECT_EQ(one.take_due(wait_began + seconds{1}), "it is gone");
   EXPECT_FALSE(one.take_due(wait_began + seconds{60}));
 }
 
-TEST(Progress, says_the_same_words_once_for_two_reasons) {
-  Progress one = progress(seconds{60}, true);
-  one.about("Queued", "waiting");
+TEST(ProgressReporter, says_the_same_words_once_for_two_reasons) {
+  ProgressReporter one = progress(seconds{60}, true);
+  one.set("Queued", "waiting");
   EXPECT_EQ(one.take_due(wait_began), "waiting");
-  one.about("Waiting", "waiting");
+  one.set("Waiting", "waiting");
   EXPECT_FALSE(one.take_due(wait_began + seconds{1}));
   EXPECT_EQ(one.next(), wait_began + seconds{60});
-  one.about("Waiting", "held by ann");
+  one.set("Waiting", "held by ann");
   EXPECT_EQ(one.take_due(wait_began + seconds{2}), "held by ann");
 }
 
-TEST(Progress, says_nothing_again_at_a_terminal) {
-  Progress one = progress(seconds{1}, false);
-  one.about("Waiting", "0 of 3");
+TEST(ProgressReporter, says_nothing_again_at_a_terminal) {
+  ProgressReporter one = progress(seconds{1}, false);
+  one.set("Waiting", "0 of 3");
   EXPECT_THAT(said(one, wait_began, seconds{100}), ElementsAre("0 of 3"));
-  one.about("Waiting", "1 of 3");
+  one.set("Waiting", "1 of 3");
   EXPECT_THAT(said(one, wait_began + seconds{50}, seconds{100}), ElementsAre("1 of 3"));
 }
 

@@ -21,12 +21,12 @@ using testing::Each;
 using testing::Ge;
 using testing::Le;
 
-constexpr MonoTime began{seconds{1000}};
+constexpr MonoTime watch_began{seconds{1000}};
 
 WatchTracker turn_of(std::uint64_t seed) {
   MachineSettings settings;
   settings.seed = seed;
-  return {settings, began};
+  return {settings, watch_began};
 }
 
 /// What the watches of a world ask the server for.
@@ -41,7 +41,7 @@ std::vector<int> timeouts(const DialogueWorld& world) {
 
 TEST(WatchTracker, a_thousand_that_begin_together_end_apart) {
   std::map<int, int> ending;  // how many, by second
-  for (std::uint64_t seed = 0; seed < 1000; ++seed) ++ending[turn_of(seed).begin(1, began)];
+  for (std::uint64_t seed = 0; seed < 1000; ++seed) ++ending[turn_of(seed).begin(1, watch_began)];
   EXPECT_EQ(ending.begin()->first, 240);
   EXPECT_EQ(ending.rbegin()->first, 290);
   for (const auto& [second, how_many] : ending) EXPECT_LE(how_many, 50) << "after " << second << " s";
@@ -50,7 +50,7 @@ TEST(WatchTracker, a_thousand_that_begin_together_end_apart) {
 TEST(WatchTracker, runs_for_another_time_each_time) {
   WatchTracker turn = turn_of(7);
   std::set<int> times;
-  for (std::uint64_t id = 1; id <= 10; ++id) times.insert(turn.begin(id, began));
+  for (std::uint64_t id = 1; id <= 10; ++id) times.insert(turn.begin(id, watch_began));
   EXPECT_GE(times.size(), 5U);
 }
 
