@@ -16,7 +16,6 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
 using kube::find_path;
@@ -26,14 +25,13 @@ using nlohmann::json;
 
 constexpr const char* primitive_ns_path = "spec.namespace";  // absent: the primitive is in the claim's namespace
 
-// Returns the namespace of the claim's primitive.
 std::string primitive_namespace(const json& claim) {
   const std::string& other = text_at(claim, primitive_ns_path);
   return other.empty() ? text_at(claim, "metadata.namespace") : other;
 }
 
-// Returns the fields of a claim that say what it asks for, and from which primitive.
-json asked(const ClaimRequest& request) {
+// Returns the fields that say what the claim requests, and from which primitive.
+json requested_fields(const ClaimRequest& request) {
   json object = json::object();
   for (const core::FixedValue& field : request.fields) {
     const json value = json::parse(field.json, nullptr, false);
@@ -47,19 +45,19 @@ json asked(const ClaimRequest& request) {
   return object;
 }
 
-void say_pod(const ClaimRequest& request, json& object) {
+void set_pod(const ClaimRequest& request, json& object) {
   if (request.pod) object["spec"]["pod"] = {{"name", request.pod->name}, {"uid", request.pod->uid}};
 }
 
-// Returns the fields that an existing claim must have to fit the wish. They cannot change once the claim exists.
+// Returns the immutable fields, in which an existing claim must match the request.
 json identifying_spec(const ClaimRequest& request) {
-  json object = asked(request);
-  say_pod(request, object);
+  json object = requested_fields(request);
+  set_pod(request, object);
   object["spec"]["wait"] = request.wait;
   return object;
 }
 
-void say_who(const ClaimRequest& request, kube::WallTime requested_at, json& object) {
+void set_requester(const ClaimRequest& request, kube::WallTime requested_at, json& object) {
   object["apiVersion"] = request.kind->group_version();
   object["kind"] = request.kind->claim.kind;
   object["metadata"]["name"] = request.claim.name;
@@ -73,11 +71,11 @@ core::WorkAge work_age_of(const ClaimRequest& request) {
   return request.work_created ? core::WorkAge{request.work_created->time_since_epoch().count(), 0} : request.work;
 }
 
-bool goes_with_pod(const ClaimRequest& request) {
+bool is_owned_by_pod(const ClaimRequest& request) {
   return request.pod && request.kind->claim_owner == core::ClaimOwner::pod;
 }
 
-void own(json& object, const std::string& api_version, const std::string& kind, const PodReference& owner) {
+void set_owner(json& object, const std::string& api_version, const std::string& kind, const PodReference& owner) {
   json reference = {{"apiVersion", api_version}, {"kind", kind},        {"name", owner.name},
                     {"uid", owner.uid},          {"controller", false}, {"blockOwnerDeletion", false}};
   object["metadata"]["ownerReferences"] = json::array({std::move(reference)});
@@ -85,17 +83,17 @@ void own(json& object, const std::string& api_version, const std::string& kind, 
 
 bool may_last_with_pod(const json& claim) {
   using core::ClaimLifetime;
-  const auto said = [&claim](const char* path) { return core::parse_claim_lifetime(text_at(claim, path)); };
-  return said("spec.lifetime") == ClaimLifetime::pod || said("status.lifetime") == ClaimLifetime::pod;
+  const auto lifetime_at = [&claim](const char* path) { return core::parse_claim_lifetime(text_at(claim, path)); };
+  return lifetime_at("spec.lifetime") == ClaimLifetime::pod || lifetime_at("status.lifetime") == ClaimLifetime::pod;
 }
 
-std::string difference_of(const json& object, const ClaimRequest& request, const json& wanted,
-                          std::span<const std::string> but) {
+std::string first_difference(const json& object, const ClaimRequest& request, const json& wanted,
+                             std::span<const std::string> ignored) {
   if (primitive_namespace(object) != request.primitive.ns) return primitive_ns_path;
   for (const auto& [name, value] : wanted["spec"].items()) {
-    if (std::find(but.begin(), but.end(), name) != but.end()) continue;
-    const json* there = find_path(object, "spec." + name);
-    if (there == nullptr || *there != value) return "spec." + name;
+    if (std::find(ignored.begin(), ignored.end(), name) != ignored.end()) continue;
+    const json* existing = find_path(object, "spec." + name);
+    if (existing == nullptr || *existing != value) return "spec." + name;
   }
   return {};
 }
@@ -104,8 +102,8 @@ std::string difference_of(const json& object, const ClaimRequest& request, const
 
 json compose_claim(const ClaimRequest& request, kube::WallTime requested_at) {
   json object = identifying_spec(request);
-  say_who(request, requested_at, object);
-  if (goes_with_pod(request)) own(object, "v1", "Pod", *request.pod);
+  set_requester(request, requested_at, object);
+  if (is_owned_by_pod(request)) set_owner(object, "v1", "Pod", *request.pod);
   if (!request.container.empty()) object["metadata"]["annotations"][container_annotation] = request.container;
   if (!request.host.empty()) object["metadata"]["annotations"][host_annotation] = request.host;
   if (!request.process.empty()) object["metadata"]["labels"][process_label] = request.process;
@@ -122,14 +120,14 @@ json compose_claim(const ClaimRequest& request, kube::WallTime requested_at) {
   return object;
 }
 
-json compose_joining(const ClaimRequest& request, const std::string& primitive_uid, kube::WallTime requested_at) {
-  json object = asked(request);
-  say_pod(request, object);
-  say_who(request, requested_at, object);
-  if (goes_with_pod(request)) {
-    own(object, "v1", "Pod", *request.pod);
+json compose_counted_claim(const ClaimRequest& request, const std::string& primitive_uid, kube::WallTime requested_at) {
+  json object = requested_fields(request);
+  set_pod(request, object);
+  set_requester(request, requested_at, object);
+  if (is_owned_by_pod(request)) {
+    set_owner(object, "v1", "Pod", *request.pod);
   } else if (!request.crosses_namespaces()) {
-    own(object, request.kind->group_version(), request.kind->names.kind, {request.primitive.name, primitive_uid});
+    set_owner(object, request.kind->group_version(), request.kind->names.kind, {request.primitive.name, primitive_uid});
   }
   return object;
 }
@@ -145,12 +143,12 @@ Result<ClaimSnapshot> parse_claim_snapshot(const json& object, const core::KindD
   const json* granted = kube::condition_of(object, "Granted");
   view.has_status = view.claim.status.acknowledged || granted != nullptr;
   if (granted != nullptr) {
-    if (const auto time = kube::parse_rfc3339(text_at(*granted, "lastTransitionTime"))) view.answered_at = *time;
+    if (const auto time = kube::parse_rfc3339(text_at(*granted, "lastTransitionTime"))) view.condition_time = *time;
   }
   // A claim that is Revoking still holds. So its condition Granted is True, but the message says why it is revoked.
-  const bool says_why =
+  const bool explains =
       granted != nullptr && (text_at(*granted, "status") != "True" || view.claim.status.phase == core::Phase::revoking);
-  if (says_why) view.message = text_at(*granted, "message");
+  if (explains) view.message = text_at(*granted, "message");
   return view;
 }
 
@@ -176,15 +174,15 @@ std::string annotation_of(const json& object, const char* name) {
 }
 
 std::string other_container(const json& object, const std::string& container) {
-  std::string said = annotation_of(object, container_annotation);
-  return container.empty() || said == container ? std::string{} : said;
+  std::string owner = annotation_of(object, container_annotation);
+  return container.empty() || owner == container ? std::string{} : owner;
 }
 
 std::string difference(const json& object, const ClaimRequest& request) {
   const json wanted = identifying_spec(request);
   const std::string& units = request.kind->units_field;
-  const std::array<std::string, 2> but{"wait", units};
-  if (std::string other = difference_of(object, request, wanted, but); !other.empty()) return other;
+  const std::array<std::string, 2> ignored{"wait", units};
+  if (std::string other = first_difference(object, request, wanted, ignored); !other.empty()) return other;
   if (!units.empty() &&
       integer_at(object, "spec." + units).value_or(1) != integer_at(wanted, "spec." + units).value_or(1)) {
     return "spec." + units;
@@ -193,14 +191,14 @@ std::string difference(const json& object, const ClaimRequest& request) {
   if (request.work_created &&
       core::parse_work_age(annotation_of(object, core::work_annotation)) != work_age_of(request))
     return core::work_annotation;
-  // A claim that holds no longer needs spec.wait.
+  // spec.wait matters only until the claim is granted.
   const std::string phase = text_at(object, "status.phase");
   const bool waiting = phase.empty() || phase == core::to_string(core::Phase::pending);
   return waiting && kube::boolean_at(object, "spec.wait").value_or(true) != request.wait ? "spec.wait" : "";
 }
 
-std::string difference_of_joining(const json& object, const ClaimRequest& request) {
-  return difference_of(object, request, asked(request), {});
+std::string counted_claim_difference(const json& object, const ClaimRequest& request) {
+  return first_difference(object, request, requested_fields(request), {});
 }
 
 json compose_renewal(const std::string& uid, kube::WallTime now) {
@@ -211,10 +209,10 @@ json compose_succession(const std::string& uid, const std::string& successor) {
   return {{"metadata", {{"uid", uid}}}, {"spec", {{"successor", successor}}}};
 }
 
-kube::WallTime renewal_time(const std::string& shown, kube::WallTime last, kube::WallTime now) {
-  const auto there = kube::parse_rfc3339(shown);
+kube::WallTime renewal_time(const std::string& stored, kube::WallTime last, kube::WallTime now) {
+  const auto existing = kube::parse_rfc3339(stored);
   kube::WallTime time = now;
-  for (const kube::WallTime used : {last, there ? *there : last})
+  for (const kube::WallTime used : {last, existing ? *existing : last})
     if (used < now + std::chrono::milliseconds{1}) time = std::max(time, used + std::chrono::microseconds{1});
   return time;
 }

@@ -9,86 +9,87 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
 using nlohmann::json;
 
-// If a process finds a claim under its name more often than this, it makes pauses.
-constexpr int rounds_at_once = 4;
+// A process that finds an existing claim more often than this backs off between attempts.
+constexpr int max_rounds_without_pause = 4;
 
 }  // namespace
 
-Operation ClaimCreator::first(const ClaimRequest& request) {
+Operation ClaimCreator::first_operation(const ClaimRequest& request) {
   if (request.own_only && !request.pod) return Operation::identify;
-  return request.reserved_name.empty() ? Operation::create : Operation::search;
+  return request.reserved_name.empty() ? Operation::create : Operation::get_reserved;
 }
 
 kube::Request ClaimCreator::request_for(Operation op, const ClaimRequest& request) const {
-  if (op != Operation::remove) return compose_read_request(op, request);
+  if (op != Operation::delete_existing) return compose_read_request(op, request);
   return kube::delete_object(request.kind->claim_resource(), request.claim,
                              {existing_.metadata.uid, existing_.metadata.resource_version});
 }
 
-ClaimCreator::Next ClaimCreator::on_response(Operation asked, const Result<json>& answer, ClaimRequest& request,
-                                             const Judge& judge) {
-  if (asked == Operation::search) return on_search(answer, request, judge);
-  if (asked == Operation::identify) {
-    if (!answer && is_retryable(answer.error().code)) return Failed{asked, answer.error()};
-    // Without a name the claim belongs to everybody who asks for it with the same --holder.
-    if (answer) request.user = user_in(*answer);
+ClaimCreator::Next ClaimCreator::on_response(Operation op, const Result<json>& response, ClaimRequest& request,
+                                             const Evaluate& evaluate) {
+  if (op == Operation::get_reserved) return on_search(response, request, evaluate);
+  if (op == Operation::identify) {
+    if (!response && is_retryable(response.error().code)) return Failed{op, response.error()};
+    // Without a user name, all users with the same --holder share the claim.
+    if (response) request.user = reviewed_user(*response);
     return NextOperation{Operation::create, {}};
   }
-  if (answer && asked != Operation::remove) {
-    const auto view = parse_claim_snapshot(*answer, *request.kind);
-    if (!view) return Failed{asked, view.error()};
-    if (asked == Operation::create) return EstablishedClaim{*view, EstablishedClaim::Origin::created};
-    return on_existing(*answer, *view, request, judge);
+  if (response && op != Operation::delete_existing) {
+    const auto view = parse_claim_snapshot(*response, *request.kind);
+    if (!view) return Failed{op, view.error()};
+    if (op == Operation::create) return OwnClaim{*view, OwnClaim::Origin::created};
+    return on_existing(*response, *view, request, evaluate);
   }
-  if (answer) return NextOperation{Operation::create, {}};
-  const Error& error = answer.error();
-  if (asked == Operation::create) {
-    if (error.code == Errc::already_exists) return NextOperation{Operation::inspect, {}};
+  if (response) return NextOperation{Operation::create, {}};
+  const Error& error = response.error();
+  if (op == Operation::create) {
+    if (error.code == Errc::already_exists) return NextOperation{Operation::get_existing, {}};
     note_failed_create(error);
     return Failed{Operation::create, error};
   }
   if (error.code == Errc::not_found) return NextOperation{Operation::create, {}};
-  if (asked == Operation::remove && error.code == Errc::conflict) return NextOperation{Operation::inspect, {}};
-  return Failed{Operation::inspect, error};
+  if (op == Operation::delete_existing && error.code == Errc::conflict)
+    return NextOperation{Operation::get_existing, {}};
+  return Failed{Operation::get_existing, error};
 }
 
-/// Takes the answer to the look at the reserved name. The Pod goes on with a claim that it has there. Otherwise it
-/// takes the usual name, under which earlier releases of kondctl find the claim too.
-ClaimCreator::Next ClaimCreator::on_search(const Result<json>& answer, ClaimRequest& request, const Judge& judge) {
-  if (!answer && is_retryable(answer.error().code)) return Failed{Operation::search, answer.error()};
-  const Result<ClaimSnapshot> view = answer ? parse_claim_snapshot(*answer, *request.kind) : answer.error();
-  const bool goes_on = view && other_owner(*answer, request).empty() && !view->claim.metadata.deleting &&
-                       !core::is_terminal(view->claim.status.phase);
-  if (!goes_on) return NextOperation{Operation::create, {}};
+/// The Pod continues with a live claim under its reserved name. Otherwise it takes the usual name, under which earlier
+/// releases of kondctl find the claim too.
+ClaimCreator::Next ClaimCreator::on_search(const Result<json>& response, ClaimRequest& request,
+                                           const Evaluate& evaluate) {
+  if (!response && is_retryable(response.error().code)) return Failed{Operation::get_reserved, response.error()};
+  const Result<ClaimSnapshot> view = response ? parse_claim_snapshot(*response, *request.kind) : response.error();
+  const bool is_usable = view && foreign_owner(*response, request).empty() && !view->claim.metadata.deleting &&
+                         !core::is_terminal(view->claim.status.phase);
+  if (!is_usable) return NextOperation{Operation::create, {}};
   request.claim.name = request.reserved_name;
-  return on_existing(*answer, *view, request, judge);
+  return on_existing(*response, *view, request, evaluate);
 }
 
-/// Decides what to do with an existing claim of this name. This process may have created it, if the answer was lost. An
-/// earlier process of the same holder may have created it. It may have ended. Or it is another's.
+/// Handles an existing claim with the requested name. It may come from this process after a lost response, from an
+/// earlier process of the same holder, or from another owner. It may also have ended.
 ClaimCreator::Next ClaimCreator::on_existing(const json& object, const ClaimSnapshot& view, ClaimRequest& request,
-                                             const Judge& judge) {
+                                             const Evaluate& evaluate) {
   const core::Claim& claim = view.claim;
-  const std::optional<Error> pause = ++rounds_ > rounds_at_once ? std::optional(Error{}) : std::nullopt;
-  const std::string owner = other_owner(object, request);
+  const std::optional<Error> pause = ++rounds_ > max_rounds_without_pause ? std::optional(Error{}) : std::nullopt;
+  const std::string owner = foreign_owner(object, request);
   if (!owner.empty() && !request.reserved_name.empty() && request.claim.name != request.reserved_name) {
     request.claim.name = request.reserved_name;
-    unsure_ = false;  // it was another's, so no request of this process has created it
+    may_have_created_ = false;  // the claim has another owner, so this process has not created it
     return NextOperation{Operation::create, pause};
   }
-  if (claim.metadata.deleting) return NextOperation{Operation::inspect, Error{}};
+  if (claim.metadata.deleting) return NextOperation{Operation::get_existing, Error{}};
   if (!owner.empty() && !core::is_terminal(claim.status.phase))
-    return Refused{ExitCode::usage, taken_by(owner, request)};
+    return Refused{ExitCode::usage, name_taken_message(owner, request)};
   if (!claim.is_used_up() && may_have_created(object, view, request))
-    return EstablishedClaim{view, EstablishedClaim::Origin::recovered};
-  ExistingClaim existing = judge(object, view);
+    return OwnClaim{view, OwnClaim::Origin::recovered};
+  ExistingClaim existing = evaluate(object, view);
   switch (existing.use) {
-    case ExistingClaim::Use::adopt: return EstablishedClaim{view, EstablishedClaim::Origin::adopted};
+    case ExistingClaim::Use::adopt: return OwnClaim{view, OwnClaim::Origin::adopted};
     case ExistingClaim::Use::refuse: return Refused{existing.code, std::move(existing.message)};
     case ExistingClaim::Use::replace: return NextOperation{replace(claim), pause};
     case ExistingClaim::Use::unclear: break;
@@ -98,30 +99,30 @@ ClaimCreator::Next ClaimCreator::on_existing(const json& object, const ClaimSnap
   return NextOperation{Operation::look_up, pause};
 }
 
-kube::WallTime ClaimCreator::stamp(kube::WallTime now) {
+kube::WallTime ClaimCreator::timestamp(kube::WallTime now) {
   if (!requested_at_) requested_at_ = now;
   return *requested_at_;
 }
 
 void ClaimCreator::note_failed_create(const Error& error) {
-  unsure_ = unsure_ || is_retryable(error.code);
+  may_have_created_ = may_have_created_ || is_retryable(error.code);
 }
 
-Operation ClaimCreator::replace(core::Claim old) {
-  existing_ = std::move(old);
-  return Operation::remove;
+Operation ClaimCreator::replace(core::Claim claim) {
+  existing_ = std::move(claim);
+  return Operation::delete_existing;
 }
 
 Operation ClaimCreator::resolve(bool usable) {
   is_unclear_ = false;
-  return usable ? Operation::inspect : Operation::remove;
+  return usable ? Operation::get_existing : Operation::delete_existing;
 }
 
-// A recovered claim may still come from an earlier process of this holder. The time in requestedAt can be as coarse as
-// the Date header, so two processes may write the same one. So it is unknown when this claim was granted.
+// Even a match may come from an earlier process of this holder: requestedAt can be as coarse as the Date header, so two
+// processes may write the same value. The caller therefore cannot know when a recovered claim was granted.
 bool ClaimCreator::may_have_created(const json& object, const ClaimSnapshot& view, const ClaimRequest& request) const {
-  return unsure_ && requested_at_ && view.requested_at == kube::to_rfc3339_micro(*requested_at_) &&
-         other_owner(object, request).empty() && other_container(object, request.container).empty() &&
+  return may_have_created_ && requested_at_ && view.requested_at == kube::to_rfc3339_micro(*requested_at_) &&
+         foreign_owner(object, request).empty() && other_container(object, request.container).empty() &&
          !is_of_other_host(object, request);
 }
 

@@ -14,81 +14,79 @@
 
 namespace konductor::kondctl {
 
-/// The decision how to use an existing claim that has the wished name.
+/// What to do with an existing claim that has the requested name.
 struct ExistingClaim {
   enum class Use {
-    adopt,    // use it: it is what the wish asks for, and of the same holder
-    replace,  // delete it: it has ended, or does not hold and asks for something else
-    refuse,   // fail: it holds, but does not fit the wish
-    unclear   // look at its primitive first
+    adopt,    // it matches the request, and has the same holder
+    replace,  // it has ended, or it is not granted and differs from the request
+    refuse,   // it is granted, but differs from the request
+    unclear   // it may belong to an earlier primitive of that name: read the primitive first
   };
   Use use = Use::adopt;
-  // Only for `refuse`.
-  ExitCode code = ExitCode::failed;
-  std::string message;
+  ExitCode code = ExitCode::failed;  // only for `refuse`
+  std::string message;               // only for `refuse`
 };
 
 /// A claim that exists and belongs to this holder.
-struct EstablishedClaim {
+struct OwnClaim {
   enum class Origin {
-    created,    // by the request that was answered just now
-    recovered,  // by an earlier request of this process, whose answer was lost
+    created,    // by the API request that has just succeeded
+    recovered,  // by an earlier API request of this process, whose response was lost
     adopted     // by an earlier process of this holder
   };
   ClaimSnapshot view;
   Origin origin = Origin::created;
 };
 
-/// Makes sure that the claim exists. Creates it, or looks at the one that exists already. If that one has to be
-/// replaced, deletes it and creates a new one. If it is another's, takes the reserved name. So wish.claim can change.
+/// Creates a claim, or adopts or replaces the claim that already has its name. If that claim has another owner,
+/// switches request.claim to the reserved name. The calling state machine sends the API requests, and passes on the
+/// responses.
 class ClaimCreator {
  public:
   struct Refused {
     ExitCode code = ExitCode::failed;
     std::string message;
   };
-  /// The request failed. `next` is the request to try next, unless the error is permanent.
+  /// An API request has failed. Unless the error is permanent, retry with `next`.
   struct Failed {
     Operation next = Operation::create;
     Error error;
   };
-  using Next = std::variant<NextOperation, EstablishedClaim, Refused, Failed>;
-  using Judge = std::function<ExistingClaim(const nlohmann::json& object, const ClaimSnapshot& view)>;
+  using Next = std::variant<NextOperation, OwnClaim, Refused, Failed>;
+  using Evaluate = std::function<ExistingClaim(const nlohmann::json& object, const ClaimSnapshot& view)>;
 
-  /// Returns the first request. A claim must be looked up under the reserved name before it is created under the usual
-  /// one. Otherwise a Pod could have two claims, and wait for itself.
-  [[nodiscard]] static Operation first(const ClaimRequest& request);
-  /// Returns the request for an Ask about the claim. Not for create, which depends on the kind.
+  /// The reserved name is read before a claim with the usual name is created. Otherwise a Pod could get two claims, and
+  /// wait for itself.
+  [[nodiscard]] static Operation first_operation(const ClaimRequest& request);
+  /// Returns the API request for `op`. Not for Operation::create, whose body depends on the kind.
   [[nodiscard]] kube::Request request_for(Operation op, const ClaimRequest& request) const;
-  /// Takes the answer to a request. `asked` is identify, search, create, inspect or remove.
-  [[nodiscard]] Next on_response(Operation asked, const Result<nlohmann::json>& answer, ClaimRequest& request,
-                                 const Judge& judge);
-  /// Returns the requestedAt for a request that creates the claim. It is the time of the first such request, so that a
-  /// claim can be recognized whose answer was lost.
-  kube::WallTime stamp(kube::WallTime now);
+  /// `op` is identify, get_reserved, create, get_existing or delete_existing.
+  [[nodiscard]] Next on_response(Operation op, const Result<nlohmann::json>& response, ClaimRequest& request,
+                                 const Evaluate& evaluate);
+  /// Returns spec.requestedAt. Retries keep the first value, which identifies the claim after a lost response.
+  kube::WallTime timestamp(kube::WallTime now);
   void note_failed_create(const Error& error);
-  /// Remembers that this claim has to be replaced. Returns the request that deletes it.
-  Operation replace(core::Claim old);
-  /// Call this after a look at the primitive. `usable` says whether the unclear claim belongs to it. Returns the next
-  /// request.
+  /// Remembers `claim` as the claim to replace. Returns the operation that deletes it.
+  Operation replace(core::Claim claim);
+  /// Call this after reading the primitive. `usable`: the unclear claim belongs to it. Returns the next operation.
   Operation resolve(bool usable);
 
-  /// Returns whether a request to create the claim got no answer, and may have been executed.
-  [[nodiscard]] bool may_have_created() const { return unsure_; }
-  /// Returns whether this existing claim may come from a request of this process that got no answer.
+  /// Returns whether a create got no response, and may have been executed.
+  [[nodiscard]] bool may_have_created() const { return may_have_created_; }
+  /// Returns whether this existing claim may be the result of such a create.
   [[nodiscard]] bool may_have_created(const nlohmann::json& object, const ClaimSnapshot& view,
                                       const ClaimRequest& request) const;
-  /// Returns the claim to delete.
-  [[nodiscard]] const core::Claim& old() const { return existing_; }
+  [[nodiscard]] const core::Claim& replaced() const { return existing_; }
   /// Returns the claim that waits for resolve(), or null.
   [[nodiscard]] const core::Claim* unclear() const { return is_unclear_ ? &existing_ : nullptr; }
 
  private:
-  Next on_search(const Result<nlohmann::json>& answer, ClaimRequest& request, const Judge& judge);
-  Next on_existing(const nlohmann::json& object, const ClaimSnapshot& view, ClaimRequest& request, const Judge& judge);
+  Next on_search(const Result<nlohmann::json>& response, ClaimRequest& request, const Evaluate& evaluate);
+  Next on_existing(const nlohmann::json& object, const ClaimSnapshot& view, ClaimRequest& request,
+                   const Evaluate& evaluate);
 
   std::optional<kube::WallTime> requested_at_;
-  bool unsure_ = false;
+  bool may_have_created_ = false;
   int rounds_ = 0;  // how often a claim with this name was found
   core::Claim existing_;
   bool is_unclear_ = false;

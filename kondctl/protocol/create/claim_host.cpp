@@ -14,12 +14,13 @@ bool is_of_other_host(const nlohmann::json& claim, const ClaimRequest& request) 
 }
 
 bool is_used_on_other_host(const nlohmann::json& claim, const ClaimRequest& request) {
-  if (!request.is_exclusive || !is_of_other_host(claim, request) || !other_owner(claim, request).empty()) return false;
+  if (!request.is_exclusive || !is_of_other_host(claim, request) || !foreign_owner(claim, request).empty())
+    return false;
   const auto view = parse_claim_snapshot(claim, *request.kind);
   return view && !core::is_terminal(view->claim.status.phase) && !view->claim.is_used_up();
 }
 
-std::string used_on_other_host(const nlohmann::json& claim, const ClaimRequest& request) {
+std::string describe_other_host(const nlohmann::json& claim, const ClaimRequest& request) {
   const std::string host = annotation_of(claim, host_annotation);
   const std::string where = host.empty() ? "a host that the claim does not name"
                                          : "another host, " + kube::quoted(host.substr(0, host.find('/')));

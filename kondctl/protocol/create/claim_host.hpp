@@ -6,19 +6,18 @@
 
 #include <string>
 
-/// Finds out where a claim without a Pod is used. Two processes of one holder notice each other by the claim's socket
-/// (ClaimLock), but only on one host. So such a claim names the host that created it.
+/// Detects that a claim without a Pod is in use on another host. On one host, two processes of a holder exclude each
+/// other by a NameLock. That does not work across hosts, so the claim names the host that created it.
 namespace konductor::kondctl {
 
 /// Its value is "HOSTNAME/BOOT_ID/NETWORK_NAMESPACE". Host names alone repeat: each cluster has its db-0.
 inline constexpr const char* host_annotation = "sync.konductor.io/host";
 
-/// Returns whether another host than the wish's may have created the claim. Claims of releases before 0.4.0 name none,
-/// so any host may have.
+/// Returns whether a host other than request.host may have created the claim. Claims from before 0.4.0 name no host.
 [[nodiscard]] bool is_of_other_host(const nlohmann::json& claim, const ClaimRequest& request);
-/// Returns whether the wish has to leave this claim of its holder alone, because it may be in use on another host.
+/// Returns whether this process must not adopt the claim of its own holder, because another host may be using it.
 [[nodiscard]] bool is_used_on_other_host(const nlohmann::json& claim, const ClaimRequest& request);
-/// Returns the sentence for people about such a claim.
-[[nodiscard]] std::string used_on_other_host(const nlohmann::json& claim, const ClaimRequest& request);
+/// Returns the message for such a claim.
+[[nodiscard]] std::string describe_other_host(const nlohmann::json& claim, const ClaimRequest& request);
 
 }  // namespace konductor::kondctl

@@ -4,7 +4,6 @@
 #include <cstddef>
 
 namespace konductor::kondctl {
-
 namespace {
 
 __extension__ using Wide = unsigned __int128;

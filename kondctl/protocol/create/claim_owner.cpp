@@ -10,7 +10,7 @@ namespace konductor::kondctl {
 using kube::text_at;
 using nlohmann::json;
 
-std::string other_owner(const json& claim, const ClaimRequest& request) {
+std::string foreign_owner(const json& claim, const ClaimRequest& request) {
   if (!request.own_only) return {};
   const std::string& pod = text_at(claim, "spec.pod.uid");
   const std::string user = user_of(claim);
@@ -24,7 +24,7 @@ std::string user_of(const json& claim) {
   return annotation_of(claim, core::user_annotation);
 }
 
-std::string taken_by(const std::string& owner, const ClaimRequest& request) {
+std::string name_taken_message(const std::string& owner, const ClaimRequest& request) {
   return "the claim " + kube::to_string(request.claim) + " belongs to " + owner +
          (request.pod ? ", but its name is reserved for this Pod's claim: delete it"
                       : ": use another --holder to get your own claim");
@@ -35,12 +35,12 @@ kube::Request compose_read_request(Operation op, const ClaimRequest& request) {
     const json review = {{"apiVersion", "authentication.k8s.io/v1"}, {"kind", "SelfSubjectReview"}};
     return kube::create({"authentication.k8s.io", "v1", "selfsubjectreviews"}, {}, review);
   }
-  const std::string& name = op == Operation::search ? request.reserved_name : request.claim.name;
+  const std::string& name = op == Operation::get_reserved ? request.reserved_name : request.claim.name;
   return kube::get(request.kind->claim_resource(), {request.claim.ns, name});
 }
 
-std::string user_in(const json& answer) {
-  return text_at(answer, "status.userInfo.username");
+std::string reviewed_user(const json& response) {
+  return text_at(response, "status.userInfo.username");
 }
 
 }  // namespace konductor::kondctl

@@ -8,22 +8,20 @@
 
 #include <string>
 
-/// Finds out whose a claim is. A claim of a Pod names it in spec.pod. Any other claim has the name of its user in an
-/// annotation. Claims without both count for everybody, because earlier releases of kondctl do not write the
-/// annotation.
+/// Finds the owner of a claim: the Pod in spec.pod, or else the user in an annotation. Everybody may use a claim that
+/// has neither, because earlier releases of kondctl do not write the annotation.
 namespace konductor::kondctl {
 
-/// Returns whose an existing claim is if it is not the wish's own, for people: "Pod web-0" or "user ann". Otherwise
-/// returns an empty text, also if the wish may use the claims of others.
-[[nodiscard]] std::string other_owner(const nlohmann::json& claim, const ClaimRequest& request);
-/// Returns the user that the annotation names, or an empty text.
+/// Describes the owner of an existing claim, such as "user ann". Returns "" if the request may use the claim.
+[[nodiscard]] std::string foreign_owner(const nlohmann::json& claim, const ClaimRequest& request);
+/// Returns the user that the claim's annotation names, or "".
 [[nodiscard]] std::string user_of(const nlohmann::json& claim);
-/// Returns why the wish gets no claim: another's claim has its name. `owner` is from other_owner().
-[[nodiscard]] std::string taken_by(const std::string& owner, const ClaimRequest& request);
+/// Returns the error for a claim whose name is taken. `owner` is from foreign_owner().
+[[nodiscard]] std::string name_taken_message(const std::string& owner, const ClaimRequest& request);
 
-/// Returns the request for Operation::identify, or for an Ask that reads the claim.
+/// Returns the SelfSubjectReview for Operation::identify. For other operations, returns a GET of the claim.
 [[nodiscard]] kube::Request compose_read_request(Operation op, const ClaimRequest& request);
-/// Returns our name from the answer to Operation::identify.
-[[nodiscard]] std::string user_in(const nlohmann::json& answer);
+/// Returns the user name from the response to a SelfSubjectReview.
+[[nodiscard]] std::string reviewed_user(const nlohmann::json& response);
 
 }  // namespace konductor::kondctl

@@ -13,40 +13,39 @@ using nlohmann::json;
 
 ClaimSearch::ClaimSearch(ClaimRequest request)
     : request_(std::move(request)),
-      next_(request_.reserved_name.empty() ? Operation::inspect : Operation::search),
-      found_(Error{Errc::not_found,
-                   "there is no claim " + kube::to_string(request_.claim) + " on " + request_.kind->names.singular +
-                       " " + request_.primitive.name,
-                   0}) {}
+      next_(request_.reserved_name.empty() ? Operation::get_existing : Operation::get_reserved),
+      found_(Error{Errc::not_found, "there is no claim " + kube::to_string(request_.claim) + " on " +
+                                        request_.kind->names.singular + " " + request_.primitive.name}) {}
 
-void ClaimSearch::on_response(const Result<json>& answer) {
-  const auto asked = std::exchange(next_, std::nullopt);
-  if (asked == Operation::identify) {
-    if (answer) request_.user = user_in(*answer);
-    return judge(std::move(of_user_));
+void ClaimSearch::on_response(const Result<json>& response) {
+  const auto op = std::exchange(next_, std::nullopt);
+  if (op == Operation::identify) {
+    if (response) request_.user = reviewed_user(*response);
+    return evaluate(std::move(claim_with_user_));
   }
-  if (!answer && answer.error().code != Errc::not_found) {
-    found_ = answer.error();
+  if (!response && response.error().code != Errc::not_found) {
+    found_ = response.error();
     return;
   }
-  if (asked == Operation::search) next_ = Operation::inspect;
-  if (!answer) return;
-  auto claim = std::make_shared<const json>(*answer);
+  if (op == Operation::get_reserved) next_ = Operation::get_existing;
+  if (!response) return;
+  auto claim = std::make_shared<const json>(*response);
+  // The claim names a user, so we need our own user name to compare.
   if (request_.own_only && !request_.pod && request_.user.empty() && !user_of(*claim).empty()) {
-    of_user_ = std::move(claim);
+    claim_with_user_ = std::move(claim);
     next_ = Operation::identify;
     return;
   }
-  judge(std::move(claim));
+  evaluate(std::move(claim));
 }
 
-void ClaimSearch::judge(std::shared_ptr<const json> claim) {
+void ClaimSearch::evaluate(std::shared_ptr<const json> claim) {
   auto view = parse_claim_snapshot(*claim, *request_.kind);
   if (!view) {
     found_ = view.error();
     return;
   }
-  if (const std::string owner = other_owner(*claim, request_); !owner.empty()) {
+  if (const std::string owner = foreign_owner(*claim, request_); !owner.empty()) {
     const std::string& name = view->claim.metadata.name.name;
     if (found_) return;
     found_ = Error{Errc::not_found,
@@ -55,7 +54,7 @@ void ClaimSearch::judge(std::shared_ptr<const json> claim) {
                    0};
     return;
   }
-  // A claim that is over does not end the search, because the Pod may have made another one under its other name.
+  // An ended claim does not end the search, because the Pod may have a newer claim under its other name.
   if (!core::is_terminal(view->claim.status.phase)) next_.reset();
   found_ = Found{std::move(claim), std::move(*view)};
 }

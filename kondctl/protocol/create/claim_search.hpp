@@ -11,9 +11,8 @@
 
 namespace konductor::kondctl {
 
-/// Finds the claim that an earlier command has made for this Pod or user. A Pod's claim has its usual name or its
-/// reserved one. Claims of others do not count. Send the request for next(), pass on its answer, and repeat this until
-/// next() returns nothing.
+/// Finds the claim that an earlier command created for this Pod or user, under its usual or its reserved name. Claims
+/// of other owners are skipped. Send compose_read_request() for next() and call on_response(), until next() is empty.
 class ClaimSearch {
  public:
   struct Found {
@@ -23,21 +22,20 @@ class ClaimSearch {
 
   explicit ClaimSearch(ClaimRequest request);
 
-  /// Returns identify, search or inspect.
   [[nodiscard]] std::optional<Operation> next() const { return next_; }
-  void on_response(const Result<nlohmann::json>& answer);
+  void on_response(const Result<nlohmann::json>& response);
 
-  /// Returns the claim, or Errc::not_found and a sentence that says so.
+  /// Returns the claim, or an error: Errc::not_found if there is no such claim.
   [[nodiscard]] const Result<Found>& found() const { return found_; }
-  /// Returns the wish that next() is about. It has our name as `user` once the search has asked for it.
+  /// After Operation::identify, its `user` is set.
   [[nodiscard]] const ClaimRequest& request() const { return request_; }
 
  private:
-  void judge(std::shared_ptr<const nlohmann::json> claim);
+  void evaluate(std::shared_ptr<const nlohmann::json> claim);
 
   ClaimRequest request_;
   std::optional<Operation> next_;
-  std::shared_ptr<const nlohmann::json> of_user_;  // while the search asks who we are: a claim that names its user
+  std::shared_ptr<const nlohmann::json> claim_with_user_;  // kept until Operation::identify returns our user name
   Result<Found> found_;
 };
 

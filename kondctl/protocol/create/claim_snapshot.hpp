@@ -15,9 +15,9 @@ namespace konductor::kondctl {
 /// A claim as the API server showed it at one moment, with some fields that only kondctl reads.
 struct ClaimSnapshot {
   core::Claim claim;
-  bool has_status = false;                    // an operator has written its status
-  std::optional<kube::WallTime> answered_at;  // when it wrote the condition Granted, in whole seconds of its clock
-  std::string requested_at;                   // spec.requestedAt as text, only compared for equality
+  bool has_status = false;                       // an operator has written its status
+  std::optional<kube::WallTime> condition_time;  // lastTransitionTime of Granted, in whole seconds
+  std::string requested_at;                      // spec.requestedAt as text, only compared for equality
   std::string message;  // message of the condition Granted if that is not True, or if the claim is Revoking
   std::string verdict;  // message of the condition Served; empty: its primitive has not decided
 
@@ -25,11 +25,11 @@ struct ClaimSnapshot {
   [[nodiscard]] std::string shown_name() const {
     return claim.crosses_namespaces() ? kube::to_string(claim.metadata.name) : claim.metadata.name.name;
   }
-  /// Returns why the claim is in its phase, for people: `message`, or else the reason of that condition.
+  /// Returns why the claim is in its phase: `message`, or else the reason in its status.
   [[nodiscard]] const std::string& why() const { return message.empty() ? claim.status.reason : message; }
   /// Returns why() as the end of a sentence: ": WHY". Empty if there is no reason.
   [[nodiscard]] std::string because() const { return why().empty() ? std::string{} : ": " + why(); }
-  /// Returns the cause that goes with why().
+  /// Returns the same as a value, for code that gives advice.
   [[nodiscard]] ErrorCause cause() const {
     const std::string& reason = claim.status.reason;
     if (reason == core::pod_ended) return {ErrorReason::pod_not_found};
@@ -41,12 +41,12 @@ struct ClaimSnapshot {
   [[nodiscard]] bool is_granted(const std::string& uid, std::int64_t token) const {
     return claim.status.phase == core::Phase::granted && claim.metadata.uid == uid && claim.status.token == token;
   }
-  /// Returns whether the operator may have bound the claim to its primitive, and not decided on it yet. A decision soon
-  /// grants or denies a claim that does not wait. A claim that waits also looks like this far back in a long line.
+  /// Returns whether the operator may have accepted the claim without deciding on it yet. Without spec.wait this state
+  /// is brief. With spec.wait, a claim far back in a long queue looks the same.
   [[nodiscard]] bool may_be_undecided() const {
     return has_status && claim.status.phase == core::Phase::pending && claim.status.reason == core::queued;
   }
-  /// Returns how long the work may go on after a revocation.
+  /// Returns how long the work may continue after a revocation.
   [[nodiscard]] kube::Duration grace() const { return kube::Duration{claim.status.grace.value_or(0)}; }
 };
 

@@ -8,9 +8,9 @@
 namespace konductor::kondctl {
 
 std::vector<std::string> parse_enclosing(std::string_view list) {
-  constexpr std::size_t most = 64;
+  constexpr std::size_t max_entries = 64;
   std::vector<std::string> uids;
-  while (!list.empty() && uids.size() < most) {
+  while (!list.empty() && uids.size() < max_entries) {
     const std::string_view last = list.substr(list.rfind(',') + 1);
     if (kube::is_dns_subdomain(last)) uids.emplace_back(last);
     list.remove_suffix(std::min(last.size() + 1, list.size()));

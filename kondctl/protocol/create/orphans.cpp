@@ -39,13 +39,13 @@ std::vector<core::Claim> orphans_in(const nlohmann::json& list, const ClaimReque
     auto claim = core::parse_claim(object, *request.kind);
     if (!claim || claim->spec.pod_uid != request.pod->uid || !ends_with_its_process(*claim)) continue;
     if (annotation_of(object, container_annotation) != request.container) continue;
-    // The name of a live process is free in every other network namespace.
+    // The socket of a live process can be bound in every other network namespace, so the namespace must match.
     const std::string& name = kube::label_at(object, socket_label);
     if (name.empty() || kube::label_at(object, network_label) != request.mark.network) continue;
     if (!is_free.contains(name)) is_free[name] = can_bind(name);
     if (is_free[name]) orphans.push_back(std::move(*claim));
   }
-  std::ranges::partition(orphans, [](const core::Claim& one) { return !core::holds(one.status.phase); });
+  std::ranges::partition(orphans, [](const core::Claim& claim) { return !core::holds(claim.status.phase); });
   return orphans;
 }
 

@@ -13,11 +13,11 @@
 /// container cannot adopt it (docs/decisions/0046-orphaned-claims.md).
 namespace konductor::kondctl {
 
-/// Returns the request for the claims of the wish's kind that other processes of its network namespace have marked.
+/// Returns the LIST of the claims whose ProcessMark has our network namespace, but the socket of another process.
 [[nodiscard]] kube::Request list_marked_claims(const ClaimRequest& request);
 
-/// Returns the orphans of the wish's container in the answer to that request. Waiting claims come first: they would be
-/// granted if a holder were deleted before them. `can_bind` is asked once for each ProcessMark::socket.
+/// Returns the orphans of our container in that list. `can_bind` is called once for each socket: true means that its
+/// process is dead. Waiting claims come first, because they would be granted if a holder were deleted before them.
 [[nodiscard]] std::vector<core::Claim> orphans_in(const nlohmann::json& list, const ClaimRequest& request,
                                                   const std::function<bool(const std::string&)>& can_bind);
 

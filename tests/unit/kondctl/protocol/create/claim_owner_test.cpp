@@ -97,15 +97,15 @@ class ClaimOwner : public testing::Test {
       return ExistingClaim{over ? ExistingClaim::Use::replace : ExistingClaim::Use::adopt, {}, {}};
     };
     ClaimCreator establishing;
-    Operation op = ClaimCreator::first(request_);
+    Operation op = ClaimCreator::first_operation(request_);
     for (int round = 0; round < 10; ++round) {
       const auto request = op == Operation::create
                                ? kube::create(kind_.claim_resource(), "team", compose_claim(request_, epoch))
                                : establishing.request_for(op, request_);
       const auto next = establishing.on_response(op, server.execute(request), request_, judge);
-      if (const auto* claim = std::get_if<EstablishedClaim>(&next)) {
+      if (const auto* claim = std::get_if<OwnClaim>(&next)) {
         EXPECT_EQ(claim->view.claim.metadata.name, request_.claim);
-        return (claim->origin == EstablishedClaim::Origin::created ? "created " : "adopted ") + request_.claim.name;
+        return (claim->origin == OwnClaim::Origin::created ? "created " : "adopted ") + request_.claim.name;
       }
       if (const auto* refused = std::get_if<ClaimCreator::Refused>(&next)) {
         EXPECT_EQ(refused->code, ExitCode::usage);
