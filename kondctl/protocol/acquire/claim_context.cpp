@@ -10,13 +10,12 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
 // A waiting claim must be renewed within the TTL of its primitive. For a primitive in another namespace, the claim
-// shows the TTL only once it is granted. Until then kondctl renews often enough for this one.
+// shows the TTL only once it is granted. Until then kondctl assumes this TTL.
 constexpr Duration assumed_ttl = std::chrono::seconds{30};
-constexpr Duration shortest_ttl = std::chrono::seconds{1};  // that the CRDs allow
+constexpr Duration shortest_ttl = std::chrono::seconds{1};  // the minimum in the CRDs
 
 }  // namespace
 
@@ -30,26 +29,26 @@ void ClaimContext::assume_shorter_ttl() {
   if (request.crosses_namespaces()) primitive->ttl = std::max<std::int64_t>(primitive->ttl / 4, shortest_ttl.count());
 }
 
-Result<nlohmann::json> ClaimContext::read(const ResponseReceived& event, Operation asked) {
-  Result<nlohmann::json> answer = kube::parse_response(event.answer, describe_operation(asked, request));
-  if (answer) {
+Result<nlohmann::json> ClaimContext::read(const ResponseReceived& event, Operation op) {
+  Result<nlohmann::json> response = kube::parse_response(event.response, describe_operation(op, request));
+  if (response) {
     delay.reset();
     last_error.reset();
   } else {
-    last_error = answer.error();
+    last_error = response.error();
   }
-  return answer;
+  return response;
 }
 
 void ClaimContext::retry(RequestSlot& slot, Operation op, const Error& error) {
   plan(slot, {op, error});
-  if (!std::exchange(said_unreachable, true)) note_waiting(error.detail + "; trying again", Topic::retry);
+  if (!std::exchange(noted_retry, true)) note_waiting(error.detail + "; trying again", Topic::retry);
 }
 
-void ClaimContext::on_second_look(const Result<nlohmann::json>& answer) {
-  if (answer) {
-    not_ready = why_not_ready(*answer);
-  } else if (answer.error().code == Errc::not_found) {
+void ClaimContext::on_recheck(const Result<nlohmann::json>& response) {
+  if (response) {
+    not_ready = why_not_ready(*response);
+  } else if (response.error().code == Errc::not_found) {
     not_ready = "it was deleted";
     last_error.reset();
   }

@@ -10,23 +10,23 @@
 
 namespace konductor::kondctl {
 
-/// The state that the stages of ClaimMachine share: the wish, and what the machine has learned so far.
+/// The state that the stages of ClaimMachine share: the request, and what the machine has learned so far.
 struct ClaimContext : MachineState<ClaimStep, ClaimSettings> {
-  ClaimContext(ClaimRequest of, ClaimSettings with, MonoTime at)
-      : MachineState(std::move(with), at), request(std::move(of)) {}
+  ClaimContext(ClaimRequest claim_request, ClaimSettings initial, MonoTime at)
+      : MachineState(std::move(initial), at), request(std::move(claim_request)) {}
 
   ClaimRequest request;
-  // As it was when the claim was created. If it is in another namespace, only `ttl` is set, to an assumption.
+  // The primitive as read before the create. If it is in another namespace, only its name and an assumed TTL are set.
   std::optional<core::Primitive> primitive;
-  MonoTime primitive_read_at;       // when `primitive` was read
-  std::string not_ready;            // why its condition Ready was False at the last look
+  MonoTime primitive_read_at;
+  std::string not_ready;            // why the primitive's Ready condition was False when last read
   std::optional<Error> last_error;  // why the last request failed; absent if it succeeded
-  std::string used_elsewhere;       // says which host has the claim with the wished name; empty: no other one has
-  bool said_unreachable = false;
+  std::string other_host_message;   // set while another host uses the claim with the requested name
+  bool noted_retry = false;
   Occupancy occupancy;  // what HolderLookup has found
   MonoTime occupancy_read_at;
 
-  /// Returns whether a message may still give the numbers and names of `occupancy`.
+  /// Returns whether `occupancy` is recent enough to be quoted in a message.
   [[nodiscard]] bool is_occupancy_fresh() const { return now.mono - occupancy_read_at <= std::chrono::seconds{10}; }
 
   /// Call this in place of reading a primitive in another namespace.
@@ -40,10 +40,10 @@ struct ClaimContext : MachineState<ClaimStep, ClaimSettings> {
     note(std::move(why), topic);
   }
 
-  /// Reads the answer to a request, and remembers whether the request succeeded.
-  Result<nlohmann::json> read(const ResponseReceived& event, Operation asked);
-  /// Takes the answer to another look at the primitive.
-  void on_second_look(const Result<nlohmann::json>& answer);
+  /// Parses a response, and updates `last_error` and the back-off.
+  Result<nlohmann::json> read(const ResponseReceived& event, Operation op);
+  /// Handles the response to Operation::recheck_primitive.
+  void on_recheck(const Result<nlohmann::json>& response);
   /// Plans the same request again after a pause. Tells the user the first time.
   void retry(RequestSlot& slot, Operation op, const Error& error);
 };

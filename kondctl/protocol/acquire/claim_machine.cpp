@@ -19,23 +19,21 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
 using nlohmann::json;
 
-// Without --wait the machine normally ends within its patience. It keeps this part of it to withdraw the claim.
+// Without --wait the machine normally ends within reply_timeout. This part of it is kept to withdraw the claim.
 constexpr Duration withdrawal_reserve = std::chrono::milliseconds{500};
 
-/// Returns how long the machine waits for a reply before it gives up. With --wait it does not give up then, but tells
-/// the user that no operator has replied.
-constexpr Duration until_silence(Duration patience) {
-  return patience - withdrawal_reserve;
+/// Returns how long to wait for a reply. Then the machine gives up or, with --wait, tells the user and keeps waiting.
+constexpr Duration until_silence(Duration reply_timeout) {
+  return reply_timeout - withdrawal_reserve;
 }
 
-/// Returns after what time the machine looks at the primitive again, which may say why no operator has replied.
-constexpr Duration until_second_look(Duration patience) {
-  return patience - 2 * withdrawal_reserve;
+/// Returns when to read the primitive again, whose status may say why no operator has replied.
+constexpr Duration until_recheck(Duration reply_timeout) {
+  return reply_timeout - 2 * withdrawal_reserve;
 }
 
 bool was_lost(const core::Claim& claim) {
@@ -45,14 +43,13 @@ bool was_lost(const core::Claim& claim) {
 
 constexpr const char* truncate_path = "spec.truncate";
 
-/// Returns whether the kind has denied a claim for its length, and can accept it with the longest time that it allows.
+/// Returns whether the claim was denied for too long a duration, and the kind can shorten it on request.
 bool is_truncatable(const core::Claim& claim, const core::KindDeclaration& kind) {
   return claim.status.phase == core::Phase::denied && claim.status.reason.ends_with("TooLong") &&
          std::ranges::count(kind.claim_fields, truncate_path, &core::FieldDeclaration::path) > 0;
 }
 
-/// Decides how an existing claim with the wished name can be used.
-ExistingClaim judge(const json& object, const ClaimSnapshot& view, const ClaimRequest& request) {
+ExistingClaim evaluate_existing(const json& object, const ClaimSnapshot& view, const ClaimRequest& request) {
   using Use = ExistingClaim::Use;
   const core::Claim& claim = view.claim;
   if (core::is_terminal(claim.status.phase)) return {Use::replace, {}, {}};
@@ -63,8 +60,8 @@ ExistingClaim judge(const json& object, const ClaimSnapshot& view, const ClaimRe
                         "its own claim",
                         kube::to_string(claim.metadata.name), other)};
   }
-  if (request.counts_once) return {Use::adopt, {}, {}};  // its name is random, so this process has made it
-  // An earlier process may have used this grant. A crash then wastes a start, and never adds one.
+  if (request.counts_once) return {Use::adopt, {}, {}};  // its name is random, so this process created it
+  // An earlier process may have used this consumed grant. So a crash can waste a grant, but never uses it twice.
   if (claim.is_used_up()) return {Use::replace, {}, {}};
   const std::string differs = difference(object, request);
   if (differs.empty()) return {Use::adopt, {}, {}};
@@ -83,33 +80,33 @@ class ClaimMachine::Impl {
       : context_(std::move(request), std::move(settings), started),
         absence_(context_.settings),
         standby_(context_),
-        waiting_(context_) {
+        grant_wait_(context_) {
     slot_.plan(Operation::look_up, started);
     if (!context_.request.crosses_namespaces()) return;
     context_.assume_primitive();
-    stage_ = Stage::establishing;
-    slot_.plan(ClaimCreator::first(context_.request), started);
+    stage_ = Stage::creating;
+    slot_.plan(ClaimCreator::first_operation(context_.request), started);
   }
 
   ClaimStep resume(const MachineEvent& event, Now now);
   void confirm(std::vector<std::string> enclosing);
-  [[nodiscard]] ClaimStanding standing() const;
+  [[nodiscard]] AcquireState state() const;
 
  private:
   enum class Stage {
-    looking_up,    // until the primitive exists; not if it is in another namespace
-    establishing,  // until the claim exists, and is not in use on another host
-    waiting,       // until the claim is granted or has ended
-    withdrawing,   // until the claim is gone
+    looking_up,   // until the primitive exists; not if it is in another namespace
+    creating,     // until the claim exists, and is not in use on another host
+    waiting,      // until the claim is granted or has ended
+    withdrawing,  // until the claim is gone
     finished
   };
-  enum class Due { withdrawal_over, absence_over, timeout, second_look, silence, trace_gone };
+  enum class Due { withdrawal_over, absence_over, timeout, recheck, silence, create_untraceable };
 
   void on_signal(Signal signal);
   void on_response(const ResponseReceived& event);
-  void on_primitive(const Result<json>& answer);
-  void on_absence(Absence::Kind kind);
-  void on_claim(const RequestSlot::Sent& asked, const Result<json>& answer);
+  void on_primitive(const Result<json>& response);
+  void on_absence(AbsenceTimer::Kind kind);
+  void on_claim(const RequestSlot::Sent& sent, const Result<json>& response);
   void advance(GrantWait::Next next);
 
   [[nodiscard]] Deadlines<Due> deadlines() const;
@@ -118,24 +115,25 @@ class ClaimMachine::Impl {
   kube::Request compose_request(Operation op);
 
   void add_cause(ClaimOutcome& outcome) const;
-  void give_up(ClaimOutcome verdict);
+  void give_up(ClaimOutcome outcome);
   void fail(const Error& error);
   void finish(ClaimOutcome outcome);
   /// Returns the claim that waits, or null.
-  [[nodiscard]] const ClaimSnapshot* view() const { return stage_ == Stage::waiting ? &waiting_.view() : nullptr; }
+  [[nodiscard]] const ClaimSnapshot* view() const { return stage_ == Stage::waiting ? &grant_wait_.view() : nullptr; }
 
   ClaimContext context_;
   Stage stage_ = Stage::looking_up;
-  RequestSlot slot_;  // for all stages but `waiting`, which has its own
-  Absence absence_;   // lasts while the primitive does not exist
-  ClaimCreator establishing_;
+  RequestSlot slot_;      // for all stages but `waiting`, which has its own
+  AbsenceTimer absence_;  // runs while the primitive does not exist
+  ClaimCreator creator_;
   Standby standby_;
-  GrantWait waiting_;
+  GrantWait grant_wait_;
   Withdrawal withdrawal_;
-  // Only with counts_once, after a create without an answer: when the operator may have granted and deleted the claim.
-  std::optional<MonoTime> trace_gone_at_;
-  std::optional<ClaimOutcome> too_long_;  // the denial after which the machine has asked again with spec.truncate
-  bool said_silent_ = false;
+  // Only with counts_once, after a create without a response. From then on the operator may have granted and deleted
+  // the claim, so another create could count the units twice.
+  std::optional<MonoTime> untraceable_at_;
+  std::optional<ClaimOutcome> too_long_denial_;  // the denial that led to the retry with spec.truncate
+  bool noted_silence_ = false;
   bool was_signalled_ = false;
 };
 
@@ -153,27 +151,27 @@ void ClaimMachine::confirm(std::vector<std::string> enclosing) {
   impl_->confirm(std::move(enclosing));
 }
 
-ClaimStanding ClaimMachine::standing() const {
-  return impl_->standing();
+AcquireState ClaimMachine::state() const {
+  return impl_->state();
 }
 
 void ClaimMachine::Impl::confirm(std::vector<std::string> enclosing) {
   context_.request.enclosing = std::move(enclosing);
   // If a reserved claim has to be made again, the new one must be reserved too.
   if (context_.request.intent == core::Intent::announce) context_.request.intent = core::Intent::acquire;
-  if (stage_ == Stage::waiting) waiting_.confirm();
+  if (stage_ == Stage::waiting) grant_wait_.confirm();
 }
 
-ClaimStanding ClaimMachine::Impl::standing() const {
-  ClaimStanding standing{.is_withdrawn = stage_ == Stage::withdrawing, .work = context_.request.work};
-  if (view() == nullptr) return standing;
-  standing.uid = view()->claim.metadata.uid;
+AcquireState ClaimMachine::Impl::state() const {
+  AcquireState state{.is_withdrawn = stage_ == Stage::withdrawing, .work = context_.request.work};
+  if (view() == nullptr) return state;
+  state.uid = view()->claim.metadata.uid;
   const auto& status = view()->claim.status;
-  standing.is_queued = view()->has_status && status.phase == core::Phase::pending && !status.is_reserved;
+  state.is_queued = view()->has_status && status.phase == core::Phase::pending && !status.is_reserved;
   if (status.is_reserved)
-    standing.reservation =
-        waiting_.is_confirmed() ? core::ReservationState::confirmed : core::ReservationState::reserved;
-  return standing;
+    state.reservation =
+        grant_wait_.is_confirmed() ? core::ReservationState::confirmed : core::ReservationState::reserved;
+  return state;
 }
 
 ClaimStep ClaimMachine::Impl::resume(const MachineEvent& event, Now now) {
@@ -182,18 +180,18 @@ ClaimStep ClaimMachine::Impl::resume(const MachineEvent& event, Now now) {
   if (const auto* signalled = std::get_if<Signalled>(&event)) {
     on_signal(signalled->signal);
   } else if (stage_ == Stage::waiting) {
-    advance(waiting_.resume(event));
-  } else if (const auto* answered = std::get_if<ResponseReceived>(&event)) {
-    on_response(*answered);
+    advance(grant_wait_.resume(event));
+  } else if (const auto* received = std::get_if<ResponseReceived>(&event)) {
+    on_response(*received);
   } else {
-    standby_.follow(event);
+    standby_.on_watch_event(event);
   }
   while (const auto due = deadlines().due(now.mono)) on_due(*due);
   if (stage_ != Stage::finished) {
     send_due();
-    if (stage_ == Stage::waiting) waiting_.tell_progress();
-    standby_.tell_progress();
-    const auto next = stage_ == Stage::waiting ? waiting_.wake_at() : earlier(slot_.due(), standby_.wake_at());
+    if (stage_ == Stage::waiting) grant_wait_.report_progress();
+    standby_.report_progress();
+    const auto next = stage_ == Stage::waiting ? grant_wait_.wake_at() : earlier(slot_.due(), standby_.wake_at());
     context_.step.wake_at = earlier(deadlines().next(), next);
   }
   context_.step.claim_name = context_.request.claim.name;
@@ -203,114 +201,113 @@ ClaimStep ClaimMachine::Impl::resume(const MachineEvent& event, Now now) {
 // ---- until the claim exists
 
 void ClaimMachine::Impl::on_response(const ResponseReceived& event) {
-  const auto asked = slot_.take(event.id);
-  if (!asked) return;
-  const Result<json> answer = context_.read(event, asked->op);
-  if (stage_ == Stage::looking_up) return on_primitive(answer);
-  if (stage_ == Stage::establishing) return on_claim(*asked, answer);
-  const auto next = withdrawal_.on_response(asked->op, answer, context_.request, establishing_);
+  const auto sent = slot_.take(event.id);
+  if (!sent) return;
+  const Result<json> response = context_.read(event, sent->op);
+  if (stage_ == Stage::looking_up) return on_primitive(response);
+  if (stage_ == Stage::creating) return on_claim(*sent, response);
+  const auto next = withdrawal_.on_response(sent->op, response, context_.request, creator_);
   if (!next) return finish(withdrawal_.outcome(context_.request));
-  // Another process of this holder may have found the claim, and use it. The driver checks that by this UID, and then
-  // does not delete the claim.
-  if (answer) context_.step.claim = withdrawal_.uid();
+  // Another process of this holder may be using the claim. The driver checks that by this UID, and skips the deletion.
+  if (response) context_.step.claim = withdrawal_.uid();
   context_.plan(slot_, *next);
 }
 
-void ClaimMachine::Impl::on_primitive(const Result<json>& answer) {
-  if (!answer) {
-    if (answer.error().code == Errc::not_found) return on_absence(Absence::Kind::missing);
-    if (!is_retryable(answer.error().code)) return fail(answer.error());
-    return context_.retry(slot_, Operation::look_up, answer.error());
+void ClaimMachine::Impl::on_primitive(const Result<json>& response) {
+  if (!response) {
+    if (response.error().code == Errc::not_found) return on_absence(AbsenceTimer::Kind::missing);
+    if (!is_retryable(response.error().code)) return fail(response.error());
+    return context_.retry(slot_, Operation::look_up, response.error());
   }
-  auto primitive = core::parse_primitive(std::make_shared<const json>(*answer));
+  auto primitive = core::parse_primitive(std::make_shared<const json>(*response));
   if (!primitive) return fail(primitive.error());
-  if (primitive->deleting) return on_absence(Absence::Kind::being_deleted);
-  if (absence_.lasts()) context_.patient_from = context_.now.mono;
+  if (primitive->deleting) return on_absence(AbsenceTimer::Kind::being_deleted);
+  if (absence_.is_absent()) context_.reply_timer_start = context_.now.mono;
   absence_.end();
-  context_.not_ready = why_not_ready(*answer);
+  context_.not_ready = why_not_ready(*response);
   const ClaimRequest& request = context_.request;
-  if (request.wait && !context_.not_ready.empty()) context_.note_waiting(why_silent(context_) + "; waiting");
-  const Duration most{primitive->ttl};
-  if (request.ttl && most > Duration{0} && *request.ttl > most) {
+  if (request.wait && !context_.not_ready.empty()) context_.note_waiting(why_no_reply(context_) + "; waiting");
+  const Duration limit{primitive->ttl};
+  if (request.ttl && limit > Duration{0} && *request.ttl > limit) {
     context_.note(fmt::format("asked for a ttl of {}, got {}: spec.ttl of {} is the limit",
-                              kube::to_string(*request.ttl), kube::to_string(most), subject_of(request)),
+                              kube::to_string(*request.ttl), kube::to_string(limit), subject_of(request)),
                   Topic::setup);
   }
   context_.primitive = std::move(*primitive);
   context_.primitive_read_at = context_.now.mono;
-  stage_ = Stage::establishing;
-  slot_.plan(ClaimCreator::first(request), context_.now.mono);
+  stage_ = Stage::creating;
+  slot_.plan(ClaimCreator::first_operation(request), context_.now.mono);
 }
 
-void ClaimMachine::Impl::on_absence(Absence::Kind kind) {
+void ClaimMachine::Impl::on_absence(AbsenceTimer::Kind kind) {
   const std::string subject = subject_of(context_.request);
   const bool is_new = absence_.begin(context_.now.mono, kind);
-  if (!context_.request.wait) return finish({ExitCode::no_such_object, subject + " " + absence_.state(), std::nullopt});
-  if (is_new) context_.note_waiting(absence_.announcement(subject));
+  if (!context_.request.wait) return finish({ExitCode::no_such_object, subject + " " + absence_.state()});
+  if (is_new) context_.note_waiting(absence_.waiting_message(subject));
   slot_.plan(Operation::look_up, context_.now.mono + absence_.pause(context_.delay));
 }
 
-void ClaimMachine::Impl::on_claim(const RequestSlot::Sent& asked, const Result<json>& answer) {
+void ClaimMachine::Impl::on_claim(const RequestSlot::Sent& sent, const Result<json>& response) {
   ClaimRequest& request = context_.request;
-  // The CRDs of an earlier release refuse spec.lifetime. They know only the lifetime TTL, so the field can be left out.
-  if (asked.op == Operation::create && !answer && request.lifetime == core::ClaimLifetime::ttl &&
-      lacks_lifetime(answer.error())) {
+  // The CRDs of an earlier release refuse spec.lifetime. Their only lifetime is TTL, so the field can be left out.
+  if (sent.op == Operation::create && !response && request.lifetime == core::ClaimLifetime::ttl &&
+      is_lifetime_unknown(response.error())) {
     request.lifetime = core::ClaimLifetime::unspecified;
     return slot_.plan(Operation::create, context_.now.mono);
   }
-  if (asked.op == Operation::inspect && answer && is_used_on_other_host(*answer, request)) {
-    if (request.wait) return standby_.on_claim(*answer);
-    return finish(not_available_now(request, ": " + used_on_other_host(*answer, request)));
+  if (sent.op == Operation::get_existing && response && is_used_on_other_host(*response, request)) {
+    if (request.wait) return standby_.on_claim(*response);
+    return finish(not_available_now(request, ": " + describe_other_host(*response, request)));
   }
-  const bool finds_own_claim = asked.op == Operation::inspect && context_.used_elsewhere.empty();
-  if (answer || answer.error().code == Errc::not_found) standby_.end();
-  const auto judge_it = [&request](const json& object, const ClaimSnapshot& view) {
-    return judge(object, view, request);
+  const bool finds_own_claim = sent.op == Operation::get_existing && context_.other_host_message.empty();
+  if (response || response.error().code == Errc::not_found) standby_.end();
+  const auto evaluate = [&request](const json& object, const ClaimSnapshot& view) {
+    return evaluate_existing(object, view, request);
   };
-  ClaimCreator::Next next = establishing_.on_response(asked.op, answer, request, judge_it);
-  if (const auto* claim = std::get_if<EstablishedClaim>(&next)) {
+  ClaimCreator::Next next = creator_.on_response(sent.op, response, request, evaluate);
+  if (const auto* claim = std::get_if<OwnClaim>(&next)) {
     stage_ = Stage::waiting;
-    trace_gone_at_.reset();
-    // Work that asks again must not count as newer than the work that came meanwhile.
+    untraceable_at_.reset();
+    // If the claim is created again, its work must keep its age, and not overtake work that arrived meanwhile.
     if (request.work.created == 0) request.work.created = claim->view.claim.spec.requested_at;
-    return advance(waiting_.begin(*claim, asked.at));
+    return advance(grant_wait_.begin(*claim, sent.at));
   }
-  if (const auto* op = std::get_if<NextOperation>(&next)) {
-    if (op->op == Operation::remove) context_.step.claim = establishing_.old().metadata.uid;
-    if (op->op == Operation::remove && finds_own_claim && was_lost(establishing_.old()))
+  if (const auto* follow_up = std::get_if<NextOperation>(&next)) {
+    if (follow_up->op == Operation::delete_existing) context_.step.claim = creator_.replaced().metadata.uid;
+    if (follow_up->op == Operation::delete_existing && finds_own_claim && was_lost(creator_.replaced()))
       context_.note("this holder has lost its earlier claim on " + subject_of(request) +
                     ", so others may have held it since; asking again");
-    return context_.plan(slot_, *op);
+    return context_.plan(slot_, *follow_up);
   }
-  if (auto* refused = std::get_if<ClaimCreator::Refused>(&next)) {
-    return finish({refused->code, std::move(refused->message), std::nullopt});
-  }
+  if (auto* refused = std::get_if<ClaimCreator::Refused>(&next))
+    return finish({refused->code, std::move(refused->message)});
   const auto& failed = std::get<ClaimCreator::Failed>(next);
   if (!is_retryable(failed.error.code)) return fail(failed.error);
-  if (request.counts_once && !trace_gone_at_ && asked.op == Operation::create &&
+  if (request.counts_once && !untraceable_at_ && sent.op == Operation::create &&
       failed.error.code != Errc::too_many_requests)
-    trace_gone_at_ = asked.at + 2 * Duration{request.kind->use_within} - withdrawal_reserve;
+    untraceable_at_ = sent.at + 2 * Duration{request.kind->use_within} - withdrawal_reserve;
   context_.retry(slot_, failed.next, failed.error);
 }
 
+/// Acts on the result of GrantWait: replaces the claim, gives up, finishes, or keeps waiting.
 void ClaimMachine::Impl::advance(GrantWait::Next next) {
   ClaimRequest& request = context_.request;
   const auto* given_up = std::get_if<GrantWait::GiveUp>(&next);
-  const auto* verdict = given_up != nullptr ? &given_up->verdict : std::get_if<ClaimOutcome>(&next);
-  // Only this second claim has the field, because CRDs and operators of earlier releases refuse it.
-  if (verdict != nullptr && request.may_truncate && !too_long_ &&
-      is_truncatable(waiting_.view().claim, *request.kind)) {
-    too_long_ = *verdict;
+  const auto* outcome = given_up != nullptr ? &given_up->outcome : std::get_if<ClaimOutcome>(&next);
+  // Only the retry has spec.truncate, because CRDs and operators of earlier releases refuse that field.
+  if (outcome != nullptr && request.may_truncate && !too_long_denial_ &&
+      is_truncatable(grant_wait_.view().claim, *request.kind)) {
+    too_long_denial_ = *outcome;
     request.fields.push_back({truncate_path, "true"});
-    next = GrantWait::AskAgain{};
+    next = GrantWait::Recreate{};
   }
-  if (std::holds_alternative<GrantWait::AskAgain>(next)) {
-    waiting_.end();
-    stage_ = Stage::establishing;
-    slot_.plan(establishing_.replace(waiting_.view().claim), context_.now.mono);
+  if (std::holds_alternative<GrantWait::Recreate>(next)) {
+    grant_wait_.end();
+    stage_ = Stage::creating;
+    slot_.plan(creator_.replace(grant_wait_.view().claim), context_.now.mono);
   }
-  if (auto* end = std::get_if<GrantWait::GiveUp>(&next)) give_up(std::move(end->verdict));
-  if (auto* outcome = std::get_if<ClaimOutcome>(&next)) finish(std::move(*outcome));
+  if (auto* end = std::get_if<GrantWait::GiveUp>(&next)) give_up(std::move(end->outcome));
+  if (auto* result = std::get_if<ClaimOutcome>(&next)) finish(std::move(*result));
 }
 
 // ---- time
@@ -325,13 +322,13 @@ Deadlines<ClaimMachine::Impl::Due> ClaimMachine::Impl::deadlines() const {
   const ClaimSettings& settings = context_.settings;
   all.add(absence_.until(), Due::absence_over);
   all.add(settings.deadline, Due::timeout);
-  all.add(trace_gone_at_, Due::trace_gone);
-  const bool unanswered = stage_ == Stage::waiting && !waiting_.view().has_status;
+  all.add(untraceable_at_, Due::create_untraceable);
+  const bool lacks_status = stage_ == Stage::waiting && !grant_wait_.view().has_status;
   if (stage_ == Stage::waiting)
-    all.add(waiting_.look_again_at(context_.patient_from + until_second_look(settings.patience)), Due::second_look);
-  // Without --wait, a --timeout replaces the patience.
-  const bool counts = context_.request.wait ? unanswered && !said_silent_ : !settings.deadline;
-  if (counts) all.add(context_.patient_from + until_silence(settings.patience), Due::silence);
+    all.add(grant_wait_.recheck_at(context_.reply_timer_start + until_recheck(settings.reply_timeout)), Due::recheck);
+  // Without --wait, a --timeout replaces reply_timeout.
+  const bool has_reply_timeout = context_.request.wait ? lacks_status && !noted_silence_ : !settings.deadline;
+  if (has_reply_timeout) all.add(context_.reply_timer_start + until_silence(settings.reply_timeout), Due::silence);
   return all;
 }
 
@@ -339,25 +336,25 @@ void ClaimMachine::Impl::on_due(Due due) {
   switch (due) {
     case Due::withdrawal_over: return finish(withdrawal_.outcome(context_.request));
     case Due::absence_over:
-      return finish({ExitCode::no_such_object, absence_.sentence(subject_of(context_.request)), std::nullopt});
+      return finish({ExitCode::no_such_object, absence_.timeout_message(subject_of(context_.request))});
     case Due::timeout: return give_up(timed_out(context_, view(), slot_.in_flight()));
-    case Due::second_look: return waiting_.look_again();
-    case Due::trace_gone: return give_up(out_of_patience(context_, nullptr));
+    case Due::recheck: return grant_wait_.recheck_primitive();
+    case Due::create_untraceable: return give_up(no_reply_in_time(context_, nullptr));
     case Due::silence: break;
   }
-  if (!context_.request.wait) return give_up(out_of_patience(context_, view()));
-  said_silent_ = true;
-  context_.note_waiting(why_silent(context_) + "; still waiting");
+  if (!context_.request.wait) return give_up(no_reply_in_time(context_, view()));
+  noted_silence_ = true;
+  context_.note_waiting(why_no_reply(context_) + "; still waiting");
 }
 
 // ---- what to send
 
 void ClaimMachine::Impl::send_due() {
-  if (stage_ == Stage::waiting) return waiting_.send_due();
-  if (const auto at = standby_.look_at(); at && slot_.is_idle()) slot_.plan(Operation::inspect, *at);
-  Duration most = context_.settings.request_time;
-  if (stage_ == Stage::withdrawing) most = std::min(most, withdrawal_.until() - context_.now.mono);
-  context_.send_due(slot_, most, [this](Operation op) { return compose_request(op); });
+  if (stage_ == Stage::waiting) return grant_wait_.send_due();
+  if (const auto at = standby_.poll_at(); at && slot_.is_idle()) slot_.plan(Operation::get_existing, *at);
+  Duration limit = context_.settings.request_time;
+  if (stage_ == Stage::withdrawing) limit = std::min(limit, withdrawal_.until() - context_.now.mono);
+  context_.send_due(slot_, limit, [this](Operation op) { return compose_request(op); });
 }
 
 kube::Request ClaimMachine::Impl::compose_request(Operation op) {
@@ -365,11 +362,11 @@ kube::Request ClaimMachine::Impl::compose_request(Operation op) {
   const kube::Resource claims = request.kind->claim_resource();
   if (op == Operation::look_up) return kube::get(request.kind->primitive_resource(), request.primitive);
   if (op == Operation::create) {
-    const kube::WallTime requested_at = establishing_.stamp(context_.now.server);
+    const kube::WallTime requested_at = creator_.timestamp(context_.now.server);
     return kube::strict(kube::create(claims, request.claim.ns, compose_claim(request, requested_at)));
   }
   if (op == Operation::withdraw) return kube::delete_object(claims, request.claim, {withdrawal_.uid(), {}});
-  return establishing_.request_for(op, request);
+  return creator_.request_for(op, request);
 }
 
 // ---- the end
@@ -377,7 +374,7 @@ kube::Request ClaimMachine::Impl::compose_request(Operation op) {
 void ClaimMachine::Impl::on_signal(Signal signal) {
   const bool terminate = signal == Signal::terminate;
   const ExitCode code = terminate ? ExitCode::terminated : ExitCode::interrupted;
-  const std::string words = terminate ? "terminated" : "interrupted";
+  const std::string message = terminate ? "terminated" : "interrupted";
   const ClaimRequest& request = context_.request;
   const bool is_second = std::exchange(was_signalled_, true);
   if (stage_ == Stage::withdrawing) {
@@ -385,14 +382,12 @@ void ClaimMachine::Impl::on_signal(Signal signal) {
     if (is_second) finish(withdrawal_.outcome(request));
     return;
   }
-  // After SIGTERM the container may be restarted in the same Pod. So the claim stays until the Pod ends, and keeps its
-  // place in line.
-  if (terminate && request.pod && context_.settings.stays_in_line && !request.kind->consumes()) {
-    return finish({code,
-                   fmt::format("{}; the claim {} stays until its Pod ends", words, kube::to_string(request.claim)),
-                   std::nullopt});
+  // After SIGTERM the container may be restarted in the same Pod. So the claim stays, and keeps its queue position.
+  if (terminate && request.pod && context_.settings.stays_queued && !request.kind->consumes()) {
+    return finish(
+        {code, fmt::format("{}; the claim {} stays until its Pod ends", message, kube::to_string(request.claim))});
   }
-  give_up({code, words + " while waiting for " + subject_of(request), std::nullopt});
+  give_up({code, message + " while waiting for " + subject_of(request)});
 }
 
 void ClaimMachine::Impl::fail(const Error& error) {
@@ -402,48 +397,49 @@ void ClaimMachine::Impl::fail(const Error& error) {
            .cause = error.cause});
 }
 
-/// Ends the machine with `verdict`, but first withdraws the claim if it exists or may exist.
 /// Gives a failure without a cause of its own, such as a timeout, the cause of the wait.
 void ClaimMachine::Impl::add_cause(ClaimOutcome& outcome) const {
   if (outcome.grant || outcome.cause.reason != ErrorReason::none) return;
   if (view() != nullptr) outcome.cause = view()->cause();
-  if (absence_.lasts()) outcome.cause = {ErrorReason::primitive_not_found, context_.request.primitive.ns};
+  if (absence_.is_absent()) outcome.cause = {ErrorReason::primitive_not_found, context_.request.primitive.ns};
   if (context_.last_error) outcome.cause = context_.last_error->cause;
 }
 
-void ClaimMachine::Impl::give_up(ClaimOutcome verdict) {
-  add_cause(verdict);
-  const ClaimSnapshot* known = view();
-  if (known != nullptr && waiting_.was_found_holding()) {
-    verdict.message += "; " + what_stays(context_.request, *known);
-    return finish(std::move(verdict));
+/// Ends the machine with `outcome`, but first withdraws the claim if it exists or may exist.
+void ClaimMachine::Impl::give_up(ClaimOutcome outcome) {
+  add_cause(outcome);
+  const ClaimSnapshot* waiting_claim = view();
+  if (waiting_claim != nullptr && grant_wait_.was_found_holding()) {
+    outcome.message += "; " + what_stays(context_.request, *waiting_claim);
+    return finish(std::move(outcome));
   }
   const bool may_be_granted =
-      known != nullptr ? !core::is_terminal(known->claim.status.phase)
-                       : establishing_.may_have_created() || (slot_.in_flight() && slot_.is_for(Operation::create));
-  if (context_.request.counts_once && may_be_granted) verdict.message += "; the units may have been counted";
-  withdrawal_ = {verdict, known != nullptr ? known->claim.metadata.uid : std::string{},
+      waiting_claim != nullptr ? !core::is_terminal(waiting_claim->claim.status.phase)
+                               : creator_.may_have_created() || (slot_.in_flight() && slot_.is_for(Operation::create));
+  if (context_.request.counts_once && may_be_granted) outcome.message += "; the units may have been counted";
+  withdrawal_ = {outcome, waiting_claim != nullptr ? waiting_claim->claim.metadata.uid : std::string{},
                  context_.now.mono + withdrawal_timeout};
   stage_ = Stage::withdrawing;
   standby_.end();
-  waiting_.end();
+  grant_wait_.end();
   slot_.drop_plan();
-  if (slot_.is_for(Operation::create)) return;  // the answer will show whether there is a claim to withdraw
+  if (slot_.is_for(Operation::create)) return;  // the response will show whether there is a claim to withdraw
   slot_.clear();
-  if (known == nullptr && !establishing_.may_have_created()) return finish(std::move(verdict));
-  slot_.plan(known != nullptr ? Operation::withdraw : Operation::inspect, context_.now.mono);
+  if (waiting_claim == nullptr && !creator_.may_have_created()) return finish(std::move(outcome));
+  slot_.plan(waiting_claim != nullptr ? Operation::withdraw : Operation::get_existing, context_.now.mono);
 }
 
 void ClaimMachine::Impl::finish(ClaimOutcome outcome) {
   stage_ = Stage::finished;
   add_cause(outcome);
-  if (too_long_ && !was_signalled_) {
-    too_long_->message += outcome.grant ? "; the longest allowed time was accepted instead"
-                                        : "; the request for the longest allowed time failed too: " + outcome.message;
-    outcome = std::move(*too_long_);
+  if (too_long_denial_ && !was_signalled_) {
+    too_long_denial_->message += outcome.grant
+                                     ? "; the longest allowed time was accepted instead"
+                                     : "; the request for the longest allowed time failed too: " + outcome.message;
+    outcome = std::move(*too_long_denial_);
   }
   if (outcome.grant) outcome.grant->claim = context_.request.claim.name;
-  if (outcome.grant && !outcome.grant->is_used_up && waiting_.was_found_holding() && !context_.request.is_exclusive)
+  if (outcome.grant && !outcome.grant->is_used_up && grant_wait_.was_found_holding() && !context_.request.is_exclusive)
     context_.note(shared_claim_warning(context_.request));
   context_.step.finish = std::move(outcome);
 }

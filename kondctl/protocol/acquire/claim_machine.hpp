@@ -15,23 +15,22 @@
 
 namespace konductor::kondctl {
 
-/// For so long kondctl tries to delete a claim that it gives up, also beyond --timeout. A claim that is left behind may
-/// be granted, and would then block others for its whole TTL.
+/// How long kondctl tries to delete a claim that it gives up, even after --timeout. A claim that is left behind may be
+/// granted, and would then block others for its whole TTL.
 inline constexpr Duration withdrawal_timeout = std::chrono::seconds{5};
 
-/// Whether claims of ended processes were in the way of a claim (claim/orphans.hpp).
+/// The result of deleting the claims of dead processes (create/orphans.hpp). `unknown`: the search is still running.
 enum class Orphans { unknown, none, deleted };
 
 struct ClaimSettings : MachineSettings {
   Duration default_ttl = core::default_claim_ttl;
-  Duration waited{0};         // the part of --timeout that was over when the machine started, for messages
-  bool stays_in_line = true;  // after SIGTERM the waiting claim of a Pod stays
-  /// Begins to delete the orphans of the wish's kind, unless that has begun. Only deletions after `since` count for the
-  /// result. A wish with a mark needs this function.
+  Duration waited{0};        // the part of --timeout that was over when the machine started, for messages
+  bool stays_queued = true;  // after SIGTERM the waiting claim of a Pod stays
+  /// Starts to delete the orphans of the request's kind, unless that has started. Only deletions after `since` count
+  /// for the result. Required if the request has a ProcessMark.
   std::function<Orphans(const ClaimRequest& request, MonoTime since)> delete_orphans;
-  /// Returns words for the place in line of the waiting claim with this UID. `claims` is a list of the primitive's
-  /// claims. `primitive` is as it was when the claim was created. If this function is absent, kondctl does not list the
-  /// claims.
+  /// Describes the queue position of the waiting claim with this UID. `claims` is a LIST of the primitive's claims, and
+  /// `primitive` was read before the create. If this function is absent, kondctl does not list the claims.
   std::function<std::string(const nlohmann::json& primitive, const nlohmann::json& claims, const std::string& uid)>
       describe_position;
 };
@@ -39,23 +38,22 @@ struct ClaimSettings : MachineSettings {
 /// The result of a ClaimMachine.
 struct ClaimOutcome {
   ExitCode code = ExitCode::failed;
-  std::string message;  // for people; empty if granted
-  /// The granted claim.
+  std::string message;  // for the user; empty if granted
   struct Grant {
     std::string uid;
-    std::int64_t token = 0;
+    std::int64_t token = 0;  // the fencing token
     std::int64_t units = 1;
     Duration ttl{0};
-    core::ClaimLifetime lifetime = core::ClaimLifetime::ttl;              // `pod`: it lasts until its Pod has ended
-    core::ClaimLifetime of_primitive = core::ClaimLifetime::unspecified;  // spec.lifetime of the primitive
-    MonoTime lost_at;                    // the claim is lost then, unless it is renewed
-    bool adopted = false;                // an earlier process of this holder had created it
-    std::uint64_t watch = 0;             // id of the watch that still runs on the claim; 0: none does
-    std::string claim = {};              // its name, which is not always the wished one
-    std::string given = {};              // the value of the grant
-    bool is_used_up = false;             // nothing is held, so there is nothing to renew, to lose or to release
-    MonoTime void_at = MonoTime::max();  // no work may start after this time
-    std::int64_t remainder = 0;          // reported units that were not counted
+    core::ClaimLifetime lifetime = core::ClaimLifetime::ttl;  // `pod`: it lasts until its Pod has ended
+    core::ClaimLifetime primitive_lifetime = core::ClaimLifetime::unspecified;  // spec.lifetime of the primitive
+    MonoTime lost_at;                     // the claim is lost then, unless it is renewed
+    bool adopted = false;                 // an earlier process of this holder had created it
+    std::uint64_t watch = 0;              // id of the watch that still runs on the claim; 0: none does
+    std::string claim = {};               // the claim's name, which may be the reserved name
+    std::string given = {};               // a value that comes with the grant
+    bool is_used_up = false;              // the units were consumed: nothing is left to renew or release
+    MonoTime start_by = MonoTime::max();  // no work may start after this time
+    std::int64_t remainder = 0;           // reported units that were not counted
   };
   std::optional<Grant> grant = std::nullopt;
   bool is_done_already = false;    // no grant, because somebody else has done the work
@@ -64,25 +62,25 @@ struct ClaimOutcome {
   ErrorCause cause = {};
 };
 
-/// How a claim stands while its machine runs.
-struct ClaimStanding {
-  bool is_queued = false;     // the operator has answered that it waits
+/// What a running ClaimMachine knows about its claim.
+struct AcquireState {
+  bool is_queued = false;     // the operator has seen the claim, and it waits
   bool is_withdrawn = false;  // the machine has given up, and deletes the claim
   core::ReservationState reservation = core::ReservationState::waiting;
   core::WorkAge work;    // known once the claim exists
-  std::string uid = {};  // likewise
+  std::string uid = {};  // known once the claim exists
 };
 
 struct ClaimStep : MachineStep {
   std::optional<ClaimOutcome> finish;  // set once, when the machine has ended
   std::optional<std::string> claim;    // UID of the claim that this process uses or deletes from now on
-  std::string claim_name;              // the name of the claim, which is not always the wished one
-  std::string waiting;                 // the note that says why there is no grant yet; empty: none does
+  std::string claim_name;              // may be the reserved name
+  std::string waiting;                 // the note of this step that says why there is no grant yet, if any
 };
 
-/// Gets one claim. Looks up the primitive, creates the claim or finds an existing one, and watches it until it is
-/// decided. If the machine gives up, it withdraws the claim. It does not look up a primitive in another namespace: the
-/// status of the claim then says all that the machine needs.
+/// The state machine that acquires one claim. It reads the primitive, creates or adopts the claim, and watches the
+/// claim until it is granted or refused. If the machine gives up, it withdraws (deletes) the claim. It does not read a
+/// primitive in another namespace: the claim's status then has all that the machine needs.
 class ClaimMachine {
  public:
   using Outcome = ClaimOutcome;
@@ -93,10 +91,10 @@ class ClaimMachine {
   ClaimMachine& operator=(ClaimMachine&&) noexcept;
 
   [[nodiscard]] ClaimStep resume(const MachineEvent& event, Now now);
-  /// Lets a claim that is announced or reserved ask for its grant, in the next resume(). `enclosing` is that of
-  /// ClaimRequest by now.
+  /// Makes an announced or reserved claim (core::Intent) request its grant in the next resume(). `enclosing` replaces
+  /// ClaimRequest::enclosing.
   void confirm(std::vector<std::string> enclosing);
-  [[nodiscard]] ClaimStanding standing() const;
+  [[nodiscard]] AcquireState state() const;
 
  private:
   class Impl;

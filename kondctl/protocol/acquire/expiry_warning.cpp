@@ -5,16 +5,14 @@
 #include <vector>
 
 namespace konductor::kondctl {
-
 namespace {
 
 using core::Action;
 using core::ClaimLifetime;
 using core::KindDeclaration;
 
-/// Returns a clause such as "`kondctl widget run` and `kondctl widget hold` renew it". It is empty if the kind has
-/// neither.
-std::string what_renews(const KindDeclaration& kind) {
+/// Returns a clause such as "`kondctl widget run` and `kondctl widget hold` renew it", or "" without such commands.
+std::string renewing_commands(const KindDeclaration& kind) {
   std::vector<std::string> commands;
   for (const auto& command : kind.commands) {
     if (command.action == Action::run || command.action == Action::hold)
@@ -26,25 +24,27 @@ std::string what_renews(const KindDeclaration& kind) {
 }
 
 /// Returns why a claim that asked for the lifetime Pod was granted with the lifetime TTL.
-std::string why_no_longer(const KindDeclaration& kind, const std::string& primitive, ClaimLifetime of_primitive) {
-  const std::string asked = "asked for lifetime Pod, got TTL: ";
-  if (of_primitive == ClaimLifetime::ttl)
-    return asked + "spec.lifetime of " + kind.names.singular + " " + primitive + " says so. ";
-  return asked + "the operator is older than this kondctl. ";
+std::string why_lifetime_ttl(const KindDeclaration& kind, const std::string& primitive,
+                             ClaimLifetime primitive_lifetime) {
+  const std::string prefix = "asked for lifetime Pod, got TTL: ";
+  if (primitive_lifetime == ClaimLifetime::ttl)
+    return prefix + "spec.lifetime of " + kind.names.singular + " " + primitive + " says so. ";
+  return prefix + "the operator is older than this kondctl. ";
 }
 
 }  // namespace
 
 std::string expiry_warning(const KindDeclaration& kind, const std::string& primitive, const ClaimOutcome::Grant& grant,
-                           ClaimLifetime asked, kube::WallTime ends) {
+                           ClaimLifetime requested, kube::WallTime ends) {
   if (grant.lifetime == ClaimLifetime::pod) return {};
-  std::string text = asked == ClaimLifetime::pod ? why_no_longer(kind, primitive, grant.of_primitive) : std::string{};
+  std::string text =
+      requested == ClaimLifetime::pod ? why_lifetime_ttl(kind, primitive, grant.primitive_lifetime) : std::string{};
   text += "the claim ends at " + kube::to_rfc3339(ends) + " (ttl " + kube::to_string(grant.ttl) +
           "), even if this Pod still works";
   const bool can_last =
-      kind.offers_lifetime() && asked != ClaimLifetime::pod && grant.of_primitive != ClaimLifetime::ttl;
+      kind.offers_lifetime() && requested != ClaimLifetime::pod && grant.primitive_lifetime != ClaimLifetime::ttl;
   if (can_last) text += "; --lifetime pod keeps it until the Pod has ended";
-  const std::string renewing = what_renews(kind);
+  const std::string renewing = renewing_commands(kind);
   return renewing.empty() ? text : text + "; " + renewing;
 }
 

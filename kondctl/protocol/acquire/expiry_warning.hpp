@@ -9,11 +9,10 @@
 
 namespace konductor::kondctl {
 
-/// Returns what the user of `acquire` in a Pod must know. The claim ends at `ends` (by the API server's clock), even if
-/// the Pod still works then. The text also says what to use instead. It is empty if the claim lasts until its Pod has
-/// ended.
+/// Returns the warning for `acquire` in a Pod: nothing renews the claim, so it ends at `ends` (API server time) even if
+/// the Pod still works. The warning names the alternatives. It is empty if the claim lasts until its Pod has ended.
 [[nodiscard]] std::string expiry_warning(const core::KindDeclaration& kind, const std::string& primitive,
-                                         const ClaimOutcome::Grant& grant, core::ClaimLifetime asked,
+                                         const ClaimOutcome::Grant& grant, core::ClaimLifetime requested,
                                          kube::WallTime ends);
 
 }  // namespace konductor::kondctl

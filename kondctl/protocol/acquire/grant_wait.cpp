@@ -18,7 +18,7 @@ namespace konductor::kondctl {
 using core::Phase;
 using nlohmann::json;
 
-constexpr auto between_looks = std::chrono::seconds{30};  // at a primitive that is not ready
+constexpr auto recheck_interval = std::chrono::seconds{30};  // for a primitive that is not ready
 
 GrantWait::GrantWait(ClaimContext& context)
     : context_(context),
@@ -26,8 +26,8 @@ GrantWait::GrantWait(ClaimContext& context)
       conflict_delay_(context.delay),
       progress_(context.settings, context.started) {}
 
-GrantWait::Next GrantWait::begin(const EstablishedClaim& claim, MonoTime sent) {
-  using Origin = EstablishedClaim::Origin;
+GrantWait::Next GrantWait::begin(const OwnClaim& claim, MonoTime sent) {
+  using Origin = OwnClaim::Origin;
   claim_ = {};
   is_refused_ = false;
   claim_.view = claim.view;
@@ -39,7 +39,7 @@ GrantWait::Next GrantWait::begin(const EstablishedClaim& claim, MonoTime sent) {
     claim_.replace_when_over = view().claim.status.phase == Phase::revoking;
   }
   context_.step.claim = view().claim.metadata.uid;
-  watch_.look_at(context_.now.mono);
+  watch_.set_poll_at(context_.now.mono);
   // An adopted claim may end soon, because the earlier process has stopped renewing it.
   if (!context_.request.pod || context_.request.intent == core::Intent::reserve)
     renewal_.plan(Operation::renew, claim_.adopted ? context_.now.mono : sent + renewal_pause());
@@ -52,9 +52,9 @@ void GrantWait::end() {
   watch_.drop();
   slot_.clear();
   renewal_.clear();
-  line_.clear();
+  position_.clear();
   holders_ = {};
-  progress_.nothing();
+  progress_.clear();
 }
 
 void GrantWait::confirm() {
@@ -69,49 +69,49 @@ Duration GrantWait::renewal_pause() const {
 // ---- events
 
 GrantWait::Next GrantWait::resume(const MachineEvent& event) {
-  const auto* answered = std::get_if<ResponseReceived>(&event);
-  if (answered != nullptr) holders_.take(*answered, context_, view().claim);
-  if (is_refused_) return refuse();
-  if (answered != nullptr) return on_response(*answered);
-  const auto news = context_.follow(watch_, event);
-  if (!news) return {};
-  if (!news->object) return deleted_by_somebody(context_.request);
+  const auto* received = std::get_if<ResponseReceived>(&event);
+  if (received != nullptr) holders_.on_response(*received, context_, view().claim);
+  if (is_refused_) return on_refusal();
+  if (received != nullptr) return on_response(*received);
+  const auto update = context_.on_watch_event(watch_, event);
+  if (!update) return {};
+  if (!update->object) return claim_was_deleted(context_.request);
   context_.delay.reset();
-  const auto seen = parse_claim_snapshot(*news->object, *context_.request.kind);
+  const auto seen = parse_claim_snapshot(*update->object, *context_.request.kind);
   return seen ? observe(*seen, std::nullopt) : Next{};
 }
 
 GrantWait::Next GrantWait::on_response(const ResponseReceived& event) {
-  if (line_.take(event, context_, view().claim.metadata.uid)) return {};
+  if (position_.on_response(event, context_, view().claim.metadata.uid)) return {};
   if (const auto renewal = renewal_.take(event.id))
-    return on_renewal(context_.read(event, Operation::renew), renewal->at);
-  const auto asked = slot_.take(event.id);
-  if (!asked) return {};
-  const Result<json> answer = context_.read(event, asked->op);
-  if (asked->op == Operation::refresh) return on_refresh(answer, asked->at);
-  if (asked->op == Operation::renew) return on_confirm(answer, asked->at);
-  context_.on_second_look(answer);
+    return on_waiting_renewal(context_.read(event, Operation::renew), renewal->at);
+  const auto sent = slot_.take(event.id);
+  if (!sent) return {};
+  const Result<json> response = context_.read(event, sent->op);
+  if (sent->op == Operation::refresh) return on_refresh(response, sent->at);
+  if (sent->op == Operation::renew) return on_grant_renewal(response, sent->at);
+  context_.on_recheck(response);
   return {};
 }
 
-GrantWait::Next GrantWait::on_refresh(const Result<json>& answer, MonoTime sent) {
-  if (!answer) {
-    if (answer.error().code == Errc::not_found) return on_gone();
-    return retry(Operation::refresh, answer.error());
+GrantWait::Next GrantWait::on_refresh(const Result<json>& response, MonoTime sent) {
+  if (!response) {
+    if (response.error().code == Errc::not_found) return on_gone();
+    return retry(Operation::refresh, response.error());
   }
-  const auto view = parse_claim_snapshot(*answer, *context_.request.kind);
+  const auto view = parse_claim_snapshot(*response, *context_.request.kind);
   if (!view) return GiveUp{failure(view.error())};
-  watch_.plan_look(context_.now.mono);
+  watch_.plan_poll(context_.now.mono);
   Next next = observe(*view, sent);
   if (std::holds_alternative<std::monostate>(next)) watch();
   return next;
 }
 
-/// Takes the answer to the renewal that hold() planned.
-GrantWait::Next GrantWait::on_confirm(const Result<json>& answer, MonoTime sent) {
-  if (!answer) {
-    const Error& error = answer.error();
-    if (error.code == Errc::not_found) return deleted_by_somebody(context_.request);
+/// Handles the renewal that accept_grant() sends to refresh the TTL of a granted claim.
+GrantWait::Next GrantWait::on_grant_renewal(const Result<json>& response, MonoTime sent) {
+  if (!response) {
+    const Error& error = response.error();
+    if (error.code == Errc::not_found) return claim_was_deleted(context_.request);
     if (error.code == Errc::conflict) {
       slot_.plan(Operation::refresh, context_.now.mono + conflict_delay_.next());
       return {};
@@ -123,40 +123,41 @@ GrantWait::Next GrantWait::on_confirm(const Result<json>& answer, MonoTime sent)
     slot_.plan(Operation::refresh, context_.now.mono);
     return {};
   }
-  const auto view = parse_claim_snapshot(*answer, *context_.request.kind);
+  const auto view = parse_claim_snapshot(*response, *context_.request.kind);
   if (!view) return GiveUp{failure(view.error())};
   const core::Claim& before = claim_.view.claim;
   if (!view->is_granted(before.metadata.uid, before.status.token)) return observe(*view, std::nullopt);
   claim_.view = *view;
-  return on_grant(sent);
+  return on_renewed_grant(sent);
 }
 
-GrantWait::Next GrantWait::on_renewal(const Result<json>& answer, MonoTime sent) {
-  const Duration third = renewal_pause();
-  if (answer) {
-    renewal_.plan(Operation::renew, sent + third);
-    const auto view = parse_claim_snapshot(*answer, *context_.request.kind);
+/// Handles a periodic renewal, which keeps a waiting claim from expiring.
+GrantWait::Next GrantWait::on_waiting_renewal(const Result<json>& response, MonoTime sent) {
+  const Duration pause = renewal_pause();
+  if (response) {
+    renewal_.plan(Operation::renew, sent + pause);
+    const auto view = parse_claim_snapshot(*response, *context_.request.kind);
     if (!view) return {};
-    // This renewal was under way before confirm().
+    // This renewal was sent before confirm(), so the next renewal must remove the intent.
     if (claim_.must_confirm() && view->claim.spec.intent != core::Intent::acquire)
       renewal_.plan(Operation::renew, context_.now.mono + conflict_delay_.next());
     const bool granted =
         view->claim.status.phase == Phase::granted && view->claim.metadata.uid == claim_.view.claim.metadata.uid;
     if (!granted) return observe(*view, sent);
     claim_.view = *view;
-    return on_grant(sent);
+    return on_renewed_grant(sent);
   }
-  const Error& error = answer.error();
+  const Error& error = response.error();
   if (error.code == Errc::not_found) return on_gone();
   if (error.code == Errc::conflict || error.code == Errc::invalid) {
-    watch_.look_at(context_.now.mono);
+    watch_.set_poll_at(context_.now.mono);
     watch_.drop();
-    renewal_.plan(Operation::renew, context_.now.mono + third);
+    renewal_.plan(Operation::renew, context_.now.mono + pause);
   } else if (is_retryable(error.code)) {
     context_.plan(renewal_, {Operation::renew, error});
   } else if (claim_.must_confirm()) {
     return GiveUp{failure(error)};
-  } else if (!std::exchange(said_no_renewal_, true)) {
+  } else if (!std::exchange(noted_no_renewal_, true)) {
     context_.note(
         fmt::format("the waiting claim cannot be renewed, and expires when its TTL is over: {}", error.detail),
         Topic::setup);
@@ -166,35 +167,35 @@ GrantWait::Next GrantWait::on_renewal(const Result<json>& answer, MonoTime sent)
 
 // ---- what becomes of the claim
 
-/// Looks at a new state of the claim. `sent` is when the request was sent that this state answers. It is absent if the
-/// watch showed the state.
+/// Handles a new state of the claim. `sent` is the send time of the API request that returned it; absent for a watch.
 GrantWait::Next GrantWait::observe(const ClaimSnapshot& view, std::optional<MonoTime> sent) {
   const core::Claim& claim = view.claim;
   const ClaimRequest& request = context_.request;
-  if (claim.metadata.uid != claim_.view.claim.metadata.uid) return deleted_by_somebody(request);
-  // The answer to a renewal may be behind the watch, which shows a reservation only once. Between two watches each
-  // version counts, because the cluster may have moved to a store with lower ones.
-  if (request.intent == core::Intent::reserve && watch_.runs() && claim.metadata.rv < claim_.view.claim.metadata.rv)
+  if (claim.metadata.uid != claim_.view.claim.metadata.uid) return claim_was_deleted(request);
+  // A renewal's response may be older than the watch, which delivers a reservation only once. Between two watches every
+  // resourceVersion counts, because the cluster may have moved to an etcd with lower versions.
+  if (request.intent == core::Intent::reserve && watch_.is_running() &&
+      claim.metadata.rv < claim_.view.claim.metadata.rv)
     return {};
   claim_.update(view);
   if (core::is_terminal(claim.status.phase)) {
-    if (claim_.replace_when_over || claim.status.phase == Phase::finished) return AskAgain{};
+    if (claim_.replace_when_over || claim.status.phase == Phase::finished) return Recreate{};
     if (auto next = reconsider_denial()) return std::move(*next);
-    const bool silent =
+    const bool expired_in_queue =
         request.wait && claim.status.phase == Phase::expired && claim.status.reason == core::ttl_expired;
-    if (!silent) return refuse();
+    if (!expired_in_queue) return on_refusal();
     const std::string how = request.crosses_namespaces()
                                 ? "the claim expired" + view.because()
                                 : fmt::format("the claim was not renewed within its TTL of {}", kube::to_string(ttl()));
     context_.note(how + ", and it lost its place; asking again for " + subject_of(request), Topic::retry);
     context_.assume_shorter_ttl();
-    return AskAgain{};
+    return Recreate{};
   }
-  // A revoked claim with the lifetime Pod holds until its Pod has ended. This process runs in that Pod, in a container
-  // that was restarted. If it waited for the claim to end, it would wait for ever.
-  const bool kept = claim_.adopted && claim.status.phase == Phase::revoking && lasts_with_pod();
-  if (claim.status.phase == Phase::granted || kept) return hold();
-  if (claim.metadata.deleting) return deleted_by_somebody(request);
+  // A revoked claim with the lifetime Pod holds until its Pod has ended. This process runs in a restarted container of
+  // that Pod, so a wait for the end of the claim would never finish.
+  const bool holds_until_pod_ends = claim_.adopted && claim.status.phase == Phase::revoking && lasts_with_pod();
+  if (claim.status.phase == Phase::granted || holds_until_pod_ends) return accept_grant();
+  if (claim.metadata.deleting) return claim_was_deleted(request);
   if (claim.status.phase == Phase::revoking) return on_revocation();
   return claim.status.phase == Phase::pending ? on_pending(sent) : Next{};
 }
@@ -205,31 +206,29 @@ GrantWait::Next GrantWait::on_pending(std::optional<MonoTime> sent) {
   const ClaimRequest& request = context_.request;
   if (sent) claim_.not_granted_at = sent;
   if (claim.status.reason == core::exceeds_limit) {
-    return GiveUp{{ExitCode::refused,
-                   subject_of(request) + " can't grant this: " + why_waiting(context_, view) + "; " +
-                       exceeding_advice(*request.kind),
-                   std::nullopt}};
+    return GiveUp{{ExitCode::refused, subject_of(request) + " can't grant this: " + why_waiting(context_, view) + "; " +
+                                          over_limit_advice(*request.kind)}};
   }
-  // The claim has lost its reservation, and would use its units up whatever the other needs say.
-  const bool asks = claim_.is_confirmed || claim.spec.intent == core::Intent::acquire;
-  if (request.intent == core::Intent::reserve && asks && view.has_status && !claim.status.is_reserved)
-    return AskAgain{};
+  // The claim has lost its reservation. It would now consume its units even if the command's other claims fail.
+  const bool wants_grant = claim_.is_confirmed || claim.spec.intent == core::Intent::acquire;
+  if (request.intent == core::Intent::reserve && wants_grant && view.has_status && !claim.status.is_reserved)
+    return Recreate{};
   if (!request.wait || !view.has_status || claim.stands_by()) return {};
-  // At a timeout little time is left to withdraw the claim.
+  // Open a spare connection now: at a timeout, little time is left to withdraw the claim.
   context_.step.prepare = true;
-  // If the primitive may be free, tell_progress() does this later.
+  // Claims of dead processes may be in the way. If the primitive may be free, report_progress() deletes them later.
   if (!view.may_be_undecided() && !claim.status.reason.ends_with(core::not_found_suffix)) delete_orphans();
-  // A claim that only moves up in the queue learns nothing new.
-  if (!holders_.has_begun_for(claim) && (!said_holders_ || !core::is_only_queued(claim))) {
-    said_holders_ = false;
-    holders_.seek(context_, claim);
+  // Look up the holders for each new reason, but not again for a claim that only moves up in the queue.
+  if (!holders_.has_begun_for(claim) && (!noted_holders_ || !core::is_only_queued(claim))) {
+    noted_holders_ = false;
+    holders_.start(context_, claim);
   }
-  // The line of a primitive in another namespace has claims that this user may not list.
-  if (context_.settings.describe_position && !request.crosses_namespaces()) line_.seek(context_.now.mono);
+  // The queue of a primitive in another namespace has claims that this user may not list.
+  if (context_.settings.describe_position && !request.crosses_namespaces()) position_.start(context_.now.mono);
   return {};
 }
 
-/// The denial may be due to the claims that this container had before its restart. Returns nothing if it is final.
+/// Retries a denial that orphans may have caused: claims of this container before its restart. Empty if it is final.
 std::optional<GrantWait::Next> GrantWait::reconsider_denial() {
   const core::Claim& claim = view().claim;
   if (claim.status.phase != Phase::denied || core::is_superseded(claim) ||
@@ -237,7 +236,7 @@ std::optional<GrantWait::Next> GrantWait::reconsider_denial() {
     return std::nullopt;
   const Orphans orphans = delete_orphans();
   if (orphans == Orphans::none) return std::nullopt;
-  if (orphans == Orphans::deleted) return Next{AskAgain{}};
+  if (orphans == Orphans::deleted) return Next{Recreate{}};
   slot_.plan(Operation::refresh, context_.now.mono + conflict_delay_.next());
   return Next{};
 }
@@ -247,99 +246,97 @@ Orphans GrantWait::delete_orphans() {
   return request.mark.socket.empty() ? Orphans::none : context_.settings.delete_orphans(request, claim_.created_after);
 }
 
-/// The claim has ended without a grant. If its identity may be the cause, the message waits for the holder's name.
-GrantWait::Next GrantWait::refuse() {
+/// The claim has ended without a grant. If a holder of the same identity may be the cause, first looks up its name.
+GrantWait::Next GrantWait::on_refusal() {
   const core::Claim& claim = view().claim;
   const ClaimRequest& request = context_.request;
   is_refused_ = true;
   if (!request.wait && claim.status.reason == core::not_now && !core::identity_of(claim, *request.kind).empty()) {
-    if (!holders_.has_begun_for(claim)) holders_.seek(context_, claim);
+    if (!holders_.has_begun_for(claim)) holders_.start(context_, claim);
     if (holders_.is_pending(context_.now.mono)) return {};
   }
-  ClaimOutcome verdict = decided_against(request, view(), context_.occupancy.holders);
-  verdict.retry_after_s = claim.status.retry_after_s;
-  if (!request.wait && !request.keeps_denied_claim) return GiveUp{std::move(verdict)};
-  return verdict;
+  ClaimOutcome outcome = outcome_of_refusal(request, view(), context_.occupancy.holders);
+  outcome.retry_after_s = claim.status.retry_after_s;
+  if (!request.wait && !request.keeps_denied_claim) return GiveUp{std::move(outcome)};
+  return outcome;
 }
 
-/// The claim is revoked before this process could use it. If no earlier process uses it either, this process gives it
-/// back at once. Otherwise the next holder would have to wait until the TTL is over.
+/// The claim was revoked before this process could use it. Unless an earlier process may use it, this process deletes
+/// it at once. Otherwise the next holder would have to wait for the TTL.
 GrantWait::Next GrantWait::on_revocation() {
   if (claim_.replace_when_over) return {};
-  const std::string words =
+  const std::string message =
       fmt::format("{} was granted, but the holder is already asked to leave", subject_of(context_.request));
-  if (core::is_superseded(view().claim)) return GiveUp{{ExitCode::refused, words + view().because(), std::nullopt}};
-  if (!context_.request.wait) return GiveUp{{ExitCode::refused, words, std::nullopt}};
-  context_.note(words + "; asking again", Topic::retry);
-  if (!claim_.adopted) return AskAgain{};
+  if (core::is_superseded(view().claim)) return GiveUp{{ExitCode::refused, message + view().because()}};
+  if (!context_.request.wait) return GiveUp{{ExitCode::refused, message}};
+  context_.note(message + "; asking again", Topic::retry);
+  if (!claim_.adopted) return Recreate{};
   claim_.replace_when_over = true;
   return {};
 }
 
-/// A request finds no claim. The operator deletes consumed grants, so this process may have missed its grant.
+/// The claim is not found. The operator deletes consumed grants, so this process may have missed its grant.
 GrantWait::Next GrantWait::on_gone() {
   const ClaimRequest& request = context_.request;
   if (request.counts_once)
-    return GiveUp{{ExitCode::unreachable, "the claim was gone before kondctl saw the operator's answer", std::nullopt}};
-  if (!request.kind->consumes() || !request.wait) return deleted_by_somebody(request);
+    return GiveUp{{ExitCode::unreachable, "the claim was gone before kondctl saw the operator's answer"}};
+  if (!request.kind->consumes() || !request.wait) return claim_was_deleted(request);
   context_.note("the claim is gone; asking again for " + subject_of(request), Topic::retry);
-  return AskAgain{};
+  return Recreate{};
 }
 
-/// The grant is consumed, and counts only if the work starts now. After an outage all would start together otherwise.
-GrantWait::Next GrantWait::use_up() {
+/// Accepts a grant that is consumed, not held. It expires after use_within: otherwise, after an outage, all the delayed
+/// work would start at once.
+GrantWait::Next GrantWait::consume_grant() {
   const ClaimRequest& request = context_.request;
   if (request.starts_work && core::is_grant_expired(view().claim, *request.kind, claim_.operator_time(context_.now))) {
-    const std::string words = fmt::format("the grant of {} is void, because it is older than {}", subject_of(request),
-                                          kube::to_string(Duration{request.kind->use_within}));
-    if (!request.wait) return GiveUp{{ExitCode::not_available, words, std::nullopt}};
-    context_.note(words + "; asking again", Topic::retry);
-    return AskAgain{};
+    const std::string message = fmt::format("the grant of {} is void, because it is older than {}", subject_of(request),
+                                            kube::to_string(Duration{request.kind->use_within}));
+    if (!request.wait) return GiveUp{{ExitCode::not_available, message}};
+    context_.note(message + "; asking again", Topic::retry);
+    return Recreate{};
   }
   ClaimOutcome outcome = granted_until(context_.now.mono + core::max_ttl);
   outcome.grant->ttl = core::max_ttl;
   outcome.grant->is_used_up = true;
   outcome.grant->remainder = view().claim.status.remainder;
-  const kube::WallTime void_at{Duration{view().claim.status.granted_time + request.kind->use_within}};
-  outcome.grant->void_at = context_.now.mono + (void_at - claim_.operator_time(context_.now));
+  const kube::WallTime start_by{Duration{view().claim.status.granted_time + request.kind->use_within}};
+  outcome.grant->start_by = context_.now.mono + (start_by - claim_.operator_time(context_.now));
   return outcome;
 }
 
-/// An earlier process of this holder has reported an outcome. That must be recorded before this one asks again.
+/// An earlier process has reported its outcome on this claim. The operator must record that before a new claim.
 GrantWait::Next GrantWait::wait_for_record() {
   claim_.replace_when_over = true;
   return {};
 }
 
-/// The claim is granted. But the holder's deadline counts from a request that was sent before the grant. If that was
-/// long ago, or is unknown, this renews the claim first. So kondctl never reports success for a claim that may expire
-/// soon.
-GrantWait::Next GrantWait::hold() {
+/// The claim is granted. Its TTL is counted from the last API request that was sent before the grant. If that was long
+/// ago, or is unknown, the claim is renewed first. So kondctl never reports success for a claim that may expire soon.
+GrantWait::Next GrantWait::accept_grant() {
   const MonoTime now = context_.now.mono;
   if (view().claim.awaits_record()) return wait_for_record();
-  if (context_.request.kind->consumes()) return use_up();
+  if (context_.request.kind->consumes()) return consume_grant();
   if (slot_.is_for(Operation::renew)) return {};
   if (lasts_with_pod()) return granted_until(now + ttl());
-  if (claim_.not_granted_at && now - *claim_.not_granted_at <= ttl() / 3) {
+  if (claim_.not_granted_at && now - *claim_.not_granted_at <= ttl() / 3)
     return granted_until(*claim_.not_granted_at + ttl());
-  }
   if (claim_.not_renewable) return GiveUp{failure(*claim_.not_renewable)};
   slot_.plan(Operation::renew, now);
   return {};
 }
 
-/// A renewal that was sent at `sent` has shown the grant. If the answer took long, the claim may have expired, or may
-/// expire soon: `run` starts no command in the last third of a TTL (stop_times). After a second slow answer the machine
-/// gives up. Otherwise it would renew a claim for ever that it never uses, and that others need.
-GrantWait::Next GrantWait::on_grant(MonoTime sent) {
+/// A renewal sent at `sent` has returned the grant. After a slow response the claim may expire soon, and `run` starts
+/// no command in the last third of a TTL (stop_times). So the claim is renewed again. After a second slow response the
+/// machine gives up. Otherwise it would forever renew a claim that it never uses, and that others need.
+GrantWait::Next GrantWait::on_renewed_grant(MonoTime sent) {
   const MonoTime now = context_.now.mono;
   if (view().claim.awaits_record()) return wait_for_record();
-  if (context_.request.kind->consumes()) return use_up();
+  if (context_.request.kind->consumes()) return consume_grant();
   if (now - sent <= ttl() / 2) return granted_until(sent + ttl());
   const std::string slow = fmt::format("the API server answers too slowly for a TTL of {}", kube::to_string(ttl()));
-  if (slow_at_ && sent >= *slow_at_) {
-    return GiveUp{{ExitCode::unreachable, fmt::format("{}; use a longer --ttl", slow), std::nullopt}};
-  }
+  if (slow_at_ && sent >= *slow_at_)
+    return GiveUp{{ExitCode::unreachable, fmt::format("{}; use a longer --ttl", slow)}};
   if (!slow_at_) {
     slow_at_ = now;
     context_.note(fmt::format("{}: {} was granted, but the claim may have expired already; asking again", slow,
@@ -353,7 +350,7 @@ GrantWait::Next GrantWait::on_grant(MonoTime sent) {
 ClaimOutcome GrantWait::granted_until(MonoTime lost_at) const {
   using core::ClaimLifetime;
   const core::Claim& claim = view().claim;
-  // Nothing else refuses this lifetime to the claim of a Pod.
+  // The primitive was not read. But only its spec.lifetime can refuse the lifetime Pod to a Pod's claim.
   const bool refuses_pod =
       context_.request.crosses_namespaces() && context_.request.lifetime == ClaimLifetime::pod && !lasts_with_pod();
   ClaimOutcome outcome{ExitCode::done, {}, ClaimOutcome::Grant{}};
@@ -362,7 +359,7 @@ ClaimOutcome GrantWait::granted_until(MonoTime lost_at) const {
                    .units = claim.spec.units,
                    .ttl = ttl(),
                    .lifetime = lasts_with_pod() ? ClaimLifetime::pod : ClaimLifetime::ttl,
-                   .of_primitive = refuses_pod ? ClaimLifetime::ttl : context_.primitive->lifetime,
+                   .primitive_lifetime = refuses_pod ? ClaimLifetime::ttl : context_.primitive->lifetime,
                    .lost_at = lost_at,
                    .adopted = claim_.adopted,
                    .watch = watch_.id(),
@@ -388,18 +385,18 @@ bool GrantWait::lasts_with_pod() const {
 
 // ---- what to send
 
-std::optional<MonoTime> GrantWait::look_again_at(MonoTime first) const {
+std::optional<MonoTime> GrantWait::recheck_at(MonoTime first) const {
   if (context_.request.crosses_namespaces() || slot_.in_flight()) return std::nullopt;
   if (view().has_status && !view().may_be_undecided()) return std::nullopt;
-  if (!view().has_status || !context_.request.wait) return looked_again_ ? std::nullopt : std::optional(first);
-  // The claim may be far back in a line, where it does not change when the primitive becomes ready.
+  if (!view().has_status || !context_.request.wait) return rechecked_at_ ? std::nullopt : std::optional(first);
+  // The claim may be far back in the queue, where it does not change when the primitive becomes ready.
   if (context_.not_ready.empty()) return std::nullopt;
-  return looked_again_ ? *looked_again_ + between_looks : first;
+  return rechecked_at_ ? *rechecked_at_ + recheck_interval : first;
 }
 
-void GrantWait::look_again() {
-  looked_again_ = context_.now.mono;
-  slot_.plan(Operation::look_again, context_.now.mono);
+void GrantWait::recheck_primitive() {
+  rechecked_at_ = context_.now.mono;
+  slot_.plan(Operation::recheck_primitive, context_.now.mono);
 }
 
 void GrantWait::watch() {
@@ -408,17 +405,17 @@ void GrantWait::watch() {
 }
 
 void GrantWait::send_due() {
-  if (!watch_.runs() && slot_.is_idle()) slot_.plan(Operation::refresh, watch_.look_at());
+  if (!watch_.is_running() && slot_.is_idle()) slot_.plan(Operation::refresh, watch_.poll_at());
   const auto compose = [this](Operation op) { return compose_request(op); };
   context_.send_due_as_holder(slot_, context_.settings.request_time, compose);
   context_.send_due(renewal_, context_.settings.request_time, compose);
-  line_.send_due(context_);
+  position_.send_due(context_);
   holders_.send_due(context_);
 }
 
 kube::Request GrantWait::compose_request(Operation op) {
   const ClaimRequest& request = context_.request;
-  if (op == Operation::look_again) return kube::get(request.kind->primitive_resource(), request.primitive);
+  if (op == Operation::recheck_primitive) return kube::get(request.kind->primitive_resource(), request.primitive);
   if (op == Operation::refresh) return kube::get(request.kind->claim_resource(), request.claim);
   renew_time_ = renewal_time(view().claim.spec.renew_time, renew_time_, context_.now.server);
   json patch = compose_renewal(view().claim.metadata.uid, renew_time_);
@@ -428,23 +425,23 @@ kube::Request GrantWait::compose_request(Operation op) {
   return kube::merge_patch(request.kind->claim_resource(), request.claim, patch);
 }
 
-void GrantWait::tell_progress() {
+void GrantWait::report_progress() {
   const bool waits = context_.request.wait && view().has_status && view().claim.status.phase == Phase::pending;
-  if (!waits || view().claim.stands_by() || view().claim.status.is_reserved) return progress_.nothing();
-  if (holders_.is_pending(context_.now.mono)) return progress_.nothing();
-  progress_.about(view().claim.status.reason,
-                  progress_words(context_, view(), why_waiting(context_, view()), line_.words()));
-  auto words = progress_.take_due(context_.now.mono);
-  if (!words) return;
-  // Later messages leave the holders out, because they may have changed. The place in line has the present ones.
-  if (!std::exchange(said_holders_, true) && line_.words().empty())
-    words = progress_words(context_, view(), why_waiting_now(context_, view()), {});
-  context_.note_waiting(std::move(*words));
+  if (!waits || view().claim.stands_by() || view().claim.status.is_reserved) return progress_.clear();
+  if (holders_.is_pending(context_.now.mono)) return progress_.clear();
+  progress_.set(view().claim.status.reason,
+                progress_message(context_, view(), why_waiting(context_, view()), position_.message()));
+  auto message = progress_.take_due(context_.now.mono);
+  if (!message) return;
+  // Only the first message names these holders, because they go stale. The queue position names the current holders.
+  if (!std::exchange(noted_holders_, true) && position_.message().empty())
+    message = progress_message(context_, view(), why_waiting_now(context_, view()), {});
+  context_.note_waiting(std::move(*message));
   delete_orphans();
 }
 
 std::optional<MonoTime> GrantWait::wake_at() const {
-  const auto for_messages = earlier(earlier(line_.due(), holders_.wake_at(context_.now.mono)), progress_.next());
+  const auto for_messages = earlier(earlier(position_.due(), holders_.wake_at(context_.now.mono)), progress_.next());
   return earlier(earlier(slot_.due(), renewal_.due()), for_messages);
 }
 

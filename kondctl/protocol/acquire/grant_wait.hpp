@@ -15,61 +15,61 @@
 
 namespace konductor::kondctl {
 
-/// Waits until an existing claim is granted. Renews the claim meanwhile, and makes sure that a grant lasts long enough.
+/// The stage of ClaimMachine in which the claim exists. Watches and renews the claim until it is granted or has ended,
+/// and makes sure that enough of the grant's TTL is left.
 class GrantWait {
  public:
-  /// The claim has ended. The machine deletes it and asks again.
-  struct AskAgain {};
-  /// The machine withdraws the claim, and then ends with `verdict`.
+  /// The claim is of no use. ClaimMachine deletes it, and creates a new claim.
+  struct Recreate {};
+  /// ClaimMachine withdraws the claim, and then ends with `outcome`.
   struct GiveUp {
-    ClaimOutcome verdict;
+    ClaimOutcome outcome;
   };
   /// The result of an event. std::monostate: the claim still waits. ClaimOutcome: the machine ends.
-  using Next = std::variant<std::monostate, AskAgain, GiveUp, ClaimOutcome>;
+  using Next = std::variant<std::monostate, Recreate, GiveUp, ClaimOutcome>;
 
   /// `context` must outlive this object.
   explicit GrantWait(ClaimContext& context);
 
-  /// Begins to wait. `sent` is when the request was sent whose answer shows the claim.
-  [[nodiscard]] Next begin(const EstablishedClaim& claim, MonoTime sent);
+  /// `sent` is the send time of the API request that returned the claim.
+  [[nodiscard]] Next begin(const OwnClaim& claim, MonoTime sent);
   [[nodiscard]] Next resume(const MachineEvent& event);
-  /// Ends the wait. Late answers about the claim are ignored.
+  /// Ends the wait. Late responses about the claim are ignored.
   void end();
-  /// Removes the claim's intent, so that it asks for its grant.
+  /// Removes the claim's intent annotation (core::Intent), so that the claim requests its grant.
   void confirm();
   [[nodiscard]] bool is_confirmed() const { return claim_.is_confirmed; }
 
   void send_due();
-  /// Tells the user why the claim still waits.
-  void tell_progress();
+  void report_progress();
   [[nodiscard]] std::optional<MonoTime> wake_at() const;
 
   /// Returns the claim as it was last seen. Call begin() first.
   [[nodiscard]] const ClaimSnapshot& view() const { return claim_.view; }
-  /// Returns whether the claim held already when this process found it.
+  /// Returns whether the claim was already granted when this process adopted it.
   [[nodiscard]] bool was_found_holding() const { return claim_.found_holding; }
-  /// Returns when look_again() has to be called. `first` is the time for the first call.
-  [[nodiscard]] std::optional<MonoTime> look_again_at(MonoTime first) const;
-  /// Looks at the primitive again, which may say why no operator has replied.
-  void look_again();
+  /// Returns when to call recheck_primitive(). `first` is the time for the first call.
+  [[nodiscard]] std::optional<MonoTime> recheck_at(MonoTime first) const;
+  /// Reads the primitive again, whose status may say why no operator has replied.
+  void recheck_primitive();
 
  private:
   Next on_response(const ResponseReceived& event);
-  Next on_refresh(const Result<nlohmann::json>& answer, MonoTime sent);
-  Next on_confirm(const Result<nlohmann::json>& answer, MonoTime sent);
-  Next on_renewal(const Result<nlohmann::json>& answer, MonoTime sent);
+  Next on_refresh(const Result<nlohmann::json>& response, MonoTime sent);
+  Next on_grant_renewal(const Result<nlohmann::json>& response, MonoTime sent);
+  Next on_waiting_renewal(const Result<nlohmann::json>& response, MonoTime sent);
 
   Next observe(const ClaimSnapshot& view, std::optional<MonoTime> sent);
   Next on_pending(std::optional<MonoTime> sent);
   std::optional<Next> reconsider_denial();
   Orphans delete_orphans();
-  Next refuse();
+  Next on_refusal();
   Next on_revocation();
   Next on_gone();
-  Next use_up();
+  Next consume_grant();
   Next wait_for_record();
-  Next hold();
-  Next on_grant(MonoTime sent);
+  Next accept_grant();
+  Next on_renewed_grant(MonoTime sent);
   [[nodiscard]] ClaimOutcome granted_until(MonoTime lost_at) const;
   Next retry(Operation op, const Error& error);
 
@@ -83,19 +83,18 @@ class GrantWait {
   WaitingClaim claim_;
   RequestSlot slot_;
   RequestSlot renewal_;  // for a claim that waits outside of a Pod, or has an intent
-  PlaceInLine line_;
+  PositionLookup position_;
   HolderLookup holders_;
   WatchTracker watch_;
-  // The pauses between renewals that meet a conflict. They have a back-off of their own, because the looks between them
-  // succeed and reset the other one.
+  // The back-off for renewals that meet a conflict. The GETs between them succeed, and would reset context_.delay.
   RetryDelay conflict_delay_;
-  kube::WallTime renew_time_;             // renewTime of the last renewal
-  std::optional<MonoTime> slow_at_;       // when a renewal was first answered too late to rely on it
-  std::optional<MonoTime> looked_again_;  // when look_again() was last called
-  bool said_no_renewal_ = false;
-  bool said_holders_ = false;
-  bool is_refused_ = false;  // the claim has ended, and only the message still waits for `holders_`
-  Progress progress_;
+  kube::WallTime renew_time_;        // renewTime of the last renewal
+  std::optional<MonoTime> slow_at_;  // when the first response to a renewal came too late to rely on
+  std::optional<MonoTime> rechecked_at_;
+  bool noted_no_renewal_ = false;
+  bool noted_holders_ = false;
+  bool is_refused_ = false;  // the claim has ended; only its message still waits for `holders_`
+  ProgressReporter progress_;
 };
 
 }  // namespace konductor::kondctl

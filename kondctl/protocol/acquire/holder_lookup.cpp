@@ -11,24 +11,23 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
-// A shorter wait costs no request. `kondctl serve` also reuses a primitive for so long.
+// A shorter wait causes no extra API request. `kondctl serve` also caches a primitive for this long.
 constexpr Duration reread_after = std::chrono::seconds{1};
-constexpr Duration longest_silent_wait = std::chrono::seconds{10};
-constexpr Duration longest_delay_of_denial = std::chrono::seconds{3};
+constexpr Duration max_progress_delay = std::chrono::seconds{10};
+constexpr Duration max_denial_delay = std::chrono::seconds{3};
 
 }  // namespace
 
-void HolderLookup::seek(ClaimContext& context, const core::Claim& claim) {
+void HolderLookup::start(ClaimContext& context, const core::Claim& claim) {
   const core::KindDeclaration& kind = *context.request.kind;
   const MonoTime now = context.now.mono;
   const bool is_undecided = claim.status.reason == core::queued;
   slot_.clear();
   reason_ = claim.status.reason;
   identity_ = core::is_only_queued(claim) ? std::string_view{} : core::identity_of(claim, kind);
-  pending_until_ = is_undecided ? now + longest_silent_wait : now;
+  pending_until_ = is_undecided ? now + max_progress_delay : now;
   context.occupancy = {};
   if (context.request.crosses_namespaces() || kind.consumes() || claim.status.reason.ends_with(core::not_found_suffix))
     return;
@@ -41,30 +40,32 @@ void HolderLookup::seek(ClaimContext& context, const core::Claim& claim) {
   const bool has_names = !context.occupancy.holders.empty();
   if (!identity_.empty() && !has_names) {
     slot_.plan(Operation::list, now);
-  } else if (core::is_only_queued(claim) && (!has_names || context.occupancy.room == Occupancy::Room::enough)) {
+  } else if (core::is_only_queued(claim) && (!has_names || context.occupancy.capacity == Occupancy::Capacity::enough)) {
     slot_.plan(Operation::look_up, std::max(now, context.primitive_read_at + reread_after));
   } else {
     return;
   }
-  const Duration longest = claim.status.phase == core::Phase::denied ? longest_delay_of_denial : longest_silent_wait;
-  pending_until_ = std::min(now + longest, context.settings.deadline.value_or(MonoTime::max()));
+  const Duration max_delay = claim.status.phase == core::Phase::denied ? max_denial_delay : max_progress_delay;
+  pending_until_ = std::min(now + max_delay, context.settings.deadline.value_or(MonoTime::max()));
 }
 
-void HolderLookup::take(const ResponseReceived& event, ClaimContext& context, const core::Claim& claim) {
-  const auto asked = slot_.take(event.id);
-  if (!asked) return;
+void HolderLookup::on_response(const ResponseReceived& event, ClaimContext& context, const core::Claim& claim) {
+  const auto sent = slot_.take(event.id);
+  if (!sent) return;
   const core::KindDeclaration& kind = *context.request.kind;
   Occupancy& found = context.occupancy;
   // RBAC may forbid the list, and the CRDs of 0.4.0 cannot select by identity. The message then names nobody.
-  if (auto answer = kube::parse_response(event.answer, describe_operation(asked->op, context.request))) {
+  if (auto response = kube::parse_response(event.response, describe_operation(sent->op, context.request))) {
     context.occupancy_read_at = context.now.mono;
-    if (asked->op == Operation::list) {
-      found.holders = held_by_claims(*answer, kind, context.request.primitive);
+    if (sent->op == Operation::list) {
+      found.holders = held_by_claims(*response, kind, context.request.primitive);
     } else {
-      found = occupancy_of(std::make_shared<const nlohmann::json>(std::move(*answer)), kind, claim, context.now.server);
+      found =
+          occupancy_of(std::make_shared<const nlohmann::json>(std::move(*response)), kind, claim, context.now.server);
     }
   }
-  const bool is_blocked = claim.status.reason == core::queued ? found.room == Occupancy::Room::none : !found.is_granted;
+  const bool is_blocked =
+      claim.status.reason == core::queued ? found.capacity == Occupancy::Capacity::none : !found.is_granted;
   if (is_blocked) {
     pending_until_ = context.now.mono;
   } else {

@@ -15,14 +15,14 @@
 namespace konductor::kondctl {
 
 std::string held_by(std::span<const std::string> holders, bool complete) {
-  constexpr std::size_t most_named = 3;
-  constexpr std::size_t longest_name = 63;
+  constexpr std::size_t max_names = 3;
+  constexpr std::size_t max_name_length = 63;
   if (holders.empty()) return {};
-  const std::size_t named = std::min(holders.size(), most_named);
+  const std::size_t named = std::min(holders.size(), max_names);
   std::string names;
   for (const std::string& holder : holders.first(named)) {
     if (!names.empty()) names += ", ";
-    names += kube::one_line(holder, longest_name);
+    names += kube::one_line(holder, max_name_length);
   }
   if (named == holders.size()) return fmt::format("held by {}", names);
   if (complete) return fmt::format("held by {} and {} more", names, holders.size() - named);
@@ -43,15 +43,16 @@ Occupancy occupancy_of(const std::shared_ptr<const nlohmann::json>& primitive, c
     const std::string& holder = kube::text_at(line, "holder");
     const std::string& key = kube::text_at(line, "name");
     const std::string ns_prefix = key.substr(0, key.find('/') + 1);
-    const bool is_guest = ns_prefix != claim.spec.primitive.ns + "/";
-    holders.push_back(holder.empty() ? key : is_guest ? ns_prefix + holder : holder);
+    const bool is_of_other_ns = ns_prefix != claim.spec.primitive.ns + "/";
+    holders.push_back(holder.empty() ? key : is_of_other_ns ? ns_prefix + holder : holder);
   }
   found.holders = held_by(holders, lines->size() < core::max_holder_lines);
   found.usage = "in use";
   const auto facts = core::describe(kind, primitive, now);
   if (!facts || !facts->usage.has_limit()) return found;
   const core::Usage& usage = facts->usage;
-  found.room = claim.spec.units > usage.limit - usage.used ? Occupancy::Room::none : Occupancy::Room::enough;
+  found.capacity =
+      claim.spec.units > usage.limit - usage.used ? Occupancy::Capacity::none : Occupancy::Capacity::enough;
   if (usage.summary.empty()) found.usage = fmt::format("{} of {} in use", usage.used, usage.limit);
   return found;
 }

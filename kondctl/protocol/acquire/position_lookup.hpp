@@ -2,31 +2,28 @@
 
 #include "kondctl/protocol/acquire/claim_context.hpp"
 
-#include <nlohmann/json_fwd.hpp>
-
 #include <optional>
 #include <string>
 
 namespace konductor::kondctl {
 
-/// Lists the claims of a primitive from time to time, to tell the user the place of the waiting claim. Nothing else
-/// depends on it.
-class PlaceInLine {
+/// Lists the claims of a primitive periodically, only to tell the user the queue position of the waiting claim.
+class PositionLookup {
  public:
   /// Lists the claims now, unless a list is planned or in flight.
-  void seek(MonoTime now);
+  void start(MonoTime now);
   void clear();
 
-  /// Takes the event if it answers a list. Returns whether it does. `uid` is that of the waiting claim.
-  bool take(const ResponseReceived& event, ClaimContext& context, const std::string& uid);
+  /// Returns false if the response belongs to another request. `uid` is the UID of the waiting claim.
+  bool on_response(const ResponseReceived& event, ClaimContext& context, const std::string& uid);
   void send_due(ClaimContext& context);
   [[nodiscard]] std::optional<MonoTime> due() const { return slot_.due(); }
-  /// Returns the place in line, for people. Empty if it is unknown.
-  [[nodiscard]] const std::string& words() const { return words_; }
+  /// Describes the queue position. Empty if it is unknown.
+  [[nodiscard]] const std::string& message() const { return message_; }
 
  private:
   RequestSlot slot_;
-  std::string words_;
+  std::string message_;
 };
 
 }  // namespace konductor::kondctl

@@ -16,34 +16,34 @@ Standby::Standby(ClaimContext& context)
 
 void Standby::on_claim(const nlohmann::json& claim) {
   const ClaimRequest& request = context_.request;
-  context_.used_elsewhere = used_on_other_host(claim, request);
-  progress_.about({}, fmt::format("waiting for {}: {}", subject_of(request), context_.used_elsewhere));
-  watch_.plan_look(context_.now.mono);
+  context_.other_host_message = describe_other_host(claim, request);
+  progress_.set({}, fmt::format("waiting for {}: {}", subject_of(request), context_.other_host_message));
+  watch_.plan_poll(context_.now.mono);
   context_.watch(watch_, request.kind->claim_resource(), request.claim,
                  kube::text_at(claim, "metadata.resourceVersion"));
 }
 
-void Standby::follow(const MachineEvent& event) {
-  const auto news = context_.follow(watch_, event);
-  if (!news || (news->object && is_used_on_other_host(*news->object, context_.request))) return;
+void Standby::on_watch_event(const MachineEvent& event) {
+  const auto update = context_.on_watch_event(watch_, event);
+  if (!update || (update->object && is_used_on_other_host(*update->object, context_.request))) return;
   watch_.drop();
-  watch_.look_at(context_.now.mono);
+  watch_.set_poll_at(context_.now.mono);
 }
 
 void Standby::end() {
   if (!waits()) return;
-  context_.used_elsewhere.clear();
-  context_.patient_from = context_.now.mono;
+  context_.other_host_message.clear();
+  context_.reply_timer_start = context_.now.mono;
   watch_.drop();
-  progress_.nothing();
+  progress_.clear();
 }
 
-std::optional<MonoTime> Standby::look_at() const {
-  return waits() && !watch_.runs() ? std::optional(watch_.look_at()) : std::nullopt;
+std::optional<MonoTime> Standby::poll_at() const {
+  return waits() && !watch_.is_running() ? std::optional(watch_.poll_at()) : std::nullopt;
 }
 
-void Standby::tell_progress() {
-  if (auto words = progress_.take_due(context_.now.mono)) context_.note_waiting(std::move(*words));
+void Standby::report_progress() {
+  if (auto message = progress_.take_due(context_.now.mono)) context_.note_waiting(std::move(*message));
 }
 
 }  // namespace konductor::kondctl

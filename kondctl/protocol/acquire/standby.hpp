@@ -10,31 +10,30 @@
 
 namespace konductor::kondctl {
 
-/// Waits while the claim with the wished name is in use on another host. It never renews or deletes that claim: its
-/// holder releases it, or the operator expires it.
+/// The stage of ClaimMachine that waits while another host uses the claim with the requested name. It never renews or
+/// deletes that claim: its holder releases it, or the operator expires it.
 class Standby {
  public:
   /// `context` must outlive this object.
   explicit Standby(ClaimContext& context);
 
-  /// Takes the answer to a GET that shows such a claim.
+  /// Starts or continues the wait, after a GET has returned such a claim.
   void on_claim(const nlohmann::json& claim);
-  /// Takes an event of the watch.
-  void follow(const MachineEvent& event);
+  void on_watch_event(const MachineEvent& event);
   /// Call this when the claim is gone or has ended.
   void end();
 
-  /// Returns when to GET the claim again. Returns nothing while the watch shows it in use, or if nothing is awaited.
-  [[nodiscard]] std::optional<MonoTime> look_at() const;
-  void tell_progress();
+  /// Returns when to GET the claim again. Empty while the watch runs, and if this stage is not active.
+  [[nodiscard]] std::optional<MonoTime> poll_at() const;
+  void report_progress();
   [[nodiscard]] std::optional<MonoTime> wake_at() const { return progress_.next(); }
 
  private:
-  [[nodiscard]] bool waits() const { return !context_.used_elsewhere.empty(); }
+  [[nodiscard]] bool waits() const { return !context_.other_host_message.empty(); }
 
   ClaimContext& context_;
   WatchTracker watch_;
-  Progress progress_;
+  ProgressReporter progress_;
 };
 
 }  // namespace konductor::kondctl

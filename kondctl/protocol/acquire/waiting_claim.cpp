@@ -5,18 +5,18 @@
 
 namespace konductor::kondctl {
 
-// A condition's time has whole seconds, and the clocks of two operators differ by up to another one.
+// A condition's time has whole seconds, and the clocks of two operator replicas may differ by another second.
 constexpr auto stamp_error = std::chrono::seconds{2};
 
 kube::WallTime WaitingClaim::operator_time(Now now) const {
   const core::Claim& claim = view.claim;
   const Duration age = now.mono - created_after;
-  // Slow answers set our idea of the server's time back.
+  // Lower bound: the creation time plus the age. Slow responses make `now.server` lag.
   const auto time = std::max(now.server, kube::WallTime{Duration{claim.metadata.created} + age});
   if (adopted) return time;
-  // The claim is older than each time that the operator has written on it.
+  // Upper bound: the claim was created before any time that the operator has written on it.
   kube::WallTime written{Duration{claim.status.granted_time}};
-  if (first_answer) written = std::min(written, *first_answer + stamp_error);
+  if (first_condition_time) written = std::min(written, *first_condition_time + stamp_error);
   return std::min(time, written + age);
 }
 

@@ -11,36 +11,33 @@
 
 namespace konductor::kondctl {
 
-/// Deletes a claim that nobody will use, before the machine ends. An operator may grant the claim at this very moment,
-/// so it must not stay.
+/// The last stage of a ClaimMachine that gives up: deletes the claim, which the operator could otherwise still grant.
 class Withdrawal {
  public:
   Withdrawal() = default;
-  /// `verdict` says why the machine ends. `uid` is the claim's, and is empty while it is unknown. At `until` the
-  /// machine stops trying.
-  Withdrawal(ClaimOutcome verdict, std::string uid, MonoTime until)
-      : verdict_(std::move(verdict)), uid_(std::move(uid)), until_(until) {}
+  /// `outcome` says why the machine ends. `uid` is the claim's UID, or empty if unknown. The attempts stop at `until`.
+  Withdrawal(ClaimOutcome outcome, std::string uid, MonoTime until)
+      : outcome_(std::move(outcome)), uid_(std::move(uid)), until_(until) {}
 
-  /// Takes the answer to a request. `asked` is create, inspect or withdraw. Returns the next request, or nothing if the
-  /// withdrawal is over.
-  [[nodiscard]] std::optional<NextOperation> on_response(Operation asked, const Result<nlohmann::json>& answer,
-                                                         const ClaimRequest& request, ClaimCreator& establishing);
-  void end_with(ExitCode code) { verdict_.code = code; }
+  /// `op` is create, get_existing or withdraw. Returns the next operation, or nothing if the withdrawal is over.
+  [[nodiscard]] std::optional<NextOperation> on_response(Operation op, const Result<nlohmann::json>& response,
+                                                         const ClaimRequest& request, ClaimCreator& creator);
+  void end_with(ExitCode code) { outcome_.code = code; }
 
   [[nodiscard]] const std::string& uid() const { return uid_; }
   [[nodiscard]] MonoTime until() const { return until_; }
-  /// Returns the verdict. Its message also says what has become of the claim.
+  /// Returns the outcome. Its message also says what has become of the claim.
   [[nodiscard]] ClaimOutcome outcome(const ClaimRequest& request) const;
 
  private:
-  enum class Left { nothing, gone, perhaps };
-  std::optional<NextOperation> end(Left left);
+  enum class ClaimState { never_created, gone, may_exist };
+  std::optional<NextOperation> end(ClaimState state);
 
-  ClaimOutcome verdict_;
+  ClaimOutcome outcome_;
   std::string uid_;
   MonoTime until_;
-  Left left_ = Left::perhaps;
-  std::string problem_;   // why the last request failed
+  ClaimState state_ = ClaimState::may_exist;
+  std::string last_error_;
   bool refused_ = false;  // the API server refused to delete the claim
 };
 

@@ -88,7 +88,7 @@ std::string said(ClaimLifetime got, ClaimLifetime asked, ClaimLifetime of_primit
   ClaimOutcome::Grant grant;
   grant.ttl = std::chrono::seconds{5};
   grant.lifetime = got;
-  grant.of_primitive = of_primitive;
+  grant.primitive_lifetime = of_primitive;
   return expiry_warning(widget_kind(), "q", grant, asked, kube::WallTime{std::chrono::seconds{1'700'000'000}});
 }
 

@@ -110,7 +110,7 @@ TEST(ClaimMachine, says_the_same_of_a_claim_that_was_denied_because_it_exceeds_t
 TEST(ClaimMachine, tells_each_new_reason_for_which_it_waits_once) {
   ClaimWorld world(true);
   world.settings.progress_every = seconds{1};
-  world.settings.progress_again = false;
+  world.settings.repeats_progress = false;
   world.on_created = [](ClaimWorld& w) {
     w.set_waiting("Waiting", "its turn has not come");
     w.at(seconds{3}, [](ClaimWorld& x) { x.set_waiting("Waiting", "its turn has still not come"); });
@@ -151,7 +151,7 @@ TEST(ClaimMachine, asks_for_another_connection_only_while_it_waits) {
 TEST(ClaimMachine, asks_for_its_place_in_line_if_the_user_sees_it) {
   ClaimWorld world(true);
   world.settings.progress_every = seconds{1};
-  world.settings.progress_again = false;
+  world.settings.repeats_progress = false;
   std::vector<std::string> uids;
   world.settings.describe_position = [&uids](const json& primitive, const json& claims, const std::string& uid) {
     EXPECT_EQ(primitive["metadata"]["uid"], "u-q");
