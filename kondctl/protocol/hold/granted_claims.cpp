@@ -14,63 +14,63 @@
 namespace konductor::kondctl {
 namespace {
 
-std::string as_variable(std::string word) {
-  for (char& letter : word) {
+std::string to_variable_name(std::string name) {
+  for (char& letter : name) {
     const auto byte = static_cast<unsigned char>(letter);
     letter = std::isalnum(byte) != 0 ? static_cast<char>(std::toupper(byte)) : '_';
   }
-  return word;
+  return name;
 }
 
 /// Returns how long before the end of a claim with this TTL the command is killed.
-Duration margin_of(Duration ttl) {
+Duration kill_margin(Duration ttl) {
   return MonoTime{} - stop_times(MonoTime{}, ttl, Duration{0}).kill;
 }
 
-nlohmann::json facts_of_grant(const GrantedClaim& claim) {
+nlohmann::json grant_to_json(const GrantedClaim& claim) {
   const auto& [request, grant] = claim;
-  nlohmann::json facts = {{"kind", request.kind->names.kind},
-                          {"name", request.primitive.name},
-                          {"namespace", request.primitive.ns},
-                          {"claim", request.claim.name},
-                          {"uid", grant.uid},
-                          {"token", grant.token},
-                          {"tokenString", std::to_string(grant.token)},
-                          {"units", grant.units},
-                          {"ttl", kube::to_string(grant.ttl)},
-                          {"lifetime", to_string(grant.lifetime)},
-                          {"holder", request.holder},
-                          {"adopted", grant.adopted},
-                          {"release", release_command(*request.kind, request.primitive, request.claim)}};
-  if (!grant.given.empty()) facts["given"] = grant.given;
-  if (grant.remainder > 0) facts["remainder"] = grant.remainder;
+  nlohmann::json fields = {{"kind", request.kind->names.kind},
+                           {"name", request.primitive.name},
+                           {"namespace", request.primitive.ns},
+                           {"claim", request.claim.name},
+                           {"uid", grant.uid},
+                           {"token", grant.token},
+                           {"tokenString", std::to_string(grant.token)},
+                           {"units", grant.units},
+                           {"ttl", kube::to_string(grant.ttl)},
+                           {"lifetime", to_string(grant.lifetime)},
+                           {"holder", request.holder},
+                           {"adopted", grant.adopted},
+                           {"release", release_command(*request.kind, request.primitive, request.claim)}};
+  if (!grant.given.empty()) fields["given"] = grant.given;
+  if (grant.remainder > 0) fields["remainder"] = grant.remainder;
   if (grant.is_used_up)
-    for (const char* member : {"ttl", "lifetime", "release"}) facts.erase(member);
-  return facts;
+    for (const char* field : {"ttl", "lifetime", "release"}) fields.erase(field);
+  return fields;
 }
 
 }  // namespace
 
 CombinedExpiry combined_expiry(std::span<const GrantedClaim> claims) {
-  CombinedExpiry term{Duration::max(), MonoTime::max()};
-  for (const auto& [request, grant] : claims) term.ttl = std::min(term.ttl, grant.ttl);
+  CombinedExpiry expiry{Duration::max(), MonoTime::max()};
+  for (const auto& [request, grant] : claims) expiry.ttl = std::min(expiry.ttl, grant.ttl);
   for (const auto& [request, grant] : claims)
-    term.lost_at = std::min(term.lost_at, grant.lost_at - margin_of(grant.ttl) + margin_of(term.ttl));
-  return term;
+    expiry.lost_at = std::min(expiry.lost_at, grant.lost_at - kill_margin(grant.ttl) + kill_margin(expiry.ttl));
+  return expiry;
 }
 
 std::vector<std::string> grant_variables(std::span<const GrantedClaim> claims, const GrantedClaim& main,
                                          const std::string& ns) {
-  const ClaimRequest& named = main.request;
+  const ClaimRequest& main_request = main.request;
   std::map<std::string, std::string> values = {{"TOKEN", std::to_string(main.grant.token)},
-                                               {"CLAIM", named.claim.name},
-                                               {"CLAIM_NAMESPACE", named.claim.ns},
-                                               {"PRIMITIVE", named.primitive.name},
-                                               {"NAMESPACE", named.primitive.ns}};
+                                               {"CLAIM", main_request.claim.name},
+                                               {"CLAIM_NAMESPACE", main_request.claim.ns},
+                                               {"PRIMITIVE", main_request.primitive.name},
+                                               {"NAMESPACE", main_request.primitive.ns}};
   if (const std::string& given = main.grant.given; !given.empty())
-    values["GIVEN"] = values[as_variable(named.kind->given_word)] = given;
+    values["GIVEN"] = values[to_variable_name(main_request.kind->given_word)] = given;
   std::vector<std::string> held = claims.front().request.enclosing;
-  std::vector<std::string> callers = named.callers;
+  std::vector<std::string> callers = main_request.callers;
   for (const auto& [request, grant] : claims) {
     const std::string name = "_" + request.kind->display_name() + "_" +
                              (request.primitive.ns == ns ? "" : request.primitive.ns + "__") + request.primitive.name;
@@ -81,20 +81,20 @@ std::vector<std::string> grant_variables(std::span<const GrantedClaim> claims, c
     }
     if (grant.given.empty()) continue;
     values.emplace("GIVEN" + name, grant.given);
-    values.emplace(as_variable(request.kind->given_word), grant.given);
+    values.emplace(to_variable_name(request.kind->given_word), grant.given);
   }
   std::vector<std::string> variables = {std::string(enclosing_variable) + "=" + enclosing_list(held),
                                         std::string(callers_variable) + "=" + enclosing_list(callers)};
-  for (const auto& [name, value] : values) variables.push_back("KONDUCTOR_" + as_variable(name) + "=" + value);
+  for (const auto& [name, value] : values) variables.push_back("KONDUCTOR_" + to_variable_name(name) + "=" + value);
   return variables;
 }
 
 nlohmann::json grants_to_json(std::span<const GrantedClaim> claims) {
-  nlohmann::json facts = facts_of_grant(claims.front());
-  if (claims.size() == 1) return facts;
+  nlohmann::json fields = grant_to_json(claims.front());
+  if (claims.size() == 1) return fields;
   for (const GrantedClaim& claim : claims)
-    facts["parts"].emplace_back(facts_of_grant(claim))["claimNamespace"] = claim.request.claim.ns;
-  return facts;
+    fields["parts"].emplace_back(grant_to_json(claim))["claimNamespace"] = claim.request.claim.ns;
+  return fields;
 }
 
 }  // namespace konductor::kondctl

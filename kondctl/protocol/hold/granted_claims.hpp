@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-/// Several claims that one command runs under.
+/// The granted claims of one command, and how they are shown to the command and to the user.
 namespace konductor::kondctl {
 
 struct GrantedClaim {
@@ -14,19 +14,19 @@ struct GrantedClaim {
   ClaimOutcome::Grant grant;  // its lost_at follows the renewals
 };
 
-/// The times of one claim that could stand for all: by stop_times(), it stops the command no later than any of them.
+/// One TTL and expiry that stand for several claims. Its StopTimes::kill is no later than that of any claim.
 struct CombinedExpiry {
   Duration ttl{0};
   MonoTime lost_at;
 };
 [[nodiscard]] CombinedExpiry combined_expiry(std::span<const GrantedClaim> claims);
 
-/// Returns "NAME=VALUE" for the command, enclosing_variable first. Variables without the name of a primitive are about
-/// `main`. `ns` is the namespace that these names leave out.
+/// Returns the command's environment variables as "NAME=VALUE", enclosing_variable first. Unqualified variables such as
+/// KONDUCTOR_TOKEN describe `main`. The others have a primitive in their name, with its namespace unless that is `ns`.
 [[nodiscard]] std::vector<std::string> grant_variables(std::span<const GrantedClaim> claims, const GrantedClaim& main,
                                                        const std::string& ns);
 
-/// Returns the first grant as -o json shows it. If there are several, `parts` has them all.
+/// Returns the first grant as -o json shows it. If there are several grants, the field "parts" lists them all.
 [[nodiscard]] nlohmann::json grants_to_json(std::span<const GrantedClaim> claims);
 
 }  // namespace konductor::kondctl

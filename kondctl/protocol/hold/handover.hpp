@@ -6,23 +6,21 @@
 #include <span>
 #include <string>
 
-/// Finds the two claims of a handover: the one that holds, and the one that gets its place. Errors say what to type
-/// instead. Errc::not_found means that no such claim holds or waits. Errc::bad_config means that the words fit several
-/// claims, or the holder itself.
+/// Finds the two claims of a handover from the user's arguments: the holder, and the waiting claim that succeeds it.
+/// The error is Errc::not_found if no such claim holds or waits. It is Errc::bad_config if an argument matches several
+/// claims, or if the successor is the holder itself.
 ///
-/// Claims of several namespaces may have the same name, and so may holders. So each text can also be NAMESPACE/NAME. A
-/// text that fits claims of several namespaces is refused.
+/// Names of claims and of holders can repeat across namespaces, so each argument can also be NAMESPACE/NAME.
 namespace konductor::kondctl {
 
 /// The holder as the command line names it. If both fields are empty, the only holder is meant.
 struct NamedHolder {
   std::string claim;    // name of the holder's claim
-  std::string holder;   // spec.holder, a text for people; used in namespaces where no claim with the name `claim` holds
+  std::string holder;   // spec.holder; used in namespaces where no claim with the name `claim` holds
   std::string ns = {};  // namespace of the claim with the name `claim`; empty: it may be in any
 };
 
-/// Returns the claim whose place is handed over. It points into `claims`. `subject` names the primitive for people,
-/// such as "widget team/q".
+/// Returns the holder's claim, as a pointer into `claims`. `subject` names the primitive in errors: "widget team/q".
 [[nodiscard]] Result<const ClaimSnapshot*> find_holder(std::span<const ClaimSnapshot> claims, const NamedHolder& who,
                                                        const std::string& subject);
 

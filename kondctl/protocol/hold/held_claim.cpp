@@ -17,8 +17,7 @@ std::optional<ClaimLoss> loss_shown_by(const ClaimSnapshot& seen, const HeldClai
                      seen.cause()};
   }
   if (claim.status.phase == core::Phase::revoking) {
-    // The end of the grace period frees no place. The operator gives the place away after the release or after
-    // `lost_at`.
+    // The grace period frees nothing: the operator grants the units again only after the release, or after `lost_at`.
     return ClaimLoss{.why = fmt::format("{} {} asks this holder to leave{}", held.kind->names.singular,
                                         kube::to_string(held.primitive), seen.because()),
                      .stop_by = std::min(lost_at, now + seen.grace()),

@@ -20,14 +20,15 @@ struct HeldClaim {
 
 /// The claim is lost, or will be soon.
 struct ClaimLoss {
-  std::string why;          // for people
+  std::string why;          // for the user
   MonoTime stop_by;         // everything that relies on the claim must have stopped by then
   bool is_over = false;     // the claim has ended, so there is nothing to release
-  bool is_planned = false;  // the holder is asked to leave, and still holds: a hand-over or a preemption
+  bool is_planned = false;  // the claim is revoked but still held: a handover or a preemption
   ErrorCause cause = {};
-  bool names_renewal_error = false;  // `why` says why renewals have failed
+  bool names_renewal_error = false;  // `why` already includes the last renewal error
 };
 
+/// What HoldMachine::resume() returns.
 struct HoldStep : MachineStep {
   std::optional<MonoTime> lost_at;  // set if a renewal succeeded: the claim is held until then
   std::optional<ClaimLoss> loss;    // set at most once; the machine then renews nothing more
@@ -37,8 +38,7 @@ struct HoldStep : MachineStep {
 
 using HoldState = MachineState<HoldStep, MachineSettings>;
 
-/// Returns the loss that a state of the claim means. Returns nothing if the claim is still held. Without a renewal it
-/// is lost at `lost_at`.
+/// Returns the loss that `seen` reveals, or nothing if the claim is still held. `lost_at` is when its TTL runs out.
 [[nodiscard]] std::optional<ClaimLoss> loss_shown_by(const ClaimSnapshot& seen, const HeldClaim& held, MonoTime now,
                                                      MonoTime lost_at);
 

@@ -12,19 +12,17 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
 using nlohmann::json;
 
-// ClaimMachine used lower ids. So its late answers are ignored here.
+// ClaimMachine used lower ids, so its late responses are ignored here.
 constexpr std::uint64_t first_id = std::uint64_t{1} << 32U;
 
-// Returns the time limit of a request. If the server does not answer, there must be time for other attempts within the
-// TTL.
-Duration bounded_request(Duration most, Duration ttl) {
-  const auto least = std::min({most, ttl / 3, Duration{std::chrono::seconds{1}}});
-  return std::clamp<Duration>(ttl / 6, least, most);
+// Returns the timeout of an API request. It leaves time for retries within the TTL if the server does not respond.
+Duration request_timeout_for(Duration limit, Duration ttl) {
+  const auto floor = std::min({limit, ttl / 3, Duration{std::chrono::seconds{1}}});
+  return std::clamp<Duration>(ttl / 6, floor, limit);
 }
 
 // Returns the settings with pauses that leave time for other attempts within the TTL.
@@ -44,6 +42,7 @@ HoldMachine::HoldMachine(HeldClaim held, const MachineSettings& settings, MonoTi
   state_.last_id += first_id;
   if (held_.grant.watch != 0) watch_.adopt(held_.grant.watch, now);
   if (!held_.grant.is_used_up) return;
+  // A consumed grant leaves nothing to renew or release.
   stage_ = Stage::lost;
   is_over_ = true;
   watch_.drop();
@@ -58,7 +57,7 @@ HoldStep HoldMachine::resume(const MachineEvent& event, Now now) {
   while (const auto due = deadlines().due(now.mono)) on_due(*due);
   send_due();
   state_.step.wake_at =
-      earlier(deadlines().next(), earlier(release_.slot.due(), earlier(renewals_.slot().due(), look_.due())));
+      earlier(deadlines().next(), earlier(release_.slot.due(), earlier(renewals_.slot().due(), refresh_.due())));
   return std::exchange(state_.step, {});
 }
 
@@ -79,40 +78,39 @@ void HoldMachine::begin_release(MonoTime until, const char* outcome) {
   stage_ = Stage::releasing;
   watch_.drop();
   renewals_.slot().clear();
-  look_.clear();
+  refresh_.clear();
   release_.until = until;
   release_.slot.plan(release_.outcome.empty() ? Operation::withdraw : Operation::refresh, MonoTime{});
-  release_.problem = renewals_.problem() ? renewals_.problem()->detail : "no answer in time";
+  release_.problem = renewals_.last_error() ? renewals_.last_error()->detail : "no answer in time";
 }
 
 // ---- events
 
 void HoldMachine::on_event(const MachineEvent& event) {
-  if (const auto* answered = std::get_if<ResponseReceived>(&event)) return on_response(*answered);
-  if (const auto news = state_.follow(watch_, event)) on_news(*news);
+  if (const auto* received = std::get_if<ResponseReceived>(&event)) return on_response(*received);
+  if (const auto update = state_.on_watch_event(watch_, event)) on_update(*update);
 }
 
 void HoldMachine::on_response(const ResponseReceived& event) {
-  const auto read = [&](Operation op) { return kube::parse_response(event.answer, describe_operation(op)); };
+  const auto read = [&](Operation op) { return kube::parse_response(event.response, describe_operation(op)); };
   if (const auto renewal = renewals_.slot().take(event.id)) return on_renewal(read(Operation::renew), renewal->at);
-  if (look_.take(event.id)) return on_look(read(Operation::refresh));
+  if (refresh_.take(event.id)) return on_refresh(read(Operation::refresh));
   const auto sent = release_.slot.take(event.id);
   if (!sent) return;
-  if (sent->op == Operation::withdraw) return on_removal(read(Operation::withdraw));
+  if (sent->op == Operation::withdraw) return on_deleted(read(Operation::withdraw));
   on_report(sent->op, read(sent->op));
 }
 
-void HoldMachine::on_renewal(const Result<json>& answer, MonoTime sent) {
-  if (!answer) {
-    const Errc code = answer.error().code;
-    if (code == Errc::not_found) {
+void HoldMachine::on_renewal(const Result<json>& response, MonoTime sent) {
+  if (!response) {
+    const Errc code = response.error().code;
+    if (code == Errc::not_found)
       return lose_deleted("the claim " + kube::to_string(held_.claim) + " is gone: somebody deleted it");
-    }
     // The claim may have been deleted and created again, with another UID.
-    if (code == Errc::conflict || code == Errc::invalid) look_now();
-    return renewals_.on_failure(answer.error(), state_);
+    if (code == Errc::conflict || code == Errc::invalid) refresh_now();
+    return renewals_.on_failure(response.error(), state_);
   }
-  const auto seen = parse_claim_snapshot(*answer, *held_.kind);
+  const auto seen = parse_claim_snapshot(*response, *held_.kind);
   if (!seen) return renewals_.on_failure(seen.error(), state_);
   if (!seen->is_granted(held_.grant.uid, held_.grant.token) || seen->claim.metadata.deleting) {
     renewals_.plan_after(sent, state_.delay);
@@ -121,42 +119,41 @@ void HoldMachine::on_renewal(const Result<json>& answer, MonoTime sent) {
   renewals_.on_success(seen->claim, sent, state_);
 }
 
-void HoldMachine::on_look(const Result<json>& answer) {
+void HoldMachine::on_refresh(const Result<json>& response) {
   const MonoTime now = state_.now.mono;
-  if (!answer) {
-    if (answer.error().code == Errc::not_found) {
+  if (!response) {
+    if (response.error().code == Errc::not_found)
       return lose_deleted("the claim " + kube::to_string(held_.claim) + " is gone: somebody deleted it");
-    }
-    // Without a watch, renewals show the same, only later.
-    if (!is_retryable(answer.error().code)) return watch_.forbid();
-    return watch_.look_at(now + state_.delay.next(answer.error()));
+    // Do without the watch: renewals reveal a loss too, only later.
+    if (!is_retryable(response.error().code)) return watch_.forbid();
+    return watch_.set_poll_at(now + state_.delay.next(response.error()));
   }
-  const auto seen = parse_claim_snapshot(*answer, *held_.kind);
-  if (!seen) return watch_.look_at(now + state_.delay.next());
+  const auto seen = parse_claim_snapshot(*response, *held_.kind);
+  if (!seen) return watch_.set_poll_at(now + state_.delay.next());
   observe(*seen);
   if (stage_ != Stage::holding) return;
   state_.watch(watch_, held_.kind->claim_resource(), held_.claim, seen->claim.metadata.resource_version);
 }
 
-/// Takes the claim from the answer to a GET, or to the report. The claim is deleted only after the operator has ended
-/// it, because until then it is the only record of the outcome.
-void HoldMachine::on_report(Operation asked, const Result<json>& answer) {
-  const auto seen = answer ? parse_claim_snapshot(*answer, *held_.kind) : answer.error();
+/// Drives the report of the work's outcome: GET the claim, PATCH spec.outcome, then poll until the operator has
+/// recorded it. Only then is the claim deleted, because until then it is the only record of the outcome.
+void HoldMachine::on_report(Operation op, const Result<json>& response) {
+  const auto seen = response ? parse_claim_snapshot(*response, *held_.kind) : response.error();
   if (!seen && (is_retryable(seen.error().code) || seen.error().code == Errc::conflict))
     return retry_report(seen.error());
   if (!seen) return on_report_failed(seen.error());
   const core::Claim& claim = seen->claim;
   const MonoTime now = state_.now.mono;
-  if (claim.metadata.uid != held_.grant.uid) return on_report_failed({Errc::not_found, "somebody deleted it", 0});
+  if (claim.metadata.uid != held_.grant.uid) return on_report_failed({Errc::not_found, "somebody deleted it"});
   if (claim.spec.outcome.empty()) {
-    if (asked == Operation::report) return on_report_failed({Errc::invalid, "the API server dropped spec.outcome", 0});
+    if (op == Operation::report) return on_report_failed({Errc::invalid, "the API server dropped spec.outcome"});
     if (!core::holds(claim.status.phase))
-      return on_report_failed({Errc::invalid, "it is " + std::string(to_string(claim.status.phase)), 0});
+      return on_report_failed({Errc::invalid, "it is " + std::string(to_string(claim.status.phase))});
     release_.claim = claim;
     return release_.slot.plan(Operation::report, now);
   }
   if (!std::exchange(release_.is_reported, true)) {
-    release_.until = now + state_.settings.patience;
+    release_.until = now + state_.settings.reply_timeout;
     state_.delay.reset();
   }
   release_.problem = "no operator has answered yet";
@@ -169,15 +166,15 @@ void HoldMachine::retry_report(const Error& error) {
   release_.problem = error.detail;
   // This can last for a whole TTL, and a user who kills kondctl meanwhile loses the success.
   const bool is_at_risk = release_.outcome == core::work_succeeded && !release_.is_reported;
-  if (is_at_risk && error.code != Errc::conflict && !std::exchange(release_.said_delay, true))
+  if (is_at_risk && error.code != Errc::conflict && !std::exchange(release_.noted_delay, true))
     state_.note(fmt::format("the success is not stored yet; trying again for at most {}: {}",
                             time_left(state_.now.mono, release_.until), error.detail),
                 Topic::retry);
-  // The outcome is lost with the claim, so it cannot wait for as long as the server asks.
+  // The outcome is lost when the claim expires, so the retry ignores Retry-After.
   release_.slot.plan(Operation::refresh, state_.now.mono + state_.delay.next());
 }
 
-/// A failure need not be recorded: the next holder tries in any case.
+/// Only a success must be recorded. After failed work, the next holder runs the work in any case.
 void HoldMachine::on_report_failed(const Error& error) {
   if (release_.outcome == core::work_succeeded || release_.is_reported) return finish(error.detail);
   if (release_.outcome == core::grant_unused)
@@ -187,26 +184,24 @@ void HoldMachine::on_report_failed(const Error& error) {
   release_.slot.plan(Operation::withdraw, state_.now.mono);
 }
 
-void HoldMachine::on_removal(const Result<json>& answer) {
-  if (answer) return finish({});
-  const Error& error = answer.error();
+void HoldMachine::on_deleted(const Result<json>& response) {
+  if (response) return finish({});
+  const Error& error = response.error();
   if (error.code == Errc::not_found || error.code == Errc::conflict) return finish({});
   if (!is_retryable(error.code)) return finish(error.detail);
   release_.problem = error.detail;
   state_.plan(release_.slot, {Operation::withdraw, error});
 }
 
-void HoldMachine::on_news(const WatchTracker::News& news) {
-  if (!news.object) {
-    return lose_deleted("somebody deleted the claim " + kube::to_string(held_.claim));
-  }
-  const auto seen = parse_claim_snapshot(*news.object, *held_.kind);
+void HoldMachine::on_update(const WatchTracker::Update& update) {
+  if (!update.object) return lose_deleted("somebody deleted the claim " + kube::to_string(held_.claim));
+  const auto seen = parse_claim_snapshot(*update.object, *held_.kind);
   if (!seen) return;
   const core::Claim& claim = seen->claim;
   const bool holds_ours = core::holds(claim.status.phase) && claim.status.token == held_.grant.token;
   const bool is_ours = claim.metadata.uid == held_.grant.uid;
   // The watch may be behind the last renewal. If it does not show our grant, a GET finds out whether the grant is gone.
-  if (is_ours && !holds_ours && !core::is_terminal(claim.status.phase)) return look_now();
+  if (is_ours && !holds_ours && !core::is_terminal(claim.status.phase)) return refresh_now();
   observe(*seen);
 }
 
@@ -225,7 +220,7 @@ Deadlines<HoldMachine::Due> HoldMachine::deadlines() const {
 
 void HoldMachine::on_due(Due due) {
   if (due == Due::release_over) return finish(release_.problem);
-  const auto& problem = renewal_problem();
+  const auto& problem = renewal_error();
   lose({fmt::format("no renewal was answered within the TTL of {}{}", kube::to_string(held_.grant.ttl),
                     (problem ? ": " + problem->detail : "")),
         renewals_.lost_at(), false, false, problem ? problem->cause : ErrorCause{}, problem.has_value()});
@@ -234,15 +229,15 @@ void HoldMachine::on_due(Due due) {
 // ---- what to send
 
 void HoldMachine::send_due() {
-  const Duration most = state_.settings.request_time;
+  const Duration limit = state_.settings.request_time;
   const auto compose = [this](Operation op) { return compose_request(op); };
-  if (stage_ == Stage::releasing) {
-    return state_.send_due(release_.slot, std::min(most, release_.until - state_.now.mono), compose);
-  }
+  if (stage_ == Stage::releasing)
+    return state_.send_due(release_.slot, std::min(limit, release_.until - state_.now.mono), compose);
   if (stage_ != Stage::holding) return;
-  if (!watch_.runs() && watch_.is_allowed() && look_.is_idle()) look_.plan(Operation::refresh, watch_.look_at());
-  state_.send_due_as_holder(renewals_.slot(), bounded_request(most, held_.grant.ttl), compose);
-  state_.send_due(look_, bounded_request(most, held_.grant.ttl), compose);
+  if (!watch_.is_running() && watch_.is_allowed() && refresh_.is_idle())
+    refresh_.plan(Operation::refresh, watch_.poll_at());
+  state_.send_due_as_holder(renewals_.slot(), request_timeout_for(limit, held_.grant.ttl), compose);
+  state_.send_due(refresh_, request_timeout_for(limit, held_.grant.ttl), compose);
 }
 
 kube::Request HoldMachine::compose_request(Operation op) {
@@ -251,7 +246,7 @@ kube::Request HoldMachine::compose_request(Operation op) {
   if (op == Operation::withdraw) return kube::delete_object(claims, held_.claim, {uid, {}});
   if (op == Operation::refresh) return kube::get(claims, held_.claim);
   if (op == Operation::report) return core::report_outcome(*held_.kind, release_.claim, release_.outcome);
-  return kube::merge_patch(claims, held_.claim, compose_renewal(uid, renewals_.stamp(state_.now.server)));
+  return kube::merge_patch(claims, held_.claim, compose_renewal(uid, renewals_.timestamp(state_.now.server)));
 }
 
 std::string HoldMachine::describe_operation(Operation op) const {
@@ -268,7 +263,7 @@ void HoldMachine::lose(ClaimLoss loss) {
   is_over_ = loss.is_over;
   watch_.drop();
   renewals_.slot().clear();
-  look_.clear();
+  refresh_.clear();
   state_.step.loss = std::move(loss);
 }
 
@@ -280,10 +275,10 @@ void HoldMachine::finish(const std::string& problem) {
   stage_ = Stage::finished;
   release_.slot.clear();
   state_.step.finished = true;
-  if (!problem.empty()) state_.step.problem = what_is_left(problem);
+  if (!problem.empty()) state_.step.problem = describe_failed_release(problem);
 }
 
-std::string HoldMachine::what_is_left(const std::string& problem) const {
+std::string HoldMachine::describe_failed_release(const std::string& problem) const {
   const std::string claim = kube::to_string(held_.claim);
   if (release_.is_reported && release_.outcome.empty()) return {};  // the operator deletes claims that have ended
   if (release_.is_reported)

@@ -13,12 +13,12 @@ struct HoldingSessionStep : MultiClaimStep {
   std::vector<HoldNotice> notices = {};
 };
 
-/// The claims of one piece of work, from the first request to the release. Every verb that gets a claim runs this
-/// machine, and so does the simulation.
+/// Manages the claims of one piece of work, from the first API request to the release. It connects MultiClaimMachine,
+/// which holds the claims, to StopMachine, which says when the work must stop. Every verb that acquires runs it.
 class HoldingSession {
  public:
-  HoldingSession(std::vector<RequiredClaim> needs, StopSettings settings, MonoTime started)
-      : claims_(std::move(needs), started), settings_(settings) {}
+  HoldingSession(std::vector<RequiredClaim> required, StopSettings settings, MonoTime started)
+      : claims_(std::move(required), started), settings_(settings) {}
 
   [[nodiscard]] HoldingSessionStep resume(const MachineEvent& event, Now now);
   /// Releases the granted claims in the next resume().
@@ -30,7 +30,7 @@ class HoldingSession {
   StopSettings settings_;
   std::optional<StopMachine> stop_;  // set once all claims are granted
   std::optional<WorkEnded> end_;
-  bool names_renewal_error_ = false;  // of the loss that the notices now repeat
+  bool names_renewal_error_ = false;  // the last loss already includes the renewal error in its message
 };
 
 }  // namespace konductor::kondctl

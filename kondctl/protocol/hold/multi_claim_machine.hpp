@@ -13,12 +13,12 @@
 
 namespace konductor::kondctl {
 
-/// One of the needs of a command.
+/// One of the claims that a command must hold.
 struct RequiredClaim {
   ClaimRequest request;
   ClaimSettings settings;
   bool has_identity = false;  // the claim has a value in its kind's identity_field
-  /// Sees each step up to the grant, and may turn it into a failure. May be empty.
+  /// An optional hook that sees each step before the grant, and may turn it into a failure.
   std::function<void(ClaimStep& step)> inspect = {};
 };
 
@@ -27,63 +27,65 @@ struct MultiClaimStep : MachineStep {
   std::vector<ErrorCause> causes;         // of the errors and the losses
   std::optional<ExitCode> finish;         // set once, if the work will not start. No claim is left
   std::optional<CombinedExpiry> granted;  // set once: the work may start now
-  // Only after that.
-  std::optional<MonoTime> lost_at;  // a renewal has succeeded
+  // The fields below are set only after `granted`.
+  std::optional<MonoTime> lost_at;  // the new combined expiry, after a successful renewal
   std::vector<ClaimLoss> losses;
-  std::optional<std::string> released;  // why claims may be left behind; empty: none is
+  std::optional<std::string> released;  // the release is over; says why claims may be left, or is empty
 };
 
-/// Gets one or more claims, holds them and releases them. It asks for one after the other, and holds the earlier ones
-/// meanwhile. If it cannot get all, it gives back those that it has. docs/decisions/0035 has the rules.
+/// The state machine that acquires, holds and releases all claims of a command. It acquires them in a fixed order, and
+/// holds the earlier claims meanwhile. If one claim fails, it releases the others.
+/// Several consumed grants expire too soon for that, so they are reserved first and then confirmed together.
+/// docs/decisions/0035-several-needs.md has the rules.
 class MultiClaimMachine {
  public:
-  /// `needs` are in the order of core::acquisition_rank().
-  MultiClaimMachine(std::vector<RequiredClaim> needs, MonoTime started);
+  /// The claims must be sorted by core::acquisition_rank().
+  MultiClaimMachine(std::vector<RequiredClaim> required_claims, MonoTime started);
 
   [[nodiscard]] MultiClaimStep resume(const MachineEvent& event, Now now);
-  /// Releases all claims in the next resume(), as HoldMachine does. `has_begun` says whether any work has.
+  /// Releases all claims in the next resume(), as HoldMachine does. `has_begun`: the work was started.
   void release(MonoTime until, bool has_begun, bool succeeded);
 
   /// Empty until all are granted.
   [[nodiscard]] const std::vector<GrantedClaim>& granted() const { return granted_; }
   /// Returns the claim that the work waits for at the moment, or null.
   [[nodiscard]] const ClaimRequest* awaited() const;
-  /// Returns why claims cannot be renewed.
-  [[nodiscard]] std::vector<Error> renewal_problems() const;
+  [[nodiscard]] std::vector<Error> renewal_errors() const;
 
  private:
-  /// One claim for a need, from its creation to its end.
+  /// One claim from its creation to its end: first `acquiring` runs, then `holding`.
   struct Attempt {
-    std::optional<ClaimMachine> asking;
+    std::optional<ClaimMachine> acquiring;
     std::optional<HoldMachine> holding;
     ClaimOutcome::Grant grant;
-    bool is_announced = false;
-    bool is_leaving = false;  // the claim is being withdrawn or released
+    bool is_announced = false;  // the claim has core::Intent::announce, and requests no grant yet
+    bool is_leaving = false;    // the claim is being withdrawn or released
     std::optional<MonoTime> queued_since;
     std::optional<MonoTime> wake_at;
 
-    [[nodiscard]] bool is_idle() const { return !asking && !holding; }
+    [[nodiscard]] bool is_idle() const { return !acquiring && !holding; }
     [[nodiscard]] bool has_grant() const { return holding && !is_leaving; }
   };
+  /// A required claim, and the current attempt to get it.
   struct Part {
-    RequiredClaim need;
+    RequiredClaim required;
     Attempt attempt = {};
   };
 
-  void drive(std::size_t index, const MachineEvent& event);
-  void take(std::size_t index, MachineStep step);
+  void resume_part(std::size_t index, const MachineEvent& event);
+  void merge_step(std::size_t index, MachineStep step);
   void on_outcome(std::size_t index, const ClaimOutcome& outcome);
-  void on_holding(std::size_t index, const MachineEvent& event);
+  void resume_holding(std::size_t index, const MachineEvent& event);
   void on_signal(Signal signal);
   void on_timeout();
 
   // Each returns whether it has changed something.
   bool advance();
-  bool take_in_order(std::size_t index);
-  bool take_together();
-  bool wind_up();
+  bool acquire_in_order(std::size_t index);
+  bool acquire_reserved();
+  bool abandon_all();
 
-  void op(std::size_t index, core::Intent intent);
+  void start_attempt(std::size_t index, core::Intent intent);
   void confirm(std::size_t index);
   void drop(std::size_t index);
   [[nodiscard]] core::ReservationState reservation_of(const Attempt& attempt) const;
@@ -92,13 +94,13 @@ class MultiClaimMachine {
   std::vector<Part> parts_;
   std::size_t reserved_from_ = 0;  // the parts from here on are reserved, and then confirmed together
   MonoTime started_;
-  core::WorkAge work_;  // that of the first claim
-  int yields_ = 0;      // of core::next_reservation_step()
+  core::WorkAge work_;  // the age of the work, taken from the first claim
+  int yields_ = 0;      // reservations given back so far, for next_reservation_step()
   std::vector<GrantedClaim> granted_;
-  std::optional<ExitCode> failure_;  // there will be no joint grant
-  std::string problems_;             // of the releases
+  std::optional<ExitCode> failure_;  // set once it is certain that the work will not start
+  std::string release_errors_;
   bool is_finished_ = false;
-  std::deque<MachineStep::StartWatch> watches_;  // a step has room for one
+  std::deque<MachineStep::StartWatch> watches_;  // not started yet: a step can start only one watch
   Now now_;
   MultiClaimStep step_;
 };

@@ -18,13 +18,12 @@ Renewals::Renewals(const ClaimOutcome::Grant& grant, RetryDelay& delay) : ttl_(g
   plan_after(lost_at_ - ttl_, delay);
 }
 
-kube::WallTime Renewals::stamp(kube::WallTime now) {
-  renewed_ = renewal_time(shown_, renewed_, now);
-  return renewed_;
+kube::WallTime Renewals::timestamp(kube::WallTime now) {
+  sent_renew_time_ = renewal_time(stored_renew_time_, sent_renew_time_, now);
+  return sent_renew_time_;
 }
 
-// The next renewal is sent at a random time up to 10 % before the third of the TTL. So clients that began together do
-// not renew together.
+// Renews after a third of the TTL, minus up to 10 % of jitter, so that clients which started together spread out.
 void Renewals::plan_after(MonoTime sent, RetryDelay& delay) {
   const double early = delay.jitter() * 0.1;
   slot_.plan(Operation::renew,
@@ -33,8 +32,8 @@ void Renewals::plan_after(MonoTime sent, RetryDelay& delay) {
 
 void Renewals::on_success(const core::Claim& claim, MonoTime sent, HoldState& state) {
   state.delay.reset();
-  if (std::exchange(problem_, std::nullopt)) state.note("the claim is renewed again");
-  shown_ = claim.spec.renew_time;
+  if (std::exchange(last_error_, std::nullopt)) state.note("the claim is renewed again");
+  stored_renew_time_ = claim.spec.renew_time;
   plan_after(sent, state.delay);
   lost_at_ = std::max(lost_at_, sent + ttl_);
   state.step.lost_at = lost_at_;
@@ -42,16 +41,16 @@ void Renewals::on_success(const core::Claim& claim, MonoTime sent, HoldState& st
 
 void Renewals::on_failure(const Error& error, HoldState& state) {
   const MonoTime now = state.now.mono;
-  if (!problem_) {
+  if (!last_error_) {
     state.note(fmt::format("the claim could not be renewed; trying again for at most {}: {}", time_left(now, lost_at_),
                            error.detail),
                Topic::retry);
   }
-  problem_ = error;
-  const Duration most = std::max<Duration>((lost_at_ - now) / 4, std::chrono::milliseconds{10});
-  Duration pause = std::min(state.delay.next(error), most);
-  // Whatever the server asks for, many attempts must come before the work is told to stop. Their times are random, or
-  // holders that were refused together would collide each time.
+  last_error_ = error;
+  const Duration max_pause = std::max<Duration>((lost_at_ - now) / 4, std::chrono::milliseconds{10});
+  Duration pause = std::min(state.delay.next(error), max_pause);
+  // Cap Retry-After, so that many attempts fit in before the work must stop. The jitter keeps holders that were refused
+  // together from colliding again.
   if (error.retry_after_s > 0)
     pause = std::min(pause, std::chrono::duration_cast<Duration>(ttl_ * (0.01 + 0.04 * state.delay.jitter())));
   slot_.plan(Operation::renew, now + pause);

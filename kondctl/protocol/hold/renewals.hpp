@@ -11,8 +11,8 @@ namespace konductor::kondctl {
 /// Returns how long it is from `now` to `end`, for messages: "5.7s". Returns "0s" if `end` has passed.
 [[nodiscard]] std::string time_left(MonoTime now, MonoTime end);
 
-/// Says when to renew a held claim, and when it is lost. Both count from when the last renewal was sent that succeeded,
-/// not from its answer.
+/// Schedules the renewals of a held claim, and tracks when its TTL runs out. Both count from the send time of the last
+/// successful renewal, not from its response.
 class Renewals {
  public:
   Renewals(const ClaimOutcome::Grant& grant, RetryDelay& delay);
@@ -22,14 +22,14 @@ class Renewals {
   [[nodiscard]] const RequestSlot& slot() const { return slot_; }
   /// Returns when the claim is lost, unless a renewal succeeds before.
   [[nodiscard]] MonoTime lost_at() const { return lost_at_; }
-  /// Returns why renewals have failed since the last one that succeeded. Absent if none has.
-  [[nodiscard]] const std::optional<Error>& problem() const { return problem_; }
+  /// Returns the error of the last renewal, if that has failed.
+  [[nodiscard]] const std::optional<Error>& last_error() const { return last_error_; }
 
   /// Returns the renewTime for a renewal that is sent now.
-  [[nodiscard]] kube::WallTime stamp(kube::WallTime now);
+  [[nodiscard]] kube::WallTime timestamp(kube::WallTime now);
   /// Plans the renewal that follows the one sent at `sent`.
   void plan_after(MonoTime sent, RetryDelay& delay);
-  /// Call this if the answer to the renewal sent at `sent` shows the same grant.
+  /// Call this if the response to the renewal sent at `sent` shows the same grant.
   void on_success(const core::Claim& claim, MonoTime sent, HoldState& state);
   void on_failure(const Error& error, HoldState& state);
 
@@ -37,9 +37,9 @@ class Renewals {
   Duration ttl_;
   MonoTime lost_at_;
   RequestSlot slot_;
-  std::string shown_;       // renewTime that the API server showed last
-  kube::WallTime renewed_;  // renewTime of the last renewal
-  std::optional<Error> problem_;
+  std::string stored_renew_time_;
+  kube::WallTime sent_renew_time_;
+  std::optional<Error> last_error_;
 };
 
 }  // namespace konductor::kondctl

@@ -12,16 +12,15 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
 constexpr int lost_code = static_cast<int>(ExitCode::lost);
-constexpr Duration hurry_grace = std::chrono::seconds{2};
+constexpr Duration second_sigint_grace = std::chrono::seconds{2};
 // timeout(1) signals its child and then the child's group. Such an echo is no second SIGINT.
 constexpr Duration echo_window = std::chrono::milliseconds{15};
 constexpr Duration time_to_die = std::chrono::seconds{1};  // after SIGKILL
-constexpr Duration silent_wait = std::chrono::seconds{10};
-// No signal says that a process has become a daemon, or that a grandchild has ended.
+constexpr Duration note_after = std::chrono::seconds{10};
+// Leftovers are polled: no signal reports that a process has become a daemon, or that a grandchild has ended.
 constexpr Duration min_poll = std::chrono::milliseconds{5};
 constexpr Duration max_poll = std::chrono::milliseconds{500};
 
@@ -40,7 +39,7 @@ bool is_termination_signal(int signal) {
 
 RunStep RunMachine::resume(const RunEvent& event, MonoTime now) {
   now_ = now;
-  std::visit([this](const auto& one) { on(one); }, event);
+  std::visit([this](const auto& alternative) { on(alternative); }, event);
   if (!is_working()) return std::exchange(step_, {});
   if (kill_at_ && !killed_at_ && now >= *kill_at_) {
     killed_at_ = list_at_ = now;
@@ -54,6 +53,7 @@ RunStep RunMachine::resume(const RunEvent& event, MonoTime now) {
   return std::exchange(step_, {});
 }
 
+/// Starts the command at the first notice, and sends SIGTERM at the first notice that forbids work.
 void RunMachine::on(const HoldNotice& notice) {
   claims_end_at_ = notice.ends_at;
   if (stage_ == Stage::releasing || (killed_at_ && stage_ == Stage::stopping && !notice.allows_work())) return;
@@ -91,7 +91,7 @@ void RunMachine::on(const CommandEnded& event) {
   if (!is_working()) return;
   first_end_ = {event.code, now_};
   if (event.leftovers.empty()) return finish(event.signal == SIGKILL);
-  if (!signalled_.empty()) step_.actions.emplace_back(SignalCommand{SIGCONT});  // or a suspended one would never end
+  if (!signalled_.empty()) step_.actions.emplace_back(SignalCommand{SIGCONT});  // a suspended leftover could never end
   on(ProcessesListed{event.leftovers});
 }
 
@@ -105,7 +105,7 @@ void RunMachine::on(const ProcessesListed& event) {
   stop_strays(await_leftovers(leftovers_));
 }
 
-// The first SIGINT is only passed on. After the second, the work has a moment to end. The third kills it.
+// The first SIGINT is only forwarded. After the second, the work has second_sigint_grace to end. The third kills it.
 void RunMachine::on(const SignalReceived& event) {
   const bool is_interrupt = event.number == SIGINT && !event.is_from_terminal;
   if (is_interrupt && now_ < std::exchange(interrupted_at_, now_) + echo_window) return;
@@ -117,11 +117,11 @@ void RunMachine::on(const SignalReceived& event) {
   } else {
     pass_to_command(event);
   }
-  if (is_repeated) kill_at_ = earlier(kill_at_, interrupts_ == 2 ? now_ + hurry_grace : now_);
+  if (is_repeated) kill_at_ = earlier(kill_at_, interrupts_ == 2 ? now_ + second_sigint_grace : now_);
 }
 
 void RunMachine::pass_to_command(const SignalReceived& event) {
-  told_to_end_ = told_to_end_ || is_termination_signal(event.number);
+  was_told_to_end_ = was_told_to_end_ || is_termination_signal(event.number);
   has_sigterm_ = has_sigterm_ || event.number == SIGTERM;
   if (!event.is_from_terminal) {
     step_.actions.emplace_back(SignalCommand{event.number, settings_.single_child});
@@ -142,17 +142,17 @@ void RunMachine::pass_to_leftovers(const SignalReceived& event) {
   const WorkProcesses readers = filter(recipients, [this](const WorkProcess& process) {
     return process.may_signal && (process.input != 0 || readers_.contains(process.pid));
   });
-  if (readers.empty() || std::exchange(told_to_end_, true)) return;
+  if (readers.empty() || std::exchange(was_told_to_end_, true)) return;
   step_.errors.push_back("the command's output may be incomplete: the signal stops its reader, " + describe(readers));
 }
 
-// SIGHUP and SIGQUIT do not count: a server reloads at the one, and Java prints its threads at the other.
+// SIGHUP and SIGQUIT may not end a process: servers reload at SIGHUP, and Java dumps its threads at SIGQUIT.
 void RunMachine::remember_signal(const WorkProcess& process, int number) {
-  const bool is_asked = number == SIGTERM || (number == SIGINT && !process.ignores_interrupt);
-  if (is_asked && process.may_signal) signalled_.insert(process.pid);
+  const bool terminates = number == SIGTERM || (number == SIGINT && !process.ignores_interrupt);
+  if (terminates && process.may_signal) signalled_.insert(process.pid);
 }
 
-// Returns the strays.
+// Returns the strays: the leftovers that are not worth waiting for. After a while, tells the user about the others.
 WorkProcesses RunMachine::await_leftovers(const WorkProcesses& leftovers) {
   std::map<int, const WorkProcess*> awaited;
   WorkProcesses strays;
@@ -174,7 +174,7 @@ WorkProcesses RunMachine::await_leftovers(const WorkProcesses& leftovers) {
     }
     awaited[process.pid] = &process;
   }
-  if (awaited.empty() || now_ < first_end_->time + silent_wait || std::exchange(has_noted_wait_, true)) return strays;
+  if (awaited.empty() || now_ < first_end_->time + note_after || std::exchange(has_noted_wait_, true)) return strays;
   if (!readers.empty()) {
     step_.notes.push_back(
         fmt::format("the claim stays held while the command's output is read by {}; to have a background process "
@@ -186,6 +186,7 @@ WorkProcesses RunMachine::await_leftovers(const WorkProcesses& leftovers) {
   return strays;
 }
 
+/// Sends SIGTERM to the strays after leftover_grace, and SIGKILL after stop_grace.
 void RunMachine::stop_strays(const WorkProcesses& strays) {
   if (std::ranges::none_of(strays, &WorkProcess::may_signal)) kill_strays_at_.reset();
   if (strays.empty()) return terminate_strays_at_.reset();
@@ -194,21 +195,21 @@ void RunMachine::stop_strays(const WorkProcesses& strays) {
     list_at_ = earlier(list_at_, terminate_strays_at_);
     return;
   }
-  // A process that a terminated one starts is part of its clean-up.
+  // The children of a terminated process are part of its clean-up, and get no SIGTERM.
   std::set<int> ending;
-  const WorkProcesses unaware = filter(strays, [&](const WorkProcess& process) {
+  const WorkProcesses not_yet_signalled = filter(strays, [&](const WorkProcess& process) {
     if (!terminated_.contains(process.pid) && !ending.contains(process.parent)) return true;
     ending.insert(process.pid);
     return false;
   });
-  const WorkProcesses recipients = signal_recipients(unaware);
+  const WorkProcesses recipients = signal_recipients(not_yet_signalled);
   send(recipients, SIGTERM,
        stage_ == Stage::running ? "stopping {}, which outlived the command; wait for background work in the command, "
                                   "or raise --leftover-grace"
                                 : "stopping {} of the command");
   for (const WorkProcess& process : recipients) {
     if (process.may_signal) terminated_.insert(process.pid);
-    told_to_end_ = told_to_end_ || process.pid < 0;  // without /proc, a reader may be among them
+    was_told_to_end_ = was_told_to_end_ || process.pid < 0;  // without /proc, a reader may be among them
   }
   if (std::ranges::none_of(strays, &WorkProcess::may_signal)) return;
   if (!kill_strays_at_) kill_strays_at_ = now_ + settings_.stop_grace;
@@ -221,7 +222,7 @@ void RunMachine::stop_strays(const WorkProcesses& strays) {
 }
 
 void RunMachine::kill_all(const WorkProcesses& processes) {
-  // A process cannot escape the signal for its group by a fork.
+  // Kill whole groups, so that no process escapes by a fork.
   std::set<int> groups;
   for (const WorkProcess& process : processes) {
     if (process.may_signal && groups.insert(process.group).second)
@@ -238,15 +239,15 @@ void RunMachine::kill_all(const WorkProcesses& processes) {
   step_.actions.emplace_back(Exit{lost_code});
 }
 
-// `announcement` is an error in which {} stands for the processes, or empty.
-void RunMachine::send(const WorkProcesses& processes, int number, std::string_view announcement) {
+// `message_format` is a message in which {} stands for the processes, or is empty.
+void RunMachine::send(const WorkProcesses& processes, int number, std::string_view message_format) {
   const WorkProcesses permitted = filter(processes, std::mem_fn(&WorkProcess::may_signal));
   for (const WorkProcess& process : permitted) {
     step_.actions.emplace_back(SignalProcess{process.pid, number});
     if (number != SIGKILL) step_.actions.emplace_back(SignalProcess{process.pid, SIGCONT});
   }
-  if (!permitted.empty() && !announcement.empty())
-    step_.errors.push_back(fmt::format(fmt::runtime(announcement), describe(permitted)));
+  if (!permitted.empty() && !message_format.empty())
+    step_.errors.push_back(fmt::format(fmt::runtime(message_format), describe(permitted)));
   report_denied(processes);
 }
 
@@ -271,8 +272,8 @@ void RunMachine::report_denied(const WorkProcesses& processes) {
 void RunMachine::finish(bool may_be_killed_by_guard) {
   if (stage_ == Stage::stopping) return release({}, lost_code);
   if (!may_be_killed_by_guard || now_ < guard_at_)
-    return release({.succeeded = !told_to_end_ && first_end_->code == 0}, first_end_->code);
-  // kondctl was suspended.
+    return release({.succeeded = !was_told_to_end_ && first_end_->code == 0}, first_end_->code);
+  // The guard's deadline has passed without a notice, so kondctl itself was suspended.
   step_.errors.emplace_back("the claim is lost: it was not renewed in time, and the guard killed the command");
   release({}, lost_code);
 }

@@ -17,7 +17,6 @@ struct RunSettings {
   bool single_child = false;                          // while the first process lives, only it gets signals
 };
 
-/// The types below are the events for a RunMachine.
 struct CommandNotStarted {
   int code = 127;  // as in a shell: 126 cannot be executed, 127 not found
   std::string why;
@@ -30,8 +29,8 @@ struct CommandEnded {
 };
 struct SignalReceived {
   int number = 0;
-  WorkProcesses processes = {};   // needed only if the signal is_termination_signal()
-  bool is_from_terminal = false;  // the command's process group has got the signal, and kondctl has not
+  WorkProcesses processes = {};   // needed only for a termination signal
+  bool is_from_terminal = false;  // the terminal sent it to the command's group, not to kondctl
 };
 struct ProcessesListed {
   WorkProcesses processes;
@@ -40,7 +39,7 @@ using RunEvent = std::variant<Woken, HoldNotice, CommandNotStarted, CommandEnded
 
 [[nodiscard]] bool is_termination_signal(int signal);
 
-/// The types below are the actions of a RunMachine. Its driver carries them out in their order.
+/// The actions of a RunMachine. Its driver executes them in order.
 struct StartCommand {};
 struct SignalCommand {
   int number = 0;
@@ -51,13 +50,13 @@ struct SignalProcess {
   int number = 0;
 };
 struct SetGuardDeadline {
-  MonoTime kill_at;  // the guard kills the command then, unless it gets another time
+  MonoTime kill_at;  // the watchdog process (GroupGuard) kills the command then, unless this is extended
 };
 struct ReleaseClaim {
-  WorkEnded end;  // a success: the command exited with 0, and nobody had told it or a reader of its output to end
+  WorkEnded end;  // succeeded: exit code 0, and neither the command nor a reader of its output was told to end
   int code = 0;   // the exit code after the release
 };
-/// Exit without a release, or without waiting for its end.
+/// Exit without a release, or without waiting for it to finish.
 struct Exit {
   int code = 0;
 };
@@ -71,11 +70,11 @@ struct RunStep {
   std::optional<MonoTime> wake_at;
 };
 
-/// Turns the notices of a Tenure, and the user's signals, into the start of a command and signals for its processes.
-/// The claims are released when the last process has ended.
+/// The state machine of `kondctl run` that supervises the command. From HoldNotices and the user's signals it decides
+/// when to start, terminate and kill the command's processes. The claims are released when the last process has ended.
 ///
-/// The processes that outlive the first one are leftovers. A leftover is awaited if it reads output of the work, if it
-/// has got a signal that asks it to end, or if its parent is awaited. The others are strays, and are stopped.
+/// A leftover is a process that outlives the command's first process. The machine waits for a leftover that reads the
+/// work's output, that was signalled to end, or whose parent is awaited. Other leftovers are strays, and are stopped.
 class RunMachine {
  public:
   explicit RunMachine(RunSettings settings = {}) : settings_(settings) {}
@@ -106,7 +105,7 @@ class RunMachine {
   [[nodiscard]] WorkProcesses await_leftovers(const WorkProcesses& leftovers);
   void stop_strays(const WorkProcesses& strays);
   void kill_all(const WorkProcesses& processes);
-  void send(const WorkProcesses& processes, int number, std::string_view announcement);
+  void send(const WorkProcesses& processes, int number, std::string_view message_format);
   void report_killed(const WorkProcesses& processes);
   void report_denied(const WorkProcesses& processes);
   void finish(bool may_be_killed_by_guard);
@@ -121,12 +120,12 @@ class RunMachine {
 
   MonoTime claims_end_at_;
   MonoTime guard_at_;
-  std::optional<MonoTime> kill_at_;    // when to kill all of a work that was told to end
-  std::optional<MonoTime> killed_at_;  // when that was done
-  bool told_to_end_ = false;           // the command or a reader of its output got a signal that asks it to end
+  std::optional<MonoTime> kill_at_;    // when to send SIGKILL to work that was told to end
+  std::optional<MonoTime> killed_at_;  // when SIGKILL was sent
+  bool was_told_to_end_ = false;       // the command or a reader of its output got a termination signal
   bool has_sigterm_ = false;           // the first process got SIGTERM
   bool is_group_stopping_ = false;     // the command's process group got SIGTERM because of the claim
-  int interrupts_ = 0;
+  int interrupts_ = 0;                 // the number of SIGINTs so far
   MonoTime interrupted_at_;
 
   std::optional<FirstEnd> first_end_;
@@ -136,12 +135,12 @@ class RunMachine {
   std::optional<MonoTime> kill_strays_at_;       // absent until they have got SIGTERM
   bool has_noted_wait_ = false;
 
-  // Sets of pids. No process leaves them: a list can miss a process at the moment when its parent ends.
+  // Sets of pids. They only grow, because a listing can miss a process at the moment when its parent ends.
   std::set<int> readers_;     // they have read output of the work, and may still be writing their result
   std::set<int> signalled_;   // they got a SIGTERM or SIGINT that kondctl has passed on
   std::set<int> terminated_;  // they got SIGTERM as strays
   std::set<int> killed_;
-  std::set<int> denied_;  // the user knows that kondctl may not signal them
+  std::set<int> denied_;  // reported to the user: kondctl may not signal them
 };
 
 }  // namespace konductor::kondctl

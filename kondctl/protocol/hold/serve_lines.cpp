@@ -14,18 +14,18 @@ namespace {
 
 using nlohmann::json;
 
-bool is_word_list(const json& value) {
-  return value.is_array() && std::all_of(value.begin(), value.end(), [](const json& one) { return one.is_string(); });
+bool is_string_list(const json& value) {
+  return value.is_array() && std::all_of(value.begin(), value.end(), [](const json& item) { return item.is_string(); });
 }
 
 ServeLine parse_begin(CallId id, const json& line) {
   const json with = line.value("with", json::array());
   const json callers = line.value("callers", json::array());
   const json inside = line.value("inside", json::array());
-  if (!is_word_list(line.at("args"))) return RejectedLine{id, "args must be a list of texts"};
-  if (!is_word_list(callers)) return RejectedLine{id, "callers must be a list of texts"};
-  if (!is_word_list(inside)) return RejectedLine{id, "inside must be a list of texts"};
-  if (!with.is_array() || !std::all_of(with.begin(), with.end(), is_word_list))
+  if (!is_string_list(line.at("args"))) return RejectedLine{id, "args must be a list of texts"};
+  if (!is_string_list(callers)) return RejectedLine{id, "callers must be a list of texts"};
+  if (!is_string_list(inside)) return RejectedLine{id, "inside must be a list of texts"};
+  if (!with.is_array() || !std::all_of(with.begin(), with.end(), is_string_list))
     return RejectedLine{id, "with must be a list of lists of texts"};
   BeginCall call{.id = id, .args = {}};
   line.at("args").get_to(call.args);
@@ -43,8 +43,8 @@ ServeLine parse_serve_line(std::string_view text) {
   if (id == 0) return RejectedLine{0, "the line needs an id, which is a whole number of at least 1"};
   if (line->contains("args") == line->contains("end")) return RejectedLine{id, "the line needs either args or end"};
   if (line->contains("args")) return parse_begin(id, *line);
-  const json& word = line->at("end");
-  const auto end = word.is_string() ? parse_stdio_line(word.get<std::string>()) : std::nullopt;
+  const json& end_value = line->at("end");
+  const auto end = end_value.is_string() ? parse_stdio_line(end_value.get<std::string>()) : std::nullopt;
   if (!end) return RejectedLine{id, R"(end must be "release" or "succeeded")"};
   return EndCall{id, *end};
 }
@@ -56,37 +56,37 @@ std::vector<ServeLine> ServeReader::feed(std::string_view bytes) {
   if (bytes.empty()) bytes = "\n";
   while (true) {
     const std::string_view piece = bytes.substr(0, bytes.find('\n'));
-    if (!skips_ && piece.size() > max_line_bytes - rest_.size()) {
+    if (!is_skipping_ && piece.size() > max_line_bytes - partial_line_.size()) {
       lines.emplace_back(RejectedLine{0, fmt::format("the line has more than {} bytes", max_line_bytes)});
-      rest_.clear();
-      skips_ = true;
+      partial_line_.clear();
+      is_skipping_ = true;
     }
-    if (!skips_) rest_ += piece;
+    if (!is_skipping_) partial_line_ += piece;
     if (piece.size() == bytes.size()) return lines;
     bytes.remove_prefix(piece.size() + 1);
-    if (!kube::trimmed(rest_).empty()) lines.push_back(parse_serve_line(rest_));
-    rest_.clear();
-    skips_ = false;
+    if (!kube::trimmed(partial_line_).empty()) lines.push_back(parse_serve_line(partial_line_));
+    partial_line_.clear();
+    is_skipping_ = false;
   }
 }
 
-void ServeBacklog::add(CallId id, json members, MonoTime now) {
-  if (id != 0) members["id"] = id;
+void ServeBacklog::add(CallId id, json fields, MonoTime now) {
+  if (id != 0) fields["id"] = id;
   const auto [backlog, is_new] = lines_.try_emplace(id);
-  if (is_new) turns_.push_back(id);
-  backlog->second.add(std::move(members), now);
+  if (is_new) order_.push_back(id);
+  backlog->second.add(std::move(fields), now);
 }
 
 std::string ServeBacklog::take() {
-  if (turns_.empty()) return {};
-  const CallId id = turns_.front();
-  turns_.pop_front();
+  if (order_.empty()) return {};
+  const CallId id = order_.front();
+  order_.pop_front();
   StdioBacklog& backlog = lines_.at(id);
   std::string text = backlog.take();
   if (backlog.is_empty()) {
     lines_.erase(id);
   } else {
-    turns_.push_back(id);
+    order_.push_back(id);
   }
   return text;
 }

@@ -11,16 +11,16 @@
 #include <variant>
 #include <vector>
 
-/// The format of `kondctl serve`, which docs/stdio.md promises to other programs.
+/// The JSON lines between `kondctl serve` and its parent process, usually an SDK. docs/stdio.md specifies them.
 namespace konductor::kondctl {
 
-/// The parent numbers its calls. 0 stands for none.
+/// The parent's number for a call, which is one kondctl command. 0 means no call.
 using CallId = std::uint64_t;
 
 struct BeginCall {
   CallId id = 0;
   std::vector<std::string> args;                    // a command line without the program's name
-  std::vector<std::vector<std::string>> with = {};  // those of more claims
+  std::vector<std::vector<std::string>> with = {};  // the command lines of further claims
   std::vector<std::string> callers = {};            // as in the callers_variable
   std::vector<std::string> inside = {};             // as in the enclosing_variable
 };
@@ -34,27 +34,27 @@ struct RejectedLine {
 };
 using ServeLine = std::variant<BeginCall, EndCall, RejectedLine>;
 
-/// Reads standard input. A wrong line has no effect on the others.
+/// Splits standard input into lines, and parses them. An invalid line does not affect the other lines.
 class ServeReader {
  public:
   static constexpr std::size_t max_line_bytes = std::size_t{64} << 10U;
-  /// Returns the lines that `bytes` completes. No bytes mean the end of the input, which may lack its line break.
+  /// Returns the lines that `bytes` completes. Empty `bytes` means end of input, which completes the last line.
   [[nodiscard]] std::vector<ServeLine> feed(std::string_view bytes);
 
  private:
-  std::string rest_;
-  bool skips_ = false;  // the present line is too long, and was rejected
+  std::string partial_line_;
+  bool is_skipping_ = false;  // the present line is too long, and was rejected
 };
 
-/// A StdioBacklog for each call. The calls take turns.
+/// The unwritten output lines, in a StdioBacklog for each call. take() visits the calls round-robin.
 class ServeBacklog {
  public:
-  void add(CallId id, nlohmann::json members, MonoTime now);
+  void add(CallId id, nlohmann::json fields, MonoTime now);
   [[nodiscard]] std::string take();
 
  private:
   std::map<CallId, StdioBacklog> lines_;  // none is empty
-  std::deque<CallId> turns_;              // the keys of lines_
+  std::deque<CallId> order_;              // the keys of lines_
 };
 
 }  // namespace konductor::kondctl

@@ -9,7 +9,6 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
 constexpr int stdio_version = 1;
@@ -43,46 +42,46 @@ std::pair<std::string_view, std::string_view> level_and_name_of(Topic topic) {
 }  // namespace
 
 nlohmann::json line_fields(const HoldNotice& notice) {
-  nlohmann::json members = {{"event", name_of(notice.state)}, {"deadline", seconds_since_boot(notice.times.kill)}};
-  if (notice.allows_work()) members["stopAt"] = seconds_since_boot(notice.times.terminate);
-  if (!notice.message.empty()) members["message"] = notice.message;
-  return members;
+  nlohmann::json fields = {{"event", name_of(notice.state)}, {"deadline", seconds_since_boot(notice.times.kill)}};
+  if (notice.allows_work()) fields["stopAt"] = seconds_since_boot(notice.times.terminate);
+  if (!notice.message.empty()) fields["message"] = notice.message;
+  return fields;
 }
 
 nlohmann::json line_fields(const Note& note) {
   const auto [level, topic] = level_and_name_of(note.topic);
-  nlohmann::json members = {{"event", "note"}, {"level", level}, {"message", kube::trimmed(note.text)}};
-  if (!topic.empty()) members["topic"] = topic;
-  return members;
+  nlohmann::json fields = {{"event", "note"}, {"level", level}, {"message", kube::trimmed(note.text)}};
+  if (!topic.empty()) fields["topic"] = topic;
+  return fields;
 }
 
-nlohmann::json line_fields(const CallOutcome& ending) {
-  std::string message = ending.code == ExitCode::interrupted ? ending.how_interrupted : "";
-  std::istringstream errors(ending.errors);
+nlohmann::json line_fields(const CallOutcome& outcome) {
+  std::string message = outcome.code == ExitCode::interrupted ? outcome.how_interrupted : "";
+  std::istringstream errors(outcome.errors);
   for (std::string line; std::getline(errors, line);) message += (message.empty() ? "" : "; ") + line;
-  nlohmann::json members = {{"event", "ended"}, {"exitCode", static_cast<int>(ending.exit_code())}};
-  if (!message.empty()) members["message"] = message;
-  if (ending.retry_after_s > 0) members["retryAfter"] = ending.retry_after_s;
-  if (!ending.warning.empty()) members["warning"] = ending.warning;
-  return members;
+  nlohmann::json fields = {{"event", "ended"}, {"exitCode", static_cast<int>(outcome.exit_code())}};
+  if (!message.empty()) fields["message"] = message;
+  if (outcome.retry_after_s > 0) fields["retryAfter"] = outcome.retry_after_s;
+  if (!outcome.warning.empty()) fields["warning"] = outcome.warning;
+  return fields;
 }
 
 std::optional<WorkEnded> parse_stdio_line(std::string_view line) {
   constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";  // .NET and PowerShell begin a stream with it
   if (line.starts_with(byte_order_mark)) line.remove_prefix(byte_order_mark.size());
-  const std::string word = kube::in_lower_case(kube::trimmed(line));
-  if (word != "release" && word != "succeeded") return std::nullopt;
-  return WorkEnded{word == "succeeded"};
+  const std::string command = kube::in_lower_case(kube::trimmed(line));
+  if (command != "release" && command != "succeeded") return std::nullopt;
+  return WorkEnded{command == "succeeded"};
 }
 
-void StdioBacklog::add(nlohmann::json members, MonoTime now) {
-  members["version"] = stdio_version;
-  members["now"] = seconds_since_boot(now);
-  Line line{members.at("event").get<std::string>(),
-            members.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace) + "\n"};
-  constexpr std::size_t room_for_notes = 8;
-  const std::size_t room = line.event == "note" ? room_for_notes : 1;
-  if (lines_.size() >= room && lines_.back().event == line.event) lines_.pop_back();
+void StdioBacklog::add(nlohmann::json fields, MonoTime now) {
+  fields["version"] = stdio_version;
+  fields["now"] = seconds_since_boot(now);
+  Line line{fields.at("event").get<std::string>(),
+            fields.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace) + "\n"};
+  constexpr std::size_t max_notes = 8;
+  const std::size_t capacity = line.event == "note" ? max_notes : 1;
+  if (lines_.size() >= capacity && lines_.back().event == line.event) lines_.pop_back();
   lines_.push_back(std::move(line));
 }
 

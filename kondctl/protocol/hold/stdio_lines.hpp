@@ -10,10 +10,10 @@
 #include <string>
 #include <string_view>
 
-/// The format of `hold --stdio`, which docs/stdio.md promises to other programs.
+/// The JSON lines between `hold --stdio` and its parent process. docs/stdio.md specifies them.
 namespace konductor::kondctl {
 
-/// How a call has ended.
+/// How a command has ended: the content of the last line, "ended".
 struct CallOutcome {
   ExitCode code = ExitCode::done;
   std::string how_interrupted = {};
@@ -21,25 +21,24 @@ struct CallOutcome {
   std::string warning = {};
   std::int64_t retry_after_s = 0;  // 0: unknown
 
-  /// A wait that the parent ends is no Ctrl-C.
+  /// The parent ends a wait by an interrupt, but that is no Ctrl-C. So it is reported as `terminated`.
   [[nodiscard]] ExitCode exit_code() const { return code == ExitCode::interrupted ? ExitCode::terminated : code; }
 };
 
 /// Each returns the fields of a line.
 [[nodiscard]] nlohmann::json line_fields(const HoldNotice& notice);
 [[nodiscard]] nlohmann::json line_fields(const Note& note);
-[[nodiscard]] nlohmann::json line_fields(const CallOutcome& ending);
+[[nodiscard]] nlohmann::json line_fields(const CallOutcome& outcome);
 
-/// Returns what a line of standard input says. Letter case, and blanks around the word, do not count. Returns nothing
-/// for an unknown word.
+/// Parses the input "release" or "succeeded", ignoring case and surrounding blanks. Returns nothing for other input.
 [[nodiscard]] std::optional<WorkEnded> parse_stdio_line(std::string_view line);
 
-/// The lines that the reader has no room for yet. They stay few, however long it does not read: a line replaces the one
-/// before it, if that is of the same event. Only the first few notes are spared.
+/// Output lines that the parent has not read yet. The backlog stays small: a new line replaces the last line if both
+/// have the same event. Notes are replaced only when the backlog has several lines.
 class StdioBacklog {
  public:
-  /// `members` has the member `event`.
-  void add(nlohmann::json members, MonoTime now);
+  /// `fields` must contain "event".
+  void add(nlohmann::json fields, MonoTime now);
   /// Removes the first line, and returns it with its line break. Empty if there is none.
   [[nodiscard]] std::string take();
   [[nodiscard]] bool is_empty() const { return lines_.empty(); }

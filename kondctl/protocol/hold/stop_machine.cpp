@@ -13,17 +13,17 @@ StopTimes stop_times(MonoTime lost_at, Duration ttl, Duration stop_grace) noexce
   return {.terminate = lost_at - margin - grace, .kill = lost_at - margin, .guard = lost_at - margin / 2};
 }
 
-StopMachine::StopMachine(StopSettings settings, CombinedExpiry term)
-    : settings_(settings), ttl_(term.ttl), last_{State::granted, times_before(term.lost_at), term.lost_at} {
+StopMachine::StopMachine(StopSettings settings, CombinedExpiry expiry)
+    : settings_(settings), ttl_(expiry.ttl), last_{State::granted, times_before(expiry.lost_at), expiry.lost_at} {
   step_.notices.push_back(last_);
 }
 
 StopStep StopMachine::resume(const StopEvent& event, MonoTime now) {
   if (has_ended_) return {};
   now_ = now;
-  // Work that reads the clock has stopped already, so an event that kondctl sees late must not take that back.
+  // Work that watches the clock has stopped already, so a renewal that kondctl sees late must not undo the loss.
   if (!settings_.recovers) check_clock();
-  std::visit([this](const auto& one) { on(one); }, event);
+  std::visit([this](const auto& alternative) { on(alternative); }, event);
   if (!has_ended_) {
     check_clock();
     if (last_.state == State::lost && now >= last_.times.kill) announce(State::overdue, last_.message);
@@ -50,7 +50,7 @@ void StopMachine::on(const ClaimLoss& loss) {
 }
 
 void StopMachine::on(const WorkEnded& event) {
-  constexpr Duration timeout_after_loss = std::chrono::seconds{2};  // the API server is probably away
+  constexpr Duration timeout_after_loss = std::chrono::seconds{2};  // the API server is probably unreachable
   const bool holds = last_.allows_work();
   has_ended_ = true;
   step_.release = {now_ + (holds ? release_timeout : timeout_after_loss), {holds && event.succeeded, event.has_begun}};

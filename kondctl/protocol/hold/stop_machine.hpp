@@ -13,16 +13,16 @@ namespace konductor::kondctl {
 inline constexpr Duration release_timeout = std::chrono::seconds{10};
 
 struct StopSettings {
-  Duration stop_grace = std::chrono::seconds{10};  // the time to stop in, if the TTL is long enough
-  // A renewal counts until StopTimes::kill. This must be false if the work reads the clock itself.
+  Duration stop_grace = std::chrono::seconds{10};  // from SIGTERM to SIGKILL, if the TTL is long enough
+  // Whether a renewal until StopTimes::kill lets the work continue. Must be false if the work watches the clock itself.
   bool recovers = false;
 };
 
-/// The times at which work is stopped if no renewal succeeds before. All of them are before the claim is lost.
+/// When the work is stopped unless a renewal succeeds first. All three times are before the claim expires.
 struct StopTimes {
   MonoTime terminate;  // the work must begin to stop
   MonoTime kill;       // the work must have ended
-  MonoTime guard;      // the guard process ends it, if kondctl has not
+  MonoTime guard;      // the watchdog process (GroupGuard) kills the work, if kondctl has not
 };
 [[nodiscard]] StopTimes stop_times(MonoTime lost_at, Duration ttl, Duration stop_grace) noexcept;
 
@@ -35,14 +35,14 @@ struct WorkEnded {
 };
 using StopEvent = std::variant<Woken, ClaimRenewed, ClaimLoss, WorkEnded>;
 
-/// Tells the work how its claims stand.
+/// Tells the work whether its claims are still held, and by when it must stop.
 struct HoldNotice {
   enum class State {
     granted,
     renewed,
     expiring,  // not renewed in time, but StopSettings::recovers; `renewed` or `lost` follows
-    revoking,  // the holder is asked to leave; `lost` follows at times.kill
-    lost,      // comes again if the times get earlier
+    revoking,  // the operator revokes the claim; `lost` follows at times.kill
+    lost,      // repeated if the times move earlier
     overdue    // times.kill has come, and the work has not ended; the last notice
   };
   State state = State::granted;
@@ -63,10 +63,11 @@ struct StopStep {
   std::optional<MonoTime> wake_at;
 };
 
-/// Says when work under granted claims must stop. It releases them only when the work has ended, also after a loss.
+/// The state machine that decides when work must stop, from the renewals and losses of its claims. It requests the
+/// release only after the work has ended, even if a claim is lost.
 class StopMachine {
  public:
-  StopMachine(StopSettings settings, CombinedExpiry term);
+  StopMachine(StopSettings settings, CombinedExpiry expiry);
 
   [[nodiscard]] StopStep resume(const StopEvent& event, MonoTime now);
 

@@ -29,8 +29,8 @@ using WorkProcesses = std::vector<WorkProcess>;
 /// Takes the name, the state and the ignored signals from the text of /proc/PID/stat.
 void parse_process_stat(std::string_view stat, WorkProcess& process);
 
-/// Returns the processes that get a signal which is meant for all. A child in another process group does not get it,
-/// because its parent passes signals on: `timeout` and kondctl do.
+/// Returns the processes to signal in order to reach all the work. A child in another process group is left out,
+/// because its parent forwards signals, as `timeout` and kondctl do.
 [[nodiscard]] WorkProcesses signal_recipients(std::span<const WorkProcess> processes);
 
 /// Returns "process 12 (gzip)" or "processes 12 (gzip), 13 (tee)". A long list ends with "and 30 more".
