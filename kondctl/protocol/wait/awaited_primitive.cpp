@@ -4,14 +4,13 @@
 
 namespace konductor::kondctl {
 
-Result<void> AwaitedPrimitive::see(std::shared_ptr<const nlohmann::json> object, const WaitRequest& request) {
+Result<void> AwaitedPrimitive::update(std::shared_ptr<const nlohmann::json> object, const WaitRequest& request) {
   auto meta = kube::parse_meta(*object);
   if (!meta) return meta.error();
   object_ = std::move(object);
   meta_ = std::move(*meta);
   verdict_ = wait_verdict(*object_, request.kind->wait, request.round);
-  // This object is being deleted, and kondctl has not waited for it. It waits for the next one with this name, which
-  // has not failed.
+  // The object was already being deleted when the wait began. So its failure does not count: kondctl awaits a new one.
   const bool is_skipped = meta_.deleting && !is_bound();
   if (is_skipped && has_failed()) verdict_.kind = core::WaitVerdict::Kind::waiting;
   return {};

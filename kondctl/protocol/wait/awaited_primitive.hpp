@@ -15,8 +15,8 @@ namespace konductor::kondctl {
 /// The primitive that a WaitMachine waits for, as the API server showed it last.
 class AwaitedPrimitive {
  public:
-  /// Takes a new state. Fails if it is no object of the API.
-  [[nodiscard]] Result<void> see(std::shared_ptr<const nlohmann::json> object, const WaitRequest& request);
+  /// Stores a new state of the primitive. Fails if its metadata is invalid.
+  [[nodiscard]] Result<void> update(std::shared_ptr<const nlohmann::json> object, const WaitRequest& request);
   /// Call this if the primitive does not exist.
   void forget() { object_.reset(); }
 
@@ -28,19 +28,18 @@ class AwaitedPrimitive {
   [[nodiscard]] const kube::ObjectMeta& meta() const { return meta_; }
   [[nodiscard]] const core::WaitVerdict& verdict() const { return verdict_; }
 
-  /// From now on only this object counts, and no later one with its name. Call this when kondctl waits for it or joins
-  /// it.
+  /// Pins the UID, so that a later object with the same name does not count. Call this when the wait or join begins.
   void bind() { uid_ = meta_.uid; }
   void unbind() { uid_.clear(); }
   [[nodiscard]] bool is_bound() const { return !uid_.empty(); }
-  /// Returns whether the last state is that of another object than the one that counts.
+  /// Returns whether the object was deleted and created again since bind().
   [[nodiscard]] bool is_replaced() const { return is_bound() && exists() && meta_.uid != uid_; }
 
  private:
   std::shared_ptr<const nlohmann::json> object_;
   kube::ObjectMeta meta_;
   core::WaitVerdict verdict_;
-  std::string uid_;  // of the object that counts; empty: any
+  std::string uid_;  // set by bind(); empty: any UID counts
 };
 
 }  // namespace konductor::kondctl

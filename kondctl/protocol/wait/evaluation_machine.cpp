@@ -15,17 +15,16 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
 using core::ObservedState;
 using nlohmann::json;
 
-constexpr int most_decisions = 8;  // after one event
-constexpr Duration shortest_look = std::chrono::milliseconds{5};
-constexpr Duration plugin_retry = std::chrono::seconds{1};  // if its process cannot run now
-constexpr Duration longest_look = std::chrono::hours{24};
-constexpr Duration longest_namespace_check = std::chrono::seconds{5};  // after the wait is over
+constexpr int max_decisions = 8;  // after one event
+constexpr Duration min_requeue_delay = std::chrono::milliseconds{5};
+constexpr Duration plugin_retry = std::chrono::seconds{1};  // if the plugin's process cannot run now
+constexpr Duration max_requeue_delay = std::chrono::hours{24};
+constexpr Duration namespace_check_timeout = std::chrono::seconds{5};  // after the wait is over
 
 json as_json(const core::PlanCondition& condition) {
   const char* status = condition.status == core::ConditionStatus::true_    ? "True"
@@ -34,22 +33,23 @@ json as_json(const core::PlanCondition& condition) {
   return {{"type", condition.type}, {"status", status}, {"reason", condition.reason}, {"message", condition.message}};
 }
 
-/// Returns the exit code for an answer that waiting does not change. Returns nothing for other answers.
-std::optional<ExitCode> hopeless(const core::ObservedObject& answer, const std::vector<core::Dependency>& needs) {
-  if (answer.state == ObservedState::malformed) return ExitCode::usage;
-  if (answer.state == ObservedState::forbidden) return ExitCode::refused;
-  if (answer.state != ObservedState::not_installed) return std::nullopt;
+/// Returns an exit code if the object cannot be read, and waiting would not change that.
+std::optional<ExitCode> permanent_failure(const core::ObservedObject& object,
+                                          const std::vector<core::Dependency>& dependencies) {
+  if (object.state == ObservedState::malformed) return ExitCode::usage;
+  if (object.state == ObservedState::forbidden) return ExitCode::refused;
+  if (object.state != ObservedState::not_installed) return std::nullopt;
   // A type that the user named with its group may be installed later. Without a group it is a typing mistake.
-  const auto need = std::ranges::find(needs, answer.dependency_id, &core::Dependency::id);
-  const bool may_come =
-      need != needs.end() && !need->kind.empty() && (!need->group.empty() || need->kind.find('.') != std::string::npos);
-  return may_come ? std::nullopt : std::optional(ExitCode::failed);
+  const auto dependency = std::ranges::find(dependencies, object.dependency_id, &core::Dependency::id);
+  const bool may_be_installed = dependency != dependencies.end() && !dependency->kind.empty() &&
+                                (!dependency->group.empty() || dependency->kind.find('.') != std::string::npos);
+  return may_be_installed ? std::nullopt : std::optional(ExitCode::failed);
 }
 
-/// Only the user's own rights limit what the decision sees. Each object has a watch of its own, because a Role may
-/// allow no more than single names, or no more than `get`.
-core::ObservedView::Settings users_view(const core::KindDeclaration& kind,
-                                        std::span<const core::KindDeclaration> kinds) {
+/// Only the user's own permissions limit what the decision sees. Each object has its own watch, because a Role may
+/// allow only single names, or only `get`.
+core::ObservedView::Settings view_settings(const core::KindDeclaration& kind,
+                                           std::span<const core::KindDeclaration> kinds) {
   core::ObservedView::Settings settings;
   settings.scope.cluster_types.reset();
   settings.scope.secrets = kind.min_host_minor >= 3;
@@ -70,9 +70,7 @@ class UnstoredPrimitive {
         spec_(spec.dump()),
         object_({{"metadata", {{"namespace", ns}}}, {"spec", spec}, {"status", json::object()}}) {}
 
-  /// Runs the decision of the kind.
   [[nodiscard]] Result<core::Plan> decide(std::span<const core::ObservedObject> observed, kube::WallTime now) const;
-  /// Stores the result of a decision.
   void store(const core::Plan& plan);
 
   [[nodiscard]] const kube::NamespacedName& name() const { return name_; }
@@ -117,7 +115,7 @@ class EvaluationMachine::Impl {
        Now started, std::span<const core::KindDeclaration> kinds)
       : state_(settings, started.mono),
         primitive_(kind, ns, spec, started.server),
-        view_(users_view(kind, kinds)),
+        view_(view_settings(kind, kinds)),
         progress_(settings, started.mono) {}
 
   EvaluationStep resume(const EvaluationEvent& event, Now now);
@@ -126,7 +124,7 @@ class EvaluationMachine::Impl {
   [[nodiscard]] bool seeks_types() const { return view_.seeks_types(); }
   [[nodiscard]] const json& status() const { return primitive_.object()["status"]; }
   [[nodiscard]] const std::map<core::WatchTarget, kube::MissingPermission>& missing_permissions() const {
-    return missing_rights_;
+    return missing_permissions_;
   }
 
  private:
@@ -138,9 +136,9 @@ class EvaluationMachine::Impl {
   void on(const Signalled& event);
 
   void decide();
-  core::PendingDependencies::Next ask_for(const std::vector<core::Dependency>& needs);
+  core::PendingDependencies::Next watch_dependencies(const std::vector<core::Dependency>& dependencies);
   void carry_out(const core::Plan& plan);
-  void judge(const std::vector<core::Dependency>& needs);
+  void evaluate(const std::vector<core::Dependency>& dependencies);
 
   [[nodiscard]] Deadlines<Due> deadlines() const;
   void on_due(Due due);
@@ -150,19 +148,19 @@ class EvaluationMachine::Impl {
   MachineState<EvaluationStep, MachineSettings> state_;
   UnstoredPrimitive primitive_;
   core::ObservedView view_;
-  core::PendingDependencies needs_;    // says whether to wait for objects that the decision asked for
-  bool changed_ = true;                // something has changed that the decision looks at
+  core::PendingDependencies pending_;  // says whether to wait for objects that the decision asked for
+  bool changed_ = true;                // an observed object has changed since the last decision
   std::optional<MonoTime> decide_at_;  // when to decide again if nothing changes
   std::string refusal_;                // why the API server last refused a watch
   ErrorCause refusal_cause_;
-  std::map<core::WatchTarget, kube::MissingPermission> missing_rights_;
+  std::map<core::WatchTarget, kube::MissingPermission> missing_permissions_;
   bool polls_ = false;            // the user was told that a watch is forbidden
   std::set<std::string> warned_;  // the reasons of the decision's warnings that the user has seen
-  Outage outage_;                 // lasts from a failure of any watch, or of discovery, to the next good event
-  Progress progress_;
+  OutageTracker outage_;          // lasts from a failure of any watch, or of discovery, to the next good event
+  ProgressReporter progress_;
   NamespaceCheck namespaces_;
   std::set<core::WatchTarget> targets_;  // of `view_` and `namespaces_`
-  std::optional<MonoTime> end_at_;       // set once the wait is over: until then `namespaces_` may still answer
+  std::optional<MonoTime> end_at_;       // set once the wait is over: the deadline for `namespaces_`
   WaitOutcome outcome_;
   bool finished_ = false;
 };
@@ -170,7 +168,7 @@ class EvaluationMachine::Impl {
 EvaluationStep EvaluationMachine::Impl::resume(const EvaluationEvent& event, Now now) {
   if (finished_) return {};
   state_.begin(now);
-  std::visit([this](const auto& one) { on(one); }, event);
+  std::visit([this](const auto& alternative) { on(alternative); }, event);
   if (changed_ && !finished_ && !end_at_) decide();
   while (const auto due = deadlines().due(now.mono)) on_due(*due);
   for (std::string& message : namespaces_.take_missing()) state_.note(std::move(message), Topic::setup);
@@ -178,7 +176,7 @@ EvaluationStep EvaluationMachine::Impl::resume(const EvaluationEvent& event, Now
   if (end_at_ && targets_.empty() && !finished_) finish(ExitCode::done, {});
   targets_.insert(view_.targets().begin(), view_.targets().end());
   if (!finished_) {
-    if (auto words = progress_.take_due(now.mono)) state_.note(std::move(*words), Topic::waiting);
+    if (auto message = progress_.take_due(now.mono)) state_.note(std::move(*message), Topic::waiting);
     state_.step.wake_at = earlier(deadlines().next(), progress_.next());
   }
   return std::exchange(state_.step, {});
@@ -190,7 +188,7 @@ void EvaluationMachine::Impl::on(const ObjectObserved& event) {
   if (namespaces_.on_event(event.target, event.event)) return;
   if (event.event.kind != kube::ViewEvent::Kind::failed) {
     outage_.end();
-    missing_rights_.erase(event.target);
+    missing_permissions_.erase(event.target);
     if (!event.event.message.empty() && !std::exchange(polls_, true))
       state_.note("you may not watch " + kube::to_string(event.target.resource) + ", so kondctl polls");
   } else if (is_retryable(event.event.code)) {
@@ -198,7 +196,8 @@ void EvaluationMachine::Impl::on(const ObjectObserved& event) {
   } else {
     refusal_ = event.event.message;
     refusal_cause_ = event.event.cause;
-    if (auto right = kube::missing_permission(event.event.cause)) missing_rights_[event.target] = std::move(*right);
+    if (auto permission = kube::missing_permission(event.event.cause))
+      missing_permissions_[event.target] = std::move(*permission);
   }
   changed_ = !view_.on_event(event.target, event.event).empty() || changed_;
 }
@@ -222,7 +221,7 @@ void EvaluationMachine::Impl::on(const Signalled& event) {
 
 void EvaluationMachine::Impl::decide() {
   using Next = core::PendingDependencies::Next;
-  for (int turn = 0; turn < most_decisions; ++turn) {
+  for (int round = 0; round < max_decisions; ++round) {
     changed_ = false;
     decide_at_.reset();
     const std::vector<core::ObservedObject> observed = view_.shown_to(primitive_.name(), state_.now.server);
@@ -231,10 +230,9 @@ void EvaluationMachine::Impl::decide() {
       decide_at_ = state_.now.mono + plugin_retry;
       return;
     }
-    if (!plan) {
+    if (!plan)
       return finish(plan.error().code == Errc::invalid ? ExitCode::usage : ExitCode::failed, plan.error().detail);
-    }
-    const Next next = ask_for(plan->dependencies);
+    const Next next = watch_dependencies(plan->dependencies);
     if (next == Next::wait) return;
     if (next == Next::decide_again) continue;
     carry_out(*plan);
@@ -244,13 +242,14 @@ void EvaluationMachine::Impl::decide() {
   }
 }
 
-/// Watches the objects that a decision asks for. Returns what happens to the decision until they are known.
-core::PendingDependencies::Next EvaluationMachine::Impl::ask_for(const std::vector<core::Dependency>& needs) {
-  const bool asked = view_.want(primitive_.name(), needs);
-  const auto next = needs_.after_decision(asked, view_.is_unanswered(primitive_.name()), state_.now.mono);
+/// Watches the objects that a decision depends on. Returns whether to apply its plan, decide again, or wait for them.
+core::PendingDependencies::Next EvaluationMachine::Impl::watch_dependencies(
+    const std::vector<core::Dependency>& dependencies) {
+  const bool is_new = view_.want(primitive_.name(), dependencies);
+  const auto next = pending_.after_decision(is_new, view_.is_unanswered(primitive_.name()), state_.now.mono);
   if (next == core::PendingDependencies::Next::carry_out) return next;
   changed_ = next == core::PendingDependencies::Next::decide_again;
-  decide_at_ = needs_.until();
+  decide_at_ = pending_.until();
   return next;
 }
 
@@ -260,31 +259,29 @@ void EvaluationMachine::Impl::carry_out(const core::Plan& plan) {
     if (event.warning && warned_.insert(event.reason).second) state_.note("warning: " + event.message, Topic::setup);
   if (plan.look_again_at) {
     const Duration in{*plan.look_again_at - state_.now.server.time_since_epoch().count()};
-    decide_at_ = state_.now.mono + std::clamp(in, shortest_look, longest_look);
+    decide_at_ = state_.now.mono + std::clamp(in, min_requeue_delay, max_requeue_delay);
   }
-  judge(plan.dependencies);
+  evaluate(plan.dependencies);
 }
 
-void EvaluationMachine::Impl::judge(const std::vector<core::Dependency>& needs) {
+void EvaluationMachine::Impl::evaluate(const std::vector<core::Dependency>& dependencies) {
   const core::WaitVerdict verdict = primitive_.verdict();
   outcome_.phase = status().value("phase", "");
   outcome_.phase_message = verdict.message;
   outcome_.served = verdict.kind == core::WaitVerdict::Kind::served;
   namespaces_.look_up();
   if (outcome_.served) {
-    end_at_ = earlier(state_.settings.deadline, state_.now.mono + longest_namespace_check);
-    return progress_.nothing();
+    end_at_ = earlier(state_.settings.deadline, state_.now.mono + namespace_check_timeout);
+    return progress_.clear();
   }
-  if (verdict.kind == core::WaitVerdict::Kind::failed) {
+  if (verdict.kind == core::WaitVerdict::Kind::failed)
     return finish(ExitCode::not_met, outcome_.phase + (verdict.message.empty() ? "" : ": " + verdict.message));
-  }
   for (const core::ObservedObject& object : view_.shown_to(primitive_.name(), state_.now.server)) {
-    if (const auto code = hopeless(object, needs)) {
+    if (const auto code = permanent_failure(object, dependencies))
       return finish(*code, object.message.empty() ? refusal_ : object.message, refusal_cause_);
-    }
   }
-  if (verdict.message.empty()) return progress_.nothing();
-  progress_.about("waiting", "waiting: " + verdict.message);
+  if (verdict.message.empty()) return progress_.clear();
+  progress_.set("waiting", "waiting: " + verdict.message);
 }
 
 // ---- time, and the end
@@ -326,7 +323,7 @@ void EvaluationMachine::Impl::finish(ExitCode code, std::string message, ErrorCa
   state_.step.finish = outcome_;
 }
 
-// ---- the outside
+// ---- the public interface
 
 EvaluationMachine::EvaluationMachine(const core::KindDeclaration& kind, const std::string& ns, const json& spec,
                                      const MachineSettings& settings, Now started,

@@ -27,7 +27,7 @@ struct ObjectObserved {
   core::WatchTarget target;
   kube::ViewEvent event;
 };
-/// The types that the API server serves, or why they are not known. The machine needs them while seeks_types().
+/// The result of API discovery. The driver must send it while seeks_types() is true.
 struct TypesListed {
   Result<core::ObservedView::Types> types;
 };
@@ -39,12 +39,12 @@ struct EvaluationStep {
   std::vector<Note> notes;
 };
 
-/// Waits until a primitive reaches a phase, although it exists in no cluster. The user gives its spec, and this machine
-/// runs the kind's decision whenever something changes that the decision looks at. It keeps the state and status that
-/// the operator would store.
+/// The state machine that waits for conditions without an operator. The user gives the spec of a primitive that exists
+/// in no cluster. The machine runs the plugin's decision locally whenever an observed object changes, and keeps the
+/// state and status that the operator would store.
 class EvaluationMachine {
  public:
-  /// `kind` must outlive the machine. `kinds` say whether their own primitives are available.
+  /// `kind` must outlive the machine. `kinds` are the other loaded kinds, whose primitives the spec may wait for.
   EvaluationMachine(const core::KindDeclaration& kind, const std::string& ns, const nlohmann::json& spec,
                     const MachineSettings& settings, Now started, std::span<const core::KindDeclaration> kinds = {});
   ~EvaluationMachine();
@@ -55,11 +55,11 @@ class EvaluationMachine {
   /// Returns what the driver has to watch, as of the last resume().
   [[nodiscard]] const std::set<core::WatchTarget>& watch_targets() const;
   [[nodiscard]] bool seeks_types() const;
-  /// Returns the namespaces in which it has seen no object, and of which it could not learn whether they exist.
+  /// Returns the namespaces that seemed empty, and whose existence could not be checked.
   [[nodiscard]] std::vector<std::string> unchecked_namespaces() const;
   /// Returns the status that the operator would write.
   [[nodiscard]] const nlohmann::json& status() const;
-  /// Returns the rights that the API server missed, for each watch that it refuses now.
+  /// Returns the missing permission for each watch that RBAC currently refuses.
   [[nodiscard]] const std::map<core::WatchTarget, kube::MissingPermission>& missing_permissions() const;
 
  private:

@@ -8,12 +8,11 @@
 #include <fmt/format.h>
 
 namespace konductor::kondctl {
-
 namespace {
 
-constexpr Duration first_look = std::chrono::seconds{1};
-constexpr Duration first_look_for_participant = std::chrono::milliseconds{50};
-constexpr Duration longest_pause = std::chrono::minutes{5};
+constexpr Duration first_poll = std::chrono::seconds{1};
+constexpr Duration first_participant_poll = std::chrono::milliseconds{50};
+constexpr Duration max_pause = std::chrono::minutes{5};
 
 }  // namespace
 
@@ -23,41 +22,41 @@ ExistingClaim evaluate_participant(const nlohmann::json& object, const ClaimSnap
   if (!request.join->crosses_namespaces() && !belongs_to_primitive(view.claim, primitive))
     return {Use::unclear, {}, {}};
   if (core::is_terminal(view.claim.status.phase)) return {Use::replace, {}, {}};
-  const std::string differs = difference_of_joining(object, *request.join);
+  const std::string differs = counted_claim_difference(object, *request.join);
   if (differs.empty()) return {Use::adopt, {}, {}};
   return {Use::refuse, ExitCode::failed,
           fmt::format("the same participant has already joined {} with claim {}, which has a different {}",
                       subject_of(request), view.claim.metadata.name.name, differs)};
 }
 
-JoinedClaim::JoinedClaim(bool waits) : pause_(waits ? first_look : first_look_for_participant) {}
+JoinedClaim::JoinedClaim(bool waits) : pause_(waits ? first_poll : first_participant_poll) {}
 
-JoinedClaim::Next JoinedClaim::on_look(const Result<nlohmann::json>& answer, const WaitRequest& request, bool served,
+JoinedClaim::Next JoinedClaim::on_poll(const Result<nlohmann::json>& response, const WaitRequest& request, bool served,
                                        MonoTime now) {
-  pause_ = std::min(pause_ * 2, longest_pause);
-  look_at_ = now + pause_;
-  const Result<ClaimSnapshot> view = answer ? parse_claim_snapshot(*answer, *request.kind) : answer.error();
+  pause_ = std::min(pause_ * 2, max_pause);
+  poll_at_ = now + pause_;
+  const Result<ClaimSnapshot> view = response ? parse_claim_snapshot(*response, *request.kind) : response.error();
   if (!view) {
     if (view.error().code == Errc::not_found) return Gone{};
     if (view.error().code != Errc::forbidden) return {};
-    look_at_.reset();
+    poll_at_.reset();
     return request.wait ? Next{} : End{};
   }
   if (core::is_terminal(view->claim.status.phase))
     return End{ExitCode::refused, why_refused(request, *view), view->cause()};
-  if (!request.wait && is_certain(*view, request, served)) return End{};
+  if (!request.wait && is_certain_to_count(*view, request, served)) return End{};
   if (!view->claim.participant.empty()) return {};
-  std::string why = why_unresolved(*answer);
+  std::string why = why_unresolved(*response);
   if (!request.wait && !why.empty()) {
     return End{
         ExitCode::refused, subject_of(request) + " does not count this Pod: " + why, {ErrorReason::pod_not_found}};
   }
-  if (why.empty() || why == said_) return {};
-  said_ = why;
+  if (why.empty() || why == last_note_) return {};
+  last_note_ = why;
   return why;
 }
 
-bool is_certain(const ClaimSnapshot& view, const WaitRequest& request, bool served) {
+bool is_certain_to_count(const ClaimSnapshot& view, const WaitRequest& request, bool served) {
   return request.kind->participant_field.empty() || !view.claim.participant.empty() || served;
 }
 

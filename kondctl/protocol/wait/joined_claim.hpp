@@ -14,13 +14,12 @@
 
 namespace konductor::kondctl {
 
-/// Decides how an existing claim can be used to join this primitive. `primitive` is not read if it is in another
-/// namespace.
+/// Decides whether an existing claim can be adopted to join this primitive. Ignores `primitive` in another namespace.
 [[nodiscard]] ExistingClaim evaluate_participant(const nlohmann::json& object, const ClaimSnapshot& view,
                                                  const WaitRequest& request, const kube::ObjectMeta& primitive);
 
-/// Looks at a claim that has joined. It may be denied or deleted, or it may be uncertain whom it stands for. An
-/// operator denies a claim when it first looks at it, or never. So the looks become ever rarer.
+/// Polls a claim that has joined a primitive, as one of the participants that the primitive counts. The claim may still
+/// be denied or deleted. The operator denies a claim at once or never, so the pauses between polls grow.
 class JoinedClaim {
  public:
   /// The claim does not exist any more.
@@ -38,21 +37,21 @@ class JoinedClaim {
   /// count.
   explicit JoinedClaim(bool waits);
 
-  void begin(MonoTime now) { look_at_ = now + pause_; }
-  /// Returns when to look at the claim again. Returns nothing if no claim has joined, or if it may not be read.
-  [[nodiscard]] std::optional<MonoTime> look_at() const { return look_at_; }
-  /// Takes the answer to a look. `served` says whether the primitive has served its participants already.
-  [[nodiscard]] Next on_look(const Result<nlohmann::json>& answer, const WaitRequest& request, bool served,
+  void begin(MonoTime now) { poll_at_ = now + pause_; }
+  /// Returns when to GET the claim again. Empty before begin(), and if RBAC forbids the GET.
+  [[nodiscard]] std::optional<MonoTime> poll_at() const { return poll_at_; }
+  /// Handles the response to that GET. `served`: the primitive has already let its participants pass.
+  [[nodiscard]] Next on_poll(const Result<nlohmann::json>& response, const WaitRequest& request, bool served,
                              MonoTime now);
 
  private:
-  std::optional<MonoTime> look_at_;
+  std::optional<MonoTime> poll_at_;
   Duration pause_;
-  std::string said_;  // the last message for the user
+  std::string last_note_;
 };
 
-/// Returns whether the claim counts even if its Pod ends now. That is uncertain until an operator has found out whom
-/// the claim stands for.
-[[nodiscard]] bool is_certain(const ClaimSnapshot& view, const WaitRequest& request, bool served);
+/// Returns whether the claim counts even if its Pod ends now. That is uncertain until the operator has resolved the
+/// participant that the claim stands for.
+[[nodiscard]] bool is_certain_to_count(const ClaimSnapshot& view, const WaitRequest& request, bool served);
 
 }  // namespace konductor::kondctl

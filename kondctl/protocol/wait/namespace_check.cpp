@@ -5,7 +5,7 @@
 namespace konductor::kondctl {
 namespace {
 
-/// Has the edition 0, which no watch of an ObservedView has.
+/// The target's edition is 0, so it differs from every target of an ObservedView.
 core::WatchTarget watch_of_namespace(const std::string& ns) {
   return {{"", "v1", "namespaces"}, {}, ns, {}};
 }
@@ -22,26 +22,26 @@ bool NamespaceCheck::on_event(const core::WatchTarget& target, const kube::ViewE
   } else if (!is_own && event.kind == Kind::synced) {
     namespaces_.try_emplace(ns, State::empty);
   } else if (const auto known = namespaces_.find(ns); is_own && known != namespaces_.end()) {
-    if (known->second == State::asked && event.kind == Kind::synced) known->second = State::missing;
-    if (known->second == State::asked && event.kind == Kind::failed) known->second = State::unchecked;
+    if (known->second == State::checking && event.kind == Kind::synced) known->second = State::missing;
+    if (known->second == State::checking && event.kind == Kind::failed) known->second = State::unchecked;
   }
   return is_own;
 }
 
 void NamespaceCheck::look_up() {
   for (auto& [ns, state] : namespaces_)
-    if (state == State::empty) state = State::asked;
+    if (state == State::empty) state = State::checking;
 }
 
 void NamespaceCheck::give_up() {
   for (auto& [ns, state] : namespaces_)
-    if (state == State::asked) state = State::unchecked;
+    if (state == State::checking) state = State::unchecked;
 }
 
 std::set<core::WatchTarget> NamespaceCheck::targets() const {
   std::set<core::WatchTarget> all;
   for (const auto& [ns, state] : namespaces_)
-    if (state == State::asked) all.insert(watch_of_namespace(ns));
+    if (state == State::checking) all.insert(watch_of_namespace(ns));
   return all;
 }
 

@@ -10,18 +10,18 @@
 
 namespace konductor::kondctl {
 
-/// The API server answers a list in a namespace that does not exist as it does in an empty one. So this looks up each
-/// namespace in which the watches of a wait have shown no object.
+/// Detects a misspelled namespace. A LIST in a missing namespace looks like a LIST in an empty one. So this class looks
+/// up each namespace in which the watches of a wait have found no object.
 class NamespaceCheck {
  public:
-  /// Takes an event of any watch. Returns true if it is of one of targets().
+  /// Handles an event of any watch. Returns true if the watch is one of targets().
   bool on_event(const core::WatchTarget& target, const kube::ViewEvent& event);
   /// Begins to look up the namespaces that have been empty so far.
   void look_up();
-  /// Stops waiting for answers.
+  /// Marks the outstanding look-ups as unchecked.
   void give_up();
 
-  /// Returns the watches that have to run until they answer.
+  /// Returns the watches of the Namespace objects that are being looked up.
   [[nodiscard]] std::set<core::WatchTarget> targets() const;
   /// Returns a message for each namespace that does not exist, once.
   [[nodiscard]] std::vector<std::string> take_missing();
@@ -29,7 +29,7 @@ class NamespaceCheck {
   [[nodiscard]] std::vector<std::string> unchecked() const;
 
  private:
-  enum class State { empty, asked, exists, missing, reported, unchecked };
+  enum class State { empty, checking, exists, missing, reported, unchecked };
   std::map<std::string, State> namespaces_;
 };
 

@@ -6,7 +6,7 @@
 
 namespace konductor::kondctl {
 
-kube::Request PrimitiveWatch::look(const WaitRequest& request) const {
+kube::Request PrimitiveWatch::compose_poll(const WaitRequest& request) const {
   const kube::Resource primitives = request.kind->primitive_resource();
   if (by_get_) return kube::get(primitives, request.primitive);
   kube::ListOptions options;
@@ -19,17 +19,17 @@ std::string PrimitiveWatch::describe_operation(const WaitRequest& request) const
          kube::to_string(request.primitive);
 }
 
-const nlohmann::json* PrimitiveWatch::take(const nlohmann::json& answer) {
-  if (by_get_) return &answer;
-  version_ = kube::text_at(answer, "metadata.resourceVersion");
-  const nlohmann::json* items = kube::find_path(answer, "items");
+const nlohmann::json* PrimitiveWatch::on_response(const nlohmann::json& response) {
+  if (by_get_) return &response;
+  version_ = kube::text_at(response, "metadata.resourceVersion");
+  const nlohmann::json* items = kube::find_path(response, "items");
   const bool exists = items != nullptr && items->is_array() && !items->empty();
   return exists ? &items->front() : nullptr;
 }
 
 void PrimitiveWatch::forbid_list() {
   by_get_ = true;
-  turn_.forbid();
+  tracker_.forbid();
 }
 
 }  // namespace konductor::kondctl

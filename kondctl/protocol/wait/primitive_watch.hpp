@@ -10,33 +10,32 @@
 
 namespace konductor::kondctl {
 
-/// Lists a primitive by its name, and then watches it. If the user may not list, it sends GETs again and again.
+/// Lists a primitive by its name, and then watches it. Falls back to polling with GET if the user may not list.
 class PrimitiveWatch {
  public:
   /// `by_get`: send a GET instead of a list. That is enough if nobody watches afterwards.
   PrimitiveWatch(const MachineSettings& settings, MonoTime started, bool by_get)
-      : turn_(settings, started), by_get_(by_get) {}
+      : tracker_(settings, started), by_get_(by_get) {}
 
-  /// Says when to look at the primitive while no watch runs.
-  [[nodiscard]] WatchTracker& turn() { return turn_; }
-  /// Returns whether the next request is a look. Otherwise a watch can continue from the last look.
-  [[nodiscard]] bool needs_look() const { return !turn_.is_allowed() || version_.empty(); }
+  [[nodiscard]] WatchTracker& tracker() { return tracker_; }
+  /// Returns whether a LIST or GET must come next. Otherwise a watch can continue from the last LIST.
+  [[nodiscard]] bool needs_poll() const { return !tracker_.is_allowed() || version_.empty(); }
 
-  [[nodiscard]] kube::Request look(const WaitRequest& request) const;
-  /// Returns the name of look()'s request for errors.
+  [[nodiscard]] kube::Request compose_poll(const WaitRequest& request) const;
+  /// Names the request of compose_poll() in errors.
   [[nodiscard]] std::string describe_operation(const WaitRequest& request) const;
-  /// Takes the answer to a look. Returns the primitive, which points into `answer`, or null if it does not exist.
-  const nlohmann::json* take(const nlohmann::json& answer);
-  /// Ignores the last answer, so that the next request is a look.
+  /// Returns the primitive as a pointer into `response`, or null if it does not exist.
+  const nlohmann::json* on_response(const nlohmann::json& response);
+  /// Forgets the last LIST, so that needs_poll() is true.
   void forget() { version_.clear(); }
   [[nodiscard]] bool may_list() const { return !by_get_; }
   void forbid_list();
 
-  /// Returns the resourceVersion from which a watch continues the last look. After that watch another look is needed.
+  /// Returns the resourceVersion to watch from, once. After that watch, another LIST is needed.
   [[nodiscard]] std::string take_version() { return std::exchange(version_, {}); }
 
  private:
-  WatchTracker turn_;
+  WatchTracker tracker_;
   bool by_get_;
   std::string version_;  // resourceVersion of the last list; empty: no list to continue from
 };

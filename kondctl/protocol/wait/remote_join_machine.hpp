@@ -11,27 +11,27 @@
 
 namespace konductor::kondctl {
 
-/// Joins a primitive in another namespace. The user may have no right there, so the machine reads only the claim. It
-/// ends when the operator counts the claim, or refuses it. With wish.wait it ends when the claim says how the primitive
-/// has decided. It never withdraws the claim.
+/// The state machine that joins a primitive in another namespace. The user may have no permissions there, so it reads
+/// only the claim. It ends when the operator counts or refuses the claim. With request.wait it continues until the
+/// claim's status has the primitive's verdict. It never withdraws the claim.
 class RemoteJoinMachine {
  public:
   using Outcome = WaitOutcome;
 
-  /// wish.join must be set.
+  /// request.join must be set.
   RemoteJoinMachine(WaitRequest request, const MachineSettings& settings, MonoTime started);
 
   [[nodiscard]] WaitStep resume(const MachineEvent& event, Now now);
 
  private:
   void on_response(const ResponseReceived& event);
-  void on_claim(Operation asked, const Result<nlohmann::json>& answer);
-  void on_look(const Result<nlohmann::json>& answer);
+  void on_claim(Operation op, const Result<nlohmann::json>& response);
+  void on_poll(const Result<nlohmann::json>& response);
   void observe(const ClaimSnapshot& view, const std::string& unresolved);
-  void await(const ClaimSnapshot& view);
-  void follow();
+  void await_verdict(const ClaimSnapshot& view);
+  void watch_or_poll();
 
-  [[nodiscard]] std::optional<MonoTime> until() const;
+  [[nodiscard]] std::optional<MonoTime> deadline() const;
   void give_up();
   kube::Request compose_request(Operation op);
 
@@ -42,13 +42,13 @@ class RemoteJoinMachine {
   WaitRequest request_;
   MachineState<WaitStep, MachineSettings> state_;
   RequestSlot slot_;
-  ClaimCreator establishing_;
-  Duration pause_;       // before the next look at the claim
-  WatchTracker turn_;    // the watch of the claim, while the primitive has not decided
-  std::string version_;  // resourceVersion of the claim from which a watch can begin; empty: look first
-  bool counts_ = false;  // the machine waits for the primitive's decision
-  std::string problem_;  // why the last request failed; empty if it succeeded
-  std::string warned_;   // the last warning about the claim
+  ClaimCreator creator_;
+  Duration pause_;           // before the next GET of the claim
+  WatchTracker watch_;       // the watch of the claim, while the primitive has not decided
+  std::string version_;      // the claim's resourceVersion to watch from; empty: GET first
+  bool is_counted_ = false;  // the primitive counts the claim; its verdict is outstanding
+  std::string last_error_;   // empty if the last request succeeded
+  std::string warned_;       // the last warning about the claim
   WaitOutcome outcome_;
   bool finished_ = false;
 };

@@ -26,7 +26,7 @@ using nlohmann::json;
 
 namespace {
 
-constexpr Duration warning_patience = std::chrono::seconds{2};
+constexpr Duration warning_timeout = std::chrono::seconds{2};
 constexpr Duration warning_pause = std::chrono::milliseconds{100};
 
 }  // namespace
@@ -46,23 +46,23 @@ class WaitMachine::Impl {
   WaitStep resume(const MachineEvent& event, Now now);
 
  private:
-  enum class Due { absence_over, timeout, patience_over, outage, silence, check, no_warning };
+  enum class Due { absence_over, timeout, no_reply, outage, silence, poll_claim, no_warning };
   /// Since when no operator has written a status, and whether the user was told.
   struct Silence {
     std::optional<MonoTime> since;
-    bool said = false;
+    bool is_noted = false;
   };
 
   void on_event(const MachineEvent& event);
   void on_response(const ResponseReceived& event);
-  void on_primitive(const Result<json>& answer);
-  void on_claim(Operation asked, const Result<json>& answer);
-  void on_joined(const Result<json>& answer);
+  void on_primitive(const Result<json>& response);
+  void on_claim(Operation op, const Result<json>& response);
+  void on_claim_polled(const Result<json>& response);
 
   void on_object(std::shared_ptr<const json> object);
-  void on_absence(Absence::Kind kind);
-  void judge();
-  void hear_warning(const ClaimSnapshot& view);
+  void on_absence(AbsenceTimer::Kind kind);
+  void evaluate();
+  void note_warning(const ClaimSnapshot& view);
   void join();
   void finish_join(const ClaimSnapshot& view, bool adopted);
 
@@ -76,7 +76,7 @@ class WaitMachine::Impl {
   void finish(ExitCode code, std::string message, ErrorCause cause = {});
   [[nodiscard]] std::string why_not_yet() const;
   [[nodiscard]] ErrorCause cause_of_delay() const {
-    return absence_.lasts() ? ErrorCause{ErrorReason::primitive_not_found, request_.primitive.ns} : ErrorCause{};
+    return absence_.is_absent() ? ErrorCause{ErrorReason::primitive_not_found, request_.primitive.ns} : ErrorCause{};
   }
   [[nodiscard]] std::string what_stays_now() const;
   [[nodiscard]] bool has_to_join() const { return request_.join && !outcome_.joined; }
@@ -85,16 +85,16 @@ class WaitMachine::Impl {
   MachineState<WaitStep, MachineSettings> state_;
   RequestSlot slot_;
   PrimitiveWatch watch_;
-  Absence absence_;  // lasts while the primitive does not exist
+  AbsenceTimer absence_;  // runs while the primitive does not exist
   AwaitedPrimitive primitive_;
-  ClaimCreator establishing_;
+  ClaimCreator creator_;
   JoinedClaim joined_;
   bool claim_gone_ = false;
-  bool may_be_warned_ = false;             // the operator has yet to have its say about the claim
-  std::optional<MonoTime> warning_until_;  // set if all has gone well, and the machine waits only for that
-  Outage outage_;
+  bool may_be_warned_ = false;             // the operator may still put a warning on the claim
+  std::optional<MonoTime> warning_until_;  // after success: until when to wait for that warning
+  OutageTracker outage_;
   Silence silence_;
-  Progress progress_;
+  ProgressReporter progress_;
   WaitOutcome outcome_;
   bool finished_ = false;
 };
@@ -116,7 +116,7 @@ WaitStep WaitMachine::Impl::resume(const MachineEvent& event, Now now) {
   while (const auto due = deadlines().due(now.mono)) on_due(*due);
   if (!finished_) {
     send_due();
-    if (auto words = progress_.take_due(now.mono)) state_.note(std::move(*words), Topic::waiting);
+    if (auto message = progress_.take_due(now.mono)) state_.note(std::move(*message), Topic::waiting);
     state_.step.wake_at = earlier(earlier(deadlines().next(), slot_.due()), progress_.next());
   }
   return std::exchange(state_.step, {});
@@ -125,12 +125,12 @@ WaitStep WaitMachine::Impl::resume(const MachineEvent& event, Now now) {
 // ---- events
 
 void WaitMachine::Impl::on_event(const MachineEvent& event) {
-  if (const auto* answered = std::get_if<ResponseReceived>(&event)) return on_response(*answered);
-  if (const auto news = state_.follow(watch_.turn(), event)) {
+  if (const auto* received = std::get_if<ResponseReceived>(&event)) return on_response(*received);
+  if (const auto update = state_.on_watch_event(watch_.tracker(), event)) {
     if (warning_until_) return;
-    if (!news->object) return on_absence(Absence::Kind::missing);
+    if (!update->object) return on_absence(AbsenceTimer::Kind::missing);
     state_.delay.reset();
-    return on_object(news->object);
+    return on_object(update->object);
   }
   if (const auto* signalled = std::get_if<Signalled>(&event)) {
     const bool terminate = signalled->signal == Signal::terminate;
@@ -140,30 +140,30 @@ void WaitMachine::Impl::on_event(const MachineEvent& event) {
 }
 
 void WaitMachine::Impl::on_response(const ResponseReceived& event) {
-  const auto asked = slot_.take(event.id);
-  if (!asked) return;
-  const std::string what = asked->op == Operation::look_up ? watch_.describe_operation(request_)
-                                                           : describe_operation(asked->op, *request_.join);
-  const Result<json> answer = kube::parse_response(event.answer, what);
-  if (answer) {
+  const auto sent = slot_.take(event.id);
+  if (!sent) return;
+  const std::string what = sent->op == Operation::look_up ? watch_.describe_operation(request_)
+                                                          : describe_operation(sent->op, *request_.join);
+  const Result<json> response = kube::parse_response(event.response, what);
+  if (response) {
     state_.delay.reset();
     outage_.end();
-  } else if (asked->op != Operation::refresh && is_retryable(answer.error().code)) {
-    outage_.begin(state_.now.mono, answer.error().detail);
+  } else if (sent->op != Operation::refresh && is_retryable(response.error().code)) {
+    outage_.begin(state_.now.mono, response.error().detail);
   }
-  if (asked->op == Operation::look_up) return on_primitive(answer);
-  if (asked->op == Operation::refresh) return on_joined(answer);
-  on_claim(asked->op, answer);
+  if (sent->op == Operation::look_up) return on_primitive(response);
+  if (sent->op == Operation::refresh) return on_claim_polled(response);
+  on_claim(sent->op, response);
 }
 
 // ---- the primitive
 
-void WaitMachine::Impl::on_primitive(const Result<json>& answer) {
+void WaitMachine::Impl::on_primitive(const Result<json>& response) {
   const MonoTime now = state_.now.mono;
-  if (!watch_.turn().is_allowed()) watch_.turn().plan_look(now);
-  if (!answer) {
-    const Error& error = answer.error();
-    if (error.code == Errc::not_found) return on_absence(Absence::Kind::missing);
+  if (!watch_.tracker().is_allowed()) watch_.tracker().plan_poll(now);
+  if (!response) {
+    const Error& error = response.error();
+    if (error.code == Errc::not_found) return on_absence(AbsenceTimer::Kind::missing);
     if (error.code == Errc::forbidden && watch_.may_list()) {
       watch_.forbid_list();
       return slot_.plan(Operation::look_up, now);
@@ -171,8 +171,8 @@ void WaitMachine::Impl::on_primitive(const Result<json>& answer) {
     if (!is_retryable(error.code)) return fail(error);
     return state_.plan(slot_, {Operation::look_up, error});
   }
-  const json* found = watch_.take(*answer);
-  if (found == nullptr) return on_absence(Absence::Kind::missing);
+  const json* found = watch_.on_response(*response);
+  if (found == nullptr) return on_absence(AbsenceTimer::Kind::missing);
   on_object(std::make_shared<const json>(*found));
   if (!claim_gone_ || finished_) return;
   finish(ExitCode::failed,
@@ -182,49 +182,47 @@ void WaitMachine::Impl::on_primitive(const Result<json>& answer) {
 }
 
 void WaitMachine::Impl::on_object(std::shared_ptr<const json> object) {
-  if (const auto seen = primitive_.see(std::move(object), request_); !seen) return fail(seen.error());
+  if (const auto seen = primitive_.update(std::move(object), request_); !seen) return fail(seen.error());
   if (primitive_.is_replaced()) {
     return finish(ExitCode::no_such_object,
                   subject_of(request_) + " was deleted and created again " + while_waiting(request_));
   }
   if (!primitive_.meta().deleting) {
-    if (absence_.lasts()) state_.patient_from = state_.now.mono;
+    if (absence_.is_absent()) state_.reply_timer_start = state_.now.mono;
     absence_.end();
   }
-  progress_.nothing();
+  progress_.clear();
   outcome_.phase = kube::text_at(primitive_.object(), "status.phase");
   outcome_.phase_message = primitive_.verdict().message;
-  if (std::string why = why_not_round(request_, primitive_.object()); !why.empty()) {
+  if (std::string why = why_not_round(request_, primitive_.object()); !why.empty())
     return finish(ExitCode::usage, std::move(why));
-  }
-  if (!has_to_join()) return judge();
+  if (!has_to_join()) return evaluate();
   if (slot_.is_idle()) join();
 }
 
-void WaitMachine::Impl::on_absence(Absence::Kind kind) {
+void WaitMachine::Impl::on_absence(AbsenceTimer::Kind kind) {
   const std::string subject = subject_of(request_);
   if (primitive_.is_bound()) {
-    const bool gone = kind == Absence::Kind::missing;
+    const bool gone = kind == AbsenceTimer::Kind::missing;
     return finish(ExitCode::no_such_object,
                   gone ? subject + " was deleted " + while_waiting(request_) : subject + " is being deleted");
   }
   primitive_.forget();
   absence_.begin(state_.now.mono, kind);
-  progress_.about(absence_.state(), absence_.announcement(subject) + request_.advice);
+  progress_.set(absence_.state(), absence_.waiting_message(subject) + request_.advice);
   if (!request_.wait) slot_.plan(Operation::look_up, state_.now.mono + absence_.pause(state_.delay));
 }
 
-/// Ends the machine if the wait is over. Otherwise notes why it is not over.
-void WaitMachine::Impl::judge() {
+/// Ends the machine if the wait is over. Otherwise sets the progress message.
+void WaitMachine::Impl::evaluate() {
   if (primitive_.is_served()) {
     outcome_.served = true;
-    for (std::string& doubt : doubts_about(request_, primitive_.object())) state_.note(std::move(doubt), Topic::setup);
+    for (std::string& warning : early_open_warnings(request_, primitive_.object()))
+      state_.note(std::move(warning), Topic::setup);
     return succeed();
   }
-  if (primitive_.has_failed()) {
-    return finish(request_.failure, why_failed(request_, primitive_.verdict()));
-  }
-  if (primitive_.meta().deleting) return on_absence(Absence::Kind::being_deleted);
+  if (primitive_.has_failed()) return finish(request_.failure, why_failed(request_, primitive_.verdict()));
+  if (primitive_.meta().deleting) return on_absence(AbsenceTimer::Kind::being_deleted);
   primitive_.bind();
   const json& object = primitive_.object();
   if (!core::has_status(object)) {
@@ -233,48 +231,45 @@ void WaitMachine::Impl::judge() {
   }
   silence_.since.reset();
   WhyWaiting why = why_waiting(request_, object, primitive_.verdict());
-  progress_.about(std::move(why.reason), std::move(why.words));
+  progress_.set(std::move(why.reason), std::move(why.message));
 }
 
 // ---- the claim
 
+/// Plans the first API request for the claim, unless the primitive has failed or is being deleted.
 void WaitMachine::Impl::join() {
-  if (primitive_.has_failed()) {
+  if (primitive_.has_failed())
     return finish(ExitCode::refused, why_failed(request_, primitive_.verdict()) + "; nothing was created");
-  }
   const std::string& failed_phase = request_.kind->wait.failed_phase;
   const bool over_for_others = !failed_phase.empty() && outcome_.phase == failed_phase;
-  if (over_for_others) return judge();
-  if (primitive_.meta().deleting) return on_absence(Absence::Kind::being_deleted);
-  const core::Claim* unclear = establishing_.unclear();
-  // This look at the primitive came after the unclear claim. So it shows whether that claim belongs to the primitive.
-  const Operation next = unclear == nullptr ? ClaimCreator::first(*request_.join)
-                                            : establishing_.resolve(belongs_to_primitive(*unclear, primitive_.meta()));
+  if (over_for_others) return evaluate();
+  if (primitive_.meta().deleting) return on_absence(AbsenceTimer::Kind::being_deleted);
+  const core::Claim* unclear = creator_.unclear();
+  // The primitive was read after the unclear claim, so it shows whether that claim belongs to it.
+  const Operation next = unclear == nullptr ? ClaimCreator::first_operation(*request_.join)
+                                            : creator_.resolve(belongs_to_primitive(*unclear, primitive_.meta()));
   slot_.plan(next, state_.now.mono);
 }
 
-void WaitMachine::Impl::on_claim(Operation asked, const Result<json>& answer) {
-  // A new object cannot conflict with an older state. So the conflict comes from elsewhere, for example from a quota.
-  if (asked == Operation::create && !answer && answer.error().code == Errc::conflict) {
-    return finish(ExitCode::refused, message_with_advice(answer.error()), answer.error().cause);
-  }
-  const auto judge_it = [this](const json& object, const ClaimSnapshot& view) {
+void WaitMachine::Impl::on_claim(Operation op, const Result<json>& response) {
+  // A create has no resourceVersion to conflict with. So the conflict has another source, such as a ResourceQuota.
+  if (op == Operation::create && !response && response.error().code == Errc::conflict)
+    return finish(ExitCode::refused, message_with_advice(response.error()), response.error().cause);
+  const auto evaluate = [this](const json& object, const ClaimSnapshot& view) {
     return evaluate_participant(object, view, request_, primitive_.meta());
   };
-  ClaimCreator::Next next = establishing_.on_response(asked, answer, *request_.join, judge_it);
-  if (const auto* claim = std::get_if<EstablishedClaim>(&next)) {
-    return finish_join(claim->view, claim->origin == EstablishedClaim::Origin::adopted);
-  }
-  if (const auto* op = std::get_if<NextOperation>(&next)) {
-    if (op->op == Operation::look_up) {
+  ClaimCreator::Next next = creator_.on_response(op, response, *request_.join, evaluate);
+  if (const auto* claim = std::get_if<OwnClaim>(&next))
+    return finish_join(claim->view, claim->origin == OwnClaim::Origin::adopted);
+  if (const auto* follow_up = std::get_if<NextOperation>(&next)) {
+    if (follow_up->op == Operation::look_up) {
       primitive_.unbind();
       watch_.forget();
     }
-    return state_.plan(slot_, *op);
+    return state_.plan(slot_, *follow_up);
   }
-  if (auto* refused = std::get_if<ClaimCreator::Refused>(&next)) {
+  if (auto* refused = std::get_if<ClaimCreator::Refused>(&next))
     return finish(refused->code, std::move(refused->message));
-  }
   const auto& failed = std::get<ClaimCreator::Failed>(next);
   if (!is_retryable(failed.error.code)) return fail(failed.error);
   state_.plan(slot_, {failed.next, failed.error});
@@ -285,36 +280,36 @@ void WaitMachine::Impl::finish_join(const ClaimSnapshot& view, bool adopted) {
     return finish(ExitCode::refused, why_refused(request_, view), view.cause());
   outcome_.joined = WaitOutcome::Joined{view.claim.metadata.uid, adopted, view.claim.metadata.name.name};
   may_be_warned_ = primitive_.is_served() ? !adopted && view.claim.spec.is_late : !adopted || request_.wait;
-  hear_warning(view);
-  if (!request_.wait && is_certain(view, request_, primitive_.is_served())) return succeed();
+  note_warning(view);
+  if (!request_.wait && is_certain_to_count(view, request_, primitive_.is_served())) return succeed();
   joined_.begin(state_.now.mono);
-  if (request_.wait) judge();
+  if (request_.wait) evaluate();
 }
 
-/// The operator warns when it has identified the participant, or with its answer to a late claim.
-void WaitMachine::Impl::hear_warning(const ClaimSnapshot& view) {
-  const bool is_answered =
-      view.claim.spec.is_late ? !view.claim.status.served.empty() : is_certain(view, request_, false);
-  if (!is_answered || !std::exchange(may_be_warned_, false)) return;
+/// Prints the operator's warning once. It is known when the participant is resolved, or a late claim has a verdict.
+void WaitMachine::Impl::note_warning(const ClaimSnapshot& view) {
+  const bool is_evaluated =
+      view.claim.spec.is_late ? !view.claim.status.served.empty() : is_certain_to_count(view, request_, false);
+  if (!is_evaluated || !std::exchange(may_be_warned_, false)) return;
   if (std::string warning = warning_about(request_, view.claim); !warning.empty())
     state_.note(std::move(warning), Topic::setup);
 }
 
-void WaitMachine::Impl::on_joined(const Result<json>& answer) {
-  const Result<ClaimSnapshot> view = answer ? parse_claim_snapshot(*answer, *request_.kind) : answer.error();
-  if (view) hear_warning(*view);
+void WaitMachine::Impl::on_claim_polled(const Result<json>& response) {
+  const Result<ClaimSnapshot> view = response ? parse_claim_snapshot(*response, *request_.kind) : response.error();
+  if (view) note_warning(*view);
   if (warning_until_) {
     if (!view || !may_be_warned_) return finish(ExitCode::done, {});
     return slot_.plan(Operation::refresh, state_.now.mono + warning_pause);
   }
-  JoinedClaim::Next next = joined_.on_look(answer, request_, primitive_.is_served(), state_.now.mono);
+  JoinedClaim::Next next = joined_.on_poll(response, request_, primitive_.is_served(), state_.now.mono);
   if (auto* end = std::get_if<JoinedClaim::End>(&next))
     return finish(end->code, std::move(end->message), std::move(end->cause));
   if (auto* note = std::get_if<std::string>(&next)) return state_.note(std::move(*note));
   if (!std::holds_alternative<JoinedClaim::Gone>(next)) return;
-  // Kubernetes also deletes the claim if its primitive is deleted. A look shows which of them somebody deleted.
+  // The garbage collector also deletes the claim with its primitive. Read the primitive to learn which was deleted.
   claim_gone_ = true;
-  watch_.turn().drop();
+  watch_.tracker().drop();
   slot_.plan(Operation::look_up, state_.now.mono);
 }
 
@@ -328,11 +323,11 @@ Deadlines<WaitMachine::Impl::Due> WaitMachine::Impl::deadlines() const {
   const MachineSettings& settings = state_.settings;
   if (!request_.wait) all.add(absence_.until(), Due::absence_over);
   all.add(settings.deadline, Due::timeout);
-  const bool patient = !request_.wait && !absence_.lasts() && !settings.deadline;
-  if (patient) all.add(state_.patient_from + settings.patience, Due::patience_over);
+  const bool has_reply_timeout = !request_.wait && !absence_.is_absent() && !settings.deadline;
+  if (has_reply_timeout) all.add(state_.reply_timer_start + settings.reply_timeout, Due::no_reply);
   all.add(outage_.next(), Due::outage);
-  if (silence_.since && !silence_.said) all.add(*silence_.since + settings.patience, Due::silence);
-  if (slot_.is_idle()) all.add(joined_.look_at(), Due::check);
+  if (silence_.since && !silence_.is_noted) all.add(*silence_.since + settings.reply_timeout, Due::silence);
+  if (slot_.is_idle()) all.add(joined_.poll_at(), Due::poll_claim);
   return all;
 }
 
@@ -340,34 +335,34 @@ void WaitMachine::Impl::on_due(Due due) {
   const MachineSettings& settings = state_.settings;
   switch (due) {
     case Due::absence_over:
-      return finish(ExitCode::no_such_object, absence_.sentence(subject_of(request_)), cause_of_delay());
+      return finish(ExitCode::no_such_object, absence_.timeout_message(subject_of(request_)), cause_of_delay());
     case Due::timeout:
       return finish(ExitCode::timed_out,
                     "timed out after " + kube::to_string(*settings.deadline - state_.started) + " " +
                         while_waiting(request_) + why_not_yet(),
                     cause_of_delay());
-    case Due::patience_over:
-      return finish(ExitCode::unreachable, "no answer within " + kube::to_string(settings.patience) + why_not_yet(),
-                    cause_of_delay());
+    case Due::no_reply:
+      return finish(ExitCode::unreachable,
+                    "no answer within " + kube::to_string(settings.reply_timeout) + why_not_yet(), cause_of_delay());
     case Due::outage: return state_.note(outage_.take_due(state_.now.mono).value_or(std::string{}), Topic::retry);
     case Due::silence:
-      silence_.said = true;
+      silence_.is_noted = true;
       return state_.note("no operator has answered yet: is `konductor` running? Still waiting for " +
                          subject_of(request_));
     case Due::no_warning: return finish(ExitCode::done, {});
-    case Due::check: return slot_.plan(Operation::refresh, state_.now.mono);
+    case Due::poll_claim: return slot_.plan(Operation::refresh, state_.now.mono);
   }
 }
 
 // ---- what to send
 
 void WaitMachine::Impl::send_due() {
-  WatchTracker& turn = watch_.turn();
-  if (slot_.is_idle() && request_.wait && !turn.runs()) {
-    if (watch_.needs_look()) {
-      slot_.plan(Operation::look_up, turn.look_at());
+  WatchTracker& tracker = watch_.tracker();
+  if (slot_.is_idle() && request_.wait && !tracker.is_running()) {
+    if (watch_.needs_poll()) {
+      slot_.plan(Operation::look_up, tracker.poll_at());
     } else {
-      state_.watch(turn, request_.kind->primitive_resource(), request_.primitive, watch_.take_version());
+      state_.watch(tracker, request_.kind->primitive_resource(), request_.primitive, watch_.take_version());
     }
   }
   state_.send_due(slot_, state_.settings.request_time, [this](Operation op) { return compose_request(op); });
@@ -375,21 +370,21 @@ void WaitMachine::Impl::send_due() {
 
 kube::Request WaitMachine::Impl::compose_request(Operation op) {
   if (op == Operation::look_up) {
-    watch_.turn().drop();  // an older watch may still show a state that is older than the answer
-    return watch_.look(request_);
+    watch_.tracker().drop();  // the running watch could deliver a state older than the response
+    return watch_.compose_poll(request_);
   }
   const kube::Resource claims = request_.kind->claim_resource();
   const ClaimRequest& claim = *request_.join;
   if (op == Operation::create) {
     primitive_.bind();
-    const kube::WallTime requested_at = establishing_.stamp(state_.now.server);
-    json object = compose_joining(claim, primitive_.meta().uid, requested_at);
-    // Passing a round that was served is what a restarted participant is meant to do.
+    const kube::WallTime requested_at = creator_.timestamp(state_.now.server);
+    json object = compose_counted_claim(claim, primitive_.meta().uid, requested_at);
+    // Mark a claim that joins an open primitive as late. Not with rounds: a restarted participant may repeat one.
     if (request_.awaits_warning && primitive_.is_served() && !request_.round)
       object["metadata"]["annotations"][core::late_annotation] = "true";
     return kube::strict(kube::create(claims, claim.claim.ns, object));
   }
-  return establishing_.request_for(op, claim);
+  return creator_.request_for(op, claim);
 }
 
 // ---- the end
@@ -398,7 +393,7 @@ kube::Request WaitMachine::Impl::compose_request(Operation op) {
 std::string WaitMachine::Impl::why_not_yet() const {
   const auto why = [this]() -> std::string {
     if (!outage_.why().empty()) return outage_.why();
-    if (!primitive_.exists() && absence_.lasts()) return "it " + absence_.state();
+    if (!primitive_.exists() && absence_.is_absent()) return "it " + absence_.state();
     if (!primitive_.exists() || has_to_join()) return "no answer from " + state_.settings.server_description;
     if (!request_.wait) return "no operator has identified this Pod's participant yet: is `konductor` running?";
     if (!core::has_status(primitive_.object())) return "no operator has answered yet";
@@ -410,19 +405,19 @@ std::string WaitMachine::Impl::why_not_yet() const {
 
 std::string WaitMachine::Impl::what_stays_now() const {
   return what_stays(request_, outcome_.joined.has_value(),
-                    establishing_.may_have_created() || (slot_.in_flight() && slot_.is_for(Operation::create)));
+                    creator_.may_have_created() || (slot_.in_flight() && slot_.is_for(Operation::create)));
 }
 
-/// Ends the machine well, at the latest after warning_patience.
+/// Ends the machine with success. If the operator may still warn about the claim, waits up to warning_timeout for that.
 void WaitMachine::Impl::succeed() {
   if (!request_.awaits_warning || !may_be_warned_ || claim_gone_) return finish(ExitCode::done, {});
-  warning_until_ = earlier(state_.now.mono + warning_patience, state_.settings.deadline);
+  warning_until_ = earlier(state_.now.mono + warning_timeout, state_.settings.deadline);
   slot_.clear();
   slot_.plan(Operation::refresh, state_.now.mono);
 }
 
 void WaitMachine::Impl::fail(const Error& error) {
-  const bool known = establishing_.may_have_created() || outcome_.joined;
+  const bool known = creator_.may_have_created() || outcome_.joined;
   const std::string why = message_with_advice(error, *request_.kind, request_.primitive.ns);
   finish(exit_code_for(error), why + (known ? what_stays_now() : std::string{}), error.cause);
 }

@@ -11,44 +11,45 @@
 
 namespace konductor::kondctl {
 
-/// The primitive that a WaitMachine waits for, and the claim that it creates before.
+/// What the user wants from a WaitMachine: the primitive to wait for, and optionally a claim that joins it first.
 struct WaitRequest {
-  const core::KindDeclaration* kind = nullptr;  // must outlive the wish
+  const core::KindDeclaration* kind = nullptr;  // must outlive this request
   kube::NamespacedName primitive;
   core::Round round;
   std::string round_flag;                // the flag that names a round: "--round"
-  std::optional<ClaimRequest> join;      // create this claim first; it stays
+  std::optional<ClaimRequest> join;      // the claim to create first; it is never withdrawn
   bool wait = true;                      // false: only create the claim
   ExitCode failure = ExitCode::refused;  // exit code if the primitive has failed
-  std::string advice;                    // what the user may have meant if there is no such primitive
+  std::string advice;                    // appended to the message if the primitive does not exist
   bool awaits_warning = false;           // at the end, give the operator a moment to warn about a new claim
 };
 
-/// Names the primitive for people, such as "widget team/q".
+/// Names the primitive in messages, such as "widget team/q".
 [[nodiscard]] std::string subject_of(const WaitRequest& request);
 
 /// The result of a WaitMachine.
 struct WaitOutcome {
   ExitCode code = ExitCode::failed;
-  std::string message;  // for people; empty if all went well
+  std::string message;  // for the user; empty on success
   struct Joined {
     std::string uid;
     bool adopted = false;  // an earlier process of this participant had created it
-    std::string claim;     // its name, which is not always the wished one
+    std::string claim;     // the claim's name, which may be the reserved name
   };
   std::optional<Joined> joined;  // absent: no claim has joined
-  bool served = false;
-  std::string phase;          // phase of the primitive when it was last seen
-  std::string phase_message;  // message of the condition that explains this phase
-  ErrorCause cause = {};      // goes with `message`
+  bool served = false;           // the primitive has let its waiters pass
+  std::string phase;             // phase of the primitive when it was last seen
+  std::string phase_message;     // message of the condition that explains this phase
+  ErrorCause cause = {};         // the cause of the failure in `message`
 };
 
 struct WaitStep : MachineStep {
   std::optional<WaitOutcome> finish;  // set once, when the machine has ended
 };
 
-/// Creates a claim that is only counted, waits until the status of a primitive says that the wait is over, or does
-/// both. If the claim exists already, the machine uses it. It never withdraws a claim that has joined.
+/// The state machine for waits that hold nothing. It joins a primitive, waits until the primitive's status ends the
+/// wait, or does both. To join is to create or adopt a claim that is counted, not granted. Such a claim is never
+/// withdrawn.
 class WaitMachine {
  public:
   using Outcome = WaitOutcome;

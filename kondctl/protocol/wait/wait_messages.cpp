@@ -47,14 +47,14 @@ std::string why_failed(const WaitRequest& request, const core::WaitVerdict& verd
                                                      : "; this is final: create a new one to try again");
 }
 
-std::vector<std::string> doubts_about(const WaitRequest& request, const nlohmann::json& primitive) {
-  std::vector<std::string> doubts;
+std::vector<std::string> early_open_warnings(const WaitRequest& request, const nlohmann::json& primitive) {
+  std::vector<std::string> warnings;
   for (const char* type : {"Outdated", "Guessed"}) {
     const auto* condition = kube::condition_of(primitive, type);
     if (condition != nullptr && kube::text_at(*condition, "status") == "True")
-      doubts.push_back(fmt::format("warning: {}: {}", subject_of(request), kube::text_at(*condition, "message")));
+      warnings.push_back(fmt::format("warning: {}: {}", subject_of(request), kube::text_at(*condition, "message")));
   }
-  return doubts;
+  return warnings;
 }
 
 std::string warning_about(const WaitRequest& request, const core::Claim& claim) {
@@ -68,12 +68,12 @@ std::string why_refused(const WaitRequest& request, const ClaimSnapshot& view) {
   return subject_of(request) + " refused the claim " + view.claim.metadata.name.name + view.because();
 }
 
-std::string what_stays(const WaitRequest& request, bool joined, bool perhaps) {
+std::string what_stays(const WaitRequest& request, bool joined, bool may_exist) {
   if (!request.join) return {};
   const std::string claim = kube::to_string(request.join->claim);
   if (joined && request.wait) return "; the claim " + claim + " stays, and still counts";
   if (joined) return "; the claim " + claim + " stays, and is counted if its Pod is still there then";
-  if (perhaps) return fmt::format("; kondctl does not know whether the claim {} was created", claim);
+  if (may_exist) return fmt::format("; kondctl does not know whether the claim {} was created", claim);
   return "; nothing has joined";
 }
 
