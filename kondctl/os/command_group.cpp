@@ -13,41 +13,38 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
 constexpr int signal_base = 128;
 
-struct ToRun {
-  char** words;
+struct ChildSetup {
+  char** argv;
   char** environment;
-  const InheritedState* inheritance;
+  const InheritedState* inherited;
   pid_t parent;
-  int go;       // the command may run after one byte; at the end of the file it exits
-  int failure;  // gets errno if exec() fails
+  int go;          // a pipe: one byte lets the command run; at EOF the child exits
+  int exec_error;  // a pipe that gets errno if exec() fails
 };
 
-// Runs in the child, while the parent may have other threads. So it only calls what is safe in a signal handler. Never
-// returns.
-[[noreturn]] void become(const ToRun& what) {
+// Runs after fork() in a process that may have had other threads, so it calls only async-signal-safe functions.
+[[noreturn]] void run_child(const ChildSetup& setup) {
   setpgid(0, 0);
-  // The guard kills the group too. This helps if somebody kills guard and parent at once.
+  // GroupGuard kills the group if the parent dies. This covers the case that guard and parent are killed together.
   prctl(PR_SET_PDEATHSIG, SIGKILL);
-  if (getppid() != what.parent) _exit(signal_base - 1);
+  if (getppid() != setup.parent) _exit(signal_base - 1);
   char go = 0;
-  ssize_t told = 0;
+  ssize_t bytes_read = 0;
   do {
-    told = read(what.go, &go, 1);
-  } while (told < 0 && errno == EINTR);
-  if (told != 1) _exit(signal_base - 1);
-  const int code = what.inheritance->exec(what.words, what.environment);
-  [[maybe_unused]] const auto written = write(what.failure, &code, sizeof code);
+    bytes_read = read(setup.go, &go, 1);
+  } while (bytes_read < 0 && errno == EINTR);
+  if (bytes_read != 1) _exit(signal_base - 1);
+  const int code = setup.inherited->exec(setup.argv, setup.environment);
+  [[maybe_unused]] const auto written = write(setup.exec_error, &code, sizeof code);
   _exit(signal_base - 1);
 }
 
-// Returns whether somebody can continue our process group after it was suspended. Nobody can if it contains the
-// session's first process, as in a container, or if the shell that started it is gone. The kernel does not suspend such
-// groups either.
+// Returns whether a shell can continue our process group after a suspension. That is not so if the group contains the
+// session leader, as in a container, or if its shell is gone. The kernel does not suspend such groups either.
 bool has_job_control() {
   return getpgrp() != getsid(0) && getsid(getppid()) == getsid(0);
 }
@@ -58,34 +55,35 @@ CommandGroup::~CommandGroup() {
   if (pid_ > 0) signal(SIGKILL);
 }
 
-Result<void> CommandGroup::start(std::vector<std::string> words, const std::vector<std::string>& environment,
-                                 const std::function<void(pid_t)>& before) {
+Result<void> CommandGroup::start(std::vector<std::string> argv, const std::vector<std::string>& environment,
+                                 const std::function<void(pid_t)>& on_forked) {
   kube::Pipe go;
-  kube::Pipe failure;
-  if (!go.good() || !failure.good()) return why_not_run(words[0], errno);
+  kube::Pipe exec_error;
+  if (!go.good() || !exec_error.good()) return why_not_run(argv[0], errno);
   std::vector<std::string> variables = kube::merged_environment(environment);
-  std::vector<char*> word_list = kube::pointers_to(words);
+  std::vector<char*> argv_pointers = kube::pointers_to(argv);
   std::vector<char*> variable_list = kube::pointers_to(variables);
-  const ToRun what{word_list.data(), variable_list.data(), &inheritance_, getpid(), go.read_end(), failure.write_end()};
+  const ChildSetup setup{argv_pointers.data(), variable_list.data(),  &inherited_, getpid(),
+                         go.read_end(),        exec_error.write_end()};
   const pid_t child = fork_with_signals_blocked();
   if (child == 0) {
     close(go.write_end());
-    become(what);
+    run_child(setup);
   }
-  if (child < 0) return why_not_run(words[0], errno);
+  if (child < 0) return why_not_run(argv[0], errno);
   pid_ = group_ = child;
   setpgid(child, child);  // parent and child both do this, so that the group exists before it can be killed
   is_empty_ = false;
-  before(group_);
-  failure.close_write_end();
+  on_forked(group_);
+  exec_error.close_write_end();
   if (foreground_.is_free()) foreground_.lend(group_);
   [[maybe_unused]] const auto written = write(go.write_end(), "g", 1);
-  const int code = failure.read_failure();
+  const int code = exec_error.read_failure();
   if (code == 0) return {};
   waitpid(std::exchange(pid_, -1), nullptr, 0);
   is_empty_ = true;
   foreground_.take_back();
-  return why_not_run(words[0], code);
+  return why_not_run(argv[0], code);
 }
 
 void CommandGroup::signal(int number, bool only_first) {
@@ -97,7 +95,7 @@ void CommandGroup::signal(int number, bool only_first) {
 
 std::optional<CommandEnd> CommandGroup::on_sigchld() {
   if (is_empty_) return std::nullopt;
-  // After the first process, the terminal can suspend the orphans of the group.
+  // After the first process has ended, the terminal can still suspend the orphans of the group.
   const idtype_t children = pid_ > 0 ? P_PID : P_PGID;
   const auto number = static_cast<id_t>(group_);
   int suspended_by = 0;
@@ -120,21 +118,22 @@ bool CommandGroup::forget_if_empty() {
   return is_empty_;
 }
 
+/// Reacts to the signal that has suspended the command, as if the command were a direct child of the user's shell.
 void CommandGroup::suspend(int number) {
   const bool by_terminal = number == SIGTSTP || number == SIGTTIN || number == SIGTTOU;
   if (!foreground_.has_terminal() || !by_terminal) return;
   // From now on the shell decides who has the terminal. In the background we must not take it back.
   foreground_.take_back();
-  const bool asks = number != SIGTSTP;  // the command wants to use a terminal that it does not have
+  const bool wants_terminal = number != SIGTSTP;  // the command used the terminal from the background
   const bool foreground = foreground_.is_ours();
-  if (asks && foreground) return continue_group(true);
+  if (wants_terminal && foreground) return continue_group(true);
   // Suspend our whole job, so that the shell that started it takes the terminal back.
   if (has_job_control()) {
     kill(0, SIGTSTP);
     return;
   }
-  // The command would ask for ever. The kernel also ends processes that nobody can continue.
-  if (asks) signal(std::exchange(hung_up_, true) ? SIGKILL : SIGHUP);
+  // The command can never get the terminal. End it, as the kernel ends an orphaned process group.
+  if (wants_terminal) signal(std::exchange(hung_up_, true) ? SIGKILL : SIGHUP);
   continue_group(foreground);
 }
 

@@ -20,38 +20,38 @@ MarkerFile::~MarkerFile() {
 }
 
 Result<void> MarkerFile::clear() const {
-  const int there = open(path_.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-  const bool taken = there >= 0 && flock(there, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
+  const int existing = open(path_.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+  const bool taken = existing >= 0 && flock(existing, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
   Result<void> result;
   if (taken) {
     result = Error{
         Errc::bad_config,
-        fmt::format("{} belongs to another process that is still running: give each process its own file", path_), 0};
+        fmt::format("{} belongs to another process that is still running: give each process its own file", path_)};
   } else if (unlink(path_.c_str()) != 0 && errno != ENOENT) {
-    result = Error{Errc::bad_config, "remove " + path_ + ": " + std::generic_category().message(errno), 0};
+    result = Error{Errc::bad_config, "remove " + path_ + ": " + std::generic_category().message(errno)};
   }
-  if (there >= 0) close(there);
+  if (existing >= 0) close(existing);
   return result;
 }
 
 Result<void> MarkerFile::write(std::string_view text) {
   const auto failed = [this] {
-    return Error{Errc::bad_config, "write " + path_ + ": " + std::generic_category().message(errno), 0};
+    return Error{Errc::bad_config, "write " + path_ + ": " + std::generic_category().message(errno)};
   };
   if (file_ < 0) {
     if (auto cleared = clear(); !cleared) return cleared;
   }
-  std::string draft = path_ + ".XXXXXX";
+  std::string temporary = path_ + ".XXXXXX";
   constexpr int all_may_read = 0644;
-  const int file = mkostemp(draft.data(), O_CLOEXEC);
+  const int file = mkostemp(temporary.data(), O_CLOEXEC);
   if (file < 0) return failed();
   flock(file, LOCK_EX | LOCK_NB);  // if the file system cannot lock, no other process sees a lock either
   const bool written =
       fchmod(file, all_may_read) == 0 && ::write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size());
-  if (!written || std::rename(draft.c_str(), path_.c_str()) != 0) {
+  if (!written || std::rename(temporary.c_str(), path_.c_str()) != 0) {
     Error error = failed();
     close(file);
-    unlink(draft.c_str());
+    unlink(temporary.c_str());
     return error;
   }
   if (file_ >= 0) close(file_);
@@ -62,9 +62,9 @@ Result<void> MarkerFile::write(std::string_view text) {
 void MarkerFile::remove() {
   if (file_ < 0) return;
   struct stat ours{};
-  struct stat there{};
-  const bool same = fstat(file_, &ours) == 0 && stat(path_.c_str(), &there) == 0 && ours.st_dev == there.st_dev &&
-                    ours.st_ino == there.st_ino;
+  struct stat existing{};
+  const bool same = fstat(file_, &ours) == 0 && stat(path_.c_str(), &existing) == 0 && ours.st_dev == existing.st_dev &&
+                    ours.st_ino == existing.st_ino;
   if (same) unlink(path_.c_str());
   close(std::exchange(file_, -1));
 }
@@ -82,9 +82,9 @@ bool is_terminal(StandardFile file) noexcept {
   return isatty(static_cast<int>(file)) == 1;
 }
 
-bool is_writable(StandardFile file, std::chrono::milliseconds longest) noexcept {
-  pollfd asked{static_cast<int>(file), POLLOUT, 0};
-  return poll(&asked, 1, static_cast<int>(longest.count())) != 0;
+bool is_writable(StandardFile file, std::chrono::milliseconds timeout) noexcept {
+  pollfd writable{static_cast<int>(file), POLLOUT, 0};
+  return poll(&writable, 1, static_cast<int>(timeout.count())) != 0;
 }
 
 }  // namespace konductor::kondctl

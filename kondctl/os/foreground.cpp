@@ -11,7 +11,6 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
 /// The terminal sends these to a whole background group, when one of its processes uses the terminal.
@@ -61,8 +60,8 @@ bool Foreground::is_free() const {
 }
 
 void Foreground::lend(pid_t group) {
-  // From now on our group is in the background. Ignored, these signals suspend neither us nor a credential plugin.
-  // Blocked as well, they stay pending for open_requests().
+  // Our group is now in the background. Ignoring these signals keeps them from suspending us or a credential plugin.
+  // Blocking them too keeps them pending for open_requests().
   const sigset_t requests = request_signals();
   std::signal(SIGTTIN, SIG_IGN);
   std::signal(SIGTTOU, SIG_IGN);
@@ -98,17 +97,17 @@ void Foreground::serve_request(int file) {
 }
 
 bool Foreground::poll_interrupt() {
-  collect_sentinel(WNOHANG);
+  reap_sentinel(WNOHANG);
   return std::exchange(is_interrupted_, false);
 }
 
 void Foreground::end_sentinel() {
   if (sentinel_ < 0) return;
   kill(sentinel_, SIGKILL);
-  collect_sentinel(0);
+  reap_sentinel(0);
 }
 
-void Foreground::collect_sentinel(int flags) {
+void Foreground::reap_sentinel(int flags) {
   if (sentinel_ < 0) return;
   int status = 0;
   if (TEMP_FAILURE_RETRY(waitpid(sentinel_, &status, flags)) == 0) return;

@@ -18,8 +18,8 @@ class Foreground {
   [[nodiscard]] bool has_terminal() const { return terminal_ >= 0; }
   [[nodiscard]] bool is_ours() const;
   [[nodiscard]] bool is_lent() const { return borrower_ > 0; }
-  /// Returns whether the command may have the foreground before it asks. In a pipeline, other processes of our group
-  /// may read from the terminal.
+  /// Returns whether the command may get the foreground before it uses the terminal. Not in a pipeline, where other
+  /// processes of our group may read from the terminal.
   [[nodiscard]] bool is_free() const;
 
   void lend(pid_t group);
@@ -27,21 +27,21 @@ class Foreground {
   /// Call this if a signal has ended the borrower, which then could not leave raw mode. A shell does the same.
   void restore_modes() const;
 
-  /// Returns a file that gets readable when the terminal suspends a process of our own group, or -1. The caller
-  /// closes it.
+  /// Returns a signalfd that becomes readable when a process of our own group uses the terminal from the background
+  /// (SIGTTIN, SIGTTOU), or -1. The caller closes it.
   [[nodiscard]] int open_requests() const;
-  /// Call this when that file is readable. Gives the foreground to such a process, such as the pager behind us.
+  /// Call this when that signalfd is readable. Takes the foreground back for that process, such as a pager.
   void serve_request(int file);
 
-  /// A sentinel process in the command's group dies at Ctrl-C, which the command itself may handle. Call this after
-  /// SIGCHLD. Returns true once after such a death.
+  /// Call this after SIGCHLD. Returns true once after each Ctrl-C. We get no SIGINT while the foreground is lent, and
+  /// the command may catch it. So an idle sentinel process in the command's group reveals Ctrl-C by dying.
   [[nodiscard]] bool poll_interrupt();
-  /// Ends the sentinel: before we send SIGINT ourselves, and before the group must be empty.
+  /// Kills the sentinel. Call this before sending SIGINT to the group, and before checking that the group is empty.
   void end_sentinel();
   [[nodiscard]] pid_t sentinel() const { return sentinel_; }
 
  private:
-  void collect_sentinel(int flags);
+  void reap_sentinel(int flags);
 
   int terminal_ = -1;  // -1: this process has no terminal
   pid_t borrower_ = -1;

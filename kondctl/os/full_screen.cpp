@@ -16,14 +16,14 @@ namespace konductor::kondctl {
 namespace {
 
 // The alternate screen, no cursor, and no wrapping: a wide character then cannot push a line into the next one.
-constexpr std::string_view entering = "\x1b[?1049h\x1b[?25l\x1b[?7l";
-constexpr std::string_view leaving = "\x1b[0m\x1b[?7h\x1b[?25h\x1b[?1049l";
+constexpr std::string_view enter_sequence = "\x1b[?1049h\x1b[?25l\x1b[?7l";
+constexpr std::string_view leave_sequence = "\x1b[0m\x1b[?7h\x1b[?25h\x1b[?1049l";
 constexpr std::array screen_signals{SIGWINCH, SIGTSTP, SIGCONT, SIGUSR1, SIGUSR2};
 
 void write_all(std::string_view text) {
   while (!text.empty()) {
     const ssize_t written = write(STDOUT_FILENO, text.data(), text.size());
-    if (written < 0 && errno != EINTR) return;  // the reader of the keys notices that the terminal is gone
+    if (written < 0 && errno != EINTR) return;  // read_keys() notices that the terminal is gone
     if (written > 0) text.remove_prefix(static_cast<std::size_t>(written));
   }
 }
@@ -58,7 +58,7 @@ FullScreen::FullScreen(const boost::asio::any_io_executor& executor, Hooks hooks
   // Asio makes its files non-blocking. Standard input would stay so for the shell, so this opens the terminal again.
   int file = open("/dev/tty", O_RDONLY | O_CLOEXEC | O_NOCTTY);
   if (file < 0) file = open("/proc/self/fd/1", O_RDONLY | O_CLOEXEC | O_NOCTTY);
-  if (file < 0) return;  // only signals end it then
+  if (file < 0) return;  // without a keyboard, only a signal ends the view
   keys_.assign(file);
   read_keys();
 }
@@ -81,9 +81,9 @@ void FullScreen::enter() {
   tcdrain(STDOUT_FILENO);
   termios settings{};
   if (tcgetattr(STDOUT_FILENO, &settings) != 0) return;
-  if (!before_) {
-    before_ = settings;
-    write_all(entering);
+  if (!saved_modes_) {
+    saved_modes_ = settings;
+    write_all(enter_sequence);
   }
   settings.c_lflag &= ~static_cast<tcflag_t>(ICANON | ECHO);
   settings.c_cc[VMIN] = 1;
@@ -92,17 +92,17 @@ void FullScreen::enter() {
 }
 
 void FullScreen::leave() {
-  const auto before = std::exchange(before_, std::nullopt);
+  const auto before = std::exchange(saved_modes_, std::nullopt);
   if (!before) return;
-  write_all(leaving);
+  write_all(leave_sequence);
   tcsetattr(STDOUT_FILENO, TCSANOW, &*before);
 }
 
 void FullScreen::read_keys() {
-  keys_.async_read_some(boost::asio::buffer(typed_), [this](const boost::system::error_code& error, std::size_t size) {
+  keys_.async_read_some(boost::asio::buffer(input_), [this](const boost::system::error_code& error, std::size_t size) {
     if (error == boost::asio::error::operation_aborted) return;
     if (error) return hooks_.closed();
-    hooks_.on_input({typed_.data(), size});
+    hooks_.on_input({input_.data(), size});
     read_keys();
   });
 }

@@ -19,11 +19,11 @@ struct WindowSize {
   std::size_t rows = 24;
   std::size_t columns = 80;
 };
-/// Returns the size of the terminal at standard output, or the default if it does not say.
+/// Returns the size of the terminal at standard output, or the default if it is unknown.
 [[nodiscard]] WindowSize window_size() noexcept;
 
-/// Takes over the terminal at standard output: its alternate screen, and keys without an echo. The terminal is as
-/// before when this is destroyed, and while Ctrl-Z suspends the process. Ctrl-C still sends its signal.
+/// Switches the terminal at standard output to its alternate screen, and reads keys without an echo. The terminal is
+/// restored by the destructor, and while Ctrl-Z suspends the process. Ctrl-C still sends SIGINT.
 class FullScreen {
  public:
   struct Hooks {
@@ -52,8 +52,8 @@ class FullScreen {
   Hooks hooks_;
   boost::asio::posix::stream_descriptor keys_;
   boost::asio::signal_set signals_;
-  std::optional<termios> before_;  // set while the terminal is ours
-  std::array<char, 4096> typed_{};
+  std::optional<termios> saved_modes_;  // set while the terminal is ours
+  std::array<char, 4096> input_{};
   std::vector<std::string> shown_;
 };
 

@@ -24,13 +24,11 @@
 #include <sys/wait.h>
 #include <system_error>
 #include <unistd.h>
-#include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
-/// Everything that the guard has to know. The latest message counts.
+/// The message from kondctl to the guard process. Each message replaces the previous one.
 struct Orders {
   std::int64_t kill_at_ns = 0;  // by CLOCK_BOOTTIME; 0: never
   std::int32_t target = 0;      // as for kill(2): a group is negative. 0: there is none
@@ -40,11 +38,11 @@ struct Orders {
 /// How the guard recognizes the processes of the command outside of the watched group.
 struct Descendants {
   std::string_view variable;
-  pid_t session = 0;       // a daemon has left it, and lives on
-  pid_t spared_group = 0;  // that of the guard's parent
+  pid_t session = 0;       // a daemon has left this session, and is not killed
+  pid_t spared_group = 0;  // the group of kondctl itself
 };
 
-constexpr int inbox = 3;
+constexpr int inbox = 3;                // the guard's descriptor for the socket to kondctl
 constexpr pid_t only_descendants = -1;  // a target for which kill(2) is never called
 constexpr std::int64_t ns_per_second = 1'000'000'000;
 
@@ -54,10 +52,10 @@ std::int64_t ns_since_boot() {
   return now.tv_sec * ns_per_second + now.tv_nsec;
 }
 
-// The guard may be forked while this process has other threads. So the functions from here to stand_guard() allocate
-// nothing, and only call what is safe in a signal handler.
+// The guard may be forked while this process has other threads. So the functions from here to run_guard() allocate
+// nothing, and call only async-signal-safe functions.
 
-void leave_everything(int socket) {
+void detach(int socket) {
   setsid();
   // The guard must survive if somebody kills the program by its name.
   prctl(PR_SET_NAME, guard_name);
@@ -65,12 +63,12 @@ void leave_everything(int socket) {
   sigfillset(&all);
   pthread_sigmask(SIG_SETMASK, &all, nullptr);
   if (chdir("/") != 0) _exit(1);
-  const int nothing = open("/dev/null", O_RDWR);
+  const int null_device = open("/dev/null", O_RDWR);
   for (const int file : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
-    if (nothing < 0) {
+    if (null_device < 0) {
       close(file);
-    } else if (nothing != file) {
-      dup2(nothing, file);
+    } else if (null_device != file) {
+      dup2(null_device, file);
     }
   }
   if (socket != inbox) dup2(socket, inbox);
@@ -101,7 +99,8 @@ bool has_variable(int proc, const char* process, std::string_view variable) {
   return is_found;
 }
 
-// Returns whether it has found a group. The parents of these processes may be dead, so only a scan finds them.
+// Kills each group in which a process has the variable, and returns whether there was any. The parents of these
+// processes may be dead, so only a scan of /proc finds them.
 bool kill_groups_of(const Descendants& descendants) {
   const int proc = open("/proc", O_RDONLY | O_DIRECTORY);
   if (proc < 0) return false;
@@ -110,8 +109,8 @@ bool kill_groups_of(const Descendants& descendants) {
   bool is_found = false;
   for (long size = 0; (size = syscall(SYS_getdents64, proc, entries.data(), batch)) > 0;) {
     for (long offset = 0; offset < size;) {
-      const void* const place = entries.data() + offset;
-      const auto* entry = static_cast<const dirent64*>(place);
+      const void* const address = entries.data() + offset;
+      const auto* entry = static_cast<const dirent64*>(address);
       offset += entry->d_reclen;
       const std::string_view name = entry->d_name;
       pid_t process = 0;
@@ -125,17 +124,16 @@ bool kill_groups_of(const Descendants& descendants) {
   return is_found;
 }
 
-// `process` is a pidfd of the target, or negative. With it, no later process of the same number gets the signal.
+// `process` is a pidfd of the target, or negative. A pidfd keeps the signal from hitting a reused pid.
 [[noreturn]] void kill_and_end(const Orders& orders, int process, const Descendants& descendants) {
   const bool is_sent =
       process >= 0 && (syscall(SYS_pidfd_send_signal, process, orders.signal, nullptr, 0) == 0 || errno == ESRCH);
   if (!is_sent && orders.target != 0 && orders.target != only_descendants) kill(orders.target, orders.signal);
   if (orders.target >= 0) _exit(0);
   // One scan can miss a group that is made meanwhile, and a process in exec() shows no environment.
-  constexpr int most_scans = 100;
+  constexpr int max_scans = 100;
   constexpr int pause_ms = 10;
-  for (int scan = 0; scan < most_scans && (kill_groups_of(descendants) || scan == 0); ++scan)
-    poll(nullptr, 0, pause_ms);
+  for (int scan = 0; scan < max_scans && (kill_groups_of(descendants) || scan == 0); ++scan) poll(nullptr, 0, pause_ms);
   _exit(0);
 }
 
@@ -148,13 +146,14 @@ int poll_timeout_ms(const Orders& orders) {
 
 bool has_deadline_passed(const pollfd& timer, const Orders& orders) {
   if (timer.fd < 0) return poll_timeout_ms(orders) == 0;
-  std::uint64_t rung = 0;
-  return (timer.revents & POLLIN) != 0 && read(timer.fd, &rung, sizeof rung) > 0;
+  std::uint64_t expirations = 0;
+  return (timer.revents & POLLIN) != 0 && read(timer.fd, &expirations, sizeof expirations) > 0;
 }
 
-[[noreturn]] void stand_guard(int socket, std::string_view variable) {
+/// The guard's main loop. Kills the target when the deadline passes, or when kondctl's end of the socket closes.
+[[noreturn]] void run_guard(int socket, std::string_view variable) {
   const Descendants descendants{variable, getsid(0), getpgrp()};
-  leave_everything(socket);
+  detach(socket);
   const int timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
   Orders orders;
   int process = -1;
@@ -162,9 +161,9 @@ bool has_deadline_passed(const pollfd& timer, const Orders& orders) {
   while (true) {
     if (poll(files.data(), files.size(), timer < 0 ? poll_timeout_ms(orders) : -1) < 0 && errno != EINTR) break;
     if ((files[0].revents & (POLLIN | POLLHUP | POLLERR)) != 0) {
-      const ssize_t told = recv(inbox, &orders, sizeof orders, 0);
-      if (told != static_cast<ssize_t>(sizeof orders)) {
-        if (told < 0 && errno == EINTR) continue;
+      const ssize_t received = recv(inbox, &orders, sizeof orders, 0);
+      if (received != static_cast<ssize_t>(sizeof orders)) {
+        if (received < 0 && errno == EINTR) continue;
         break;
       }
       if (orders.signal == 0) _exit(0);
@@ -189,23 +188,21 @@ Result<std::unique_ptr<GroupGuard>> GroupGuard::start() {
 
 GroupGuard::~GroupGuard() {
   if (socket_ >= 0) close(socket_);
-  // Wait for a guard that has nothing to do. It would stay a zombie if process 1 is a program that collects no orphans.
+  // Reap an idle guard. It would stay a zombie if process 1 does not reap orphans.
   const bool is_idle = target_ == 0 && pid_ > 0;
   if (is_idle) kill(pid_, SIGKILL);
-  collect(is_idle ? 0 : WNOHANG);
+  reap(is_idle ? 0 : WNOHANG);
 }
 
 Result<void> GroupGuard::spawn() {
   const auto failed = [](const char* what) {
-    return Error{Errc::unavailable,
-                 std::string("the guard of the command could not be started (") + what +
-                     "): " + std::generic_category().message(errno),
-                 0};
+    return Error{Errc::unavailable, std::string("the guard of the command could not be started (") + what +
+                                        "): " + std::generic_category().message(errno)};
   };
   std::array<int, 2> ends{-1, -1};
   if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) return failed("socketpair");
   const pid_t child = fork_with_signals_blocked();
-  if (child == 0) stand_guard(ends[1], variable_);
+  if (child == 0) run_guard(ends[1], variable_);
   const int why = errno;
   close(ends[1]);
   if (child < 0) {
@@ -230,13 +227,13 @@ void GroupGuard::forget_group() {
 void GroupGuard::watch_process(pid_t process, int signal) {
   target_ = process;
   signal_ = signal;
-  tell();
+  send_orders();
 }
 
 void GroupGuard::kill_at(kube::MonoTime time) {
   kill_at_ = time;
   if (pid_ < 0 && target_ < 0) on_sigchld();
-  tell();
+  send_orders();
 }
 
 void GroupGuard::done() {
@@ -246,7 +243,7 @@ void GroupGuard::done() {
   send(socket_, &over, sizeof over, MSG_NOSIGNAL | MSG_DONTWAIT);
 }
 
-void GroupGuard::tell() const {
+void GroupGuard::send_orders() const {
   if (target_ == 0) return;
   // The guard takes 0 for "never".
   std::int64_t at = 0;
@@ -255,22 +252,21 @@ void GroupGuard::tell() const {
     at = std::max<std::int64_t>(1, since_boot.count());
   }
   const Orders orders{.kill_at_ns = at, .target = target_, .signal = signal_};
-  // A suspended guard reads nothing, and its full socket must not block us. It is killed, and on_sigchld() starts
-  // another.
+  // A suspended guard's full socket must not block us. Kill that guard, and on_sigchld() starts another.
   if (send(socket_, &orders, sizeof orders, MSG_NOSIGNAL | MSG_DONTWAIT) < 0 && pid_ > 0) kill(pid_, SIGKILL);
 }
 
 bool GroupGuard::on_sigchld() {
-  collect(WNOHANG);
+  reap(WNOHANG);
   // Past the deadline a new guard would end at once, again and again. kondctl then kills the group itself.
   const bool is_past_deadline = target_ < 0 && kill_at_ && *kill_at_ <= kube::mono_now();
   if (pid_ > 0 || done_ || is_past_deadline) return true;
   if (!spawn()) return false;
-  tell();
+  send_orders();
   return true;
 }
 
-void GroupGuard::collect(int flags) {
+void GroupGuard::reap(int flags) {
   int status = 0;
   if (pid_ <= 0 || waitpid(pid_, &status, flags | WUNTRACED) == 0) return;
   if (WIFSTOPPED(status)) {

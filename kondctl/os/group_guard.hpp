@@ -13,9 +13,9 @@ namespace konductor::kondctl {
 /// The name of the guard's process, as `ps` shows it.
 inline constexpr const char* guard_name = "run-guard";
 
-/// A small process that kills a process group at a given time, or as soon as this process is gone: frozen, killed or
-/// out of memory. It has a session of its own and none of our files, and only SIGKILL stops it. If somebody kills it,
-/// on_sigchld() starts it again.
+/// Starts and controls the guard, a watchdog process that keeps work from outliving its claim. The guard kills a
+/// process group when this process dies, or at a deadline, which covers a frozen kondctl. It has its own session and
+/// none of our files, and only SIGKILL ends it. If it is killed, on_sigchld() starts a new guard.
 class GroupGuard {
  public:
   static Result<std::unique_ptr<GroupGuard>> start();
@@ -24,30 +24,29 @@ class GroupGuard {
   GroupGuard(const GroupGuard&) = delete;
   GroupGuard& operator=(const GroupGuard&) = delete;
 
-  /// Tells the guard which group to kill. The group's leader must be a child of ours that was not collected yet, so
-  /// that no other process can have its number.
+  /// Tells the guard which group to kill. The leader must be our unreaped child, so that its id cannot be reused.
   void watch(pid_t group);
-  /// Call this as soon as the watched group is empty, because its number can be reused. Other groups stay watched.
+  /// Call this when the watched group is empty, because its id can be reused. Groups with variable() stay watched.
   void forget_group();
-  /// Returns NAME=VALUE for the environment of the watched group. The guard also kills each other group of our session
-  /// in which a process has this variable: `timeout` and a shell with job control make such groups. No other guard has
-  /// this value, not even that of a process which takes over our claim.
+  /// Returns NAME=VALUE for the command's environment. The guard also kills every other group of our session in which a
+  /// process has this variable: `timeout` and shells with job control create such groups. The value is unique to this
+  /// guard, even if another process adopts our claim.
   [[nodiscard]] const std::string& variable() const { return variable_; }
   /// Tells the guard to send `signal` to one living process, instead of killing a group.
   void watch_process(pid_t process, int signal);
-  /// Sets the time by CLOCK_BOOTTIME. It replaces an earlier one.
+  /// Sets or replaces the deadline, in CLOCK_BOOTTIME.
   void kill_at(kube::MonoTime time);
   /// Tells the guard to end, because the last process of the work has ended.
   void done();
-  /// Call this after SIGCHLD. Replaces a guard that was killed or suspended. Returns whether there is a guard.
+  /// Replaces a guard that was killed or suspended. Returns false if no new guard could be started.
   bool on_sigchld();
   [[nodiscard]] pid_t pid() const { return pid_; }
 
  private:
   GroupGuard() = default;
   Result<void> spawn();
-  void tell() const;
-  void collect(int flags);
+  void send_orders() const;
+  void reap(int flags);
 
   std::string variable_;
   pid_t pid_ = -1;

@@ -18,16 +18,16 @@ constexpr unsigned close_on_exec = 4;  // CLOSE_RANGE_CLOEXEC, Linux 5.11
 
 std::vector<int> inherited_files() {
   std::vector<int> files;
-  DIR* const folder = opendir("/proc/self/fd");
-  if (folder == nullptr) return files;
-  while (const dirent* entry = readdir(folder)) {  // NOLINT(concurrency-mt-unsafe): a stream of our own
+  DIR* const directory = opendir("/proc/self/fd");
+  if (directory == nullptr) return files;
+  while (const dirent* entry = readdir(directory)) {  // NOLINT(concurrency-mt-unsafe): a stream of our own
     const std::string_view name = entry->d_name;
     int file = -1;
     if (std::from_chars(name.data(), name.data() + name.size(), file).ec != std::errc{}) continue;
     const int flags = fcntl(file, F_GETFD);
     if (file > STDERR_FILENO && flags >= 0 && (flags & FD_CLOEXEC) == 0) files.push_back(file);
   }
-  closedir(folder);
+  closedir(directory);
   std::ranges::sort(files);
   return files;
 }
@@ -42,19 +42,19 @@ InheritedState::InheritedState() : files_(inherited_files()) {
   pthread_sigmask(SIG_SETMASK, nullptr, &blocked_);
 }
 
-int InheritedState::exec(char** words, char** environment) const {
-  // Our handlers go before the mask does, so that none of them takes a signal that is meant for the command.
+int InheritedState::exec(char** argv, char** environment) const {
+  // Reset the handlers before the mask, so that none of our handlers takes a signal that is meant for the command.
   for (int number = 1; number <= last_signal; ++number)
     std::signal(number, ignored_[static_cast<std::size_t>(number)] ? SIG_IGN : SIG_DFL);
   pthread_sigmask(SIG_SETMASK, &blocked_, nullptr);
   unsigned from = STDERR_FILENO + 1;
-  for (const int kept : files_) {
-    const auto file = static_cast<unsigned>(kept);
+  for (const int inherited : files_) {
+    const auto file = static_cast<unsigned>(inherited);
     if (file > from) syscall(SYS_close_range, from, file - 1, close_on_exec);
     from = file + 1;
   }
   syscall(SYS_close_range, from, ~0U, close_on_exec);
-  execvpe(words[0], words, environment);
+  execvpe(argv[0], argv, environment);
   return errno;
 }
 

@@ -13,11 +13,11 @@ inline constexpr int last_signal = 64;
 /// these, and none of ours.
 class InheritedState {
  public:
-  /// Make it before you open files or catch signals.
+  /// Construct it before you open files or catch signals.
   InheritedState();
 
   /// Replaces this process with a command, or returns errno. It may be called between fork() and exec().
-  [[nodiscard]] int exec(char** words, char** environment) const;
+  [[nodiscard]] int exec(char** argv, char** environment) const;
 
  private:
   std::vector<int> files_;  // descriptors above 2, in ascending order

@@ -8,8 +8,8 @@
 
 namespace konductor::kondctl {
 
-/// Gives `take` a file in pieces, until it returns false. The path "-" is standard input. The error is
-/// Errc::bad_config, and its text continues the name of the file.
+/// Passes the file to `take` in chunks, until `take` returns false. The path "-" is standard input. The error is
+/// Errc::bad_config, with the message "cannot be read: ...", before which the caller puts the file's name.
 [[nodiscard]] Result<void> read_in_pieces(const std::string& path, const std::function<bool(std::string_view)>& take);
 
 }  // namespace konductor::kondctl

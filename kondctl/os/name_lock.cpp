@@ -8,7 +8,6 @@
 #include <sys/un.h>
 #include <system_error>
 #include <unistd.h>
-#include <utility>
 
 namespace konductor::kondctl {
 
@@ -16,7 +15,7 @@ Result<bool> NameLock::take(const std::string& name) {
   if (socket_ >= 0 && name == name_) return true;
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
-  if (name.size() + 1 > sizeof address.sun_path) return Error{Errc::bad_config, "the name is too long: " + name, 0};
+  if (name.size() + 1 > sizeof address.sun_path) return Error{Errc::bad_config, "the name is too long: " + name};
   std::memcpy(&address.sun_path[1], name.data(), name.size());  // a leading zero makes it an abstract name, and no file
   const auto length = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + 1 + name.size());
   const int made = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -29,7 +28,7 @@ Result<bool> NameLock::take(const std::string& name) {
   const int why = errno;
   if (made >= 0) close(made);
   if (why == EADDRINUSE) return false;
-  return Error{Errc::unavailable, "bind @" + name + ": " + std::generic_category().message(why), 0};
+  return Error{Errc::unavailable, "bind @" + name + ": " + std::generic_category().message(why)};
 }
 
 std::uint64_t NameLock::scope() {

@@ -7,12 +7,11 @@
 
 namespace konductor::kondctl {
 
-/// A name that only one process of a network namespace can have: an abstract unix socket. The kernel frees it when the
-/// process ends, for whatever reason. All containers of a Pod share these names.
+/// An inter-process lock, made by binding an abstract unix socket. It is exclusive within a network namespace, and so
+/// among all containers of a Pod. The kernel releases it when the process ends, for whatever reason.
 class NameLock {
  public:
-  /// Returns false if another process has the name. Returns true if this object has it already. A new name replaces the
-  /// old one.
+  /// Returns false if another process holds the name. On success, releases any other name that this object held.
   Result<bool> take(const std::string& name);
   /// Returns the inode of the network namespace, or 0 if it is unknown. It is unique until the machine boots again.
   [[nodiscard]] static std::uint64_t scope();

@@ -12,10 +12,9 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
-constexpr std::chrono::milliseconds look_for_parent_every{200};
+constexpr std::chrono::milliseconds parent_poll_interval{200};
 
 int copy_of(int file) {
   return fcntl(file, F_DUPFD_CLOEXEC, 0);
@@ -23,7 +22,7 @@ int copy_of(int file) {
 
 }  // namespace
 
-// PR_SET_PDEATHSIG would not do: it fires when the thread ends that started us.
+// A pidfd detects the parent's death. PR_SET_PDEATHSIG would already fire when the parent's starting thread ends.
 ParentLink::ParentLink(const boost::asio::any_io_executor& executor, pid_t parent, Hooks hooks)
     : hooks_(std::move(hooks)),
       parent_(parent),
@@ -38,7 +37,7 @@ ParentLink::ParentLink(const boost::asio::any_io_executor& executor, pid_t paren
   if (parent_ == 0) return;
   const auto file = static_cast<int>(syscall(SYS_pidfd_open, parent_, 0));
   if (file >= 0) parent_file_.assign(file);
-  // The parent may have died, and another process may have had its number, before the pidfd was opened.
+  // The parent may have died, and its pid may have been reused, before the pidfd was opened.
   if (!has_parent()) parent_file_.close();
   await_orphaning();
 }
@@ -65,34 +64,35 @@ void ParentLink::read() {
 }
 
 void ParentLink::await_orphaning() {
-  const auto look = [this](const boost::system::error_code& error) {
+  const auto check_parent = [this](const boost::system::error_code& error) {
     if (error == boost::asio::error::operation_aborted) return;
     if (!has_parent()) return hooks_.orphaned();
-    parent_file_.close();  // it has not told the truth, so the timer takes over
+    parent_file_.close();  // the pidfd fired although the parent lives, so poll from now on
     await_orphaning();
   };
-  if (parent_file_.is_open()) return parent_file_.async_wait(boost::asio::posix::stream_descriptor::wait_read, look);
-  parent_timer_.expires_after(look_for_parent_every);
-  parent_timer_.async_wait(look);
+  if (parent_file_.is_open())
+    return parent_file_.async_wait(boost::asio::posix::stream_descriptor::wait_read, check_parent);
+  parent_timer_.expires_after(parent_poll_interval);
+  parent_timer_.async_wait(check_parent);
 }
 
 void ParentLink::write() {
-  if (!write_some() || std::exchange(awaits_room_, true)) return;
+  if (!write_some() || std::exchange(awaits_writable_, true)) return;
   output_.async_wait(boost::asio::posix::stream_descriptor::wait_write, [this](const boost::system::error_code& error) {
     if (error) return;
-    awaits_room_ = false;
+    awaits_writable_ = false;
     write();
   });
 }
 
-void ParentLink::flush(std::chrono::milliseconds patience) {
-  while (write_some() && is_writable(StandardFile::output, patience)) {
+void ParentLink::flush(std::chrono::milliseconds timeout) {
+  while (write_some() && is_writable(StandardFile::output, timeout)) {
   }
 }
 
 bool ParentLink::write_some() {
   while (true) {
-    // A text is taken only when there is room, so that the newest one is sent.
+    // Take the next string only when it can be written, so that a newer one can still replace it.
     if (!is_writable(StandardFile::output, {})) return true;
     if (unwritten_.empty()) unwritten_ = hooks_.next();
     if (unwritten_.empty()) return false;

@@ -30,10 +30,10 @@ class ParentLink {
   ParentLink(const ParentLink&) = delete;
   ParentLink& operator=(const ParentLink&) = delete;
 
-  /// Writes the texts of Hooks::next while there is room, and goes on when there is room again.
+  /// Writes the strings from Hooks::next until standard output is full, and continues when it is writable again.
   void write();
-  /// Writes the rest without the event loop. Gives up if the reader makes no room for so long.
-  void flush(std::chrono::milliseconds patience);
+  /// Writes the rest without the event loop. Gives up if standard output stays full for `timeout`.
+  void flush(std::chrono::milliseconds timeout);
 
   [[nodiscard]] pid_t parent() const { return parent_; }
   [[nodiscard]] bool has_parent() const;
@@ -52,10 +52,10 @@ class ParentLink {
   boost::asio::posix::stream_descriptor input_;
   boost::asio::posix::stream_descriptor output_;
   boost::asio::posix::stream_descriptor parent_file_;  // a pidfd; closed if the kernel or a sandbox has none
-  kube::BootTimer parent_timer_;                       // stands in for the pidfd
+  kube::BootTimer parent_timer_;                       // polls getppid() if there is no pidfd
   std::array<char, 512> received_{};
   std::string unwritten_;
-  bool awaits_room_ = false;
+  bool awaits_writable_ = false;
 };
 
 }  // namespace konductor::kondctl

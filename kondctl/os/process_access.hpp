@@ -5,8 +5,8 @@
 namespace konductor::kondctl {
 
 /// Lets this thread read /proc/PID of a process that has changed from root to another user, as after gosu. Root in a
-/// container lacks CAP_SYS_PTRACE, so Linux compares its file system user with that of the process. This object takes
-/// on that user while it lives. It does nothing unless we are root, and is safe after fork().
+/// container lacks CAP_SYS_PTRACE, so Linux compares our fsuid with the process's user. This object sets the fsuid to
+/// that user while it lives. It does nothing unless we are root, and is safe after fork().
 class ProcessAccess {
  public:
   /// `directory` is /proc/PID, opened.

@@ -23,7 +23,6 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
 namespace fs = std::filesystem;
@@ -80,7 +79,7 @@ std::set<std::uint64_t> own_pipes() {
   return pipes;
 }
 
-/// Fills in what /proc shows. The process stays in the work if that is nothing: no permission does not mean gone.
+/// Fills in what /proc shows. An unreadable process still counts as work, because it may well be running.
 void inspect(WorkProcess& process, const std::set<std::uint64_t>& inherited) {
   const std::string directory = fmt::format("/proc/{}", process.pid);
   const int opened = open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -108,8 +107,8 @@ bool works_for_parent(const WorkProcess& child) {
          (!child.ignores_interrupt && (compare("fd/1", is_same_file) || compare("fd/2", is_same_file)));
 }
 
-/// The guard of a `run` inside the command ends by itself, and so does a `hold --stdio`.
-bool is_ours(const WorkProcess& daemon) {
+/// Recognizes the guard of a nested `run`, and a nested `hold --stdio`. Both end by themselves.
+bool is_kondctl(const WorkProcess& daemon) {
   std::array<char, 16> own_name{};
   prctl(PR_GET_NAME, own_name.data());
   return daemon.name == guard_name || daemon.name == own_name.data();
@@ -121,20 +120,21 @@ void ProcessTree::adopt_orphans() {
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   sessions_.insert(getsid(0));
   older_groups_.insert(getpgrp());
-  for (std::vector<pid_t> left = own_children().value_or(std::vector<pid_t>{}); !left.empty();) {
-    const pid_t process = left.back();
-    left.pop_back();
+  for (std::vector<pid_t> pending = own_children().value_or(std::vector<pid_t>{}); !pending.empty();) {
+    const pid_t process = pending.back();
+    pending.pop_back();
     older_groups_.insert(getpgid(process));
-    std::ranges::copy(children_of(process), std::back_inserter(left));
+    std::ranges::copy(children_of(process), std::back_inserter(pending));
   }
 }
 
 ProcessTree::Listing ProcessTree::list(pid_t command_group, const std::vector<pid_t>& own) {
   auto children = own_children();
   if (!children) {
-    const int refusal = kill(-command_group, 0) == 0 ? 0 : errno;
-    if (refusal == ESRCH) return {};
-    return {{{.pid = -command_group, .group = command_group, .is_in_command_group = true, .may_signal = refusal == 0}},
+    // Without /proc, one entry stands for the command's whole process group.
+    const int code = kill(-command_group, 0) == 0 ? 0 : errno;
+    if (code == ESRCH) return {};
+    return {{{.pid = -command_group, .group = command_group, .is_in_command_group = true, .may_signal = code == 0}},
             {}};
   }
   while (true) {
@@ -146,6 +146,7 @@ ProcessTree::Listing ProcessTree::list(pid_t command_group, const std::vector<pi
   }
 }
 
+/// Visits the descendants breadth-first, and sorts them into work and daemons by their sessions.
 ProcessTree::Listing ProcessTree::walk(std::vector<pid_t> children, pid_t command_group,
                                        const std::vector<pid_t>& own) {
   std::erase_if(children, [&](pid_t child) {
@@ -170,7 +171,7 @@ ProcessTree::Listing ProcessTree::walk(std::vector<pid_t> children, pid_t comman
     process.may_signal = kill(pid, 0) == 0 || errno != EPERM;
     inspect(process, inherited);
     const bool is_known = sessions_.contains(session);
-    if (process.is_zombie || process.group == getpgrp() || (!is_known && is_ours(process))) continue;
+    if (process.is_zombie || process.group == getpgrp() || (!is_known && is_kondctl(process))) continue;
     if (is_known || (work.contains(parent) && works_for_parent(process))) {
       sessions_.insert(session);
       work.insert(pid);
@@ -182,11 +183,11 @@ ProcessTree::Listing ProcessTree::walk(std::vector<pid_t> children, pid_t comman
   return listing;
 }
 
-void collect_orphans(const std::vector<pid_t>& but) {
+void collect_orphans(const std::vector<pid_t>& excluded) {
   while (true) {
     siginfo_t seen{};
     if (waitid(P_ALL, 0, &seen, WEXITED | WNOHANG | WNOWAIT) != 0 || seen.si_pid == 0) return;
-    if (std::ranges::find(but, seen.si_pid) != but.end() || kube::ChildProcess::awaits(seen.si_pid)) return;
+    if (std::ranges::find(excluded, seen.si_pid) != excluded.end() || kube::ChildProcess::awaits(seen.si_pid)) return;
     waitid(P_PID, static_cast<id_t>(seen.si_pid), &seen, WEXITED | WNOHANG);
   }
 }

@@ -17,12 +17,12 @@ class ProcessTree {
     WorkProcesses daemons;  // orphans in sessions that are not the work's
   };
 
-  /// Call this before the command starts. From now on orphans become children of this process, which must collect them.
-  /// The descendants that exist by now, and their process groups, are not the command's.
+  /// Call this before the command starts. From then on orphans become children of this process, which must reap them.
+  /// Descendants that already exist, and their process groups, do not count as the command's.
   void adopt_orphans();
 
-  /// `own` are children that this process has started for itself; a kube::ChildProcess need not be among them.
-  /// Call this also before a signal that may end a parent, because only the parent shows whose a new session is.
+  /// `own` lists this process's own helper children; a kube::ChildProcess need not be listed. Also call this before a
+  /// signal that may end a parent, because only a living parent shows that a new session belongs to the work.
   [[nodiscard]] Listing list(pid_t command_group, const std::vector<pid_t>& own);
 
  private:
@@ -32,7 +32,7 @@ class ProcessTree {
   std::set<pid_t> sessions_;  // of the work: ours, and those that `su -c` and the like have made
 };
 
-/// Collects orphaned processes that have ended. Process 1 of a container must do that, and so must a subreaper.
-void collect_orphans(const std::vector<pid_t>& but);
+/// Reaps orphaned processes that have ended, as a subreaper and process 1 of a container must.
+void collect_orphans(const std::vector<pid_t>& excluded);
 
 }  // namespace konductor::kondctl

@@ -6,17 +6,18 @@
 #include <string>
 #include <vector>
 
-/// The program of a user's command. An error is Errc::not_found if there is none; any other: it cannot be executed.
+/// Finds and executes the user's command. The error is Errc::not_found if the program does not exist. Any other error
+/// means that it cannot be executed.
 namespace konductor::kondctl {
 
-/// Looks for the program as exec() will: `word` is a path, or a name on PATH.
-[[nodiscard]] Result<void> check_program(const std::string& word);
+/// Looks for the program as exec() will: `program` is a path, or a name on PATH.
+[[nodiscard]] Result<void> check_program(const std::string& program);
 
 /// Replaces this process with the command. Returns only if that fails.
-[[nodiscard]] Error exec_command(std::vector<std::string> words, const InheritedState& inheritance);
+[[nodiscard]] Error exec_command(std::vector<std::string> argv, const InheritedState& inherited);
 
-/// `code` is the errno of the attempt.
-[[nodiscard]] Error why_not_run(const std::string& word, int code);
+/// Returns the error for a failed exec(), with advice. `code` is its errno.
+[[nodiscard]] Error why_not_run(const std::string& program, int code);
 
 /// Returns the exit code that a shell has for such an error.
 [[nodiscard]] int shell_code_for(const Error& error);

@@ -5,42 +5,41 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
 /// Returns the signals without those that our parent made us ignore.
-sigset_t ours_of(std::span<const int> numbers) {
-  sigset_t ours;
-  sigemptyset(&ours);
+sigset_t not_ignored(std::span<const int> numbers) {
+  sigset_t handled;
+  sigemptyset(&handled);
   for (const int number : numbers) {
     struct sigaction now{};
-    if (sigaction(number, nullptr, &now) != 0 || now.sa_handler != SIG_IGN) sigaddset(&ours, number);
+    if (sigaction(number, nullptr, &now) != 0 || now.sa_handler != SIG_IGN) sigaddset(&handled, number);
   }
-  return ours;
+  return handled;
 }
 
 }  // namespace
 
-void catch_signals(boost::asio::signal_set& heard, std::span<const int> numbers) {
-  const sigset_t ours = ours_of(numbers);
+void catch_signals(boost::asio::signal_set& signals, std::span<const int> numbers) {
+  const sigset_t handled = not_ignored(numbers);
   for (const int number : numbers) {
-    if (sigismember(&ours, number) == 1) heard.add(number);
+    if (sigismember(&handled, number) == 1) signals.add(number);
   }
-  pthread_sigmask(SIG_UNBLOCK, &ours, nullptr);
+  pthread_sigmask(SIG_UNBLOCK, &handled, nullptr);
 }
 
-void await_signals(boost::asio::signal_set& heard, std::function<void(int number)> handle) {
-  heard.async_wait([&heard, handle = std::move(handle)](const boost::system::error_code& error, int number) {
+void await_signals(boost::asio::signal_set& signals, std::function<void(int number)> handle) {
+  signals.async_wait([&signals, handle = std::move(handle)](const boost::system::error_code& error, int number) {
     if (error) return;
     handle(number);
-    await_signals(heard, handle);
+    await_signals(signals, handle);
   });
 }
 
 PendingSignals::PendingSignals(const boost::asio::any_io_executor& executor, std::span<const int> numbers)
-    : ours_(ours_of(numbers)), file_(executor) {
-  pthread_sigmask(SIG_BLOCK, &ours_, &before_);
-  const int file = signalfd(-1, &ours_, SFD_CLOEXEC | SFD_NONBLOCK);
+    : handled_(not_ignored(numbers)), file_(executor) {
+  pthread_sigmask(SIG_BLOCK, &handled_, &before_);
+  const int file = signalfd(-1, &handled_, SFD_CLOEXEC | SFD_NONBLOCK);
   if (file < 0) return;
   file_.assign(file);
   // Nobody reads from it, because that would consume the signal.
@@ -54,7 +53,7 @@ PendingSignals::~PendingSignals() {
 bool PendingSignals::has_arrived() const {
   sigset_t pending;
   sigpending(&pending);
-  sigandset(&pending, &pending, &ours_);
+  sigandset(&pending, &pending, &handled_);
   return sigisemptyset(&pending) == 0;
 }
 

@@ -14,15 +14,14 @@ namespace konductor::kondctl {
 /// Signals that end a wait or a command.
 inline constexpr std::array<int, 4> termination_signals{SIGINT, SIGTERM, SIGHUP, SIGQUIT};
 
-/// Adds the signals to `heard`, and unblocks them. Signals that our parent made us ignore stay ignored (nohup, a
+/// Adds `numbers` to `signals`, and unblocks them. Signals that our parent made us ignore stay ignored (nohup, a
 /// background job of a script).
-void catch_signals(boost::asio::signal_set& heard, std::span<const int> numbers);
+void catch_signals(boost::asio::signal_set& signals, std::span<const int> numbers);
 
-/// Calls `handle` on the event loop for each signal of `heard`, until that is destroyed.
-void await_signals(boost::asio::signal_set& heard, std::function<void(int number)> handle);
+/// Calls `handle` on the event loop for each signal that arrives, until `signals` is destroyed.
+void await_signals(boost::asio::signal_set& signals, std::function<void(int number)> handle);
 
-/// Holds signals back for the next catch_signals(). While this object lives, they only show that they came. A signal
-/// that came stays pending until catch_signals().
+/// Blocks signals during start-up, and reports whether one has arrived. That signal stays pending for catch_signals().
 class PendingSignals {
  public:
   PendingSignals(const boost::asio::any_io_executor& executor, std::span<const int> numbers);
@@ -32,7 +31,7 @@ class PendingSignals {
   [[nodiscard]] bool has_arrived() const;
 
  private:
-  sigset_t ours_;
+  sigset_t handled_;
   sigset_t before_{};
   boost::asio::posix::stream_descriptor file_;  // wakes the event loop when a signal is pending
 };
