@@ -1,4 +1,4 @@
-# kondctl_claim (dialogue/, claim/, acquire/, wait/) is the pure part, which simulation links too; kondctl_terminal
+# kondctl_claim (protocol/) is the pure part, which simulation links too; kondctl_terminal
 # (commands/, tables/) is what people type and see, kondctl_verify checks a plugin, and kondctl_views (why/graph/, why/views/)
 # says who waits for whom, all also pure. kondctl_os has the processes and the terminal; kondctl adds the network.
 konductor_library(kondctl_claim
