@@ -413,10 +413,10 @@ konductor_library(kondctl
     verbs/explain.cpp
     verbs/history.cpp
     verbs/hold.cpp
-    verbs/join.cpp
     verbs/list.cpp
     verbs/manual.cpp
-    verbs/other_claims.cpp
+    verbs/operator_note.cpp
+    verbs/output.cpp
     verbs/plugin_list.cpp
     verbs/plugin_verify.cpp
     verbs/release.cpp
@@ -459,6 +459,7 @@ konductor_library(kondctl
     serve/watch_hub.hpp
     verbs/actions.hpp
     verbs/check.hpp
+    verbs/claim_target.hpp
     verbs/claim_verbs.hpp
     verbs/deletion_warning.hpp
     verbs/condition_wait.hpp
@@ -466,7 +467,7 @@ konductor_library(kondctl
     verbs/resource_watcher.hpp
     verbs/explain.hpp
     verbs/history.hpp
-    verbs/other_claims.hpp
+    verbs/output.hpp
     verbs/plugin_verify.hpp
     verbs/object_status.hpp
     verbs/graph_verbs.hpp

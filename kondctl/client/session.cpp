@@ -252,4 +252,16 @@ Result<Identity> Session::identity() const {
   return identify(cluster_->surroundings, options.claim.holder, options.claim.slot);
 }
 
+MachineSettings Session::machine_settings() const {
+  MachineSettings settings;
+  if (options.claim.timeout) settings.deadline = started + *options.claim.timeout;
+  settings.seed = std::random_device{}();
+  if (!exec_plugin().empty()) settings.server_description += " or the exec plugin " + exec_plugin();
+  if (global.words_on_terminal) {
+    settings.progress_every = std::chrono::seconds{1};
+    settings.progress_again = false;
+  }
+  return settings;
+}
+
 }  // namespace konductor::kondctl

@@ -104,6 +104,8 @@ class Session {
   /// Returns when to give up: after --timeout, which counts from the start of the program, or else `usual` after
   /// ready().
   [[nodiscard]] kube::MonoTime limit(kube::Duration usual) const;
+  /// Returns the settings for a state machine: --timeout, a random seed, and the interval of progress messages.
+  [[nodiscard]] MachineSettings machine_settings() const;
   static constexpr kube::Duration for_objects = std::chrono::seconds{10};  // to read or write one object, or to list
   static constexpr kube::Duration for_claims = std::chrono::seconds{30};   // to change a claim that others change
   /// Returns whether the kubeconfig's credentials are not sent, because the server is http://.

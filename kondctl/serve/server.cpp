@@ -6,7 +6,7 @@
 #include "kondctl/commands/served_commands.hpp"
 #include "kondctl/os/signals.hpp"
 #include "kondctl/serve/served_call.hpp"
-#include "kondctl/verbs/actions.hpp"
+#include "kondctl/verbs/output.hpp"
 #include "kube/os/environment.hpp"
 #include "kube/os/process.hpp"
 

@@ -72,7 +72,7 @@ Result<std::unique_ptr<Call>> make_wait_call(Session& session, std::span<const c
   const auto call_of = [&session](auto machine) -> std::unique_ptr<Call> {
     return std::make_unique<MachineCall<decltype(machine)>>(session, std::move(machine));
   };
-  const MachineSettings settings = dialogue_settings(session);
+  const MachineSettings settings = session.machine_settings();
   if (request.join && request.join->crosses_namespaces()) return call_of(RemoteJoinMachine(request, settings, started));
   return call_of(WaitMachine(request, settings, started));
 }

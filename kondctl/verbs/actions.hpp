@@ -1,15 +1,8 @@
 #pragma once
 
 #include "core/loader/plugin_registry.hpp"
-#include "kondctl/client/console.hpp"
-#include "kondctl/client/session.hpp"
 #include "kondctl/commands/command_description.hpp"
-#include "kondctl/commands/options.hpp"
-#include "kondctl/protocol/acquire/claim_machine.hpp"
-#include "kondctl/protocol/create/claim_codec.hpp"
-#include "kondctl/protocol/create/claim_search.hpp"
-#include "kondctl/protocol/machine/driver_interface.hpp"
-#include "kondctl/protocol/machine/exit_codes.hpp"
+#include "kondctl/verbs/output.hpp"
 
 #include <functional>
 #include <span>
@@ -62,59 +55,8 @@ ExitCode list_plugins(const core::PluginRegistry& plugins, Format format, Consol
 /// Runs `status`, and notes on stderr if no operator is the leader. With `watch` it notes each change of that.
 ExitCode with_operator_note(Session& session, bool watch, const std::function<ExitCode()>& status);
 
-/// Prints an error, and returns its exit code.
-ExitCode report(Console& console, const Error& error);
-
 /// Says what the user may have meant. If a right was missing, prints the role that gives this right.
 void advise(const Session& session, ExitCode code, std::span<const core::KindDeclaration> kinds,
             bool lists_all_kinds = false);
-
-/// Returns --timeout, another jitter for each process, and how often people are told that they wait.
-MachineSettings dialogue_settings(const Session& session);
-/// Returns dialogue_settings(), and the settings of the wait for a grant.
-ClaimSettings claim_settings(Session& session, const ActionOptions& options);
-
-/// The place of this holder's claim, which may not exist yet. A Pod's claim is in the namespace of the Pod, wherever
-/// the primitive is.
-struct ClaimPlace {
-  Identity identity;
-  kube::NamespacedName primitive;
-  kube::NamespacedName claim;
-  // As in ClaimRequest. Both are unset if the command line names the claim or its participant.
-  bool own_only = false;
-  std::string reserved_name;
-  std::string user;  // as in ClaimRequest; find_claim() sets it
-  ProcessMark mark = {};
-};
-/// `options` is that of the session, or one of its --with.
-Result<ClaimPlace> place_claim(const Session& session, const ActionOptions& options);
-/// Gives the claim this name, which is made from its holder. So a claim of this name that belongs to another Pod or
-/// user does not count.
-void name_own_claim(ClaimPlace& place, const std::string& name);
-/// Returns the claim that the command line asks for.
-[[nodiscard]] ClaimRequest wish_for(const ActionOptions& options, const ClaimPlace& place);
-
-/// Prints what was done to a claim, in the format of -o: `facts` as JSON or YAML, or otherwise the sentence. If the
-/// claim is in another namespace than its primitive, the JSON also says in which.
-void print_claim(Session& session, const kube::NamespacedName& claim, const nlohmann::json& facts,
-                 const std::string& sentence);
-
-/// Returns the existing claim that a command line means. Fails if the command line does not say enough.
-Result<ClaimPlace> place_known_claim(const Session& session);
-/// Reads that claim. Its name is not always that of `place`. Errc::not_found: there is none; the detail says so.
-/// If it has to ask for the name of our user, it keeps the name in `place`, for the next call.
-Result<ClaimSearch::Found> find_claim(Session& session, ClaimPlace& place, kube::MonoTime until);
-/// Checks that an existing claim is the one that the user means. It must be for that primitive. If the user did not
-/// name it, it must not belong to another container.
-Result<void> check_meant(const Session& session, const ClaimPlace& place, const nlohmann::json& object,
-                         const ClaimSnapshot& view);
-/// Prints an error, and returns its exit code. The code is 124 if the user's own --timeout is over.
-ExitCode give_up(Session& session, const Error& error, kube::MonoTime until);
-
-/// Returns what -o name prints: "widget.sync.konductor.io/q" and a line break.
-std::string resource_line(const std::string& singular, const std::string& group, const std::string& name);
-
-/// Returns JSON as -o json or -o yaml prints it.
-std::string to_text(const nlohmann::json& value, Format format);
 
 }  // namespace konductor::kondctl

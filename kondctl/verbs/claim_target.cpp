@@ -1,15 +1,13 @@
-#include "core/manifests/yaml_printer.hpp"
+#include "kondctl/verbs/claim_target.hpp"
+
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/protocol/acquire/claim_messages.hpp"
 #include "kondctl/protocol/create/claim_name.hpp"
 #include "kondctl/protocol/create/claim_owner.hpp"
 #include "kondctl/protocol/create/enclosing.hpp"
-#include "kondctl/protocol/machine/advice.hpp"
-#include "kondctl/tables/claim_order.hpp"
-#include "kondctl/verbs/actions.hpp"
-#include "kube/os/clock.hpp"
+#include "kondctl/protocol/create/same_holder.hpp"
 #include "kube/os/environment.hpp"
-#include "kube/values/text.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -21,35 +19,6 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
-ExitCode report(Console& console, const Error& error) {
-  console.error(message_with_advice(error), error.cause);
-  return exit_code_for(error);
-}
-
-MachineSettings dialogue_settings(const Session& session) {
-  MachineSettings settings;
-  if (session.options.claim.timeout) settings.deadline = session.started + *session.options.claim.timeout;
-  settings.seed = std::random_device{}();
-  if (!session.exec_plugin().empty()) settings.server_description += " or the exec plugin " + session.exec_plugin();
-  if (session.global.words_on_terminal) {
-    settings.progress_every = std::chrono::seconds{1};
-    settings.progress_again = false;
-  }
-  return settings;
-}
-
-ClaimSettings claim_settings(Session& session, const ActionOptions& options) {
-  ClaimSettings settings;
-  static_cast<MachineSettings&>(settings) = dialogue_settings(session);
-  settings.delete_orphans = std::bind_front(&OrphanSweeper::sweep, &session.orphans());
-  if (!session.global.words_on_terminal || session.global.quiet) return settings;
-  settings.describe_position = [&session, &options](const nlohmann::json& primitive, const nlohmann::json& claims,
-                                                    const std::string& uid) {
-    return place_in_line(claims, *options.kind, primitive, uid, session.client->server_now());
-  };
-  return settings;
-}
 
 Result<ClaimPlace> place_claim(const Session& session, const ActionOptions& options) {
   auto identity = session.identity();
@@ -124,13 +93,6 @@ Result<void> check_meant(const Session& session, const ClaimPlace& place, const 
       0};
 }
 
-// --timeout has an exit code of its own.
-ExitCode give_up(Session& session, const Error& error, kube::MonoTime until) {
-  const bool timed_out = session.options.claim.timeout && is_retryable(error.code) && kube::mono_now() >= until;
-  const ExitCode code = report(session.console, error);
-  return timed_out ? ExitCode::timed_out : code;
-}
-
 ClaimRequest wish_for(const ActionOptions& options, const ClaimPlace& place) {
   ClaimRequest request;
   request.kind = options.kind;
@@ -162,32 +124,26 @@ ClaimRequest wish_for(const ActionOptions& options, const ClaimPlace& place) {
   return request;
 }
 
-void print_claim(Session& session, const kube::NamespacedName& claim, const nlohmann::json& facts,
-                 const std::string& sentence) {
-  const Format format = session.global.output;
-  switch (format) {
-    case Format::json:
-    case Format::yaml: {
-      nlohmann::json all = facts;
-      if (claim.ns != facts.value("namespace", "")) all["claimNamespace"] = claim.ns;
-      return session.console.print(to_text(all, format));
-    }
-    case Format::name:
-      return session.console.print(
-          resource_line(session.options.kind->claim.singular, session.options.kind->group, claim.name));
-    case Format::table:
-    case Format::wide: break;
+std::string other_claims_of_holder(Session& session, const ClaimPlace& place, kube::MonoTime until) {
+  const core::KindDeclaration& kind = *session.options.kind;
+  if (!session.options.claim.holder) return {};
+  const std::string selector = "spec." + kind.primitive_field + "=" + session.options.name;
+  const auto listed = session.list(kind.claim_resource(), session.ns(), selector, until);
+  if (!listed) return {};
+  std::vector<ClaimSnapshot> claims;
+  for (const nlohmann::json& object : *listed) {
+    auto view = parse_claim_snapshot(object, kind);
+    // A claim for another value than the typed one is not what the user means.
+    const std::string& typed = session.options.claim.identity;
+    if (!typed.empty() && kube::text_at(object, "spec." + kind.identity_field) != typed) continue;
+    if (view && view->claim.spec.primitive == session.primitive()) claims.push_back(std::move(*view));
   }
-  session.console.print(sentence);
-}
-
-std::string resource_line(const std::string& singular, const std::string& group, const std::string& name) {
-  return singular + "." + group + "/" + kube::visible(name) + "\n";
-}
-
-std::string to_text(const nlohmann::json& value, Format format) {
-  if (format == Format::yaml) return core::to_yaml(value);
-  return kube::visible_json(value.dump(2, ' ', false, nlohmann::json::error_handler_t::replace)) + "\n";
+  std::string hint = describe_claims_of_holder(claims, *session.options.claim.holder, place.claim.name);
+  const auto* flag =
+      kind.identity_field.empty() ? nullptr : session.options.command->flag_for("spec." + kind.identity_field);
+  if (!hint.empty() && flag != nullptr && session.options.claim.identity.empty())
+    hint += ", or give its --" + flag->name + " if it has one";
+  return hint;
 }
 
 }  // namespace konductor::kondctl

@@ -4,7 +4,9 @@
 #include "kondctl/commands/work_created.hpp"
 #include "kondctl/holding/command_call.hpp"
 #include "kondctl/holding/parent.hpp"
-#include "kondctl/verbs/actions.hpp"
+#include "kondctl/tables/claim_order.hpp"
+#include "kondctl/verbs/claim_target.hpp"
+#include "kondctl/verbs/output.hpp"
 #include "kondctl/why/deadlock_search.hpp"
 
 #include <csignal>
@@ -12,6 +14,22 @@
 #include <utility>
 
 namespace konductor::kondctl {
+
+namespace {
+
+ClaimSettings claim_settings(Session& session, const ActionOptions& options) {
+  ClaimSettings settings;
+  static_cast<MachineSettings&>(settings) = session.machine_settings();
+  settings.delete_orphans = std::bind_front(&OrphanSweeper::sweep, &session.orphans());
+  if (!session.global.words_on_terminal || session.global.quiet) return settings;
+  settings.describe_position = [&session, &options](const nlohmann::json& primitive, const nlohmann::json& claims,
+                                                    const std::string& uid) {
+    return place_in_line(claims, *options.kind, primitive, uid, session.client->server_now());
+  };
+  return settings;
+}
+
+}  // namespace
 
 Result<ClaimPlan> plan_claims(Session& session) {
   const HoldingOptions& holding = session.options.claim.holding;

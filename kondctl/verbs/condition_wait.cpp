@@ -6,7 +6,7 @@
 #include "kondctl/client/missing_role.hpp"
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/edits/primitive_edit.hpp"
-#include "kondctl/verbs/actions.hpp"
+#include "kondctl/verbs/output.hpp"
 #include "kondctl/why/graph/graph.hpp"
 #include "kube/os/clock.hpp"
 #include "kube/values/text.hpp"
@@ -79,7 +79,7 @@ Evaluation::Evaluation(Session& session, std::span<const core::KindDeclaration> 
       kinds_(failing_after_hang(kinds)),
       unknown_types_(unknown_types_of(session, kinds)),
       machine_(*kind_named(kinds_, session.options.kind->full_name()), session.ns(), evaluated_spec(session),
-               dialogue_settings(session), {session.ready(), session.client->server_now()}, kinds_) {}
+               session.machine_settings(), {session.ready(), session.client->server_now()}, kinds_) {}
 
 void Evaluation::warn_of(const MissingKinds& missing) {
   for (const std::string& word : unknown_types_)

@@ -1,6 +1,6 @@
 #include "kondctl/os/secret.hpp"
-#include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/graph_verbs.hpp"
+#include "kondctl/verbs/output.hpp"
 #include "kondctl/why/graph/build.hpp"
 #include "kondctl/why/views/site.hpp"
 #include "kube/http/config_loader.hpp"

@@ -1,6 +1,5 @@
 #include "kondctl/verbs/graph_verbs.hpp"
 
-#include "core/manifests/rbac.hpp"
 #include "jobs/workloads/workload_table.hpp"
 #include "kondctl/client/cluster_kinds.hpp"
 #include "kondctl/client/elections.hpp"
@@ -27,12 +26,6 @@ Result<std::vector<jobs::WorkloadType>> workload_types(const std::vector<std::st
   return jobs::enabled_types(names, files);
 }
 
-Leadership read_leadership(Session& session, const kube::NamespacedName& lease) {
-  const auto object = read_election(session, lease);
-  const Result<Election> election = object ? Result<Election>(parse_election(*object)) : object.error();
-  return evaluate_leadership(lease, election, session.client->server_now());
-}
-
 }  // namespace
 
 ExitCode with_catalogue(Session& session, const GraphScope& scope, std::span<const core::KindDeclaration> kinds,
@@ -54,28 +47,6 @@ ExitCode survey_once(Session& session, Inventory inventory, const std::function<
                 {.changed = [&] { survey.finish(show(survey.inventory())); },
                  .failed = [&](const Error& error) { survey.finish(report(session.console, error)); }});
   return survey.run();
-}
-
-ExitCode with_operator_note(Session& session, bool watch, const std::function<ExitCode()>& status) {
-  if (session.global.quiet) return status();
-  const kube::NamespacedName lease{operator_namespace(), core::lock_name};
-  if (!watch) {
-    const ExitCode code = status();
-    const std::string note =
-        code == ExitCode::done ? operator_leader_warning(read_leadership(session, lease)) : std::string{};
-    if (!note.empty()) session.console.note(note);
-    return code;
-  }
-  std::string said;
-  std::optional<Survey> survey;
-  const auto say = [&] {
-    const std::string note = operator_leader_warning(survey->inventory().leadership(lease.name));
-    if (std::exchange(said, note) != note) session.console.note(note.empty() ? "an operator leads again" : note);
-  };
-  // `status` itself says if the API server does not answer.
-  survey.emplace(session, Inventory({}, {}, {election_source(lease)}), Survey::Mode::live,
-                 Survey::Hooks{.changed = say, .failed = [](const Error&) {}});
-  return status();
 }
 
 }  // namespace konductor::kondctl

@@ -2,6 +2,7 @@
 #include "kondctl/protocol/create/claim_codec.hpp"
 #include "kondctl/protocol/hold/handover.hpp"
 #include "kondctl/verbs/actions.hpp"
+#include "kondctl/verbs/claim_target.hpp"
 #include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
@@ -139,9 +140,7 @@ void print_asked(Session& session, const ClaimSnapshot& holder, const ClaimSnaps
   const std::string to = successor == nullptr
                              ? std::string("the next claim in line")
                              : successor->claim.spec.holder + " (claim " + successor->shown_name() + ")";
-  ClaimPlace place;
-  place.claim = claim.metadata.name;
-  print_claim(session, place.claim, facts,
+  print_claim(session, claim.metadata.name, facts,
               "asked " + kube::one_line(claim.spec.holder) + " (claim " + holder.shown_name() + ") to hand " +
                   subject_of(session) + " over to " + kube::one_line(to) + "\n");
 }

@@ -6,7 +6,7 @@
 #include "kondctl/history/collector.hpp"
 #include "kondctl/history/log_reader.hpp"
 #include "kondctl/os/input_file.hpp"
-#include "kondctl/verbs/actions.hpp"
+#include "kondctl/verbs/output.hpp"
 #include "kube/os/clock.hpp"
 
 #include <nlohmann/json.hpp>

@@ -1,7 +1,7 @@
 #include "kondctl/holding/parent_call.hpp"
 #include "kondctl/holding/sidecar_call.hpp"
-#include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/claim_verbs.hpp"
+#include "kondctl/verbs/output.hpp"
 #include "kube/values/line_splitter.hpp"
 #include "kube/values/text.hpp"
 

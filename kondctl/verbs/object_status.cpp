@@ -5,7 +5,7 @@
 #include "kondctl/tables/primitive_tables.hpp"
 #include "kondctl/tables/status_lists.hpp"
 #include "kondctl/tables/table.hpp"
-#include "kondctl/verbs/actions.hpp"
+#include "kondctl/verbs/output.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 

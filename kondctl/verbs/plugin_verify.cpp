@@ -3,7 +3,7 @@
 #include "core/loader/plugin_process.hpp"
 #include "core/loader/plugin_registry.hpp"
 #include "kondctl/commands/flag_value.hpp"
-#include "kondctl/verbs/actions.hpp"
+#include "kondctl/verbs/output.hpp"
 #include "kondctl/verify/decisions.hpp"
 #include "kondctl/verify/declarations.hpp"
 #include "kube/os/clock.hpp"

@@ -1,7 +1,7 @@
 #include "jobs/claims/managed_claim.hpp"
 #include "kondctl/protocol/create/claim_codec.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "kondctl/verbs/other_claims.hpp"
+#include "kondctl/verbs/claim_target.hpp"
 #include "kondctl/verbs/wait_request.hpp"
 #include "kube/os/clock.hpp"
 #include "kube/values/annotation.hpp"

@@ -1,6 +1,6 @@
 #include "kondctl/protocol/create/claim_codec.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "kondctl/verbs/other_claims.hpp"
+#include "kondctl/verbs/claim_target.hpp"
 #include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>

@@ -71,18 +71,4 @@ WaitRequest wish_to_join(const Session& session, ClaimPlace place) {
   return request;
 }
 
-std::string ending(const WaitRequest& request, const WaitOutcome& outcome) {
-  const std::string subject = subject_of(request);
-  if (request.round) return subject + " has served round " + std::to_string(*request.round);
-  return subject + " is " + outcome.phase + (outcome.phase_message.empty() ? "" : ": " + outcome.phase_message);
-}
-
-nlohmann::json ending_as_json(const WaitRequest& request, const WaitOutcome& outcome) {
-  nlohmann::json facts = {{"kind", request.kind->names.kind},  {"name", request.primitive.name},
-                          {"namespace", request.primitive.ns}, {"phase", outcome.phase},
-                          {"served", outcome.served},          {"message", outcome.phase_message}};
-  if (request.round) facts["round"] = *request.round;
-  return facts;
-}
-
 }  // namespace konductor::kondctl

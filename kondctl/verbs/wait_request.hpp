@@ -1,12 +1,7 @@
 #pragma once
 
-#include "kondctl/client/session.hpp"
 #include "kondctl/protocol/wait/wait_machine.hpp"
-#include "kondctl/verbs/actions.hpp"
-
-#include <nlohmann/json_fwd.hpp>
-
-#include <string>
+#include "kondctl/verbs/claim_target.hpp"
 
 /// Functions for all actions that wait for a phase.
 namespace konductor::kondctl {
@@ -19,10 +14,5 @@ namespace konductor::kondctl {
 void place_joining(const Session& session, ClaimPlace& place);
 /// Returns a wait that first joins as the participant of `place`.
 [[nodiscard]] WaitRequest wish_to_join(const Session& session, ClaimPlace place);
-
-/// Returns how the wait ended: "widget team/q is Open: 3 of 3 have come", or "widget team/q has served round 4".
-[[nodiscard]] std::string ending(const WaitRequest& request, const WaitOutcome& outcome);
-/// Returns how the wait ended as JSON, with the name of the primitive.
-[[nodiscard]] nlohmann::json ending_as_json(const WaitRequest& request, const WaitOutcome& outcome);
 
 }  // namespace konductor::kondctl

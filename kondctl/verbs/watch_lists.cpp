@@ -1,5 +1,5 @@
 #include "kondctl/tables/primitive_tables.hpp"
-#include "kondctl/verbs/actions.hpp"
+#include "kondctl/verbs/output.hpp"
 #include "kondctl/verbs/resource_watcher.hpp"
 #include "kondctl/verbs/watch.hpp"
 #include "kube/client/store.hpp"

@@ -1,6 +1,6 @@
 #include "core/model/primitive.hpp"
-#include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/object_status.hpp"
+#include "kondctl/verbs/output.hpp"
 #include "kondctl/verbs/resource_watcher.hpp"
 #include "kondctl/verbs/watch.hpp"
 #include "kube/client/store.hpp"

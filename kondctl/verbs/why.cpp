@@ -1,6 +1,6 @@
 #include "kondctl/client/elections.hpp"
-#include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/graph_verbs.hpp"
+#include "kondctl/verbs/output.hpp"
 #include "kondctl/why/graph/build.hpp"
 #include "kondctl/why/graph/lookup.hpp"
 #include "kondctl/why/views/waiting_list.hpp"

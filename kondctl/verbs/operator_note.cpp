@@ -1,0 +1,42 @@
+#include "core/manifests/rbac.hpp"
+#include "kondctl/client/elections.hpp"
+#include "kondctl/verbs/actions.hpp"
+#include "kondctl/why/survey.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace konductor::kondctl {
+
+namespace {
+
+Leadership read_leadership(Session& session, const kube::NamespacedName& lease) {
+  const auto object = read_election(session, lease);
+  const Result<Election> election = object ? Result<Election>(parse_election(*object)) : object.error();
+  return evaluate_leadership(lease, election, session.client->server_now());
+}
+
+}  // namespace
+
+ExitCode with_operator_note(Session& session, bool watch, const std::function<ExitCode()>& status) {
+  if (session.global.quiet) return status();
+  const kube::NamespacedName lease{operator_namespace(), core::lock_name};
+  if (!watch) {
+    const ExitCode code = status();
+    const std::string note =
+        code == ExitCode::done ? operator_leader_warning(read_leadership(session, lease)) : std::string{};
+    if (!note.empty()) session.console.note(note);
+    return code;
+  }
+  std::string said;
+  std::optional<Survey> survey;
+  const auto say = [&] {
+    const std::string note = operator_leader_warning(survey->inventory().leadership(lease.name));
+    if (std::exchange(said, note) != note) session.console.note(note.empty() ? "an operator leads again" : note);
+  };
+  // `status` itself says if the API server does not answer.
+  survey.emplace(session, Inventory({}, {}, {election_source(lease)}), Survey::Mode::live,
+                 Survey::Hooks{.changed = say, .failed = [](const Error&) {}});
+  return status();
+}
+
+}  // namespace konductor::kondctl
