@@ -7,7 +7,6 @@
 #include <string_view>
 
 namespace konductor::kondctl {
-
 namespace {
 
 using core::KindDeclaration;
@@ -25,37 +24,38 @@ bool takes_value(std::string_view option) {
 
 // Replaces the command `help` with --help.
 Words with_help(Words words, std::span<const KindDeclaration> kinds) {
-  const std::vector<std::size_t> places = leading_places(words, 2);
-  const auto is_help = [&](std::size_t nth) { return places.size() > nth && words[places[nth]] == help_word; };
-  const KindDeclaration* kind = places.empty() ? nullptr : kind_named(kinds, words[places[0]]);
-  const bool of_kind = is_help(1) && kind != nullptr && command_of(words, kinds) == nullptr;
-  if (!is_help(0) && !of_kind) return words;
-  words.erase(words.begin() + static_cast<std::ptrdiff_t>(places[is_help(0) ? 0 : 1]));
+  const std::vector<std::size_t> positions = leading_positions(words, 2);
+  const auto is_help = [&](std::size_t nth) { return positions.size() > nth && words[positions[nth]] == help_word; };
+  const KindDeclaration* kind = positions.empty() ? nullptr : kind_named(kinds, words[positions[0]]);
+  const bool is_help_of_kind = is_help(1) && kind != nullptr && command_of(words, kinds) == nullptr;
+  if (!is_help(0) && !is_help_of_kind) return words;
+  words.erase(words.begin() + static_cast<std::ptrdiff_t>(positions[is_help(0) ? 0 : 1]));
   words.insert(std::ranges::find(words, "--"), "--help");
   return words;
 }
 
 // Splits KIND/NAME and KIND.GROUP/NAME, which `status` and `-o name` print.
 Words with_kind_and_name(Words words, std::span<const KindDeclaration> kinds) {
-  const std::vector<std::size_t> places = leading_places(words, 2);
-  if (places.size() < 2 || kind_named(kinds, words[places[0]]) != nullptr || is_view_word(words[places[0]], kinds))
+  const std::vector<std::size_t> positions = leading_positions(words, 2);
+  if (positions.size() < 2 || kind_named(kinds, words[positions[0]]) != nullptr ||
+      is_view_word(words[positions[0]], kinds))
     return words;
-  const std::string object = words[places[1]];
+  const std::string object = words[positions[1]];
   const std::size_t slash = object.find('/');
   if (slash == std::string::npos) return words;
   const std::string kind = object.substr(0, slash);
-  if (words[places[0]] != "status" && kind_named(kinds, kind) == nullptr) return words;
-  words[places[1]] = kind;
-  words.insert(words.begin() + static_cast<std::ptrdiff_t>(places[1]) + 1, object.substr(slash + 1));
+  if (words[positions[0]] != "status" && kind_named(kinds, kind) == nullptr) return words;
+  words[positions[1]] = kind;
+  words.insert(words.begin() + static_cast<std::ptrdiff_t>(positions[1]) + 1, object.substr(slash + 1));
   return words;
 }
 
-// Replaces KIND.GROUP with the word that the commands of this kind have.
+// Replaces KIND.GROUP with the name under which the kind's commands are registered.
 Words with_kind_word(Words words, std::span<const KindDeclaration> kinds) {
-  const std::vector<std::size_t> places = leading_places(words, 2);
-  if (places.empty()) return words;
-  const bool is_second = places.size() == 2 && (words[places[0]] == "status" || words[places[0]] == "man");
-  std::string& word = words[places[is_second ? 1 : 0]];
+  const std::vector<std::size_t> positions = leading_positions(words, 2);
+  if (positions.empty()) return words;
+  const bool is_second = positions.size() == 2 && (words[positions[0]] == "status" || words[positions[0]] == "man");
+  std::string& word = words[positions[is_second ? 1 : 0]];
   const KindDeclaration* kind = word.find('.') == std::string::npos ? nullptr : kind_named(kinds, word);
   if (kind != nullptr && !is_reserved_word(kind->display_name())) word = kind->display_name();
   return words;
@@ -63,21 +63,21 @@ Words with_kind_word(Words words, std::span<const KindDeclaration> kinds) {
 
 }  // namespace
 
-std::vector<std::size_t> leading_places(std::span<const std::string> args, std::size_t count) {
-  std::vector<std::size_t> places;
-  for (std::size_t i = 0; i < args.size() && places.size() < count && args[i] != "--"; ++i) {
+std::vector<std::size_t> leading_positions(std::span<const std::string> args, std::size_t count) {
+  std::vector<std::size_t> positions;
+  for (std::size_t i = 0; i < args.size() && positions.size() < count && args[i] != "--"; ++i) {
     if (takes_value(args[i])) {
       ++i;
     } else if (!args[i].starts_with('-')) {
-      places.push_back(i);
+      positions.push_back(i);
     }
   }
-  return places;
+  return positions;
 }
 
 Words leading_words(std::span<const std::string> args, std::size_t count) {
   Words words;
-  for (const std::size_t place : leading_places(args, count)) words.push_back(args[place]);
+  for (const std::size_t position : leading_positions(args, count)) words.push_back(args[position]);
   return words;
 }
 
@@ -92,7 +92,7 @@ std::vector<std::string> given_to(const std::string& option, std::span<const std
 
 bool asks_for_version(std::span<const std::string> args) {
   const auto end = std::ranges::find(args, "--");
-  return leading_places(args, 1).empty() && std::find(args.begin(), end, version_flag) != end;
+  return leading_positions(args, 1).empty() && std::find(args.begin(), end, version_flag) != end;
 }
 
 Words as_commands(std::span<const std::string> args, std::span<const KindDeclaration> kinds) {

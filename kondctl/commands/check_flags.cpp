@@ -14,17 +14,17 @@
 namespace konductor::kondctl {
 namespace {
 
-constexpr auto ttl_of_try = std::chrono::seconds{30};  // the claim of a killed `check` blocks others for so long
+constexpr auto trial_ttl = std::chrono::seconds{30};  // how long the claim of a killed `check` blocks others
 
 /// Also reads the forms of kubectl: NAMESPACE:NAME, and system:serviceaccount:NAMESPACE:NAME.
-Result<kube::NamespacedName> parse_account(std::string_view typed) {
-  std::string text(kube::trimmed(typed));
+Result<kube::NamespacedName> parse_account(std::string_view argument) {
+  std::string text(kube::trimmed(argument));
   if (text.starts_with(service_account_prefix)) text.erase(0, service_account_prefix.size());
   std::ranges::replace(text, ':', '/');
-  auto account = parse_claim_name(text);  // both have the names of DNS subdomains
+  auto account = parse_claim_name(text);  // service accounts and claims both have DNS subdomain names
   if (account) return account;
-  return Error{Errc::bad_config,
-               fmt::format("--service-account {}: write NAME or NAMESPACE/NAME, in lower case", kube::quoted(typed))};
+  return Error{Errc::bad_config, fmt::format("--service-account {}: write NAME or NAMESPACE/NAME, in lower case",
+                                             kube::quoted(argument))};
 }
 
 }  // namespace
@@ -48,17 +48,17 @@ Result<void> take_check_flags(const RawCommandLine& raw, std::span<const core::K
   if (!raw.has("try")) return {};
   const auto claims = claims_in_flag(raw.text("try"), kinds);
   if (claims.size() > 1) return Error{Errc::bad_config, "--try takes one primitive. For another one, run check again"};
-  auto tried =
+  auto trial =
       options_for(claims.front(), kinds, {command_to_try, "whose grants use nothing up and do not count as a run"});
-  if (!tried)
-    return Error{Errc::bad_config, fmt::format("--try {}: {}", kube::quoted(raw.text("try")), tried.error().detail)};
+  if (!trial)
+    return Error{Errc::bad_config, fmt::format("--try {}: {}", kube::quoted(raw.text("try")), trial.error().detail)};
 
-  tried->action = core::Action::run;  // its claim ends with its TTL, also in a Pod
-  tried->claim.ttl = ttl_of_try;
-  // A claim that does not wait could still pass the waiting claims of a lower priority.
-  tried->claim.wait = false;
-  tried->claim.priority = priority_range.minimum;
-  options.trial = std::move(*tried);
+  trial->action = core::Action::run;  // the claim of `run` ends with its TTL, also in a Pod
+  trial->claim.ttl = trial_ttl;
+  // The lowest priority keeps the trial from overtaking waiting claims.
+  trial->claim.wait = false;
+  trial->claim.priority = priority_range.minimum;
+  options.trial = std::move(*trial);
   return {};
 }
 

@@ -7,7 +7,8 @@
 
 namespace konductor::kondctl {
 
-/// Returns the command by which `check --try` asks this kind, or null if a grant would leave a trace.
+/// Returns the kind's command that `check --try` uses to take a claim. Returns null if a grant would have a lasting
+/// effect, such as consumed units or a recorded run.
 [[nodiscard]] const core::CommandDeclaration* command_to_try(const core::KindDeclaration& kind);
 
 /// Parses the flags of `check`. Without -n, the namespace of --service-account becomes `global.ns`.

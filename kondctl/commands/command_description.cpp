@@ -12,7 +12,6 @@
 #include <algorithm>
 
 namespace konductor::kondctl {
-
 namespace {
 
 OptionDescription describe(const CLI::Option& option) {
@@ -30,8 +29,8 @@ OptionDescription describe(const CLI::Option& option) {
 }  // namespace
 
 OptionDescription* CommandDescription::option(const std::string& flag) {
-  const auto has = [&flag](const OptionDescription& one) {
-    return std::ranges::find(one.names, flag) != one.names.end();
+  const auto has = [&flag](const OptionDescription& candidate) {
+    return std::ranges::find(candidate.names, flag) != candidate.names.end();
   };
   const auto found = std::ranges::find_if(options, has);
   return found == options.end() ? nullptr : &*found;
@@ -52,9 +51,7 @@ CommandDescription describe(const CLI::App& app, const Enrich& enrich) {
     }
   }
   const auto shown = [](const CLI::App* command) { return !command->get_group().empty(); };
-  for (const CLI::App* command : app.get_subcommands(shown)) {
-    description.commands.push_back(describe(*command, enrich));
-  }
+  for (const CLI::App* command : app.get_subcommands(shown)) description.commands.push_back(describe(*command, enrich));
   enrich(app, description);
   return description;
 }
@@ -65,11 +62,11 @@ std::vector<std::string> values_of(const core::FlagDeclaration& flag, const std:
   const auto* field = field_schema(schema, flag.path);
   const auto* values = field == nullptr ? nullptr : kube::find_field(*field, "enum");
   if (values == nullptr || !values->is_array()) return {};
-  std::vector<std::string> words;
+  std::vector<std::string> choices;
   for (const auto& value : *values) {
-    if (value.is_string()) words.push_back(value.get<std::string>());
+    if (value.is_string()) choices.push_back(value.get<std::string>());
   }
-  return words;
+  return choices;
 }
 
 }  // namespace konductor::kondctl

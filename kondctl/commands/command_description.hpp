@@ -20,7 +20,7 @@ struct OptionDescription {
   bool required = false;
 };
 
-/// The commands and flags that users can type, as a value. Completion and manual pages are made from it.
+/// A command with its flags and subcommands, independent of CLI11. Completion and manual pages are made from it.
 struct CommandDescription {
   std::string name;
   std::vector<std::string> aliases;
@@ -37,11 +37,11 @@ struct CommandDescription {
   [[nodiscard]] OptionDescription* option(const std::string& flag);
 };
 
-/// Adds what CLI11 does not know: kinds and values.
+/// Adds to a description what CLI11 does not know: the command's kind, and the possible values of its arguments.
 using Enrich = std::function<void(const CLI::App&, CommandDescription&)>;
 [[nodiscard]] CommandDescription describe(const CLI::App& app, const Enrich& enrich);
 
-/// Returns the values that a flag can have, by the schema of its field. Empty if there are too many to list.
+/// Returns the possible values of a boolean flag, or of a flag whose field is an enum in the schema. Otherwise none.
 [[nodiscard]] std::vector<std::string> values_of(const core::FlagDeclaration& flag, const std::string& spec_schema);
 
 }  // namespace konductor::kondctl

@@ -1,4 +1,5 @@
-// The flags of commands: the host's own flags, and those that kinds declare.
+// The flags of all commands. A host flag is built into kondctl, and a declared flag comes from a kind's plugin. A host
+// flag that is guarded by declares() is left out if the plugin declares a flag of that name.
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/commands/command_tree_impl.hpp"
 #include "kondctl/commands/flag_value.hpp"
@@ -16,21 +17,21 @@ using core::KindDeclaration;
 namespace {
 
 constexpr const char* timeout_help = "Give up after this time, with exit code 124";
-constexpr const char* lifetime_words = "pod|ttl";
+constexpr const char* lifetime_values = "pod|ttl";
 
 bool declares(const CommandDeclaration* command, std::string_view flag) {
   return command != nullptr &&
          std::ranges::find(command->flags, flag, &core::FlagDeclaration::name) != command->flags.end();
 }
 
-/// Each use of the flag takes one word.
+/// Adds a flag that may be repeated, with one value each time.
 CLI::Option* add_list_flag(CLI::App& app, const std::string& flag, std::vector<std::string>& values,
                            const std::string& help) {
-  const auto take_all = [&values](const CLI::results_t& texts) {
+  const auto store_all = [&values](const CLI::results_t& texts) {
     values = texts;
     return true;
   };
-  return app.add_option(flag, take_all, help)->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
+  return app.add_option(flag, store_all, help)->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
 }
 
 }  // namespace
@@ -38,10 +39,9 @@ CLI::Option* add_list_flag(CLI::App& app, const std::string& flag, std::vector<s
 void CommandTree::Impl::add_flags(CLI::App& app, const Leaf& leaf) {
   const bool acquires = leaf.action == Action::acquire || leaf.action == Action::run || leaf.action == Action::hold;
   if (acquires) add_acquire_flags(app, leaf);
-  // If the kind declares a flag of this name, the kind's flag counts.
   if (leaf.action == Action::acquire && leaf.kind->offers_lifetime() && !leaf.kind->consumes() &&
       !declares(leaf.command, "lifetime")) {
-    add_host_flag(app, "lifetime", lifetime_words,
+    add_host_flag(app, "lifetime", lifetime_values,
                   fmt::format("When the claim ends. pod: when the Pod has ended. ttl: when it is not renewed within "
                               "its TTL (default: the {}'s lifetime, else ttl)",
                               leaf.kind->names.singular));
@@ -77,14 +77,13 @@ void CommandTree::Impl::add_flags(CLI::App& app, const Leaf& leaf) {
     app.add_flag("--ignore-not-found", raw_.ignore_not_found, "Exit with 0 if the object does not exist");
 }
 
-// If the kind declares a flag of one of these names, the kind's flag counts.
 void CommandTree::Impl::add_primitive_flags(CLI::App& app, const KindDeclaration& kind) {
   for (const std::string& field : host_fields(kind)) {
-    if (app.get_option_no_throw("--" + field) != nullptr) continue;
+    if (app.get_option_no_throw("--" + field) != nullptr) continue;  // the plugin declares it
     if (field == "ttl") {
       add_host_flag(app, field, "DURATION", "Longest time that a claim lasts without a renewal, from 1s to 8760h");
     } else if (field == "lifetime") {
-      add_host_flag(app, field, lifetime_words,
+      add_host_flag(app, field, lifetime_values,
                     "Default lifetime of claims. pod: until the Pod has ended. ttl: until a claim is not renewed "
                     "within its TTL; claims then cannot ask for pod");
     } else {
@@ -95,7 +94,7 @@ void CommandTree::Impl::add_primitive_flags(CLI::App& app, const KindDeclaration
 
 void CommandTree::Impl::add_acquire_flags(CLI::App& app, const Leaf& leaf) {
   const KindDeclaration& kind = *leaf.kind;
-  // A program that uses --stdio can tell "busy" from "done", and so may ask without waiting.
+  // `hold --stdio` reports "busy" and "done" as different events, so its caller may try without waiting.
   const bool always_waits = kind.always_waits && leaf.action != Action::hold;
   app.add_flag("--wait", raw_.wait,
                always_waits
@@ -118,7 +117,7 @@ void CommandTree::Impl::add_acquire_flags(CLI::App& app, const Leaf& leaf) {
   add_host_flag(
       app, "holder", "TEXT",
       "Name of the holder, outside of a Pod. The same name finds the same claim again, so give each process its own");
-  // `run` and `hold` may name such a kind in --with.
+  // `run` and `hold` always have the flag, because --with may name a kind that orders work.
   if ((kind.orders_work || leaf.action != Action::acquire) && !declares(leaf.command, "work-created")) {
     add_host_flag(app, "work-created", "TIME",
                   "When the work was created, such as its commit, so that a retry displaces no newer work: "
@@ -136,7 +135,6 @@ void CommandTree::Impl::add_run_flags(CLI::App& app, const Leaf& leaf) {
   add_host_flag(
       app, "stop-grace", "DURATION",
       "Time from SIGTERM to SIGKILL when kondctl must stop the command (default 10s; less if the TTL is short)");
-  // If the kind declares a flag of one of these names, the kind's flag counts.
   if (!declares(leaf.command, "leftover-grace")) {
     add_host_flag(app, "leftover-grace", "DURATION",
                   "Time that background processes get after the command's first process has ended, before SIGTERM "
@@ -148,21 +146,21 @@ void CommandTree::Impl::add_run_flags(CLI::App& app, const Leaf& leaf) {
   }
   if (leaf.kind->holders_report || leaf.kind->consumes() || declares(leaf.command, "keep")) return;
   std::string help = "For a claim that `acquire` has made: do not release it after the command";
-  if (!run_unless_done_.empty())
-    help += ". To run a command at most once in each period, use `" + run_unless_done_ + "`";
+  if (!run_once_command_.empty())
+    help += ". To run a command at most once in each period, use `" + run_once_command_ + "`";
   app.add_flag("--keep", raw_.keep, help);
 }
 
 void CommandTree::Impl::add_with_flag(CLI::App& app, const CommandDeclaration* command) {
-  if (declares(command, "with")) return;  // the kind's flag counts
+  if (declares(command, "with")) return;
   add_list_flag(app, "--with", raw_.with,
                 "Also hold KIND/NAME, KIND/NAME=UNITS or KIND/NAME,FLAG=VALUE. Their order cannot cause a deadlock; "
                 "may be repeated")
       ->type_name("KIND/NAME");
 }
 
-void CommandTree::Impl::add_view_flags(CLI::App& app, bool of_namespaces) {
-  if (of_namespaces) app.add_flag("-A,--all-namespaces", raw_.all_namespaces, "Show all namespaces");
+void CommandTree::Impl::add_view_flags(CLI::App& app, bool has_all_namespaces) {
+  if (has_all_namespaces) app.add_flag("-A,--all-namespaces", raw_.all_namespaces, "Show all namespaces");
   add_list_flag(app, "--workload-types", raw_.type_files,
                 "File with more types of workloads, as `konductor jobs` takes it; may be repeated")
       ->type_name("FILE");
@@ -193,7 +191,6 @@ void CommandTree::Impl::add_hold_flags(CLI::App& app) {
   app.add_flag("--keep", raw_.keep, "On SIGTERM, do not release the claim: it ends with its Pod, or after its TTL");
 }
 
-// If the kind declares a flag of one of these names, the kind's flag counts.
 void CommandTree::Impl::add_stdio_flags(CLI::App& app, const CommandDeclaration* command) {
   if (declares(command, "stdio") || declares(command, "parent-pid") || declares(command, "signal-parent")) return;
   app.add_flag("--stdio", raw_.stdio,
@@ -208,18 +205,18 @@ void CommandTree::Impl::add_known_claim_flags(CLI::App& app, const Leaf& leaf) {
   const KindDeclaration& kind = *leaf.kind;
   const bool granted = kind.mode == core::Mode::granted;
   const CommandDeclaration* command = command_for(kind, granted ? Action::acquire : Action::join);
-  const std::string maker = command == nullptr ? std::string("kondctl") : "`" + command->verb + "`";
-  add_host_flag(app, "claim", "CLAIM", fmt::format("Name of the claim, as {} printed it", maker));
-  add_host_flag(app, "holder", "TEXT", fmt::format("Name of the holder, as given to {}", maker));
-  if (granted) add_slot_flags(app, leaf.command, fmt::format("Name of the slot, as given to {}", maker));
+  const std::string creating_verb = command == nullptr ? std::string("kondctl") : "`" + command->verb + "`";
+  add_host_flag(app, "claim", "CLAIM", fmt::format("Name of the claim, as {} printed it", creating_verb));
+  add_host_flag(app, "holder", "TEXT", fmt::format("Name of the holder, as given to {}", creating_verb));
+  if (granted) add_slot_flags(app, leaf.command, fmt::format("Name of the slot, as given to {}", creating_verb));
   add_host_flag(app, "timeout", "DURATION", "Give up after this time, with exit code 124 (default 30s)");
 }
 
-// --as is the former name, and is hidden. If the kind declares --slot, the kind's flag counts, and --as is shown.
+// --as is the previous name of --slot, and is hidden. If the plugin declares its own --slot, --as is shown instead.
 void CommandTree::Impl::add_slot_flags(CLI::App& app, const CommandDeclaration* command, const std::string& help) {
-  CLI::Option* former = add_host_flag(app, "as", "NAME", help);
+  CLI::Option* as_flag = add_host_flag(app, "as", "NAME", help);
   if (declares(command, "slot")) return;
-  former->group("");
+  as_flag->group("");
   add_host_flag(app, "slot", "NAME", help);
 }
 
@@ -241,31 +238,31 @@ void CommandTree::Impl::add_join_flags(CLI::App& app, const KindDeclaration& kin
 
 CLI::Option* CommandTree::Impl::add_host_flag(CLI::App& app, const std::string& flag, const std::string& placeholder,
                                               const std::string& help) {
-  const auto take = [this, flag](const std::string& text) { raw_.host_flags[flag] = text; };
-  return app.add_option_function<std::string>("--" + flag, take, help)->type_name(placeholder);
+  const auto store = [this, flag](const std::string& text) { raw_.host_flags[flag] = text; };
+  return app.add_option_function<std::string>("--" + flag, store, help)->type_name(placeholder);
 }
 
 void CommandTree::Impl::add_declared_flags(CLI::App& app, const Leaf& leaf) {
-  const bool names_itself = leaf.action == Action::join || leaf.action == Action::release;
-  const std::string participant = names_itself ? "spec." + leaf.kind->participant_field : std::string{};
+  const bool has_participant = leaf.action == Action::join || leaf.action == Action::release;
+  const std::string participant = has_participant ? "spec." + leaf.kind->participant_field : std::string{};
   const core::FlagDeclaration* retry_after = retry_after_flag(*leaf.kind, *leaf.command);
   for (const core::FlagDeclaration& flag : leaf.command->flags) {
     std::string name = "--" + flag.name;
-    // The host's own flags and those above keep their meaning.
+    // Skip a flag whose name is taken by a host flag, a global flag or an earlier declared flag.
     if (app.get_option_no_throw(name) != nullptr || app_.get_option_no_throw(name) != nullptr) continue;
     if (!flag.letter.empty()) name.insert(0, "-" + flag.letter + ",");
     std::string help = flag.path == participant ? flag.help + "; else $" + participant_variable : flag.help;
     CLI::Option* option = nullptr;
     if (may_repeat(flag)) {
-      const auto take_all = [this, word = flag.name](const CLI::results_t& texts) {
-        raw_.declared_flags[word] = texts;
+      const auto store_all = [this, key = flag.name](const CLI::results_t& texts) {
+        raw_.declared_flags[key] = texts;
         return true;
       };
-      option = app.add_option(name, take_all, help + "; may be repeated");
+      option = app.add_option(name, store_all, help + "; may be repeated");
       option->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
     } else {
-      const auto take = [this, word = flag.name](const std::string& text) { raw_.declared_flags[word] = {text}; };
-      option = app.add_option_function<std::string>(name, take, help);
+      const auto store = [this, key = flag.name](const std::string& text) { raw_.declared_flags[key] = {text}; };
+      option = app.add_option_function<std::string>(name, store, help);
     }
     if (flag.type == core::ValueType::boolean) option->expected(0, 1)->default_str("true");
     option->type_name(flag.placeholder.empty() ? "VALUE" : flag.placeholder);

@@ -23,15 +23,14 @@
 #include <chrono>
 #include <fmt/format.h>
 #include <map>
-#include <sstream>
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
 using core::Action;
 
+// Each take_*() function below validates some flags of a RawCommandLine, and stores their values in the options.
 constexpr IntegerRange ttl_range{std::chrono::microseconds{std::chrono::seconds{1}}.count(),
                                  std::chrono::microseconds{std::chrono::hours{8760}}.count()};
 constexpr IntegerRange timeout_range{std::chrono::microseconds{std::chrono::milliseconds{1}}.count(),
@@ -39,10 +38,10 @@ constexpr IntegerRange timeout_range{std::chrono::microseconds{std::chrono::mill
 constexpr IntegerRange stop_grace_range{0, std::chrono::microseconds{std::chrono::hours{1}}.count()};
 constexpr IntegerRange leftover_grace_range{0, timeout_range.maximum};
 constexpr IntegerRange exit_code_range{0, 255};
-constexpr std::size_t longest_holder = 253;
+constexpr std::size_t max_holder_length = 253;
 constexpr std::int64_t first_round = 1;
 
-Result<void> check_format(const std::string& text, Format& format) {
+Result<void> take_format(const std::string& text, Format& format) {
   constexpr std::array<std::pair<std::string_view, Format>, 5> formats{{{"table", Format::table},
                                                                         {"wide", Format::wide},
                                                                         {"json", Format::json},
@@ -54,7 +53,7 @@ Result<void> check_format(const std::string& text, Format& format) {
       return {};
     }
   }
-  return Error{Errc::bad_config, "-o must be json, yaml, name, wide or table, not " + kube::quoted(text), 0};
+  return Error{Errc::bad_config, "-o must be json, yaml, name, wide or table, not " + kube::quoted(text)};
 }
 
 std::optional<DryRun> parse_dry_run(std::string_view text) {
@@ -67,24 +66,24 @@ std::optional<DryRun> parse_dry_run(std::string_view text) {
 Result<void> check_namespace(const std::string& ns) {
   const std::string why = ns.empty() ? std::string{} : kube::why_not_dns_label(ns);
   if (why.empty()) return {};
-  return Error{Errc::bad_config, fmt::format("the namespace {} is invalid: {}", kube::quoted(ns), why), 0};
+  return Error{Errc::bad_config, fmt::format("the namespace {} is invalid: {}", kube::quoted(ns), why)};
 }
 
-// Takes the name of the primitive. Some actions have none, or need none.
+// `list` has no name, and `evaluate` may have none.
 Result<void> take_name(const RawCommandLine& raw, ActionOptions& options) {
-  const bool may_lack = options.action == Action::list || options.action == Action::evaluate;
-  if (may_lack && raw.name.empty()) return {};
-  auto typed = parse_object_name(raw.name);
-  if (!typed) return typed.error();
-  options.name = std::move(typed->name);
-  options.name_ns = std::move(typed->ns);
+  const bool is_optional = options.action == Action::list || options.action == Action::evaluate;
+  if (is_optional && raw.name.empty()) return {};
+  auto parsed = parse_object_name(raw.name);
+  if (!parsed) return parsed.error();
+  options.name = std::move(parsed->name);
+  options.name_ns = std::move(parsed->ns);
   return {};
 }
 
 Result<void> check_holder(const std::string& holder) {
   const auto is_control = [](char c) { return static_cast<unsigned char>(c) < ' ' || c == '\x7f'; };
-  if (!holder.empty() && holder.size() <= longest_holder && std::ranges::none_of(holder, is_control)) return {};
-  return Error{Errc::bad_config, "--holder must have from 1 to 253 characters, and no control characters", 0};
+  if (!holder.empty() && holder.size() <= max_holder_length && std::ranges::none_of(holder, is_control)) return {};
+  return Error{Errc::bad_config, "--holder must have from 1 to 253 characters, and no control characters"};
 }
 
 template <typename Target>
@@ -98,15 +97,15 @@ Result<void> take_duration(const RawCommandLine& raw, const std::string& flag, I
 
 Result<void> take_claim_names(const RawCommandLine& raw, ClaimOptions& claim) {
   if (raw.has("slot") && raw.has("as"))
-    return Error{Errc::bad_config, "--as is the former name of --slot: give only --slot", 0};
+    return Error{Errc::bad_config, "--as is the former name of --slot: give only --slot"};
   claim.slot = raw.text(raw.has("as") ? "as" : "slot");
   claim.to = raw.text("to");
-  if (raw.has("to") && claim.to.empty()) return Error{Errc::bad_config, "--to must not be empty", 0};
+  if (raw.has("to") && claim.to.empty()) return Error{Errc::bad_config, "--to must not be empty"};
   if (!raw.has("claim")) return {};
-  auto typed = parse_claim_name(raw.text("claim"));
-  if (!typed) return typed.error();
-  claim.claim = std::move(typed->name);
-  claim.claim_ns = std::move(typed->ns);
+  auto parsed = parse_claim_name(raw.text("claim"));
+  if (!parsed) return parsed.error();
+  claim.claim = std::move(parsed->name);
+  claim.claim_ns = std::move(parsed->ns);
   return {};
 }
 
@@ -133,7 +132,7 @@ Result<void> take_claim_flags(const RawCommandLine& raw, ClaimOptions& claim) {
     claim.lifetime = core::parse_claim_lifetime(lifetime);
     using core::ClaimLifetime;
     if (claim.lifetime != ClaimLifetime::pod && claim.lifetime != ClaimLifetime::ttl)
-      return Error{Errc::bad_config, "--lifetime must be pod or ttl, not " + kube::quoted(lifetime), 0};
+      return Error{Errc::bad_config, "--lifetime must be pod or ttl, not " + kube::quoted(lifetime)};
   }
   if (raw.has("holder")) {
     claim.holder = raw.text("holder");
@@ -154,9 +153,9 @@ bool writes_primitive(Action action) {
   return action == Action::create || action == Action::set;
 }
 
-// Takes the flags that each choose one value of a field.
+// Takes boolean flags that each select one value of an enum field, such as --left for "Left".
 Result<void> take_choices(const RawCommandLine& raw, const std::string& schema, ActionOptions& options) {
-  std::map<std::string, std::string> chosen;  // flags by their paths
+  std::map<std::string, std::string> chosen;  // field path to flag name
   for (const core::FlagDeclaration& flag : options.command->flags) {
     const std::string choice = raw.has_declared(flag.name) ? choice_of(schema, flag) : std::string{};
     if (choice.empty()) continue;
@@ -164,7 +163,7 @@ Result<void> take_choices(const RawCommandLine& raw, const std::string& schema, 
     if (!is_on) return is_on.error();
     if (*is_on != "true") continue;
     if (const auto [other, is_first] = chosen.emplace(flag.path, flag.name); !is_first)
-      return Error{Errc::bad_config, fmt::format("--{} and --{} exclude each other", other->second, flag.name), 0};
+      return Error{Errc::bad_config, fmt::format("--{} and --{} exclude each other", other->second, flag.name)};
     options.fields.push_back({flag.path, kube::quoted(choice)});
   }
   return {};
@@ -183,7 +182,7 @@ Result<void> take_retry_after(const RawCommandLine& raw, const core::FlagDeclara
   if (flag == nullptr) return {};
   const std::string& other = options.command->flag_for(flag->path)->name;
   if (raw.has_declared(other) == raw.has_declared(flag->name))
-    return Error{Errc::bad_config, fmt::format("give either --{} or --{} (see --help)", other, flag->name), 0};
+    return Error{Errc::bad_config, fmt::format("give either --{} or --{} (see --help)", other, flag->name)};
   if (raw.has_declared(flag->name)) options.claim.retry_after = raw.declared(flag->name);
   return {};
 }
@@ -191,22 +190,22 @@ Result<void> take_retry_after(const RawCommandLine& raw, const core::FlagDeclara
 Result<void> take_declared_flags(const RawCommandLine& raw, ActionOptions& options) {
   if (options.command == nullptr) return {};
   options.fields = options.command->fixed;
-  const bool of_claim =
+  const bool sets_claim_spec =
       !writes_primitive(options.action) && options.action != Action::evaluate && options.action != Action::reset;
-  const std::string& schema = of_claim ? options.kind->claim_spec_schema : options.kind->spec_schema;
+  const std::string& schema = sets_claim_spec ? options.kind->claim_spec_schema : options.kind->spec_schema;
   const core::FlagDeclaration* retry_after = retry_after_flag(*options.kind, *options.command);
   if (const auto ok = take_retry_after(raw, retry_after, options); !ok) return ok;
   for (const core::FlagDeclaration& flag : options.command->flags) {
     const auto given = raw.declared_flags.find(flag.name);
     if (given == raw.declared_flags.end() || &flag == retry_after || !choice_of(schema, flag).empty()) continue;
-    if (of_claim && flag.path == "spec." + options.kind->identity_field) {
+    if (sets_claim_spec && flag.path == "spec." + options.kind->identity_field) {
       if (const auto ok = take_identity(flag, given->second.front(), options); !ok) return ok;
       continue;
     }
     for (const std::string& text : given->second) {
-      const auto value = parse_flag_of(*options.command, flag, as_listed(schema, flag, text));
+      const auto value = parse_flag_of(*options.command, flag, enum_spelling(schema, flag, text));
       if (!value) return value.error();
-      const auto ok = of_claim ? check_length(*options.kind, flag, "--" + flag.name, text) : Result<void>{};
+      const auto ok = sets_claim_spec ? check_length(*options.kind, flag, "--" + flag.name, text) : Result<void>{};
       if (!ok) return ok;
       options.fields.push_back({flag.path, *value});
     }
@@ -214,19 +213,16 @@ Result<void> take_declared_flags(const RawCommandLine& raw, ActionOptions& optio
   return take_choices(raw, schema, options);
 }
 
-// Adds the fields that the host's own flags set in `create` and `set`.
+// For `create` and `set`: turns --ttl, --priority and --lifetime into spec fields, and checks that none is missing.
 Result<void> take_primitive_flags(ActionOptions& options) {
   if (!writes_primitive(options.action)) return {};
-  if (options.claim.ttl) {
-    options.fields.push_back({"spec.ttl", kube::quoted(kube::to_string(*options.claim.ttl))});
-  }
+  if (options.claim.ttl) options.fields.push_back({"spec.ttl", kube::quoted(kube::to_string(*options.claim.ttl))});
   if (options.claim.priority) options.fields.push_back({"spec.priority", std::to_string(*options.claim.priority)});
-  if (const auto lifetime = to_string(options.claim.lifetime); !lifetime.empty()) {
+  if (const auto lifetime = to_string(options.claim.lifetime); !lifetime.empty())
     options.fields.push_back({"spec.lifetime", kube::quoted(lifetime)});
-  }
   if (options.action == Action::create) {
-    const auto lacked = find_missing_flag(*options.kind, *options.command, options.fields);
-    return lacked ? Error{Errc::bad_config, lacked->sentence, 0} : Result<void>{};
+    const auto missing = find_missing_flag(*options.kind, *options.command, options.fields);
+    return missing ? Error{Errc::bad_config, missing->sentence} : Result<void>{};
   }
   if (!options.fields.empty()) return {};
   std::vector<std::string> flags;
@@ -235,11 +231,11 @@ Result<void> take_primitive_flags(ActionOptions& options) {
   for (const std::string& field : host_fields(*options.kind)) {
     if (std::ranges::find(flags, "--" + field) == flags.end()) flags.push_back("--" + field);
   }
-  return Error{Errc::bad_config, "nothing to set: give at least one of " + joined(flags), 0};
+  return Error{Errc::bad_config, "nothing to set: give at least one of " + joined(flags)};
 }
 
-// The user gives either the name of a primitive, which has a spec, or flags that make a spec.
-Result<void> check_evaluated(const RawCommandLine& raw, const ActionOptions& options) {
+// `evaluate` needs either the name of a primitive, or flags that make up a spec, but not both.
+Result<void> check_name_or_conditions(const RawCommandLine& raw, const ActionOptions& options) {
   if (options.action != Action::evaluate) return {};
   const std::string& kind = options.kind->names.singular;
   std::vector<std::string> flags;
@@ -249,34 +245,31 @@ Result<void> check_evaluated(const RawCommandLine& raw, const ActionOptions& opt
       return Error{Errc::bad_config,
                    fmt::format("--{} cannot be used with a name: the {} {} has its own conditions. If {} is not a {}, "
                                "put it into --{} (see --help)",
-                               flag.name, kind, raw.name, raw.name, kind, flag.name),
-                   0};
+                               flag.name, kind, raw.name, raw.name, kind, flag.name)};
     }
     if (flag.required && !given) flags.push_back("--" + flag.name);
   }
   if (!raw.name.empty()) return {};
   if (flags.empty() && !raw.declared_flags.empty()) return {};
-  return Error{Errc::bad_config,
-               fmt::format("give the name of a {}, or say with flags what to wait for{}", kind,
-                           (flags.empty() ? "" : ": " + joined(flags))),
-               0};
+  return Error{Errc::bad_config, fmt::format("give the name of a {}, or say with flags what to wait for{}", kind,
+                                             (flags.empty() ? "" : ": " + joined(flags)))};
 }
 
-const core::FlagDeclaration* flag_of(const ActionOptions& options, const std::string& member) {
-  if (options.command == nullptr || member.empty()) return nullptr;
-  return options.command->flag_for("spec." + member);
+const core::FlagDeclaration* flag_for_field(const ActionOptions& options, const std::string& field) {
+  if (options.command == nullptr || field.empty()) return nullptr;
+  return options.command->flag_for("spec." + field);
 }
 
 // Takes the participant of a join or a release from its flag, or else from the environment.
 Result<void> take_participant(const RawCommandLine& raw, const std::string& from_environment, ActionOptions& options) {
-  const core::FlagDeclaration* flag = flag_of(options, options.kind->participant_field);
-  const bool of_joined = options.action == Action::join || options.action == Action::release;
-  if (!of_joined || flag == nullptr) return {};
+  const core::FlagDeclaration* flag = flag_for_field(options, options.kind->participant_field);
+  const bool has_participant = options.action == Action::join || options.action == Action::release;
+  if (!has_participant || flag == nullptr) return {};
   options.claim.participant_flag = "--" + flag->name;
   if (raw.has_declared(flag->name)) {
     options.claim.participant = raw.declared(flag->name);
     if (!options.claim.participant.empty()) return {};
-    return Error{Errc::bad_config, "--" + flag->name + " must not be empty", 0};
+    return Error{Errc::bad_config, "--" + flag->name + " must not be empty"};
   }
   if (from_environment.empty()) return {};
   const auto value = parse_declared_flag(*flag, from_environment);
@@ -288,7 +281,7 @@ Result<void> take_participant(const RawCommandLine& raw, const std::string& from
 }
 
 Result<void> take_round(const RawCommandLine& raw, ActionOptions& options) {
-  const core::FlagDeclaration* flag = flag_of(options, options.kind->wait.round_field);
+  const core::FlagDeclaration* flag = flag_for_field(options, options.kind->wait.round_field);
   if (flag == nullptr || !raw.has_declared(flag->name)) return {};
   const auto round =
       parse_integer_flag(flag->name, raw.declared(flag->name), {std::max(flag->minimum, first_round), flag->maximum});
@@ -305,19 +298,18 @@ Result<void> take_action(const RawCommandLine& raw, const std::string& participa
   options.watch = raw.watch;
   options.ignore_not_found = raw.ignore_not_found;
   if (const auto ok = take_stdio_flags(raw, options.claim.holding); !ok) return ok;
-  if (options.action != Action::list && options.all_namespaces) {
-    return Error{Errc::bad_config, "-A cannot be used with a name: use -n to select the object's namespace", 0};
-  }
+  if (options.action != Action::list && options.all_namespaces)
+    return Error{Errc::bad_config, "-A cannot be used with a name: use -n to select the object's namespace"};
   if (const auto ok = take_name(raw, options); !ok) return ok;
-  if (const auto ok = check_evaluated(raw, options); !ok) return ok;
+  if (const auto ok = check_name_or_conditions(raw, options); !ok) return ok;
   if (const auto ok = take_claim_flags(raw, options.claim); !ok) return ok;
-  // A program can tell "busy" from "done", and so may ask without waiting.
+  // `hold --stdio` reports "busy" and "done" as different events, so its caller may try without waiting.
   options.claim.wait = options.claim.wait || (options.kind->always_waits && !raw.stdio);
   if (const auto ok = take_declared_flags(raw, options); !ok) return ok;
   if (const auto ok = take_primitive_flags(options); !ok) return ok;
   if (const auto ok = take_round(raw, options); !ok) return ok;
   if (const auto ok = take_participant(raw, participant, options); !ok) return ok;
-  return resolve_typed_names(options);
+  return normalize_names(options);
 }
 
 // Validates the arguments, and fills `invocation` with the options of the chosen command.
@@ -328,7 +320,7 @@ Result<void> take_options(const RawCommandLine& raw, std::span<const core::KindD
     return Error{Errc::bad_config,
                  "--dry-run must be client, server or none, not " + kube::quoted(raw.text("dry-run"))};
   invocation.global = raw.global;
-  if (const auto ok = check_format(raw.format, invocation.global.output); !ok) return ok;
+  if (const auto ok = take_format(raw.format, invocation.global.output); !ok) return ok;
   if (const auto ok = check_namespace(raw.global.ns); !ok) return ok;
   auto& options = invocation.options;
   switch (raw.purpose) {
@@ -372,9 +364,9 @@ std::string with_long_name(const core::CommandDeclaration* command, const std::s
   return word;
 }
 
-// Rewrites words that CLI11 reads in another way than kubectl. CLI11 would take "-o=json" for the value "=json". After
-// a boolean flag, it would take any next word for the flag's value.
-std::vector<std::string> as_kubectl_takes_it(std::span<const std::string> args,
+// Rewrites arguments that CLI11 reads differently from kubectl. CLI11 would read "-o=json" as the value "=json", and
+// would take any argument after a boolean flag as that flag's value.
+std::vector<std::string> with_kubectl_syntax(std::span<const std::string> args,
                                              const core::CommandDeclaration* command) {
   std::vector<std::string> words(args.begin(), args.end());
   for (std::size_t i = 0; i < words.size() && words[i] != "--"; ++i) {
@@ -390,17 +382,17 @@ std::vector<std::string> as_kubectl_takes_it(std::span<const std::string> args,
   return words;
 }
 
-// Returns the place of the `--` that the user's command follows, or else the number of words.
-std::size_t end_of_own_words(std::span<const std::string> args, const core::CommandDeclaration* command,
-                             std::span<const core::KindDeclaration> kinds) {
+// Returns the index of the `--` that precedes the user's command, or else the number of arguments.
+std::size_t end_of_own_args(std::span<const std::string> args, const core::CommandDeclaration* command,
+                            std::span<const core::KindDeclaration> kinds) {
   if (command == nullptr) return args.size();
   const auto dashes = static_cast<std::size_t>(std::ranges::find(args, "--") - args.begin());
   if (command->action == Action::run) return dashes;
-  // In a wait, `--` may also come before global flags, or before the name as the last word.
+  // In a wait, `--` may also precede global flags, or the primitive's name as the last argument.
   if (!may_become_command(command->action) || dashes + 1 >= args.size() || args[dashes + 1].starts_with('-'))
     return args.size();
   if (dashes + 2 < args.size()) return dashes;
-  const auto whole = CommandTree(kinds).parse(as_kubectl_takes_it(args, command));
+  const auto whole = CommandTree(kinds).parse(with_kubectl_syntax(args, command));
   const auto* raw = std::get_if<RawCommandLine>(&whole);
   const bool is_name = raw != nullptr && (command->action != Action::evaluate || raw->declared_flags.empty());
   return is_name ? args.size() : dashes;
@@ -409,23 +401,23 @@ std::size_t end_of_own_words(std::span<const std::string> args, const core::Comm
 }  // namespace
 
 PluginOptions parse_plugin_options(std::span<const std::string> args) {
-  PluginOptions look;
-  look.plugin_dirs = given_to("--plugin-dir", args);
-  look.trusted_plugin_dirs = given_to("--trust-plugin-dir", args);
+  PluginOptions options;
+  options.plugin_dirs = given_to("--plugin-dir", args);
+  options.trusted_plugin_dirs = given_to("--trust-plugin-dir", args);
   const std::vector<std::string> words = leading_words(args, 2);
-  if (words.size() == 2) look.kind = words.front();
-  look.needs_plugins = words.empty() ? !asks_for_version(args) : words.front() != "version";
-  return look;
+  if (words.size() == 2) options.kind = words.front();
+  options.needs_plugins = words.empty() ? !asks_for_version(args) : words.front() != "version";
+  return options;
 }
 
 CommandLine parse_command_line(std::span<const std::string> args, std::span<const core::KindDeclaration> kinds,
                                const std::string& participant, const std::string& program) {
-  const std::vector<std::string> asked = as_commands(args, kinds);
-  if (const std::string unknown = unknown_word(asked, kinds); !unknown.empty()) return usage_error(unknown);
+  const std::vector<std::string> expanded = as_commands(args, kinds);
+  if (const std::string unknown = unknown_command_error(expanded, kinds); !unknown.empty()) return usage_error(unknown);
   CommandTree tree(kinds, program);
-  const core::CommandDeclaration* command = command_of(asked, kinds);
-  const std::size_t end = end_of_own_words(asked, command, kinds);
-  auto raw = tree.parse(as_kubectl_takes_it(std::span(asked).first(end), command));
+  const core::CommandDeclaration* command = command_of(expanded, kinds);
+  const std::size_t end = end_of_own_args(expanded, command, kinds);
+  auto raw = tree.parse(with_kubectl_syntax(std::span(expanded).first(end), command));
   if (const auto* early_exit = std::get_if<EarlyExit>(&raw)) return *early_exit;
   Invocation invocation;
   if (const auto ok = take_options(std::get<RawCommandLine>(raw), kinds, participant, invocation); !ok)
@@ -433,7 +425,8 @@ CommandLine parse_command_line(std::span<const std::string> args, std::span<cons
   ActionOptions* options = invocation.if_action();
   if (options == nullptr) return invocation;
   std::vector<std::string>& user_command = options->user_command;
-  if (end < asked.size()) user_command.assign(asked.begin() + static_cast<std::ptrdiff_t>(end) + 1, asked.end());
+  if (end < expanded.size())
+    user_command.assign(expanded.begin() + static_cast<std::ptrdiff_t>(end) + 1, expanded.end());
   if (options->action == Action::run && (user_command.empty() || user_command.front().empty())) {
     return usage_error("the command to run is missing after --: kondctl " + options->kind->display_name() + " " +
                        options->command->verb + " " +

@@ -5,7 +5,6 @@
 #include <array>
 
 namespace konductor::kondctl {
-
 namespace {
 
 using core::KindDeclaration;

@@ -9,10 +9,8 @@
 #include <fmt/format.h>
 #include <set>
 #include <sstream>
-#include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
 using core::Action;
@@ -26,9 +24,8 @@ constexpr const char* exit_code_help =
     "or\nthe operator does not answer, 7 a condition has failed, 124 timed out, 125 claim lost or handed over,\n130 "
     "interrupted, 143 terminated.";
 
-// Returns an option that was written as `--option=`, or an empty text. CLI11 would take the next argument for its
-// value.
-std::string without_value(std::span<const std::string> args) {
+// Returns an option that was written as `--option=`, if any. CLI11 would take the next argument as its value.
+std::string option_with_empty_value(std::span<const std::string> args) {
   const auto end = std::find(args.begin(), args.end(), "--");
   const auto found = std::find_if(args.begin(), end, [](const std::string& arg) {
     return arg.starts_with("--") && arg.find('=') == arg.size() - 1;
@@ -36,8 +33,8 @@ std::string without_value(std::span<const std::string> args) {
   return found == end ? std::string{} : *found;
 }
 
-// Returns the flags of the typed command and of those above it.
-std::vector<std::string> typed_flags(const CLI::App& app) {
+// Returns the flags of the parsed command and of its parents.
+std::vector<std::string> known_flags(const CLI::App& app) {
   std::vector<std::string> flags;
   for (const CLI::App* at = &app; at != nullptr;) {
     for (const CLI::Option* option : at->get_options()) {
@@ -50,11 +47,10 @@ std::vector<std::string> typed_flags(const CLI::App& app) {
   return flags;
 }
 
-// Returns the words as the user typed them, with `--` before the command to run. That begins with the word `first`,
-// somewhere after `name`.
+// Returns the command line with `--` before the user's command, whose program `first` comes after `name`.
 std::string with_dashes(std::span<const std::string> args, const std::string& name, const std::string& first) {
-  const auto behind = std::ranges::find(args, name);
-  const auto command = behind == args.end() ? behind : std::find(behind + 1, args.end(), first);
+  const auto name_at = std::ranges::find(args, name);
+  const auto command = name_at == args.end() ? name_at : std::find(name_at + 1, args.end(), first);
   std::string line = "kondctl";
   for (auto word = args.begin(); word != args.end(); ++word) line += (word == command ? " -- " : " ") + *word;
   return line;
@@ -74,15 +70,15 @@ CommandTree::Impl::Impl(std::span<const KindDeclaration> kinds, const std::strin
   add_globals();
   for (const KindDeclaration& kind : kinds) {
     const CommandDeclaration* run = kind.holders_report ? command_for(kind, Action::run) : nullptr;
-    if (run != nullptr && run_unless_done_.empty())
-      run_unless_done_ = fmt::format("kondctl {} {}", kind.display_name(), run->verb);
+    if (run != nullptr && run_once_command_.empty())
+      run_once_command_ = fmt::format("kondctl {} {}", kind.display_name(), run->verb);
   }
   std::set<std::string> taken;
   for (const KindDeclaration& kind : kinds) {
     if (!is_reserved_word(kind.display_name()) && taken.insert(kind.display_name()).second) add_kind(kind, kinds);
   }
   add_host_commands(kinds);
-  add_helping_commands();
+  add_documentation_commands();
 }
 
 CLI::App* CommandTree::Impl::add_command(CLI::App& parent, const std::string& word, const std::string& help) {
@@ -98,12 +94,12 @@ void CommandTree::Impl::add_globals() {
   app_.add_option("-o,--output", raw_.format, "Output format: json, yaml, name, wide or table")->type_name("FORMAT");
   app_.add_flag("-v,--verbose", raw_.global.verbosity, "Print each step on stderr")->default_str("");
   app_.add_flag("-q,--quiet", raw_.global.quiet, "Print only errors on stderr");
-  app_.add_option("--plugin-dir", ignored_,
+  app_.add_option("--plugin-dir", plugin_dir_,
                   "Directory of plugins; may be repeated (default: $KONDUCTOR_PLUGIN_DIR, else "
                   "beside the installation)")
       ->type_name("DIR")
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
-  app_.add_option("--trust-plugin-dir", ignored_,
+  app_.add_option("--trust-plugin-dir", plugin_dir_,
                   "Additional plugin directory, loaded without a check of its owner and permissions; may be repeated")
       ->type_name("DIR")
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
@@ -126,7 +122,7 @@ void CommandTree::Impl::add_host_commands(std::span<const KindDeclaration> kinds
     }
     add_leaf(leaf, {leaf, Purpose::action, &kind, command_for(kind, Action::show), Action::show, true});
   }
-  leaves_.push_back({status, Purpose::overview});  // after its own commands: the first parsed leaf counts
+  leaves_.push_back({status, Purpose::overview});  // after its subcommands: the first parsed leaf wins
   add_view_commands(kinds);
   if (is_view_word("history", kinds)) {
     CLI::App* history = add_command(app_, "history", "Show who held a primitive when, from the operator's log");
@@ -194,7 +190,7 @@ void CommandTree::Impl::add_plugin_commands() {
   leaves_.push_back({verify, Purpose::plugin_verify});
 }
 
-void CommandTree::Impl::add_helping_commands() {
+void CommandTree::Impl::add_documentation_commands() {
   CLI::App* completion = add_command(app_, "completion", "Print the shell script that completes commands and names");
   completion->add_option("SHELL", raw_.topic, "bash, zsh or fish")->required()->type_name("");
   leaves_.push_back({completion, Purpose::completion});
@@ -228,15 +224,17 @@ void CommandTree::Impl::add_kind(const KindDeclaration& kind, std::span<const Ki
 
 void CommandTree::Impl::add_leaf(CLI::App* app, const Leaf& leaf) {
   leaves_.push_back(leaf);
-  // Below `status` the parent has this flag.
+  // The subcommands of `status` inherit --watch.
   const bool shows = leaf.action == Action::list || leaf.action == Action::show;
   if (shows && !leaf.name_optional) app->add_flag("-w,--watch", raw_.watch, watch_help);
   if (leaf.action == Action::list) {
     app->add_flag("-A,--all-namespaces", raw_.all_namespaces, "List the objects of all namespaces");
   } else {
-    const std::string without = leaf.action == Action::evaluate ? "; without one, the flags say what to wait for" : "";
-    app->add_option("NAME", raw_.name,
-                    "Name of the " + leaf.kind->names.singular + ", or NAMESPACE/NAME for another namespace" + without)
+    const std::string name_help =
+        leaf.action == Action::evaluate ? "; without one, the flags say what to wait for" : "";
+    app->add_option(
+           "NAME", raw_.name,
+           "Name of the " + leaf.kind->names.singular + ", or NAMESPACE/NAME for another namespace" + name_help)
         ->required(!leaf.name_optional)
         ->type_name("");
   }
@@ -244,9 +242,8 @@ void CommandTree::Impl::add_leaf(CLI::App* app, const Leaf& leaf) {
 }
 
 std::variant<RawCommandLine, EarlyExit> CommandTree::Impl::parse(std::span<const std::string> args) {
-  if (const std::string option = without_value(args); !option.empty()) {
+  if (const std::string option = option_with_empty_value(args); !option.empty())
     return usage_error(kube::one_line(option, 200) + " has no value after the = (see --help)");
-  }
   try {
     std::vector<std::string> reversed(args.rbegin(), args.rend());
     app_.parse(reversed);
@@ -257,13 +254,13 @@ std::variant<RawCommandLine, EarlyExit> CommandTree::Impl::parse(std::span<const
     return EarlyExit{ExitCode::done, out.str(), err.str()};
   } catch (const CLI::RequiredError& error) {
     // If a command is missing, show the list of commands.
-    const CLI::App& typed = typed_command();
-    const bool incomplete = typed.get_require_subcommand_min() > 0;
-    const std::string unknown = incomplete ? unknown_flag() : kube::one_line(error.what());
+    const CLI::App& innermost = parsed_command();
+    const bool incomplete = innermost.get_require_subcommand_min() > 0;
+    const std::string unknown = incomplete ? unknown_flag_error() : kube::one_line(error.what());
     if (unknown.empty()) return EarlyExit{ExitCode::usage, {}, app_.help(), missing_command};
     return usage_error(unknown + " (see --help)");
   } catch (const CLI::ExtrasError&) {
-    return usage_error(unexpected(args) + " (see --help)");
+    return usage_error(unexpected_argument_error(args) + " (see --help)");
   } catch (const CLI::Error& error) {
     return usage_error(kube::one_line(error.what()) + " (see --help)");
   }
@@ -280,14 +277,14 @@ std::variant<RawCommandLine, EarlyExit> CommandTree::Impl::parse(std::span<const
   return usage_error(missing_command);
 }
 
-// Returns an error for an argument that looks like a flag and is none here, or an empty text.
-std::string CommandTree::Impl::unknown_flag() const {
+// Returns the error for a misplaced or unknown flag, or an empty string.
+std::string CommandTree::Impl::unknown_flag_error() const {
   const std::vector<std::string> rest = app_.remaining(true);
-  const std::vector<std::string> known = typed_flags(app_);
+  const std::vector<std::string> known = known_flags(app_);
   for (const std::string& word : rest) {
     const std::string flag = word.substr(0, word.find('='));
     if (std::ranges::find(known, flag) == known.end()) continue;
-    return flag + " belongs to " + kube::quoted(typed_command().get_name()) + ": write it after that word";
+    return flag + " belongs to " + kube::quoted(parsed_command().get_name()) + ": write it after that word";
   }
   const auto found =
       std::find_if(rest.begin(), rest.end(), [](const std::string& word) { return word.starts_with("--"); });
@@ -296,33 +293,33 @@ std::string CommandTree::Impl::unknown_flag() const {
   return "there is no flag " + kube::quoted(flag) + " here" + did_you_mean(flag, known);
 }
 
-// Returns the innermost command that was typed.
-const CLI::App& CommandTree::Impl::typed_command() const {
-  const CLI::App* typed = &app_;
-  while (!typed->get_subcommands().empty()) typed = typed->get_subcommands().front();
-  return *typed;
+// Returns the innermost subcommand that was parsed.
+const CLI::App& CommandTree::Impl::parsed_command() const {
+  const CLI::App* innermost = &app_;
+  while (!innermost->get_subcommands().empty()) innermost = innermost->get_subcommands().front();
+  return *innermost;
 }
 
-// Returns an error for words that the command does not take.
-std::string CommandTree::Impl::unexpected(std::span<const std::string> args) const {
-  constexpr std::size_t longest = 200;
+// Returns the error for extra arguments, with a correction for common mistakes.
+std::string CommandTree::Impl::unexpected_argument_error(std::span<const std::string> args) const {
+  constexpr std::size_t max_bytes = 200;
   const std::vector<std::string> rest = app_.remaining(true);
   std::string words;
   for (const std::string& word : rest) words += (words.empty() ? "" : " ") + word;
-  const auto leaf = std::ranges::find(leaves_, &typed_command(), &Leaf::app);
+  const auto leaf = std::ranges::find(leaves_, &parsed_command(), &Leaf::app);
   const bool runs = leaf != leaves_.end() && leaf->action == Action::run;
   if (runs && !words.starts_with('-')) {
     return "write -- before the command to run: `" +
-           kube::one_line(with_dashes(args, raw_.name, rest.front()), longest) + "`";
+           kube::one_line(with_dashes(args, raw_.name, rest.front()), max_bytes) + "`";
   }
-  if (std::string unknown = unknown_flag(); !unknown.empty()) return unknown;
+  if (std::string unknown = unknown_flag_error(); !unknown.empty()) return unknown;
   // A rate without quotes: --limit 100 per minute
   const auto per = std::ranges::find(args, "per");
   if (leaf != leaves_.end() && leaf->command != nullptr && per != args.end() && per - args.begin() >= 2 &&
       per[-2].starts_with("--")) {
-    if (auto why = why_no_rate(*leaf->command, per[-2].substr(2), per[-1] + " " + words); !why.empty()) return why;
+    if (auto why = rate_hint(*leaf->command, per[-2].substr(2), per[-1] + " " + words); !why.empty()) return why;
   }
-  return fmt::format("unexpected argument: {}", kube::one_line(words, longest));
+  return fmt::format("unexpected argument: {}", kube::one_line(words, max_bytes));
 }
 
 std::string CommandTree::Impl::example_of(const CLI::App& app) const {
@@ -335,9 +332,8 @@ CommandDescription CommandTree::Impl::describe() const {
     if (const auto group = groups_.find(&app); group != groups_.end()) description.kind = group->second;
     const auto leaf = std::ranges::find(leaves_, &app, &Leaf::app);
     if (leaf != leaves_.end()) add_values(description, *leaf);
-    if (OptionDescription* output = description.option("--output")) {
+    if (OptionDescription* output = description.option("--output"))
       output->values = {"json", "yaml", "name", "wide", "table"};
-    }
   });
 }
 

@@ -62,7 +62,7 @@ struct RawCommandLine {
   std::vector<std::string> log_files;
   std::vector<std::string> with;
   std::map<std::string, std::string> host_flags;                   // those that were given
-  std::map<std::string, std::vector<std::string>> declared_flags;  // those that were given, with all their values
+  std::map<std::string, std::vector<std::string>> declared_flags;  // the plugin's flags that were given
 
   [[nodiscard]] bool has(const std::string& flag) const { return host_flags.contains(flag); }
   [[nodiscard]] std::string text(const std::string& flag) const { return has(flag) ? host_flags.at(flag) : ""; }
@@ -70,7 +70,7 @@ struct RawCommandLine {
   [[nodiscard]] const std::string& declared(const std::string& flag) const { return declared_flags.at(flag).front(); }
 };
 
-/// The commands of the host and of all kinds, with their help.
+/// The CLI11 parser for kondctl's built-in (host) commands and the commands that plugins declare, with their help.
 class CommandTree {
  public:
   explicit CommandTree(std::span<const core::KindDeclaration> kinds, const std::string& program = "kondctl");
@@ -86,24 +86,23 @@ class CommandTree {
   std::unique_ptr<Impl> impl_;
 };
 
-/// Returns whether a first word belongs to the host. A kind of that name has no commands.
+/// Returns whether `word` is a built-in command such as `status`. A kind of that name gets no commands.
 [[nodiscard]] bool is_reserved_word(std::string_view word) noexcept;
-/// Returns whether a first word is `why`, `top`, `dashboard`, `history`, `check` or `serve`. Plugins are older than
-/// these commands, so a kind of such a name keeps it.
+/// Returns whether `word` means the built-in `why`, `top`, `dashboard`, `history`, `check` or `serve`. Older plugins
+/// may have a kind of such a name, and that kind takes precedence.
 [[nodiscard]] bool is_view_word(std::string_view word, std::span<const core::KindDeclaration> kinds);
 /// Returns all words that a command line can begin with.
 [[nodiscard]] std::vector<std::string> first_words(std::span<const core::KindDeclaration> kinds);
-/// Returns whether the command has nothing to do, because its spent_units_flag() is 0.
+/// Returns whether the command reports that 0 units were spent, and so has nothing to do.
 [[nodiscard]] bool reports_no_units(const ActionOptions& options);
-/// Returns the fields that the host adds to the spec of such primitives, for their claims: `ttl`, `priority` and
-/// `lifetime`. A field that the kind has itself is left out.
+/// Returns which of `ttl`, `priority` and `lifetime` Konductor adds to the spec of this kind's primitives.
 [[nodiscard]] std::vector<std::string> host_fields(const core::KindDeclaration& kind);
-/// Returns whether kondctl has code for the action, and the action makes sense for this kind.
+/// Returns whether kondctl implements the action, and the action makes sense for this kind.
 [[nodiscard]] bool is_usable(const core::KindDeclaration& kind, core::Action action);
-/// Returns the kind's verbs that kondctl has code for, in the order of the declaration.
+/// Returns the kind's usable verbs, in the order of their declaration.
 [[nodiscard]] std::vector<std::string> verbs_of(const core::KindDeclaration& kind);
 
-/// Returns whether kondctl can become a user's command after this action.
+/// Returns whether kondctl can exec a user's command after this action.
 [[nodiscard]] constexpr bool may_become_command(core::Action action) {
   return action == core::Action::wait_for_phase || action == core::Action::evaluate || action == core::Action::join;
 }

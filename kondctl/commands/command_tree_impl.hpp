@@ -22,7 +22,7 @@ class CommandTree::Impl {
   std::variant<RawCommandLine, EarlyExit> parse(std::span<const std::string> args);
 
  private:
-  // A command that users can type, and its meaning.
+  // A command that can be run, and what it means.
   struct Leaf {
     CLI::App* app = nullptr;
     Purpose purpose = Purpose::action;
@@ -38,11 +38,11 @@ class CommandTree::Impl {
   void add_kind(const core::KindDeclaration& kind, std::span<const core::KindDeclaration> kinds);
   void add_view_commands(std::span<const core::KindDeclaration> kinds);
   void add_plugin_commands();
-  void add_helping_commands();
+  void add_documentation_commands();
   void add_values(CommandDescription& description, const Leaf& leaf) const;
-  [[nodiscard]] const CLI::App& typed_command() const;
-  [[nodiscard]] std::string unexpected(std::span<const std::string> args) const;
-  [[nodiscard]] std::string unknown_flag() const;
+  [[nodiscard]] const CLI::App& parsed_command() const;
+  [[nodiscard]] std::string unexpected_argument_error(std::span<const std::string> args) const;
+  [[nodiscard]] std::string unknown_flag_error() const;
   [[nodiscard]] std::string example_of(const CLI::App& app) const;
   void add_leaf(CLI::App* app, const Leaf& leaf);
 
@@ -63,13 +63,13 @@ class CommandTree::Impl {
                              const std::string& help);
   void add_declared_flags(CLI::App& app, const Leaf& leaf);
 
-  // All commands write here, because only one of them is typed.
+  // CLI11 stores the values of all commands here; only one command is parsed.
   RawCommandLine raw_;
-  std::string ignored_;
-  std::string run_unless_done_;  // the command of a kind that remembers successes, for help; may be empty
+  std::string plugin_dir_;
+  std::string run_once_command_;  // for help: the `run` of a kind that records successes; may be empty
   CLI::App app_{"Acquires and releases Konductor's synchronization primitives."};
   std::vector<Leaf> leaves_;
-  std::map<const CLI::App*, const core::KindDeclaration*> groups_;  // the commands of each kind are below these
+  std::map<const CLI::App*, const core::KindDeclaration*> groups_;  // the parent command of each kind's verbs
 };
 
 }  // namespace konductor::kondctl

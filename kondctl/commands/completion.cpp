@@ -6,21 +6,20 @@
 #include <cstddef>
 
 namespace konductor::kondctl {
-
 namespace {
 
-using Also = Completion::Also;
+using Lookup = Completion::Lookup;
 
-/// The position that a command line has reached.
-struct Place {
-  std::vector<const CommandDescription*> path;  // from the root to the command that is typed
-  const OptionDescription* open = nullptr;      // the next word is its value
+/// What the complete arguments before the cursor have established.
+struct ParseState {
+  std::vector<const CommandDescription*> path;        // from the root to the innermost command
+  const OptionDescription* pending_option = nullptr;  // the next argument is its value
   std::vector<std::string> positionals = {};
-  bool verbatim = false;  // the words after `--` belong to another program
+  bool is_after_dashes = false;  // the remaining arguments belong to another program
 };
 
-const OptionDescription* find_option(const Place& place, std::string_view name) {
-  for (const CommandDescription* command : place.path) {
+const OptionDescription* find_option(const ParseState& state, std::string_view name) {
+  for (const CommandDescription* command : state.path) {
     for (const OptionDescription& option : command->options) {
       if (std::find(option.names.begin(), option.names.end(), name) != option.names.end()) return &option;
     }
@@ -37,46 +36,46 @@ const CommandDescription* find_command(const CommandDescription& parent, const s
   return nullptr;
 }
 
-void keep(GlobalOptions& global, const OptionDescription& option, const std::string& value) {
+void store_global_option(GlobalOptions& global, const OptionDescription& option, const std::string& value) {
   const std::string& name = option.names.back();
   if (name == "--namespace") global.ns = value;
   if (name == "--context") global.context = value;
   if (name == "--kubeconfig") global.kubeconfig = value;
 }
 
-void pass(Place& place, GlobalOptions& global, const std::string& word) {
-  if (place.open != nullptr) {
-    keep(global, *place.open, word);
-    place.open = nullptr;
+void consume(ParseState& state, GlobalOptions& global, const std::string& word) {
+  if (state.pending_option != nullptr) {
+    store_global_option(global, *state.pending_option, word);
+    state.pending_option = nullptr;
   } else if (word == "--") {
-    place.verbatim = true;
+    state.is_after_dashes = true;
   } else if (word.starts_with('-')) {
     const std::size_t equals = word.find('=');
-    const OptionDescription* option = find_option(place, word.substr(0, equals));
+    const OptionDescription* option = find_option(state, word.substr(0, equals));
     if (option == nullptr || option->placeholder.empty()) return;
     if (equals == std::string::npos) {
-      place.open = option;
+      state.pending_option = option;
     } else {
-      keep(global, *option, word.substr(equals + 1));
+      store_global_option(global, *option, word.substr(equals + 1));
     }
-  } else if (const CommandDescription* command = find_command(*place.path.back(), word)) {
-    place.path.push_back(command);
+  } else if (const CommandDescription* command = find_command(*state.path.back(), word)) {
+    state.path.push_back(command);
   } else {
-    place.positionals.push_back(word);
+    state.positionals.push_back(word);
   }
 }
 
 void add(Completion& completion, const std::string& text, const std::string& help) {
-  if (text.starts_with(completion.prefix)) completion.words.push_back({completion.before + text, help});
+  if (text.starts_with(completion.prefix)) completion.candidates.push_back({completion.before + text, help});
 }
 
-void add_options(Completion& completion, const Place& place) {
-  for (auto command = place.path.rbegin(); command != place.path.rend(); ++command) {
+void add_options(Completion& completion, const ParseState& state) {
+  for (auto command = state.path.rbegin(); command != state.path.rend(); ++command) {
     for (const OptionDescription& option : (*command)->options) add(completion, option.names.back(), option.help);
   }
 }
 
-// Splits NAMESPACE/NAME: names of that namespace can follow.
+// If the prefix is NAMESPACE/NAME, completes NAME in that namespace.
 void take_namespace(Completion& completion) {
   const std::size_t slash = completion.prefix.find('/');
   const std::string ns = completion.prefix.substr(0, slash);
@@ -86,11 +85,11 @@ void take_namespace(Completion& completion) {
   completion.prefix.erase(0, slash + 1);
 }
 
-// Splits TYPE/NAME, or takes the word before for the type.
+// Completes an object that is written as TYPE/NAME or as TYPE NAME.
 void take_object(Completion& completion, const std::vector<std::string>& positionals) {
   const bool is_type = positionals.size() == 1 && positionals.front().find('/') == std::string::npos;
   if (!positionals.empty() && !is_type) return;
-  completion.also = Also::objects;
+  completion.lookup = Lookup::objects;
   const std::size_t slash = completion.prefix.find('/');
   if (is_type) {
     completion.type = positionals.front();
@@ -104,16 +103,16 @@ void take_object(Completion& completion, const std::vector<std::string>& positio
 
 void add_values(Completion& completion, const OptionDescription& option) {
   for (const std::string& value : option.values) add(completion, value, "");
-  if (option.placeholder == "FILE" || option.placeholder == "DIR") completion.also = Also::files;
-  if (option.placeholder == "NS") completion.also = Also::namespaces;
-  if (option.placeholder == "CLAIM") completion.also = Also::claims;
+  if (option.placeholder == "FILE" || option.placeholder == "DIR") completion.lookup = Lookup::files;
+  if (option.placeholder == "NS") completion.lookup = Lookup::namespaces;
+  if (option.placeholder == "CLAIM") completion.lookup = Lookup::claims;
   if (completion.kind != nullptr) return;  // a plugin's flags may have the names below
   if (option.names.back() == "--service-account") {
-    completion.also = Also::service_accounts;
+    completion.lookup = Lookup::service_accounts;
     take_namespace(completion);
   } else if (option.names.back() == "--try") {
     take_object(completion, {});
-    completion.also = Also::objects_to_try;
+    completion.lookup = Lookup::objects_to_try;
   }
 }
 
@@ -121,43 +120,43 @@ void add_values(Completion& completion, const OptionDescription& option) {
 
 Completion complete(const CommandDescription& root, std::span<const std::string> words) {
   Completion completion;
-  Place place{{&root}};
+  ParseState state{{&root}};
   if (words.empty()) return completion;
   for (const std::string& word : words.first(words.size() - 1)) {
     // bash splits --output=json into three words.
-    if (word != "=") pass(place, completion.global, word);
+    if (word != "=") consume(state, completion.global, word);
   }
-  if (place.verbatim) {
-    completion.also = Also::files;
+  if (state.is_after_dashes) {
+    completion.lookup = Lookup::files;
     return completion;
   }
-  completion.kind = place.path.back()->kind;
+  completion.kind = state.path.back()->kind;
   completion.prefix = words.back() == "=" ? std::string{} : words.back();
-  if (place.open != nullptr) {
-    add_values(completion, *place.open);
+  if (state.pending_option != nullptr) {
+    add_values(completion, *state.pending_option);
     return completion;
   }
   const std::size_t equals = completion.prefix.find('=');
   if (completion.prefix.starts_with('-') && equals != std::string::npos) {
-    const OptionDescription* option = find_option(place, completion.prefix.substr(0, equals));
+    const OptionDescription* option = find_option(state, completion.prefix.substr(0, equals));
     completion.before = completion.prefix.substr(0, equals + 1);
     completion.prefix.erase(0, equals + 1);
     if (option != nullptr) add_values(completion, *option);
     return completion;
   }
   if (completion.prefix.starts_with('-')) {
-    add_options(completion, place);
+    add_options(completion, state);
     return completion;
   }
-  const CommandDescription& command = *place.path.back();
+  const CommandDescription& command = *state.path.back();
   for (const CommandDescription& next : command.commands) {
-    if (place.positionals.empty()) add(completion, next.name, next.summary);
+    if (state.positionals.empty()) add(completion, next.name, next.summary);
   }
-  if (command.takes_any_object) take_object(completion, place.positionals);
-  if (!place.positionals.empty() || command.positional.empty()) return completion;
-  if (command.positional == "FILE") completion.also = Also::files;
+  if (command.takes_any_object) take_object(completion, state.positionals);
+  if (!state.positionals.empty() || command.positional.empty()) return completion;
+  if (command.positional == "FILE") completion.lookup = Lookup::files;
   if (completion.kind != nullptr) {
-    completion.also = Also::primitives;
+    completion.lookup = Lookup::primitives;
     take_namespace(completion);
   }
   for (const std::string& value : command.values) add(completion, value, "");

@@ -10,14 +10,14 @@
 
 namespace konductor::kondctl {
 
-/// The words that can be at the cursor.
+/// The shell completions at the cursor: fixed candidates, and which names must be looked up in addition.
 struct Completion {
-  struct Word {
+  struct Candidate {
     std::string text;
     std::string help;
-    auto operator<=>(const Word&) const = default;
+    auto operator<=>(const Candidate&) const = default;
   };
-  enum class Also {
+  enum class Lookup {
     nothing,
     files,       // the shell finds them itself
     namespaces,  // from the API server, like the next five
@@ -25,22 +25,22 @@ struct Completion {
     primitives,
     claims,
     objects,        // of `type`
-    objects_to_try  // likewise, if `check --try` takes that type
+    objects_to_try  // of `type`, if `check --try` accepts that type
   };
-  std::vector<Word> words;
-  Also also = Also::nothing;
+  std::vector<Candidate> candidates;
+  Lookup lookup = Lookup::nothing;
   const core::KindDeclaration* kind = nullptr;  // the kind whose primitives or claims can follow
-  std::string type;                             // as it was typed; empty: `prefix` is the beginning of TYPE/NAME
+  std::string type;                             // TYPE of TYPE/NAME; empty: `prefix` is the beginning of the type
   std::string prefix;                           // names must begin with it
-  std::string before;                           // goes before each word, such as "--claim="
-  GlobalOptions global;                         // namespace, context and kubeconfig, if they were typed
+  std::string before;                           // prepended to each candidate, such as "--claim="
+  GlobalOptions global;                         // namespace, context and kubeconfig, if they were given
 };
 
-/// `words` are those after the program's name up to the cursor. The last one is not finished, and may be empty.
+/// `words` are the arguments up to the cursor. The last one is incomplete, and may be empty.
 [[nodiscard]] Completion complete(const CommandDescription& root, std::span<const std::string> words);
 
-/// Returns the script that a shell reads at its start, or an empty text for an unknown shell. At each TAB the script
-/// calls `program __complete -- WORDS`. So completion always knows the plugins that are installed then.
+/// Returns the shell's completion script, or an empty string for an unknown shell. At each TAB the script calls
+/// `kondctl __complete -- WORDS`, so completion always knows the installed plugins.
 [[nodiscard]] std::string completion_script(std::string_view shell);
 
 }  // namespace konductor::kondctl

@@ -1,10 +1,9 @@
 #include "kondctl/commands/completion.hpp"
 
 namespace konductor::kondctl {
-
 namespace {
 
-// If the first line of an answer is ":files", the shell offers files.
+// `kondctl __complete` prints one candidate on each line. If its first line is ":files", the shell offers files.
 
 constexpr const char* bash = R"script(# bash completion for kondctl: source <(kondctl completion bash)
 __kondctl_complete() {

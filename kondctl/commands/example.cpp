@@ -1,36 +1,34 @@
 #include "kondctl/commands/example.hpp"
 
 #include "kondctl/commands/command_tree.hpp"
-#include "kube/client/clock.hpp"
 #include "kube/values/time.hpp"
 
 #include <algorithm>
 #include <chrono>
 
 namespace konductor::kondctl {
-
 namespace {
 
 using core::Action;
 
-constexpr std::int64_t some_number = 3;
-constexpr std::int64_t some_time = std::chrono::microseconds{std::chrono::minutes{5}}.count();
+constexpr std::int64_t example_number = 3;
+constexpr std::int64_t example_microseconds = std::chrono::microseconds{std::chrono::minutes{5}}.count();
 
 std::string with_value(const core::FlagDeclaration& flag) {
   std::string name = " --" + flag.name;
   switch (flag.type) {
     case core::ValueType::boolean: return name;
     case core::ValueType::integer:
-      return name + " " + std::to_string(std::clamp(some_number, flag.minimum, flag.maximum));
+      return name + " " + std::to_string(std::clamp(example_number, flag.minimum, flag.maximum));
     case core::ValueType::duration:
-      return name + " " + kube::to_string(kube::Duration{std::clamp(some_time, flag.minimum, flag.maximum)});
+      return name + " " + kube::to_string(kube::Duration{std::clamp(example_microseconds, flag.minimum, flag.maximum)});
     case core::ValueType::string: break;
   }
   return name + " " + (flag.placeholder.empty() ? "VALUE" : flag.placeholder);
 }
 
-// Returns flags that such a command needs, or that users give most often.
-std::string flags_of(const core::KindDeclaration& kind, Action action) {
+// Returns the built-in flags that this action needs, or that users give most often.
+std::string typical_flags(const core::KindDeclaration& kind, Action action) {
   std::string wait = kind.always_waits ? "" : " --wait";
   switch (action) {
     case Action::acquire: return wait;
@@ -53,13 +51,12 @@ std::string example(const core::KindDeclaration& kind, const core::CommandDeclar
   if (command.action == Action::list) return line;
   line += " my-" + kind.names.singular;
   for (const core::FlagDeclaration& flag : command.flags) {
-    // `set` needs at least one flag, whichever it is. `evaluate` needs none with a name, because the object says what
-    // to wait for.
-    const bool only = command.action == Action::set && &flag == &command.flags.front();
-    if (only || (flag.required && command.action != Action::evaluate)) line += with_value(flag);
+    // `set` needs at least one flag. `evaluate` with a name needs none, because the object says what to wait for.
+    const bool is_needed_for_set = command.action == Action::set && &flag == &command.flags.front();
+    if (is_needed_for_set || (flag.required && command.action != Action::evaluate)) line += with_value(flag);
   }
   if (asks_for_no_units(kind, command)) return line;
-  return line + flags_of(kind, command.action);
+  return line + typical_flags(kind, command.action);
 }
 
 }  // namespace konductor::kondctl

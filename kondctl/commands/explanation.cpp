@@ -12,7 +12,6 @@
 #include <vector>
 
 namespace konductor::kondctl {
-
 namespace {
 
 using core::KindDeclaration;
@@ -92,7 +91,7 @@ std::string enum_of(const json& schema) {
   return text + "\n";
 }
 
-struct Found {
+struct KindSchema {
   std::string kind;
   std::string group;
   json schema;
@@ -103,7 +102,7 @@ bool is_named(const core::Names& names, const std::string& word) {
          (word == names.singular || word == names.plural || word == names.short_name || word == names.kind);
 }
 
-// Returns the longest API group that follows the first word of "KIND.GROUP.spec.size", or an empty text.
+// Returns the longest API group that follows the first word of "KIND.GROUP.spec.size", or an empty string.
 std::string group_in(std::span<const KindDeclaration> kinds, const std::string& path) {
   const std::string rest = path.substr(std::min(path.find('.'), path.size())) + ".";
   std::string group;
@@ -114,29 +113,29 @@ std::string group_in(std::span<const KindDeclaration> kinds, const std::string& 
 }
 
 // An empty `group` means any.
-Result<Found> find_kind(std::span<const KindDeclaration> kinds, const std::string& word, const std::string& group) {
+Result<KindSchema> find_kind(std::span<const KindDeclaration> kinds, const std::string& word,
+                             const std::string& group) {
   constexpr const char* schema_path = "openAPIV3Schema";
   std::vector<std::string> known;
   for (const KindDeclaration& kind : kinds) {
     if (!group.empty() && kind.group != group) continue;
     const std::string suffix = kind.yields_name || !group.empty() ? "." + kind.group : "";
-    const bool claims = !kind.claim.plural.empty();
-    for (const bool claim : {false, true}) {
-      if (claim && !claims) continue;
-      const core::Names& names = claim ? kind.claim : kind.names;
+    const bool has_claims = !kind.claim.plural.empty();
+    for (const bool is_claim : {false, true}) {
+      if (is_claim && !has_claims) continue;
+      const core::Names& names = is_claim ? kind.claim : kind.names;
       known.push_back(names.singular + suffix);
       if (!is_named(names, word) || (group.empty() && kind.yields_name)) continue;
-      const json crd = claim ? core::claim_crd(kind) : core::primitive_crd(kind);
-      return Found{names.kind, kind.group, crd["spec"]["versions"][0]["schema"][schema_path]};
+      const json crd = is_claim ? core::claim_crd(kind) : core::primitive_crd(kind);
+      return KindSchema{names.kind, kind.group, crd["spec"]["versions"][0]["schema"][schema_path]};
     }
   }
   if (known.empty()) {
     return Error{Errc::bad_config,
-                 "there is no kind " + kube::quoted(word) + ": no plugin is loaded, `kondctl plugin list` says why", 0};
+                 "there is no kind " + kube::quoted(word) + ": no plugin is loaded, `kondctl plugin list` says why"};
   }
   return Error{Errc::bad_config,
-               "there is no kind " + kube::quoted(word) + "; there are: " + joined(known) + did_you_mean(word, known),
-               0};
+               "there is no kind " + kube::quoted(word) + "; there are: " + joined(known) + did_you_mean(word, known)};
 }
 
 }  // namespace
@@ -164,8 +163,7 @@ Result<std::string> explain(std::span<const KindDeclaration> kinds, const std::s
       const std::string where = field.empty() ? found->kind : found->kind + " field " + kube::quoted(field);
       return Error{Errc::bad_config,
                    where + " has no field " + kube::quoted(word) +
-                       (names.empty() ? std::string{} : "; it has: " + joined(names) + did_you_mean(word, names)),
-                   0};
+                       (names.empty() ? std::string{} : "; it has: " + joined(names) + did_you_mean(word, names))};
     }
     schema = &fields["properties"][word];
     field = word;

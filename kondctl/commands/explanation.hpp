@@ -8,7 +8,7 @@
 
 namespace konductor::kondctl {
 
-/// Explains a kind, or one of its fields ("widget.spec.size"), like `kubectl explain`. It asks no server, because the
+/// Explains a kind, or one of its fields ("widget.spec.size"), like `kubectl explain`. It needs no cluster, because the
 /// plugin has the schema. The error is Errc::bad_config if there is no such kind or field.
 [[nodiscard]] Result<std::string> explain(std::span<const core::KindDeclaration> kinds, const std::string& path);
 

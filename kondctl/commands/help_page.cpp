@@ -1,18 +1,17 @@
 #include "kondctl/commands/help_page.hpp"
 
 namespace konductor::kondctl {
-
 namespace {
 
-std::string help_row(const std::string& name, const std::string& meaning, std::size_t column) {
+std::string help_row(const std::string& name, const std::string& description, std::size_t column) {
   const std::string next_line = "\n" + std::string(column, ' ');
   std::string text = "  " + name;
-  if (!meaning.empty()) text += text.size() < column ? std::string(column - text.size(), ' ') : next_line;
-  for (const char letter : meaning) text += letter == '\n' ? next_line : std::string(1, letter);
+  if (!description.empty()) text += text.size() < column ? std::string(column - text.size(), ' ') : next_line;
+  for (const char letter : description) text += letter == '\n' ? next_line : std::string(1, letter);
   return text + "\n";
 }
 
-std::string ended_line(const std::string& text) {
+std::string with_newline(const std::string& text) {
   return text.empty() ? text : text + "\n";
 }
 
@@ -29,10 +28,10 @@ std::string HelpPage::make_help(const CLI::App* app, std::string name, CLI::AppF
   std::string synopsis = make_usage(app, "");
   std::erase(synopsis, '\n');
   synopsis.insert(synopsis.find(':') + 1, " " + name);
-  std::string text = ended_line(app->get_description()) + ended_line(synopsis) + make_positionals(app);
+  std::string text = with_newline(app->get_description()) + with_newline(synopsis) + make_positionals(app);
   for (const std::string& group : app->get_groups()) {
     std::vector<const CLI::Option*> flags = own_options(*app);
-    std::erase_if(flags, [&](const CLI::Option* one) { return one->get_group() != group || !one->nonpositional(); });
+    std::erase_if(flags, [&](const CLI::Option* flag) { return flag->get_group() != group || !flag->nonpositional(); });
     if (!group.empty() && !flags.empty()) text += make_group(group, false, flags);
   }
   return text + make_subcommands(app, mode) + "\n" + make_footer(app);
@@ -52,12 +51,12 @@ std::string HelpPage::make_footer(const CLI::App* app) const {
   while (root->get_parent() != nullptr) root = root->get_parent();
   if (root == app) {
     return "Jobs and Pods can also wait without kondctl, by a label or a scheduling gate: see `" + root->get_name() +
-           " explain job` and `explain pod`.\n\n" + ended_line(app->get_footer());
+           " explain job` and `explain pod`.\n\n" + with_newline(app->get_footer());
   }
   const auto flags = root->get_options([root](const CLI::Option* option) { return option != root->get_help_ptr(); });
   std::string text = make_group("Flags of every command", false, flags).substr(1) + "\n";
   if (const std::string line = example_(*app); !line.empty()) text += "Example:\n  " + line + "\n\n";
-  return text + ended_line(app->get_footer());
+  return text + with_newline(app->get_footer());
 }
 
 }  // namespace konductor::kondctl

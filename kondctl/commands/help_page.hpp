@@ -14,11 +14,11 @@ namespace konductor::kondctl {
 /// Returns the command's options without those of its parents, which newer releases of CLI11 add to get_options().
 std::vector<const CLI::Option*> own_options(const CLI::App& command);
 
-/// Prints the text of --help. The help of a command ends with an example and the global flags.
-/// It sets the lines itself: since 2.5 CLI11 drops "Usage:", and breaks examples and tables as if they were prose.
+/// Formats --help. The help of a command ends with the global flags and an example. This class does its own layout,
+/// because CLI11 2.5 and later drop "Usage:", and wrap examples and tables like prose.
 class HelpPage : public CLI::Formatter {
  public:
-  /// Returns a command line for the command, or an empty text.
+  /// Returns a command line for the command, or an empty string.
   using Example = std::function<std::string(const CLI::App&)>;
 
   explicit HelpPage(Example example) : example_(std::move(example)) {}

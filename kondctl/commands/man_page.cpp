@@ -8,10 +8,9 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
-// Makes troff print a text as it is. Plugins write some of these texts, and must not be able to give commands to troff.
+// Escapes a string for troff. Plugins write some of these strings, and must not be able to inject troff requests.
 std::string escaped(const std::string& raw) {
   const std::string text = kube::one_line(raw, 4000);
   std::string out;
@@ -48,8 +47,8 @@ std::string option_text(const OptionDescription& option) {
   for (const std::string& name : option.names) names += (names.empty() ? "" : ", ") + bold(name);
   if (!option.placeholder.empty()) names += " \\fI" + escaped(option.placeholder) + "\\fR";
   std::string text = ".TP\n" + names + "\n" + escaped(option.help);
-  const bool said = !option.values.empty() && option.help.find(option.values.front()) != std::string::npos;
-  if (!said && !option.values.empty() && !option.placeholder.empty()) {
+  const bool help_lists_values = !option.values.empty() && option.help.find(option.values.front()) != std::string::npos;
+  if (!help_lists_values && !option.values.empty() && !option.placeholder.empty()) {
     std::string values;
     for (const std::string& value : option.values) values += (values.empty() ? "" : ", ") + value;
     text += " (" + escaped(values) + ")";

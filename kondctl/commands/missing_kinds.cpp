@@ -24,12 +24,12 @@ std::string plugin_title(const std::optional<core::PluginOrigin>& origin) {
   return origin && !origin->name.empty() ? origin->name + " " + origin->version : std::string{};
 }
 
-std::string lack_in_words(const std::string& kinds, const std::string& group, const std::string& plugin) {
-  constexpr std::size_t longest = 1000;
+std::string missing_plugin_message(const std::string& kinds, const std::string& group, const std::string& plugin) {
+  constexpr std::size_t max_bytes = 1000;
   return kube::one_line(
       fmt::format("this kondctl lacks the plugin {}for the cluster's {} ({}){}", plugin.empty() ? "" : plugin + " ",
                   kinds, group, plugin.empty() ? "; ask the cluster's administrator for its name" : ""),
-      longest);
+      max_bytes);
 }
 
 }  // namespace
@@ -51,10 +51,10 @@ MissingKinds::MissingKinds(const json& groups, std::span<const core::KindDeclara
                   text_at(resource, "responseKind.kind"),
                   {plural, text_at(resource, "singularResource")}};
         for (const json& name : elements_at(resource, "shortNames")) type.names.push_back(text_at(name, ""));
-        const auto has_it = [&](const core::KindDeclaration& kind) {
+        const auto declares_type = [&](const core::KindDeclaration& kind) {
           return kind.group == type.group && (kind.names.plural == plural || kind.claim.plural == plural);
         };
-        if (std::ranges::none_of(loaded, has_it)) types_.push_back(std::move(type));
+        if (std::ranges::none_of(loaded, declares_type)) types_.push_back(std::move(type));
       }
     }
   }
@@ -70,23 +70,24 @@ void MissingKinds::name_plugins(const core::PluginOrigins& origins) {
 std::vector<std::string> MissingKinds::sentences() const {
   std::map<std::pair<std::string, std::string>, std::vector<std::string>> kinds;  // by group and plugin
   for (const Type& type : types_) {
-    // Origins are only known of primitives. So a type without one beside them is taken for their claims.
-    const auto is_primitive_beside = [&type](const Type& other) { return other.group == type.group && other.origin; };
-    if (type.origin || std::ranges::none_of(types_, is_primitive_beside))
+    // Only primitives have an origin. If the group has such a type, a type without an origin is taken to be a claim.
+    const auto is_primitive_of_group = [&type](const Type& other) { return other.group == type.group && other.origin; };
+    if (type.origin || std::ranges::none_of(types_, is_primitive_of_group))
       kinds[{type.group, plugin_title(type.origin)}].push_back(type.kind);
   }
-  std::vector<std::string> all;
-  all.reserve(kinds.size());
-  for (const auto& [of, names] : kinds) all.push_back(lack_in_words(joined(names), of.first, of.second));
-  return all;
+  std::vector<std::string> messages;
+  messages.reserve(kinds.size());
+  for (const auto& [source, names] : kinds)
+    messages.push_back(missing_plugin_message(joined(names), source.first, source.second));
+  return messages;
 }
 
 std::string MissingKinds::sentence_about(std::string_view word) const {
-  const std::string typed = kube::in_lower_case(word);
+  const std::string wanted = kube::in_lower_case(word);
   for (const Type& type : types_) {
-    const auto is_typed = [&](const std::string& name) { return typed == name || typed == name + "." + type.group; };
-    if (std::ranges::any_of(type.names, is_typed))
-      return lack_in_words(type.kind, type.group, plugin_title(type.origin));
+    const auto matches = [&](const std::string& name) { return wanted == name || wanted == name + "." + type.group; };
+    if (std::ranges::any_of(type.names, matches))
+      return missing_plugin_message(type.kind, type.group, plugin_title(type.origin));
   }
   return {};
 }

@@ -20,16 +20,16 @@ namespace konductor::kondctl {
 class MissingKinds {
  public:
   MissingKinds() = default;
-  /// `groups` is the aggregated discovery, which every user may read. Konductor's types have a category there.
+  /// `groups` is the aggregated discovery, which every user may read. It has our resources in the category "konductor".
   MissingKinds(const nlohmann::json& groups, std::span<const core::KindDeclaration> loaded);
 
-  /// Takes the plugins that are not known yet from the CRDs, or from what the operator has published.
+  /// Fills in the names of plugins that are still unknown. `origins` comes from the CRDs or from the operator's Lease.
   void name_plugins(const core::PluginOrigins& origins);
 
   [[nodiscard]] bool empty() const { return types_.empty(); }
-  /// Returns a sentence for each plugin.
+  /// Returns a message for each missing plugin.
   [[nodiscard]] std::vector<std::string> sentences() const;
-  /// Returns a sentence if `word` is any name of such a kind, perhaps with its group. Otherwise it is empty.
+  /// Returns a message if `word` names a missing kind, with or without its group. Otherwise returns an empty string.
   [[nodiscard]] std::string sentence_about(std::string_view word) const;
 
  private:
@@ -39,14 +39,14 @@ class MissingKinds {
     std::vector<std::string> names;  // the plural is first
     std::optional<core::PluginOrigin> origin = {};
   };
-  std::vector<Type> types_;  // of primitives and of claims: discovery does not tell them apart
+  std::vector<Type> types_;  // primitives and claims, which discovery does not tell apart
 };
 
 inline constexpr const char* missing_plugin_advice =
     "Install the plugin for kondctl too, as docs/using-plugins.md says. To see what is loaded or refused: kondctl "
     "plugin list";
 
-/// Returns the words of a command line that stand in the place of a kind, and name none of `kinds`.
+/// Returns the arguments that should name a kind, but name none of `kinds`.
 [[nodiscard]] std::vector<std::string> unknown_kind_words(std::span<const std::string> args,
                                                           std::span<const core::KindDeclaration> kinds);
 

@@ -7,26 +7,25 @@
 #include "kube/values/text.hpp"
 
 #include <fmt/format.h>
-#include <string>
 
 namespace konductor::kondctl {
 namespace {
 
-Result<void> resolve_name(const std::string& word, core::Action action, std::string& name) {
+Result<void> resolve_name(const std::string& flag_name, core::Action action, std::string& name) {
   using core::Action;
   if (name.empty()) return {};
   const bool makes_claim =
       action == Action::acquire || action == Action::run || action == Action::hold || action == Action::join;
   if (const auto why = core::why_unexpanded(name); makes_claim && !why.empty())
-    return Error{Errc::bad_config, fmt::format("{} {}", word, why), 0};
+    return Error{Errc::bad_config, fmt::format("{} {}", flag_name, why)};
   name = std::string(core::stored_text(name));
-  if (name.empty()) return Error{Errc::bad_config, word + " is empty: check that its variable is set", 0};
+  if (name.empty()) return Error{Errc::bad_config, flag_name + " is empty: check that its variable is set"};
   return {};
 }
 
-/// For a name that is also in ActionOptions::fields, as this member of the claim's spec.
-Result<void> resolve_field(const std::string& member, std::string& name, ActionOptions& options) {
-  const auto* flag = name.empty() ? nullptr : options.command->flag_for("spec." + member);
+/// Like resolve_name(), and also updates the copy of the name in ActionOptions::fields.
+Result<void> resolve_field(const std::string& spec_field, std::string& name, ActionOptions& options) {
+  const auto* flag = name.empty() ? nullptr : options.command->flag_for("spec." + spec_field);
   if (flag == nullptr) return {};
   if (const auto ok = resolve_name("--" + flag->name, options.action, name); !ok) return ok;
   const auto value = parse_declared_flag(*flag, name);
@@ -38,7 +37,7 @@ Result<void> resolve_field(const std::string& member, std::string& name, ActionO
 
 }  // namespace
 
-Result<void> resolve_typed_names(ActionOptions& options) {
+Result<void> normalize_names(ActionOptions& options) {
   ClaimOptions& claim = options.claim;
   if (const auto ok = resolve_field(options.kind->identity_field, claim.identity, options); !ok) return ok;
   if (const auto ok = resolve_field(options.kind->participant_field, claim.participant, options); !ok) return ok;
@@ -49,7 +48,7 @@ Result<void> resolve_typed_names(ActionOptions& options) {
 
 std::string warning_on_as(std::span<const std::string> args) {
   for (const std::string& value : given_to("--as", args)) {
-    // Users of Kubernetes are called system:..., like mail addresses, PROVIDER:NAME, or after the administrator.
+    // Kubernetes user names look like system:NAME, PROVIDER:NAME, a mail address, or end in "admin".
     if (value.find_first_of(":@") == std::string::npos && !value.ends_with("admin")) continue;
     return fmt::format(
         "--as {} names a slot, and kondctl does not act as that user. Write --slot for a slot. To test the rights of "

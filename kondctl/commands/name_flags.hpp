@@ -8,14 +8,14 @@
 
 namespace konductor::kondctl {
 
-/// Turns the typed key, holder, slot and participant into what a claim stores. A command that makes a claim refuses a
-/// variable that was not expanded. Other commands take any name, so that they can reach each claim that exists.
-[[nodiscard]] Result<void> resolve_typed_names(ActionOptions& options);
+/// Normalizes the key, participant, slot, successor and holder to the form that a claim stores. A command that creates
+/// a claim rejects an unexpanded variable such as $NAME. Other commands accept it, so they can name any claim.
+[[nodiscard]] Result<void> normalize_names(ActionOptions& options);
 
-/// kubectl takes --as for a user to act as. Returns a warning if its value looks like one, or else an empty text.
+/// In kubectl --as impersonates a user, but here it names a slot. Returns a warning if the value looks like a user.
 [[nodiscard]] std::string warning_on_as(std::span<const std::string> args);
 
-/// Returns a sentence for an object that was not found, if its name was typed as KIND/NAME. Otherwise it is empty.
+/// Returns a hint for an object that was not found, if its NAMESPACE/NAME looks like KIND/NAME. Otherwise it is empty.
 [[nodiscard]] std::string kind_as_namespace(const ActionOptions& options);
 
 }  // namespace konductor::kondctl

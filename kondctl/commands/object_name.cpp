@@ -7,11 +7,10 @@
 #include <string>
 
 namespace konductor::kondctl {
-
 namespace {
 
-Error not_possible(const std::string& what, std::string_view text, const std::string& why) {
-  return {Errc::bad_config, fmt::format("{} {} is invalid: {}", what, kube::quoted(text), why), 0};
+Error invalid_name(const std::string& what, std::string_view text, const std::string& why) {
+  return {Errc::bad_config, fmt::format("{} {} is invalid: {}", what, kube::quoted(text), why)};
 }
 
 }  // namespace
@@ -21,24 +20,22 @@ Result<kube::NamespacedName> parse_object_name(std::string_view text) {
   const std::string_view ns = slash == std::string_view::npos ? std::string_view{} : text.substr(0, slash);
   const std::string_view name = slash == std::string_view::npos ? text : text.substr(slash + 1);
   const bool has_parts = !name.empty() && slash != 0 && name.find('/') == std::string_view::npos;
-  if (slash != std::string_view::npos && !has_parts) {
-    return not_possible("the name", text, "write NAME, or NAMESPACE/NAME for another namespace");
-  }
-  if (const std::string why = kube::why_not_dns_label(name); !why.empty()) return not_possible("the name", name, why);
+  if (slash != std::string_view::npos && !has_parts)
+    return invalid_name("the name", text, "write NAME, or NAMESPACE/NAME for another namespace");
+  if (const std::string why = kube::why_not_dns_label(name); !why.empty()) return invalid_name("the name", name, why);
   const std::string why = ns.empty() ? std::string{} : kube::why_not_dns_label(ns);
-  if (!why.empty()) return not_possible("the namespace", ns, why);
+  if (!why.empty()) return invalid_name("the namespace", ns, why);
   return kube::NamespacedName{std::string(ns), std::string(name)};
 }
 
 Result<kube::NamespacedName> parse_claim_name(std::string_view text) {
   const std::size_t slash = text.find('/');
   const std::string_view name = slash == std::string_view::npos ? text : text.substr(slash + 1);
-  if (!kube::is_dns_subdomain(name)) {
-    return not_possible("the claim", text, "a name has at most 253 lower-case letters, digits, '-' and '.'");
-  }
+  if (!kube::is_dns_subdomain(name))
+    return invalid_name("the claim", text, "a name has at most 253 lower-case letters, digits, '-' and '.'");
   if (slash == std::string_view::npos) return kube::NamespacedName{{}, std::string(name)};
   const std::string_view ns = text.substr(0, slash);
-  if (const std::string why = kube::why_not_dns_label(ns); !why.empty()) return not_possible("the namespace", ns, why);
+  if (const std::string why = kube::why_not_dns_label(ns); !why.empty()) return invalid_name("the namespace", ns, why);
   return kube::NamespacedName{std::string(ns), std::string(name)};
 }
 

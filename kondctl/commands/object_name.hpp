@@ -7,8 +7,7 @@
 
 namespace konductor::kondctl {
 
-/// Reads NAME or NAMESPACE/NAME, as users type a primitive. Without a namespace `ns` is empty in the result. The error
-/// is Errc::bad_config, and repeats the text.
+/// Parses a primitive's NAME or NAMESPACE/NAME. Without a namespace, `ns` is empty. The error is Errc::bad_config.
 [[nodiscard]] Result<kube::NamespacedName> parse_object_name(std::string_view text);
 
 /// Reads CLAIM or NAMESPACE/CLAIM in the same way. Names of claims can be longer, and have dots.

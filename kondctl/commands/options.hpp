@@ -14,6 +14,10 @@
 namespace konductor::kondctl {
 
 enum class Format { table, wide, json, yaml, name };
+[[nodiscard]] constexpr bool is_structured(Format format) {
+  return format == Format::json || format == Format::yaml;
+}
+
 enum class DryRun { none, client, server };
 
 struct GlobalOptions {
@@ -23,25 +27,25 @@ struct GlobalOptions {
   Format output = Format::table;
   int verbosity = 0;
   bool quiet = false;
-  bool colours = false;            // results may have colours
-  bool words_on_terminal = false;  // stderr is a terminal
+  bool colours = false;  // stdout may be coloured
+  bool stderr_is_terminal = false;
 };
 
 /// The flags of `run` and `hold`, which keep a claim while other processes work.
 struct HoldingOptions {
-  std::optional<kube::Duration> stop_grace;      // the time to stop in before the claim is lost
-  std::optional<kube::Duration> leftover_grace;  // for processes that outlive the command's first one, until SIGTERM
+  std::optional<kube::Duration> stop_grace;      // how long the work gets to stop before the claim is lost
+  std::optional<kube::Duration> leftover_grace;  // from the end of the command until its leftovers get SIGTERM
   bool single_child = false;                     // only the command's first process gets signals
   std::string ready_file;
   std::string probe_address;
   bool keep = false;          // do not release the claim at the end
-  bool stdio = false;         // the parent process does the work
+  bool stdio = false;         // --stdio: the claim is held for the parent process
   bool is_served = false;     // the command is one call of `kondctl serve`
-  std::optional<int> parent;  // the process that must be the parent
-  int parent_signal = 0;      // for the parent, if its work outlasts the claim; 0: none
+  std::optional<int> parent;  // --parent-pid
+  int parent_signal = 0;      // sent to the parent if its work outlasts the claim; 0: none
 };
 
-/// The host's own flags for actions that make or end claims. They are the same for every kind.
+/// The built-in flags of actions that create or end claims. They are the same for every kind.
 struct ClaimOptions {
   bool wait = false;
   std::optional<kube::Duration> timeout;
@@ -52,11 +56,11 @@ struct ClaimOptions {
   std::optional<std::string> holder;
   std::string slot;
   std::string identity;  // the value of the kind's identity_field; empty: none was given
-  std::string claim;     // name of an existing claim that the action is about
-  std::string claim_ns;  // the namespace that was typed with it, as NAMESPACE/CLAIM; empty: none was
-  std::string to;        // the successor in a hand-over: the name of a claim or of a holder; empty: whichever is next
+  std::string claim;     // --claim: the name of an existing claim
+  std::string claim_ns;  // from --claim NAMESPACE/CLAIM; may be empty
+  std::string to;        // the successor in a hand-over, a claim or a holder; empty: the next waiting claim
   int conflict_exit_code = static_cast<int>(ExitCode::not_available);
-  std::optional<std::string> retry_after;  // as it was typed; see resolve_retry_after()
+  std::optional<std::string> retry_after;  // not parsed yet: see resolve_retry_after()
   HoldingOptions holding;
   // Only for kinds that count claims. Both values are also in ActionOptions::fields.
   std::optional<std::int64_t> round;

@@ -11,10 +11,10 @@
 namespace konductor::kondctl {
 namespace {
 
-/// Returns "min" or "10 seconds" as a duration, or the flag's placeholder if it is no known period.
+/// Converts a period such as "min" or "10 seconds" to "1m" or "10s". Returns "DURATION" for an unknown period.
 std::string as_duration(std::string_view period) {
   struct Unit {
-    std::string_view words;
+    std::string_view names;
     std::int64_t count;
     char symbol;
   };
@@ -26,9 +26,9 @@ std::string as_duration(std::string_view period) {
   std::uint32_t times = 1;
   const char* end = period.data() + period.size();
   const auto [rest, error] = std::from_chars(period.data(), period.data() + period.size(), times);
-  const std::string word = fmt::format(" {} ", kube::trimmed(std::string_view(rest, end)));
+  const std::string name = fmt::format(" {} ", kube::trimmed(std::string_view(rest, end)));
   for (const Unit& unit : units) {
-    if (error != std::errc::result_out_of_range && unit.words.find(word) != std::string_view::npos)
+    if (error != std::errc::result_out_of_range && unit.names.find(name) != std::string_view::npos)
       return fmt::format("{}{}", times * unit.count, unit.symbol);
   }
   return "DURATION";
@@ -36,14 +36,15 @@ std::string as_duration(std::string_view period) {
 
 }  // namespace
 
-std::string why_no_rate(const core::CommandDeclaration& command, std::string_view flag, std::string_view text) {
+std::string rate_hint(const core::CommandDeclaration& command, std::string_view flag, std::string_view text) {
   const auto has = [&command](std::string_view name, core::ValueType type) {
-    return std::ranges::any_of(command.flags, [&](const auto& one) { return one.name == name && one.type == type; });
+    return std::ranges::any_of(command.flags,
+                               [&](const auto& declared) { return declared.name == name && declared.type == type; });
   };
   if (!has(flag, core::ValueType::integer) || !has("per", core::ValueType::duration)) return {};
-  const std::string typed = kube::in_lower_case(kube::trimmed(text));
-  const std::string_view count = std::string_view(typed).substr(0, typed.find_first_not_of("0123456789"));
-  const std::string_view rest = kube::trimmed(std::string_view(typed).substr(count.size()));
+  const std::string lower = kube::in_lower_case(kube::trimmed(text));
+  const std::string_view count = std::string_view(lower).substr(0, lower.find_first_not_of("0123456789"));
+  const std::string_view rest = kube::trimmed(std::string_view(lower).substr(count.size()));
   if (count.empty() || rest.starts_with('.') || rest.starts_with(',')) return {};
   std::string_view period;
   if (const auto slash = rest.find('/'); slash != std::string_view::npos) {

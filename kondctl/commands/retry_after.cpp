@@ -24,21 +24,22 @@ std::optional<kube::WallTime> parse_any_http_date(std::string_view text) {
   std::replace(plain.begin(), clock_at, '-', ' ');
   std::replace(plain.begin(), clock_at, ',', ' ');
   std::istringstream stream(plain);
-  std::vector<std::string> words;
-  for (std::string word; stream >> word;) words.push_back(word);
-  if (words.size() == 5) words = std::vector<std::string>{words[0], words[2], words[1], words[4], words[3], "gmt"};
-  if (words.size() != 6) return std::nullopt;
+  std::vector<std::string> parts;
+  for (std::string part; stream >> part;) parts.push_back(part);
+  // Bring asctime's order into that of the other forms: weekday, day, month, year, time, zone.
+  if (parts.size() == 5) parts = std::vector<std::string>{parts[0], parts[2], parts[1], parts[4], parts[3], "gmt"};
+  if (parts.size() != 6) return std::nullopt;
 
   constexpr std::string_view months = " jan feb mar apr may jun jul aug sep oct nov dec ";
-  const std::size_t month_at = months.find(' ' + words[2] + ' ');
+  const std::size_t month_at = months.find(' ' + parts[2] + ' ');
   if (month_at == std::string_view::npos) return std::nullopt;
-  std::string& year = words[3];
+  std::string& year = parts[3];
   if (year.size() == 2) year = fmt::format("{}{}", year < "69" ? 20 : 19, year);  // as POSIX, Go and Python do
-  std::string& zone = words[5];
+  std::string& zone = parts[5];
   if (zone.size() == 5) zone = fmt::format("{}:{}", zone.substr(0, 3), zone.substr(3));
   if (zone == "gmt" || zone == "utc") zone = "+00:00";
   const auto time =
-      kube::parse_rfc3339(fmt::format("{}-{:02}-{:0>2}T{}{}", year, month_at / 4 + 1, words[1], words[4], zone));
+      kube::parse_rfc3339(fmt::format("{}-{:02}-{:0>2}T{}{}", year, month_at / 4 + 1, parts[1], parts[4], zone));
   if (!time) return std::nullopt;
   return *time;
 }
@@ -57,18 +58,18 @@ std::optional<kube::Duration> parse_retry_delay(std::string_view text, kube::Wal
 }  // namespace
 
 std::optional<kube::Duration> parse_retry_after(std::string_view text, kube::WallTime now) {
-  kube::Duration longest{0};
-  if (const auto date = parse_any_http_date(text)) return std::max(longest, *date - now);
-  if (const auto date = kube::parse_rfc3339(kube::trimmed(text))) return std::max(longest, *date - now);
+  kube::Duration max_delay{0};
+  if (const auto date = parse_any_http_date(text)) return std::max(max_delay, *date - now);
+  if (const auto date = kube::parse_rfc3339(kube::trimmed(text))) return std::max(max_delay, *date - now);
   // If a proxy adds the header again, HTTP clients join the values.
   for (std::size_t from = 0; from <= text.size();) {
     const std::size_t end = std::min(text.find(", ", from), text.size());
     const auto delay = parse_retry_delay(kube::trimmed(text.substr(from, end - from)), now);
     if (!delay) return std::nullopt;
-    longest = std::max(longest, *delay);
+    max_delay = std::max(max_delay, *delay);
     from = end + 2;
   }
-  return longest;
+  return max_delay;
 }
 
 const core::FlagDeclaration* retry_after_flag(const core::KindDeclaration& kind,

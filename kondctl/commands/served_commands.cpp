@@ -12,7 +12,7 @@
 namespace konductor::kondctl {
 namespace {
 
-constexpr std::size_t most_known = 256;
+constexpr std::size_t max_cached_commands = 256;
 
 Error not_served(std::string why) {
   return {Errc::bad_config, std::move(why)};
@@ -60,7 +60,7 @@ Result<Invocation> ServedCommands::parse(const BeginCall& call) {
 }
 
 Result<Invocation> ServedCommands::parse_one(const std::vector<std::string>& args) {
-  if (const auto found = known_.find(args); found != known_.end()) return found->second;
+  if (const auto found = cache_.find(args); found != cache_.end()) return found->second;
   if (args.size() < 2) return not_served("args must begin with a kind and a command");
   std::vector<std::string> words = args;
   if (args[1] == "hold") words.emplace_back("--stdio");
@@ -73,8 +73,8 @@ Result<Invocation> ServedCommands::parse_one(const std::vector<std::string>& arg
   if (const auto ok = check_served(invocation); !ok) return ok.error();
   HoldingOptions& holding = invocation.if_action()->claim.holding;
   holding.stdio = holding.is_served = true;
-  if (known_.size() == most_known) known_.clear();
-  return known_.emplace(args, std::move(invocation)).first->second;
+  if (cache_.size() == max_cached_commands) cache_.clear();
+  return cache_.emplace(args, std::move(invocation)).first->second;
 }
 
 }  // namespace konductor::kondctl

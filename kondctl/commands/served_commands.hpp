@@ -13,11 +13,10 @@ namespace konductor::kondctl {
 /// Parses the command lines of `kondctl serve`.
 class ServedCommands {
  public:
-  /// `parent` is 0 if it is unknown. `participant` is that of parse_command_line().
+  /// `parent` is the parent's PID, or 0 if it is unknown. `participant` is passed to parse_command_line().
   ServedCommands(std::span<const core::KindDeclaration> kinds, int parent, std::string participant);
 
-  /// The result is always an action, and refers to this object's kinds. Fails for all but the verbs that hold, take
-  /// units, or wait.
+  /// Returns an action that refers to this object's kinds. Fails unless the verb holds, takes units, joins or waits.
   [[nodiscard]] Result<Invocation> parse(const BeginCall& call);
   /// All kinds that grant have the verb `hold` here.
   [[nodiscard]] std::span<const core::KindDeclaration> kinds() const { return kinds_; }
@@ -28,8 +27,8 @@ class ServedCommands {
   std::vector<core::KindDeclaration> kinds_;
   int parent_;
   std::string participant_;
-  // A parse takes longer than all else that a call needs of the processor, and programs repeat their calls.
-  std::map<std::vector<std::string>, Invocation> known_;
+  // Parsing takes most of a call's CPU time, and programs repeat the same calls.
+  std::map<std::vector<std::string>, Invocation> cache_;
 };
 
 }  // namespace konductor::kondctl

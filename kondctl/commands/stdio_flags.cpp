@@ -11,7 +11,6 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
 constexpr IntegerRange process_range{1, std::numeric_limits<int>::max()};
@@ -32,8 +31,7 @@ Result<int> parse_signal(const std::string& text) {
   if (const auto number = parse_integer_flag("signal-parent", word, signal_range)) return static_cast<int>(*number);
   return Error{Errc::bad_config,
                "--signal-parent must be KILL, TERM, INT, HUP, QUIT, USR1, USR2 or a number from 1 to 64, not " +
-                   kube::quoted(text),
-               0};
+                   kube::quoted(text)};
 }
 
 }  // namespace
@@ -45,9 +43,9 @@ std::vector<core::KindDeclaration> with_hold(std::vector<core::KindDeclaration> 
     auto& commands = kind.commands;
     if (std::ranges::find(commands, "hold", &CommandDeclaration::verb) != commands.end()) continue;
     for (const Action action : {Action::hold, Action::run, Action::acquire}) {
-      const auto model = std::ranges::find(commands, action, &CommandDeclaration::action);
-      if (model == commands.end()) continue;
-      CommandDeclaration hold = *model;
+      const auto original = std::ranges::find(commands, action, &CommandDeclaration::action);
+      if (original == commands.end()) continue;
+      CommandDeclaration hold = *original;
       hold.action = Action::hold;
       hold.verb = "hold";
       hold.summary = "Get a claim for the program that starts kondctl; only with --stdio";
@@ -67,17 +65,17 @@ Result<void> take_parent_pid(const RawCommandLine& raw, std::optional<int>& pare
 }
 
 Result<void> take_stdio_flags(const RawCommandLine& raw, HoldingOptions& options) {
-  const auto mistake = [](const char* text) { return Error{Errc::bad_config, text, 0}; };
+  const auto invalid = [](const char* text) { return Error{Errc::bad_config, text}; };
   options.stdio = raw.stdio;
   if (!options.stdio) {
     if (!raw.has("parent-pid") && !raw.has("signal-parent")) return {};
-    return mistake("--parent-pid and --signal-parent need --stdio");
+    return invalid("--parent-pid and --signal-parent need --stdio");
   }
   if (raw.keep || raw.has("ready-file") || raw.has("probe-address"))
-    return mistake("--keep, --ready-file and --probe-address are for sidecars, and cannot be used with --stdio");
+    return invalid("--keep, --ready-file and --probe-address are for sidecars, and cannot be used with --stdio");
   if (const auto ok = take_parent_pid(raw, options.parent); !ok) return ok;
   if (!raw.has("signal-parent")) return {};
-  if (!options.parent) return mistake("--signal-parent needs --parent-pid, so that no other process gets the signal");
+  if (!options.parent) return invalid("--signal-parent needs --parent-pid, so that no other process gets the signal");
   const auto number = parse_signal(raw.text("signal-parent"));
   if (!number) return number.error();
   options.parent_signal = *number;

@@ -7,8 +7,8 @@
 /// The command line of `hold --stdio`.
 namespace konductor::kondctl {
 
-/// Gives the verb `hold` to each kind that grants claims and lacks it, so that a client library can use any kind in one
-/// way. Without --stdio such a verb would mislead: a signal cannot say whether the work has succeeded.
+/// Adds the verb `hold` to each kind that grants claims and lacks it, so that an SDK can use all kinds alike. Use this
+/// only with --stdio: a plain `hold` ends by a signal, which cannot say whether the work has succeeded.
 [[nodiscard]] std::vector<core::KindDeclaration> with_hold(std::vector<core::KindDeclaration> kinds);
 
 /// Parses --parent-pid, if it was given.

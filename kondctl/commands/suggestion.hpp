@@ -6,11 +6,11 @@
 
 namespace konductor::kondctl {
 
-/// Returns the word that the user probably meant, or an empty text. It differs in at most two letters, and in at most
-/// half of the word.
+/// Returns the element of `words` that is closest to the misspelled `word`, or an empty string. It is at most two edits
+/// away, and at most half of its letters differ.
 [[nodiscard]] std::string suggestion(std::string_view word, std::span<const std::string> words);
 
-/// Returns "; did you mean \"take\"?", or an empty text.
+/// Returns "; did you mean \"take\"?", or an empty string.
 [[nodiscard]] std::string did_you_mean(std::string_view word, std::span<const std::string> words);
 
 /// Returns "a, b, c".

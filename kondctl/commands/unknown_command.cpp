@@ -14,14 +14,13 @@
 #include <vector>
 
 namespace konductor::kondctl {
-
 namespace {
 
 using core::Action;
 using core::KindDeclaration;
 
-// Words that people type for an action, because other tools or other kinds have them.
-constexpr std::array<std::pair<std::string_view, Action>, 21> other_words{
+// Verbs that users may try for an action, because other tools or other kinds have them.
+constexpr std::array<std::pair<std::string_view, Action>, 21> verb_synonyms{
     {{"get", Action::show},      {"describe", Action::show},   {"show", Action::show},       {"status", Action::show},
      {"ls", Action::list},       {"list", Action::list},       {"acquire", Action::acquire}, {"lock", Action::acquire},
      {"take", Action::acquire},  {"release", Action::release}, {"unlock", Action::release},  {"free", Action::release},
@@ -29,29 +28,28 @@ constexpr std::array<std::pair<std::string_view, Action>, 21> other_words{
      {"edit", Action::set},      {"patch", Action::set},       {"update", Action::set},      {"rm", Action::delete_},
      {"remove", Action::delete_}}};
 
-std::optional<Action> meant_by(const std::string& word) {
-  const auto* const found = std::ranges::find(other_words, word, &std::pair<std::string_view, Action>::first);
-  return found == other_words.end() ? std::nullopt : std::optional(found->second);
+std::optional<Action> synonym_action(const std::string& word) {
+  const auto* const found = std::ranges::find(verb_synonyms, word, &std::pair<std::string_view, Action>::first);
+  return found == verb_synonyms.end() ? std::nullopt : std::optional(found->second);
 }
 
-// Returns the kind's command that the user probably means, or an empty text.
-std::string verb_for(const KindDeclaration& kind, const std::string& word, bool of_one_object) {
+// Returns the kind's command that the user probably means, or an empty string.
+std::string verb_for(const KindDeclaration& kind, const std::string& word, bool has_object_name) {
   const std::vector<std::string> verbs = verbs_of(kind);
   if (std::ranges::find(verbs, word) != verbs.end()) return word;
-  auto action = meant_by(word);
-  if (action == Action::show && !of_one_object) action = Action::list;
+  auto action = synonym_action(word);
+  if (action == Action::show && !has_object_name) action = Action::list;
   for (const core::CommandDeclaration& command : kind.commands) {
     if (command.action == action && is_usable(kind, command.action)) return command.verb;
   }
   return {};
 }
 
-// Returns the correct command lines if the user typed the verb before the kind, or else an empty text.
+// Returns the correct command lines if the user typed the verb before the kind, or else an empty string.
 std::string with_kind_first(const std::vector<std::string>& words, std::span<const KindDeclaration> kinds) {
-  const auto action = meant_by(words[0]);
-  if (words.size() == 1 && (action == Action::show || action == Action::list)) {
+  const auto action = synonym_action(words[0]);
+  if (words.size() == 1 && (action == Action::show || action == Action::list))
     return "there is no command " + kube::quoted(words[0]) + "; `kondctl status` lists the objects of all kinds";
-  }
   const KindDeclaration* named = words.size() < 2 ? nullptr : kind_named(kinds, words[1]);
   const std::size_t at = named == nullptr ? 1 : 2;  // position of the name
   const bool has_name = words.size() > at;
@@ -68,9 +66,8 @@ std::string with_kind_first(const std::vector<std::string>& words, std::span<con
 
 std::string unknown_kind(const std::vector<std::string>& words, bool reserved, std::span<const KindDeclaration> kinds) {
   const std::string& word = words[reserved ? 1 : 0];
-  if (kinds.empty()) {
+  if (kinds.empty())
     return "there is no kind " + kube::quoted(word) + ": no plugin is loaded, `kondctl plugin list` says why";
-  }
   if (std::string lines = reserved ? "" : with_kind_first(words, kinds); !lines.empty()) return lines;
   std::vector<std::string> singulars;
   for (const KindDeclaration& kind : kinds) singulars.push_back(kind.display_name());
@@ -80,7 +77,7 @@ std::string unknown_kind(const std::vector<std::string>& words, bool reserved, s
 
 }  // namespace
 
-std::string unknown_word(std::span<const std::string> args, std::span<const KindDeclaration> kinds) {
+std::string unknown_command_error(std::span<const std::string> args, std::span<const KindDeclaration> kinds) {
   const std::vector<std::string> words = leading_words(args, 3);
   if (words.empty() || is_view_word(words.front(), kinds)) return {};
   const std::string& first = words.front();
@@ -88,9 +85,8 @@ std::string unknown_word(std::span<const std::string> args, std::span<const Kind
   const KindDeclaration* kind = kind_named(kinds, reserved && words.size() > 1 ? words[1] : first);
   const bool wants_kind = !reserved || (first == "status" && words.size() > 1);
   if (wants_kind && kind == nullptr) return unknown_kind(words, reserved, kinds);
-  if (first == "plugin" && words.size() > 1 && words[1] != "list" && words[1] != "verify") {
+  if (first == "plugin" && words.size() > 1 && words[1] != "list" && words[1] != "verify")
     return "plugin has no command " + kube::quoted(words[1]) + "; it has: list, verify";
-  }
   if (reserved || words.size() < 2) return {};
   const std::vector<std::string> verbs = verbs_of(*kind);
   if (std::ranges::find(verbs, words[1]) != verbs.end()) return {};
@@ -98,9 +94,10 @@ std::string unknown_word(std::span<const std::string> args, std::span<const Kind
     return kind->display_name() + " has no commands of its own; `kondctl status " + kind->display_name() +
            "` lists the objects";
   }
-  const std::string meant = verb_for(*kind, words[1], words.size() > 2);
+  const std::string intended = verb_for(*kind, words[1], words.size() > 2);
   return kind->display_name() + " has no command " + kube::quoted(words[1]) + "; it has: " + joined(verbs) +
-         (meant_by(words[1]) && meant.empty() ? "" : did_you_mean(meant.empty() ? words[1] : meant, verbs));
+         (synonym_action(words[1]) && intended.empty() ? ""
+                                                       : did_you_mean(intended.empty() ? words[1] : intended, verbs));
 }
 
 }  // namespace konductor::kondctl

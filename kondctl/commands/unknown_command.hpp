@@ -7,7 +7,8 @@
 
 namespace konductor::kondctl {
 
-/// Returns why the first words are not a command, and perhaps which one was meant. Empty if they are a command.
-[[nodiscard]] std::string unknown_word(std::span<const std::string> args, std::span<const core::KindDeclaration> kinds);
+/// Returns the error for an unknown kind or verb, with a suggestion if there is one. Empty if the command exists.
+[[nodiscard]] std::string unknown_command_error(std::span<const std::string> args,
+                                                std::span<const core::KindDeclaration> kinds);
 
 }  // namespace konductor::kondctl

@@ -5,8 +5,7 @@
 
 namespace konductor::kondctl {
 
-/// Sets `invocation.options` for `status`, `status --waiting`, `why`, `top`, `dashboard` or `history`. The output
-/// format in `invocation.global` must be set already.
+/// Sets the options of `status`, `why`, `top`, `dashboard` or `history`. `invocation.global` must be set already.
 [[nodiscard]] Result<void> take_view_flags(const RawCommandLine& raw, Invocation& invocation);
 
 }  // namespace konductor::kondctl

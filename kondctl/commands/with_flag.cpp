@@ -9,7 +9,6 @@
 #include <algorithm>
 #include <fmt/format.h>
 #include <iterator>
-#include <string_view>
 #include <utility>
 
 namespace konductor::kondctl {
@@ -19,7 +18,7 @@ using core::Action;
 using core::CommandDeclaration;
 using core::KindDeclaration;
 
-Error mistake(std::string why) {
+Error invalid_claim(std::string why) {
   return {Errc::bad_config, std::move(why)};
 }
 
@@ -27,8 +26,8 @@ const CommandDeclaration* command_to_run(const KindDeclaration& kind) {
   return kind.mode == core::Mode::granted ? command_for(kind, Action::run) : nullptr;
 }
 
-/// The host's flags are the same for all claims, so only the kind's own are allowed.
-Result<std::string> own_flag(const core::ListedOption& option, const CommandDeclaration& command) {
+/// Returns "--FLAG=VALUE". Only the plugin's flags are allowed, because built-in flags apply to all claims alike.
+Result<std::string> declared_flag_argument(const core::ListedOption& option, const CommandDeclaration& command) {
   std::vector<std::string> names;
   for (const core::FlagDeclaration& flag : command.flags) {
     const bool is_switch = flag.type == core::ValueType::boolean;
@@ -36,8 +35,8 @@ Result<std::string> own_flag(const core::ListedOption& option, const CommandDecl
       return fmt::format("--{}={}", flag.name, option.flag.value.value_or("true"));
     names.push_back(flag.name + (is_switch ? "" : "=VALUE"));
   }
-  return mistake(fmt::format("after a comma comes KIND/NAME or a flag of this kind ({}), not {}",
-                             names.empty() ? "it has none" : joined(names), kube::quoted(option.text)));
+  return invalid_claim(fmt::format("after a comma comes KIND/NAME or a flag of this kind ({}), not {}",
+                                   names.empty() ? "it has none" : joined(names), kube::quoted(option.text)));
 }
 
 }  // namespace
@@ -57,27 +56,28 @@ Result<ActionOptions> options_for(const core::ListedClaim& claim, std::span<cons
     std::vector<std::string> names;
     for (const KindDeclaration& kind : kinds)
       if (syntax.command_of(kind) != nullptr) names.push_back(kind.display_name());
-    return mistake(
+    return invalid_claim(
         fmt::format("write KIND/NAME or KIND/NAME=UNITS, with a kind {}: {}", syntax.which_kinds, joined(names)));
   }
-  if (claim.path.empty() || claim.path.starts_with('-')) return mistake("the name is missing, or begins with a dash");
+  if (claim.path.empty() || claim.path.starts_with('-'))
+    return invalid_claim("the name is missing, or begins with a dash");
   const CommandDeclaration& command = *syntax.command_of(*claim.kind);
   std::vector<std::string> words = {claim.kind->display_name(), command.verb, claim.path};
   if (claim.units) {
     const auto* flag = command.flag_for("spec." + claim.kind->units_field);
-    if (flag == nullptr) return mistake("this kind has no units");
+    if (flag == nullptr) return invalid_claim("this kind has no units");
     words.push_back(fmt::format("--{}={}", flag->name, *claim.units));
   }
   for (const core::ListedOption& option : claim.options) {
-    auto flag = own_flag(option, command);
+    auto flag = declared_flag_argument(option, command);
     if (!flag) return flag.error();
     words.push_back(std::move(*flag));
   }
   if (command.action == Action::run) words.insert(words.end(), {"--", "true"});
   CommandLine line = parse_command_line(words, {claim.kind, 1});
-  if (const auto* early_exit = std::get_if<EarlyExit>(&line)) return mistake(early_exit->message);
+  if (const auto* early_exit = std::get_if<EarlyExit>(&line)) return invalid_claim(early_exit->message);
   ActionOptions* options = std::get<Invocation>(line).if_action();
-  if (options == nullptr) return mistake("this kind has no commands, because kondctl reserves its name");
+  if (options == nullptr) return invalid_claim("this kind has no commands, because kondctl reserves its name");
   return std::move(*options);
 }
 
@@ -86,48 +86,50 @@ Result<std::vector<ActionOptions>> parse_with_flags(std::span<const std::string>
   std::vector<core::ListedClaim> claims;
   for (const std::string& value : values) std::ranges::move(claims_in_flag(value, kinds), std::back_inserter(claims));
   if (claims.size() > max_with_claims)
-    return mistake(fmt::format("--with names {} primitives, and the limit is {}", claims.size(), max_with_claims));
+    return invalid_claim(
+        fmt::format("--with names {} primitives, and the limit is {}", claims.size(), max_with_claims));
   if (!values.empty() && run.action == Action::run && run.claim.holding.keep)
-    return mistake(
+    return invalid_claim(
         "--keep cannot be used with --with, because one refusal releases all claims. Let the command `run` the "
         "others");
-  std::vector<ActionOptions> all;
+  std::vector<ActionOptions> result;
   for (const core::ListedClaim& claim : claims) {
-    auto one = options_for(claim, kinds, {command_to_run, "that can be held"});
-    if (!one) return mistake(fmt::format("--with {}: {}", kube::quoted(claim.text), one.error().detail));
+    auto added = options_for(claim, kinds, {command_to_run, "that can be held"});
+    if (!added) return invalid_claim(fmt::format("--with {}: {}", kube::quoted(claim.text), added.error().detail));
     const HoldingOptions& holding = run.claim.holding;
-    if (one->kind->holders_report && run.action == Action::hold && !holding.stdio)
-      return mistake(
+    if (added->kind->holders_report && run.action == Action::hold && !holding.stdio)
+      return invalid_claim(
           fmt::format("--with {}: this kind records at the release whether the work has succeeded. Use `run` or "
                       "`hold --stdio`",
                       kube::quoted(claim.text)));
     ClaimOptions merged = run.claim;
-    merged.identity = one->claim.identity;
-    merged.wait = merged.wait || (one->claim.wait && !holding.stdio);  // a program can tell "busy" from "done"
-    one->claim = std::move(merged);
-    all.push_back(std::move(*one));
+    merged.identity = added->claim.identity;
+    merged.wait = merged.wait || (added->claim.wait && !holding.stdio);  // --stdio never implies --wait
+    added->claim = std::move(merged);
+    result.push_back(std::move(*added));
   }
-  return all;
+  return result;
 }
 
 Result<std::vector<const ActionOptions*>> in_acquisition_order(const ActionOptions& run, const std::string& ns) {
-  std::vector<const ActionOptions*> all = {&run};
-  for (const ActionOptions& other : run.with) all.push_back(&other);
-  const auto rank = [&ns](const ActionOptions* one) {
-    return core::acquisition_rank(*one->kind, one->name_ns.empty() ? ns : one->name_ns, one->name);
+  std::vector<const ActionOptions*> result = {&run};
+  for (const ActionOptions& other : run.with) result.push_back(&other);
+  const auto rank = [&ns](const ActionOptions* added) {
+    return core::acquisition_rank(*added->kind, added->name_ns.empty() ? ns : added->name_ns, added->name);
   };
-  const auto named = [](const ActionOptions* one) { return one->kind->display_name() + "/" + one->name; };
-  std::ranges::sort(all, {}, rank);
-  for (std::size_t i = 1; i < all.size(); ++i) {
-    const KindDeclaration& before = *all[i - 1]->kind;
-    const KindDeclaration& kind = *all[i]->kind;
+  const auto label = [](const ActionOptions* added) { return added->kind->display_name() + "/" + added->name; };
+  std::ranges::sort(result, {}, rank);
+  for (std::size_t i = 1; i < result.size(); ++i) {
+    const KindDeclaration& previous = *result[i - 1]->kind;
+    const KindDeclaration& kind = *result[i]->kind;
     // Two claims on one primitive can wait for each other, and no order prevents that.
-    if (rank(all[i - 1]) == rank(all[i]))
-      return mistake(fmt::format("{} is named twice: name each primitive once", named(all[i])));
-    if (before.holders_report && kind.holders_report)
-      return mistake(fmt::format("a command can have only one of {} and {}", named(all[i - 1]), named(all[i])));
+    if (rank(result[i - 1]) == rank(result[i]))
+      return invalid_claim(fmt::format("{} is named twice: name each primitive once", label(result[i])));
+    if (previous.holders_report && kind.holders_report)
+      return invalid_claim(
+          fmt::format("a command can have only one of {} and {}", label(result[i - 1]), label(result[i])));
   }
-  return all;
+  return result;
 }
 
 }  // namespace konductor::kondctl

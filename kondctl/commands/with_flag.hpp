@@ -13,26 +13,25 @@ namespace konductor::kondctl {
 
 inline constexpr std::size_t max_with_claims = 32;
 
-/// A flag whose value describes a claim.
+/// Which kinds a flag such as --with or --try accepts in its KIND/NAME value.
 struct ClaimFlag {
-  const core::CommandDeclaration* (*command_of)(const core::KindDeclaration&);  // null for a kind that it refuses
-  const char* which_kinds;                                                      // in errors, after "a kind"
+  const core::CommandDeclaration* (*command_of)(const core::KindDeclaration&);  // returns null for a rejected kind
+  const char* which_kinds;                                                      // follows "a kind" in errors
 };
-/// Returns the claims in the value of such a flag, at least one.
+/// Splits the value of such a flag into claims. Returns at least one.
 [[nodiscard]] std::vector<core::ListedClaim> claims_in_flag(std::string_view value,
                                                             std::span<const core::KindDeclaration> kinds);
-/// Returns the command line that would ask for this claim.
+/// Returns the options of a separate command that would request this claim.
 [[nodiscard]] Result<ActionOptions> options_for(const core::ListedClaim& claim,
                                                 std::span<const core::KindDeclaration> kinds, const ClaimFlag& syntax);
 
-/// Reads the values of --with. Each claim becomes the command line that would run a command under that claim alone,
-/// with the host's flags of `run`.
+/// Parses the values of --with. Each claim gets its own options, with the built-in flags copied from `run`.
 [[nodiscard]] Result<std::vector<ActionOptions>> parse_with_flags(std::span<const std::string> values,
                                                                   const ActionOptions& run,
                                                                   std::span<const core::KindDeclaration> kinds);
 
-/// Returns `run` and those of its --with in the order in which they ask. `ns` is the namespace of names without one.
-/// Fails if two of them cannot be held together.
+/// Returns `run` and its --with claims in the global order of acquisition, which prevents deadlocks. `ns` is the
+/// default namespace. Fails if two of the claims cannot be held together.
 [[nodiscard]] Result<std::vector<const ActionOptions*>> in_acquisition_order(const ActionOptions& run,
                                                                              const std::string& ns);
 

@@ -11,21 +11,21 @@
 namespace konductor::kondctl {
 namespace {
 
-/// Since 2001 seconds have 10 digits, and milliseconds 13. Any other number is more likely that of a build.
+/// Since 2001 a Unix time has 10 digits in seconds, or 13 in milliseconds. Other lengths are likely build numbers.
 std::optional<kube::WallTime> parse_unix_time(std::string text) {
-  constexpr std::size_t of_seconds = 10;
+  constexpr std::size_t seconds_digits = 10;
   if (text.starts_with('@')) text.erase(0, 1);
-  if (text.find('.') == of_seconds) {
-    text.erase(of_seconds, 1);
-  } else if (text.size() != of_seconds && text.size() != of_seconds + 3) {
+  if (text.find('.') == seconds_digits) {
+    text.erase(seconds_digits, 1);
+  } else if (text.size() != seconds_digits && text.size() != seconds_digits + 3) {
     return std::nullopt;
   }
   if (!std::ranges::all_of(text, kube::is_digit)) return std::nullopt;
-  text.resize(of_seconds + 6, '0');
+  text.resize(seconds_digits + 6, '0');
   return kube::WallTime{kube::Duration{std::stoll(text)}};
 }
 
-/// Takes lower case.
+/// Parses a date and time with a zone. `text` must be in lower case.
 std::optional<kube::WallTime> parse_zoned_time(std::string text) {
   constexpr std::size_t day_end = 10;  // "2024-01-15"
   const std::size_t clock_end = text.find_first_not_of("0123456789:.", day_end + 1);
@@ -45,13 +45,13 @@ Error bad_work_time(std::string_view why) {
 
 }  // namespace
 
-Result<kube::WallTime> parse_work_created(std::string_view typed) {
-  const std::string text = kube::in_lower_case(kube::trimmed(typed));
+Result<kube::WallTime> parse_work_created(std::string_view value) {
+  const std::string text = kube::in_lower_case(kube::trimmed(value));
   if (text.empty()) return bad_work_time("is empty: is its variable set?");
   auto time = parse_unix_time(text);
   if (!time) time = parse_zoned_time(text);
   if (time && *time > kube::WallTime{}) return *time;
-  const std::string shown = kube::quoted(typed);
+  const std::string shown = kube::quoted(value);
   if (time) return bad_work_time(shown + " is not after the start of 1970: is its variable set?");
   if (parse_zoned_time(text + "z"))
     return bad_work_time(shown + " has no time zone: add Z for UTC, or one like +02:00");
@@ -64,15 +64,15 @@ Result<void> check_work_created(std::span<const ActionOptions* const> claims, ku
   constexpr std::chrono::minutes clock_skew{1};
   const ActionOptions* dated = nullptr;
   bool has_identity = false;
-  for (const ActionOptions* one : claims) {
-    const auto& created = one->claim.work_created;
+  for (const ActionOptions* options : claims) {
+    const auto& created = options->claim.work_created;
     if (!created) continue;
     if (*created > now + clock_skew) {
       return bad_work_time(fmt::format("{} is in the future; it is {} now. Check its time zone, and both clocks",
                                        kube::to_rfc3339(*created), kube::to_rfc3339(now)));
     }
-    if (dated == nullptr || one->kind->orders_work) dated = one;
-    has_identity = has_identity || (one->kind->orders_work && !one->claim.identity.empty());
+    if (dated == nullptr || options->kind->orders_work) dated = options;
+    has_identity = has_identity || (options->kind->orders_work && !options->claim.identity.empty());
   }
   if (dated == nullptr || has_identity) return {};
   if (!dated->kind->orders_work)

@@ -76,7 +76,7 @@ void check(const kondctl::ActionOptions& options, const kondctl::GlobalOptions& 
 }
 
 void check(const Completion& completion, const std::string& last) {
-  for (const Completion::Word& word : completion.words) {
+  for (const Completion::Candidate& word : completion.candidates) {
     expect(word.text.starts_with(completion.before + completion.prefix), "what is offered goes on from what was typed");
     expect(!word.text.empty() && kube::one_line(word.text) == word.text, "and is one line");
   }
