@@ -8,9 +8,9 @@
 #include <map>
 
 namespace konductor::kondctl {
-
 namespace {
 
+// The host of a standalone call: sends each request at once, and opens a stream for each watch.
 class DirectHost : public Call::Host {
  public:
   explicit DirectHost(Call& call) : call_(call), session_(call.session()) {}
@@ -23,10 +23,12 @@ class DirectHost : public Call::Host {
   void watch(MachineStep::StartWatch watching) override {
     log(watching.request);
     const auto changed = [this, id = watching.id](const kube::WatchEvent& event) {
-      if (event.type == kube::WatchEventType::deleted) return call_.tell(ObjectDeleted{id});
-      if (event.type != kube::WatchEventType::bookmark) call_.tell(ObjectUpdated{id, event.object});
+      if (event.type == kube::WatchEventType::deleted) return call_.dispatch(ObjectDeleted{id});
+      if (event.type != kube::WatchEventType::bookmark) call_.dispatch(ObjectUpdated{id, event.object});
     };
-    const auto ended = [this, id = watching.id](const std::optional<Error>& why) { call_.tell(WatchEnded{id, why}); };
+    const auto ended = [this, id = watching.id](const std::optional<Error>& failure) {
+      call_.dispatch(WatchEnded{id, failure});
+    };
     streams_[watching.lane].emplace(session_, std::move(watching.request), WatchStream::Hooks{changed, ended});
   }
 
@@ -39,9 +41,9 @@ class DirectHost : public Call::Host {
 
  private:
   boost::asio::awaitable<void> exchange(MachineStep::SendRequest sending) {
-    auto answer = co_await session_.client->send(sending.request, sending.time);
-    session_.learn_rights(answer);
-    call_.tell(ResponseReceived{sending.id, std::move(answer)});
+    auto response = co_await session_.client->send(sending.request, sending.time);
+    session_.print_permission_fix(response);
+    call_.dispatch(ResponseReceived{sending.id, std::move(response)});
   }
 
   void log(const kube::Request& request) {
@@ -50,7 +52,8 @@ class DirectHost : public Call::Host {
 
   Call& call_;
   Session& session_;
-  std::map<std::size_t, std::optional<WatchStream>> streams_;  // by lane
+  std::map<std::size_t, std::optional<WatchStream>>
+      streams_;  // by lane: a new watch replaces the previous one of its lane
 };
 
 }  // namespace
@@ -60,7 +63,7 @@ void Call::start(Host& host) {
   begin();
 }
 
-void Call::tell(const MachineEvent& event) {
+void Call::dispatch(const MachineEvent& event) {
   if (has_ended()) return;
   must_wake_ = is_in_step_;
   if (std::exchange(is_in_step_, true)) return;
@@ -68,7 +71,7 @@ void Call::tell(const MachineEvent& event) {
   is_in_step_ = false;
   const bool is_last = has_ended();
   if (!is_last) carry_out(step);
-  // Notes come last, because the reader of stderr may have stopped reading.
+  // Notes come last, because a write to stderr can block.
   for (const Note& note : step.notes) session_.console.note(note.text, note.topic);
   if (is_last) host_->on_end(code(), warning_);
 }
@@ -79,7 +82,7 @@ void Call::carry_out(MachineStep& step) {
   if (step.wake_at) {
     timer_.expires_at(*step.wake_at);
     timer_.async_wait([this, host = host_->weak_from_this()](const boost::system::error_code& error) {
-      if (const auto alive = host.lock(); alive && !error) tell(Woken{});
+      if (const auto alive = host.lock(); alive && !error) dispatch(Woken{});
     });
   }
   for (MachineStep::SendRequest& sending : step.send) host_->send(std::move(sending));
@@ -88,13 +91,13 @@ void Call::carry_out(MachineStep& step) {
 }
 
 void Call::on_signal(int number) {
-  tell(Signalled{number == SIGINT ? Signal::interrupt : Signal::terminate});
+  dispatch(Signalled{number == SIGINT ? Signal::interrupt : Signal::terminate});
 }
 
 void Call::spawn(boost::asio::awaitable<void> work) {
   boost::asio::co_spawn(
       session_.io, std::move(work),
-      [alive = host_->shared_from_this()](const std::exception_ptr& why) { kube::rethrow_if_failed(why); });
+      [alive = host_->shared_from_this()](const std::exception_ptr& failure) { kube::rethrow_if_failed(failure); });
 }
 
 void Call::end(ExitCode code, std::string warning) {
@@ -104,11 +107,11 @@ void Call::end(ExitCode code, std::string warning) {
   if (!is_in_step_) host_->on_end(code, warning_);
 }
 
-ExitCode run_alone(Call& call) {
+ExitCode run_standalone(Call& call) {
   Session& session = call.session();
-  boost::asio::signal_set heard(session.io);
-  catch_signals(heard, call.signals());
-  await_signals(heard, std::bind_front(&Call::on_signal, &call));
+  boost::asio::signal_set signals(session.io);
+  catch_signals(signals, call.signals());
+  await_signals(signals, std::bind_front(&Call::on_signal, &call));
   const auto host = std::make_shared<DirectHost>(call);
   session.io.restart();
   call.start(*host);

@@ -13,11 +13,12 @@
 
 namespace konductor::kondctl {
 
-/// Drives the machine of one command line: tells it each event, and carries out its steps.
+/// The driver of one command's state machine: passes each event to resume(), and performs the requests, watches and
+/// timers of the resulting step. A kondctl process runs one call, and `kondctl serve` runs many.
 class Call {
  public:
-  /// Connects a call to the API server: directly in run_alone(), or beside all other calls of `serve`. The call must
-  /// live while the event loop runs and its host lives.
+  /// Performs a call's I/O: directly in run_standalone(), or through the shared queue of `serve`. The call must stay
+  /// alive while its host exists and the event loop runs.
   class Host : public std::enable_shared_from_this<Host> {
    public:
     virtual ~Host() = default;
@@ -33,10 +34,10 @@ class Call {
   Call& operator=(const Call&) = delete;
 
   void start(Host& host);
-  /// Only Woken may be told from inside of resume(). The machine then gets it after the present step.
-  void tell(const MachineEvent& event);
+  /// Passes an event to the machine. Inside of resume() only Woken is allowed; it is delivered after the current step.
+  void dispatch(const MachineEvent& event);
   [[nodiscard]] virtual std::span<const int> signals() const { return termination_signals; }
-  /// Ends the wait, unless a subclass knows better.
+  /// By default, passes Signalled to the machine.
   virtual void on_signal(int number);
 
   [[nodiscard]] Session& session() const { return session_; }
@@ -44,11 +45,11 @@ class Call {
   [[nodiscard]] const std::string& warning() const { return warning_; }
 
  protected:
-  virtual void begin() { tell(Woken{}); }
+  virtual void begin() { dispatch(Woken{}); }
   virtual MachineStep resume(const MachineEvent& event, Now now) = 0;
-  /// The call lives until `work` has ended.
+  /// Starts a coroutine, and keeps the call alive until the coroutine has ended.
   void spawn(boost::asio::awaitable<void> work);
-  /// No request is sent after this. `warning` says what is left behind.
+  /// Ends the call: it sends no more requests. `warning` describes a claim that could not be deleted.
   void end(ExitCode code, std::string warning = {});
   [[nodiscard]] bool has_ended() const { return code_.has_value(); }
 
@@ -65,9 +66,9 @@ class Call {
 };
 
 /// Runs the event loop until the call has ended, and passes signals to it. Closes the session's connections.
-ExitCode run_alone(Call& call);
+ExitCode run_standalone(Call& call);
 
-/// A call that ends with its machine.
+/// A call that drives a single state machine, and ends when the machine finishes.
 template <class Machine>
 class MachineCall : public Call {
  public:
@@ -93,7 +94,7 @@ class MachineCall : public Call {
 template <class Machine>
 [[nodiscard]] Machine::Outcome drive(Session& session, Machine machine) {
   MachineCall call(session, std::move(machine));
-  run_alone(call);
+  run_standalone(call);
   return call.outcome();
 }
 

@@ -13,19 +13,19 @@ namespace konductor::kondctl {
 
 boost::asio::awaitable<MissingKinds> async_find_missing_kinds(Session& session,
                                                               std::span<const core::KindDeclaration> loaded) {
-  auto asking = async_ask_once(session, kube::ApiCatalogue::requests().back(), "list the API groups");
-  const auto groups = co_await std::move(asking);
+  auto discovering = async_send_once(session, kube::ApiCatalogue::requests().back(), "list the API groups");
+  const auto groups = co_await std::move(discovering);
   if (!groups) {
     session.console.detail(groups.error().detail);
     co_return MissingKinds();
   }
   MissingKinds missing(*groups, loaded);
   if (missing.empty()) co_return missing;
-  // Ordinary users may read the operator's Lease, but no CRD.
+  // The operator's Lease and the CRDs both name the plugins. Ordinary users may read only the Lease.
   auto reading = async_read_election(session, {operator_namespace(), core::lock_name});
-  const auto lock = co_await std::move(reading);
-  if (lock) missing.name_plugins(core::parse_published(kube::leader_plugins(*lock)).value_or(core::PluginOrigins{}));
-  auto listing = async_ask_once(session, core::list_our_crds(), "list customresourcedefinitions");
+  const auto lease = co_await std::move(reading);
+  if (lease) missing.name_plugins(core::parse_published(kube::leader_plugins(*lease)).value_or(core::PluginOrigins{}));
+  auto listing = async_send_once(session, core::list_our_crds(), "list customresourcedefinitions");
   const auto crds = co_await std::move(listing);
   if (crds) missing.name_plugins(core::origins_in(*crds));
   co_return missing;
@@ -33,23 +33,23 @@ boost::asio::awaitable<MissingKinds> async_find_missing_kinds(Session& session,
 
 MissingKinds find_missing_kinds(Session& session, std::span<const core::KindDeclaration> loaded) {
   MissingKinds missing;
-  session.complete(keep(async_find_missing_kinds(session, loaded), missing));
+  session.run_until_done(store_result(async_find_missing_kinds(session, loaded), missing));
   return missing;
 }
 
 std::string missing_kind_in(std::span<const std::string> args, std::span<const core::KindDeclaration> loaded) {
-  const std::vector<std::string> words = unknown_kind_words(args, loaded);
-  if (words.empty() || loaded.empty()) return {};  // without any plugin, the usual error has the better advice
+  const std::vector<std::string> unknown_kinds = unknown_kind_words(args, loaded);
+  if (unknown_kinds.empty() || loaded.empty()) return {};  // without any plugin, the usual error has the better advice
   GlobalOptions global;
   for (const std::string& file : given_to("--kubeconfig", args)) global.kubeconfig = file;
   for (const std::string& context : given_to("--context", args)) global.context = context;
   Console silent([](const Note&) {}, global);
-  const auto session = Session::open(global, no_action, silent, kube::mono_now(), Session::Asks::nothing);
+  const auto session = Session::open(global, no_action, silent, kube::mono_now(), Session::Prompts::never);
   if (!session) return {};
   const MissingKinds missing = find_missing_kinds(**session, loaded);
-  for (const std::string& word : words)
-    if (const std::string lack = missing.sentence_about(word); !lack.empty())
-      return lack + ". " + missing_plugin_advice;
+  for (const std::string& name : unknown_kinds)
+    if (const std::string message = missing.sentence_about(name); !message.empty())
+      return message + ". " + missing_plugin_advice;
   return {};
 }
 

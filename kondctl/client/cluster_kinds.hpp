@@ -8,13 +8,14 @@
 
 namespace konductor::kondctl {
 
-/// Makes one short request, and two more if a kind is missing. Finds none if the API server does not answer.
+/// Finds the Konductor kinds that the cluster serves and `loaded` lacks. Makes one short request, and two more if a
+/// kind is missing. Finds none if the API server does not respond.
 [[nodiscard]] MissingKinds find_missing_kinds(Session& session, std::span<const core::KindDeclaration> loaded);
 boost::asio::awaitable<MissingKinds> async_find_missing_kinds(Session& session,
                                                               std::span<const core::KindDeclaration> loaded);
 
-/// For a command line that was refused: returns the error if it names a kind that only the cluster has, or else an
-/// empty text. It connects only if an unknown word stands in the place of a kind.
+/// Returns a better message for a usage error, if the arguments name a kind that only the cluster has. Otherwise
+/// returns an empty string. It connects only if an argument that should be a kind is unknown.
 [[nodiscard]] std::string missing_kind_in(std::span<const std::string> args,
                                           std::span<const core::KindDeclaration> loaded);
 

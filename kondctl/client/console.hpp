@@ -14,53 +14,52 @@
 
 namespace konductor::kondctl {
 
-/// Prints results to `out`, and everything else to `err`. Each sentence is on one line, and made visible().
+/// Prints results to `out` and messages to `err`. Each message is one line, with control characters escaped.
 class Console {
  public:
   Console(std::ostream& out, std::ostream& err, const GlobalOptions& options)
       : out_(&out), err_(&err), verbosity_(options.verbosity), quiet_(options.quiet) {}
   /// `sink` gets what `err` would get. Results are dropped.
-  Console(std::function<void(const Note& printed)> sink, const GlobalOptions& options)
+  Console(std::function<void(const Note& output)> sink, const GlobalOptions& options)
       : sink_(std::move(sink)), verbosity_(options.verbosity), quiet_(options.quiet) {}
 
   /// Prints a result, unchanged.
   void print(std::string_view text);
   /// Returns whether a result could not be written: the disk is full, or the reader has gone.
   [[nodiscard]] bool has_failed() const;
-  /// Says why the exit code is not 0.
-  void error(std::string_view sentence, const ErrorCause& cause = {});
-  /// Stores the cause of an error that is printed by another call. The advice at the end of a command depends on it.
+  /// Prints why the command fails, and stores the cause.
+  void error(std::string_view message, const ErrorCause& cause = {});
+  /// Stores the cause of an error that is printed separately. advise() chooses its advice by the stored causes.
   void add_cause(const ErrorCause& cause);
   [[nodiscard]] const std::vector<ErrorCause>& causes() const { return causes_; }
-  [[nodiscard]] const std::string& errors() const { return said_; }
-  /// Prints a sentence that is worth knowing. With -q it prints only errors.
-  void note(std::string_view sentence, Topic topic = Topic::none);
-  /// Prints a warning of the API server as kubectl does: "Warning: TEXT". Prints each text once, and only the first
-  /// few. Not with -q.
+  [[nodiscard]] const std::string& errors() const { return errors_; }
+  /// Prints an informational message. With -q only Topic::error is printed.
+  void note(std::string_view message, Topic topic = Topic::none);
+  /// Prints "Warning: TEXT" as kubectl does, unless -q is given. It prints the first 20 distinct warnings.
   void warning(std::string_view text);
-  /// Prints a sentence only with -v.
-  void detail(std::string_view sentence);
-  /// Prints a sentence, and then lines to copy, unchanged. Not with -q.
-  void lines(std::string_view sentence, std::string_view text);
+  /// Prints a message only with -v.
+  void detail(std::string_view message);
+  /// Prints a message, and then `text` unchanged, for the user to copy. Prints nothing with -q.
+  void lines(std::string_view message, std::string_view text);
 
-  /// For commands that must act in time, whatever happens to their messages. From now on, a reader that has stopped
-  /// reading delays each message only for a moment. If there is still no room, the message is dropped.
-  void never_wait() { waits_ = false; }
+  /// From now on, output is dropped if its reader does not take it within 20 ms. A command that holds a claim must
+  /// renew and release it in time, even if nobody reads its output.
+  void never_block() { may_block_ = false; }
 
  private:
-  void say(std::string_view sentence, Topic topic = Topic::none);
-  void write(const Note& printed);
-  [[nodiscard]] bool finds_room(StandardFile file) const;
+  void write_line(std::string_view message, Topic topic = Topic::none);
+  void write(const Note& output);
+  [[nodiscard]] bool can_write(StandardFile file) const;
 
   std::ostream* out_ = nullptr;  // both are null if there is a sink
   std::ostream* err_ = nullptr;
-  std::function<void(const Note& printed)> sink_;
+  std::function<void(const Note& output)> sink_;
   int verbosity_;
   bool quiet_;
-  bool waits_ = true;
-  std::string said_;                // all errors so far
-  std::vector<ErrorCause> causes_;  // of these errors
-  std::set<std::string> warnings_;  // all texts so far, as printed
+  bool may_block_ = true;
+  std::string errors_;              // all error messages so far, one on each line
+  std::vector<ErrorCause> causes_;  // the causes of these errors
+  std::set<std::string> warnings_;  // the warnings that were printed
 };
 
 }  // namespace konductor::kondctl

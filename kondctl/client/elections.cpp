@@ -13,10 +13,10 @@
 namespace konductor::kondctl {
 namespace {
 
-Result<nlohmann::json> answer_of(Session& session, boost::asio::awaitable<Result<nlohmann::json>> asking) {
-  Result<nlohmann::json> answer = Error{Errc::cancelled, "interrupted", 0};
-  session.complete(keep(std::move(asking), answer));
-  return answer;
+Result<nlohmann::json> await_response(Session& session, boost::asio::awaitable<Result<nlohmann::json>> sending) {
+  Result<nlohmann::json> response = Error{Errc::cancelled, "interrupted"};
+  session.run_until_done(store_result(std::move(sending), response));
+  return response;
 }
 
 }  // namespace
@@ -26,25 +26,25 @@ std::string operator_namespace() {
   return given.empty() ? core::lock_namespace : given;
 }
 
-boost::asio::awaitable<Result<nlohmann::json>> async_ask_once(Session& session, kube::Request request,
-                                                              std::string doing) {
-  constexpr kube::Duration patience = std::chrono::seconds{2};
-  const auto answer = co_await session.client->send(request, patience);
-  co_return kube::parse_response(answer, doing);
+boost::asio::awaitable<Result<nlohmann::json>> async_send_once(Session& session, kube::Request request,
+                                                               std::string operation) {
+  constexpr kube::Duration timeout = std::chrono::seconds{2};
+  const auto response = co_await session.client->send(request, timeout);
+  co_return kube::parse_response(response, operation);
 }
 
-Result<nlohmann::json> ask_once(Session& session, const kube::Request& request, const std::string& doing) {
-  return answer_of(session, async_ask_once(session, request, doing));
+Result<nlohmann::json> send_once(Session& session, const kube::Request& request, const std::string& operation) {
+  return await_response(session, async_send_once(session, request, operation));
 }
 
 boost::asio::awaitable<Result<nlohmann::json>> async_read_election(Session& session,
                                                                    const kube::NamespacedName& lease) {
-  return async_ask_once(session, kube::get(kube::lease_resource(), lease),
-                        "get leases.coordination.k8s.io " + kube::to_string(lease));
+  return async_send_once(session, kube::get(kube::lease_resource(), lease),
+                         "get leases.coordination.k8s.io " + kube::to_string(lease));
 }
 
 Result<nlohmann::json> read_election(Session& session, const kube::NamespacedName& lease) {
-  return answer_of(session, async_read_election(session, lease));
+  return await_response(session, async_read_election(session, lease));
 }
 
 }  // namespace konductor::kondctl

@@ -6,15 +6,16 @@
 
 namespace konductor::kondctl {
 
-/// Returns the namespace that has the Leases of the elections.
+/// Returns the namespace of the leader-election Leases: $KONDUCTOR_OPERATOR_NAMESPACE, or the default.
 [[nodiscard]] std::string operator_namespace();
 
-/// Makes one short attempt. Session::ask() would try again while the server is away.
-[[nodiscard]] Result<nlohmann::json> ask_once(Session& session, const kube::Request& request, const std::string& doing);
-boost::asio::awaitable<Result<nlohmann::json>> async_ask_once(Session& session, kube::Request request,
-                                                              std::string doing);
+/// Sends a request for optional information: one attempt with a short timeout, whereas Session::send() retries.
+[[nodiscard]] Result<nlohmann::json> send_once(Session& session, const kube::Request& request,
+                                               const std::string& operation);
+boost::asio::awaitable<Result<nlohmann::json>> async_send_once(Session& session, kube::Request request,
+                                                               std::string operation);
 
-/// Reads the Lease of an election by ask_once().
+/// Gets a leader-election Lease with send_once().
 [[nodiscard]] Result<nlohmann::json> read_election(Session& session, const kube::NamespacedName& lease);
 boost::asio::awaitable<Result<nlohmann::json>> async_read_election(Session& session, const kube::NamespacedName& lease);
 

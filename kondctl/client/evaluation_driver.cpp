@@ -7,37 +7,35 @@
 
 #include <chrono>
 #include <csignal>
-#include <string>
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
-constexpr std::chrono::milliseconds longest_end{200};
+constexpr std::chrono::milliseconds shutdown_timeout{200};
 
-/// Pauses are short, because a user waits.
-kube::WatchSettings users_pace() {
-  kube::WatchSettings pace;
-  pace.retry_max = std::chrono::seconds{2};
-  pace.poll_every = std::chrono::seconds{1};
-  pace.lists_after_outage = true;
-  return pace;
+/// Retries and polls come sooner than in the operator, because a user is waiting.
+kube::WatchSettings interactive_watch_settings() {
+  kube::WatchSettings settings;
+  settings.retry_max = std::chrono::seconds{2};
+  settings.poll_every = std::chrono::seconds{1};
+  settings.lists_after_outage = true;
+  return settings;
 }
 
 }  // namespace
 
-EvaluationRun::EvaluationRun(Session& session, EvaluationMachine& machine)
+EvaluationDriver::EvaluationDriver(Session& session, EvaluationMachine& machine)
     : session_(session),
       machine_(machine),
       timer_(session.io.get_executor()),
       watches_(session.io.get_executor(), *session.client,
                {.on_event = [this](const core::WatchTarget& target,
-                                   const kube::ViewEvent& event) { tell(ObjectObserved{target, event}); },
-                .on_types = [this](const Result<core::ObservedView::Types>& types) { tell(TypesListed{types}); }},
-               users_pace()) {}
+                                   const kube::ViewEvent& event) { dispatch(ObjectObserved{target, event}); },
+                .on_types = [this](const Result<core::ObservedView::Types>& types) { dispatch(TypesListed{types}); }},
+               interactive_watch_settings()) {}
 
-WaitOutcome EvaluationRun::run() {
+WaitOutcome EvaluationDriver::run() {
   session_.io.restart();
   boost::asio::signal_set signals(session_.io);
   catch_signals(signals, termination_signals);
@@ -50,21 +48,21 @@ WaitOutcome EvaluationRun::run() {
   watches_.stop();
   session_.client->close();
   session_.io.restart();
-  session_.io.run_for(longest_end);
+  session_.io.run_for(shutdown_timeout);
   return outcome_.value_or(WaitOutcome{});
 }
 
-void EvaluationRun::start(std::function<void(const WaitOutcome& outcome)> finished) {
+void EvaluationDriver::start(std::function<void(const WaitOutcome& outcome)> finished) {
   finished_ = std::move(finished);
-  tell(Woken{});
+  dispatch(Woken{});
 }
 
-void EvaluationRun::tell(const EvaluationEvent& event) {
+void EvaluationDriver::dispatch(const EvaluationEvent& event) {
   if (outcome_) return;
   EvaluationStep step = machine_.resume(event, session_.client->now());
   for (const Note& note : step.notes) session_.console.note(note.text, note.topic);
   outcome_ = std::move(step.finish);
-  // Post this, because a watch may have called us and must not change now.
+  // Posted, because this may be a callback of a watch, which must not be stopped from inside.
   boost::asio::post(session_.io, [this] {
     if (!outcome_) return watches_.follow(machine_.watch_targets(), machine_.seeks_types());
     watches_.stop();
@@ -74,12 +72,12 @@ void EvaluationRun::tell(const EvaluationEvent& event) {
   if (outcome_) finished_(*outcome_);
 }
 
-void EvaluationRun::wake_at(std::optional<MonoTime> time) {
+void EvaluationDriver::wake_at(std::optional<MonoTime> time) {
   timer_.cancel();
   if (!time) return;
   timer_.expires_at(*time);
   timer_.async_wait([this](const boost::system::error_code& error) {
-    if (!error) tell(Woken{});
+    if (!error) dispatch(Woken{});
   });
 }
 

@@ -10,22 +10,22 @@
 
 namespace konductor::kondctl {
 
-/// Drives an EvaluationMachine: keeps the watches that it wants, and tells it what they show.
-class EvaluationRun {
+/// Drives an EvaluationMachine: runs the watches that the machine requests, and passes their events to it.
+class EvaluationDriver {
  public:
-  /// Session and machine must outlive it.
-  EvaluationRun(Session& session, EvaluationMachine& machine);
+  /// The session and the machine must outlive the driver.
+  EvaluationDriver(Session& session, EvaluationMachine& machine);
 
   /// Runs until the machine finishes. Call this once. The session cannot be used after that.
   WaitOutcome run();
-  /// Begins on an event loop that another runs. `finished` must not destroy this object.
+  /// Starts the machine on an event loop that the caller runs. `finished` must not destroy this object.
   void start(std::function<void(const WaitOutcome& outcome)> finished);
-  void signal(Signal signal) { tell(Signalled{signal}); }
+  void signal(Signal signal) { dispatch(Signalled{signal}); }
   /// Returns whether the machine has finished, and nothing on the event loop refers to this object any more.
   [[nodiscard]] bool is_over() const { return has_stopped_ && watches_.is_idle(); }
 
  private:
-  void tell(const EvaluationEvent& event);
+  void dispatch(const EvaluationEvent& event);
   void wake_at(std::optional<MonoTime> time);
 
   Session& session_;

@@ -10,22 +10,22 @@
 
 namespace konductor::kondctl {
 
-/// Facts around this process that may say whose claims it makes.
+/// What this process knows of its Pod and host. identify() derives the holder of its claims from this.
 struct ProcessEnvironment {
-  std::string token;       // the Pod's service account token; empty unless the cluster was found by it
-  std::string own_ca;      // CA of the cluster that this runs in, from a mounted service account; empty: none
-  std::string cluster_ca;  // CA of the cluster that we talk to, from the kubeconfig
+  std::string token;       // the Pod's service account token; empty unless kondctl authenticates with it
+  std::string own_ca;      // the mounted service account's CA; empty if none is mounted
+  std::string cluster_ca;  // the CA of the cluster that kondctl connects to
   std::string pod_name;    // $POD_NAME; the next two are $POD_NAMESPACE and $POD_UID
   std::string pod_namespace;
   std::string pod_uid;
   std::string user;
   std::string host;
   std::string mounts;         // mountinfo of this process (proc(5)); empty if it cannot be read
-  std::string boot_id;        // of the kernel; empty if it cannot be read
-  std::uint64_t network = 0;  // NameLock::scope()
+  std::string boot_id;        // the kernel's boot ID; empty if it cannot be read
+  std::uint64_t network = 0;  // identifies the network namespace: NameLock::scope()
   std::uint64_t random = 0;
 
-  /// Returns whether the variables name a Pod, and no mounted service account shows which cluster has it.
+  /// Returns whether POD_NAME and POD_UID are set, but no mounted service account shows which cluster has that Pod.
   [[nodiscard]] bool has_unproven_pod() const {
     return !pod_name.empty() && !pod_uid.empty() && token.empty() && own_ca.empty();
   }
@@ -35,35 +35,35 @@ struct ProcessEnvironment {
 struct Identity {
   std::optional<PodReference> pod;
   std::string pod_namespace;
-  std::string holder;  // the name that people see
-  std::string key;     // equal keys and slots are the same claim
+  std::string holder;  // the display name
+  std::string key;     // with `slot`, it determines the claim's name
   std::string slot;
-  bool lasting = false;  // the next call finds the same claim
-  /// The Pod's container, so that no other container takes its claim unnoticed. Empty if it is unknown, or if the slot
-  /// says who shares a claim.
+  bool is_stable = false;  // the next kondctl process derives the same claim name
+  /// The container's name, so that another container of the Pod cannot adopt the claim unnoticed. Empty if it is
+  /// unknown, or if --slot decides which containers share a claim.
   std::string container;
   std::string host;  // for host_annotation; empty for a Pod
 };
 
-/// Returns a sentence that says why POD_NAME, POD_NAMESPACE and POD_UID are ignored. It is empty if they count or are
-/// not set. In another cluster no Pod has this UID, so the operator there would delete a claim that names this Pod.
-std::string why_not_this_pod(const ProcessEnvironment& surroundings);
+/// Returns why POD_NAME, POD_NAMESPACE and POD_UID are ignored, or an empty string if they are used or unset. They are
+/// ignored if the kubeconfig is for another cluster, which would delete a claim of this unknown Pod.
+std::string why_not_this_pod(const ProcessEnvironment& env);
 
-/// Returns the advice to unset these variables if one of `causes` is about an unproven Pod or its namespace, else an
-/// empty string.
-std::string advice_on_pod_variables(const ProcessEnvironment& surroundings, std::span<const ErrorCause> causes);
+/// Returns the advice to unset these variables, if has_unproven_pod() and one of `causes` concerns that Pod or its
+/// namespace. Otherwise returns an empty string.
+std::string advice_on_pod_variables(const ProcessEnvironment& env, std::span<const ErrorCause> causes);
 
-/// Returns the Pod that the token is bound to. Otherwise it returns the Pod that POD_NAME and POD_UID name, if they
-/// count, or else user@host. `holder` replaces the Pod with any other name: the claim is then bound to no Pod.
-Result<Identity> identify(const ProcessEnvironment& surroundings, const std::optional<std::string>& holder,
+/// Chooses the holder, in this order: `holder` (--holder; the claim then belongs to no Pod), the Pod that the token is
+/// bound to, the Pod of POD_NAME and POD_UID, and user@host.
+Result<Identity> identify(const ProcessEnvironment& env, const std::optional<std::string>& holder,
                           const std::string& slot);
 
-/// With --holder a name without a namespace is looked up in `ns`, which is the kubeconfig's. Returns a warning if this
-/// process runs in a Pod of another namespace, whose other callers would take another lock. Otherwise it is empty.
-std::string warning_on_holder(const ProcessEnvironment& surroundings, const std::string& ns, const std::string& name);
+/// With --holder, a name without a namespace is looked up in `ns`, the kubeconfig's namespace. Returns a warning if
+/// this process runs in a Pod of another namespace, where the same name means another primitive without --holder.
+std::string warning_on_holder(const ProcessEnvironment& env, const std::string& ns, const std::string& name);
 
-/// Returns the namespace of this holder's claims: that of its Pod, or else `ns`. `is_meant` says whether the user gave
-/// `ns` for the claim, as in `-n NS NAMESPACE/NAME`. It is then an error if the Pod is in another namespace.
-Result<std::string> namespace_of_claim(const Identity& holder, const std::string& ns, bool is_meant);
+/// Returns the namespace of this holder's claims: its Pod's, or else `ns`. `is_explicit` means that the user chose `ns`
+/// for the claim, as in `-n NS NAMESPACE/NAME`. A Pod in another namespace is then an error.
+Result<std::string> namespace_of_claim(const Identity& holder, const std::string& ns, bool is_explicit);
 
 }  // namespace konductor::kondctl

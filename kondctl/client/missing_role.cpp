@@ -12,7 +12,6 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
 using core::Action;
@@ -23,19 +22,19 @@ constexpr const char* rbac_group = "rbac.authorization.k8s.io";
 constexpr const char* user_role_name = "konductor-user";
 constexpr const char* view_role_name = "konductor-view";
 
-struct Needs {
+struct RoleRules {
   std::string name;  // name of the role; no other role has exactly these rules
   json rules;
 };
 
-bool lists(const json& rule, const char* member, const std::string& text) {
-  return std::ranges::find(rule[member], json(text)) != rule[member].end();
+bool contains(const json& rule, const char* field, const std::string& text) {
+  return std::ranges::find(rule[field], json(text)) != rule[field].end();
 }
 
-bool covers(const json& rules, const kube::MissingPermission& right) {
-  return std::ranges::any_of(rules, [&right](const json& rule) {
-    return lists(rule, "apiGroups", right.group) && lists(rule, "resources", right.resource) &&
-           lists(rule, "verbs", right.verb);
+bool covers(const json& rules, const kube::MissingPermission& permission) {
+  return std::ranges::any_of(rules, [&permission](const json& rule) {
+    return contains(rule, "apiGroups", permission.group) && contains(rule, "resources", permission.resource) &&
+           contains(rule, "verbs", permission.verb);
   });
 }
 
@@ -43,13 +42,13 @@ json rule_for(const KindDeclaration& kind, json resources, json verbs) {
   return {{"apiGroups", json::array({kind.group})}, {"resources", std::move(resources)}, {"verbs", std::move(verbs)}};
 }
 
-bool is_of(const KindDeclaration& kind, const kube::MissingPermission& right) {
-  if (right.group != kind.group) return false;
-  const std::string plural = right.resource.substr(0, right.resource.find('/'));
+bool is_about_kind(const KindDeclaration& kind, const kube::MissingPermission& permission) {
+  if (permission.group != kind.group) return false;
+  const std::string plural = permission.resource.substr(0, permission.resource.find('/'));
   return plural == kind.names.plural || (!kind.claim.plural.empty() && plural == kind.claim.plural);
 }
 
-bool is_of_workloads(Action action) {
+bool uses_claims(Action action) {
   switch (action) {
     case Action::acquire:
     case Action::run:
@@ -63,28 +62,28 @@ bool is_of_workloads(Action action) {
   }
 }
 
-bool is_of_readers(Action action) {
+bool only_reads(Action action) {
   return action == Action::show || action == Action::list || action == Action::wait_for_phase ||
          action == Action::evaluate;
 }
 
-Needs needs_of(const KindDeclaration& kind, Action action, const kube::MissingPermission& right) {
+RoleRules rules_for(const KindDeclaration& kind, Action action, const kube::MissingPermission& permission) {
   // Two groups may have a resource of the same name.
   const std::string group = kind.group == core::api_group ? "" : "." + kind.group;
-  const std::string before = "konductor-" + kind.names.plural + group;
-  Needs needs;
-  if (is_of_workloads(action)) {
-    needs = {before + "-user", core::user_role({&kind, 1})["rules"]};
-  } else if (is_of_readers(action)) {
-    json both = json::array({kind.names.plural});
-    if (!kind.claim.plural.empty()) both.push_back(kind.claim.plural);
-    needs = {before + "-viewer", json::array({rule_for(kind, std::move(both), {"get", "list", "watch"})})};
+  const std::string prefix = "konductor-" + kind.names.plural + group;
+  RoleRules granted;
+  if (uses_claims(action)) {
+    granted = {prefix + "-user", core::user_role({&kind, 1})["rules"]};
+  } else if (only_reads(action)) {
+    json resources = json::array({kind.names.plural});
+    if (!kind.claim.plural.empty()) resources.push_back(kind.claim.plural);
+    granted = {prefix + "-viewer", json::array({rule_for(kind, std::move(resources), {"get", "list", "watch"})})};
   }
-  if (!needs.rules.empty() && covers(needs.rules, right)) return needs;
-  needs.name = "konductor-" + right.verb + "-" + right.resource + group;
-  std::ranges::replace(needs.name, '/', '-');
-  needs.rules = json::array({rule_for(kind, {right.resource}, {right.verb})});
-  return needs;
+  if (!granted.rules.empty() && covers(granted.rules, permission)) return granted;
+  granted.name = "konductor-" + permission.verb + "-" + permission.resource + group;
+  std::ranges::replace(granted.name, '/', '-');
+  granted.rules = json::array({rule_for(kind, {permission.resource}, {permission.verb})});
+  return granted;
 }
 
 json subject_of(const std::string& user) {
@@ -97,9 +96,9 @@ json subject_of(const std::string& user) {
   return {{"kind", "User"}, {"name", user}, {"apiGroup", rbac_group}};
 }
 
-// Returns the user's part of the binding's name. Each user needs a binding of its own, because a second one of the same
-// name would replace the first. Names of bindings may contain everything except "/" and "%".
-std::string name_part(const std::string& user) {
+// Returns the user's name, escaped for the name of a binding, which may contain anything except "/" and "%". Each user
+// needs a separate binding, because applying a second one of the same name would replace the first.
+std::string binding_suffix(const std::string& user) {
   constexpr std::string_view digits = "0123456789abcdef";
   std::string part;
   for (const char c : user) {
@@ -113,60 +112,63 @@ std::string name_part(const std::string& user) {
   return part;
 }
 
-// Returns the installed ClusterRole that gives this right, if the action cannot do without it. Otherwise returns an
-// empty text. Without list and watch, kondctl polls.
-std::string installed_role(const kube::MissingPermission& right, Action action, const KindDeclaration& kind) {
-  if (is_of_workloads(action)) {
-    const bool needed = right.verb != "list" && right.verb != "watch";
-    return needed && covers(core::user_role({&kind, 1})["rules"], right) ? user_role_name : "";
+// Returns the installed ClusterRole that has this permission, or an empty string if the action works without the
+// permission. Without list and watch, kondctl polls.
+std::string installed_role(const kube::MissingPermission& permission, Action action, const KindDeclaration& kind) {
+  if (uses_claims(action)) {
+    const bool needed = permission.verb != "list" && permission.verb != "watch";
+    return needed && covers(core::user_role({&kind, 1})["rules"], permission) ? user_role_name : "";
   }
   const char* needed = action == Action::list ? "list" : "get";
-  return is_of_readers(action) && right.verb == needed && right.resource == kind.names.plural ? view_role_name : "";
+  return only_reads(action) && permission.verb == needed && permission.resource == kind.names.plural ? view_role_name
+                                                                                                     : "";
 }
 
 }  // namespace
 
-std::string allowing_command(const kube::MissingPermission& right, Action action, const KindDeclaration& kind) {
-  const std::string role = right.group == kind.group ? installed_role(right, action, kind) : std::string{};
-  if (role.empty() || (right.ns.empty() && role != view_role_name)) return {};
-  return binding_command(right, "--clusterrole", role);
+std::string allowing_command(const kube::MissingPermission& permission, Action action, const KindDeclaration& kind) {
+  const std::string role = permission.group == kind.group ? installed_role(permission, action, kind) : std::string{};
+  if (role.empty() || (permission.ns.empty() && role != view_role_name)) return {};
+  return binding_command(permission, "--clusterrole", role);
 }
 
-std::vector<std::string> commands_to_observe(const kube::MissingPermission& right, const std::string& object) {
-  const std::string to_view = binding_command(right, "--clusterrole", view_role_name);
-  if (to_view.empty()) return {};
-  if (right.group == core::api_group) return {to_view};
+std::vector<std::string> commands_to_observe(const kube::MissingPermission& permission, const std::string& object) {
+  const std::string bind_view_role = binding_command(permission, "--clusterrole", view_role_name);
+  if (bind_view_role.empty()) return {};
+  if (permission.group == core::api_group) return {bind_view_role};
   const json installed = core::wait_role();
-  if (covers(installed["rules"], right))
-    return {binding_command(right, "--clusterrole", installed["metadata"]["name"])};
-  const kube::Resource type{right.group, {}, right.resource};
+  if (covers(installed["rules"], permission))
+    return {binding_command(permission, "--clusterrole", installed["metadata"]["name"])};
+  const kube::Resource type{permission.group, {}, permission.resource};
   const bool by_name = core::is_secrets(type) && !object.empty();
   const std::string role = "konductor-wait-" + kube::to_string(type) + (by_name ? "-" + object : "");
-  const std::string scope = right.ns.empty() ? "clusterrole " : "role -n " + right.ns + " ";
+  const std::string scope = permission.ns.empty() ? "clusterrole " : "role -n " + permission.ns + " ";
   return {"kubectl create " + scope + role + " --verb=get,list,watch --resource=" + kube::to_string(type) +
               (by_name ? " --resource-name=" + object : ""),
-          binding_command(right, right.ns.empty() ? "--clusterrole" : "--role", role)};
+          binding_command(permission, permission.ns.empty() ? "--clusterrole" : "--role", role)};
 }
 
-std::string missing_role(const kube::MissingPermission& right, Action action, std::span<const KindDeclaration> kinds) {
-  const auto kind = std::ranges::find_if(kinds, [&right](const auto& one) { return is_of(one, right); });
-  if (kind == kinds.end() || is_anonymous(right)) return {};
-  if (is_of_workloads(action) && (right.verb == "list" || right.verb == "watch")) return {};
-  const bool everywhere = right.ns.empty();
+std::string missing_role(const kube::MissingPermission& permission, Action action,
+                         std::span<const KindDeclaration> kinds) {
+  const auto kind = std::ranges::find_if(
+      kinds, [&permission](const auto& candidate) { return is_about_kind(candidate, permission); });
+  if (kind == kinds.end() || is_anonymous(permission)) return {};
+  if (uses_claims(action) && (permission.verb == "list" || permission.verb == "watch")) return {};
+  const bool everywhere = permission.ns.empty();
   const std::string scope = everywhere ? "Cluster" : "";
-  Needs needs = needs_of(*kind, action, right);
-  json metadata = {{"name", needs.name}};
-  if (!everywhere) metadata["namespace"] = right.ns;
+  RoleRules granted = rules_for(*kind, action, permission);
+  json metadata = {{"name", granted.name}};
+  if (!everywhere) metadata["namespace"] = permission.ns;
   const json role = {{"apiVersion", std::string(rbac_group) + "/v1"},
                      {"kind", scope + "Role"},
                      {"metadata", metadata},
-                     {"rules", std::move(needs.rules)}};
-  metadata["name"] = needs.name + "-" + name_part(right.user);
+                     {"rules", std::move(granted.rules)}};
+  metadata["name"] = granted.name + "-" + binding_suffix(permission.user);
   const json binding = {{"apiVersion", role["apiVersion"]},
                         {"kind", scope + "RoleBinding"},
                         {"metadata", std::move(metadata)},
-                        {"roleRef", {{"apiGroup", rbac_group}, {"kind", role["kind"]}, {"name", needs.name}}},
-                        {"subjects", json::array({subject_of(right.user)})}};
+                        {"roleRef", {{"apiGroup", rbac_group}, {"kind", role["kind"]}, {"name", granted.name}}},
+                        {"subjects", json::array({subject_of(permission.user)})}};
   return "---\n" + core::to_yaml(role) + "---\n" + core::to_yaml(binding);
 }
 

@@ -9,24 +9,23 @@
 
 namespace konductor::kondctl {
 
-/// Returns a Role and its RoleBinding as YAML, or a ClusterRole and its binding, for a user who lacks a right. They
-/// also give the other rights that such an action needs for this kind, so that users need not ask for one after the
-/// other. Actions that write primitives get only the missing right. Roles for other users and kinds do not replace this
-/// one. Returns an empty text if the right is not about these kinds or the user has no name. It is also empty if a
-/// workload may not list or watch, because kondctl then polls.
-[[nodiscard]] std::string missing_role(const kube::MissingPermission& right, core::Action action,
+/// Returns YAML that grants a missing permission: a Role and RoleBinding, or their cluster-wide forms. The role has all
+/// permissions that the action needs for this kind, so that one request to an administrator is enough. An action that
+/// writes primitives gets only the missing permission. The names are unique by user and kind. Returns an empty string
+/// for other resources, for an anonymous user, and for list and watch of a claiming action, which can poll instead.
+[[nodiscard]] std::string missing_role(const kube::MissingPermission& permission, core::Action action,
                                        std::span<const core::KindDeclaration> kinds);
 
-/// Returns the command that allows the action: it binds an installed ClusterRole, konductor-user for workloads and
-/// konductor-view for those who only look. It is empty if that role lacks the right, or if the action can do without
-/// it. In all namespaces it only allows people to look.
-[[nodiscard]] std::string allowing_command(const kube::MissingPermission& right, core::Action action,
+/// Returns the kubectl command that allows the action by binding an installed ClusterRole: konductor-user for actions
+/// on claims, konductor-view for reads. Only konductor-view is offered cluster-wide. Returns an empty string if that
+/// role lacks the permission, or if the action works without it.
+[[nodiscard]] std::string allowing_command(const kube::MissingPermission& permission, core::Action action,
                                            const core::KindDeclaration& kind);
 
-/// Returns the commands that let a user read a type that a decision observes. If an installed ClusterRole has the type,
-/// one command binds it. Otherwise the first command creates a role. `object` is the name of the one object that is
-/// needed, or empty. A role for Secrets allows only that one.
-[[nodiscard]] std::vector<std::string> commands_to_observe(const kube::MissingPermission& right,
+/// Returns the kubectl commands that let a user read a resource which a plugin observes. They bind an installed
+/// ClusterRole if one covers the resource, and otherwise create a role first. `object` names the only object that is
+/// needed, or is empty. A role for Secrets allows only that object.
+[[nodiscard]] std::vector<std::string> commands_to_observe(const kube::MissingPermission& permission,
                                                            const std::string& object);
 
 }  // namespace konductor::kondctl

@@ -18,20 +18,20 @@ namespace {
 
 constexpr const char* operator_label = "app.kubernetes.io/name=konductor";
 constexpr const char* operator_container = "konductor";
-constexpr kube::Duration silent_kubelet = std::chrono::seconds{15};
+constexpr kube::Duration log_idle_timeout = std::chrono::seconds{15};
 
-kube::Resource pods_with_logs() {
+kube::Resource pod_resource() {
   return {"", "v1", "pods"};
 }
 
-/// No role of Konductor has these rights, so the usual advice does not fit.
-Error lacks_log_right(const char* right, const std::string& ns) {
+/// No role of Konductor has these permissions, so the usual RBAC advice would be wrong.
+Error log_forbidden(const char* permission, const std::string& ns) {
   return {
       Errc::forbidden,
       fmt::format("you may not read the operator's log: you lack the right to {} in namespace {}. The log shows all "
                   "namespaces, so no role of Konductor has this right. Ask an administrator for `list` on pods and "
                   "`get` on pods/log there, or give an export of the log with --from FILE",
-                  right, ns)};
+                  permission, ns)};
 }
 
 void add_logs_of(const nlohmann::json& pod, const std::string& ns, std::vector<OperatorLog>& logs) {
@@ -44,20 +44,21 @@ void add_logs_of(const nlohmann::json& pod, const std::string& ns, std::vector<O
     const std::string& name = kube::text_at(container, "name");
     if (name != operator_container && containers->size() > 1) continue;
     const auto has = [&container](const char* path) { return kube::find_path(container, path) != nullptr; };
-    const kube::NamespacedName of{ns, kube::text_at(pod, "metadata.name")};
+    const kube::NamespacedName pod_name{ns, kube::text_at(pod, "metadata.name")};
     const auto may_be_gone = [&](const char* reason) {
       return has_ended || is_deleted || kube::text_at(container, reason) == "ContainerStatusUnknown";
     };
     if (has("lastState.terminated"))
-      logs.push_back({of, name, true, false, may_be_gone("lastState.terminated.reason")});
+      logs.push_back({pod_name, name, true, false, may_be_gone("lastState.terminated.reason")});
     if (has("state.running") || has("state.terminated"))
-      logs.push_back({of, name, false, has("state.running") && !has_ended, may_be_gone("state.terminated.reason")});
+      logs.push_back(
+          {pod_name, name, false, has("state.running") && !has_ended, may_be_gone("state.terminated.reason")});
   }
 }
 
 boost::asio::awaitable<void> stream_log(kube::KubeClient& client, const kube::Request& request,
                                         const kube::StreamSink& sink, std::optional<Result<void>>& out) {
-  auto ended = co_await client.stream(request, sink, silent_kubelet);
+  auto ended = co_await client.stream(request, sink, log_idle_timeout);
   out = std::move(ended);
 }
 
@@ -68,9 +69,9 @@ Result<std::vector<OperatorLog>> find_operator_logs(Session& session) {
   kube::ListOptions options;
   options.label_selector = operator_label;
   options.limit = 0;
-  const auto pods = session.ask(kube::list(pods_with_logs(), ns, options),
-                                "list the operator's Pods in namespace " + ns, kube::mono_now() + Session::for_objects);
-  if (!pods) return pods.error().code == Errc::forbidden ? lacks_log_right("list pods", ns) : pods.error();
+  const auto pods = session.send(kube::list(pod_resource(), ns, options), "list the operator's Pods in namespace " + ns,
+                                 kube::mono_now() + Session::default_timeout);
+  if (!pods) return pods.error().code == Errc::forbidden ? log_forbidden("list pods", ns) : pods.error();
   std::vector<OperatorLog> logs;
   if (const nlohmann::json* items = kube::find_field(*pods, "items"); items != nullptr && items->is_array())
     for (const nlohmann::json& pod : *items) add_logs_of(pod, ns, logs);
@@ -83,11 +84,11 @@ Result<std::vector<OperatorLog>> find_operator_logs(Session& session) {
 }
 
 Result<void> read_operator_log(Session& session, const OperatorLog& log,
-                               const std::function<bool(std::string_view)>& take) {
-  kube::Request request = kube::get(pods_with_logs(), log.pod);
+                               const std::function<bool(std::string_view)>& consume) {
+  kube::Request request = kube::get(pod_resource(), log.pod);
   request.target += "/log?container=" + kube::percent_encode(log.container) + (log.is_previous ? "&previous=true" : "");
   request.accept = "application/json, */*";
-  const std::string doing =
+  const std::string operation =
       fmt::format("get the {}log of pod {}", log.is_previous ? "previous " : "", kube::to_string(log.pod));
   session.console.detail("GET " + request.target);
   std::optional<kube::Response> refusal;
@@ -98,7 +99,7 @@ Result<void> read_operator_log(Session& session, const OperatorLog& log,
     if (response.status != 200) refusal = response;
   };
   sink.on_bytes = [&](std::string_view bytes) {
-    if (!take(bytes)) stop.stop();
+    if (!consume(bytes)) stop.stop();
   };
   std::optional<Result<void>> ended;
   boost::asio::co_spawn(session.io, stream_log(*session.client, request, sink, ended),
@@ -106,17 +107,18 @@ Result<void> read_operator_log(Session& session, const OperatorLog& log,
   session.io.restart();
   session.io.run();
   if (refusal) {
-    // A 403 can also be the kubelet's answer to the API server, about nodes/proxy.
-    const auto answer = kube::classify(*refusal, doing);
-    if (answer) return Error{Errc::protocol_violation, fmt::format("{}: status {}", doing, refusal->status)};
-    const auto right = kube::missing_permission(answer.error().cause);
-    return right && right->resource == "pods/log" ? lacks_log_right("get pods/log", log.pod.ns) : answer.error();
+    // A 403 can also come from the kubelet, if the API server lacks nodes/proxy.
+    const auto classified = kube::classify(*refusal, operation);
+    if (classified) return Error{Errc::protocol_violation, fmt::format("{}: status {}", operation, refusal->status)};
+    const auto permission = kube::missing_permission(classified.error().cause);
+    return permission && permission->resource == "pods/log" ? log_forbidden("get pods/log", log.pod.ns)
+                                                            : classified.error();
   }
-  if (!ended) return Error{Errc::cancelled, doing + ": interrupted"};
+  if (!ended) return Error{Errc::cancelled, operation + ": interrupted"};
   if (*ended) return {};
-  // Refusals of rights come as errors for a while, because a server that has just started gives them wrongly.
-  if (kube::missing_permission(ended->error().cause)) return lacks_log_right("get pods/log", log.pod.ns);
-  return prefixed(doing + ": ", ended->error());
+  // At first the client reports a 403 as a transient error, because a starting API server can refuse wrongly.
+  if (kube::missing_permission(ended->error().cause)) return log_forbidden("get pods/log", log.pod.ns);
+  return prefixed(operation + ": ", ended->error());
 }
 
 }  // namespace konductor::kondctl

@@ -18,12 +18,11 @@ struct OperatorLog {
   bool may_be_gone = false;  // the Pod has ended or is being deleted, or the kubelet has lost the container
 };
 
-/// Returns the logs that the kubelets have: for each Pod the present container's, and the one before it. It is an error
-/// if there is none.
+/// Lists the logs of each operator Pod's current and previous container. Fails if there is none.
 [[nodiscard]] Result<std::vector<OperatorLog>> find_operator_logs(Session& session);
 
-/// Gives `take` the log in pieces, until it returns false.
+/// Streams the log to `consume` in chunks, until the log ends or `consume` returns false.
 [[nodiscard]] Result<void> read_operator_log(Session& session, const OperatorLog& log,
-                                             const std::function<bool(std::string_view)>& take);
+                                             const std::function<bool(std::string_view)>& consume);
 
 }  // namespace konductor::kondctl

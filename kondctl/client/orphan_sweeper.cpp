@@ -19,11 +19,11 @@ namespace {
 
 constexpr const char* parent_socket_variable = "KONDUCTOR_PARENT_SOCKET";
 constexpr const char* process_socket_prefix = "konductor/process/";
-constexpr Duration sweep_request_time = std::chrono::seconds{10};
-constexpr Duration after_failed_sweep = std::chrono::seconds{10};
-constexpr Duration longest_wait_for_sweep = std::chrono::seconds{3};
+constexpr Duration sweep_request_timeout = std::chrono::seconds{10};
+constexpr Duration sweep_retry_delay = std::chrono::seconds{10};
+constexpr Duration max_sweep_wait = std::chrono::seconds{3};
 
-// Nobody binds the name of an ended process again, so the result stays true.
+// Returns whether the process that had bound this name has ended. Names are never reused, so true stays true.
 bool can_bind_process_socket(const std::string& name) {
   const auto taken = NameLock().take(process_socket_prefix + name);
   return taken && *taken;
@@ -35,10 +35,10 @@ const ProcessMark& OrphanSweeper::mark_of_parent() {
   if (mark_) return *mark_;
   ProcessMark& mark = mark_.emplace();
   const std::string name = kube::system_environment().variable(parent_socket_variable).value_or("");
-  const std::string network = fmt::format("{}-{}", found_.boot_id, found_.network);
+  const std::string network = fmt::format("{}-{}", environment_.boot_id, environment_.network);
   // Without a boot ID `network` is no DNS label.
-  if (name.empty() || found_.network == 0 || !kube::why_not_dns_label(network).empty()) return mark;
-  // A variable that our parent has inherited names the socket of another process.
+  if (name.empty() || environment_.network == 0 || !kube::why_not_dns_label(network).empty()) return mark;
+  // The name must begin with the parent's PID: a variable that the parent has inherited names another process's socket.
   const std::string pid = fmt::format("{}-", kube::parent_process());
   const auto taken = NameLock().take(process_socket_prefix + name);
   if (taken && !*taken && name.starts_with(pid) && kube::why_not_dns_label(name).empty()) {
@@ -56,38 +56,38 @@ Orphans OrphanSweeper::sweep(const ClaimRequest& request, MonoTime since) {
   Sweep& state = sweeps_[list_marked_claims(request)];
   const MonoTime now = kube::mono_now();
   if (now >= state.not_before) {
-    state.runs = true;
+    state.is_running = true;
     state.started = now;
     state.not_before = MonoTime::max();
     kube::run_in_background(io_.get_executor(), run(request, state));
   }
-  if (state.runs) return now < state.started + longest_wait_for_sweep ? Orphans::unknown : Orphans::none;
+  if (state.is_running) return now < state.started + max_sweep_wait ? Orphans::unknown : Orphans::none;
   return state.deleted_at > since ? Orphans::deleted : Orphans::none;
 }
 
 boost::asio::awaitable<void> OrphanSweeper::run(ClaimRequest request, Sweep& state) {
   const Result<std::size_t> count = co_await delete_all(request, state);
-  state.runs = false;
+  state.is_running = false;
   if (count && *count > 0)
     console_.note(fmt::format("deleted the {} that an ended process of this container had left: {}",
                               request.kind->claim.plural, *count));
   if (count || count.error().code == Errc::cancelled) co_return;
-  if (is_retryable(count.error().code)) state.not_before = kube::mono_now() + after_failed_sweep;
+  if (is_retryable(count.error().code)) state.not_before = kube::mono_now() + sweep_retry_delay;
   console_.warning(fmt::format("if this container has restarted, its previous claims stay until they expire: {}",
                                count.error().detail));
 }
 
 boost::asio::awaitable<Result<std::size_t>> OrphanSweeper::delete_all(const ClaimRequest& request, Sweep& state) {
   const kube::Request listing = list_marked_claims(request);
-  const auto listed = co_await client_.send(listing, sweep_request_time);
+  const auto listed = co_await client_.send(listing, sweep_request_timeout);
   const auto list = kube::parse_response(listed, "list " + request.kind->claim.plural);
   if (!list) co_return list.error();
   const std::vector<core::Claim> orphans = orphans_in(*list, request, can_bind_process_socket);
   for (const core::Claim& orphan : orphans) {
     const kube::Request deletion =
         kube::delete_object(request.kind->claim_resource(), orphan.metadata.name, {orphan.metadata.uid, {}});
-    const auto answer = co_await client_.send(deletion, sweep_request_time);
-    const auto gone = kube::parse_response(answer, "delete the claim " + orphan.metadata.key);
+    const auto response = co_await client_.send(deletion, sweep_request_timeout);
+    const auto gone = kube::parse_response(response, "delete the claim " + orphan.metadata.key);
     if (!gone && gone.error().code != Errc::not_found && gone.error().code != Errc::conflict) co_return gone.error();
     state.deleted_at = kube::mono_now();
   }

@@ -14,26 +14,28 @@
 
 namespace konductor::kondctl {
 
-/// Deletes the orphans of this container (claim/orphans.hpp) in the background. It does that once for each kind,
-/// because all processes of a container have ended before it restarts.
+/// Deletes this container's orphans in the background: the claims that its processes held before it restarted. One
+/// sweep for each kind is enough, because all processes of a container end before it restarts.
 class OrphanSweeper {
  public:
   /// All arguments must outlive the run of the event loop.
   OrphanSweeper(boost::asio::io_context& io, kube::KubeClient& client, Console& console,
-                const ProcessEnvironment& found)
-      : io_(io), client_(client), console_(console), found_(found) {}
+                const ProcessEnvironment& environment)
+      : io_(io), client_(client), console_(console), environment_(environment) {}
 
-  /// Returns the mark for the claims of our parent process. It is empty unless the parent has bound a socket.
+  /// Returns the mark that ties claims to the parent process: the name of an abstract unix socket that the parent has
+  /// bound. A claim is an orphan once that name is free. The mark is empty if the parent has bound no socket.
   const ProcessMark& mark_of_parent();
-  /// See ClaimSettings::delete_orphans.
+  /// Starts a sweep if one is due, and returns whether orphans were deleted after `since`. Returns `unknown` for the
+  /// first seconds of a running sweep.
   Orphans sweep(const ClaimRequest& request, MonoTime since);
 
  private:
   struct Sweep {
-    bool runs = false;
+    bool is_running = false;
     MonoTime started;
-    MonoTime deleted_at = MonoTime::min();  // when the last deletion was answered
-    MonoTime not_before = MonoTime::min();  // for the next attempt
+    MonoTime deleted_at = MonoTime::min();  // when the response to the last deletion came
+    MonoTime not_before = MonoTime::min();  // earliest start of the next attempt
   };
 
   boost::asio::awaitable<void> run(ClaimRequest request, Sweep& state);
@@ -42,7 +44,7 @@ class OrphanSweeper {
   boost::asio::io_context& io_;
   kube::KubeClient& client_;
   Console& console_;
-  const ProcessEnvironment& found_;
+  const ProcessEnvironment& environment_;
   std::optional<ProcessMark> mark_;
   std::map<kube::Request, Sweep> sweeps_;  // by list_marked_claims()
 };

@@ -9,18 +9,18 @@
 
 namespace konductor::kondctl {
 
-/// The first few sentences about plugins that have failed in this kondctl.
+/// Collects the first few distinct warnings about plugins that have hung or crashed in this process.
 class PluginWarnings {
  public:
-  /// Prints later ones as they come. `console` must outlive all calls of plugins.
+  /// Prints each later warning at once. `console` must outlive all calls of plugins.
   void print_on(Console& console) { console_ = &console; }
 
-  void add(const std::string& sentence) {
-    constexpr std::size_t most = 5;
-    constexpr std::size_t longest = 1000;
+  void add(const std::string& message) {
+    constexpr std::size_t max_warnings = 5;
+    constexpr std::size_t max_bytes = 1000;
     const std::string line =
-        kube::one_line(sentence, longest) + "; see \"A plugin hangs or crashes\" in docs/troubleshooting.md";
-    if (all_.size() == most || std::ranges::count(all_, line) > 0) return;
+        kube::one_line(message, max_bytes) + "; see \"A plugin hangs or crashes\" in docs/troubleshooting.md";
+    if (all_.size() == max_warnings || std::ranges::count(all_, line) > 0) return;
     all_.push_back(line);
     if (console_ != nullptr) console_->note("warning: " + line);
   }

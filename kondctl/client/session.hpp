@@ -22,109 +22,109 @@
 
 namespace konductor::kondctl {
 
-/// Stores the result of a coroutine, for Session::complete().
+/// Stores the result of a coroutine in `target`, for Session::run_until_done().
 template <class Value, class Target>
-boost::asio::awaitable<void> keep(boost::asio::awaitable<Value> work, Target& target) {
+boost::asio::awaitable<void> store_result(boost::asio::awaitable<Value> work, Target& target) {
   Value value = co_await std::move(work);
   target = std::move(value);
 }
 
-/// The options of a session whose command is no action on a kind.
+/// Session::options of a command that is not an action on a kind, such as `why` or `check`.
 inline const ActionOptions no_action;
 
-/// The context of an action: the command line, the API server, and the holder's identity.
+/// The context of one command: its options and console, the connection to the API server, and the holder's identity.
 class Session {
-  /// Shared with the siblings.
+  /// The state that sibling() shares.
   struct Cluster {
     boost::asio::io_context io{1};
     std::unique_ptr<kube::KubeClient> client;
-    ProcessEnvironment surroundings;
+    ProcessEnvironment process_environment;
     std::unique_ptr<OrphanSweeper> orphans;
-    std::string default_ns;  // of the kubeconfig
+    std::string default_ns;  // the kubeconfig's namespace
     std::string exec_plugin;
     bool withholds_credentials = false;
   };
   std::shared_ptr<Cluster> cluster_;
 
  public:
-  enum class Asks { the_user, nothing };
-  /// Finds the cluster and reads its credentials, but does not connect yet. All arguments must outlive the session.
-  /// `asks` says whether a credential plugin may ask the user at the terminal.
+  enum class Prompts { allowed, never };
+  /// Reads the kubeconfig and its credentials, but does not connect yet. All arguments must outlive the session.
+  /// `prompts` says whether a credential plugin may use the terminal.
   static Result<std::unique_ptr<Session>> open(const GlobalOptions& global, const ActionOptions& options,
-                                               Console& console, kube::MonoTime started, Asks asks = Asks::the_user);
+                                               Console& console, kube::MonoTime started,
+                                               Prompts prompts = Prompts::allowed);
 
-  /// Returns a session for another command, with the same event loop and connections. Only one may run that loop.
+  /// Returns a session for another command, with the same event loop and connections. Only one may run the loop.
   [[nodiscard]] std::unique_ptr<Session> sibling(const GlobalOptions& its_global, const ActionOptions& its_options,
                                                  Console& its_console, kube::MonoTime start) const;
 
   /// Runs the event loop until `work` has ended.
-  void complete(boost::asio::awaitable<void> work);
-  /// Like complete(). An ending signal closes the connections, and then ends the process.
-  void complete_unless_signalled(boost::asio::awaitable<void> work);
+  void run_until_done(boost::asio::awaitable<void> work);
+  /// Like run_until_done(), but a termination signal closes the connections and then ends the process.
+  void run_interruptibly(boost::asio::awaitable<void> work);
 
   /// Runs the kubeconfig's exec plugin, if it names one, for as long as that takes or --timeout allows. If the plugin
   /// fails, the first request reports it.
   void log_in();
 
-  /// Sends a request, waits for the answer and classifies it. Errors start with `doing`. While the server cannot be
-  /// reached, it tries again until `until`.
-  Result<nlohmann::json> ask(const kube::Request& request, const std::string& doing, kube::MonoTime until);
-  /// Like ask(), in a coroutine on the event loop.
-  boost::asio::awaitable<Result<nlohmann::json>> async_ask(kube::Request request, std::string doing,
-                                                           kube::MonoTime until);
+  /// Sends a request and returns the body of the response. Retries transient errors until `until`. Each error message
+  /// begins with `operation`, such as "get widgets team/a".
+  Result<nlohmann::json> send(const kube::Request& request, const std::string& operation, kube::MonoTime until);
+  /// Like send(), in a coroutine on the event loop.
+  boost::asio::awaitable<Result<nlohmann::json>> async_send(kube::Request request, std::string operation,
+                                                            kube::MonoTime until);
   /// Returns all objects of a list, which it reads page by page.
   Result<std::vector<nlohmann::json>> list(const kube::Resource& resource, const std::string& ns,
                                            const std::string& field_selector, kube::MonoTime until);
 
-  /// If RBAC has refused a request, prints the command that grants the permission. It comes before the error, because
-  /// `kubectl describe pod` may show only the first lines.
-  void learn_rights(const Result<kube::Response>& answer);
+  /// If RBAC has refused a request, prints the command that grants the permission. Call this before printing the error,
+  /// because `kubectl describe pod` may show only the first lines.
+  void print_permission_fix(const Result<kube::Response>& response);
 
   /// Returns the holder in whose name claims are made. Fails if the environment contradicts itself.
   Result<Identity> identity() const;
   [[nodiscard]] OrphanSweeper& orphans() const { return *cluster_->orphans; }
-  /// Returns advice_on_pod_variables() for the errors so far, or an empty text if the variables do not count.
+  /// Returns advice_on_pod_variables() for the errors so far. It is empty with --holder.
   [[nodiscard]] std::string advice_on_pod() const;
-  /// Returns whether only POD_NAMESPACE has led another namespace's service account to where it lacks this right. That
-  /// account is not the Pod's, so a role for it would be the wrong cure.
-  [[nodiscard]] bool is_misled_by_pod(const kube::MissingPermission& right) const;
+  /// Returns whether a service account of another namespace was refused in POD_NAMESPACE. That account is not the
+  /// Pod's, so the variable is probably wrong, and a role for the account would be the wrong fix.
+  [[nodiscard]] bool is_wrong_pod_namespace(const kube::MissingPermission& permission) const;
   /// The namespace that the command is about: -n, else the Pod's, else the kubeconfig's.
   [[nodiscard]] const std::string& ns() const { return ns_; }
-  /// Returns the primitive of the command line. It is in ns(), unless NAMESPACE/NAME was typed.
+  /// Returns the primitive of the command line. It is in ns(), unless NAMESPACE/NAME was given.
   [[nodiscard]] kube::NamespacedName primitive() const;
-  /// Returns whether both `-n NS` and NAMESPACE/NAME were typed. The claims are then in NS.
-  [[nodiscard]] bool tells_claim_ns() const { return !options.name_ns.empty() && !global.ns.empty(); }
+  /// Returns whether both `-n NS` and NAMESPACE/NAME were given. The claims are then in NS.
+  [[nodiscard]] bool has_explicit_claim_ns() const { return !options.name_ns.empty() && !global.ns.empty(); }
   /// Returns the namespace of the holder's claim, or that of the claim which the command line names.
   [[nodiscard]] Result<std::string> claim_ns(const Identity& holder) const;
-  /// The command that gives the credentials, for messages. Empty if there is none.
+  /// The kubeconfig's exec plugin, for messages. Empty if there is none.
   [[nodiscard]] const std::string& exec_plugin() const { return cluster_->exec_plugin; }
 
-  /// Our own time limits start here, because the time for a login does not count.
-  [[nodiscard]] kube::MonoTime ready() const { return ready_.value_or(started); }
-  /// Returns when to give up: after --timeout, which counts from the start of the program, or else `usual` after
-  /// ready().
-  [[nodiscard]] kube::MonoTime limit(kube::Duration usual) const;
+  /// When the login ended. Default timeouts count from here.
+  [[nodiscard]] kube::MonoTime ready_at() const { return ready_at_.value_or(started); }
+  /// Returns when to give up: --timeout after `started`, or else `fallback` after ready_at().
+  [[nodiscard]] kube::MonoTime deadline(kube::Duration fallback) const;
   /// Returns the settings for a state machine: --timeout, a random seed, and the interval of progress messages.
   [[nodiscard]] MachineSettings machine_settings() const;
-  static constexpr kube::Duration for_objects = std::chrono::seconds{10};  // to read or write one object, or to list
-  static constexpr kube::Duration for_claims = std::chrono::seconds{30};   // to change a claim that others change
+  static constexpr kube::Duration default_timeout = std::chrono::seconds{10};       // for a get, a list or a write
+  static constexpr kube::Duration claim_update_timeout = std::chrono::seconds{30};  // includes conflicts
   /// Returns whether the kubeconfig's credentials are not sent, because the server is http://.
   [[nodiscard]] bool withholds_credentials() const { return cluster_->withholds_credentials; }
 
   const GlobalOptions& global;
-  const ActionOptions& options;  // no_action for commands such as `why` and `check`
+  const ActionOptions& options;  // may be no_action
   Console& console;
   const kube::MonoTime started;
   boost::asio::io_context& io;
   kube::KubeClient* const client;
-  bool command_exited = false;  // the exit code is that of the user's command, which ended without a signal
+  bool command_exited = false;  // the exit code comes from the user's command, which exited without a signal
 
  private:
   Session(std::shared_ptr<Cluster> cluster, const GlobalOptions& its_global, const ActionOptions& its_options,
           Console& its_console, kube::MonoTime start);
 
   std::string ns_;
-  std::optional<kube::MonoTime> ready_;
+  std::optional<kube::MonoTime> ready_at_;
   std::set<std::string> printed_fixes_;
 };
 

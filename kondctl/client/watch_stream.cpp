@@ -13,6 +13,7 @@
 
 namespace konductor::kondctl {
 
+// The state of the stream. The reading coroutine shares it, so it can outlive the WatchStream.
 class WatchStream::Reader {
  public:
   Reader(kube::Request request, Hooks hooks) : request_(std::move(request)), hooks_(std::move(hooks)) {}
@@ -31,21 +32,21 @@ class WatchStream::Reader {
  private:
   static boost::asio::awaitable<void> read(std::shared_ptr<Reader> self, kube::KubeClient& client) {
     // Bookmarks come about every minute, so a stream that is silent for longer is dead.
-    constexpr kube::Duration longest_silence = std::chrono::seconds{90};
-    std::optional<Error> refused;
+    constexpr kube::Duration idle_timeout = std::chrono::seconds{90};
+    std::optional<Error> failure;
     kube::StreamSink sink;
     sink.stop = &self->stop_;
-    sink.on_response = [&refused](const kube::Response& response) {
+    sink.on_response = [&failure](const kube::Response& response) {
       if (response.status == 200) return;
-      if (const auto answer = kube::classify(response, "watch"); !answer) refused = answer.error();
+      if (const auto classified = kube::classify(response, "watch"); !classified) failure = classified.error();
     };
     sink.on_bytes = [&self](std::string_view bytes) { self->take(bytes); };
-    const auto end = co_await client.stream(self->request_, sink, longest_silence);
-    if (!refused && !end) refused = end.error();
-    if (!std::exchange(self->is_over_, true)) self->hooks_.ended(refused);
+    const auto end = co_await client.stream(self->request_, sink, idle_timeout);
+    if (!failure && !end) failure = end.error();
+    if (!std::exchange(self->is_over_, true)) self->hooks_.ended(failure);
   }
 
-  void take(std::string_view bytes) {
+  void on_bytes(std::string_view bytes) {
     const auto lines = lines_.feed(bytes);
     if (!lines) return fail(lines.error());
     for (const std::string& line : *lines) {
@@ -65,8 +66,8 @@ class WatchStream::Reader {
   kube::Request request_;
   Hooks hooks_;
   kube::LineSplitter lines_;
-  kube::StreamStop stop_;                    // works inside of the sink too
-  boost::asio::cancellation_signal cancel_;  // works before the stream is open too
+  kube::StreamStop stop_;                    // stops an open stream, also from inside of the sink
+  boost::asio::cancellation_signal cancel_;  // stops a stream that is still connecting
   bool is_over_ = false;
 };
 

@@ -9,13 +9,13 @@
 
 namespace konductor::kondctl {
 
-/// One request to watch. It is not repeated when it ends.
+/// A single watch request, which the destructor cancels. It is not restarted when it ends.
 class WatchStream {
  public:
   /// The hooks may destroy the stream. None is called after that, or after `ended`.
   struct Hooks {
-    std::function<void(const kube::WatchEvent& event)> changed;    // bookmarks too
-    std::function<void(const std::optional<Error>& error)> ended;  // no error: the server ended it in order
+    std::function<void(const kube::WatchEvent& event)> changed;    // also called for bookmarks
+    std::function<void(const std::optional<Error>& error)> ended;  // no error: a normal end
   };
 
   WatchStream(Session& session, kube::Request request, Hooks hooks);

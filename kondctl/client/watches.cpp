@@ -14,12 +14,12 @@
 namespace konductor::kondctl {
 
 kube::WatchDriver& Watches::start(kube::WatchSettings settings, kube::WatchDriver::Consumer consumer) {
-  settings.retry_max = std::chrono::seconds{2};  // short, because a user looks on
+  settings.retry_max = std::chrono::seconds{2};  // short, because a user is waiting
   settings.lists_after_outage = true;
   auto driver = std::make_shared<kube::WatchDriver>(session_.io.get_executor(), *session_.client, std::move(settings),
                                                     std::move(consumer));
   if (has_stopped_) driver->stop();
-  // Inside of the loop, co_spawn would run the driver at once.
+  // Posted, because inside of the event loop co_spawn would call the consumer before start() returns.
   boost::asio::post(session_.io, [&loop = session_.io, driver] {
     boost::asio::co_spawn(loop, driver->run(),
                           [driver](const std::exception_ptr& exception) { kube::rethrow_if_failed(exception); });

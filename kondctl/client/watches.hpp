@@ -10,7 +10,7 @@
 
 namespace konductor::kondctl {
 
-/// Lists and watches on the event loop of a session, which must outlive them.
+/// A set of list-and-watch loops on the event loop of a session. The session must outlive this object.
 class Watches {
  public:
   explicit Watches(Session& session) : session_(session) {}
