@@ -7,11 +7,10 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
-/// Reserves the claim that the step begins to use. If another process of this holder in the same Pod or on the same
-/// machine has reserved it, the step becomes an error.
+/// Takes a host-local lock on the claim that the step begins to use. If another process of this holder in the same Pod
+/// or on the same machine has that lock, the step is replaced by an error.
 void reserve_claim(NameLock& lock, ClaimStep& step, const std::string& ns) {
   if (!step.claim) return;
   const auto taken = lock.take("konductor/" + *step.claim);
@@ -24,7 +23,7 @@ void reserve_claim(NameLock& lock, ClaimStep& step, const std::string& ns) {
   step.finish = ClaimOutcome{ExitCode::usage, why, std::nullopt};
 }
 
-/// Returns the end of the note about a claim that was taken over. Empty if this command does not release it.
+/// Returns when this command releases an adopted claim, as the end of a message. Empty if it never does.
 std::string_view when_released(const ActionOptions& options) {
   const HoldingOptions& holding = options.claim.holding;
   if (options.action == core::Action::acquire) return {};
@@ -36,62 +35,64 @@ std::string_view when_released(const ActionOptions& options) {
 }  // namespace
 
 ClaimCall::ClaimCall(Session& session, ClaimPlan plan) : Call(session), plan_(std::move(plan)) {
-  for (RequiredClaim& need : plan_.needs) {
-    // A lock takes a file, and no other process can find the random name of a claim with a process label.
-    const auto lock = need.request.process.empty() ? std::make_shared<NameLock>() : nullptr;
-    need.inspect = [this, lock, ns = need.request.claim.ns, of_host = std::move(need.inspect)](ClaimStep& step) {
+  for (RequiredClaim& required : plan_.claims) {
+    // A claim with a process label has a random name, so it needs no lock. That saves a file descriptor.
+    const auto lock = required.request.process.empty() ? std::make_shared<NameLock>() : nullptr;
+    required.inspect = [this, lock, ns = required.request.claim.ns,
+                        outer_inspect = std::move(required.inspect)](ClaimStep& step) {
       if (lock) reserve_claim(*lock, step, ns);
-      if (of_host) of_host(step);
+      if (outer_inspect) outer_inspect(step);
       inspect(step, ns);
     };
   }
 }
 
 void ClaimCall::begin() {
-  if (plan_.needs.front().request.callers.empty()) return ask();
-  spawn(ask_unless_reentered());
+  if (plan_.claims.front().request.callers.empty()) return start_acquiring();
+  spawn(acquire_unless_reentrant());
 }
 
-boost::asio::awaitable<void> ClaimCall::ask_unless_reentered() {
-  for (const RequiredClaim& need : plan_.needs) {
-    const auto refusal = co_await async_refusal_of_reentry(session(), need.request);
+boost::asio::awaitable<void> ClaimCall::acquire_unless_reentrant() {
+  for (const RequiredClaim& required : plan_.claims) {
+    const auto refusal = co_await async_refusal_of_reentry(session(), required.request);
     if (has_ended()) co_return;
     if (!refusal) continue;
     session().console.error(refusal->message);
     co_return end_without_grant(refusal->code);
   }
-  ask();
+  start_acquiring();
 }
 
-void ClaimCall::ask() {
-  tenure_.emplace(std::move(plan_.needs), plan_.stop, plan_.started);
-  tell(Woken{});
+void ClaimCall::start_acquiring() {
+  holding_.emplace(std::move(plan_.claims), plan_.stop, plan_.started);
+  dispatch(Woken{});
 }
 
 void ClaimCall::inspect(ClaimStep& step, const std::string& ns) {
   const ActionOptions& options = session().options;
-  // The callers of the other verbs would take exit code 0 for a grant.
+  // Only `run` and --stdio can skip work that is done already. For other verbs, exit code 0 would look like a grant.
   const bool can_skip_work = options.action == core::Action::run || options.claim.holding.stdio;
   if (step.finish && !can_skip_work) step.finish->is_done_already = false;
-  on_asking(step);
+  on_acquire_step(step);
   if (!step.finish || !step.finish->grant) return;
   const ClaimOutcome::Grant& grant = *step.finish->grant;
   session().console.detail(fmt::format("granted claim {}/{}, token {}", ns, grant.claim, grant.token));
-  if (const std::string_view when = when_released(options); grant.adopted && !grant.is_used_up && !when.empty())
+  if (const std::string_view release_time = when_released(options);
+      grant.adopted && !grant.is_used_up && !release_time.empty())
     step.notes.push_back(
-        {fmt::format("took over the claim {}/{} of this holder, and releases it {}", ns, grant.claim, when)});
+        {fmt::format("took over the claim {}/{} of this holder, and releases it {}", ns, grant.claim, release_time)});
 }
 
 MachineStep ClaimCall::resume(const MachineEvent& event, Now now) {
-  if (!tenure_) {
+  if (!holding_) {
     if (const auto* signalled = std::get_if<Signalled>(&event))
       end(signalled->signal == Signal::interrupt ? ExitCode::interrupted : ExitCode::terminated);
     return {};
   }
-  HoldingSessionStep step = tenure_->resume(event, now);
+  HoldingSessionStep step = holding_->resume(event, now);
   for (const ErrorCause& cause : step.causes) session().console.add_cause(cause);
   for (std::string& error : step.errors) step.notes.push_back({std::move(error), Topic::error});
-  // The work's own output comes after the notes about its wait.
+  // Print the notes about the wait before the work starts, so that they precede its output.
   if (step.granted)
     for (const Note& note : std::exchange(step.notes, {})) session().console.note(note.text, note.topic);
   for (const HoldNotice& notice : step.notices) {
@@ -105,8 +106,8 @@ MachineStep ClaimCall::resume(const MachineEvent& event, Now now) {
 }
 
 void ClaimCall::release(WorkEnded work) {
-  tenure_->release(work);
-  tell(Woken{});
+  holding_->release(work);
+  dispatch(Woken{});
 }
 
 void ClaimCall::end_without_grant(ExitCode code) {
@@ -115,14 +116,14 @@ void ClaimCall::end_without_grant(ExitCode code) {
 
 std::vector<GrantedClaim> ClaimCall::granted() const {
   const ActionOptions& main = session().options;
-  std::vector<GrantedClaim> all;
+  std::vector<GrantedClaim> result;
   for (std::size_t i = 0; i <= main.with.size(); ++i) {
-    const ActionOptions& one = i == 0 ? main : main.with[i - 1];
-    const kube::NamespacedName primitive{one.name_ns.empty() ? session().ns() : one.name_ns, one.name};
+    const ActionOptions& options = i == 0 ? main : main.with[i - 1];
+    const kube::NamespacedName primitive{options.name_ns.empty() ? session().ns() : options.name_ns, options.name};
     for (const GrantedClaim& claim : claims().granted())
-      if (claim.request.kind == one.kind && claim.request.primitive == primitive) all.push_back(claim);
+      if (claim.request.kind == options.kind && claim.request.primitive == primitive) result.push_back(claim);
   }
-  return all;
+  return result;
 }
 
 }  // namespace konductor::kondctl

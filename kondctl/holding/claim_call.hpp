@@ -8,30 +8,32 @@
 
 namespace konductor::kondctl {
 
+/// The claims that a command must get, and how its work is stopped if they are lost.
 struct ClaimPlan {
-  std::vector<RequiredClaim> needs;  // in the order of core::acquisition_rank()
+  std::vector<RequiredClaim> claims;  // in the order of core::acquisition_rank()
   StopSettings stop;
   MonoTime started;  // kondctl's own timeouts count from here
 
   /// Returns whether other claims stay held while these wait, so that the wait may be part of a deadlock.
-  [[nodiscard]] bool is_nested() const { return !needs.front().request.enclosing.empty(); }
+  [[nodiscard]] bool is_nested() const { return !claims.front().request.enclosing.empty(); }
 };
 
-/// Gets the claims of a command line and holds them, by a Tenure. A subclass adds only the work that they are for.
+/// Acquires, renews and releases a command's claims with a HoldingSession. A subclass adds the work under them.
 class ClaimCall : public Call {
  public:
   ClaimCall(Session& session, ClaimPlan plan);
 
   /// Returns the claim that waits at the moment, or null.
-  [[nodiscard]] const ClaimRequest* awaited() const { return tenure_ ? claims().awaited() : nullptr; }
-  [[nodiscard]] bool was_granted() const { return tenure_ && !claims().granted().empty(); }
+  [[nodiscard]] const ClaimRequest* awaited() const { return holding_ ? claims().awaited() : nullptr; }
+  [[nodiscard]] bool was_granted() const { return holding_ && !claims().granted().empty(); }
   /// Returns the claims in the order of the command line, once all are granted.
   [[nodiscard]] std::vector<GrantedClaim> granted() const;
 
  protected:
   void begin() override;
-  /// Sees each step of each claim, up to its grant or refusal.
-  virtual void on_asking(const ClaimStep& /*step*/) {}
+  /// Called with each step of each claim, up to its grant or refusal.
+  virtual void on_acquire_step(const ClaimStep& /*step*/) {}
+  /// Called when the claims are granted, renewed, about to expire, or lost.
   virtual void on_notice(const HoldNotice& notice) = 0;
   /// Called after each event. Returns when to call it again at the latest.
   virtual std::optional<MonoTime> on_time(MonoTime /*now*/) { return std::nullopt; }
@@ -40,17 +42,17 @@ class ClaimCall : public Call {
   void release(WorkEnded work);
   [[nodiscard]] virtual ExitCode exit_code() const { return is_lost_ ? ExitCode::lost : ExitCode::done; }
   [[nodiscard]] bool is_lost() const { return is_lost_; }
-  [[nodiscard]] const MultiClaimMachine& claims() const { return tenure_->claims(); }
+  [[nodiscard]] const MultiClaimMachine& claims() const { return holding_->claims(); }
 
  private:
   MachineStep resume(const MachineEvent& event, Now now) final;
-  boost::asio::awaitable<void> ask_unless_reentered();
-  void ask();
+  boost::asio::awaitable<void> acquire_unless_reentrant();
+  void start_acquiring();
   void inspect(ClaimStep& step, const std::string& ns);
   void end_without_grant(ExitCode code);
 
-  ClaimPlan plan_;  // its needs move into the Tenure
-  std::optional<HoldingSession> tenure_;
+  ClaimPlan plan_;  // its claims move into holding_
+  std::optional<HoldingSession> holding_;
   bool is_lost_ = false;
 };
 

@@ -14,7 +14,6 @@
 #include <vector>
 
 namespace konductor::kondctl {
-
 namespace {
 
 RunSettings settings_of(const HoldingOptions& options) {
@@ -31,12 +30,12 @@ CommandCall::CommandCall(Session& session, ClaimPlan plan, std::unique_ptr<Group
       guard_(std::move(guard)),
       terminal_requests_(session.io),
       run_(settings_of(session.options.claim.holding)) {
-  // Under nohup our parent makes us ignore signals, for us and for the command. These two are needed all the same.
+  // Ignored signals are inherited, as under nohup, and stay ignored for the command. kondctl needs these two.
   for (const int number : {SIGCHLD, SIGCONT}) std::signal(number, SIG_DFL);
 }
 
 void CommandCall::pass_on_interrupt() {
-  // A shell ends its script only if its child has died by the signal.
+  // A shell aborts its script only if its child has died of SIGINT, so kondctl must not exit normally.
   if ((is_interrupted_ || has_missed_interrupt_) && code() == ExitCode::interrupted) session().command_exited = false;
   if (!has_missed_interrupt_) return;
   std::signal(SIGINT, SIG_IGN);
@@ -48,34 +47,34 @@ void CommandCall::pass_on_interrupt() {
 // ---- carry out what the machine decides
 
 void CommandCall::on_notice(const HoldNotice& notice) {
-  if (!notice.allows_work()) list_work();  // the tree must see each parent before a signal ends it
-  tell_run(notice);
+  if (!notice.allows_work()) list_work();  // record the process tree before a signal ends any parent
+  resume_run(notice);
 }
 
-std::optional<MonoTime> CommandCall::tell_run(const RunEvent& event) {
+std::optional<MonoTime> CommandCall::resume_run(const RunEvent& event) {
   std::vector<RunStep> steps{run_.resume(event, kube::mono_now())};
   while (true) {
     for (const RunAction& action : steps.back().actions) execute(action);
     if (!steps.back().lists_processes) break;
     steps.push_back(run_.resume(ProcessesListed{list_work()}, kube::mono_now()));
   }
-  // Messages come last, because their reader may have stopped reading.
+  // Messages come last, because a write to stderr can block.
   for (const RunStep& step : steps) {
-    for (const std::string& sentence : step.errors) session().console.error(sentence);
-    for (const std::string& sentence : step.notes) session().console.note(sentence);
+    for (const std::string& message : step.errors) session().console.error(message);
+    for (const std::string& message : step.notes) session().console.note(message);
   }
   return steps.back().wake_at;
 }
 
 void CommandCall::execute(const RunAction& action) {
   if (std::holds_alternative<StartCommand>(action)) start_command();
-  if (const auto* one = std::get_if<SetGuardDeadline>(&action)) guard_->kill_at(one->kill_at);
-  if (const auto* one = std::get_if<SignalCommand>(&action)) command_.signal(one->number, one->only_first);
-  if (const auto* one = std::get_if<SignalProcess>(&action)) kill(one->pid, one->number);
-  if (const auto* one = std::get_if<ReleaseClaim>(&action)) end_work(*one);
-  if (const auto* one = std::get_if<Exit>(&action)) {
+  if (const auto* order = std::get_if<SetGuardDeadline>(&action)) guard_->kill_at(order->kill_at);
+  if (const auto* order = std::get_if<SignalCommand>(&action)) command_.signal(order->number, order->only_first);
+  if (const auto* order = std::get_if<SignalProcess>(&action)) kill(order->pid, order->number);
+  if (const auto* order = std::get_if<ReleaseClaim>(&action)) end_work(*order);
+  if (const auto* order = std::get_if<Exit>(&action)) {
     command_.foreground().take_back();
-    end(static_cast<ExitCode>(one->code));
+    end(static_cast<ExitCode>(order->code));
   }
 }
 
@@ -88,7 +87,7 @@ void CommandCall::start_command() {
   const auto started =
       command_.start(session().options.user_command, variables, [this](pid_t group) { guard_->watch(group); });
   if (!started) {
-    tell_run(CommandNotStarted{shell_code_for(started.error()), started.error().detail});
+    resume_run(CommandNotStarted{shell_code_for(started.error()), started.error().detail});
   } else if (const int requests = command_.foreground().open_requests(); requests >= 0) {
     terminal_requests_.assign(requests);
     await_terminal_request();
@@ -104,7 +103,7 @@ void CommandCall::end_work(const ReleaseClaim& action) {
   } else {
     release(action.end);
   }
-  if (holds_nothing_ || getpid() == 1) return;  // the end of process 1 kills daemons too
+  if (holds_nothing_ || getpid() == 1) return;  // when PID 1 exits, the kernel kills the daemons
   for (const WorkProcess& daemon : daemons_) {
     session().console.note("the command has left " + describe({&daemon, 1}) +
                            " running, which continues without the claim; if it needs one, start it with its own `run`");
@@ -121,45 +120,46 @@ std::span<const int> CommandCall::signals() const {
 void CommandCall::on_signal(int number) {
   is_interrupted_ = is_interrupted_ || number == SIGINT;
   if (number == SIGCHLD) {
-    look_at_children();
+    on_child_signal();
   } else if (number == SIGCONT) {
     command_.resume();
   } else if (was_granted()) {
-    tell_run(SignalReceived{number, is_termination_signal(number) ? list_work() : WorkProcesses{}});
+    resume_run(SignalReceived{number, is_termination_signal(number) ? list_work() : WorkProcesses{}});
   } else if (is_termination_signal(number)) {
     ClaimCall::on_signal(number);
   }
-  tell(Woken{});
+  dispatch(Woken{});
 }
 
-void CommandCall::look_at_children() {
+void CommandCall::on_child_signal() {
   if (!guard_->on_sigchld())
     session().console.error("the guard process of the command has ended, and kondctl cannot start it again");
-  const auto first = command_.on_sigchld();
-  // A program that reads single keys raises the signal itself, so the sentinel lives.
-  if (first && first->signal == SIGINT && first->had_terminal && !is_interrupted_) has_missed_interrupt_ = true;
+  const auto leader_exit = command_.on_sigchld();
+  // A program in raw terminal mode raises SIGINT itself on Ctrl-C, so poll_interrupt() does not see it.
+  if (leader_exit && leader_exit->signal == SIGINT && leader_exit->had_terminal && !is_interrupted_)
+    has_missed_interrupt_ = true;
   if (command_.foreground().poll_interrupt()) {
     has_missed_interrupt_ = true;
-    tell_run(SignalReceived{SIGINT, list_work(), true});
+    resume_run(SignalReceived{SIGINT, list_work(), true});
   }
-  if (first) {
-    session().command_exited = first->signal == 0;
-    tell_run(CommandEnded{first->code, first->signal, list_work()});
+  if (leader_exit) {
+    session().command_exited = leader_exit->signal == 0;
+    resume_run(CommandEnded{leader_exit->code, leader_exit->signal, list_work()});
   } else if (command_.group() > 0 && command_.pid() < 0) {
-    tell_run(ProcessesListed{list_work()});
+    resume_run(ProcessesListed{list_work()});
   } else {
-    collect_children();
+    reap_children();
   }
 }
 
-void CommandCall::collect_children() {
+void CommandCall::reap_children() {
   collect_orphans({guard_->pid(), command_.pid(), command_.foreground().sentinel()});
   if (command_.forget_if_empty()) guard_->forget_group();
 }
 
 WorkProcesses CommandCall::list_work() {
   if (command_.group() < 0) return {};
-  collect_children();
+  reap_children();
   ProcessTree::Listing listing = tree_.list(command_.group(), {guard_->pid(), command_.foreground().sentinel()});
   daemons_ = std::move(listing.daemons);
   if (holds_nothing_) std::erase_if(listing.work, std::not_fn(&WorkProcess::is_in_command_group));

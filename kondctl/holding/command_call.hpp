@@ -13,7 +13,8 @@
 
 namespace konductor::kondctl {
 
-/// Runs a command while claims are held: `run`. A RunMachine decides when the command starts and ends.
+/// The call of `run`: runs the user's command while the claims are held. A RunMachine decides when the command starts
+/// and stops, and this class does the process handling. A guard process kills the command if kondctl dies or freezes.
 class CommandCall : public ClaimCall {
  public:
   /// `guard` must be forked before other things exist that it could inherit.
@@ -21,35 +22,35 @@ class CommandCall : public ClaimCall {
 
   [[nodiscard]] std::span<const int> signals() const override;
   void on_signal(int number) override;
-  /// Call this at the end. If only the command has got Ctrl-C, because it had the terminal, this passes the signal on
-  /// to our process group: for example to the script that runs us.
+  /// Call this at the end. If the command had the terminal, it alone has received Ctrl-C. This then sends SIGINT to
+  /// kondctl's process group, so that a calling script stops too.
   void pass_on_interrupt();
 
  private:
   void on_notice(const HoldNotice& notice) override;
-  std::optional<MonoTime> on_time(MonoTime /*now*/) override { return tell_run(Woken{}); }
+  std::optional<MonoTime> on_time(MonoTime /*now*/) override { return resume_run(Woken{}); }
   [[nodiscard]] ExitCode exit_code() const override { return exit_code_; }
 
-  /// Returns when to wake the machine.
-  std::optional<MonoTime> tell_run(const RunEvent& event);
+  /// Passes an event to the RunMachine and executes its actions. Returns when to wake the machine.
+  std::optional<MonoTime> resume_run(const RunEvent& event);
   void execute(const RunAction& action);
   void start_command();
   void end_work(const ReleaseClaim& action);
-  void look_at_children();
-  void collect_children();
+  void on_child_signal();
+  void reap_children();
   WorkProcesses list_work();
   void await_terminal_request();
 
   std::unique_ptr<GroupGuard> guard_;
   CommandGroup command_;
   ProcessTree tree_;
-  WorkProcesses daemons_;  // of the last list_work()
+  WorkProcesses daemons_;  // detached processes that the last list_work() found
   boost::asio::posix::stream_descriptor terminal_requests_;
   RunMachine run_;
   ExitCode exit_code_ = ExitCode::failed;
   bool holds_nothing_ = false;         // each claim was used up by its grant
-  bool is_interrupted_ = false;        // this process has got SIGINT
-  bool has_missed_interrupt_ = false;  // only the command has got Ctrl-C
+  bool is_interrupted_ = false;        // kondctl has received SIGINT
+  bool has_missed_interrupt_ = false;  // only the command has received Ctrl-C
 };
 
 }  // namespace konductor::kondctl

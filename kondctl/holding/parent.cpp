@@ -10,20 +10,18 @@
 
 namespace konductor::kondctl {
 
-// After its parent's death a process gets another parent, which must not get the signal.
+// An orphaned process gets a new parent, which must not receive the signal.
 Result<void> check_parent(std::optional<int> pid, int signal) {
   if (pid && *pid != kube::parent_process()) {
     return Error{Errc::bad_config,
                  fmt::format("--parent-pid is {}, but the parent of kondctl is process {}: either the parent has "
                              "ended, or a script between them must start kondctl with exec",
-                             *pid, kube::parent_process()),
-                 0};
+                             *pid, kube::parent_process())};
   }
   if (pid == 1 && signal == SIGKILL) {
     return Error{Errc::bad_config,
                  "--signal-parent KILL cannot end process 1, which gets only signals that it handles: name a signal "
-                 "whose handler exits, or start the program under an init process",
-                 0};
+                 "whose handler exits, or start the program under an init process"};
   }
   return {};
 }
@@ -33,12 +31,12 @@ Parent::Parent(Session& session, std::optional<int> pid, const Hooks& hooks)
             {.read =
                  [hooks](std::string_view bytes) {
                    hooks.read(bytes);
-                   if (bytes.empty()) hooks.left("standard input has ended");
+                   if (bytes.empty()) hooks.gone("standard input has ended");
                  },
-             .orphaned = [hooks] { hooks.left("the parent process has ended"); },
+             .orphaned = [hooks] { hooks.gone("the parent process has ended"); },
              .next = [this] { return backlog_.take(); }}),
       child_signals_(session.io) {
-  std::signal(SIGCHLD, SIG_DFL);  // our parent may have made us ignore it
+  std::signal(SIGCHLD, SIG_DFL);  // SIG_IGN may be inherited
   catch_signals(child_signals_, std::array{SIGCHLD});
   await_signals(child_signals_, [this, &console = session.console](int) {
     if (guard_ && link_.has_parent() && !guard_->on_sigchld())
@@ -46,8 +44,8 @@ Parent::Parent(Session& session, std::optional<int> pid, const Hooks& hooks)
   });
 }
 
-void Parent::say(CallId call, nlohmann::json members) {
-  backlog_.add(call, std::move(members), kube::mono_now());
+void Parent::say(CallId call, nlohmann::json fields) {
+  backlog_.add(call, std::move(fields), kube::mono_now());
   link_.write();
 }
 
@@ -63,27 +61,27 @@ Result<void> Parent::signal_at(CallId call, MonoTime time, int signal) {
   remove(call);
   by_time_.insert(by_call_[call] = {time, signal, call});
   if (const auto ok = start_guard(); !ok) return ok;
-  tell_guard();
+  arm_guard();
   return {};
 }
 
 void Parent::cancel_signal(CallId call) {
   remove(call);
   if (!guard_) return;
-  if (!by_time_.empty()) return tell_guard();
+  if (!by_time_.empty()) return arm_guard();
   guard_->done();
   guard_.reset();
-  told_.reset();
+  armed_.reset();
 }
 
 void Parent::remove(CallId call) {
   if (const auto old = by_call_.extract(call)) by_time_.erase(old.mapped());
 }
 
-void Parent::tell_guard() {
-  if (told_ == *by_time_.begin()) return;
-  told_ = *by_time_.begin();
-  const auto [time, signal, call] = *told_;
+void Parent::arm_guard() {
+  if (armed_ == *by_time_.begin()) return;
+  armed_ = *by_time_.begin();
+  const auto [time, signal, call] = *armed_;
   guard_->kill_at(time);
   guard_->watch_process(pid(), signal);
 }

@@ -14,43 +14,44 @@
 
 namespace konductor::kondctl {
 
-/// Fails if --parent-pid is not our parent, or if --signal-parent cannot reach it.
+/// Fails if `pid` (--parent-pid) is not this process's parent, or if `signal` (--signal-parent) cannot reach it.
 Result<void> check_parent(std::optional<int> pid, int signal = 0);
 
-/// The process that `hold --stdio` or `serve` works for. One GroupGuard serves all its claims that have
-/// --signal-parent: it has the earliest of their times, and ends with the last of them.
+/// The parent process of `hold --stdio` or `serve`, usually an SDK: reads its input, and writes JSON lines to it. For
+/// --signal-parent, one guard process signals the parent at the earliest deadline of all calls, even if kondctl is
+/// frozen. The guard ends when no deadline is left.
 class Parent {
  public:
   struct Hooks {
-    std::function<void(std::string_view bytes)> read;  // no bytes: the input has ended, and `left` follows
-    std::function<void(const std::string& how)> left;
+    std::function<void(std::string_view bytes)> read;  // empty: end of input, and `gone` follows
+    std::function<void(const std::string& reason)> gone;
   };
-  /// `pid` is --parent-pid. Without it, the present parent counts.
+  /// `pid` is --parent-pid; the default is the current parent.
   Parent(Session& session, std::optional<int> pid, const Hooks& hooks);
 
   [[nodiscard]] pid_t pid() const { return link_.parent(); }
-  /// Writes a line when the parent has room for it.
-  void say(CallId call, nlohmann::json members);
+  /// Queues a JSON line, which is written when the pipe has room.
+  void say(CallId call, nlohmann::json fields);
   /// Writes the last lines, without the event loop.
   void flush() { link_.flush(std::chrono::seconds{1}); }
 
   void signal_now(int number) const { link_.signal_parent(number); }
   Result<void> start_guard();
-  /// Lets the guard send the signal. Replaces the earlier time of this call.
+  /// Makes the guard send `signal` at `time`. Replaces the previous deadline of this call.
   Result<void> signal_at(CallId call, MonoTime time, int signal);
   void cancel_signal(CallId call);
 
  private:
-  using Order = std::tuple<MonoTime, int, CallId>;  // with the signal
+  using SignalDeadline = std::tuple<MonoTime, int, CallId>;  // time, signal number, call
   void remove(CallId call);
-  void tell_guard();
+  void arm_guard();
 
   ServeBacklog backlog_;
   ParentLink link_;
   boost::asio::signal_set child_signals_;
-  std::map<CallId, Order> by_call_;
-  std::set<Order> by_time_;
-  std::optional<Order> told_;
+  std::map<CallId, SignalDeadline> by_call_;
+  std::set<SignalDeadline> by_time_;
+  std::optional<SignalDeadline> armed_;
   std::unique_ptr<GroupGuard> guard_;
 };
 

@@ -7,14 +7,14 @@
 namespace konductor::kondctl {
 
 void ParentCall::finish(WorkEnded work) {
-  // Signal::terminate would leave a Pod's claim in line for a restarted container, which asks with another one.
-  if (!was_granted()) return tell(Signalled{Signal::interrupt});
+  // Signal::terminate would keep a Pod's claim queued for a restarted container, but that would use a new claim name.
+  if (!was_granted()) return dispatch(Signalled{Signal::interrupt});
   signal_ = 0;
   parent_.cancel_signal(id_);
   release(work);
 }
 
-void ParentCall::on_asking(const ClaimStep& step) {
+void ParentCall::on_acquire_step(const ClaimStep& step) {
   if (!step.waiting.empty()) parent_.say(id_, {{"event", "waiting"}, {"message", step.waiting}});
   if (step.finish) retry_after_s_ = std::max(retry_after_s_, step.finish->retry_after_s);
   if (step.finish && step.finish->is_done_already)

@@ -8,8 +8,8 @@
 
 namespace konductor::kondctl {
 
-/// Holds claims for work in the parent process, and tells it each event as a line: `hold --stdio`, and such a call of
-/// `serve`.
+/// Holds claims for work that runs in the parent process, and reports each event to it as a JSON line. `hold --stdio`
+/// and the claiming calls of `serve` use it.
 class ParentCall : public ClaimCall {
  public:
   /// `id` is 0 for `hold --stdio`.
@@ -18,11 +18,11 @@ class ParentCall : public ClaimCall {
 
   /// Ends the wait, or releases the claims.
   void finish(WorkEnded work);
-  /// Returns the longest time that a denial has named, or 0.
+  /// Returns the longest retry delay that a denial has suggested, in seconds, or 0.
   [[nodiscard]] std::int64_t retry_after_s() const { return retry_after_s_; }
 
  private:
-  void on_asking(const ClaimStep& step) override;
+  void on_acquire_step(const ClaimStep& step) override;
   void on_notice(const HoldNotice& notice) override;
 
   Parent& parent_;

@@ -12,18 +12,20 @@
 namespace konductor::kondctl {
 namespace {
 
-bool may_be_of(const ClaimRequest& request, const std::string& claim) {
+// Returns whether the claim's name suggests that it holds the requested primitive.
+bool may_be_on_primitive(const ClaimRequest& request, const std::string& claim) {
   return !request.kind->consumes() && claim.starts_with(claim_name_prefix(request.primitive.name));
 }
 
+// Returns the claims that this process's callers hold on the requested primitive.
 boost::asio::awaitable<std::vector<core::Claim>> claims_of_callers(Session& session, const ClaimRequest& request,
                                                                    MonoTime until) {
   std::vector<core::Claim> held;
   for (const std::string& name : request.callers) {
-    if (!may_be_of(request, name)) continue;
-    auto asking =
-        session.async_ask(kube::get(request.kind->claim_resource(), {request.claim.ns, name}), "get " + name, until);
-    const auto object = co_await std::move(asking);
+    if (!may_be_on_primitive(request, name)) continue;
+    auto sending =
+        session.async_send(kube::get(request.kind->claim_resource(), {request.claim.ns, name}), "get " + name, until);
+    const auto object = co_await std::move(sending);
     auto claim = object ? core::parse_claim(*object, *request.kind) : object.error();
     if (claim && claim->spec.primitive == request.primitive && core::holds(claim->status.phase))
       held.push_back(std::move(*claim));
@@ -31,7 +33,7 @@ boost::asio::awaitable<std::vector<core::Claim>> claims_of_callers(Session& sess
   co_return held;
 }
 
-/// Returns whether the plugin would leave the claim waiting if there were only these holders.
+/// Returns whether the plugin, in a dry run with only these holders, leaves the requested claim waiting.
 bool waits_behind(const std::vector<core::Claim>& holders, const ClaimRequest& request, core::Primitive primitive,
                   kube::WallTime now) {
   auto object = compose_claim(request, now);
@@ -39,38 +41,38 @@ bool waits_behind(const std::vector<core::Claim>& holders, const ClaimRequest& r
                              {"uid", "inner"},
                              {"resourceVersion", "1"},
                              {"creationTimestamp", kube::to_rfc3339(now + std::chrono::seconds{1})}});
-  const auto own = core::parse_claim(object, *request.kind);
-  if (!own) return false;
-  std::vector<const core::Claim*> claims = {&*own};
+  const auto inner = core::parse_claim(object, *request.kind);
+  if (!inner) return false;
+  std::vector<const core::Claim*> claims = {&*inner};
   for (const core::Claim& holder : holders) claims.push_back(&holder);
   primitive.ledger.reset();
   const auto verdicts = dry_run(claims, *request.kind, primitive, now);
-  return verdicts && std::ranges::none_of(*verdicts, [&own](const auto& one) {
-           return one.first == &*own && one.second != core::VerdictKind::wait;
+  return verdicts && std::ranges::none_of(*verdicts, [&inner](const auto& verdict) {
+           return verdict.first == &*inner && verdict.second != core::VerdictKind::wait;
          });
 }
 
-/// `object` is the primitive, of which the callers hold `held`.
-std::optional<ClaimOutcome> judge_reentry(Session& session, const ClaimRequest& request,
-                                          const std::vector<core::Claim>& held, Result<nlohmann::json> object) {
-  const std::string fact =
+/// Refuses the claim if `held`, the callers' claims, are the only reason why it would wait. `object` is the primitive.
+std::optional<ClaimOutcome> evaluate_reentry(Session& session, const ClaimRequest& request,
+                                             const std::vector<core::Claim>& held, Result<nlohmann::json> object) {
+  const std::string reason =
       fmt::format("its own caller holds {}, with the claim {}", subject_of(request), held.back().metadata.name.name);
   const auto primitive =
       object ? core::parse_primitive(std::make_shared<const nlohmann::json>(std::move(*object))) : object.error();
   if (!primitive) {
-    session.console.note(fmt::format("this may wait for ever, because {}; {}", fact, primitive.error().detail));
+    session.console.note(fmt::format("this may wait for ever, because {}; {}", reason, primitive.error().detail));
     return std::nullopt;
   }
   const kube::WallTime now = session.client->server_now();
   if (!waits_behind(held, request, *primitive, now) || waits_behind({}, request, *primitive, now)) return std::nullopt;
-  // The exit code is the one with which the command would have ended anyway, if it would have ended.
+  // Use the exit code that the command would have had without this check. An endless wait becomes a usage error.
   ExitCode code = session.options.claim.timeout ? ExitCode::timed_out : ExitCode::usage;
   if (!request.wait) code = ExitCode::not_available;
   if (std::ranges::count(request.callers, request.claim.name) > 0) code = ExitCode::usage;
   return ClaimOutcome{code,
                       fmt::format("this can never be granted, because {}. Claims are not reentrant: take all that the "
                                   "work needs in the outer one",
-                                  fact),
+                                  reason),
                       std::nullopt};
 }
 
@@ -78,13 +80,13 @@ std::optional<ClaimOutcome> judge_reentry(Session& session, const ClaimRequest& 
 
 boost::asio::awaitable<std::optional<ClaimOutcome>> async_refusal_of_reentry(Session& session,
                                                                              const ClaimRequest& request) {
-  const MonoTime until = session.limit(Session::for_objects);
+  const MonoTime until = session.deadline(Session::default_timeout);
   const auto held = co_await claims_of_callers(session, request, until);
   if (held.empty()) co_return std::nullopt;
-  auto asking = session.async_ask(kube::get(request.kind->primitive_resource(), request.primitive),
-                                  describe_operation(Operation::look_up, request), until);
-  auto object = co_await std::move(asking);
-  co_return judge_reentry(session, request, held, std::move(object));
+  auto sending = session.async_send(kube::get(request.kind->primitive_resource(), request.primitive),
+                                    describe_operation(Operation::look_up, request), until);
+  auto object = co_await std::move(sending);
+  co_return evaluate_reentry(session, request, held, std::move(object));
 }
 
 }  // namespace konductor::kondctl

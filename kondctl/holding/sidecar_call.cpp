@@ -17,7 +17,7 @@ Result<void> SidecarCall::open() {
   }
   if (options_.probe_address.empty() || options_.probe_address == "off") return {};
   auto probe = kube::ProbeServer::listen(session().io.get_executor(), options_.probe_address,
-                                         std::bind_front(&SidecarCall::answer, this), "--probe-address");
+                                         std::bind_front(&SidecarCall::probe_response, this), "--probe-address");
   if (!probe) return probe.error();
   probe_ = std::move(*probe);
   session().console.detail("probes on port " + std::to_string(probe_->port()));
@@ -28,14 +28,14 @@ void SidecarCall::on_notice(const HoldNotice& notice) {
   if (state_ == State::revoking || state_ == State::lost) release_at_ = earlier(release_at_, notice.ends_at);
   if (state_ != State::waiting && !is_held()) return;
   if (notice.allows_work()) {
-    set(State::held);
+    set_state(State::held);
     if (notice.state == HoldNotice::State::granted && is_held()) on_grant_(granted());
     return;
   }
   if (notice.state == HoldNotice::State::expiring) {
-    set(State::expiring);
+    set_state(State::expiring);
   } else {
-    set(notice.state == HoldNotice::State::revoking ? State::revoking : State::lost);
+    set_state(notice.state == HoldNotice::State::revoking ? State::revoking : State::lost);
     release_at_ = notice.ends_at;
   }
   session().console.error(notice.message);
@@ -51,12 +51,12 @@ std::optional<MonoTime> SidecarCall::on_time(MonoTime now) {
 void SidecarCall::on_signal(int number) {
   if (state_ == State::waiting) return ClaimCall::on_signal(number);
   const bool skips_release = is_held() ? options_.keep : number == SIGINT;  // a second Ctrl-C does not wait
-  if (is_held()) set(State::releasing);
+  if (is_held()) set_state(State::releasing);
   if (skips_release) return end(exit_code());
   release({});
 }
 
-void SidecarCall::set(State state) {
+void SidecarCall::set_state(State state) {
   if (std::exchange(state_, state) == state || options_.ready_file.empty()) return;
   if (state != State::held) return ready_file_.remove();
   const ClaimOutcome::Grant grant = granted().front().grant;
@@ -69,7 +69,7 @@ void SidecarCall::set(State state) {
   release({});
 }
 
-kube::ProbeResponse SidecarCall::answer(std::string_view path) const {
+kube::ProbeResponse SidecarCall::probe_response(std::string_view path) const {
   if (path == "/healthz") return {.status = 200, .body = "ok\n"};
   if (path != "/readyz") return {.status = 404, .body = "not found: use /healthz or /readyz\n"};
   switch (state_) {

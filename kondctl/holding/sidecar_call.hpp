@@ -9,7 +9,8 @@
 
 namespace konductor::kondctl {
 
-/// Holds claims for other processes until a signal comes: `hold`. A file and an HTTP server say whether they are held.
+/// The call of `hold`: holds claims for other processes until a signal comes. The --ready-file and the HTTP probe
+/// /readyz tell these processes whether the claims are held.
 class SidecarCall : public ClaimCall {
  public:
   using OnGrant = std::function<void(std::span<const GrantedClaim> claims)>;
@@ -25,9 +26,9 @@ class SidecarCall : public ClaimCall {
   void on_notice(const HoldNotice& notice) override;
   std::optional<MonoTime> on_time(MonoTime now) override;
   [[nodiscard]] ExitCode exit_code() const override { return failure_.value_or(ClaimCall::exit_code()); }
-  void set(State state);
+  void set_state(State state);
   [[nodiscard]] bool is_held() const { return state_ == State::held || state_ == State::expiring; }
-  [[nodiscard]] kube::ProbeResponse answer(std::string_view path) const;
+  [[nodiscard]] kube::ProbeResponse probe_response(std::string_view path) const;
 
   const HoldingOptions& options_;
   OnGrant on_grant_;
