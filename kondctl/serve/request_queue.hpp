@@ -12,58 +12,61 @@
 
 namespace konductor::kondctl {
 
-/// Returns whether another attempt may get another answer.
-[[nodiscard]] bool is_undecided(const Result<kube::Response>& answer);
+/// Returns whether the request failed with a transient error, so that a retry may succeed.
+[[nodiscard]] bool is_undecided(const Result<kube::Response>& response);
 
-[[nodiscard]] FlowKey turn_of(const ActionOptions& options, const std::string& ns);
+/// Returns the flow that a call's requests are queued in. `ns` is the call's --namespace.
+[[nodiscard]] FlowKey flow_key_of(const ActionOptions& options, const std::string& ns);
 
-/// Sends the requests of all calls, a few at a time, in the order of a FairQueue. So a thousand calls wait here without
-/// a claim, and those that have begun are served at once.
+/// Sends the requests of all calls of `serve`, with limited concurrency and in the order of a FairQueue. New calls wait
+/// here before they create a claim, so that a backlog does not delay the calls that have begun.
 class RequestQueue {
  public:
   struct Entry {
     MachineStep::SendRequest sending;
-    std::weak_ptr<const void> sender;                                 // once it is gone, the request is not sent
-    std::function<void(const Result<kube::Response>& answer)> reply;  // never called inside of send()
-    Duration reuse_for{0};                                            // a success answers the same request for so long
+    std::weak_ptr<const void> sender;                                   // if it has expired, the request is dropped
+    std::function<void(const Result<kube::Response>& response)> reply;  // never called inside of send()
+    Duration reuse_for{0};                                              // how long a success is cached
   };
 
-  /// Logs in. `drained` is called whenever is_empty() becomes true.
+  /// Starts the login. `drained` is called whenever is_empty() becomes true.
   RequestQueue(Session& session, std::function<void()> drained);
 
-  void send(const FlowKey& turn, Entry entry);
-  /// Sends a request to delete a claim until the API server has decided on it, also long after its call has ended.
-  void insist(kube::Request deletion);
-  /// Calls `begin` when it is the turn of a new call.
-  void admit(const FlowKey& turn, std::function<void()> begin);
-  [[nodiscard]] bool is_empty() const { return in_flight_ == 0 && !turns_.has_requests() && to_repeat_.empty(); }
+  void send(const FlowKey& flow, Entry entry);
+  /// Retries the deletion of a claim until the API server accepts or rejects it, even after its call has ended.
+  void delete_until_done(kube::Request deletion);
+  /// Queues a new call, and calls `begin` when the call may start.
+  void admit(const FlowKey& flow, std::function<void()> begin);
+  [[nodiscard]] bool is_empty() const {
+    return in_flight_ == 0 && !queue_.has_requests() && deletions_to_retry_.empty();
+  }
   [[nodiscard]] bool is_logged_in() const { return is_logged_in_; }
 
  private:
-  struct Kept {
+  struct CachedResponse {
     kube::Response response;
     MonoTime until;
   };
 
   void advance();
-  bool reuse(const Entry& entry);
-  void remember(const Entry& entry, const kube::Response& response);
-  void answer(const Entry& entry, Result<kube::Response> response);
+  bool reply_from_cache(const Entry& entry);
+  void cache_response(const Entry& entry, const kube::Response& response);
+  void deliver(const Entry& entry, Result<kube::Response> response);
   void watch_for_stall();
-  void repeat_later(kube::Request deletion);
+  void retry_later(kube::Request deletion);
   boost::asio::awaitable<void> send_renewal(Entry entry);
-  boost::asio::awaitable<void> send_in_turn(Entry entry);
+  boost::asio::awaitable<void> send_queued(Entry entry);
 
   Session& session_;
   std::function<void()> drained_;
-  std::unique_ptr<kube::KubeClient> renewals_;  // has connections of its own
-  FairQueue turns_;
-  std::vector<kube::Request> to_repeat_;  // of insist()
-  kube::BootTimer repeat_timer_;          // runs while there is one
-  std::shared_ptr<const void> lasting_sender_ = std::make_shared<bool>();
-  std::map<kube::Request, Kept> kept_;
+  std::unique_ptr<kube::KubeClient> renewals_;  // separate connections, so that renewals never queue
+  FairQueue queue_;
+  std::vector<kube::Request> deletions_to_retry_;
+  kube::BootTimer retry_timer_;  // runs while deletions wait for a retry
+  std::shared_ptr<const void> permanent_sender_ = std::make_shared<bool>();
+  std::map<kube::Request, CachedResponse> cache_;
   kube::BootTimer stall_timer_;
-  MonoTime answered_at_;  // the last answer of the API server, or when the queue was last empty
+  MonoTime last_response_at_;  // or when no request was in flight, if that is later
   std::size_t in_flight_ = 0;
   bool is_logged_in_ = false;
   bool is_advancing_ = false;

@@ -11,17 +11,17 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
-/// Returns for how long an answer is as good as a new one. A ClaimMachine copes with a primitive that has changed.
-Duration reuse_for(Operation ask) {
-  if (ask == Operation::identify) return std::chrono::minutes{1};
-  return std::chrono::seconds{ask == Operation::look_up ? 1 : 0};
+/// Returns how long a response may be cached. A ClaimMachine copes with a primitive that has changed since.
+Duration reuse_for(Operation op) {
+  if (op == Operation::identify) return std::chrono::minutes{1};
+  return std::chrono::seconds{op == Operation::look_up ? 1 : 0};
 }
 
+// Appends the valid UIDs or names among `more`.
 void add_enclosing(std::vector<std::string>& all, const std::vector<std::string>& more) {
-  for (std::string& one : parse_enclosing(enclosing_list(more))) all.push_back(std::move(one));
+  for (std::string& uid : parse_enclosing(enclosing_list(more))) all.push_back(std::move(uid));
 }
 
 }  // namespace
@@ -35,7 +35,7 @@ ServedCall::ServedCall(Services& services, BeginCall line, Invocation invocation
       queue_timer_(session_->io.get_executor()) {}
 
 void ServedCall::queue() {
-  services_.requests.admit(turn_of(options_, invocation_.global.ns), while_open([this] { on_turn(); }));
+  services_.requests.admit(flow_key_of(options_, invocation_.global.ns), while_open([this] { start_call(); }));
   if (call_ || !options_.claim.timeout) return;
   queue_timer_.expires_at(session_->started + *options_.claim.timeout);
   queue_timer_.async_wait(while_open([this](const boost::system::error_code& error) {
@@ -51,11 +51,11 @@ void ServedCall::on_timeout() {
   on_end(ExitCode::timed_out, {});
 }
 
-void ServedCall::on_turn() {
+void ServedCall::start_call() {
   // The time in the queue counts only for --timeout.
   const MonoTime started = options_.claim.timeout ? session_->started : kube::mono_now();
-  const bool claims = options_.action == core::Action::hold || options_.action == core::Action::acquire;
-  auto call = claims ? make_claim_call(started) : make_wait_call(*session_, services_.kinds, started);
+  const bool gets_claims = options_.action == core::Action::hold || options_.action == core::Action::acquire;
+  auto call = gets_claims ? make_claim_call(started) : make_wait_call(*session_, services_.kinds, started);
   if (!call) return on_end(report(console_, call.error()), {});
   call_ = std::move(*call);
   call_->start(*this);
@@ -65,29 +65,29 @@ Result<std::unique_ptr<Call>> ServedCall::make_claim_call(MonoTime started) {
   auto plan = plan_claims(*session_);
   if (!plan) return plan.error();
   plan->started = started;
-  has_label_ = options_.claim.slot.empty();  // with --slot the claim may be that of an earlier process
-  for (RequiredClaim& need : plan->needs) {
-    add_enclosing(need.request.callers, line_.callers);
-    add_enclosing(need.request.enclosing, line_.inside);
-    if (!has_label_) continue;
-    need.request.process = services_.watches.process();
-    need.inspect = [this, kind = need.request.kind, claim = need.request.claim](const ClaimStep& step) {
+  has_process_label_ = options_.claim.slot.empty();  // with --slot the claim may be that of an earlier process
+  for (RequiredClaim& required : plan->claims) {
+    add_enclosing(required.request.callers, line_.callers);
+    add_enclosing(required.request.enclosing, line_.inside);
+    if (!has_process_label_) continue;
+    required.request.process = services_.watches.process();
+    required.inspect = [this, kind = required.request.kind, claim = required.request.claim](const ClaimStep& step) {
       if (!step.finish || !step.finish->leaves_claim) return;
-      // Its UID may be unknown, but a random name is that of no other claim.
+      // The claim's UID may be unknown. The deletion needs no precondition, because the name is random.
       const kube::Request deletion = kube::delete_object(kind->claim_resource(), claim, {});
       undecided_deletions_.emplace(deletion.target, deletion);
     };
   }
-  if (plan->is_nested()) services_.deadlocks.add(console_, [this] { return holder_->awaited(); });
+  if (plan->is_nested()) services_.deadlocks.add(console_, [this] { return claim_call_->awaited(); });
   auto call = std::make_unique<ParentCall>(*session_, std::move(*plan), services_.parent, line_.id);
-  holder_ = call.get();
+  claim_call_ = call.get();
   return std::unique_ptr<Call>(std::move(call));
 }
 
-void ServedCall::finish(WorkEnded work, const std::string& how) {
-  if (has_ended_ || !how_finished_.empty()) return;
-  how_finished_ = how;
-  if (holder_ != nullptr) return holder_->finish(work);
+void ServedCall::finish(WorkEnded work, const std::string& reason) {
+  if (has_ended_ || !finish_reason_.empty()) return;
+  finish_reason_ = reason;
+  if (claim_call_ != nullptr) return claim_call_->finish(work);
   if (call_) return call_->on_signal(SIGINT);
   on_end(ExitCode::interrupted, {});
 }
@@ -95,36 +95,37 @@ void ServedCall::finish(WorkEnded work, const std::string& how) {
 void ServedCall::send(MachineStep::SendRequest sending) {
   const std::string withdrawn = sending.op == Operation::withdraw ? sending.request.target : "";
   if (!withdrawn.empty()) undecided_deletions_.emplace(withdrawn, sending.request);
-  const auto reply = [this, id = sending.id, withdrawn](const Result<kube::Response>& answer) {
-    if (!withdrawn.empty() && !is_undecided(answer)) undecided_deletions_.erase(withdrawn);
-    session_->learn_rights(answer);
-    if (answer)
-      for (const std::string& warning : answer->warnings) console_.warning(warning);
-    call_->tell(ResponseReceived{id, answer});
+  const auto reply = [this, id = sending.id, withdrawn](const Result<kube::Response>& response) {
+    if (!withdrawn.empty() && !is_undecided(response)) undecided_deletions_.erase(withdrawn);
+    session_->print_permission_fix(response);
+    if (response)
+      for (const std::string& warning : response->warnings) console_.warning(warning);
+    call_->dispatch(ResponseReceived{id, response});
   };
-  const Duration reuse = holder_ != nullptr ? reuse_for(sending.op) : Duration{0};
-  services_.requests.send(turn_of(options_, invocation_.global.ns),
+  const Duration reuse = claim_call_ != nullptr ? reuse_for(sending.op) : Duration{0};
+  services_.requests.send(flow_key_of(options_, invocation_.global.ns),
                           {std::move(sending), weak_from_this(), while_open(reply), reuse});
 }
 
 void ServedCall::watch(MachineStep::StartWatch watching) {
   SharedWatch::Key& key = watches_[watching.lane];
   services_.watches.unsubscribe(key);
-  key = services_.watches.subscribe(watching, has_label_, while_open(std::bind_front(&Call::tell, call_.get())));
+  key = services_.watches.subscribe(watching, has_process_label_,
+                                    while_open(std::bind_front(&Call::dispatch, call_.get())));
 }
 
 void ServedCall::on_end(ExitCode code, const std::string& warning) {
   has_ended_ = true;
   services_.deadlocks.remove(console_);
   for (const auto& [lane, key] : watches_) services_.watches.unsubscribe(key);
-  for (const auto& [target, deletion] : undecided_deletions_) services_.requests.insist(deletion);
+  for (const auto& [target, deletion] : undecided_deletions_) services_.requests.delete_until_done(deletion);
   advise(*session_, code, services_.kinds);
-  CallOutcome ending{code, how_finished_, console_.errors(), warning,
-                     holder_ == nullptr ? 0 : holder_->retry_after_s()};
+  CallOutcome outcome{code, finish_reason_, console_.errors(), warning,
+                      claim_call_ == nullptr ? 0 : claim_call_->retry_after_s()};
   if (!undecided_deletions_.empty())
-    ending.warning = (warning.empty() ? "the claim could not be withdrawn in time" : warning) +
-                     "; kondctl keeps trying while this process runs";
-  services_.parent.say(line_.id, line_fields(ending));
+    outcome.warning = (warning.empty() ? "the claim could not be withdrawn in time" : warning) +
+                      "; kondctl keeps trying while this process runs";
+  services_.parent.say(line_.id, line_fields(outcome));
   services_.ended(line_.id);
 }
 

@@ -21,27 +21,27 @@ struct Services {
   WatchHub& watches;
   DeadlockSearch& deadlocks;
   Parent& parent;
-  std::function<void(CallId id)> ended;  // the server lets go of the call
+  std::function<void(CallId id)> ended;  // makes the server drop the call
 };
 
-/// One command line of the parent, from its wait in the RequestQueue to the line `ended`. A shared_ptr must own it, and
-/// each caller must hold one.
+/// One command that the parent has sent to `serve`, from its wait in the RequestQueue to its `ended` line. A shared_ptr
+/// must own it, and each caller must hold one, because the server drops the call when it ends.
 class ServedCall : public Call::Host {
  public:
   ServedCall(Services& services, BeginCall line, Invocation invocation);
 
-  /// Waits for its turn, but not beyond --timeout.
+  /// Queues the call until it may start, but not beyond --timeout.
   void queue();
-  /// Ends the wait, or releases what is held. `how` says why, for the message. Only the first time counts.
-  void finish(WorkEnded work, const std::string& how);
-  [[nodiscard]] bool is_held() const { return holder_ != nullptr && holder_->was_granted(); }
+  /// Ends the wait, or releases the claims. `reason` goes into the `ended` line. Later calls do nothing.
+  void finish(WorkEnded work, const std::string& reason);
+  [[nodiscard]] bool is_held() const { return claim_call_ != nullptr && claim_call_->was_granted(); }
 
  private:
   void send(MachineStep::SendRequest sending) override;
   void watch(MachineStep::StartWatch watching) override;
   void on_end(ExitCode code, const std::string& warning) override;
 
-  void on_turn();
+  void start_call();
   void on_timeout();
   Result<std::unique_ptr<Call>> make_claim_call(MonoTime started);
   /// Returns a callback that does nothing once the call has ended.
@@ -58,17 +58,17 @@ class ServedCall : public Call::Host {
   Console console_;
   std::unique_ptr<Session> session_;
   kube::BootTimer queue_timer_;
-  std::unique_ptr<Call> call_;                       // set at its turn
-  ParentCall* holder_ = nullptr;                     // call_, if that gets claims
-  bool has_label_ = false;                           // its claims have the label of this process
+  std::unique_ptr<Call> call_;                       // null while the call is queued
+  ParentCall* claim_call_ = nullptr;                 // points to call_ if that gets claims
+  bool has_process_label_ = false;                   // the claims have this process's label
   std::map<std::size_t, SharedWatch::Key> watches_;  // by lane
-  // By target. A claim that is left behind would be granted to nobody, so the server repeats these after the call.
+  // By request path. The server retries these after the call, because a leftover claim would be granted to nobody.
   std::map<std::string, kube::Request> undecided_deletions_;
-  std::string how_finished_;  // empty: finish() was not called
+  std::string finish_reason_;  // empty: finish() was not called
   bool has_ended_ = false;
 };
 
-/// For the commands that join or wait.
+/// Returns the call for a command that joins or waits, and holds no claim.
 Result<std::unique_ptr<Call>> make_wait_call(Session& session, std::span<const core::KindDeclaration> kinds,
                                              MonoTime started);
 

@@ -21,9 +21,10 @@
 namespace konductor::kondctl {
 namespace {
 
-constexpr std::size_t most_calls = 50'000;
-constexpr Duration last_requests_patience = std::chrono::seconds{30};
+constexpr std::size_t max_calls = 50'000;
+constexpr Duration drain_timeout = std::chrono::seconds{30};
 
+// Reads the parent's lines, and starts or ends a ServedCall for each.
 class Server {
  public:
   Server(Session& session, const ServeOptions& options, std::span<const core::KindDeclaration> kinds)
@@ -35,7 +36,7 @@ class Server {
         watches_(session),
         deadlocks_(session, commands_.kinds()),
         signals_(session.io),
-        last_timer_(session.io.get_executor()),
+        drain_timer_(session.io.get_executor()),
         services_{session,
                   commands_.kinds(),
                   requests_,
@@ -56,7 +57,7 @@ class Server {
 
  private:
   void on_input(std::string_view bytes) {
-    for (const ServeLine& line : input_.feed(bytes)) std::visit([this](const auto& one) { on(one); }, line);
+    for (const ServeLine& line : input_.feed(bytes)) std::visit([this](const auto& parsed) { on(parsed); }, line);
   }
 
   void on(const BeginCall& line) {
@@ -70,9 +71,9 @@ class Server {
         return parent_.say(line.id, line_fields(CallOutcome{}));
       if (!has_work) invocation = has_work.error();
     }
-    if (calls_.size() == most_calls)
+    if (calls_.size() == max_calls)
       invocation =
-          Error{Errc::bad_config, fmt::format("this process has {} open calls, which is the limit", most_calls)};
+          Error{Errc::bad_config, fmt::format("this process has {} open calls, which is the limit", max_calls)};
     if (is_closed_) invocation = Error{Errc::cancelled, "kondctl takes no more calls, because it ends"};
     if (!invocation)
       return parent_.say(line.id,
@@ -88,26 +89,26 @@ class Server {
     std::shared_ptr(found->second)->finish(line.end, "the parent process has asked for the release");
   }
 
-  // The line has `about`, because a line with the `id` of a call comes only until that has ended.
+  // The field is `about` and not `id`, because no line may carry a call's `id` after that call has ended.
   void on(const RejectedLine& line) {
-    nlohmann::json members = {{"event", "rejected"}, {"message", line.why}};
-    if (line.id != 0) members["about"] = line.id;
-    parent_.say(0, std::move(members));
+    nlohmann::json fields = {{"event", "rejected"}, {"message", line.why}};
+    if (line.id != 0) fields["about"] = line.id;
+    parent_.say(0, std::move(fields));
   }
 
   void on_signal() {
     if (is_terminal(StandardFile::input)) return close("kondctl got a signal");
-    // A service manager signals the parent too. Its work may go on for a while.
+    // A service manager signals the parent too, whose work may continue for a while. So held claims stay held.
     for (const auto& [id, call] : std::map(calls_))
       if (!call->is_held()) call->finish({}, "kondctl got a signal");
   }
 
-  /// The waiting calls end first. Otherwise they would be granted what the others release.
-  void close(const std::string& how) {
+  /// Ends all calls. Waiting calls end first, or they would be granted what the holding calls release.
+  void close(const std::string& reason) {
     if (std::exchange(is_closed_, true)) return;
     for (const bool held : {false, true})
       for (const auto& [id, call] : std::map(calls_))
-        if (call->is_held() == held) call->finish({}, how);
+        if (call->is_held() == held) call->finish({}, reason);
     stop_if_done();
   }
 
@@ -116,12 +117,12 @@ class Server {
     stop_if_done();
   }
 
-  /// Many claims can take longer to delete than their calls wait for that.
+  /// Stops the event loop once all calls have ended. Pending deletions get drain_timeout to finish.
   void stop_if_done() {
     if (!is_closed_ || !calls_.empty()) return;
     if (requests_.is_empty()) return session_.io.stop();
-    last_timer_.expires_after(last_requests_patience);
-    last_timer_.async_wait([this](const boost::system::error_code& error) {
+    drain_timer_.expires_after(drain_timeout);
+    drain_timer_.async_wait([this](const boost::system::error_code& error) {
       if (!error) session_.io.stop();
     });
   }
@@ -133,7 +134,7 @@ class Server {
   WatchHub watches_;
   DeadlockSearch deadlocks_;
   boost::asio::signal_set signals_;
-  kube::BootTimer last_timer_;
+  kube::BootTimer drain_timer_;
   ServeReader input_;
   Services services_;
   std::map<CallId, std::shared_ptr<ServedCall>> calls_;
@@ -146,10 +147,10 @@ class Server {
 ExitCode serve(const ServeOptions& options, const GlobalOptions& global, std::span<const core::KindDeclaration> kinds,
                Console& console, kube::MonoTime started) {
   if (const auto ok = check_parent(options.parent); !ok) return report(console, ok.error());
-  const auto session = Session::open(global, no_action, console, started, Session::Asks::nothing);
+  const auto session = Session::open(global, no_action, console, started, Session::Prompts::never);
   if (!session) return report(console, session.error());
-  console.never_wait();
-  (*session)->client->on_warning({});  // each call prints those of its own requests
+  console.never_block();
+  (*session)->client->on_warning({});  // each call reports the warnings of its own requests
   kube::raise_file_limit();            // each wait for conditions has connections of its own
   Server(**session, options, kinds).run();
   return ExitCode::done;

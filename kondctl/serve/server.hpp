@@ -7,7 +7,8 @@
 
 namespace konductor::kondctl {
 
-/// Serves the calls of the parent process until standard input ends, or the parent does: `kondctl serve`.
+/// `kondctl serve`: runs the commands that the parent process sends as JSON lines, all on one event loop. It returns
+/// when standard input or the parent ends.
 ExitCode serve(const ServeOptions& options, const GlobalOptions& global, std::span<const core::KindDeclaration> kinds,
                Console& console, kube::MonoTime started);
 

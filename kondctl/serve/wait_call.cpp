@@ -14,7 +14,7 @@
 namespace konductor::kondctl {
 namespace {
 
-/// Waits for conditions. An EvaluationRun has its own watches and timer.
+/// A served wait for conditions. Its EvaluationDriver runs the watches and the timer, so resume() has nothing to do.
 class EvaluationCall : public Call {
  public:
   EvaluationCall(Session& session, std::span<const core::KindDeclaration> kinds) : Call(session), kinds_(kinds) {}
@@ -24,38 +24,39 @@ class EvaluationCall : public Call {
   MachineStep resume(const MachineEvent& /*event*/, Now /*now*/) override { return {}; }
 
   void on_signal(int /*number*/) override {
-    if (!run_) return end(ExitCode::interrupted);
-    run_->signal(Signal::interrupt);
+    if (!driver_) return end(ExitCode::interrupted);
+    driver_->signal(Signal::interrupt);
   }
 
   boost::asio::awaitable<void> evaluate() {
-    Evaluation& evaluation = evaluation_.emplace(session(), kinds_);
-    if (evaluation.has_unknown_types()) {
+    ConditionWait& condition_wait = wait_.emplace(session(), kinds_);
+    if (condition_wait.has_unknown_types()) {
       const MissingKinds missing = co_await async_find_missing_kinds(session(), kinds_);
-      if (!has_ended()) evaluation.warn_of(missing);
+      if (!has_ended()) condition_wait.warn_of_missing_plugins(missing);
     }
     if (has_ended()) co_return;
-    run_.emplace(session(), evaluation.machine()).start(std::bind_front(&EvaluationCall::on_outcome, this));
+    driver_.emplace(session(), condition_wait.machine()).start(std::bind_front(&EvaluationCall::on_outcome, this));
   }
 
   void on_outcome(const WaitOutcome& outcome) {
-    spawn(outlive_run());
-    evaluation_->report(outcome);
+    spawn(await_driver_shutdown());
+    wait_->report(outcome);
     end(outcome.code);
   }
 
-  boost::asio::awaitable<void> outlive_run() {
+  // Keeps this call alive until no handler on the event loop refers to the driver.
+  boost::asio::awaitable<void> await_driver_shutdown() {
     constexpr Duration pause = std::chrono::milliseconds{100};
     kube::BootTimer timer(session().io.get_executor());
-    while (!run_->is_over()) {
+    while (!driver_->is_over()) {
       timer.expires_after(pause);
       co_await timer.async_wait(boost::asio::use_awaitable);
     }
   }
 
   std::span<const core::KindDeclaration> kinds_;
-  std::optional<Evaluation> evaluation_;
-  std::optional<EvaluationRun> run_;
+  std::optional<ConditionWait> wait_;
+  std::optional<EvaluationDriver> driver_;
 };
 
 }  // namespace
@@ -63,11 +64,11 @@ class EvaluationCall : public Call {
 Result<std::unique_ptr<Call>> make_wait_call(Session& session, std::span<const core::KindDeclaration> kinds,
                                              MonoTime started) {
   if (session.options.name.empty()) return std::unique_ptr<Call>(std::make_unique<EvaluationCall>(session, kinds));
-  WaitRequest request = wish_to_wait(session);
+  WaitRequest request = wait_request_for(session);
   if (session.options.action == core::Action::join) {
-    const auto place = place_claim(session, session.options);
-    if (!place) return place.error();
-    request = wish_to_join(session, *place);
+    const auto target = resolve_claim_target(session, session.options);
+    if (!target) return target.error();
+    request = join_request_for(session, *target);
   }
   const auto call_of = [&session](auto machine) -> std::unique_ptr<Call> {
     return std::make_unique<MachineCall<decltype(machine)>>(session, std::move(machine));

@@ -17,10 +17,10 @@ WatchHub::WatchHub(Session& session) : session_(session), timer_(session.io.get_
   process_ = random_slot(std::uint64_t{random()} << 32U | random());
 }
 
-SharedWatch::Key WatchHub::subscribe(const MachineStep::StartWatch& watching, bool has_label, Inbox inbox) {
+SharedWatch::Key WatchHub::subscribe(const MachineStep::StartWatch& watching, bool has_label, Subscriber subscriber) {
   const Scope scope{watching.resource, {watching.object.ns, has_label ? "" : watching.object.name}};
   if (watches_.empty()) tick_later();
-  subscriptions_[++last_key_] = {scope, std::move(inbox)};
+  subscriptions_[++last_key_] = {scope, std::move(subscriber)};
   carry_out(scope, watches_[scope].watch.subscribe(last_key_, watching, kube::mono_now()));
   return last_key_;
 }
@@ -33,14 +33,14 @@ void WatchHub::unsubscribe(SharedWatch::Key key) {
 
 void WatchHub::carry_out(const Scope& scope, SharedWatch::Step step) {
   for (auto& [key, event] : step.events)
-    boost::asio::post(session_.io, std::bind_front(subscriptions_.at(key).inbox, std::move(event)));
+    boost::asio::post(session_.io, std::bind_front(subscriptions_.at(key).subscriber, std::move(event)));
   if (step.open) open(scope);
 }
 
 void WatchHub::open(const Scope& scope) {
   kube::WatchOptions options;
   options.resource_version = "0";
-  options.timeout_s -= static_cast<int>(std::random_device{}() % 50);  // processes that began together end apart
+  options.timeout_s -= static_cast<int>(std::random_device{}() % 50);  // jitter, so that watches do not end together
   if (scope.object.name.empty()) {
     options.label_selector = std::string(process_label) + "=" + process_;
   } else {
@@ -48,7 +48,7 @@ void WatchHub::open(const Scope& scope) {
   }
   Shared& shared = watches_.at(scope);
   const auto changed = [this, scope, &shared](const kube::WatchEvent& event) {
-    // The watch keeps each object, and this is half of a claim.
+    // The watch caches each object, and managedFields is half of a claim's size.
     if (const auto metadata = event.object->find("metadata"); metadata != event.object->end() && metadata->is_object())
       metadata->erase("managedFields");
     carry_out(scope, shared.watch.on_event(event, kube::mono_now()));
@@ -65,7 +65,7 @@ void WatchHub::tick_later() {
   timer_.async_wait([this](const boost::system::error_code& error) {
     if (error) return;
     const MonoTime now = kube::mono_now();
-    std::erase_if(watches_, [now](const auto& one) { return one.second.watch.is_unused(now); });
+    std::erase_if(watches_, [now](const auto& entry) { return entry.second.watch.is_unused(now); });
     for (auto& [scope, shared] : watches_) carry_out(scope, shared.watch.on_time(now));
     if (!watches_.empty()) tick_later();
   });

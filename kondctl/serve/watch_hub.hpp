@@ -11,23 +11,25 @@
 
 namespace konductor::kondctl {
 
-/// Drives a SharedWatch for the claims of each kind and namespace, and one for each other object.
+/// Shares watch streams among the calls of `serve`. All claims of this process with the same kind and namespace use one
+/// stream, selected by a label. Each other object has its own stream.
 class WatchHub {
  public:
-  using Inbox = std::function<void(const MachineEvent& event)>;
+  using Subscriber = std::function<void(const MachineEvent& event)>;
 
   explicit WatchHub(Session& session);
 
   /// The value of process_label on the claims of this process.
   [[nodiscard]] const std::string& process() const { return process_; }
-  /// Events are posted, so one may still come after unsubscribe(). `has_label`: the object has process().
-  [[nodiscard]] SharedWatch::Key subscribe(const MachineStep::StartWatch& watching, bool has_label, Inbox inbox);
+  /// `has_label` says that the object has this process's label. Events are posted, so one may follow unsubscribe().
+  [[nodiscard]] SharedWatch::Key subscribe(const MachineStep::StartWatch& watching, bool has_label,
+                                           Subscriber subscriber);
   void unsubscribe(SharedWatch::Key key);
 
  private:
   struct Scope {
     kube::Resource resource;
-    kube::NamespacedName object;  // without a name: all that have our label
+    kube::NamespacedName object;  // without a name: all objects with this process's label
     auto operator<=>(const Scope&) const = default;
   };
   struct Shared {
@@ -36,7 +38,7 @@ class WatchHub {
   };
   struct Subscription {
     Scope scope;
-    Inbox inbox;
+    Subscriber subscriber;
   };
 
   void carry_out(const Scope& scope, SharedWatch::Step step);
