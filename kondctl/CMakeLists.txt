@@ -458,17 +458,13 @@ konductor_library(kondctl
     serve/server.hpp
     serve/watch_hub.hpp
     verbs/actions.hpp
-    verbs/check.hpp
     verbs/claim_target.hpp
     verbs/claim_verbs.hpp
     verbs/deletion_warning.hpp
     verbs/condition_wait.hpp
     verbs/watch.hpp
     verbs/resource_watcher.hpp
-    verbs/explain.hpp
-    verbs/history.hpp
     verbs/output.hpp
-    verbs/plugin_verify.hpp
     verbs/object_status.hpp
     verbs/graph_verbs.hpp
     verbs/wait_request.hpp

@@ -18,12 +18,8 @@
 #include "kondctl/serve/server.hpp"
 #include "kondctl/tables/colour.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "kondctl/verbs/check.hpp"
 #include "kondctl/verbs/claim_verbs.hpp"
-#include "kondctl/verbs/explain.hpp"
 #include "kondctl/verbs/graph_verbs.hpp"
-#include "kondctl/verbs/history.hpp"
-#include "kondctl/verbs/plugin_verify.hpp"
 #include "kube/config/pasted_content.hpp"
 #include "kube/http/tls.hpp"
 #include "kube/os/clock.hpp"
@@ -40,89 +36,88 @@
 #include <sstream>
 #include <string_view>
 #include <utility>
-#include <vector>
 
 namespace konductor::kondctl {
-
 namespace {
 
 constexpr const char* version_text = KONDCTL_VERSION;
-constexpr std::string_view completion_word = "__complete";
+constexpr std::string_view completion_command = "__complete";
 constexpr std::string_view kubectl_completion = "kubectl_complete-";
 
 std::string variable(const char* name) {
   return kube::system_environment().variable(name).value_or("");
 }
 
-auto folders_for(const PluginOptions& look) {
-  return core::plugin_directories(look.plugin_dirs, look.trusted_plugin_dirs, variable("KONDUCTOR_PLUGIN_DIR"),
-                                  kube::executable_path());
+auto directories_for(const PluginOptions& plugin_options) {
+  return core::plugin_directories(plugin_options.plugin_dirs, plugin_options.trusted_plugin_dirs,
+                                  variable("KONDUCTOR_PLUGIN_DIR"), kube::executable_path());
 }
 
-Result<core::PluginRegistry> load(const PluginOptions& look) {
-  if (!look.needs_plugins) return core::PluginRegistry{};
-  return core::load_plugins(folders_for(look), kube::thread_now);
+Result<core::PluginRegistry> load_if_needed(const PluginOptions& plugin_options) {
+  if (!plugin_options.needs_plugins) return core::PluginRegistry{};
+  return core::load_plugins(directories_for(plugin_options), kube::thread_now);
 }
 
-/// The command line as the loaded plugins understand it.
-struct Understood {
+/// The plugins, and the command line as parsed with their kinds.
+struct LoadedCommandLine {
   core::PluginRegistry plugins;
-  std::unique_ptr<const std::vector<core::KindDeclaration>> kinds;  // `line` points to them
+  std::unique_ptr<const std::vector<core::KindDeclaration>> kinds;  // `line` points into this vector
   CommandLine line;
   std::shared_ptr<PluginWarnings> warnings = std::make_shared<PluginWarnings>();
-  PluginOptions look;
+  PluginOptions plugin_options;
 };
 
-// Errors, help and `-v` are about all plugins. An observed kind may be about objects of other kinds. So may the
-// deadlock that a wait inside a `run` searches for.
-bool is_about_one_kind(const CommandLine& line) {
+// Returns whether the plugin of the named kind is enough. Usage errors, help and `-v` mention all plugins. An observed
+// kind may depend on objects of other kinds, and so may the deadlock search of a wait inside a `run`.
+bool needs_only_one_plugin(const CommandLine& line) {
   const auto* invocation = std::get_if<Invocation>(&line);
   const ActionOptions* options = invocation == nullptr ? nullptr : invocation->if_action();
   return options != nullptr && options->kind->mode != core::Mode::observed && invocation->global.verbosity == 0 &&
          (!options->claim.wait || variable(enclosing_variable).empty());
 }
 
-// Lines that a plugin prints would destroy the picture.
+// Returns whether this is a full-screen `top`. The plugins' output is then muted, because it would garble the screen.
 bool may_fill_screen(std::span<const std::string> args) {
   return leading_words(args, 1) == std::vector<std::string>{"top"} && FullScreen::is_possible() &&
          is_terminal(StandardFile::error);
 }
 
-// Each plugin takes about a millisecond to load. So this loads only the one of the typed kind, if that is enough.
-Result<Understood> understand(const std::vector<std::string>& args, const std::string& program) {
-  PluginOptions look = parse_plugin_options(args);
-  // This command loads the file that it is given, and no other.
-  if (leading_words(args, 2) == std::vector<std::string>{"plugin", "verify"}) look.needs_plugins = false;
+// Loads plugins and parses the arguments. Each plugin takes about a millisecond to load, so this first tries with only
+// the plugin of the named kind.
+Result<LoadedCommandLine> load_and_parse(const std::vector<std::string>& args, const std::string& program) {
+  PluginOptions plugin_options = parse_plugin_options(args);
+  // `plugin verify` loads only the file that it is given.
+  if (leading_words(args, 2) == std::vector<std::string>{"plugin", "verify"}) plugin_options.needs_plugins = false;
   // OpenSSL takes about as long to start as the rest of this function.
-  if (look.needs_plugins && !look.kind.empty()) kube::warm_up_tls();
-  const auto by = [&](core::PluginRegistry plugins) {
-    Understood all;
-    core::decide_in_children(plugins, {.warn = std::bind_front(&PluginWarnings::add, all.warnings),
+  if (plugin_options.needs_plugins && !plugin_options.kind.empty()) kube::warm_up_tls();
+  const auto parse_with = [&](core::PluginRegistry plugins) {
+    LoadedCommandLine result;
+    core::decide_in_children(plugins, {.warn = std::bind_front(&PluginWarnings::add, result.warnings),
                                        .elapsed = kube::mono_now,
                                        .is_client = true,
                                        .is_muted = may_fill_screen(args)});
     const bool has_stdio = std::ranges::find(args, "--stdio") != args.end();
-    all.kinds = std::make_unique<const std::vector<core::KindDeclaration>>(has_stdio ? with_hold(plugins.kinds())
-                                                                                     : plugins.kinds());
-    all.plugins = std::move(plugins);
-    all.line = parse_command_line(args, *all.kinds, variable(participant_variable), program);
-    all.look = look;
-    return all;
+    result.kinds = std::make_unique<const std::vector<core::KindDeclaration>>(has_stdio ? with_hold(plugins.kinds())
+                                                                                        : plugins.kinds());
+    result.plugins = std::move(plugins);
+    result.line = parse_command_line(args, *result.kinds, variable(participant_variable), program);
+    result.plugin_options = plugin_options;
+    return result;
   };
-  if (auto plugin = core::load_plugin_of(look.kind, folders_for(look), kube::thread_now)) {
-    Understood one = by(std::move(*plugin));
-    if (is_about_one_kind(one.line)) return one;
+  if (auto plugin = core::load_plugin_of(plugin_options.kind, directories_for(plugin_options), kube::thread_now)) {
+    LoadedCommandLine single = parse_with(std::move(*plugin));
+    if (needs_only_one_plugin(single.line)) return single;
   }
-  auto plugins = load(look);
+  auto plugins = load_if_needed(plugin_options);
   if (!plugins) return plugins.error();
-  return by(std::move(*plugins));
+  return parse_with(std::move(*plugins));
 }
 
 ExitCode run_action(Session& session, std::span<const core::KindDeclaration> kinds) {
   switch (session.options.action) {
     case core::Action::acquire:
     case core::Action::run:
-    case core::Action::hold: return get_claims(session, kinds);
+    case core::Action::hold: return run_claim_verb(session, kinds);
     case core::Action::renew: return renew(session);
     case core::Action::release: return release(session);
     case core::Action::hand_over:
@@ -139,50 +134,49 @@ ExitCode run_action(Session& session, std::span<const core::KindDeclaration> kin
   }
 }
 
-// Completes `words`, which are the words after the program's name up to the cursor. If something fails, it offers
-// nothing.
-int complete(std::span<const std::string> words, kube::MonoTime started, Asker asker) {
-  if (!words.empty() && words.front() == completion_word) words = words.subspan(1);
+// Completes `words`, the arguments up to the cursor. After an error it offers nothing.
+int complete(std::span<const std::string> words, kube::MonoTime started, Completer completer) {
+  if (!words.empty() && words.front() == completion_command) words = words.subspan(1);
   if (!words.empty() && words.front() == "--") words = words.subspan(1);
   Console console(std::cout, std::cerr, {});
-  const auto plugins = load(parse_plugin_options(words));
+  const auto plugins = load_if_needed(parse_plugin_options(words));
   if (!plugins) {
-    if (asker == Asker::kubectl) console.print(kubectl_no_files);
+    if (completer == Completer::kubectl) console.print(kubectl_no_files);
     return 0;
   }
   const auto kinds = plugins->kinds();
-  return static_cast<int>(offer(CommandTree(kinds).describe(), words, console, started, asker));
+  return static_cast<int>(print_completions(CommandTree(kinds).describe(), words, console, started, completer));
 }
 
-// Returns the name that users type for this program.
-std::string typed_name(const std::string& called) {
+// Returns the name by which users call this program, for its help.
+std::string display_name(const std::string& base_name) {
   constexpr std::string_view plugin = "kubectl-";
-  return called.starts_with(plugin) ? "kubectl " + called.substr(plugin.size()) : "kondctl";
+  return base_name.starts_with(plugin) ? "kubectl " + base_name.substr(plugin.size()) : "kondctl";
 }
 
 /// Runs the command of an Invocation: a visitor of its options.
 struct CommandRunner {
-  const Understood& understood;
+  const LoadedCommandLine& loaded;
   const GlobalOptions& global;
   Console& console;
   kube::MonoTime started;
-  std::span<const core::KindDeclaration> kinds = *understood.kinds;
+  std::span<const core::KindDeclaration> kinds = *loaded.kinds;
 
   ExitCode operator()(ActionOptions& options) const {
     if (options.dry_run == DryRun::client) return print_manifest(options, global, console);
     const auto has_work = resolve_retry_after(options, kube::wall_now());
     if (!has_work) return report(console, has_work.error());
     if (*has_work && !reports_no_units(options)) {
-      understood.warnings->print_on(console);
+      loaded.warnings->print_on(console);
       return in_session(options, false, [this](Session& session) { return run_action(session, kinds); });
     }
     console.note(*has_work ? "nothing to do: --" + options.kind->units_field + " is 0"
                            : "nothing to do: the time of --retry-after is over");
-    if (global.output == Format::json || global.output == Format::yaml) console.print("{}\n");
+    if (is_structured(global.output)) console.print("{}\n");
     return ExitCode::done;
   }
   ExitCode operator()(const OverviewOptions& options) const {
-    understood.warnings->print_on(console);
+    loaded.warnings->print_on(console);
     return in_session(no_action, true, [&](Session& session) { return overview(session, options, kinds); });
   }
   ExitCode operator()(const WaitingListOptions& options) const {
@@ -193,15 +187,15 @@ struct CommandRunner {
   ExitCode operator()(const DashboardOptions& options) const { return run_graph_verb(dashboard, options); }
   ExitCode operator()(const HistoryOptions& options) const { return history(options, global, kinds, console, started); }
   ExitCode operator()(const CheckOptions& options) const {
-    return check_cluster(options, global, understood.plugins, console, started);
+    return check_cluster(options, global, loaded.plugins, console, started);
   }
   ExitCode operator()(const ServeOptions& options) const {
-    understood.warnings->print_on(console);
+    loaded.warnings->print_on(console);
     return serve(options, global, kinds, console, started);
   }
-  ExitCode operator()(PluginListOptions) const { return list_plugins(understood.plugins, global.output, console); }
+  ExitCode operator()(PluginListOptions) const { return list_plugins(loaded.plugins, global.output, console); }
   ExitCode operator()(const PluginVerifyOptions& options) const {
-    return verify_plugin(options, global.output, understood.look.trusted_plugin_dirs, console);
+    return verify_plugin(options, global.output, loaded.plugin_options.trusted_plugin_dirs, console);
   }
   ExitCode operator()(const CompletionOptions& options) const {
     const std::string script = completion_script(options.shell);
@@ -217,7 +211,9 @@ struct CommandRunner {
     return text ? print(*text) : report(console, text.error());
   }
   ExitCode operator()(VersionOptions) const {
-    const auto load_all = [this] { return core::load_plugins(folders_for(understood.look), kube::thread_now); };
+    const auto load_all = [this] {
+      return core::load_plugins(directories_for(loaded.plugin_options), kube::thread_now);
+    };
     return print_version(global, {version_text, load_all}, console, started);
   }
 
@@ -249,18 +245,18 @@ struct CommandRunner {
   ExitCode run_graph_verb(ExitCode (*verb)(Session&, const Options&, const Catalogue&), const Options& options,
                           const ActionOptions& target = no_action, bool lists_all_kinds = false) const {
     return in_session(target, lists_all_kinds, [&](Session& session) {
-      return with_catalogue(session, options.scope, kinds, understood.warnings->all(),
+      return with_catalogue(session, options.scope, kinds, loaded.warnings->all(),
                             [&](const Catalogue& catalogue) { return verb(session, options, catalogue); });
     });
   }
 };
 
-// Says so, and returns true, if the command line is only wrong because a plugin is missing.
-bool blame_missing_kind(ExitCode code, std::span<const std::string> args, const Understood& understood,
-                        Console& console) {
-  const std::string lack = code == ExitCode::usage ? missing_kind_in(args, *understood.kinds) : "";
-  if (!lack.empty()) console.error(lack);
-  return !lack.empty();
+// If a usage error is caused by a kind whose plugin is missing, prints that and returns true.
+bool report_missing_kind(ExitCode code, std::span<const std::string> args, const LoadedCommandLine& loaded,
+                         Console& console) {
+  const std::string message = code == ExitCode::usage ? missing_kind_in(args, *loaded.kinds) : "";
+  if (!message.empty()) console.error(message);
+  return !message.empty();
 }
 
 // A command whose result could not be written has failed.
@@ -275,43 +271,42 @@ int report_not_run(const Error& error) {
   return shell_code_for(error);
 }
 
-// Does all that kondctl does itself. `next` gets the command that is to follow, if there is one.
-int run_own_part(const std::string& called, const std::vector<std::string>& args, kube::MonoTime started,
-                 std::vector<std::string>& next) {
-  Console early(std::cout, std::cerr, {});
-  auto understood = understand(args, typed_name(called));
-  if (!understood) return static_cast<int>(report(early, understood.error()));
-  if (const auto* early_exit = std::get_if<EarlyExit>(&understood->line)) {
+// Runs the command line. For `wait ... -- COMMAND` and the like, stores COMMAND in `user_command`, for run() to exec.
+int run_kondctl_command(const std::string& base_name, const std::vector<std::string>& args, kube::MonoTime started,
+                        std::vector<std::string>& user_command) {
+  Console early_console(std::cout, std::cerr, {});
+  auto loaded = load_and_parse(args, display_name(base_name));
+  if (!loaded) return static_cast<int>(report(early_console, loaded.error()));
+  if (const auto* early_exit = std::get_if<EarlyExit>(&loaded->line)) {
     if (early_exit->code == ExitCode::usage && kube::has_kubeconfig_content(args)) {
-      early.error(fmt::format("--kubeconfig: {}", kube::content_is_no_path));
+      early_console.error(fmt::format("--kubeconfig: {}", kube::content_is_no_path));
       return static_cast<int>(ExitCode::usage);
     }
-    if (blame_missing_kind(early_exit->code, args, *understood, early)) return static_cast<int>(early_exit->code);
+    if (report_missing_kind(early_exit->code, args, *loaded, early_console)) return static_cast<int>(early_exit->code);
     std::cout << early_exit->out << std::flush;
     std::cerr << early_exit->err << std::flush;
-    return exit_code(early, early_exit->code);
+    return exit_code(early_console, early_exit->code);
   }
-  auto& invocation = std::get<Invocation>(understood->line);
-  invocation.global.words_on_terminal = is_terminal(StandardFile::error);
+  auto& invocation = std::get<Invocation>(loaded->line);
+  invocation.global.stderr_is_terminal = is_terminal(StandardFile::error);
   invocation.global.colours =
       colours_enabled(is_terminal(StandardFile::output), variable("NO_COLOR"), variable("TERM"));
   const ActionOptions* action = invocation.if_action();
   const bool may_exec = action != nullptr && may_become_command(action->action);
-  if (may_exec) next = action->user_command;
-  if (const auto ok = next.empty() ? Result<void>{} : check_program(next.front()); !ok)
+  if (may_exec) user_command = action->user_command;
+  if (const auto ok = user_command.empty() ? Result<void>{} : check_program(user_command.front()); !ok)
     return report_not_run(ok.error());
-  // Standard output belongs to that command, unless -o asks for our result.
+  // Standard output belongs to the user's command, unless -o asks for kondctl's result.
   std::ostringstream result;
-  const bool prints_result = next.empty() || invocation.global.output != Format::table;
+  const bool prints_result = user_command.empty() || invocation.global.output != Format::table;
   Console console(prints_result ? std::cout : result, std::cerr, invocation.global);
-  for (const core::RefusedPlugin& plugin : understood->plugins.refused) {
+  for (const core::RefusedPlugin& plugin : loaded->plugins.refused)
     console.detail("refused plugin " + plugin.file + ": " + plugin.reason);
-  }
   if (const std::string warning = warning_on_as(args); !warning.empty()) console.warning(warning);
-  if (may_exec && next.empty() && args.back() == "--")
+  if (may_exec && user_command.empty() && args.back() == "--")
     console.warning("no command follows --, so none will run: is its variable set?");
-  const ExitCode code = std::visit(CommandRunner{*understood, invocation.global, console, started}, invocation.options);
-  if (action == nullptr) blame_missing_kind(code, args, *understood, console);
+  const ExitCode code = std::visit(CommandRunner{*loaded, invocation.global, console, started}, invocation.options);
+  if (action == nullptr) report_missing_kind(code, args, *loaded, console);
   if (!result.str().empty()) console.note(kube::trimmed(result.str()));
   return exit_code(console, code);
 }
@@ -319,16 +314,16 @@ int run_own_part(const std::string& called, const std::vector<std::string>& args
 }  // namespace
 
 int run(const std::string& program, const std::vector<std::string>& args, kube::MonoTime started) {
-  const std::string called = program.substr(program.rfind('/') + 1);
-  if (called.starts_with(kubectl_completion)) return complete(args, started, Asker::kubectl);
-  if (!args.empty() && args.front() == completion_word) return complete(args, started, Asker::script);
+  const std::string base_name = program.substr(program.rfind('/') + 1);
+  if (base_name.starts_with(kubectl_completion)) return complete(args, started, Completer::kubectl);
+  if (!args.empty() && args.front() == completion_command) return complete(args, started, Completer::script);
   std::optional<InheritedState> inheritance;
   if (std::ranges::find(args, "--") != args.end()) inheritance.emplace();
-  std::vector<std::string> next;
-  const int code = run_own_part(called, args, started, next);
-  if (code != 0 || next.empty() || !inheritance) return code;
-  // By now the processes of the plugins have ended, and were collected.
-  return report_not_run(exec_command(std::move(next), *inheritance));
+  std::vector<std::string> user_command;
+  const int code = run_kondctl_command(base_name, args, started, user_command);
+  if (code != 0 || user_command.empty() || !inheritance) return code;
+  // The plugins' child processes have ended and were reaped, so the user's command inherits none.
+  return report_not_run(exec_command(std::move(user_command), *inheritance));
 }
 
 }  // namespace konductor::kondctl

@@ -7,8 +7,8 @@
 
 namespace konductor::kondctl {
 
-/// Runs the whole program and returns its exit code. --timeout counts from `started`. If `program` is kubectl-NAME,
-/// users type `kubectl NAME`. If it is kubectl_complete-NAME, kubectl calls it to complete such a command line.
+/// Runs kondctl and returns its exit code. --timeout counts from `started`. `program` is argv[0]: kubectl-NAME makes
+/// kondctl the plugin `kubectl NAME`, and kubectl_complete-NAME makes it that plugin's completion helper.
 int run(const std::string& program, const std::vector<std::string>& args, kube::MonoTime started);
 
 }  // namespace konductor::kondctl

@@ -13,12 +13,11 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
 using core::KindDeclaration;
 
-/// Ends at the grant, and leaves the claim held.
+/// The call of `acquire`: ends at the grant, and leaves the claim held.
 class AcquireCall : public ClaimCall {
  public:
   using ClaimCall::ClaimCall;
@@ -27,7 +26,7 @@ class AcquireCall : public ClaimCall {
   void on_notice(const HoldNotice& /*notice*/) override { end(ExitCode::done); }
 };
 
-std::string sentence(const ClaimRequest& request, const ClaimOutcome::Grant& grant) {
+std::string grant_message(const ClaimRequest& request, const ClaimOutcome::Grant& grant) {
   const KindDeclaration& kind = *request.kind;
   std::string text = grant.adopted && !grant.is_used_up ? "still granted " : "granted ";
   text += kind.names.singular + " " + kube::to_string(request.primitive) + ": claim " + request.claim.name;
@@ -39,16 +38,16 @@ std::string sentence(const ClaimRequest& request, const ClaimOutcome::Grant& gra
          (with_pod ? ", until its Pod has ended\n" : ", ttl " + kube::to_string(grant.ttl) + "\n");
 }
 
-// Prints the result of a claim that has taken no units.
+// Prints the result of a claim that starts no work, such as a report of spent units.
 void print_acceptance(Session& session, std::span<const GrantedClaim> claims) {
   const auto& [request, grant] = claims.front();
   const ActionOptions& options = session.options;
-  nlohmann::json facts = grants_to_json(claims);
-  facts.erase("units");
-  facts["spec"] = compose_change(options.fields).value("spec", nlohmann::json::object());
-  const std::string asked = describe_fields(options.fields);
+  nlohmann::json result = grants_to_json(claims);
+  result.erase("units");
+  result["spec"] = compose_change(options.fields).value("spec", nlohmann::json::object());
+  const std::string requested = describe_fields(options.fields);
   const std::string subject = options.kind->names.singular + " " + kube::to_string(request.primitive);
-  std::string text = "accepted by " + subject + ": " + (asked.empty() ? options.command->verb : asked);
+  std::string text = "accepted by " + subject + ": " + (requested.empty() ? options.command->verb : requested);
   if (grant.remainder > 0) {
     text += ", remainder " + std::to_string(grant.remainder);
     const std::string outcome =
@@ -58,20 +57,19 @@ void print_acceptance(Session& session, std::span<const GrantedClaim> claims) {
     session.console.note("warning: " + subject + " had no room for " + std::to_string(grant.remainder) +
                          " of the units" + outcome);
   }
-  print_claim(session, request.claim, facts, text + "\n");
+  print_claim(session, request.claim, result, text + "\n");
 }
 
-// The operator can only see that a Pod works, and no other process.
+// --lifetime pod needs a Pod: the operator cannot see whether any other process is still running.
 Result<void> check_lifetime(const Session& session, const ClaimRequest& request) {
   if (session.options.claim.lifetime != core::ClaimLifetime::pod || request.pod) return {};
   const std::string why =
       session.options.claim.holder ? "with --holder the claim belongs to no Pod" : "this process runs in no Pod";
-  return Error{Errc::bad_config, "--lifetime pod is not possible: " + why + ". Without it the claim lasts for its TTL",
-               0};
+  return Error{Errc::bad_config, "--lifetime pod is not possible: " + why + ". Without it the claim lasts for its TTL"};
 }
 
-// Releases a claim if its grant could not be printed. Nobody knows of it, so nobody else would release it.
-ExitCode withdraw_unheard(Session& session, const ClaimRequest& request, const ClaimOutcome::Grant& grant) {
+// Releases a claim whose grant could not be printed. The user does not know its name, and so cannot release it.
+ExitCode release_unreported(Session& session, const ClaimRequest& request, const ClaimOutcome::Grant& grant) {
   const KindDeclaration& kind = *session.options.kind;
   const std::string why =
       "the result could not be written to standard output; the claim " + kube::to_string(request.claim);
@@ -80,14 +78,17 @@ ExitCode withdraw_unheard(Session& session, const ClaimRequest& request, const C
     return ExitCode::failed;
   }
   // The call has closed the connections of the old session.
-  const auto second = Session::open(session.global, session.options, session.console, session.started);
-  if (!second) return report(session.console, second.error());
-  const auto gone = (*second)->ask(kube::delete_object(kind.claim_resource(), request.claim, {grant.uid, {}}),
-                                   "delete " + to_string(kind.claim_resource()) + " " + kube::to_string(request.claim),
-                                   kube::mono_now() + withdrawal_timeout);
-  const bool left = !gone && gone.error().code != Errc::not_found && gone.error().code != Errc::conflict;
-  session.console.error(left ? why + " is left behind (" + gone.error().detail + "): " + how_to_release(request)
-                             : why + " is released");
+  const auto new_session = Session::open(session.global, session.options, session.console, session.started);
+  if (!new_session) return report(session.console, new_session.error());
+  const auto deleted = (*new_session)
+                           ->send(kube::delete_object(kind.claim_resource(), request.claim, {grant.uid, {}}),
+                                  "delete " + to_string(kind.claim_resource()) + " " + kube::to_string(request.claim),
+                                  kube::mono_now() + withdrawal_timeout);
+  const bool is_left_behind =
+      !deleted && deleted.error().code != Errc::not_found && deleted.error().code != Errc::conflict;
+  session.console.error(is_left_behind
+                            ? why + " is left behind (" + deleted.error().detail + "): " + how_to_release(request)
+                            : why + " is released");
   return ExitCode::failed;
 }
 
@@ -95,12 +96,12 @@ ExitCode withdraw_unheard(Session& session, const ClaimRequest& request, const C
 
 void print_grants(Session& session, std::span<const GrantedClaim> claims) {
   std::string text;
-  for (const auto& [request, grant] : claims) text += sentence(request, grant);
+  for (const auto& [request, grant] : claims) text += grant_message(request, grant);
   print_claim(session, claims.front().request.claim, grants_to_json(claims), text);
 }
 
 ExitCode acquire(Session& session, ClaimPlan plan, const RunClaimCall& run) {
-  if (const auto ok = check_lifetime(session, plan.needs.front().request); !ok)
+  if (const auto ok = check_lifetime(session, plan.claims.front().request); !ok)
     return report(session.console, ok.error());
   AcquireCall call(session, std::move(plan));
   if (const ExitCode code = run(call); !call.was_granted()) return code;
@@ -111,13 +112,13 @@ ExitCode acquire(Session& session, ClaimPlan plan, const RunClaimCall& run) {
     return ExitCode::done;
   }
   print_grants(session, claims);
-  if (session.console.has_failed()) return withdraw_unheard(session, request, grant);
+  if (session.console.has_failed()) return release_unreported(session, request, grant);
   if (grant.is_used_up) return ExitCode::done;
   if (request.pod) {
     const auto ends = session.client->server_now() + (grant.lost_at - kube::mono_now());
     const auto named = request.crosses_namespaces() ? kube::to_string(request.primitive) : request.primitive.name;
-    const auto words = expiry_warning(*request.kind, named, grant, session.options.claim.lifetime, ends);
-    if (!words.empty()) session.console.note(words);
+    const auto warning = expiry_warning(*request.kind, named, grant, session.options.claim.lifetime, ends);
+    if (!warning.empty()) session.console.note(warning);
   } else {
     session.console.note(
         "not in a Pod: only its TTL (" + kube::to_string(grant.ttl) +

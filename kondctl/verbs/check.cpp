@@ -1,5 +1,3 @@
-#include "kondctl/verbs/check.hpp"
-
 #include "core/model/plugin_origin.hpp"
 #include "kondctl/check/all_checks.hpp"
 #include "kondctl/check/controllers.hpp"
@@ -8,8 +6,8 @@
 #include "kondctl/client/elections.hpp"
 #include "kondctl/protocol/create/claim_name.hpp"
 #include "kondctl/protocol/create/claim_owner.hpp"
+#include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/claim_verbs.hpp"
-#include "kondctl/verbs/output.hpp"
 #include "kube/client/election_record.hpp"
 #include "kube/os/clock.hpp"
 #include "kube/values/api_catalogue.hpp"
@@ -22,22 +20,22 @@
 namespace konductor::kondctl {
 namespace {
 
-/// Sends requests until the API server has been away for the whole time of one. Later ones fail at once.
+/// Sends the requests of `check`. Once a request has used up its retries, all later ones fail at once with its error.
 class EvidenceReader {
  public:
   explicit EvidenceReader(Session& session) : session_(session) {}
 
-  JsonResponse operator()(const kube::Request& request, const std::string& what) {
+  JsonResponse operator()(const kube::Request& request, const std::string& operation) {
     if (outage_) return *outage_;
-    auto answer = session_.ask(request, what, kube::mono_now() + Session::for_objects);
-    if (answer) return std::make_shared<const nlohmann::json>(std::move(*answer));
-    return fail(answer.error());
+    auto response = session_.send(request, operation, kube::mono_now() + Session::default_timeout);
+    if (response) return std::make_shared<const nlohmann::json>(std::move(*response));
+    return fail(response.error());
   }
 
   /// Reads all pages.
   JsonResponse list(const kube::Resource& resource, const std::string& ns, const std::string& field_selector) {
     if (outage_) return *outage_;
-    auto items = session_.list(resource, ns, field_selector, kube::mono_now() + Session::for_objects);
+    auto items = session_.list(resource, ns, field_selector, kube::mono_now() + Session::default_timeout);
     if (!items) return fail(items.error());
     return std::make_shared<const nlohmann::json>(nlohmann::json::object({{"items", std::move(*items)}}));
   }
@@ -52,56 +50,56 @@ class EvidenceReader {
   std::optional<Error> outage_;
 };
 
-void read_installed(EvidenceReader& read, Evidence& seen) {
+void read_installed(EvidenceReader& read, Evidence& evidence) {
   kube::Request whole_crds = core::list_our_crds();
   whole_crds.accept = "application/json";
-  seen.crds = read(whole_crds, "list the CRDs");
-  seen.policies = read(jobs::list_our_policies(), "list admission policies");
-  seen.bindings = read(jobs::list_our_bindings(), "list the bindings of admission policies");
+  evidence.crds = read(whole_crds, "list the CRDs");
+  evidence.policies = read(jobs::list_our_policies(), "list admission policies");
+  evidence.bindings = read(jobs::list_our_bindings(), "list the bindings of admission policies");
   for (const std::string name : jobs::checked_roles)
-    seen.roles.emplace(name, read(jobs::get_cluster_role(name), "get the ClusterRole " + name));
+    evidence.roles.emplace(name, read(jobs::get_cluster_role(name), "get the ClusterRole " + name));
 }
 
-void read_controllers(EvidenceReader& read, const Session& session, Evidence& seen) {
-  const std::string usual = operator_namespace();
+void read_controllers(EvidenceReader& read, const Session& session, Evidence& evidence) {
+  const std::string expected_ns = operator_namespace();
   // Helm installs into any namespace. So search all, unless the user has named one.
-  if (usual == core::lock_namespace) seen.deployments = read(list_controllers(""), "list Deployments");
-  if (!seen.deployments) seen.deployments = read(list_controllers(usual), "list Deployments");
-  seen.operator_ns = namespace_of_operator(seen.deployments, usual);
-  seen.is_operator_ns_unusual = seen.operator_ns != usual;
-  seen.now = session.client->server_now();
+  if (expected_ns == core::lock_namespace) evidence.deployments = read(list_controllers(""), "list Deployments");
+  if (!evidence.deployments) evidence.deployments = read(list_controllers(expected_ns), "list Deployments");
+  evidence.operator_ns = namespace_of_operator(evidence.deployments, expected_ns);
+  evidence.is_operator_ns_unusual = evidence.operator_ns != expected_ns;
+  evidence.now = session.client->server_now();
   for (const std::string name : controller_names)
-    seen.elections.emplace(
-        name, read(kube::get(kube::lease_resource(), {seen.operator_ns, name}), "get the election of " + name));
+    evidence.elections.emplace(
+        name, read(kube::get(kube::lease_resource(), {evidence.operator_ns, name}), "get the election of " + name));
 }
 
-void read_permissions(EvidenceReader& read, const Session& session, const CheckOptions& options, Evidence& seen) {
-  seen.ns = session.ns();
-  seen.account = options.account;
-  if (seen.account.ns.empty()) seen.account.ns = seen.ns;
-  seen.subject = seen.account.name.empty()
-                     ? read(kube::get({"", "v1", "namespaces"}, {"", seen.ns}), "get the namespace")
-                     : read(kube::get({"", "v1", "serviceaccounts"}, seen.account), "get the service account");
-  for (const jobs::Permission& right : needed_permissions(seen, options)) {
-    const JsonResponse review = read(access_review(seen, right), "review a permission");
-    seen.reviews.emplace(right, review);
+void read_permissions(EvidenceReader& read, const Session& session, const CheckOptions& options, Evidence& evidence) {
+  evidence.ns = session.ns();
+  evidence.account = options.account;
+  if (evidence.account.ns.empty()) evidence.account.ns = evidence.ns;
+  evidence.subject = evidence.account.name.empty()
+                         ? read(kube::get({"", "v1", "namespaces"}, {"", evidence.ns}), "get the namespace")
+                         : read(kube::get({"", "v1", "serviceaccounts"}, evidence.account), "get the service account");
+  for (const jobs::Permission& permission : needed_permissions(evidence, options)) {
+    const JsonResponse review = read(access_review(evidence, permission), "review a permission");
+    evidence.reviews.emplace(permission, review);
     if (!review) break;
   }
 }
 
-/// Looks into all namespaces, unless the user has named one or may not.
-void read_objects(EvidenceReader& read, const Session& session, Evidence& seen) {
-  seen.objects_ns = session.global.ns;
-  for (const core::KindDeclaration& kind : served_kinds(seen)) {
+/// Lists the objects of all namespaces, unless the user has named one or lacks the permission.
+void read_objects(EvidenceReader& read, const Session& session, Evidence& evidence) {
+  evidence.objects_ns = session.global.ns;
+  for (const core::KindDeclaration& kind : served_kinds(evidence)) {
     const auto list = [&](const kube::Resource& resource, const std::string& field_selector) {
-      JsonResponse objects = read.list(resource, seen.objects_ns, field_selector);
-      if (objects || objects.error().code != Errc::forbidden || !seen.objects_ns.empty()) return objects;
-      seen.objects_ns = session.ns();
-      return read.list(resource, seen.objects_ns, field_selector);
+      JsonResponse objects = read.list(resource, evidence.objects_ns, field_selector);
+      if (objects || objects.error().code != Errc::forbidden || !evidence.objects_ns.empty()) return objects;
+      evidence.objects_ns = session.ns();
+      return read.list(resource, evidence.objects_ns, field_selector);
     };
-    seen.objects.push_back({kind, list(kind.primitive_resource(), {}), std::make_shared<const nlohmann::json>()});
+    evidence.objects.push_back({kind, list(kind.primitive_resource(), {}), std::make_shared<const nlohmann::json>()});
     if (kind.mode == core::Mode::granted)
-      seen.objects.back().unanswered = list(kind.claim_resource(), unanswered_claims);
+      evidence.objects.back().unanswered = list(kind.claim_resource(), unanswered_claims);
   }
 }
 
@@ -109,7 +107,7 @@ void read_objects(EvidenceReader& read, const Session& session, Evidence& seen) 
 class TrialCall : public ClaimCall {
  public:
   using ClaimCall::ClaimCall;
-  // After SIGTERM the claim of a Pod would stay in the queue.
+  // Treat each signal as SIGINT: after SIGTERM, a Pod's claim would stay in the queue.
   void on_signal(int /*number*/) override {
     if (!was_granted()) ClaimCall::on_signal(SIGINT);
   }
@@ -118,68 +116,67 @@ class TrialCall : public ClaimCall {
   void on_notice(const HoldNotice& /*notice*/) override { release({}); }
 };
 
-/// This closes the connections of the session.
-TriedClaim try_claim(const Session& checking, ActionOptions asked) {
-  asked.claim.slot = random_slot(std::random_device{}());  // never adopts, and then releases, a claim of this Pod
-  Console silent([](const Note&) {}, checking.global);
+/// Takes and releases the claim of --try, and measures both. This closes the session's connections.
+TriedClaim try_claim(const Session& check_session, ActionOptions options) {
+  options.claim.slot = random_slot(std::random_device{}());  // so that no existing claim of this Pod is adopted
+  Console silent([](const Note&) {}, check_session.global);
   const kube::MonoTime began = kube::mono_now();
-  const auto session = checking.sibling(checking.global, asked, silent, began);
-  TriedClaim tried{asked.kind->display_name() + "/" + kube::to_string(session->primitive())};
+  const auto session = check_session.sibling(check_session.global, options, silent, began);
+  TriedClaim tried{options.kind->display_name() + "/" + kube::to_string(session->primitive())};
   auto plan = plan_claims(*session);
   if (!plan) {
     tried.outcome.message = plan.error().detail;
     return tried;
   }
-  ClaimRequest& request = plan->needs.front().request;
+  ClaimRequest& request = plan->claims.front().request;
   request.holder = "kondctl-check";
   request.keeps_denied_claim = false;
   // The earliest time, so that the trial does not count as the newest work.
   if (request.kind->orders_work) request.work_created = kube::WallTime{kube::Duration{1}};
-  request.callers.clear();  // only the operator's own answer proves something
-  plan->needs.front().inspect = [&](const ClaimStep& step) {
+  request.callers.clear();  // skip the local reentry check: the operator must decide
+  plan->claims.front().inspect = [&](const ClaimStep& step) {
     tried.time_to_decision = kube::mono_now() - began;
     if (step.finish) tried.outcome = *step.finish;
   };
   TrialCall call(*session, std::move(*plan));
-  run_alone(call);
+  run_standalone(call);
   tried.time_to_release = kube::mono_now() - began - tried.time_to_decision;
   tried.release_error = call.warning();
   return tried;
 }
 
-void gather_evidence(Session& session, const CheckOptions& options, Evidence& seen) {
+void gather_evidence(Session& session, const CheckOptions& options, Evidence& evidence) {
   session.log_in();
   EvidenceReader read(session);
-  seen.server = session.client->origin();
-  seen.version = read({kube::Method::get, "/version", {}, {}}, "get the version of the API server");
-  seen.caller = read(compose_read_request(Operation::identify, {}), "ask for the name of the user");
-  if (check_server(seen).status == CheckStatus::failed) return;
-  seen.discovery = read(kube::ApiCatalogue::requests().back(), "list the API groups");
-  if (served_kinds(seen).empty()) return;
-  read_installed(read, seen);
-  read_controllers(read, session, seen);
-  read_permissions(read, session, options, seen);
-  read_objects(read, session, seen);
-  if (options.trial) seen.tried = try_claim(session, *options.trial);
+  evidence.server = session.client->origin();
+  evidence.version = read({kube::Method::get, "/version", {}, {}}, "get the version of the API server");
+  evidence.caller = read(compose_read_request(Operation::identify, {}), "ask for the name of the user");
+  if (check_server(evidence).status == CheckStatus::failed) return;
+  evidence.discovery = read(kube::ApiCatalogue::requests().back(), "list the API groups");
+  if (served_kinds(evidence).empty()) return;
+  read_installed(read, evidence);
+  read_controllers(read, session, evidence);
+  read_permissions(read, session, options, evidence);
+  read_objects(read, session, evidence);
+  if (options.trial) evidence.tried = try_claim(session, *options.trial);
 }
 
 }  // namespace
 
 ExitCode check_cluster(const CheckOptions& options, const GlobalOptions& global, const core::PluginRegistry& plugins,
                        Console& console, kube::MonoTime started) {
-  Evidence seen;
-  seen.own_version = KONDCTL_VERSION;
-  seen.kinds = plugins.kinds();
-  for (const auto& refused : plugins.refused) seen.refused_plugins.push_back(refused.file + ": " + refused.reason);
+  Evidence evidence;
+  evidence.own_version = KONDCTL_VERSION;
+  evidence.kinds = plugins.kinds();
+  for (const auto& refused : plugins.refused) evidence.refused_plugins.push_back(refused.file + ": " + refused.reason);
   if (const auto session = Session::open(global, no_action, console, started)) {
-    gather_evidence(**session, options, seen);
+    gather_evidence(**session, options, evidence);
   } else {
-    seen.version = session.error();
+    evidence.version = session.error();
   }
-  const CheckLines lines = evaluate_checks(seen);
+  const CheckLines lines = evaluate_checks(evidence);
   const Format format = global.output;
-  console.print(format == Format::json || format == Format::yaml ? to_text(report_json(lines), format)
-                                                                 : report_text(lines, global.colours));
+  console.print(is_structured(format) ? to_text(report_json(lines), format) : report_text(lines, global.colours));
   return has_failure(lines) ? ExitCode::failed : ExitCode::done;
 }
 

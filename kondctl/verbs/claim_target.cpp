@@ -11,104 +11,96 @@
 
 #include <nlohmann/json.hpp>
 
-#include <algorithm>
-#include <chrono>
 #include <fmt/format.h>
-#include <functional>
 #include <random>
 #include <utility>
 
 namespace konductor::kondctl {
 
-Result<ClaimPlace> place_claim(const Session& session, const ActionOptions& options) {
+Result<ClaimTarget> resolve_claim_target(const Session& session, const ActionOptions& options) {
   auto identity = session.identity();
   if (!identity) return identity.error();
   const auto ns = session.claim_ns(*identity);
   if (!ns) return ns.error();
-  ClaimPlace place;
-  place.primitive = {options.name_ns.empty() ? session.ns() : options.name_ns, options.name};
-  place.claim = {*ns, options.claim.claim};
-  place.identity = std::move(*identity);
-  if (place.claim.name.empty()) {
-    // A consumed grant is for one process, and so is one for a parent. So each gets a claim of its own, also in one
-    // Pod.
-    const ClaimOptions& asked = options.claim;
-    const bool has_own_claim = asked.holding.stdio && asked.slot.empty() && (!asked.holder || asked.holding.is_served);
-    if (options.kind->consumes() || has_own_claim) {
+  ClaimTarget target;
+  target.primitive = {options.name_ns.empty() ? session.ns() : options.name_ns, options.name};
+  target.claim = {*ns, options.claim.claim};
+  target.identity = std::move(*identity);
+  if (target.claim.name.empty()) {
+    // A consumed grant and a claim of --stdio belong to one process. So each gets a random name, also within one Pod.
+    const ClaimOptions& flags = options.claim;
+    const bool is_per_process = flags.holding.stdio && flags.slot.empty() && (!flags.holder || flags.holding.is_served);
+    if (options.kind->consumes() || is_per_process) {
       std::random_device random;
-      place.identity.slot += "/" + random_slot(std::uint64_t{random()} << 32U | random());
+      target.identity.slot += "/" + random_slot(std::uint64_t{random()} << 32U | random());
     }
-    name_own_claim(place, claim_name({place.identity.key, place.primitive, place.identity.slot, asked.identity}));
-    if (has_own_claim) place.reserved_name.clear();  // nobody can guess the name, so no request need look for it
-    if (has_own_claim && place.identity.pod && !options.kind->consumes())
-      place.mark = session.orphans().mark_of_parent();
+    name_own_claim(target, claim_name({target.identity.key, target.primitive, target.identity.slot, flags.identity}));
+    if (is_per_process) target.reserved_name.clear();  // a random name cannot be taken by another user
+    if (is_per_process && target.identity.pod && !options.kind->consumes())
+      target.mark = session.orphans().mark_of_parent();
   }
-  return place;
+  return target;
 }
 
-void name_own_claim(ClaimPlace& place, const std::string& name) {
-  place.claim.name = name;
-  place.own_only = true;
-  if (place.identity.pod) place.reserved_name = reserved_claim_name(name, place.identity.pod->uid);
+void name_own_claim(ClaimTarget& target, const std::string& name) {
+  target.claim.name = name;
+  target.own_only = true;
+  if (target.identity.pod) target.reserved_name = reserved_claim_name(name, target.identity.pod->uid);
 }
 
-Result<ClaimPlace> place_known_claim(const Session& session) {
-  auto place = place_claim(session, session.options);
-  if (!place || !session.options.claim.claim.empty() || place->identity.lasting) return place;
+Result<ClaimTarget> resolve_existing_claim(const Session& session) {
+  auto target = resolve_claim_target(session, session.options);
+  if (!target || !session.options.claim.claim.empty() || target->identity.is_stable) return target;
   return Error{Errc::bad_config,
                "outside of a Pod, name the claim: use --claim CLAIM as `acquire` printed it, or --holder TEXT as it "
-               "was given to `acquire`",
-               0};
+               "was given to `acquire`"};
 }
 
-Result<ClaimSearch::Found> find_claim(Session& session, ClaimPlace& place, kube::MonoTime until) {
-  ClaimSearch search(wish_for(session.options, place));
-  while (const auto ask = search.next()) {
+Result<ClaimSearch::Found> find_claim(Session& session, ClaimTarget& target, kube::MonoTime until) {
+  ClaimSearch search(claim_request_for(session.options, target));
+  while (const auto op = search.next()) {
     search.on_response(
-        session.ask(compose_read_request(*ask, search.request()), describe_operation(*ask, search.request()), until));
+        session.send(compose_read_request(*op, search.request()), describe_operation(*op, search.request()), until));
   }
-  place.user = search.request().user;
+  target.user = search.request().user;
   return search.found();
 }
 
-Result<void> check_meant(const Session& session, const ClaimPlace& place, const nlohmann::json& object,
-                         const ClaimSnapshot& view) {
-  const std::string claim = "the claim " + kube::to_string(place.claim);
-  if (view.claim.spec.primitive != place.primitive) {
+Result<void> check_claim_matches(const Session& session, const ClaimTarget& target, const nlohmann::json& object,
+                                 const ClaimSnapshot& snapshot) {
+  const std::string claim = "the claim " + kube::to_string(target.claim);
+  if (snapshot.claim.spec.primitive != target.primitive) {
     return Error{Errc::bad_config,
                  fmt::format("{} is for {} {}, not for {}", claim, session.options.kind->names.singular,
-                             kube::to_string(view.claim.spec.primitive), kube::to_string(place.primitive)),
-                 0};
+                             kube::to_string(snapshot.claim.spec.primitive), kube::to_string(target.primitive))};
   }
   if (session.options.kind->mode == core::Mode::granted) {
-    if (const auto field = difference_of_joining(object, wish_for(session.options, place)); !field.empty())
-      return Error{Errc::bad_config, claim + " has another " + field + " than the flags say; check the flags", 0};
+    if (const auto field = difference_of_joining(object, claim_request_for(session.options, target)); !field.empty())
+      return Error{Errc::bad_config, claim + " has another " + field + " than the flags say; check the flags"};
   }
   if (!session.options.claim.claim.empty()) return {};
-  const std::string other = other_container(object, place.identity.container);
+  const std::string other = other_container(object, target.identity.container);
   if (other.empty()) return {};
-  return Error{
-      Errc::bad_config,
-      claim + " belongs to the container " + other + " of this Pod; if you mean it, use --claim " + place.claim.name,
-      0};
+  return Error{Errc::bad_config, claim + " belongs to the container " + other +
+                                     " of this Pod; if you mean it, use --claim " + target.claim.name};
 }
 
-ClaimRequest wish_for(const ActionOptions& options, const ClaimPlace& place) {
+ClaimRequest claim_request_for(const ActionOptions& options, const ClaimTarget& target) {
   ClaimRequest request;
   request.kind = options.kind;
-  request.primitive = place.primitive;
-  request.claim = place.claim;
-  request.pod = place.identity.pod;
-  request.container = place.identity.container;
-  request.host = place.identity.host;
+  request.primitive = target.primitive;
+  request.claim = target.claim;
+  request.pod = target.identity.pod;
+  request.container = target.identity.container;
+  request.host = target.identity.host;
   request.is_exclusive = options.action != core::Action::acquire;
-  request.own_only = place.own_only;
-  request.reserved_name = place.reserved_name;
-  request.user = place.user;
-  request.mark = place.mark;
-  request.holder = place.identity.holder;
+  request.own_only = target.own_only;
+  request.reserved_name = target.reserved_name;
+  request.user = target.user;
+  request.mark = target.mark;
+  request.holder = target.identity.holder;
   request.ttl = options.claim.ttl;
-  // `run` and `hold` end their work if they cannot renew. So the next holder need not wait for the end of the Pod.
+  // `run` and `hold` stop their work if they cannot renew, so the next holder need not wait for the Pod to end.
   const bool renews = options.action != core::Action::acquire && options.kind->offers_lifetime();
   request.lifetime = renews ? core::ClaimLifetime::ttl : options.claim.lifetime;
   request.priority = options.claim.priority;
@@ -124,7 +116,7 @@ ClaimRequest wish_for(const ActionOptions& options, const ClaimPlace& place) {
   return request;
 }
 
-std::string other_claims_of_holder(Session& session, const ClaimPlace& place, kube::MonoTime until) {
+std::string other_claims_of_holder(Session& session, const ClaimTarget& target, kube::MonoTime until) {
   const core::KindDeclaration& kind = *session.options.kind;
   if (!session.options.claim.holder) return {};
   const std::string selector = "spec." + kind.primitive_field + "=" + session.options.name;
@@ -132,13 +124,13 @@ std::string other_claims_of_holder(Session& session, const ClaimPlace& place, ku
   if (!listed) return {};
   std::vector<ClaimSnapshot> claims;
   for (const nlohmann::json& object : *listed) {
-    auto view = parse_claim_snapshot(object, kind);
-    // A claim for another value than the typed one is not what the user means.
-    const std::string& typed = session.options.claim.identity;
-    if (!typed.empty() && kube::text_at(object, "spec." + kind.identity_field) != typed) continue;
-    if (view && view->claim.spec.primitive == session.primitive()) claims.push_back(std::move(*view));
+    auto snapshot = parse_claim_snapshot(object, kind);
+    // Skip claims with another identity than the one that the user gave.
+    const std::string& wanted = session.options.claim.identity;
+    if (!wanted.empty() && kube::text_at(object, "spec." + kind.identity_field) != wanted) continue;
+    if (snapshot && snapshot->claim.spec.primitive == session.primitive()) claims.push_back(std::move(*snapshot));
   }
-  std::string hint = describe_claims_of_holder(claims, *session.options.claim.holder, place.claim.name);
+  std::string hint = describe_claims_of_holder(claims, *session.options.claim.holder, target.claim.name);
   const auto* flag =
       kind.identity_field.empty() ? nullptr : session.options.command->flag_for("spec." + kind.identity_field);
   if (!hint.empty() && flag != nullptr && session.options.claim.identity.empty())

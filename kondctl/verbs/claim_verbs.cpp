@@ -14,14 +14,13 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
 ClaimSettings claim_settings(Session& session, const ActionOptions& options) {
   ClaimSettings settings;
   static_cast<MachineSettings&>(settings) = session.machine_settings();
   settings.delete_orphans = std::bind_front(&OrphanSweeper::sweep, &session.orphans());
-  if (!session.global.words_on_terminal || session.global.quiet) return settings;
+  if (!session.global.stderr_is_terminal || session.global.quiet) return settings;
   settings.describe_position = [&session, &options](const nlohmann::json& primitive, const nlohmann::json& claims,
                                                     const std::string& uid) {
     return place_in_line(claims, *options.kind, primitive, uid, session.client->server_now());
@@ -37,27 +36,28 @@ Result<ClaimPlan> plan_claims(Session& session) {
   const auto order = in_acquisition_order(session.options, session.ns());
   if (!order) return order.error();
   if (const auto ok = check_work_created(*order, session.client->server_now()); !ok) return ok.error();
-  ClaimPlan plan{{}, {.recovers = !holding.stdio}, session.ready()};
+  ClaimPlan plan{{}, {.recovers = !holding.stdio}, session.ready_at()};
   if (holding.stop_grace) plan.stop.stop_grace = *holding.stop_grace;
-  for (const ActionOptions* one : *order) {
-    const auto place = place_claim(session, *one);
-    if (!place) return place.error();
-    plan.needs.push_back({wish_for(*one, *place), claim_settings(session, *one), !one->claim.identity.empty()});
+  for (const ActionOptions* options : *order) {
+    const auto target = resolve_claim_target(session, *options);
+    if (!target) return target.error();
+    plan.claims.push_back(
+        {claim_request_for(*options, *target), claim_settings(session, *options), !options->claim.identity.empty()});
   }
   return plan;
 }
 
-ExitCode get_claims(Session& session, std::span<const core::KindDeclaration> kinds) {
+ExitCode run_claim_verb(Session& session, std::span<const core::KindDeclaration> kinds) {
   auto plan = plan_claims(session);
   if (!plan) return report(session.console, plan.error());
   const auto run = [&session, kinds, is_nested = plan->is_nested()](ClaimCall& call) {
     std::signal(SIGPIPE, SIG_IGN);  // the claims must be released even if nobody reads our output
     std::optional<DeadlockSearch> search;
     if (is_nested) search.emplace(session, kinds).add(session.console, [&call] { return call.awaited(); });
-    return run_alone(call);
+    return run_standalone(call);
   };
   if (session.options.action == core::Action::acquire) return acquire(session, std::move(*plan), run);
-  session.console.never_wait();
+  session.console.never_block();
   if (session.options.action == core::Action::hold) return hold(session, std::move(*plan), run);
   auto guard = GroupGuard::start();
   if (!guard) return report(session.console, guard.error());

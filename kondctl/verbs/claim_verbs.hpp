@@ -4,14 +4,15 @@
 
 #include <span>
 
+/// The verbs that get claims: `acquire`, `hold` and `run`.
 namespace konductor::kondctl {
 
 /// Returns the claims that the session's command line asks for.
 Result<ClaimPlan> plan_claims(Session& session);
-/// Carries out `acquire`, `hold` or `run`. `kinds` has all kinds if this process waits inside a `run`.
-ExitCode get_claims(Session& session, std::span<const core::KindDeclaration> kinds);
+/// Runs the session's verb. `kinds` must have all kinds if this process waits inside a `run`, for the deadlock search.
+ExitCode run_claim_verb(Session& session, std::span<const core::KindDeclaration> kinds);
 
-/// Runs a call as run_alone() does, and searches for deadlocks meanwhile.
+/// Runs a call as run_standalone() does, and searches for deadlocks meanwhile.
 using RunClaimCall = std::function<ExitCode(ClaimCall& call)>;
 ExitCode acquire(Session& session, ClaimPlan plan, const RunClaimCall& run);
 ExitCode hold(Session& session, ClaimPlan plan, const RunClaimCall& run);

@@ -12,32 +12,30 @@
 #include <chrono>
 
 namespace konductor::kondctl {
-
 namespace {
 
-using Also = Completion::Also;
+using Lookup = Completion::Lookup;
 
-constexpr kube::Duration for_a_tab = std::chrono::seconds{2};
-constexpr std::size_t longest_help = 100;
+constexpr kube::Duration lookup_timeout = std::chrono::seconds{2};
+constexpr std::size_t max_help_length = 100;
 
 const kube::Resource namespaces{"", "v1", "namespaces"};
 
-// The shell inserts the name into the command line as it is. Objects of the API have no other characters in their
-// names.
-bool is_harmless(const std::string& name) {
+// The shell inserts a name into the command line unquoted. Names of these resources have no other characters.
+bool is_shell_safe(const std::string& name) {
   return std::ranges::all_of(
       name, [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '.'; });
 }
 
-/// Objects whose names can be at the cursor.
-struct Offer {
+/// A resource whose objects' names are offered.
+struct NameSource {
   kube::Resource resource;
   std::string before = {};  // goes before each name: "job/"
 };
 
-/// A type that `why` takes.
+/// A type of object that `why` accepts.
 struct ObjectType {
-  std::vector<std::string> words;  // the usual one is first
+  std::vector<std::string> names;  // the preferred name is first
   kube::Resource resource;
   bool is_common = false;  // it is offered before a letter is typed
   bool can_be_tried = false;
@@ -65,67 +63,67 @@ std::vector<ObjectType> object_types(const CommandDescription& commands) {
   return types;
 }
 
-std::vector<Offer> offers_for(const Completion& completion, const CommandDescription& commands) {
-  if (completion.also == Also::namespaces) return {{namespaces}};
-  if (completion.also == Also::service_accounts) return {{kube::Resource{"", "v1", "serviceaccounts"}}};
-  const bool is_tried = completion.also == Also::objects_to_try;
-  if (completion.also != Also::objects && !is_tried) {
+std::vector<NameSource> sources_for(const Completion& completion, const CommandDescription& commands) {
+  if (completion.lookup == Lookup::namespaces) return {{namespaces}};
+  if (completion.lookup == Lookup::service_accounts) return {{kube::Resource{"", "v1", "serviceaccounts"}}};
+  const bool is_tried = completion.lookup == Lookup::objects_to_try;
+  if (completion.lookup != Lookup::objects && !is_tried) {
     if (completion.kind == nullptr) return {};
-    return {
-        {completion.also == Also::claims ? completion.kind->claim_resource() : completion.kind->primitive_resource()}};
+    return {{completion.lookup == Lookup::claims ? completion.kind->claim_resource()
+                                                 : completion.kind->primitive_resource()}};
   }
-  const std::string typed = builtin_type(completion.type).value_or(completion.type);
-  std::vector<Offer> offers;
+  const std::string wanted_type = builtin_type(completion.type).value_or(completion.type);
+  std::vector<NameSource> sources;
   for (const ObjectType& type : object_types(commands)) {
     if (is_tried && !type.can_be_tried) continue;
-    if (!typed.empty() && std::ranges::count(type.words, typed) > 0) return {{type.resource}};
-    if (typed.empty() &&
-        (completion.prefix.empty() ? type.is_common : type.words.front().starts_with(completion.prefix)))
-      offers.push_back({type.resource, type.words.front() + "/"});
+    if (!wanted_type.empty() && std::ranges::count(type.names, wanted_type) > 0) return {{type.resource}};
+    if (wanted_type.empty() &&
+        (completion.prefix.empty() ? type.is_common : type.names.front().starts_with(completion.prefix)))
+      sources.push_back({type.resource, type.names.front() + "/"});
   }
-  return offers;
+  return sources;
 }
 
-std::vector<std::string> names_of(const std::vector<Offer>& offers, Session& session) {
-  const kube::MonoTime until = session.limit(for_a_tab);
+std::vector<std::string> names_of(const std::vector<NameSource>& sources, Session& session) {
+  const kube::MonoTime until = session.deadline(lookup_timeout);
   std::vector<std::string> names;
-  for (const auto& [resource, before] : offers) {
+  for (const auto& [resource, before] : sources) {
     if (resource.plural.empty()) continue;
     const auto objects = session.list(resource, resource == namespaces ? "" : session.ns(), {}, until);
     if (!objects) continue;
     for (const nlohmann::json& object : *objects) {
       const std::string& name = kube::text_at(object, "metadata.name");
-      if (is_harmless(name)) names.push_back(before + name);
+      if (is_shell_safe(name)) names.push_back(before + name);
     }
   }
   return names;
 }
 
 std::string completion_line(const std::string& text, const std::string& help) {
-  return text + (help.empty() ? "" : "\t" + kube::one_line(help, longest_help)) + "\n";
+  return text + (help.empty() ? "" : "\t" + kube::one_line(help, max_help_length)) + "\n";
 }
 
-void offer_names(const Completion& completion, const std::vector<Offer>& offers, Console& console,
+void print_names(const Completion& completion, const std::vector<NameSource>& sources, Console& console,
                  kube::MonoTime started) {
   Console silent([](const Note&) {}, completion.global);
-  const auto session = Session::open(completion.global, no_action, silent, started, Session::Asks::nothing);
+  const auto session = Session::open(completion.global, no_action, silent, started, Session::Prompts::never);
   if (!session) return;
-  for (const std::string& name : names_of(offers, **session)) {
+  for (const std::string& name : names_of(sources, **session)) {
     if (name.starts_with(completion.prefix)) console.print(completion_line(completion.before + name, {}));
   }
 }
 
 }  // namespace
 
-ExitCode offer(const CommandDescription& commands, std::span<const std::string> words, Console& console,
-               kube::MonoTime started, Asker asker) {
-  const Completion completion = complete(commands, words);
-  const bool files = completion.also == Also::files;
-  if (files && asker == Asker::script) console.print(":files\n");
-  for (const Completion::Word& word : completion.words) console.print(completion_line(word.text, word.help));
-  if (!files && completion.also != Also::nothing)
-    offer_names(completion, offers_for(completion, commands), console, started);
-  if (asker == Asker::kubectl) console.print(files ? kubectl_and_files : kubectl_no_files);
+ExitCode print_completions(const CommandDescription& commands, std::span<const std::string> names, Console& console,
+                           kube::MonoTime started, Completer completer) {
+  const Completion completion = complete(commands, names);
+  const bool files = completion.lookup == Lookup::files;
+  if (files && completer == Completer::script) console.print(":files\n");
+  for (const Completion::Candidate& word : completion.candidates) console.print(completion_line(word.text, word.help));
+  if (!files && completion.lookup != Lookup::nothing)
+    print_names(completion, sources_for(completion, commands), console, started);
+  if (completer == Completer::kubectl) console.print(files ? kubectl_and_files : kubectl_no_files);
   return ExitCode::done;
 }
 

@@ -11,21 +11,22 @@
 
 namespace konductor::kondctl {
 
-/// A wait for conditions that are given by flags: its machine, and what the user is told before and after it.
-class Evaluation {
+/// A wait for conditions that flags describe, without a stored primitive. It owns the state machine, and prints the
+/// warnings and errors around it. The command and `serve` both use it.
+class ConditionWait {
  public:
   /// The session must outlive it.
-  Evaluation(Session& session, std::span<const core::KindDeclaration> kinds);
-  Evaluation(const Evaluation&) = delete;
-  Evaluation& operator=(const Evaluation&) = delete;
-  ~Evaluation() = default;
+  ConditionWait(Session& session, std::span<const core::KindDeclaration> kinds);
+  ConditionWait(const ConditionWait&) = delete;
+  ConditionWait& operator=(const ConditionWait&) = delete;
+  ~ConditionWait() = default;
 
   [[nodiscard]] EvaluationMachine& machine() { return machine_; }
   /// Returns whether a condition has a type that may be a kind whose plugin is missing.
   [[nodiscard]] bool has_unknown_types() const { return !unknown_types_.empty(); }
-  /// Only the host can name the plugin that a wait lacks.
-  void warn_of(const MissingKinds& missing);
-  /// Prints all but the result.
+  /// Warns of each condition on a kind whose plugin this kondctl lacks.
+  void warn_of_missing_plugins(const MissingKinds& missing);
+  /// Prints the outcome's error and warnings. The caller prints the result.
   void report(const WaitOutcome& outcome);
 
  private:

@@ -14,13 +14,14 @@
 namespace konductor::kondctl {
 namespace {
 
-/// People know a cluster by its context. In a Pod there is none.
+/// Returns the kubeconfig's context, or the server's address if there is none, as in a Pod.
 std::string name_of_cluster(const Session& session) {
   const auto& flags = session.global;
   const std::string context = kube::chosen_context({flags.kubeconfig, flags.context}, kube::system_environment());
   return context.empty() ? session.client->origin() : kube::one_line(context);
 }
 
+// `kondctl dashboard`: rebuilds the wait graph after each change, and serves it on localhost under a secret path.
 class Dashboard {
  public:
   Dashboard(Session& session, const DashboardOptions& options, const Catalogue& catalogue)
@@ -35,7 +36,7 @@ class Dashboard {
  private:
   void on_change() {
     const Snapshot cluster{survey_.inventory(), session_.client->server_now()};
-    graph_ = Graph();  // so that the next one reuses its memory
+    graph_ = Graph();  // free the old graph first, so that the new one reuses its memory
     graph_ = build_graph(cluster.inventory, Workers::involved, cluster.now);
     survey_.notify_at(graph_.valid_until);
     feed_.update(graph_, cluster);
@@ -47,20 +48,20 @@ class Dashboard {
     if (!secret) return fail(secret.error());
     secret_ = std::move(*secret);
     auto server = kube::ProbeServer::listen_for_browsers(
-        session_.io.get_executor(), port_, [this](const kube::ProbeRequest& request) { return answer(request); });
+        session_.io.get_executor(), port_, [this](const kube::ProbeRequest& request) { return respond(request); });
     if (!server) return fail(server.error());
     server_ = std::move(*server);
     session_.console.print(fmt::format("http://127.0.0.1:{}/{}/\n", server_->port(), secret_));
-    if (session_.global.words_on_terminal)
+    if (session_.global.stderr_is_terminal)
       session_.console.note(
           "open this address in a browser. It shows your view of the cluster, so keep it secret; Ctrl-C ends the "
           "dashboard");
   }
 
-  kube::ProbeResponse answer(const kube::ProbeRequest& request) {
-    SiteResponse given = site_response({request.host, request.path, request.query}, secret_, feed_,
-                                       {graph_, survey_.stale(), session_.client->server_now()});
-    return {given.status, std::move(given.body), std::move(given.content_type), site_headers};
+  kube::ProbeResponse respond(const kube::ProbeRequest& request) {
+    SiteResponse response = site_response({request.host, request.path, request.query}, secret_, feed_,
+                                          {graph_, survey_.stale(), session_.client->server_now()});
+    return {response.status, std::move(response.body), std::move(response.content_type), site_headers};
   }
 
   void fail(const Error& error) { survey_.finish(report(session_.console, error)); }

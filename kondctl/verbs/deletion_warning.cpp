@@ -19,26 +19,26 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::size_t most_named_waiters = 3;
-constexpr std::size_t longest_waiter = 100;  // so that the advice at the end of the warning is never cut off
+constexpr std::size_t max_named_waiters = 3;
+constexpr std::size_t max_waiter_length = 100;  // so that the advice at the end of the warning is never cut off
 
-std::string has_waiting(std::int64_t count) {
+std::string waiting_count_text(std::int64_t count) {
   return count <= 0 ? std::string{} : fmt::format("has {} waiting claim{}", count, count == 1 ? "" : "s");
 }
 
-/// Returns "has 5 waiting claims (a, b, c and 2 more)", or an empty text.
-std::string about_waiters(const std::vector<ListedClaim>& waiting) {
+/// Returns "has 5 waiting claims (a, b, c and 2 more)", or an empty string.
+std::string describe_waiters(const std::vector<ListedClaim>& waiting) {
   if (waiting.empty()) return {};
-  const std::size_t named = std::min(waiting.size(), most_named_waiters);
+  const std::size_t named = std::min(waiting.size(), max_named_waiters);
   std::string names;
   for (std::size_t i = 0; i < named; ++i) {
     const core::Claim& claim = waiting[i].view.claim;
     const std::string ns_prefix = claim.crosses_namespaces() ? claim.metadata.name.ns + "/" : "";
     const std::string name = claim.spec.holder.empty() ? claim.metadata.key : ns_prefix + claim.spec.holder;
-    names += (i == 0 ? "" : ", ") + kube::one_line(name, longest_waiter);
+    names += (i == 0 ? "" : ", ") + kube::one_line(name, max_waiter_length);
   }
   if (named < waiting.size()) names += fmt::format(" and {} more", waiting.size() - named);
-  return fmt::format("{} ({})", has_waiting(std::ssize(waiting)), names);
+  return fmt::format("{} ({})", waiting_count_text(std::ssize(waiting)), names);
 }
 
 }  // namespace
@@ -48,14 +48,15 @@ std::string deletion_warning(const core::KindDeclaration& kind, const json& prim
   const kube::NamespacedName name = name_of(primitive);
   std::string finding;
   if (kind.mode != core::Mode::granted) {
-    // Those who wait for such a kind only watch it. They leave no trace in the cluster.
+    // Clients wait for such a kind with a watch and create no claim, so kondctl cannot know whether any exist.
     const bool is_awaited = !kind.wait.open_phase.empty() &&
                             core::wait_verdict(primitive, kind.wait, {}).kind == core::WaitVerdict::Kind::waiting;
     if (is_awaited) finding = fmt::format("was not {} yet", kind.wait.open_phase);
   } else if (claims) {
-    finding = about_waiters(sorted_claims(std::move(*claims), kind, name).waiting);
+    finding = describe_waiters(sorted_claims(std::move(*claims), kind, name).waiting);
   } else if (core::counts_waiting(kind)) {
-    finding = has_waiting(kube::integer_at(primitive, fmt::format("status.{}", core::waiting_field)).value_or(0));
+    finding =
+        waiting_count_text(kube::integer_at(primitive, fmt::format("status.{}", core::waiting_field)).value_or(0));
   } else {
     finding = "may have waiting claims, which kondctl could not list";
   }

@@ -10,8 +10,8 @@
 
 namespace konductor::kondctl {
 
-/// Returns the warning for a user who has deleted this primitive. Empty if nobody can be waiting for it. `claims` may
-/// have those of other primitives too. It is absent if they could not be listed: the primitive's status then counts.
+/// Returns the warning that a deleted primitive had waiters, or an empty string. `claims` may include claims of other
+/// primitives. If they could not be listed, pass nullopt: the count in the primitive's status is used instead.
 [[nodiscard]] std::string deletion_warning(const core::KindDeclaration& kind, const nlohmann::json& primitive,
                                            std::optional<std::vector<nlohmann::json>> claims);
 

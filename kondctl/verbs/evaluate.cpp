@@ -11,22 +11,22 @@ namespace konductor::kondctl {
 ExitCode evaluate(Session& session, std::span<const core::KindDeclaration> kinds) {
   const ActionOptions& options = session.options;
   if (!options.name.empty()) return wait(session);
-  Evaluation evaluation(session, kinds);
-  if (evaluation.has_unknown_types()) {
-    const PendingSignals signals(session.io.get_executor(), termination_signals);  // the wait knows how to end
-    evaluation.warn_of(find_missing_kinds(session, kinds));
+  ConditionWait condition_wait(session, kinds);
+  if (condition_wait.has_unknown_types()) {
+    const PendingSignals signals(session.io.get_executor(), termination_signals);  // the wait handles them later
+    condition_wait.warn_of_missing_plugins(find_missing_kinds(session, kinds));
   }
-  const WaitOutcome outcome = EvaluationRun(session, evaluation.machine()).run();
-  evaluation.report(outcome);
+  const WaitOutcome outcome = EvaluationDriver(session, condition_wait.machine()).run();
+  condition_wait.report(outcome);
   if (outcome.code != ExitCode::done) return outcome.code;
   const Format format = session.global.output;
-  if (format == Format::json || format == Format::yaml) {
+  if (is_structured(format)) {
     session.console.print(to_text({{"kind", options.kind->names.kind},
                                    {"namespace", session.ns()},
                                    {"phase", outcome.phase},
                                    {"served", outcome.served},
                                    {"message", outcome.phase_message},
-                                   {"status", evaluation.machine().status()}},
+                                   {"status", condition_wait.machine().status()}},
                                   format));
   } else if (format != Format::name) {  // this result has no name to print
     session.console.print(outcome.phase + (outcome.phase_message.empty() ? "" : ": " + outcome.phase_message) + "\n");

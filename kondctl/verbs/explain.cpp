@@ -1,9 +1,8 @@
-#include "kondctl/verbs/explain.hpp"
-
 #include "core/model/claim_list.hpp"
 #include "jobs/manifests/key_table.hpp"
 #include "jobs/workloads/workload_table.hpp"
 #include "kondctl/commands/explanation.hpp"
+#include "kondctl/verbs/actions.hpp"
 #include "kube/values/text.hpp"
 
 #include <algorithm>
@@ -26,11 +25,12 @@ constexpr const char* how_pods_wait =
     "has come. For a Deployment or another workload write all of this in its Pod template. Put numbers in quotes. See "
     "also `kondctl explain job`.";
 
-std::optional<KeyRow::On> workload_called(const std::string& word) {
-  const auto is = [&word](const std::string& singular) { return word == singular || word == singular + "s"; };
+std::optional<KeyRow::On> workload_named(const std::string& word) {
+  const auto matches = [&word](const std::string& singular) { return word == singular || word == singular + "s"; };
   for (const char* name : {"pod", "po", "deployment", "deploy", "statefulset", "sts", "daemonset", "ds"})
-    if (is(name)) return KeyRow::On::pod;
-  if (is("cronjob") || is("cj") || std::ranges::any_of(jobs::built_in_types(), is, &jobs::WorkloadType::singular))
+    if (matches(name)) return KeyRow::On::pod;
+  if (matches("cronjob") || matches("cj") ||
+      std::ranges::any_of(jobs::built_in_types(), matches, &jobs::WorkloadType::singular))
     return KeyRow::On::job;
   return std::nullopt;
 }
@@ -58,10 +58,10 @@ std::string key_sections(std::vector<KeyRow> table, KeyRow::On on) {
 }  // namespace
 
 Result<std::string> explain_topic(std::span<const core::KindDeclaration> kinds, const std::string& topic) {
-  auto of_kind = explain(kinds, topic);
+  auto kind_text = explain(kinds, topic);
   const std::string word = kube::in_lower_case(kube::trimmed(topic.substr(0, topic.find('.'))));
-  const auto on = workload_called(word);
-  if (of_kind || !on || kinds.empty() || core::kind_named(kinds, word) != nullptr) return of_kind;
+  const auto on = workload_named(word);
+  if (kind_text || !on || kinds.empty() || core::kind_named(kinds, word) != nullptr) return kind_text;
   return "DESCRIPTION:\n" + wrapped_description(*on == KeyRow::On::job ? how_jobs_wait : how_pods_wait) +
          key_sections(jobs::key_table(kinds), *on);
 }

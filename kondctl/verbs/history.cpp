@@ -1,12 +1,10 @@
-#include "kondctl/verbs/history.hpp"
-
 #include "core/model/primitive.hpp"
 #include "kondctl/client/elections.hpp"
 #include "kondctl/client/operator_logs.hpp"
 #include "kondctl/history/collector.hpp"
 #include "kondctl/history/log_reader.hpp"
 #include "kondctl/os/input_file.hpp"
-#include "kondctl/verbs/output.hpp"
+#include "kondctl/verbs/actions.hpp"
 #include "kube/os/clock.hpp"
 
 #include <nlohmann/json.hpp>
@@ -23,46 +21,47 @@ constexpr const char* causes_of_empty_log =
     "Usually the log was just rotated, and only a log store has the older lines. Otherwise the operator's --log-level "
     "hides info, or its release is 0.3 or older";
 
-struct PresentState {
+struct CurrentState {
   PresentClaims claims;
   bool is_absent = false;  // the API server says that the object does not exist
 };
 
-PresentState read_present(Session& session, const HistoryQuery& query, bool has_files) {
+// Reads the primitive's current claims, which complete the log. A failure is only recorded in the result.
+CurrentState read_current_state(Session& session, const HistoryQuery& query, bool has_files) {
   const core::KindDeclaration& kind = *query.kind;
   const kube::Request request = kube::get(kind.primitive_resource(), query.object);
-  const std::string doing = fmt::format("get {} {}", kind.display_name(), kube::to_string(query.object));
-  // With an export the cluster is optional, so nobody should wait for it.
+  const std::string operation = fmt::format("get {} {}", kind.display_name(), kube::to_string(query.object));
+  // With --from the cluster is optional, so make only one short attempt.
 
-  const auto object = has_files ? ask_once(session, request, doing)
-                                : session.ask(request, doing, kube::mono_now() + Session::for_objects);
-  PresentState present{{session.client->server_now(), {}, {}}, !object && object.error().code == Errc::not_found};
-  if (!object && !present.is_absent) present.claims.why_unknown = object.error().detail;
-  if (!present.claims.why_unknown.empty() || kind.mode != core::Mode::granted) return present;
+  const auto object = has_files ? send_once(session, request, operation)
+                                : session.send(request, operation, kube::mono_now() + Session::default_timeout);
+  CurrentState current{{session.client->server_now(), {}, {}}, !object && object.error().code == Errc::not_found};
+  if (!object && !current.is_absent) current.claims.why_unknown = object.error().detail;
+  if (!current.claims.why_unknown.empty() || kind.mode != core::Mode::granted) return current;
   if (has_files) session.console.note("the present holders are those of the cluster at " + session.client->origin());
   const auto list = [&](const std::string& ns) {
     return session.list(kind.claim_resource(), ns, "spec." + kind.primitive_field + "=" + query.object.name,
-                        kube::mono_now() + Session::for_claims);
+                        kube::mono_now() + Session::claim_update_timeout);
   };
   const bool is_shared = object && core::may_be_held_elsewhere(*object);
   auto listed = list(is_shared ? "" : query.object.ns);
-  if (!listed) present.claims.why_unknown = listed.error().detail;
+  if (!listed) current.claims.why_unknown = listed.error().detail;
   if (!listed && is_shared) listed = list(query.object.ns);
-  if (!listed) return present;
+  if (!listed) return current;
   for (const nlohmann::json& item : *listed) {
     auto claim = core::parse_claim(item, kind);
-    if (claim && claim->spec.primitive == query.object) present.claims.claims.push_back(std::move(*claim));
+    if (claim && claim->spec.primitive == query.object) current.claims.claims.push_back(std::move(*claim));
   }
-  return present;
+  return current;
 }
 
-using TakePiece = std::function<bool(std::string_view)>;
+using ChunkConsumer = std::function<bool(std::string_view)>;
 
 enum class LogContent { history, unreadable_history, no_history };
 
-/// Gives the collector the lines of one log. `read` calls its argument with each piece.
+/// Passes the lines of one log to the collector. `read` calls its argument with each chunk of the log.
 Result<LogContent> collect_log(HistoryCollector& collector, Console& console, const std::string& name,
-                               const std::function<Result<void>(const TakePiece&)>& read) {
+                               const std::function<Result<void>(const ChunkConsumer&)>& read) {
   bool has_lines = false;
   LogReader reader([&](core::HistoryLine&& line) {
     has_lines = true;
@@ -81,7 +80,7 @@ Result<LogContent> collect_log(HistoryCollector& collector, Console& console, co
   return reader.has_marker() ? LogContent::unreadable_history : LogContent::no_history;
 }
 
-/// Returns a sentence for each export that has the history in an unreadable form, or an error if none is readable.
+/// Returns a message for each export that has the history in an unreadable form, or an error if none is readable.
 Result<std::vector<std::string>> collect_files(HistoryCollector& collector, const HistoryOptions& options,
                                                Console& console) {
   std::vector<std::string> unread;
@@ -104,19 +103,20 @@ Result<std::vector<std::string>> collect_files(HistoryCollector& collector, cons
                            core::history_marker, causes_of_empty_log)};
 }
 
-/// Returns a sentence for each log that could not be read, or an error if none could.
+/// Returns a message for each log that could not be read, or an error if none could.
 Result<std::vector<std::string>> collect_pods(HistoryCollector& collector, Session& session,
                                               const std::vector<OperatorLog>& logs) {
   std::vector<std::string> unread;
   std::size_t failures = 0;
   for (const OperatorLog& log : logs) {
-    const auto read = collect_log(collector, session.console, "pod " + log.pod.name,
-                                  [&](const TakePiece& take) { return read_operator_log(session, log, take); });
+    const auto read = collect_log(collector, session.console, "pod " + log.pod.name, [&](const ChunkConsumer& consume) {
+      return read_operator_log(session, log, consume);
+    });
     collector.end_log(read && log.is_running);
     if (collector.is_too_large()) break;
     if (read) continue;
     if (++failures == logs.size() && !collector.has_lines()) return read.error();
-    // Such a log is like that of a deleted Pod: if its container has led, the other logs show a gap.
+    // Treat it like a deleted Pod's log: if this container was the leader, the other logs show a gap.
     if (log.may_be_gone) {
       session.console.detail(read.error().detail);
     } else {
@@ -130,7 +130,7 @@ Result<std::vector<std::string>> collect_pods(HistoryCollector& collector, Sessi
   return unread;
 }
 
-void say_how_to_export(Console& console) {
+void print_export_commands(Console& console) {
   console.lines("--from reads what these commands export from Cloud Logging, CloudWatch, Azure Monitor and Loki:",
                 export_commands(operator_namespace()));
 }
@@ -149,27 +149,26 @@ ExitCode history(const HistoryOptions& options, const GlobalOptions& global,
   auto query = parse_history_query(options.object, options, kinds, kube::wall_now());
   if (!query) return report(console, query.error());
   const bool has_files = !options.files.empty();
-  const auto session =
-      Session::open(global, no_action, console, started, has_files ? Session::Asks::nothing : Session::Asks::the_user);
+  const auto session = Session::open(global, no_action, console, started,
+                                     has_files ? Session::Prompts::never : Session::Prompts::allowed);
   if (!session && !has_files) return report(console, session.error());
   if (query->object.ns.empty()) query->object.ns = session ? (*session)->ns() : global.ns;
   if (query->object.ns.empty()) query->object.ns = "default";
   if (!has_files) (*session)->log_in();
   const auto logs = has_files ? std::vector<OperatorLog>{} : find_operator_logs(**session);
   if (!logs) return report(console, logs.error());
-  const PresentState present = session ? read_present(**session, *query, has_files)
-                                       : PresentState{{kube::wall_now(), {}, session.error().detail}};
+  const CurrentState current = session ? read_current_state(**session, *query, has_files)
+                                       : CurrentState{{kube::wall_now(), {}, session.error().detail}};
   HistoryCollector collector(*query);
   auto unread = has_files ? collect_files(collector, options, console) : collect_pods(collector, **session, *logs);
   const ExitCode code = unread ? ExitCode::done : report(console, unread.error());
-  if (!collector.has_lines() || (has_files && unread && !unread->empty())) say_how_to_export(console);
+  if (!collector.has_lines() || (has_files && unread && !unread->empty())) print_export_commands(console);
   if (!unread) return code;
   if (collector.is_too_large()) return report(console, too_many_rows());
-  const HistoryReport answer = std::move(collector).report(present.claims, std::move(*unread));
+  const HistoryReport result = std::move(collector).report(current.claims, std::move(*unread));
   const Format format = global.output;
-  console.print(format == Format::json || format == Format::yaml ? to_text(as_json(answer), format)
-                                                                 : as_text(answer, format == Format::wide));
-  if (!present.is_absent || answer.is_mentioned || !answer.rows.empty()) return ExitCode::done;
+  console.print(is_structured(format) ? to_text(as_json(result), format) : as_text(result, format == Format::wide));
+  if (!current.is_absent || result.is_mentioned || !result.rows.empty()) return ExitCode::done;
   return report(console, {Errc::not_found, fmt::format("{} {} does not exist, and the log does not mention it",
                                                        query->kind->display_name(), kube::to_string(query->object))});
 }

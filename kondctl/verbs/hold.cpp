@@ -11,21 +11,20 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
-constexpr std::size_t longest_input_line = 1024;
+constexpr std::size_t max_input_line_bytes = 1024;
 
-/// A ParentCall that has standard input and the signals to itself.
+/// The call of `hold --stdio`: a ParentCall that also reads standard input and handles signals itself.
 class StdioCall : public ParentCall {
  public:
   using ParentCall::ParentCall;
 
-  [[nodiscard]] const std::string& how_finished() const { return how_finished_; }
+  [[nodiscard]] const std::string& finish_reason() const { return finish_reason_; }
 
-  void finish_once(WorkEnded work, const std::string& how) {
-    if (!how_finished_.empty()) return;
-    how_finished_ = how;
+  void finish_once(WorkEnded work, const std::string& reason) {
+    if (!finish_reason_.empty()) return;
+    finish_reason_ = reason;
     finish(work);
   }
 
@@ -33,8 +32,8 @@ class StdioCall : public ParentCall {
     Console& console = session().console;
     const auto lines = input_.feed(bytes.empty() ? "\n" : bytes);  // the last line may lack its line break
     if (!lines) {
-      input_ = kube::LineSplitter(longest_input_line);
-      return console.note(fmt::format("ignoring a line of standard input of over {} bytes", longest_input_line));
+      input_ = kube::LineSplitter(max_input_line_bytes);
+      return console.note(fmt::format("ignoring a line of standard input of over {} bytes", max_input_line_bytes));
     }
     for (const std::string& line : *lines) {
       if (const auto work = parse_stdio_line(line))
@@ -43,31 +42,31 @@ class StdioCall : public ParentCall {
     }
   }
 
-  // Ctrl-C and a service manager signal the parent too. Its work may continue for a while.
+  // Ctrl-C and service managers signal the parent too, whose work may continue for a while. So a held claim stays held.
   void on_signal(int /*number*/) override {
     if (!was_granted() || is_terminal(StandardFile::input)) return finish_once({}, "kondctl got a signal");
     session().console.note("got a signal, but keeps the claim until standard input ends");
   }
 
  private:
-  kube::LineSplitter input_{longest_input_line};
-  std::string how_finished_;
+  kube::LineSplitter input_{max_input_line_bytes};
+  std::string finish_reason_;
 };
 
 ExitCode hold_for_parent(Session& session, ClaimPlan plan, const RunClaimCall& run) {
   std::optional<StdioCall> call;
   Parent parent(session, session.options.claim.holding.parent,
                 {.read = [&call](std::string_view bytes) { call->on_input(bytes); },
-                 .left = [&call](const std::string& how) { call->finish_once({}, how); }});
+                 .gone = [&call](const std::string& reason) { call->finish_once({}, reason); }});
   if (session.options.claim.holding.parent_signal != 0) {
     if (const auto ok = parent.start_guard(); !ok) return report(session.console, ok.error());
   }
   const ExitCode code = run(call.emplace(session, std::move(plan), parent, CallId{0}));
-  const CallOutcome ending{code, call->how_finished(), session.console.errors() + session.advice_on_pod(),
-                           call->warning(), call->retry_after_s()};
-  parent.say(0, line_fields(ending));
+  const CallOutcome outcome{code, call->finish_reason(), session.console.errors() + session.advice_on_pod(),
+                            call->warning(), call->retry_after_s()};
+  parent.say(0, line_fields(outcome));
   parent.flush();
-  return ending.exit_code();
+  return outcome.exit_code();
 }
 
 }  // namespace

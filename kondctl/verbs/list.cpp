@@ -1,3 +1,4 @@
+// The verbs that list primitives: `KIND list` and `status`.
 #include "kondctl/client/cluster_kinds.hpp"
 #include "kondctl/commands/suggestion.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
@@ -12,44 +13,43 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
 using core::KindDeclaration;
 using nlohmann::json;
 
-struct Listed {
+struct KindObjects {
   const KindDeclaration* kind = nullptr;
   std::vector<json> objects;
 };
 
-void print(Session& session, std::vector<Listed> listed, const ListScope& scope) {
+void print(Session& session, std::vector<KindObjects> listed, const ListScope& scope) {
   const GlobalOptions& global = session.global;
-  if (global.output == Format::json || global.output == Format::yaml) {
+  if (is_structured(global.output)) {
     std::vector<json> all;
-    for (Listed& one : listed) std::move(one.objects.begin(), one.objects.end(), std::back_inserter(all));
+    for (KindObjects& group : listed) std::move(group.objects.begin(), group.objects.end(), std::back_inserter(all));
     return session.console.print(to_text(as_list(all), global.output));
   }
   if (global.output == Format::name) {
-    for (const Listed& one : listed) {
-      for (const json& object : one.objects) {
+    for (const KindObjects& group : listed) {
+      for (const json& object : group.objects) {
         session.console.print(
-            resource_line(one.kind->names.singular, one.kind->group, kube::text_at(object, "metadata.name")));
+            resource_line(group.kind->names.singular, group.kind->group, kube::text_at(object, "metadata.name")));
       }
     }
     return;
   }
-  const TableOptions shape{global.output == Format::wide, scope.all_namespaces, scope.with_kind, global.colours};
+  const TableOptions layout{global.output == Format::wide, scope.all_namespaces, scope.with_kind, global.colours};
   const kube::WallTime now = session.client->server_now();
   std::string text;
-  for (const Listed& one : listed) {
-    if (one.objects.empty()) continue;
-    text += (text.empty() ? "" : "\n") + primitives_table(one.objects, *one.kind, shape, now);
+  for (const KindObjects& group : listed) {
+    if (group.objects.empty()) continue;
+    text += (text.empty() ? "" : "\n") + primitives_table(group.objects, *group.kind, layout, now);
   }
   session.console.print(text);
 }
 
-std::string none_of(const Session& session, const ListScope& scope) {
+std::string no_objects_message(const Session& session, const ListScope& scope) {
   std::vector<std::string> plurals;
   for (const KindDeclaration* kind : scope.kinds) plurals.push_back(kind->names.plural);
   return "no " + joined(plurals) + (scope.all_namespaces ? " in any namespace" : " in namespace " + session.ns());
@@ -59,10 +59,10 @@ std::string none_of(const Session& session, const ListScope& scope) {
 ExitCode list_all(Session& session, const ListScope& scope) {
   const std::string ns = scope.all_namespaces ? std::string{} : session.ns();
   ExitCode code = ExitCode::done;
-  std::vector<Listed> listed;
+  std::vector<KindObjects> listed;
   bool empty = true;
   for (const KindDeclaration* kind : scope.kinds) {
-    auto objects = session.list(kind->primitive_resource(), ns, {}, session.limit(Session::for_objects));
+    auto objects = session.list(kind->primitive_resource(), ns, {}, session.deadline(Session::default_timeout));
     if (!objects) {
       const ExitCode failure = report(session.console, objects.error());
       if (code == ExitCode::done) code = failure;
@@ -73,7 +73,7 @@ ExitCode list_all(Session& session, const ListScope& scope) {
     listed.push_back({kind, std::move(*objects)});
   }
   if (listed.empty()) return code;
-  if (empty) session.console.note(none_of(session, scope));
+  if (empty) session.console.note(no_objects_message(session, scope));
   print(session, std::move(listed), scope);
   return code;
 }
@@ -82,7 +82,7 @@ ExitCode list_all(Session& session, const ListScope& scope) {
 
 ExitCode list(Session& session) {
   const ListScope scope{{session.options.kind}, session.options.all_namespaces};
-  return session.options.watch ? follow_lists(session, scope) : list_all(session, scope);
+  return session.options.watch ? watch_lists(session, scope) : list_all(session, scope);
 }
 
 ExitCode overview(Session& session, const OverviewOptions& options, std::span<const KindDeclaration> kinds) {
@@ -91,13 +91,13 @@ ExitCode overview(Session& session, const OverviewOptions& options, std::span<co
     return ExitCode::usage;
   }
   if (!session.global.quiet) {
-    for (const std::string& lack : find_missing_kinds(session, kinds).sentences())
-      session.console.note("the list may be incomplete: " + lack);
+    for (const std::string& message : find_missing_kinds(session, kinds).sentences())
+      session.console.note("the list may be incomplete: " + message);
   }
   ListScope scope{.kinds = {}, .all_namespaces = options.all_namespaces, .with_kind = true};
   for (const KindDeclaration& kind : kinds) scope.kinds.push_back(&kind);
   return with_operator_note(session, options.watch,
-                            [&] { return options.watch ? follow_lists(session, scope) : list_all(session, scope); });
+                            [&] { return options.watch ? watch_lists(session, scope) : list_all(session, scope); });
 }
 
 }  // namespace konductor::kondctl

@@ -9,7 +9,6 @@
 #include <vector>
 
 namespace konductor::kondctl {
-
 namespace {
 
 // Returns the commands of each kind, which have a page of their own.

@@ -11,24 +11,25 @@
 #include <string>
 #include <vector>
 
-/// Shows one object and its claims, for `status KIND NAME`.
+/// Formats one primitive and its claims, for `status KIND NAME`.
 namespace konductor::kondctl {
 
 /// The claims of the shown object. `granted` and `counted` are both absent if the claims are unknown.
 struct ObjectClaims {
   std::optional<GroupedClaims> granted;
   std::optional<std::vector<ListedClaim>> counted;
-  bool of_home_only = false;  // claims of other namespaces may be missing
+  bool own_namespace_only = false;  // claims of other namespaces may be missing
 };
 
-[[nodiscard]] ObjectClaims claims_of(std::vector<nlohmann::json> claims, const core::KindDeclaration& kind,
-                                     const nlohmann::json& object, kube::WallTime now);
+[[nodiscard]] ObjectClaims group_claims(std::vector<nlohmann::json> claims, const core::KindDeclaration& kind,
+                                        const nlohmann::json& object, kube::WallTime now);
 /// Returns why claims are not shown: the user may read primitives and their own claim, but not list claims.
-[[nodiscard]] std::string hidden(const core::KindDeclaration& kind, const Error& error);
+[[nodiscard]] std::string why_claims_hidden(const core::KindDeclaration& kind, const Error& error);
 /// Returns why only claims of the object's own namespace are shown, although others may hold it, too.
-[[nodiscard]] std::string hidden_elsewhere(const core::KindDeclaration& kind, const Error& error);
+[[nodiscard]] std::string why_foreign_claims_hidden(const core::KindDeclaration& kind, const Error& error);
 /// Returns the output for every format but `name`.
-[[nodiscard]] std::string shown(const nlohmann::json& object, const ObjectClaims& claims,
-                                const core::KindDeclaration& kind, const GlobalOptions& options, kube::WallTime now);
+[[nodiscard]] std::string format_status(const nlohmann::json& object, const ObjectClaims& claims,
+                                        const core::KindDeclaration& kind, const GlobalOptions& options,
+                                        kube::WallTime now);
 
 }  // namespace konductor::kondctl

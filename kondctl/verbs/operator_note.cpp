@@ -6,7 +6,6 @@
 #include <nlohmann/json.hpp>
 
 namespace konductor::kondctl {
-
 namespace {
 
 Leadership read_leadership(Session& session, const kube::NamespacedName& lease) {
@@ -27,15 +26,15 @@ ExitCode with_operator_note(Session& session, bool watch, const std::function<Ex
     if (!note.empty()) session.console.note(note);
     return code;
   }
-  std::string said;
+  std::string last_note;
   std::optional<Survey> survey;
-  const auto say = [&] {
+  const auto note_change = [&] {
     const std::string note = operator_leader_warning(survey->inventory().leadership(lease.name));
-    if (std::exchange(said, note) != note) session.console.note(note.empty() ? "an operator leads again" : note);
+    if (std::exchange(last_note, note) != note) session.console.note(note.empty() ? "an operator leads again" : note);
   };
-  // `status` itself says if the API server does not answer.
+  // Errors are ignored, because `status` itself reports an unreachable API server.
   survey.emplace(session, Inventory({}, {}, {election_source(lease)}), Survey::Mode::live,
-                 Survey::Hooks{.changed = say, .failed = [](const Error&) {}});
+                 Survey::Hooks{.changed = note_change, .failed = [](const Error&) {}});
   return status();
 }
 

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 namespace konductor::kondctl {
-
 namespace {
 
 using nlohmann::json;
@@ -23,14 +22,14 @@ std::vector<std::string> kind_names(const core::LoadedPlugin& plugin) {
   return names;
 }
 
-std::vector<std::string> kind_words(const core::LoadedPlugin& plugin) {
-  std::vector<std::string> words;
-  words.reserve(plugin.declaration.kinds.size());
-  for (const core::KindDeclaration& kind : plugin.declaration.kinds) words.push_back(kind.display_name());
-  return words;
+std::vector<std::string> command_names(const core::LoadedPlugin& plugin) {
+  std::vector<std::string> names;
+  names.reserve(plugin.declaration.kinds.size());
+  for (const core::KindDeclaration& kind : plugin.declaration.kinds) names.push_back(kind.display_name());
+  return names;
 }
 
-void say_full_names(const core::LoadedPlugin& plugin, Console& console) {
+void print_name_conflicts(const core::LoadedPlugin& plugin, Console& console) {
   for (const core::KindDeclaration& kind : plugin.declaration.kinds) {
     if (!kind.yields_name) continue;
     console.print(fmt::format("same name: {} is a kind of another API group; for that of plugin {}, write {}\n",
@@ -38,8 +37,8 @@ void say_full_names(const core::LoadedPlugin& plugin, Console& console) {
   }
 }
 
-// Returns the commands as users would type them: "widget ponder".
-std::vector<std::string> left_out(const core::LoadedPlugin& plugin) {
+// Returns the plugin's commands that this kondctl does not implement, each as "KIND VERB".
+std::vector<std::string> unsupported_commands(const core::LoadedPlugin& plugin) {
   std::vector<std::string> commands;
   for (const core::KindDeclaration& kind : plugin.declaration.kinds) {
     for (const std::string& verb : kind.left_out) commands.push_back(kind.display_name() + " " + verb);
@@ -53,21 +52,20 @@ json as_json(const core::PluginRegistry& plugins) {
     loaded.push_back({{"name", plugin.declaration.name},
                       {"version", plugin.declaration.version},
                       {"kinds", kind_names(plugin)},
-                      {"words", kind_words(plugin)},
-                      {"commandsLeftOut", left_out(plugin)},
+                      {"words", command_names(plugin)},
+                      {"commandsLeftOut", unsupported_commands(plugin)},
                       {"file", plugin.file}});
   }
   json refused = json::array();
-  for (const core::RefusedPlugin& plugin : plugins.refused) {
+  for (const core::RefusedPlugin& plugin : plugins.refused)
     refused.push_back({{"file", plugin.file}, {"reason", plugin.reason}});
-  }
   return {{"loaded", loaded}, {"refused", refused}};
 }
 
 }  // namespace
 
 ExitCode list_plugins(const core::PluginRegistry& plugins, Format format, Console& console) {
-  if (format == Format::json || format == Format::yaml) {
+  if (is_structured(format)) {
     console.print(to_text(as_json(plugins), format));
     return ExitCode::done;
   }
@@ -76,23 +74,20 @@ ExitCode list_plugins(const core::PluginRegistry& plugins, Format format, Consol
     return ExitCode::done;
   }
   std::vector<Row> rows{{"NAME", "VERSION", "KINDS", "FILE"}};
-  for (const core::LoadedPlugin& plugin : plugins.loaded) {
+  for (const core::LoadedPlugin& plugin : plugins.loaded)
     rows.push_back({plugin.declaration.name, plugin.declaration.version, joined(kind_names(plugin)), plugin.file});
-  }
   if (plugins.loaded.empty()) console.note("no plugin is loaded");
   for (const std::string& directory : plugins.empty)
     console.note("there is no plugin in " + directory + ": no file there ends in .so");
   if (!plugins.loaded.empty()) console.print(render_table(rows));
   for (const core::LoadedPlugin& plugin : plugins.loaded) {
-    say_full_names(plugin, console);
-    const std::vector<std::string> commands = left_out(plugin);
+    print_name_conflicts(plugin, console);
+    const std::vector<std::string> commands = unsupported_commands(plugin);
     if (commands.empty()) continue;
     console.print(fmt::format("left out: {}: this kondctl does not support these commands of plugin {}\n",
                               joined(commands), plugin.declaration.name));
   }
-  for (const core::RefusedPlugin& plugin : plugins.refused) {
-    console.print("refused: " + plugin.reason + "\n");
-  }
+  for (const core::RefusedPlugin& plugin : plugins.refused) console.print("refused: " + plugin.reason + "\n");
   return ExitCode::done;
 }
 

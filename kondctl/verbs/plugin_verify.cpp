@@ -1,9 +1,7 @@
-#include "kondctl/verbs/plugin_verify.hpp"
-
 #include "core/loader/plugin_process.hpp"
 #include "core/loader/plugin_registry.hpp"
 #include "kondctl/commands/flag_value.hpp"
-#include "kondctl/verbs/output.hpp"
+#include "kondctl/verbs/actions.hpp"
 #include "kondctl/verify/decisions.hpp"
 #include "kondctl/verify/declarations.hpp"
 #include "kube/os/clock.hpp"
@@ -18,10 +16,9 @@
 #include <vector>
 
 namespace konductor::kondctl {
-
 namespace {
 
-constexpr std::size_t longest_verified_spec = std::size_t{1} << 20U;
+constexpr std::size_t max_spec_bytes = std::size_t{1} << 20U;
 
 struct Verification {
   std::vector<std::string> passed;
@@ -69,10 +66,10 @@ Verification verify_kinds(std::span<const core::KindDeclaration> kinds, std::uin
   }
   Verification result;
   for (std::size_t i = 0; i < kinds.size(); ++i) {
-    // In a plugin with several kinds, --spec is for those that understand it.
-    const bool is_of_another = spec_is_used && reports[i].worlds == 0 && reports[i].fault.empty();
-    if (is_of_another) reports[i] = verify::check_decisions(kinds[i], seed);
-    verify_kind(kinds[i], reports[i], !spec.empty() && !is_of_another, result);
+    // --spec applies to the kinds that accept it. The plugin's other kinds get generated specs.
+    const bool spec_is_for_another_kind = spec_is_used && reports[i].worlds == 0 && reports[i].fault.empty();
+    if (spec_is_for_another_kind) reports[i] = verify::check_decisions(kinds[i], seed);
+    verify_kind(kinds[i], reports[i], !spec.empty() && !spec_is_for_another_kind, result);
   }
   return result;
 }
@@ -85,12 +82,12 @@ ExitCode verify_plugin(const PluginVerifyOptions& options, Format format, std::s
                                        {0, std::numeric_limits<std::int64_t>::max()});
   if (!seed) return report(console, seed.error());
   if (!options.spec.empty()) {
-    const auto spec = kube::parse_object(options.spec, longest_verified_spec);
+    const auto spec = kube::parse_object(options.spec, max_spec_bytes);
     if (!spec) return report(console, {Errc::bad_config, "--spec " + spec.error().detail, 0});
   }
   Verification result;
-  std::string warning;  // of a leak, or of a crash that a new process does not repeat
-  const core::ChildSettings settings{[&warning](const std::string& sentence) { warning = sentence; }};
+  std::string warning;  // about a leak, or a crash that did not recur in a new process
+  const core::ChildSettings settings{[&warning](const std::string& message) { warning = message; }};
   if (const auto plugins = load_in_child(options.file, trusted, settings)) {
     result = verify_kinds(plugins->kinds(), static_cast<std::uint64_t>(*seed), options.spec);
     if (result.faults.empty() && !warning.empty()) result = {{}, {warning}, {}};
@@ -98,7 +95,7 @@ ExitCode verify_plugin(const PluginVerifyOptions& options, Format format, std::s
     result.faults.push_back(plugins.error().detail);
   }
 
-  if (format == Format::json || format == Format::yaml) {
+  if (is_structured(format)) {
     for (std::string& fault : result.faults) fault = kube::visible(fault);
     console.print(to_text({{"seed", *seed}, {"passed", result.passed}, {"faults", result.faults}}, format));
   } else {

@@ -10,24 +10,22 @@
 
 namespace konductor::kondctl {
 
-/// Implements --watch: keeps views of some resources up to date, whatever happens to connections and servers. It ends
-/// with stop() or a signal.
-class Following {
+/// Implements --watch: lists and watches some resources, and reconnects after errors. It runs until stop() or a signal.
+class ResourceWatcher {
  public:
   struct Source {
     kube::Resource resource;
     std::string ns;  // empty: all namespaces
     std::string field_selector;
   };
-  /// Gets the events of a source, by its index. It gets no failures.
+  /// Receives each event with the index of its source. Failures are not passed on.
   using Consumer = std::function<void(std::size_t, const kube::ViewEvent&)>;
-  /// Called if a source cannot be read, for example because it is forbidden. It has no more events. Returns true if the
-  /// others go on. A source that could be read before is tried again, because a server that starts may refuse requests
-  /// for a moment.
-  using Refused = std::function<bool(std::size_t, const Error&)>;
+  /// Called when a permanent error, such as Forbidden, has ended a source. Returns whether the others continue. A
+  /// source that has synced before is retried instead, because a starting API server may refuse requests briefly.
+  using OnRefusal = std::function<bool(std::size_t, const Error&)>;
 
   /// The session must outlive it.
-  Following(Session& session, std::vector<Source> sources, Consumer consumer, Refused refused);
+  ResourceWatcher(Session& session, std::vector<Source> sources, Consumer consumer, OnRefusal refused);
 
   /// Call this once.
   ExitCode run() { return watches_.run(); }
@@ -38,18 +36,18 @@ class Following {
   void stop(ExitCode code) { watches_.finish(code); }
 
  private:
-  void hear(std::size_t source, const kube::ViewEvent& event);
+  void on_event(std::size_t source, const kube::ViewEvent& event);
   void fail(std::size_t source, const kube::ViewEvent& event);
 
   Session& session_;
   Consumer consumer_;
-  Refused refused_;
+  OnRefusal refused_;
   Watches watches_;
   struct State {
     kube::WatchDriver* driver = nullptr;
-    bool known = false;    // it has been read completely
-    bool listing = false;  // between begin and synced
-    std::string trouble;   // the last problem that was printed; empty once the watch works again
+    bool was_synced = false;  // a list has been completed
+    bool listing = false;     // between begin and synced
+    std::string last_error;   // the last error that was printed; empty once the watch works again
   };
   std::vector<State> states_;
 };

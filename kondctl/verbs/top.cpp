@@ -10,6 +10,7 @@
 namespace konductor::kondctl {
 namespace {
 
+// The full-screen `kondctl top`: rebuilds the wait graph after each change, and redraws after each key and tick.
 class LiveTop {
  public:
   LiveTop(Session& session, Inventory inventory, TopState state)
@@ -25,11 +26,11 @@ class LiveTop {
  private:
   // The screen opens with the first graph, so that errors before it stay on the terminal.
   void on_change() {
-    graph_ = Graph();  // so that the next one reuses its memory
+    graph_ = Graph();  // free the old graph first, so that the new one reuses its memory
     graph_ = build_graph(survey_.inventory(), Workers::involved, session_.client->server_now());
     survey_.notify_at(graph_.valid_until);
-    if (state_.selected.empty())
-      state_ = apply_key(std::move(state_), {Key::Kind::home}, graph_, 0);  // so that it stays
+    // Select the first row explicitly, so that the selection stays on it when the order changes.
+    if (state_.selected.empty()) state_ = apply_key(std::move(state_), {Key::Kind::home}, graph_, 0);
     if (!screen_) {
       screen_.emplace(session_.io.get_executor(),
                       FullScreen::Hooks{.on_input = [this](std::string_view bytes) { on_keys(bytes); },
@@ -62,11 +63,12 @@ class LiveTop {
 }  // namespace
 
 ExitCode top(Session& session, const TopOptions& options, const Catalogue& catalogue) {
-  Inventory unread = inventory_for(session, options.scope, catalogue);
+  Inventory empty_inventory = inventory_for(session, options.scope, catalogue);
   TopState state;
   state.filter = options.filter;
-  if (!options.once && FullScreen::is_possible()) return LiveTop(session, std::move(unread), std::move(state)).run();
-  return survey_once(session, std::move(unread), [&](const Inventory& inventory) {
+  if (!options.once && FullScreen::is_possible())
+    return LiveTop(session, std::move(empty_inventory), std::move(state)).run();
+  return survey_once(session, std::move(empty_inventory), [&](const Inventory& inventory) {
     const kube::WallTime now = session.client->server_now();
     const Graph graph = build_graph(inventory, Workers::involved, now);
     std::string text;

@@ -7,7 +7,6 @@
 #include <nlohmann/json.hpp>
 
 namespace konductor::kondctl {
-
 namespace {
 
 using nlohmann::json;
@@ -17,36 +16,35 @@ struct ClusterVersions {
   PluginVersions plugins;
 };
 
-Result<std::string> operator_version(const Result<json>& lock, const std::string& ns) {
-  if (!lock && lock.error().code == Errc::not_found) {
+Result<std::string> operator_version(const Result<json>& lease, const std::string& ns) {
+  if (!lease && lease.error().code == Errc::not_found) {
     return Error{Errc::not_found,
-                 "no operator with --leader-elect has run in namespace " + ns + "; use -n for another namespace", 0};
+                 "no operator with --leader-elect has run in namespace " + ns + "; use -n for another namespace"};
   }
-  if (!lock) return lock.error();
-  std::string version = kube::leader_version(*lock);
-  if (version.empty()) {
-    return Error{Errc::not_found, "no operator leads in namespace " + ns + ", or it is too old to tell its version", 0};
-  }
+  if (!lease) return lease.error();
+  std::string version = kube::leader_version(*lease);
+  if (version.empty())
+    return Error{Errc::not_found, "no operator leads in namespace " + ns + ", or it is too old to tell its version"};
   return version;
 }
 
-/// People are told why something is not known, unless no cluster is configured.
-ClusterVersions ask_cluster(const GlobalOptions& global, Console& console, kube::MonoTime started) {
-  const auto session = Session::open(global, no_action, console, started, Session::Asks::nothing);
+/// Notes why a version is unknown. If no cluster is configured, it does so only with -v.
+ClusterVersions read_cluster_versions(const GlobalOptions& global, Console& console, kube::MonoTime started) {
+  const auto session = Session::open(global, no_action, console, started, Session::Prompts::never);
   if (!session) {
     console.detail(session.error().detail);
     return {};
   }
   const std::string ns = global.ns.empty() ? operator_namespace() : global.ns;
-  const auto lock = read_election(**session, {ns, core::lock_name});
-  const auto version = operator_version(lock, ns);
+  const auto lease = read_election(**session, {ns, core::lock_name});
+  const auto version = operator_version(lease, ns);
   if (!version) console.note("the operator's version is not known: " + version.error().detail);
   ClusterVersions found{version ? *version : std::string{}, {}};
-  if (!lock && lock.error().code != Errc::not_found && lock.error().code != Errc::forbidden) return found;
-  found.plugins.in_operator = plugins_of_leader(lock);
+  if (!lease && lease.error().code != Errc::not_found && lease.error().code != Errc::forbidden) return found;
+  found.plugins.in_operator = plugins_of_leader(lease);
   found.plugins.in_jobs = plugins_of_leader(read_election(**session, {ns, core::jobs_lock_name}));
   found.plugins.in_pods = plugins_of_leader(read_election(**session, {ns, core::pods_lock_name}));
-  if (const auto crds = ask_once(**session, core::list_our_crds(), "list customresourcedefinitions")) {
+  if (const auto crds = send_once(**session, core::list_our_crds(), "list customresourcedefinitions")) {
     found.plugins.crds = core::origins_in(*crds);
   } else {
     console.note("the versions of the CRDs are not known: " + crds.error().detail);
@@ -57,11 +55,11 @@ ClusterVersions ask_cluster(const GlobalOptions& global, Console& console, kube:
 }  // namespace
 
 ExitCode print_version(const GlobalOptions& global, const Build& build, Console& console, kube::MonoTime started) {
-  const std::string& own = build.version;
+  const std::string& own_release = build.version;
   const Format format = global.output;
-  const bool as_object = format == Format::json || format == Format::yaml;
-  if (!as_object) console.print("kondctl " + own + "\n");
-  auto [other, plugins] = ask_cluster(global, console, started);
+  const bool as_object = is_structured(format);
+  if (!as_object) console.print("kondctl " + own_release + "\n");
+  auto [operator_release, plugins] = read_cluster_versions(global, console, started);
   const bool has_kinds = plugins.crds || plugins.in_operator;
   if (has_kinds) {
     const auto loaded = build.load_plugins();
@@ -69,17 +67,17 @@ ExitCode print_version(const GlobalOptions& global, const Build& build, Console&
     if (loaded) plugins.here = core::origins_of(loaded->kinds());
   }
   if (as_object) {
-    json versions = {{"version", own}};
-    if (!other.empty()) versions["operatorVersion"] = other;
+    json versions = {{"version", own_release}};
+    if (!operator_release.empty()) versions["operatorVersion"] = operator_release;
     if (has_kinds) versions["kinds"] = version_list(plugins);
     console.print(to_text(versions, format));
   } else {
-    if (!other.empty()) console.print("operator " + other + "\n");
+    if (!operator_release.empty()) console.print("operator " + operator_release + "\n");
     if (has_kinds) console.print("\n" + version_table(plugins));
   }
   for (const auto& mismatch : version_advice(plugins)) console.note(mismatch.sentence());
-  if (exceeds_version_skew(own, other)) {
-    console.note("kondctl " + own + " and operator " + other +
+  if (exceeds_version_skew(own_release, operator_release)) {
+    console.note("kondctl " + own_release + " and operator " + operator_release +
                  " are more than one minor version apart: upgrade the older one");
   }
   return ExitCode::done;

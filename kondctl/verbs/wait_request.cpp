@@ -8,11 +8,10 @@
 #include <algorithm>
 
 namespace konductor::kondctl {
-
 namespace {
 
-/// `kubectl wait` takes KIND/NAME where this command takes NAMESPACE/NAME. Without advice the user would wait for ever.
-std::string if_that_is_a_kind(const ActionOptions& options) {
+/// `kubectl wait` takes KIND/NAME where this command takes NAMESPACE/NAME. Without a hint the user would wait forever.
+std::string kind_as_namespace_hint(const ActionOptions& options) {
   if (options.command == nullptr || options.name_ns.empty()) return {};
   const auto flag = std::ranges::find_if(options.command->flags, may_repeat);
   if (flag == options.command->flags.end()) return {};
@@ -22,7 +21,7 @@ std::string if_that_is_a_kind(const ActionOptions& options) {
 
 }  // namespace
 
-WaitRequest wish_to_wait(const Session& session) {
+WaitRequest wait_request_for(const Session& session) {
   const ActionOptions& options = session.options;
   WaitRequest request;
   request.kind = options.kind;
@@ -31,7 +30,7 @@ WaitRequest wish_to_wait(const Session& session) {
   request.round_flag = "--round";
   if (options.action == core::Action::evaluate) {
     request.failure = ExitCode::not_met;
-    request.advice = if_that_is_a_kind(options);
+    request.advice = kind_as_namespace_hint(options);
   }
   if (options.command == nullptr) return request;
   if (const auto* flag = options.command->flag_for("spec." + request.kind->wait.round_field))
@@ -39,33 +38,33 @@ WaitRequest wish_to_wait(const Session& session) {
   return request;
 }
 
-void place_joining(const Session& session, ClaimPlace& place) {
-  const ClaimOptions& asked = session.options.claim;
-  const std::string round = asked.round ? std::to_string(*asked.round) : std::string{};
-  if (!asked.participant.empty()) {
-    place.claim.name = claim_name({"participant/" + asked.participant, place.primitive, round});
-    place.own_only = false;
-    place.reserved_name.clear();
+void name_joining_claim(const Session& session, ClaimTarget& target) {
+  const ClaimOptions& flags = session.options.claim;
+  const std::string round = flags.round ? std::to_string(*flags.round) : std::string{};
+  if (!flags.participant.empty()) {
+    target.claim.name = claim_name({"participant/" + flags.participant, target.primitive, round});
+    target.own_only = false;
+    target.reserved_name.clear();
     return;
   }
-  const Identity& identity = place.identity;
-  name_own_claim(place,
-                 claim_name({identity.key, place.primitive, (identity.lasting ? "" : identity.slot + "/") + round}));
+  const Identity& identity = target.identity;
+  name_own_claim(target,
+                 claim_name({identity.key, target.primitive, (identity.is_stable ? "" : identity.slot + "/") + round}));
 }
 
-WaitRequest wish_to_join(const Session& session, ClaimPlace place) {
-  place_joining(session, place);
-  WaitRequest request = wish_to_wait(session);
+WaitRequest join_request_for(const Session& session, ClaimTarget target) {
+  name_joining_claim(session, target);
+  WaitRequest request = wait_request_for(session);
   request.wait = session.options.claim.wait;
   request.awaits_warning = !session.global.quiet;
   ClaimRequest claim;
   claim.kind = request.kind;
   claim.primitive = request.primitive;
-  claim.claim = place.claim;
-  claim.own_only = place.own_only;
-  claim.reserved_name = place.reserved_name;
-  claim.pod = place.identity.pod;
-  claim.holder = place.identity.holder;
+  claim.claim = target.claim;
+  claim.own_only = target.own_only;
+  claim.reserved_name = target.reserved_name;
+  claim.pod = target.identity.pod;
+  claim.holder = target.identity.holder;
   claim.fields = session.options.fields;
   request.join = std::move(claim);
   return request;

@@ -3,16 +3,16 @@
 #include "kondctl/protocol/wait/wait_machine.hpp"
 #include "kondctl/verbs/claim_target.hpp"
 
-/// Functions for all actions that wait for a phase.
+/// Turns the options of `wait` and `join` into a WaitRequest.
 namespace konductor::kondctl {
 
-/// Returns a wait for the primitive and the round of the command line. It joins nothing.
-[[nodiscard]] WaitRequest wish_to_wait(const Session& session);
+/// Returns a request that only waits, for the primitive and the round of the command line.
+[[nodiscard]] WaitRequest wait_request_for(const Session& session);
 
-/// Names the claim by which the participant of `place` joins. The same participant always has the same name, wherever
-/// it runs. If it is not named, it is the Pod or the holder, and the claims of others do not count.
-void place_joining(const Session& session, ClaimPlace& place);
-/// Returns a wait that first joins as the participant of `place`.
-[[nodiscard]] WaitRequest wish_to_join(const Session& session, ClaimPlace place);
+/// Sets the name of the claim by which a participant joins. A named participant has the same claim wherever it runs.
+/// Otherwise the participant is the Pod or the holder, and a claim of another Pod or user is not adopted.
+void name_joining_claim(const Session& session, ClaimTarget& target);
+/// Returns a request that joins as the participant of `target`, and then waits if --wait was given.
+[[nodiscard]] WaitRequest join_request_for(const Session& session, ClaimTarget target);
 
 }  // namespace konductor::kondctl

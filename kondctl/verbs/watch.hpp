@@ -17,8 +17,8 @@ struct ListScope {
 };
 
 /// Prints all objects, and then a row for each change, like kubectl.
-ExitCode follow_lists(Session& session, const ListScope& scope);
+ExitCode watch_lists(Session& session, const ListScope& scope);
 /// Shows one object and its claims again after each change, but only a few times a second.
-ExitCode follow_object(Session& session);
+ExitCode watch_object(Session& session);
 
 }  // namespace konductor::kondctl

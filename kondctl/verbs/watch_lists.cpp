@@ -14,7 +14,6 @@
 #include <vector>
 
 namespace konductor::kondctl {
-
 namespace {
 
 using kube::text_at;
@@ -25,20 +24,20 @@ std::string key_of(const json& object) {
   return text_at(object, "metadata.namespace") + "/" + text_at(object, "metadata.name");
 }
 
-/// The objects of one kind, and which of them have been printed.
-class FollowedKind {
+/// Caches the objects of one kind, and prints each change. After a relist it prints only the differences.
+class WatchedKind {
  public:
-  /// `last` is the kind whose rows were printed last. All FollowedKinds share it.
-  FollowedKind(Session& session, const core::KindDeclaration& kind, const ListScope& scope,
-               const core::KindDeclaration*& last)
+  /// All WatchedKinds share `last_printed`, the kind of the latest row, to repeat the header when the kind changes.
+  WatchedKind(Session& session, const core::KindDeclaration& kind, const ListScope& scope,
+              const core::KindDeclaration*& last_printed)
       : session_(session),
         kind_(kind),
-        last_(last),
+        last_printed_(last_printed),
         table_(kind,
                {session.global.output == Format::wide, scope.all_namespaces, scope.with_kind, session.global.colours}) {
   }
 
-  void hear(const ViewEvent& event) {
+  void on_event(const ViewEvent& event) {
     switch (event.kind) {
       case ViewEvent::Kind::begin: known_.begin_list(); break;
       case ViewEvent::Kind::apply: apply(event.object); break;
@@ -69,8 +68,8 @@ class FollowedKind {
       if (is_first) {
         all.push_back(*object);
       } else {
-        const auto former = before.extract(key);
-        print_change(former ? former.mapped().get() : nullptr, *object);
+        const auto previous = before.extract(key);
+        print_change(previous ? previous.mapped().get() : nullptr, *object);
       }
     }
     for (const auto& [key, object] : before) print({*object}, "deleted");
@@ -87,7 +86,7 @@ class FollowedKind {
   void print(const std::vector<json>& objects, const std::string& remark) {
     const Format format = session_.global.output;
     if (format == Format::table || format == Format::wide) {
-      const core::KindDeclaration* before = std::exchange(last_, &kind_);
+      const core::KindDeclaration* before = std::exchange(last_printed_, &kind_);
       const bool changed = before != &kind_;
       const std::string gap = changed && before != nullptr ? "\n" : "";
       const std::string rows = table_.rows(objects, remark, session_.client->server_now(), changed);
@@ -104,31 +103,31 @@ class FollowedKind {
 
   Session& session_;
   const core::KindDeclaration& kind_;
-  const core::KindDeclaration*& last_;
+  const core::KindDeclaration*& last_printed_;
   StreamingTable table_;
   kube::Store<Objects> known_;
 };
 
 }  // namespace
 
-ExitCode follow_lists(Session& session, const ListScope& scope) {
-  std::vector<Following::Source> sources;
-  std::vector<FollowedKind> followed;
-  followed.reserve(scope.kinds.size());
-  const core::KindDeclaration* last = nullptr;
+ExitCode watch_lists(Session& session, const ListScope& scope) {
+  std::vector<ResourceWatcher::Source> sources;
+  std::vector<WatchedKind> watched;
+  watched.reserve(scope.kinds.size());
+  const core::KindDeclaration* last_printed = nullptr;
   for (const core::KindDeclaration* kind : scope.kinds) {
     sources.push_back({kind->primitive_resource(), scope.all_namespaces ? std::string{} : session.ns(), {}});
-    followed.emplace_back(session, *kind, scope, last);
+    watched.emplace_back(session, *kind, scope, last_printed);
   }
-  std::size_t left = sources.size();
-  Following following(
+  std::size_t remaining_sources = sources.size();
+  ResourceWatcher watcher(
       session, std::move(sources),
-      [&followed](std::size_t source, const ViewEvent& event) { followed[source].hear(event); },
-      [&session, &left](std::size_t, const Error& error) {
+      [&watched](std::size_t source, const ViewEvent& event) { watched[source].on_event(event); },
+      [&session, &remaining_sources](std::size_t, const Error& error) {
         report(session.console, error);
-        return --left > 0;
+        return --remaining_sources > 0;
       });
-  return following.run();
+  return watcher.run();
 }
 
 }  // namespace konductor::kondctl

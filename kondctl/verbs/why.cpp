@@ -1,3 +1,4 @@
+// The verbs that print the wait graph once: `why` and `status --waiting`.
 #include "kondctl/client/elections.hpp"
 #include "kondctl/verbs/graph_verbs.hpp"
 #include "kondctl/verbs/output.hpp"
@@ -11,15 +12,11 @@
 namespace konductor::kondctl {
 namespace {
 
-bool wants_object(const GlobalOptions& options) {
-  return options.output == Format::json || options.output == Format::yaml;
-}
-
-/// The API server answers a list in a namespace that does not exist as it does in an empty one.
-std::string nothing_waits(const Inventory& inventory) {
+/// A list in a namespace that does not exist looks like a list in an empty one, so the message mentions the name.
+std::string nothing_waits_message(const Inventory& inventory) {
   if (inventory.home().empty()) return "nothing waits in any namespace";
-  const bool is_empty = std::ranges::all_of(inventory.listings(), [](const auto& one) {
-    return one.first.content == Source::Content::election || one.second.objects().empty();
+  const bool is_empty = std::ranges::all_of(inventory.listings(), [](const auto& listing) {
+    return listing.first.content == Source::Content::election || listing.second.objects().empty();
   });
   return "nothing waits in namespace " + inventory.home() +
          (is_empty ? ", but it has no primitive, Job or Pod at all: check its name" : "");
@@ -32,11 +29,11 @@ void note_gaps(Session& session, const Graph& graph) {
     session.console.note(operator_leader_warning(graph.operator_leader));
 }
 
-template <class Answer>
-ExitCode print_answer(Session& session, const Answer& answer, const Graph& graph) {
+template <class Report>
+ExitCode print_report(Session& session, const Report& why, const Graph& graph) {
   const GlobalOptions& options = session.global;
-  session.console.print(wants_object(options) ? to_text(as_json(answer, graph), options.output)
-                                              : as_text(answer, graph, options.colours));
+  session.console.print(is_structured(options.output) ? to_text(as_json(why, graph), options.output)
+                                                      : as_text(why, graph, options.colours));
   return ExitCode::done;
 }
 
@@ -46,8 +43,8 @@ ExitCode explain_namespace(Session& session, const GraphScope& scope, const Cata
   return survey_once(session, std::move(wanted), [&](const Inventory& inventory) {
     const kube::WallTime now = session.client->server_now();
     const Graph graph = build_graph(inventory, Workers::all, now);
-    if (graph.nodes.empty()) session.console.note(nothing_waits(inventory));
-    return print_answer(session, problem_report(graph, now), graph);
+    if (graph.nodes.empty()) session.console.note(nothing_waits_message(inventory));
+    return print_report(session, problem_report(graph, now), graph);
   });
 }
 
@@ -55,15 +52,15 @@ ExitCode explain_namespace(Session& session, const GraphScope& scope, const Cata
 
 ExitCode why(Session& session, const WhyOptions& options, const Catalogue& catalogue) {
   if (options.object.empty()) return explain_namespace(session, options.scope, catalogue);
-  const auto question = parse_object_query(options.object, session.ns(), catalogue);
-  if (!question) return report(session.console, question.error());
-  Inventory wanted(catalogue, question->ref.ns, sources_for(*question, catalogue, operator_namespace()));
+  const auto query = parse_object_query(options.object, session.ns(), catalogue);
+  if (!query) return report(session.console, query.error());
+  Inventory wanted(catalogue, query->ref.ns, sources_for(*query, catalogue, operator_namespace()));
   return survey_once(session, std::move(wanted), [&](const Inventory& inventory) {
     const kube::WallTime now = session.client->server_now();
     Graph graph = build_graph(inventory, Workers::all, now);
-    const auto subject = find_subject(graph, *question, inventory);
+    const auto subject = find_subject(graph, *query, inventory);
     if (!subject) return report(session.console, subject.error());
-    return print_answer(session, why_report(graph, *subject, now), graph);
+    return print_report(session, why_report(graph, *subject, now), graph);
   });
 }
 
@@ -80,11 +77,11 @@ ExitCode list_waiting(Session& session, const WaitingListOptions& options, const
                                       0,
                                       {ErrorReason::primitive_not_found, primitives.ns}});
     const std::vector<Waiting> all = find_waiting(graph, primitives);
-    if (wants_object(session.global)) {
+    if (is_structured(session.global.output)) {
       session.console.print(to_text(as_json(all, graph), session.global.output));
     } else if (all.empty()) {
       const std::string some = target.name.empty() ? "any " + primitives.type : primitives.type + " " + target.name;
-      session.console.note(target.kind == nullptr ? nothing_waits(inventory) : "nothing waits for " + some);
+      session.console.note(target.kind == nullptr ? nothing_waits_message(inventory) : "nothing waits for " + some);
     } else {
       session.console.print(session.global.output == Format::name ? as_names(all, graph) : as_table(all, graph, now));
     }
