@@ -39,29 +39,29 @@ konductor_test(NAME unit_kondctl_claim
 konductor_test(NAME unit_kondctl
   SOURCES
     check_test.cpp
-    claim_flags_test.cpp
+    commands/claim_flags_test.cpp
     tables/claim_order_test.cpp
     tables/claim_tables_test.cpp
-    command_line_test.cpp
-    completion_test.cpp
-    console_test.cpp
-    deletion_warning_test.cpp
-    help_test.cpp
-    identity_test.cpp
-    kind_groups_test.cpp
-    missing_kinds_test.cpp
-    missing_role_test.cpp
-    object_name_test.cpp
+    commands/command_line_test.cpp
+    commands/completion_test.cpp
+    client/console_test.cpp
+    verbs/deletion_warning_test.cpp
+    commands/help_test.cpp
+    client/identity_test.cpp
+    commands/kind_groups_test.cpp
+    commands/missing_kinds_test.cpp
+    client/missing_role_test.cpp
+    commands/object_name_test.cpp
     edits/primitive_edit_test.cpp
     tables/primitive_tables_test.cpp
     reserved_name_test.cpp
-    retry_after_test.cpp
+    commands/retry_after_test.cpp
     serve_lines_test.cpp
-    object_status_test.cpp
+    verbs/object_status_test.cpp
     tables/status_lists_test.cpp
     tables/table_test.cpp
-    rate_hint_test.cpp
-    work_created_test.cpp
+    commands/rate_hint_test.cpp
+    commands/work_created_test.cpp
     edits/value_reset_test.cpp
     verify/verify_test.cpp
     tables/version_table_test.cpp

@@ -1,6 +1,6 @@
 #include "kondctl/client/missing_role.hpp"
 
-#include "widgets.hpp"
+#include "tests/unit/kondctl/widgets.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

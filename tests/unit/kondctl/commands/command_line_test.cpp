@@ -1,6 +1,6 @@
 #include "kondctl/commands/command_line.hpp"
 
-#include "widgets.hpp"
+#include "tests/unit/kondctl/widgets.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

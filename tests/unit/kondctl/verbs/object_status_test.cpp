@@ -1,7 +1,7 @@
 #include "kondctl/verbs/object_status.hpp"
 
-#include "table_time.hpp"
-#include "widgets.hpp"
+#include "tests/unit/kondctl/table_time.hpp"
+#include "tests/unit/kondctl/widgets.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
@@ -22,21 +22,21 @@ json invitation(int observed_generation) {
 }
 
 TEST(Showing, keeps_conditions_near_their_names_whatever_stands_above) {
-  EXPECT_EQ(shown(invitation(2), {}, party_kind(), {}, now),
+  EXPECT_EQ(format_status(invitation(2), {}, party_kind(), {}, now),
             "party team/p\n"
             "  PHASE   a rather long phase\n"
             "  Ready   True      Counting: counts who comes\n");
 }
 
 TEST(Showing, says_if_no_operator_has_seen_the_object_or_its_last_change) {
-  EXPECT_EQ(shown(invitation(1), {}, party_kind(), {}, now),
+  EXPECT_EQ(format_status(invitation(1), {}, party_kind(), {}, now),
             "party team/p\n"
             "  PHASE   a rather long phase\n"
             "  Ready   True      Counting: counts who comes\n"
             "  no operator has seen its last change yet\n");
   json fresh = invitation(-1);
   fresh["status"] = {{"observedGeneration", -1}};
-  EXPECT_EQ(shown(fresh, {}, party_kind(), {}, now),
+  EXPECT_EQ(format_status(fresh, {}, party_kind(), {}, now),
             "party team/p\n"
             "  no operator has looked at it yet\n");
 }

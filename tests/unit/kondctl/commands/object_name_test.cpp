@@ -1,7 +1,7 @@
 #include "kondctl/commands/object_name.hpp"
 
 #include "kondctl/commands/command_line.hpp"
-#include "widgets.hpp"
+#include "tests/unit/kondctl/widgets.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

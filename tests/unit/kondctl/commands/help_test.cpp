@@ -4,7 +4,7 @@
 #include "kondctl/commands/example.hpp"
 #include "kondctl/commands/explanation.hpp"
 #include "kondctl/commands/man_page.hpp"
-#include "widgets.hpp"
+#include "tests/unit/kondctl/widgets.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

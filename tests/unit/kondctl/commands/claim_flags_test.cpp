@@ -1,7 +1,7 @@
 // Flags that identify a claim, and flags that choose a value.
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/protocol/create/claim_name.hpp"
-#include "widgets.hpp"
+#include "tests/unit/kondctl/widgets.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

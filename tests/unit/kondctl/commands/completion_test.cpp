@@ -1,7 +1,7 @@
 #include "kondctl/commands/completion.hpp"
 
 #include "kondctl/commands/command_tree.hpp"
-#include "widgets.hpp"
+#include "tests/unit/kondctl/widgets.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 namespace konductor::kondctl::test {
 namespace {
 
-using Also = Completion::Also;
+using Lookup = Completion::Lookup;
 using testing::Contains;
 using testing::ElementsAre;
 using testing::IsEmpty;
@@ -34,7 +34,7 @@ Completion at(const std::vector<std::string>& words) {
 
 std::vector<std::string> offered(const std::vector<std::string>& words) {
   std::vector<std::string> texts;
-  for (const Completion::Word& word : at(words).words) texts.push_back(word.text);
+  for (const Completion::Candidate& word : at(words).candidates) texts.push_back(word.text);
   return texts;
 }
 
@@ -56,7 +56,8 @@ TEST(Completion, offers_the_verbs_of_a_kind_by_each_of_its_names) {
 TEST(Completion, asks_for_objects_of_any_type_after_why) {
   const auto asked = [](const std::vector<std::string>& words) {
     const Completion got = at(words);
-    return got.also == Also::objects ? got.type + "|" + got.global.ns + "|" + got.before + "|" + got.prefix : "nothing";
+    return got.lookup == Lookup::objects ? got.type + "|" + got.global.ns + "|" + got.before + "|" + got.prefix
+                                         : "nothing";
   };
   EXPECT_EQ(asked({"why", "jo"}), "|||jo");
   EXPECT_EQ(asked({"why", "job/re"}), "job||job/|re");
@@ -71,12 +72,12 @@ TEST(Completion, offers_slot_and_not_its_former_name) {
 
 TEST(Completion, asks_for_names_of_the_kind_once) {
   const Completion got = at({"widget", "take", "q-"});
-  EXPECT_EQ(got.also, Also::primitives);
+  EXPECT_EQ(got.lookup, Lookup::primitives);
   EXPECT_EQ(got.kind->names.kind, "Widget");
   EXPECT_EQ(got.prefix, "q-");
-  EXPECT_EQ(at({"status", "pt", ""}).also, Also::primitives);
-  EXPECT_EQ(at({"widget", "take", "q", ""}).also, Also::nothing);
-  EXPECT_EQ(at({"widget", "list", ""}).also, Also::nothing);
+  EXPECT_EQ(at({"status", "pt", ""}).lookup, Lookup::primitives);
+  EXPECT_EQ(at({"widget", "take", "q", ""}).lookup, Lookup::nothing);
+  EXPECT_EQ(at({"widget", "list", ""}).lookup, Lookup::nothing);
 }
 
 TEST(Completion, knows_where_to_ask) {
@@ -84,12 +85,12 @@ TEST(Completion, knows_where_to_ask) {
   EXPECT_EQ(got.global.ns, "team");
   EXPECT_EQ(got.global.context, "c");
   EXPECT_EQ(got.global.kubeconfig, "f");
-  EXPECT_EQ(got.also, Also::primitives);
+  EXPECT_EQ(got.lookup, Lookup::primitives);
 }
 
 TEST(Completion, asks_another_namespace_for_its_names) {
   const Completion got = at({"-n", "team", "widget", "take", "team-a/q-"});
-  EXPECT_EQ(got.also, Also::primitives);
+  EXPECT_EQ(got.lookup, Lookup::primitives);
   EXPECT_EQ(got.global.ns, "team-a");
   EXPECT_EQ(got.before, "team-a/");
   EXPECT_EQ(got.prefix, "q-");
@@ -101,7 +102,7 @@ TEST(Completion, offers_flags_of_the_command_and_of_all_commands) {
   EXPECT_THAT(offered({"widget", "take", "q", "--"}), Contains("--namespace"));
   EXPECT_THAT(offered({"widget", "giveback", "--"}), Not(Contains("--size")));
   EXPECT_THAT(offered({"widget", "take", "--si"}), ElementsAre("--size"));
-  EXPECT_EQ(at({"widget", "take", "--si"}).words[0].help, "how much");
+  EXPECT_EQ(at({"widget", "take", "--si"}).candidates[0].help, "how much");
 }
 
 TEST(Completion, offers_values_where_there_are_few) {
@@ -116,14 +117,14 @@ TEST(Completion, offers_values_where_there_are_few) {
 }
 
 TEST(Completion, asks_for_namespaces_claims_and_files_by_the_flag) {
-  EXPECT_EQ(at({"widget", "list", "-n", ""}).also, Also::namespaces);
-  EXPECT_EQ(at({"widget", "giveback", "q", "--claim", ""}).also, Also::claims);
+  EXPECT_EQ(at({"widget", "list", "-n", ""}).lookup, Lookup::namespaces);
+  EXPECT_EQ(at({"widget", "giveback", "q", "--claim", ""}).lookup, Lookup::claims);
   EXPECT_EQ(at({"widget", "giveback", "q", "--claim=x"}).before, "--claim=");
-  EXPECT_EQ(at({"--kubeconfig", ""}).also, Also::files);
-  EXPECT_EQ(at({"--plugin-dir", "/t"}).also, Also::files);
-  EXPECT_EQ(at({"widget", "take", "q", "--ttl", ""}).also, Also::nothing);
+  EXPECT_EQ(at({"--kubeconfig", ""}).lookup, Lookup::files);
+  EXPECT_EQ(at({"--plugin-dir", "/t"}).lookup, Lookup::files);
+  EXPECT_EQ(at({"widget", "take", "q", "--ttl", ""}).lookup, Lookup::nothing);
   EXPECT_THAT(offered({"widget", "take", "q", "--ttl", ""}), IsEmpty());
-  EXPECT_EQ(at({"widget", "take", "q", "--", "ls", "-"}).also, Also::files);
+  EXPECT_EQ(at({"widget", "take", "q", "--", "ls", "-"}).lookup, Lookup::files);
 }
 
 TEST(Completion, survives_whatever_was_typed) {
@@ -137,7 +138,7 @@ TEST(Completion, survives_whatever_was_typed) {
                                                                                      {"wodget", ""},
                                                                                      {"--nope=", "x"},
                                                                                      {"\x1b[2J", ""}}) {
-    EXPECT_NE(at(words).also, Also::claims);
+    EXPECT_NE(at(words).lookup, Lookup::claims);
   }
 }
 

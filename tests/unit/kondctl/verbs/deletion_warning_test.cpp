@@ -1,6 +1,6 @@
 #include "kondctl/verbs/deletion_warning.hpp"
 
-#include "widgets.hpp"
+#include "tests/unit/kondctl/widgets.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

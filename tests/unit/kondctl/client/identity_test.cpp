@@ -73,7 +73,7 @@ TEST(Identity, is_the_pod_that_the_token_is_bound_to) {
   EXPECT_EQ(who->pod->uid, "u-7");
   EXPECT_EQ(who->pod_namespace, "team");
   EXPECT_EQ(who->key, "u-7");
-  EXPECT_TRUE(who->lasting);
+  EXPECT_TRUE(who->is_stable);
 }
 
 TEST(Identity, is_the_pod_of_the_environment_where_the_token_says_nothing) {
@@ -177,7 +177,7 @@ TEST(Identity, is_another_one_each_time_outside_of_pods) {
   EXPECT_EQ(left->holder, "tester@here");
   EXPECT_EQ(left->key, right->key);
   EXPECT_NE(left->slot, right->slot);
-  EXPECT_FALSE(left->lasting);
+  EXPECT_FALSE(left->is_stable);
   EXPECT_FALSE(left->pod);
 }
 
@@ -190,7 +190,7 @@ TEST(Identity, is_the_same_each_time_with_a_holder) {
   ASSERT_TRUE(right);
   EXPECT_EQ(left->key, right->key);
   EXPECT_EQ(left->slot, right->slot);
-  EXPECT_TRUE(left->lasting);
+  EXPECT_TRUE(left->is_stable);
   EXPECT_EQ(left->holder, "ci-77");
 }
 

@@ -5,7 +5,7 @@
 #include "kondctl/commands/completion.hpp"
 #include "kondctl/commands/example.hpp"
 #include "kondctl/commands/explanation.hpp"
-#include "widgets.hpp"
+#include "tests/unit/kondctl/widgets.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -83,10 +83,10 @@ TEST(KindGroups, explain_reads_the_group_before_the_fields) {
 
 TEST(KindGroups, completion_follows_full_names) {
   const CommandDescription commands = CommandTree(kinds()).describe();
-  EXPECT_EQ(complete(commands, Words{"widget.e"}).words.at(0).text, "widget.example.com");
+  EXPECT_EQ(complete(commands, Words{"widget.e"}).candidates.at(0).text, "widget.example.com");
   EXPECT_EQ(complete(commands, Words{"widget.example.com", "take", ""}).kind, &kinds().front());
   EXPECT_EQ(complete(commands, Words{"widget.sync.konductor.io", "take", ""}).kind, &kinds().at(1));
-  EXPECT_EQ(complete(commands, Words{"plugin", "verify", ""}).also, Completion::Also::files);
+  EXPECT_EQ(complete(commands, Words{"plugin", "verify", ""}).lookup, Completion::Lookup::files);
 }
 
 TEST(KindGroups, missing_role_is_for_the_group_that_refused) {
