@@ -21,13 +21,13 @@ void ClaimList::add(core::Claim claim, const core::ClaimView& view) {
 }
 
 void ClaimList::apply_to(core::ClaimView& view, std::uint64_t rv,
-                         const std::function<void(const core::ClaimView::Change&)>& changed) && {
-  changed(view.begin());
+                         const std::function<void(const core::ClaimView::Change&)>& on_change) && {
+  on_change(view.begin());
   for (std::string& key : unchanged_) view.keep(std::move(key));
   for (std::vector<core::Claim>& block : blocks_) {
-    for (core::Claim& claim : std::exchange(block, {})) changed(view.apply(std::move(claim)));
+    for (core::Claim& claim : std::exchange(block, {})) on_change(view.apply(std::move(claim)));
   }
-  changed(view.finish_list(rv));
+  on_change(view.finish_list(rv));
 }
 
 }  // namespace konductor::engine

@@ -10,20 +10,18 @@
 
 namespace konductor::engine {
 
-/// Collects a list of all claims while its pages come. The view gets the list only when it is complete, so it never
-/// mixes old and new states, and the TTL of no claim begins while pages are missing.
-///
-/// A claim takes far less memory than its JSON, and of a claim that the view already has only the key is kept. So a
-/// list needs little more memory than the view.
+/// Buffers the pages of a LIST of all claims. The ClaimView gets the list only when it is complete. So the view never
+/// mixes old and new states, and no claim's TTL starts while pages are missing.
+/// The buffer needs little memory: it holds parsed claims instead of JSON, and only the keys of unchanged claims.
 class ClaimList {
  public:
   void add(core::Claim claim, const core::ClaimView& view);
-  /// Brings `view` to the state of this list, which shows the resourceVersion `rv`. `changed` hears of each change.
+  /// Replaces the content of `view` with this list, whose resourceVersion is `rv`. Calls `on_change` for each change.
   void apply_to(core::ClaimView& view, std::uint64_t rv,
-                const std::function<void(const core::ClaimView::Change&)>& changed) &&;
+                const std::function<void(const core::ClaimView::Change&)>& on_change) &&;
 
  private:
-  std::vector<std::vector<core::Claim>> blocks_;  // each is freed while the view grows
+  std::vector<std::vector<core::Claim>> blocks_;  // the changed claims; apply_to() frees block after block
   std::vector<std::string> unchanged_;
 };
 

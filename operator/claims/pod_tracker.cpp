@@ -5,9 +5,9 @@
 namespace konductor::engine {
 namespace {
 
-constexpr auto lag_pause = std::chrono::seconds{1};  // pause while the watch lags behind the last answer
+constexpr auto lag_pause = std::chrono::seconds{1};  // pause while the watch lags behind the last lookup
 
-bool is_over(core::PodState state) noexcept {
+bool has_ended(core::PodState state) noexcept {
   return state == core::PodState::succeeded || state == core::PodState::failed || state == core::PodState::gone;
 }
 
@@ -19,7 +19,7 @@ void PodTracker::begin() {
 
 bool PodTracker::apply(const std::string& uid, std::uint64_t rv) {
   const bool is_new = alive_.target().insert(uid).second;
-  if (alive_.is_listing()) return false;  // all Pods are looked at again after finish_list()
+  if (alive_.is_listing()) return false;  // the caller checks all Pods after finish_list()
   rv_ = std::max(rv_, rv);
   return is_new;
 }
@@ -27,7 +27,7 @@ bool PodTracker::apply(const std::string& uid, std::uint64_t rv) {
 void PodTracker::remove(const std::string& uid, std::uint64_t rv) {
   rv_ = std::max(rv_, rv);
   alive_.target().erase(uid);
-  learn(uid, core::PodState::gone, rv);
+  set_state(uid, core::PodState::gone, rv);
 }
 
 void PodTracker::finish_list(std::uint64_t rv) {
@@ -49,50 +49,50 @@ void PodTracker::forget_claim(const std::string& claim_uid) {
 }
 
 void PodTracker::refer(const std::string& uid) {
-  if (!uid.empty()) ++named_[uid].claims;
+  if (!uid.empty()) ++referenced_[uid].references;
 }
 
 bool PodTracker::forget(const std::string& uid) {
-  const auto found = named_.find(uid);
-  if (found == named_.end() || --found->second.claims > 0) return false;
-  named_.erase(found);
+  const auto found = referenced_.find(uid);
+  if (found == referenced_.end() || --found->second.references > 0) return false;
+  referenced_.erase(found);
   return true;
 }
 
-void PodTracker::learn(const std::string& uid, core::PodState state, std::uint64_t rv) {
-  const auto found = named_.find(uid);
-  if (found == named_.end() || is_over(found->second.state)) return;
+void PodTracker::set_state(const std::string& uid, core::PodState state, std::uint64_t rv) {
+  const auto found = referenced_.find(uid);
+  if (found == referenced_.end() || has_ended(found->second.state)) return;
   found->second.state = state;
-  found->second.at = std::max(found->second.at, rv);
+  found->second.rv = std::max(found->second.rv, rv);
 }
 
-kube::MonoTime PodTracker::next_question(const std::string& uid, kube::MonoTime now) const {
-  if (asked_.contains(uid)) return kube::MonoTime::max();
-  if (const auto found = named_.find(uid); found != named_.end() && now < found->second.retry.not_before)
+kube::MonoTime PodTracker::next_lookup(const std::string& uid, kube::MonoTime now) const {
+  if (lookups_in_flight_.contains(uid)) return kube::MonoTime::max();
+  if (const auto found = referenced_.find(uid); found != referenced_.end() && now < found->second.retry.not_before)
     return found->second.retry.not_before;
-  return wants_question(uid) ? now : now + lag_pause;
+  return needs_lookup(uid) ? now : now + lag_pause;
 }
 
 core::PodState PodTracker::state(const std::string& uid) const {
   if (uid.empty()) return core::PodState::none;
-  const auto found = named_.find(uid);
+  const auto found = referenced_.find(uid);
   // The end of a Pod is final, because its UID never comes back.
-  if (found != named_.end() && is_over(found->second.state)) return found->second.state;
+  if (found != referenced_.end() && has_ended(found->second.state)) return found->second.state;
   if (alive_.objects().contains(uid)) return core::PodState::alive;
-  return found == named_.end() ? core::PodState::unknown : found->second.state;
+  return found == referenced_.end() ? core::PodState::unknown : found->second.state;
 }
 
 bool PodTracker::is_unresolved(const std::string& uid) const {
   if (!alive_.is_synced() || alive_.objects().contains(uid)) return false;
-  const auto found = named_.find(uid);
-  return found != named_.end() && !is_over(found->second.state);
+  const auto found = referenced_.find(uid);
+  return found != referenced_.end() && !has_ended(found->second.state);
 }
 
-bool PodTracker::wants_question(const std::string& uid) const {
+bool PodTracker::needs_lookup(const std::string& uid) const {
   if (!is_unresolved(uid)) return false;
-  const auto found = named_.find(uid);
-  // If the Pod is alive by an answer that is newer than the watch, the watch only has to catch up.
-  return found->second.state == core::PodState::unknown || found->second.at <= rv_;
+  const auto found = referenced_.find(uid);
+  // If a lookup that is newer than the watch has found the Pod alive, the watch only has to catch up.
+  return found->second.state == core::PodState::unknown || found->second.rv <= rv_;
 }
 
 }  // namespace konductor::engine

@@ -6,17 +6,15 @@
 #include "kube/client/store.hpp"
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
-#include <vector>
 
 namespace konductor::engine {
 
-/// Tracks which Pods are running. It follows a watch of the metadata of Pods that have not finished. If a Pod leaves
-/// the watch, it has finished or was deleted, and both are final. If the watch has never shown a Pod, the operator asks
-/// for it by name before it concludes anything. Pods that no claim names are forgotten.
+/// Tracks which Pods are running, from a metadata watch of unfinished Pods. A Pod that leaves the watch has finished or
+/// was deleted, and both are final. A Pod that the watch has never shown needs a lookup: a GET by its name. The results
+/// of lookups are kept only for Pods that a claim refers to. `uid` is always the UID of a Pod.
 class PodTracker {
  public:
   // These functions take the events of the watch of Pods.
@@ -27,7 +25,7 @@ class PodTracker {
   void finish_list(std::uint64_t rv);
   void progress(std::uint64_t rv) noexcept;
 
-  /// Notes that this claim names this Pod. That lasts until forget_claim().
+  /// Adds a reference from the claim to the Pod, which lasts until forget_claim().
   void refer(const std::string& uid, const std::string& claim_uid);
   void forget_claim(const std::string& claim_uid);
   /// Adds a reference to this Pod.
@@ -35,43 +33,40 @@ class PodTracker {
   /// Removes a reference to this Pod. Returns true if it was the last one.
   bool forget(const std::string& uid);
 
-  /// Takes the answer to a question about a Pod: alive, succeeded, failed or gone. `rv` is the resourceVersion at which
-  /// the Pod was read.
-  void learn(const std::string& uid, core::PodState state, std::uint64_t rv);
-  /// Call these when a question about a Pod is sent, and when it was answered or has failed.
-  void begin_question(const std::string& uid) { asked_.insert(uid); }
-  void end_question(const std::string& uid) { asked_.erase(uid); }
-  /// Returns when to ask for this Pod. is_unresolved() must be true for it. max(): only after the last question is
-  /// answered.
-  [[nodiscard]] kube::MonoTime next_question(const std::string& uid, kube::MonoTime now) const;
-  /// Returns the back-off for questions about this Pod. A claim must name the Pod.
-  [[nodiscard]] kube::Retry& retry(const std::string& uid) { return named_.at(uid).retry; }
+  /// Stores the result of a lookup: alive, succeeded, failed or gone. `rv` is the resourceVersion that was read.
+  void set_state(const std::string& uid, core::PodState state, std::uint64_t rv);
+  /// Call these when a lookup is sent, and when it has succeeded or failed.
+  void begin_lookup(const std::string& uid) { lookups_in_flight_.insert(uid); }
+  void end_lookup(const std::string& uid) { lookups_in_flight_.erase(uid); }
+  /// Returns when to look up a Pod for which is_unresolved() is true. max(): a lookup is in flight.
+  [[nodiscard]] kube::MonoTime next_lookup(const std::string& uid, kube::MonoTime now) const;
+  /// Returns the back-off for lookups of the Pod. A claim must refer to the Pod.
+  [[nodiscard]] kube::Retry& retry(const std::string& uid) { return referenced_.at(uid).retry; }
 
-  /// Returns the state of a Pod that a claim names. `unknown` counts as alive.
+  /// Returns the state of a Pod that a claim refers to. Callers treat `unknown` as alive.
   [[nodiscard]] core::PodState state(const std::string& uid) const;
-  /// Returns true if the watch shows the Pod. Unlike an answer, the watch also tells when the Pod has ended.
-  [[nodiscard]] bool is_shown(const std::string& uid) const { return alive_.objects().contains(uid); }
-  /// Returns true if the watch does not show the Pod, and no answer has said that it has ended.
+  /// Returns true if the watch shows the Pod. The watch will then also report the Pod's end, which a lookup cannot.
+  [[nodiscard]] bool is_in_watch(const std::string& uid) const { return alive_.objects().contains(uid); }
+  /// Returns true if the watch does not show the Pod, and no lookup has found that the Pod has ended.
   [[nodiscard]] bool is_unresolved(const std::string& uid) const;
-  /// Returns true if the Pod must be read now. Nobody has read it yet, or the watch has caught up with the last answer
-  /// and still does not show the Pod.
-  [[nodiscard]] bool wants_question(const std::string& uid) const;
+  /// Returns true if an unresolved Pod was never looked up, or if the watch has passed the last lookup's version.
+  [[nodiscard]] bool needs_lookup(const std::string& uid) const;
   [[nodiscard]] bool is_synced() const noexcept { return alive_.is_synced(); }
-  [[nodiscard]] bool is_named(const std::string& uid) const { return named_.contains(uid); }
+  [[nodiscard]] bool is_referenced(const std::string& uid) const { return referenced_.contains(uid); }
 
  private:
-  struct Known {
+  struct ReferencedPod {
     core::PodState state = core::PodState::unknown;
-    std::uint64_t at = 0;  // resourceVersion of the last answer
-    int claims = 0;
+    std::uint64_t rv = 0;  // resourceVersion of the last lookup
+    int references = 0;
     kube::Retry retry;
   };
 
   kube::Store<std::unordered_set<std::string>> alive_;  // UIDs of the Pods that the watch shows
-  std::unordered_map<std::string, Known> named_;
+  std::unordered_map<std::string, ReferencedPod> referenced_;
   std::unordered_map<std::string, std::string> pod_of_;  // UIDs of Pods by the UIDs of claims
-  std::unordered_set<std::string> asked_;
-  std::uint64_t rv_ = 0;
+  std::unordered_set<std::string> lookups_in_flight_;
+  std::uint64_t rv_ = 0;  // how far the watch has come
 };
 
 }  // namespace konductor::engine

@@ -21,16 +21,16 @@ std::optional<kube::WallTime> last_transition(const nlohmann::json& primitive, s
 }  // namespace
 
 std::optional<Blockage> blockage_in_status(const core::KindDeclaration& kind, const nlohmann::json& primitive) {
-  if (has_verdict(kind, primitive)) return std::nullopt;
+  if (is_open_or_failed(kind, primitive)) return std::nullopt;
   for (auto& problem : core::problems_of(primitive)) {
-    if (problem.type == core::holder_asked_back) continue;  // a part of each hand-over
+    if (problem.type == core::holder_asked_back) continue;  // normal during a hand-over
     const bool is_about_holder = problem.type == core::holder_unreachable || problem.type == core::controller_silent;
     return Blockage{is_about_holder ? problem.type : Blockage::not_ready, std::move(problem.reason)};
   }
   return std::nullopt;
 }
 
-bool has_verdict(const core::KindDeclaration& kind, const nlohmann::json& primitive) {
+bool is_open_or_failed(const core::KindDeclaration& kind, const nlohmann::json& primitive) {
   if (kind.mode == core::Mode::granted || kind.wait.open_phase.empty()) return false;
   const auto& phase = kube::text_at(primitive, "status.phase");
   return !phase.empty() && (phase == kind.wait.open_phase || phase == kind.wait.failed_phase);
@@ -42,7 +42,7 @@ std::optional<kube::WallTime> opened_at(const core::KindDeclaration& kind, const
 }
 
 std::optional<kube::WallTime> closed_since(const core::KindDeclaration& kind, const core::Primitive& primitive) {
-  if (kind.mode != core::Mode::observed || kind.wait.open_phase.empty() || has_verdict(kind, *primitive.object))
+  if (kind.mode != core::Mode::observed || kind.wait.open_phase.empty() || is_open_or_failed(kind, *primitive.object))
     return std::nullopt;
   kube::WallTime since{kube::Duration{primitive.created}};
   for (const auto* type : {&kind.wait.open_phase, &kind.wait.failed_phase})

@@ -10,10 +10,10 @@
 #include <string>
 #include <string_view>
 
-/// What the metrics read from a stored primitive, for every kind.
+/// Reads the state of a stored primitive of any kind, for the metrics and for the detection of stalls.
 namespace konductor::engine {
 
-/// Why an object does not serve, as the labels of konductor_object_blocked. Alerts select by `cause`.
+/// Why a primitive cannot serve its claims: the labels of konductor_object_blocked. Alerts select by `cause`.
 struct Blockage {
   static constexpr std::string_view cannot_write = "CannotWrite";
   static constexpr std::string_view not_found = "NotFound";
@@ -21,25 +21,24 @@ struct Blockage {
   static constexpr std::string_view dependency = "Dependency";  // it waits for another closed object of its kind
 
   std::string_view cause;   // one of the above, or the type of a condition about a holder
-  std::string reason = {};  // of the condition that says so, if there is one
+  std::string reason = {};  // the reason of the underlying condition, if there is one
 
   bool operator==(const Blockage&) const = default;
 };
 
-/// Returns the most urgent problem in the primitive's conditions. A primitive that has opened or failed has none,
-/// because it keeps no claim waiting.
+/// Returns the most serious problem in the primitive's conditions. A primitive that has opened or failed has no
+/// blockage, because no claim waits for it.
 [[nodiscard]] std::optional<Blockage> blockage_in_status(const core::KindDeclaration& kind,
                                                          const nlohmann::json& primitive);
 
-/// Returns whether the primitive has opened or failed. Claims that are only counted do not show that themselves.
-[[nodiscard]] bool has_verdict(const core::KindDeclaration& kind, const nlohmann::json& primitive);
+/// Returns whether the primitive's phase ends all waits. Always false for kinds that grant claims one by one.
+[[nodiscard]] bool is_open_or_failed(const core::KindDeclaration& kind, const nlohmann::json& primitive);
 
-/// Returns when the primitive has opened, in whole seconds. Absent if it is not open, or no condition has that time.
+/// Returns when the primitive opened, in whole seconds. Nullopt: it is not open, or no condition has that time.
 [[nodiscard]] std::optional<kube::WallTime> opened_at(const core::KindDeclaration& kind,
                                                       const nlohmann::json& primitive);
 
-/// Returns since when a primitive without claims has waited to open: its creation or its last reset. Absent if it does
-/// not wait.
+/// For a kind without claims: returns the time of the primitive's creation or last reset. Nullopt: it is not closed.
 [[nodiscard]] std::optional<kube::WallTime> closed_since(const core::KindDeclaration& kind,
                                                          const core::Primitive& primitive);
 

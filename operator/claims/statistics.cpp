@@ -39,16 +39,16 @@ void Histogram::add(kube::Duration time) {
 
 void Statistics::lead(bool leading) {
   if (leading && !leading_) {
-    // The series begin again at zero. A former total would then count as an increase for a second time.
+    // The series restart at zero. Otherwise Prometheus would count the previous totals as an increase again.
     lead_serial_ = ++serial_;
     sum_totals_ = {};
-    for (const auto& [name, object] : shown_) *object->totals = {};
+    for (const auto& [name, object] : with_series_) *object->totals = {};
   }
   leading_ = leading;
 }
 
 void Statistics::put(const core::Primitive& primitive) {
-  // It outlasts the wait of its Job, so only its maker can report it.
+  // A primitive that was created for one Job outlives the Job's wait. Only the Job controller can report on it.
   if (core::is_made_for_job(kind_, *primitive.object)) return remove(primitive.name);
   Object& object = objects_[primitive.name];
   object.stored = primitive.object;
@@ -56,54 +56,54 @@ void Statistics::put(const core::Primitive& primitive) {
   object.blockage = blockage_in_status(kind_, *primitive.object);
   object.holder_expired = core::says_true(primitive, core::holder_expired);
   const std::int64_t limit = limit_of(kind_, primitive);
-  const bool over = has_verdict(kind_, *primitive.object);
+  const bool settled = is_open_or_failed(kind_, *primitive.object);
   const auto closed = closed_since(kind_, primitive);
-  // An object without metrics of its own gets them when it changes, if another object has made room.
-  const bool finds_room = !object.totals && make_room_for(primitive.name.ns);
-  if (object.exists && object.gauges.limit == limit && object.is_over == over && object.closed_since == closed &&
-      !finds_room)
+  // A summed object gets its own series when it changes, if the limit allows that by now.
+  const bool gets_series = !object.totals && try_allot_series(primitive.name.ns);
+  if (object.exists && object.gauges.limit == limit && object.is_settled == settled && object.closed_since == closed &&
+      !gets_series)
     return;
-  if (over && !object.is_over) count_opening(object);
+  if (settled && !object.is_settled) count_opening(object);
   leave_sum(object);
   set_closed(object, closed);
   object.exists = true;
-  object.is_over = over;
+  object.is_settled = settled;
   object.gauges.limit = limit;
-  if (finds_room) {
+  if (gets_series) {
     object.totals = std::make_unique<ClaimTotals>();
     object.serial = ++serial_;
-    shown_.emplace(primitive.name, &object);
-    ++shown_by_namespace_[primitive.name.ns];
+    with_series_.emplace(primitive.name, &object);
+    ++series_by_namespace_[primitive.name.ns];
   }
   join_sum(object);
 }
 
-/// Returns whether another object of this namespace can have series. A namespace below its share takes them from the
-/// one that has most.
-bool Statistics::make_room_for(const std::string& ns) {
-  if (shown_.size() < most_objects_) return true;
-  const std::size_t share = most_objects_ / 50;
-  const auto own = shown_by_namespace_.find(ns);
-  if ((own == shown_by_namespace_.end() ? 0 : own->second) >= share) return false;
+/// Returns whether another object of this namespace can have series. At the limit, a namespace below its share takes
+/// the series from an object of the namespace that has the most.
+bool Statistics::try_allot_series(const std::string& ns) {
+  if (with_series_.size() < max_objects_) return true;
+  const std::size_t share = max_objects_ / 50;
+  const auto own = series_by_namespace_.find(ns);
+  if ((own == series_by_namespace_.end() ? 0 : own->second) >= share) return false;
   const auto& [largest, count] =
-      *std::ranges::max_element(shown_by_namespace_, {}, [](const auto& one) { return one.second; });
+      *std::ranges::max_element(series_by_namespace_, {}, [](const auto& item) { return item.second; });
   if (count <= share) return false;
-  auto& [name, object] = *objects_.find(shown_.lower_bound({largest, {}})->first);
-  hide(name, object);
+  auto& [name, object] = *objects_.find(with_series_.lower_bound({largest, {}})->first);
+  drop_series(name, object);
   join_sum(object);
   return true;
 }
 
-void Statistics::hide(const kube::NamespacedName& name, Object& object) {
+void Statistics::drop_series(const kube::NamespacedName& name, Object& object) {
   object.totals.reset();
-  if (shown_.erase(name) > 0 && --shown_by_namespace_.at(name.ns) == 0) shown_by_namespace_.erase(name.ns);
+  if (with_series_.erase(name) > 0 && --series_by_namespace_.at(name.ns) == 0) series_by_namespace_.erase(name.ns);
 }
 
 void Statistics::remove(const kube::NamespacedName& primitive) {
   const auto object = objects_.find(primitive);
   if (object == objects_.end()) return;
   leave_sum(object->second);
-  hide(primitive, object->second);
+  drop_series(primitive, object->second);
   object->second.exists = false;
   set_closed(object->second, std::nullopt);
   object->second.stored.reset();
@@ -114,13 +114,13 @@ void Statistics::remove(const kube::NamespacedName& primitive) {
 
 void Statistics::put(const core::Claim& claim, core::PodState pod, kube::WallTime now) {
   const auto [at, is_new] = claims_.try_emplace(claim.metadata.uid);
-  Counted& known = at->second;
+  TrackedClaim& known = at->second;
   if (is_new) {
     known.object = objects_.try_emplace(claim.spec.primitive).first;
     ++known.object->second.claims;
   } else {
-    count(known, claim, pod, now);
-    leave(known);
+    count_transition(known, claim, pod, now);
+    subtract(known);
   }
   const Stage before = std::exchange(known.stage, stage_of(claim));
   known.units = claim.status.held_units;
@@ -130,38 +130,39 @@ void Statistics::put(const core::Claim& claim, core::PodState pod, kube::WallTim
                       ? now
                       : kube::WallTime{kube::Duration{since}};
   }
-  enter(known);
+  add(known);
 }
 
 void Statistics::forget_claim(const std::string& uid, kube::WallTime now) {
   const auto found = claims_.find(uid);
   if (found == claims_.end()) return;
-  Counted& known = found->second;
+  TrackedClaim& known = found->second;
   const auto object = known.object;
   auto* totals = totals_of(object->second);
   if (known.stage == Stage::holds && totals != nullptr) totals->held.add(now - known.since);
-  leave(known);
+  subtract(known);
   claims_.erase(found);
   --object->second.claims;
   drop_unused(object);
 }
 
-std::vector<ObjectNumbers> Statistics::numbers(kube::WallTime now, std::uint64_t scraped) const {
-  std::vector<ObjectNumbers> all;
+std::vector<ObjectMetrics> Statistics::object_metrics(kube::WallTime now, std::uint64_t scraped) const {
+  std::vector<ObjectMetrics> all;
   if (!leading_) return all;
-  const auto add = [&](const kube::NamespacedName* name, const Gauges& of, const ClaimTotals& totals, bool none_waits) {
-    all.push_back({name, of.limit, of.in_use, none_waits ? 0 : of.waiting.size(),
-                   none_waits ? kube::Duration{0} : of.oldest_wait(now), &totals});
+  const auto append = [&](const kube::NamespacedName* name, const Gauges& gauges, const ClaimTotals& totals,
+                          bool none_waits) {
+    all.push_back({name, gauges.limit, gauges.in_use, none_waits ? 0 : gauges.waiting.size(),
+                   none_waits ? kube::Duration{0} : gauges.oldest_wait(now), &totals});
   };
-  all.reserve(shown_.size() + 1);
-  for (const auto& [name, object] : shown_) {
+  all.reserve(with_series_.size() + 1);
+  for (const auto& [name, object] : with_series_) {
     const bool is_new = std::max(object->serial, lead_serial_) > scraped;
-    add(&name, object->gauges, is_new ? zero_totals : *object->totals, object->is_over);
+    append(&name, object->gauges, is_new ? zero_totals : *object->totals, object->is_settled);
     if (const auto* facts = facts_of(*object, now)) all.back().usage = facts->usage;
     all.back().holder_expired = object->holder_expired ? 1 : 0;
   }
   if (!has_sum_) return all;
-  add(nullptr, sum_, lead_serial_ > scraped ? zero_totals : sum_totals_, false);
+  append(nullptr, sum_, lead_serial_ > scraped ? zero_totals : sum_totals_, false);
   for (const auto& [name, object] : objects_)
     if (object.holder_expired && is_summed(object)) ++all.back().holder_expired;
   return all;
@@ -172,38 +173,38 @@ std::vector<BlockedObject> Statistics::blocked(kube::WallTime now,
   std::vector<BlockedObject> all;
   if (!leading_) return all;
   std::map<std::pair<std::string_view, std::string>, std::size_t> unnamed;  // by cause and reason
-  const auto add = [&](BlockedObject one) {
-    if (all.size() < most_objects_) {
-      all.push_back(std::move(one));
+  const auto append = [&](BlockedObject object) {
+    if (all.size() < max_objects_) {
+      all.push_back(std::move(object));
     } else {
-      ++unnamed[{one.blockage.cause, one.blockage.reason}];
+      ++unnamed[{object.blockage.cause, object.blockage.reason}];
     }
   };
   std::set<kube::NamespacedName> refused = unwritable;
   for (const auto& known : objects_) {
     const auto& [name, object] = known;
     const bool is_refused = refused.erase(name) > 0;
-    if (!object.exists && !object.is_over && !object.gauges.waiting.empty()) {
-      add({name,
-           {is_refused ? Blockage::cannot_write : Blockage::not_found},
-           1,
-           true,
-           object.gauges.waiting.size(),
-           object.gauges.oldest_wait(now)});
+    if (!object.exists && !object.is_settled && !object.gauges.waiting.empty()) {
+      append({name,
+              {is_refused ? Blockage::cannot_write : Blockage::not_found},
+              1,
+              true,
+              object.gauges.waiting.size(),
+              object.gauges.oldest_wait(now)});
     } else if (is_refused) {
-      add({name, {Blockage::cannot_write}});  // its conditions may be out of date
+      append({name, {Blockage::cannot_write}});  // its conditions may be out of date
     } else if (object.blockage) {
-      add({name, *object.blockage});
+      append({name, *object.blockage});
     } else if (waits_for_closed_object(known, now)) {
-      add({name, {Blockage::dependency}});
+      append({name, {Blockage::dependency}});
     }
   }
-  for (const auto& name : refused) add({name, {Blockage::cannot_write}});  // primitives of single Jobs
+  for (const auto& name : refused) append({name, {Blockage::cannot_write}});  // primitives of single Jobs
   for (const auto& [labels, count] : unnamed) all.push_back({{}, {labels.first, labels.second}, count});
   return all;
 }
 
-/// Returns null if the plugin does not answer. It is then asked again at the next scrape.
+/// Returns null if the call of the plugin fails. The next scrape then calls it again.
 const core::Facts* Statistics::facts_of(const Object& object, kube::WallTime now) const {
   auto& facts = object.facts;
   if (facts && (facts->changes_at == 0 || now.time_since_epoch().count() < facts->changes_at)) return facts.get();
@@ -214,14 +215,15 @@ const core::Facts* Statistics::facts_of(const Object& object, kube::WallTime now
 
 bool Statistics::waits_for_closed_object(const Objects::value_type& object, kube::WallTime now) const {
   const auto* facts = object.second.closed_since && object.second.totals ? facts_of(object.second, now) : nullptr;
-  return facts != nullptr && std::ranges::any_of(facts->dependencies, [&](const core::DependencyStatus& one) {
-           if (one.progress != core::DependencyStatus::Progress::unmet || !names_kind(one, kind_)) return false;
-           const auto other = objects_.find({one.ns.empty() ? object.first.ns : one.ns, one.name});
+  return facts != nullptr && std::ranges::any_of(facts->dependencies, [&](const core::DependencyStatus& dependency) {
+           if (dependency.progress != core::DependencyStatus::Progress::unmet || !names_kind(dependency, kind_))
+             return false;
+           const auto other = objects_.find({dependency.ns.empty() ? object.first.ns : dependency.ns, dependency.name});
            return other != objects_.end() && other->second.closed_since.has_value();
          });
 }
 
-/// Counts the waits that end because an object serves them all at once.
+/// Records the duration of all waits that end because the object has opened.
 void Statistics::count_opening(const Object& object) {
   auto* totals = totals_of(object);
   const auto opened = opened_at(kind_, *object.stored);
@@ -239,7 +241,7 @@ Statistics::Stage Statistics::stage_of(const core::Claim& claim) {
   // A claim that was granted but holds no units has used them up.
   if (core::holds(claim.status.phase)) return claim.status.held_units > 0 ? Stage::holds : Stage::ended;
   if (core::is_terminal(claim.status.phase) || claim.metadata.deleting) return Stage::ended;
-  // An announced claim waits for other needs of its work, and not for this object.
+  // A claim with the intent Announce does not wait for this object yet: its owner still waits for other primitives.
   return claim.spec.intent == core::Intent::announce ? Stage::announced : Stage::waits;
 }
 
@@ -247,29 +249,30 @@ kube::Duration Statistics::Gauges::oldest_wait(kube::WallTime now) const {
   return waiting.empty() ? kube::Duration{0} : std::max(now - *waiting.begin(), kube::Duration{0});
 }
 
-void Statistics::Gauges::enter(const Counted& claim) {
+void Statistics::Gauges::add(const TrackedClaim& claim) {
   if (claim.stage == Stage::waits) waiting.insert(claim.since);
   if (claim.stage == Stage::holds) in_use += claim.units;
 }
 
-void Statistics::Gauges::leave(const Counted& claim) {
+void Statistics::Gauges::subtract(const TrackedClaim& claim) {
   if (claim.stage == Stage::waits) waiting.erase(waiting.find(claim.since));
   if (claim.stage == Stage::holds) in_use -= claim.units;
 }
 
-void Statistics::enter(const Counted& claim) {
+void Statistics::add(const TrackedClaim& claim) {
   Object& object = claim.object->second;
-  object.gauges.enter(claim);
-  if (is_summed(object)) sum_.enter(claim);
+  object.gauges.add(claim);
+  if (is_summed(object)) sum_.add(claim);
 }
 
-void Statistics::leave(const Counted& claim) {
+void Statistics::subtract(const TrackedClaim& claim) {
   Object& object = claim.object->second;
-  object.gauges.leave(claim);
-  if (is_summed(object)) sum_.leave(claim);
+  object.gauges.subtract(claim);
+  if (is_summed(object)) sum_.subtract(claim);
 }
 
-void Statistics::count(const Counted& before, const core::Claim& claim, core::PodState pod, kube::WallTime now) {
+void Statistics::count_transition(const TrackedClaim& before, const core::Claim& claim, core::PodState pod,
+                                  kube::WallTime now) {
   auto* totals = totals_of(before.object->second);
   if (totals == nullptr || before.stage == Stage::ended) return;
   if (before.stage != Stage::holds && core::holds(claim.status.phase)) {
@@ -284,7 +287,7 @@ void Statistics::count(const Counted& before, const core::Claim& claim, core::Po
 }
 
 bool Statistics::is_summed(const Object& object) {
-  return object.exists && !object.totals && !object.is_over;
+  return object.exists && !object.totals && !object.is_settled;
 }
 
 void Statistics::join_sum(const Object& object) {

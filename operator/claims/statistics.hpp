@@ -23,8 +23,7 @@ namespace konductor::engine {
 
 /// Counts durations in buckets.
 struct Histogram {
-  /// Upper limits of the buckets, in seconds. One more bucket counts longer durations.
-  /// Users' queries name them, so none may go.
+  /// Upper bounds in seconds; one more bucket counts longer durations. Never remove a bound: users' queries name them.
   static constexpr std::array<double, 16> bounds{0.1, 1,   3,    10,   30,   60,   90,    120,
                                                  300, 600, 1200, 1800, 3600, 7200, 21600, 86400};
 
@@ -34,7 +33,7 @@ struct Histogram {
   kube::Duration sum{0};
 };
 
-/// Totals of the claims of an object. They count only what happened while this process led.
+/// Counters of one primitive's claims. They include only what happened while this process was the leader.
 struct ClaimTotals {
   std::uint64_t grants = 0;
   std::uint64_t denials = 0;
@@ -44,37 +43,36 @@ struct ClaimTotals {
   Histogram held;               // from the grant to the end
 };
 
-/// The metrics of one object.
-struct ObjectNumbers {
-  const kube::NamespacedName* name = nullptr;  // null: these are the sums of all objects without metrics of their own
+/// The metrics of one primitive, which the names of the metrics call an object.
+struct ObjectMetrics {
+  const kube::NamespacedName* name = nullptr;  // null: the sum of all objects without series of their own
   std::int64_t limit = 0;                      // in units; 0 if the kind has no scale
   std::int64_t in_use = 0;                     // in units
-  std::size_t waiting = 0;                     // number of claims; a closed object without claims waits itself
+  std::size_t waiting = 0;                     // claims; 1 for a closed object of a kind without claims
   kube::Duration oldest_wait{0};               // 0: no claim waits
   const ClaimTotals* totals = nullptr;
-  core::Usage usage = {};           // as its kind states it; the sums have none
-  std::int64_t holder_expired = 0;  // number of objects with that condition
+  core::Usage usage = {};           // as the plugin reports it; empty in the sum
+  std::int64_t holder_expired = 0;  // number of objects with the condition HolderExpired
 };
 
-/// An object that does not serve. If `name` is empty, this stands for all that have no series of their own.
+/// An object that cannot serve its claims. An empty `name` stands for all blocked objects beyond the limit of series.
 struct BlockedObject {
   kube::NamespacedName name;
   Blockage blockage;
   std::size_t objects = 1;
-  bool is_missing = false;  // it has no ObjectNumbers, so the next members say how claims wait for it
+  bool is_missing = false;  // the object does not exist; the next two fields describe its waiting claims
   std::size_t waiting = 0;
   kube::Duration oldest_wait{0};
 };
 
-/// Keeps the metrics of a kind's objects up to date, with each change of a claim or an object. So neither a round nor a
-/// scrape has to look at all claims. A scrape asks the plugin only about objects whose facts may have changed.
+/// Maintains the per-object metrics of one kind. Each change of a claim or primitive updates them, so no reconcile or
+/// scrape iterates over all claims. A scrape calls the plugin only for objects whose facts may have changed.
 class Statistics {
  public:
-  /// At most `most_objects` objects have metrics of their own. `kind` must outlive this object.
-  Statistics(const core::KindDeclaration& kind, std::size_t most_objects) : kind_(kind), most_objects_(most_objects) {}
+  /// At most `max_objects` objects get series of their own; the others are summed. `kind` must outlive this object.
+  Statistics(const core::KindDeclaration& kind, std::size_t max_objects) : kind_(kind), max_objects_(max_objects) {}
 
-  /// Says whether this process leads. Totals count only while it does. Otherwise each replica would count the same
-  /// events.
+  /// Sets whether this process is the leader. Only the leader counts totals, so that replicas do not count twice.
   void lead(bool leading);
 
   /// Call this when the object is new or has changed.
@@ -85,23 +83,22 @@ class Statistics {
   /// Call this when the claim is gone, or when its primitive no longer needs it.
   void forget_claim(const std::string& uid, kube::WallTime now);
 
-  /// Returns nothing if another replica leads. The result points into this object, so use it before the next change.
-  /// `scraped` is serial() at the last scrape. Totals that have begun since then are returned as zeros, because
-  /// Prometheus does not count the first sample of a series as an increase.
-  [[nodiscard]] std::vector<ObjectNumbers> numbers(
+  /// Returns nothing on a standby. The result points into this object, so use it before the next change. `scraped` is
+  /// serial() at the last scrape. Series that were created since then report zero totals, because Prometheus does not
+  /// count the first sample of a series as an increase.
+  [[nodiscard]] std::vector<ObjectMetrics> object_metrics(
       kube::WallTime now, std::uint64_t scraped = std::numeric_limits<std::uint64_t>::max()) const;
-  /// Returns a number that grows whenever totals begin.
+  /// Returns a number that grows whenever series are created or reset.
   [[nodiscard]] std::uint64_t serial() const { return serial_; }
-  /// Returns one cause for each object that does not serve; nothing if another replica leads. The API server refuses
-  /// the writes about the objects in `unwritable`.
+  /// Returns one cause for each blocked object; nothing on a standby. `unwritable` is KindMachine::unwritable().
   [[nodiscard]] std::vector<BlockedObject> blocked(kube::WallTime now,
                                                    const std::set<kube::NamespacedName>& unwritable = {}) const;
 
  private:
-  struct Counted;
+  struct TrackedClaim;
   struct Gauges {
-    void enter(const Counted& claim);
-    void leave(const Counted& claim);
+    void add(const TrackedClaim& claim);
+    void subtract(const TrackedClaim& claim);
     [[nodiscard]] kube::Duration oldest_wait(kube::WallTime now) const;
 
     std::int64_t limit = 0;
@@ -111,19 +108,19 @@ class Statistics {
   struct Object {
     Gauges gauges;
     std::shared_ptr<const nlohmann::json> stored;
-    mutable std::unique_ptr<core::Facts> facts;  // a cache: what its kind has stated about `stored`
-    std::optional<Blockage> blockage;            // that its conditions state
-    std::optional<kube::WallTime> closed_since;  // it has no claims and waits; this time is also in `gauges`
-    std::uint64_t serial = 0;                    // serial() when its totals began
-    bool holder_expired = false;                 // it has that condition
+    mutable std::unique_ptr<core::Facts> facts;  // cached result of the plugin's describe for `stored`
+    std::optional<Blockage> blockage;            // according to its conditions
+    std::optional<kube::WallTime> closed_since;  // only for kinds without claims; also in `gauges.waiting`
+    std::uint64_t serial = 0;                    // serial() when its series were created
+    bool holder_expired = false;                 // the condition HolderExpired is true
     bool exists = false;                         // false: only claims name this object
-    bool is_over = false;                        // the object has opened or failed, so its claims no longer wait
+    bool is_settled = false;                     // the object has opened or failed, so its claims no longer wait
     std::size_t claims = 0;                      // number of claims that name the object
-    std::unique_ptr<ClaimTotals> totals;         // null: the object counts in the sum of all others
+    std::unique_ptr<ClaimTotals> totals;         // null: the object has no series, and is part of the sum
   };
   using Objects = std::map<kube::NamespacedName, Object>;
   enum class Stage { announced, waits, holds, ended };
-  struct Counted {
+  struct TrackedClaim {
     Objects::iterator object;
     Stage stage = Stage::ended;
     std::int64_t units = 0;  // units that the claim holds
@@ -132,14 +129,14 @@ class Statistics {
 
   [[nodiscard]] const core::Facts* facts_of(const Object& object, kube::WallTime now) const;
   [[nodiscard]] bool waits_for_closed_object(const Objects::value_type& object, kube::WallTime now) const;
-  bool make_room_for(const std::string& ns);
-  void hide(const kube::NamespacedName& name, Object& object);
+  bool try_allot_series(const std::string& ns);
+  void drop_series(const kube::NamespacedName& name, Object& object);
   void count_opening(const Object& object);
   static void set_closed(Object& object, std::optional<kube::WallTime> since);
   static Stage stage_of(const core::Claim& claim);
-  void enter(const Counted& claim);
-  void leave(const Counted& claim);
-  void count(const Counted& before, const core::Claim& claim, core::PodState pod, kube::WallTime now);
+  void add(const TrackedClaim& claim);
+  void subtract(const TrackedClaim& claim);
+  void count_transition(const TrackedClaim& before, const core::Claim& claim, core::PodState pod, kube::WallTime now);
   [[nodiscard]] static bool is_summed(const Object& object);
   void join_sum(const Object& object);
   void leave_sum(const Object& object);
@@ -147,17 +144,17 @@ class Statistics {
   void drop_unused(Objects::iterator object);
 
   const core::KindDeclaration& kind_;
-  const std::size_t most_objects_;
+  const std::size_t max_objects_;
   bool leading_ = false;
   std::uint64_t serial_ = 0;
   std::uint64_t lead_serial_ = 0;  // serial() when this process last became the leader
   Objects objects_;
-  std::map<kube::NamespacedName, const Object*> shown_;  // objects with totals of their own
-  std::map<std::string, std::size_t> shown_by_namespace_;
-  std::unordered_map<std::string, Counted> claims_;  // by the UIDs of claims
-  Gauges sum_;                                       // of all objects without totals of their own
+  std::map<kube::NamespacedName, const Object*> with_series_;
+  std::map<std::string, std::size_t> series_by_namespace_;
+  std::unordered_map<std::string, TrackedClaim> claims_;  // by the UIDs of claims
+  Gauges sum_;                                            // of all objects without series of their own
   ClaimTotals sum_totals_;
-  bool has_sum_ = false;  // there was at least one object without totals of its own
+  bool has_sum_ = false;  // at least one object was ever summed
 };
 
 }  // namespace konductor::engine

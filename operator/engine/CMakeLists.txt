@@ -1,14 +1,14 @@
 konductor_library(operator_engine
   SOURCES
-    access_keeper.cpp
-    claim_keeper.cpp
+    access_enforcer.cpp
+    claim_reconciler.cpp
     kind_machine.cpp
     kind_machine_responses.cpp
     kind_machine_stalls.cpp
     pod_checker.cpp
   HEADERS
-    access_keeper.hpp
-    claim_keeper.hpp
+    access_enforcer.hpp
+    claim_reconciler.hpp
     kind_machine.hpp
     kind_machine_impl.hpp
     pod_checker.hpp

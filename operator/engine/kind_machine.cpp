@@ -9,19 +9,19 @@
 #include <algorithm>
 #include <chrono>
 #include <fmt/format.h>
-#include <set>
-#include <string>
 #include <utility>
 
 namespace konductor::engine {
 namespace {
 
-constexpr auto catching_up_time = std::chrono::seconds{1};
+/// For this long after a takeover, the ends of claims may use all request slots.
+constexpr auto catch_up_time = std::chrono::seconds{1};
 
 std::uint64_t rv_of(const kube::ViewEvent& event) {
   return kube::parse_resource_version(event.resource_version).value_or(0);
 }
 
+/// Counts the holders with lifetime UntilReleased that their controller no longer renews.
 std::uint64_t count_unattended(const core::ClaimIndex& claims) {
   const auto is_unattended = [](const core::KnownClaim* known) {
     return core::holds(known->claim.status.phase) && !known->notes.liveness.problem.empty() &&
@@ -55,7 +55,6 @@ void KindMachine::Impl::on_primitive(const kube::ViewEvent& event, kube::Now now
 }
 
 void KindMachine::Impl::on_claim(const kube::ViewEvent& event, kube::Now now) {
-  auto& claims = claims_;
   switch (event.kind) {
     case kube::ViewEvent::Kind::begin: claim_list_.emplace(); break;
     case kube::ViewEvent::Kind::apply:
@@ -63,36 +62,36 @@ void KindMachine::Impl::on_claim(const kube::ViewEvent& event, kube::Now now) {
       auto claim = fields_.parse_claim(*event.object, now.mono);
       if (!claim) {
         journal_.log(Journal::Level::warning, "left out: " + claim.error().detail);
-        if (!claim_list_) claims.progress(rv_of(event));
+        if (!claim_list_) claims_.progress(rv_of(event));
       } else if (event.kind == kube::ViewEvent::Kind::remove) {
         recorder_.remove(*claim, now.server);
-        note(claims.remove(*claim), now);
+        on_claim_change(claims_.remove(*claim), now);
       } else if (claim_list_) {
-        claim_list_->add(std::move(*claim), claims);
+        claim_list_->add(std::move(*claim), claims_);
       } else {
-        note(claims.apply(std::move(*claim)), now);
+        on_claim_change(claims_.apply(std::move(*claim)), now);
       }
       break;
     }
     case kube::ViewEvent::Kind::synced:
       std::exchange(claim_list_, std::nullopt)
           .value_or(ClaimList{})
-          .apply_to(claims, rv_of(event), [&](const core::ClaimView::Change& change) { note(change, now); });
+          .apply_to(claims_, rv_of(event),
+                    [&](const core::ClaimView::Change& change) { on_claim_change(change, now); });
       recorder_.end_list();
-      primitives_.wake_all();
+      primitives_.enqueue_all();
       break;
-    case kube::ViewEvent::Kind::progress: claims.progress(rv_of(event)); break;
+    case kube::ViewEvent::Kind::progress: claims_.progress(rv_of(event)); break;
     case kube::ViewEvent::Kind::failed: claim_list_.reset(); break;
   }
-  // Each event makes the view of the claims newer. So primitives that wait for a newer view have a turn, even if their
-  // own claims did not change.
-  primitives_.turns().on_newer_view();
+  // Each event advances the view's resourceVersion, which even primitives without a changed claim may wait for.
+  primitives_.queue().on_newer_view();
 }
 
-/// Gives a turn to the primitives and claims that this change of the claims concerns.
-void KindMachine::Impl::note(const core::ClaimView::Change& change, kube::Now now) {
+/// Passes a change of the ClaimView to the other parts, and enqueues the affected claims and primitives.
+void KindMachine::Impl::on_claim_change(const core::ClaimView::Change& change, kube::Now now) {
   for (const auto& uid : change.gone) {
-    recorder_.lose(uid, now.server);
+    recorder_.mark_gone(uid, now.server);
     pods_.forget_claim(uid);
     expired_.forget_claim(uid);
     statistics_.forget_claim(uid, now.server);
@@ -111,68 +110,65 @@ void KindMachine::Impl::note(const core::ClaimView::Change& change, kube::Now no
     notes.seen.revoking = claim->status.phase == core::Phase::revoking;
     pods_.refer(claim->spec.pod_uid, claim->metadata.uid);
     statistics_.put(*claim, pods_.state(claim->spec.pod_uid), now.server);
-    auto& of = primitives_.entry(claim->spec.primitive);
-    of.last_claim = now.mono;
-    of.due.add(*change.applied, now.mono);
+    auto& entry = primitives_.entry(claim->spec.primitive);
+    entry.last_claim_change = now.mono;
+    entry.due.add(*change.applied, now.mono);
   }
-  for (const auto& name : change.primitives) primitives_.entry(name).on_news();
+  for (const auto& name : change.primitives) primitives_.entry(name).on_input_change();
 }
 
 void KindMachine::Impl::on_pod(const kube::ViewEvent& event, kube::Now now) {
-  auto& pods = pods_;
   const auto uid = event.object ? kube::text_at(*event.object, "metadata.uid") : std::string{};
   switch (event.kind) {
-    case kube::ViewEvent::Kind::begin: pods.begin(); break;
+    case kube::ViewEvent::Kind::begin: pods_.begin(); break;
     case kube::ViewEvent::Kind::apply:
-      if (pods.apply(uid, rv_of(event)) && pods.is_named(uid)) review_claims_of_pod(uid, now);
+      if (pods_.apply(uid, rv_of(event)) && pods_.is_referenced(uid)) enqueue_claims_of_pod(uid, now);
       break;
     case kube::ViewEvent::Kind::remove:
-      pods.remove(uid, rv_of(event));
-      review_claims_of_pod(uid, now);
+      pods_.remove(uid, rv_of(event));
+      enqueue_claims_of_pod(uid, now);
       break;
     case kube::ViewEvent::Kind::synced:
-      pods.finish_list(rv_of(event));
-      for (auto& [name, known] : primitives_.touch_all()) known.review();
+      pods_.finish_list(rv_of(event));
+      for (auto& [name, entry] : primitives_.touch_all()) entry.resync();
       break;
-    case kube::ViewEvent::Kind::progress: pods.progress(rv_of(event)); break;
+    case kube::ViewEvent::Kind::progress: pods_.progress(rv_of(event)); break;
     case kube::ViewEvent::Kind::failed: break;
   }
 }
 
-void KindMachine::Impl::review_claims_of_pod(const std::string& uid, kube::Now now) {
-  for (auto* known : claims_.of_pod(uid)) {
-    primitives_.entry(known->claim.spec.primitive).look_at(*known, now.mono);
-  }
+void KindMachine::Impl::enqueue_claims_of_pod(const std::string& uid, kube::Now now) {
+  for (auto* known : claims_.of_pod(uid))
+    primitives_.entry(known->claim.spec.primitive).enqueue_claim(*known, now.mono);
 }
 
-/// Looks again at the claims and primitives of the namespaces that have other labels now, if they ask or see objects of
-/// other namespaces.
+/// If the labels of a namespace have changed, enqueues its claims and primitives that refer to other namespaces.
 void KindMachine::Impl::on_namespace(const kube::ViewEvent& event, kube::Now now) {
   const auto refusal = namespaces_.refusal();
   const auto changed = namespaces_.on_event(event);
-  if (refusal != namespaces_.refusal()) primitives_.wake_all();
+  if (refusal != namespaces_.refusal()) primitives_.enqueue_all();
   for (const auto& ns : changed) {
-    primitives_.look_again(observed_.on_namespace(ns));
+    primitives_.enqueue_changed(observed_.on_namespace(ns));
     for (auto* known : claims_.crossing_from(ns)) {
       if (known->claim.status.phase == core::Phase::pending) claims_.open(*known);
-      primitives_.entry(known->claim.spec.primitive).look_at(*known, now.mono);
+      primitives_.entry(known->claim.spec.primitive).enqueue_claim(*known, now.mono);
     }
   }
 }
 
 bool KindMachine::Impl::on_observed(const core::WatchTarget& target, const kube::ViewEvent& event) {
   const auto affected = observed_.on_event(target, event);
-  primitives_.look_again(affected);
+  primitives_.enqueue_changed(affected);
   return !affected.empty() || event.kind != kube::ViewEvent::Kind::apply;  // other events can start and end watches
 }
 
 void KindMachine::Impl::on_types(const Result<core::ObservedView::Types>& types) {
-  primitives_.look_again(observed_.on_types(types));
+  primitives_.enqueue_changed(observed_.on_types(types));
 }
 
-void KindMachine::Impl::on_schemas(const core::KindSchemas& schemas, kube::MonoTime asked) {
+void KindMachine::Impl::on_schemas(const core::KindSchemas& schemas, kube::MonoTime requested_at) {
   if (!claim_list_) fields_.forget_gone_claims();
-  for (const auto& name : fields_.on_schemas(schemas, asked)) primitives_.entry(name).on_news();
+  for (const auto& name : fields_.on_schemas(schemas, requested_at)) primitives_.entry(name).on_input_change();
 }
 
 void KindMachine::Impl::lead(bool leading, kube::Now now) {
@@ -180,11 +176,11 @@ void KindMachine::Impl::lead(bool leading, kube::Now now) {
   if (begins) led_since_ = now.mono;
   leading_ = leading;
   statistics_.lead(leading);
-  for (auto& [name, known] : primitives_.touch_all()) {
-    known.review();
+  for (auto& [name, entry] : primitives_.touch_all()) {
+    entry.resync();
     if (!begins) continue;
-    known.stall.stop();
-    status_.forget_refusal(known);
+    entry.stall.stop();
+    status_.forget_refusal(entry);
     for (auto* claim : claims_.of(name)) claim->notes.liveness.forget_result();
   }
 }
@@ -197,46 +193,47 @@ bool KindMachine::Impl::synced() const {
 }
 
 std::vector<Outgoing> KindMachine::Impl::work(kube::Now now) {
-  if (kind_.mode == core::Mode::granted && withholding_.announce(now)) {
+  if (kind_.mode == core::Mode::granted && withholding_.update(now)) {
     const auto time = std::chrono::duration_cast<std::chrono::seconds>(settings_.withhold_grants);
     journal_.log(Journal::Level::warning,
-                 withholding_.announced() ? fmt::format("nothing is granted for {} s after this start", time.count())
-                                          : "grants are no longer withheld");
+                 withholding_.active_until() ? fmt::format("nothing is granted for {} s after this start", time.count())
+                                             : "grants are no longer withheld");
   }
-  auto& outbox = outbox_;
-  const auto caught_up = led_since_ + catching_up_time;
-  outbox.begin_round(now.mono, leading_ && now.mono < caught_up ? std::optional(caught_up) : std::nullopt);
+  const auto caught_up = led_since_ + catch_up_time;
+  outbox_.begin_round(now.mono, leading_ && now.mono < caught_up ? std::optional(caught_up) : std::nullopt);
   if (!leading_ && synced())
     decider_.observe_as_standby([&](const Entry& entry) { return policy_->preview(entry, now); }, now);
-  if (leading_ && !outbox.paused_until() && synced()) {
-    primitives_.turns().run_round(outbox, now.mono, [&](Entry& entry) {
-      if (entry.begin_turn(claims_, outbox, now.mono)) reconcile(entry, now);
+  if (leading_ && !outbox_.paused_until() && synced()) {
+    primitives_.queue().run_round(outbox_, now.mono, [&](Entry& entry) {
+      if (entry.begin_reconcile(claims_, outbox_, now.mono)) reconcile(entry, now);
       report_stall(entry, now);
     });
-  } else if (leading_ && !outbox.paused_until()) {
+  } else if (leading_ && !outbox_.paused_until()) {
     for (auto& [name, entry] : primitives_.touch_all()) {
       expect_decision(entry, now);
       report_stall(entry, now);
     }
   }
   drop_unused();
-  return outbox.take();
+  return outbox_.take();
 }
 
 void KindMachine::Impl::reconcile(Entry& entry, kube::Now now) {
-  keeper_.keep(entry, now);
-  if (entry.is_served()) {
+  claim_reconciler_.reconcile_due_claims(entry, now);
+  if (entry.is_live()) {
     claims_.set_default_priority(entry.name, core::default_priority(kind_, *entry.primitive));
-    decider_.reserve(entry, now.mono);
+    decider_.reserve_time(entry, now.mono);
   } else {
-    decider_.retire(entry);
+    decider_.on_primitive_gone(entry);
   }
   expect_decision(entry, now);
   policy_->serve(entry, now);
 }
 
 void KindMachine::Impl::drop_unused() {
-  const auto has_request = [this](const Entry& entry) { return status_.is_writing(entry) || reader_.is_asking(entry); };
+  const auto has_request = [this](const Entry& entry) {
+    return status_.is_writing(entry) || reader_.is_reading(entry);
+  };
   for (const auto& name : primitives_.drop_unused(has_request)) {
     reader_.forget(name);
     status_.forget(name);
@@ -248,13 +245,13 @@ void KindMachine::Impl::drop_unused() {
 }
 
 std::optional<kube::MonoTime> KindMachine::Impl::wake_at() const {
-  auto earliest = withholding_.announced() ? withholding_.end() : kube::MonoTime::max();
+  auto earliest = withholding_.active_until() ? withholding_.end() : kube::MonoTime::max();
   if (leading_) {
     if (const auto until = outbox_.paused_until()) return until;
     if (synced()) {
-      earliest = std::min(earliest, primitives_.turns().next_deadline());
+      earliest = std::min(earliest, primitives_.queue().next_deadline());
     } else {
-      for (const auto& [name, known] : primitives_.entries()) earliest = std::min(earliest, known.stall.deadline());
+      for (const auto& [name, entry] : primitives_.entries()) earliest = std::min(earliest, entry.stall.deadline());
     }
   }
   return earliest == kube::MonoTime::max() ? std::nullopt : std::optional(earliest);
@@ -265,17 +262,17 @@ KindMachine::Counters KindMachine::Impl::counters() const {
   result.claims = claims_.size();
   result.in_flight = outbox_.in_flight();
   result.throttled = outbox_.throttled();
-  result.withholds_grants = withholding_.announced().has_value();
+  result.withholds_grants = withholding_.active_until().has_value();
   std::set<std::string> unwritable;
-  for (const auto& [name, known] : primitives_.entries()) {
-    if (known.primitive) ++result.primitives;
-    result.quarantined = result.quarantined || decider_.is_quarantined(known);
+  for (const auto& [name, entry] : primitives_.entries()) {
+    if (entry.primitive) ++result.primitives;
+    result.quarantined = result.quarantined || decider_.is_quarantined(entry);
     if (!leading_) continue;
-    const auto& counts = decider_.counts(known);
+    const auto& counts = decider_.counts(entry);
     result.holding += counts.holding;
     result.waiting += counts.waiting;
     result.unattended += count_unattended(claims_.index(name));
-    if (!missing_right_for(known).empty()) unwritable.insert(name.ns);
+    if (!missing_permission_for(entry).empty()) unwritable.insert(name.ns);
   }
   result.unwritable_namespaces = unwritable.size();
   return result;
@@ -304,14 +301,14 @@ bool KindMachine::on_observed(const core::WatchTarget& target, const kube::ViewE
 void KindMachine::on_types(const Result<core::ObservedView::Types>& types) {
   impl_->on_types(types);
 }
-void KindMachine::on_schemas(const core::KindSchemas& schemas, kube::MonoTime asked) {
-  impl_->on_schemas(schemas, asked);
+void KindMachine::on_schemas(const core::KindSchemas& schemas, kube::MonoTime requested_at) {
+  impl_->on_schemas(schemas, requested_at);
 }
 bool KindMachine::begin_schema_read(kube::MonoTime now) {
   return impl_->begin_schema_read(now);
 }
-void KindMachine::on_response(std::uint64_t id, const Result<kube::Response>& answer, kube::Now now) {
-  impl_->on_response(id, answer, now);
+void KindMachine::on_response(std::uint64_t id, const Result<kube::Response>& response, kube::Now now) {
+  impl_->on_response(id, response, now);
 }
 void KindMachine::lead(bool leading, kube::Now now) {
   impl_->lead(leading, now);

@@ -2,7 +2,7 @@
 
 #include "core/observe/shared_objects.hpp"
 #include "operator/claims/claim_list.hpp"
-#include "operator/engine/claim_keeper.hpp"
+#include "operator/engine/claim_reconciler.hpp"
 #include "operator/engine/kind_machine.hpp"
 #include "operator/policies/withholding.hpp"
 #include "operator/primitives/decider.hpp"
@@ -14,8 +14,8 @@
 
 namespace konductor::engine {
 
-/// The work for one kind. Events and answers say which primitives need a look. Each of these has its turn in a round,
-/// and then the requests go out.
+/// Owns and connects the parts of a KindMachine. Watch events and responses enqueue primitives. work() then reconciles
+/// these primitives in one round, and returns the requests that the parts have put into the Outbox.
 class KindMachine::Impl {
  public:
   Impl(core::KindDeclaration kind, KindSettings settings);
@@ -26,9 +26,9 @@ class KindMachine::Impl {
   void on_namespace(const kube::ViewEvent& event, kube::Now now);
   bool on_observed(const core::WatchTarget& target, const kube::ViewEvent& event);
   void on_types(const Result<core::ObservedView::Types>& types);
-  void on_schemas(const core::KindSchemas& schemas, kube::MonoTime asked);
+  void on_schemas(const core::KindSchemas& schemas, kube::MonoTime requested_at);
   bool begin_schema_read(kube::MonoTime now) { return fields_.begin_read(now); }
-  void on_response(std::uint64_t id, const Result<kube::Response>& answer, kube::Now now);
+  void on_response(std::uint64_t id, const Result<kube::Response>& response, kube::Now now);
   void lead(bool leading, kube::Now now);
   std::vector<Outgoing> work(kube::Now now);
   [[nodiscard]] std::optional<kube::MonoTime> wake_at() const;
@@ -47,14 +47,14 @@ class KindMachine::Impl {
   [[nodiscard]] core::ObservedView::Settings observed_settings() const;
   // In kind_machine.cpp: events, and a round of work.
   [[nodiscard]] std::unique_ptr<ServingPolicy> make_policy();
-  void note(const core::ClaimView::Change& change, kube::Now now);
-  void review_claims_of_pod(const std::string& uid, kube::Now now);
+  void on_claim_change(const core::ClaimView::Change& change, kube::Now now);
+  void enqueue_claims_of_pod(const std::string& uid, kube::Now now);
   void reconcile(Entry& entry, kube::Now now);
   void drop_unused();
 
-  // In kind_machine_responses.cpp: answers to requests.
-  void on_claim_write(const SentClaimWrite& about, const Result<kube::Response>& answer, kube::Now now);
-  [[nodiscard]] std::string missing_right_for(const Entry& entry) const;
+  // In kind_machine_responses.cpp.
+  void on_claim_write(const SentClaimWrite& about, const Result<kube::Response>& response, kube::Now now);
+  [[nodiscard]] std::string missing_permission_for(const Entry& entry) const;
 
   // In kind_machine_stalls.cpp.
   void expect_decision(Entry& entry, kube::Now now) const;
@@ -69,11 +69,11 @@ class KindMachine::Impl {
   Withholding withholding_{settings_.withhold_grants};
   Journal journal_{kind_.display_name()};
   Statistics statistics_{kind_, settings_.metrics_objects};
-  Recorder recorder_{kind_, settings_.keeps_history};
+  HistoryRecorder recorder_{kind_, settings_.keeps_history};
 
   // Views
   core::ClaimView claims_;
-  std::optional<ClaimList> claim_list_;  // while its pages come
+  std::optional<ClaimList> claim_list_;  // set while a paged list of the claims is in progress
   UnknownFields fields_{kind_, claims_};
   PodTracker pods_;
   ExpiredHolders expired_{{kind_, claims_, pods_}};
@@ -86,18 +86,18 @@ class KindMachine::Impl {
   // Requests
   Outbox outbox_{settings_.parallel, kind_.mode};
   BackOff back_off_{{settings_.retry_first, settings_.retry_max}, journal_};
-  Announcer announcer_{settings_.component, outbox_};
-  FreshReader reader_{{kind_, claims_, primitives_, fields_, outbox_, back_off_}};
+  EventRecorder event_recorder_{settings_.component, outbox_};
+  ApiReader reader_{{kind_, claims_, primitives_, fields_, outbox_, back_off_}};
   ClaimWriter writer_{{kind_, pods_, outbox_, journal_}};
-  StatusWriter status_{{kind_, settings_, namespaces_, observed_, reader_, outbox_, announcer_, journal_}};
+  StatusWriter status_{{kind_, settings_, namespaces_, observed_, reader_, outbox_, event_recorder_, journal_}};
 
-  // The turn of a primitive
+  // The reconcile of a primitive
   Decider decider_{{kind_, settings_, claims_, terms_, observed_, primitives_, fields_, status_, outbox_, journal_}};
   std::unique_ptr<ServingPolicy> policy_ = make_policy();
-  AccessKeeper access_{{kind_, claims_, namespaces_, terms_, statistics_, writer_, outbox_, back_off_}};
-  PodChecker checker_{{settings_, claims_, pods_, outbox_, journal_, back_off_}};
-  ClaimKeeper keeper_{
-      {kind_, settings_, claims_, pods_, terms_, *policy_, access_, checker_, expired_, writer_, outbox_, journal_}};
+  AccessEnforcer access_{{kind_, claims_, namespaces_, terms_, statistics_, writer_, outbox_, back_off_}};
+  PodChecker pod_checker_{{settings_, claims_, pods_, outbox_, journal_, back_off_}};
+  ClaimReconciler claim_reconciler_{{kind_, settings_, claims_, pods_, terms_, *policy_, access_, pod_checker_,
+                                     expired_, writer_, outbox_, journal_}};
 };
 
 }  // namespace konductor::engine

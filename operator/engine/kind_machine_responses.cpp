@@ -12,17 +12,17 @@ namespace {
 
 /// A visitor of a variant, made of lambdas.
 template <class... Cases>
-struct OneOf : Cases... {
+struct Overloaded : Cases... {
   using Cases::operator()...;
 };
 template <class... Cases>
-OneOf(Cases...) -> OneOf<Cases...>;
+Overloaded(Cases...) -> Overloaded<Cases...>;
 
-void note_outcome(core::ClaimNotes& notes, WriteOutcome outcome, const std::string& words) {
-  const bool in_vain = outcome != WriteOutcome::stored && outcome != WriteOutcome::conflict;
+void note_outcome(core::ClaimNotes& notes, WriteOutcome outcome, const std::string& error) {
+  const bool failed = outcome != WriteOutcome::stored && outcome != WriteOutcome::conflict;
   notes.busy = notes.ending = false;
   notes.last_write.refused = outcome == WriteOutcome::refused;
-  notes.last_write.error = in_vain ? words : std::string{};
+  notes.last_write.error = failed ? error : std::string{};
   notes.last_write.conflict_rv.clear();
   if (outcome == WriteOutcome::stored) notes.last_write.retry = {};
   if (outcome != WriteOutcome::stored) notes.participant.explained = false;
@@ -39,70 +39,74 @@ bool is_about_object(const Error& error) {
 
 }  // namespace
 
-void KindMachine::Impl::on_response(std::uint64_t id, const Result<kube::Response>& answer, kube::Now now) {
-  const auto about = outbox_.take_answered(id, answer, now.mono);
-  if (!about) return;
+void KindMachine::Impl::on_response(std::uint64_t id, const Result<kube::Response>& response, kube::Now now) {
+  const auto context = outbox_.finish_request(id, response, now.mono);
+  if (!context) return;
   const auto put = [this](const std::shared_ptr<const nlohmann::json>& primitive) {
     if (primitive) primitives_.put(primitive);
   };
-  const OneOf take{
-      [&](const SentRecord& sent) { put(status_.on_response(primitives_.entry(sent.primitive), sent, answer, now)); },
-      [&](const SentReread& sent) { reader_.on_response(sent, answer, now); },
-      [&](const SentAccessCheck& sent) { put(access_.on_response(primitives_.entry(sent.primitive), answer, now)); },
+  const Overloaded dispatch{
+      [&](const SentStatusWrite& sent) {
+        put(status_.on_response(primitives_.entry(sent.primitive), sent, response, now));
+      },
+      [&](const SentReread& sent) { reader_.on_response(sent, response, now); },
+      [&](const SentAccessCheck& sent) { put(access_.on_response(primitives_.entry(sent.primitive), response, now)); },
       [&](const SentPage& sent) {
-        reader_.on_response(sent, answer, [&](const core::ClaimView::Change& change) { note(change, now); }, now);
+        reader_.on_response(
+            sent, response, [&](const core::ClaimView::Change& change) { on_claim_change(change, now); }, now);
       },
-      [&](const SentClaimWrite& sent) { on_claim_write(sent, answer, now); },
-      [&](const SentPodQuestion& sent) {
-        review_claims_of_pod(sent.pod_uid, now);
-        checker_.on_pod_answer(sent, answer, now);
+      [&](const SentClaimWrite& sent) { on_claim_write(sent, response, now); },
+      [&](const SentPodLookup& sent) {
+        enqueue_claims_of_pod(sent.pod_uid, now);
+        pod_checker_.on_lookup_response(sent, response, now);
       },
-      [&](const SentNamespaceQuestion&) { policy_->on_response(*about, answer, now); },
-      [&](const SentParticipantQuestion&) { policy_->on_response(*about, answer, now); },
-      [&](const SentHolderQuestion& sent) {
+      [&](const SentNamespaceLookup&) { policy_->on_response(*context, response, now); },
+      [&](const SentParticipantLookup&) { policy_->on_response(*context, response, now); },
+      [&](const SentLivenessCheck& sent) {
         if (auto* known = claims_.known(sent.claim_key, sent.claim_uid))
-          checker_.on_holder_answer(primitives_.entry(known->claim.spec.primitive), *known, sent, answer, now);
+          pod_checker_.on_liveness_response(primitives_.entry(known->claim.spec.primitive), *known, sent, response,
+                                            now);
       },
       [&](const SentEvent&) {
-        if (!answer || answer->status >= 300) ++journal_.counters.failed_events;
+        if (!response || response->status >= 300) ++journal_.counters.failed_events;
       }};
-  std::visit(take, *about);
+  std::visit(dispatch, *context);
 }
 
-void KindMachine::Impl::on_claim_write(const SentClaimWrite& about, const Result<kube::Response>& answer,
+void KindMachine::Impl::on_claim_write(const SentClaimWrite& sent, const Result<kube::Response>& response,
                                        kube::Now now) {
-  auto& claims = claims_;
-  auto& of = primitives_.entry(about.primitive);
-  of.ask_for_turn();
-  const std::string verb = about.removes ? "delete " : "patch ";
-  const auto object = kube::parse_response(answer, verb + kind_.claim.plural + " " + about.claim_key);
+  auto& entry = primitives_.entry(sent.primitive);
+  entry.enqueue();
+  const std::string verb = sent.removes ? "delete " : "patch ";
+  const auto object = kube::parse_response(response, verb + kind_.claim.plural + " " + sent.claim_key);
   const auto outcome = outcome_of(object);
-  if (about.removes && (outcome == WriteOutcome::stored || outcome == WriteOutcome::gone))
-    return note(claims.tombstone(about.claim_key, about.claim_uid), now);
-  const auto again = now.mono + settings_.retry_max;
-  if (!about.removes) {
+  if (sent.removes && (outcome == WriteOutcome::stored || outcome == WriteOutcome::gone))
+    return on_claim_change(claims_.tombstone(sent.claim_key, sent.claim_uid), now);
+  const auto retry_at = now.mono + settings_.retry_max;
+  if (!sent.removes) {
     const auto error = object.error();
     const bool allowed = object || is_about_object(error);
-    const auto ns = namespace_of(about.claim_key);
-    if (outbox_.writes_refused().learn(ns, allowed ? nullptr : &error, again)) primitives_.review_namespace(ns);
+    const auto ns = namespace_of(sent.claim_key);
+    if (outbox_.forbidden_writes().on_result(ns, allowed ? nullptr : &error, retry_at))
+      primitives_.resync_namespace(ns);
   }
-  auto* known = claims.known(about.claim_key, about.claim_uid);
+  auto* known = claims_.known(sent.claim_key, sent.claim_uid);
   if (known != nullptr) {
     note_outcome(known->notes, outcome, object ? std::string{} : object.error().detail);
-    of.had_write_in_vain = of.had_write_in_vain || known->notes.last_write.fails_persistently();
-    of.due.add(*known, now.mono);
+    entry.had_failing_write = entry.had_failing_write || known->notes.last_write.fails_persistently();
+    entry.due.add(*known, now.mono);
   }
   switch (outcome) {
     case WriteOutcome::stored:
-      if (auto claim = fields_.parse_claim(*object, now.mono)) note(claims.overlay(std::move(*claim)), now);
-      announcer_.publish(about.announce, now);
+      if (auto claim = fields_.parse_claim(*object, now.mono)) on_claim_change(claims_.overlay(std::move(*claim)), now);
+      event_recorder_.publish(sent.announce, now);
       break;
-    case WriteOutcome::gone: note(claims.tombstone(about.claim_key, about.claim_uid), now); break;
+    case WriteOutcome::gone: on_claim_change(claims_.tombstone(sent.claim_key, sent.claim_uid), now); break;
     case WriteOutcome::conflict:
       ++journal_.counters.conflicts;
       if (known == nullptr) break;
-      known->notes.last_write.conflict_rv = about.resource_version;
-      known->notes.last_write.retry.not_before = again;
+      known->notes.last_write.conflict_rv = sent.resource_version;
+      known->notes.last_write.retry.not_before = retry_at;
       break;
     case WriteOutcome::refused:
     case WriteOutcome::failed:
@@ -112,29 +116,29 @@ void KindMachine::Impl::on_claim_write(const SentClaimWrite& about, const Result
 }
 
 /// Returns why the operator may not write the status of this primitive, or of its claims. Empty if it may.
-std::string KindMachine::Impl::missing_right_for(const Entry& entry) const {
+std::string KindMachine::Impl::missing_permission_for(const Entry& entry) const {
   if (entry.primitive && !status_.missing_permission(entry).empty()) return status_.missing_permission(entry);
-  std::string refusal = outbox_.writes_refused().words(entry.name.ns);
+  std::string refusal = outbox_.forbidden_writes().message(entry.name.ns);
   return refusal.empty() || claims_.of(entry.name).empty() ? std::string{} : std::move(refusal);
 }
 
 std::string KindMachine::Impl::missing_permission() const {
   if (!leading_) return {};
-  for (const auto& [name, known] : primitives_.entries())
-    if (auto why = missing_right_for(known); !why.empty()) return why;
+  for (const auto& [name, entry] : primitives_.entries())
+    if (auto why = missing_permission_for(entry); !why.empty()) return why;
   return {};
 }
 
 std::set<kube::NamespacedName> KindMachine::Impl::unwritable(kube::MonoTime now) const {
   std::set<kube::NamespacedName> names;
   if (!leading_) return names;
-  // For claims that are only counted, `last_write` also tells of reads. The condition Ready reports those.
+  // For counted claims `last_write` also records failed lookups, which the condition Ready reports instead.
   const auto is_refused = [this](const core::KnownClaim* known) {
     return kind_.mode == core::Mode::granted && known->notes.last_write.fails_persistently();
   };
-  for (const auto& [name, known] : primitives_.entries()) {
-    if (!missing_right_for(known).empty() || reader_.keeps_failing(known, now) || known.stall.has_fired() ||
-        (known.had_write_in_vain && std::ranges::any_of(claims_.index(name).open_claims(), is_refused)))
+  for (const auto& [name, entry] : primitives_.entries()) {
+    if (!missing_permission_for(entry).empty() || reader_.keeps_failing(entry, now) || entry.stall.has_fired() ||
+        (entry.had_failing_write && std::ranges::any_of(claims_.index(name).open_claims(), is_refused)))
       names.insert(name);
   }
   return names;

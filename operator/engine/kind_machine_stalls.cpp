@@ -1,4 +1,4 @@
-// Finds and reports primitives whose claims wait, and on which the leader cannot decide.
+// Reports stalls: claims wait for a primitive, but the leader has made no decision within core::stall_timeout.
 #include "core/model/stall.hpp"
 #include "operator/claims/primitive_state.hpp"
 #include "operator/engine/kind_machine_impl.hpp"
@@ -9,8 +9,8 @@
 namespace konductor::engine {
 
 void KindMachine::Impl::expect_decision(Entry& entry, kube::Now now) const {
-  if (entry.is_served() && !claims_.index(entry.name).waiting().empty() &&
-      !has_verdict(kind_, *entry.primitive->object)) {
+  if (entry.is_live() && !claims_.index(entry.name).waiting().empty() &&
+      !is_open_or_failed(kind_, *entry.primitive->object)) {
     entry.stall.start(now.mono);
   } else {
     entry.stall.stop();
@@ -18,11 +18,11 @@ void KindMachine::Impl::expect_decision(Entry& entry, kube::Now now) const {
 }
 
 void KindMachine::Impl::report_stall(Entry& entry, kube::Now now) {
-  if (!entry.stall.fire(now.mono) || !entry.is_served()) return;
+  if (!entry.stall.fire(now.mono) || !entry.is_live()) return;
   const auto message = fmt::format("claims wait, but the operator could not decide for {} s: {}",
                                    core::stall_timeout.count(), stall_cause(entry, now));
   journal_.log(Journal::Level::warning, kube::to_string(entry.name) + ": " + message);
-  if (!status_.is_writing(entry)) status_.refuse(entry, nullptr, {core::decision_stalled, message}, now);
+  if (!status_.is_writing(entry)) status_.report_not_ready(entry, nullptr, {core::decision_stalled, message}, now);
 }
 
 std::string KindMachine::Impl::stall_cause(const Entry& entry, kube::Now now) const {

@@ -8,10 +8,11 @@
 
 namespace konductor::engine {
 
-/// Asks for Pods that the watch does not show, and finds out whether holders without a TTL may be lost.
+/// Looks up Pods that the watch does not show. It also checks whether holders without a TTL are still alive. Such
+/// holders never expire, so a failed check is only reported, in a condition of the primitive.
 class PodChecker {
  public:
-  /// All of these must outlive this object.
+  /// The collaborators of this class. They must outlive it.
   struct Uses {
     const KindSettings& settings;
     core::ClaimView& claims;
@@ -22,19 +23,19 @@ class PodChecker {
   };
   explicit PodChecker(const Uses& uses) : use_(uses) {}
 
-  /// Asks for the claim's Pod, if its state is not known.
-  void ask_about_pod(Entry& entry, core::KnownClaim& known, kube::Now now);
-  /// Reads the Pod or the node of a holder with lifetime Pod, if it is time.
-  void look_at_holder(Entry& entry, core::KnownClaim& known, kube::Now now);
-  void look_at_controller(Entry& entry, core::KnownClaim& known, kube::Now now);
+  /// Sends a GET for the claim's Pod, if the Pod's state is unknown.
+  void look_up_pod(Entry& entry, core::KnownClaim& known, kube::Now now);
+  /// Periodically reads the Pod, and then the node, of a holder with lifetime Pod.
+  void check_liveness(Entry& entry, core::KnownClaim& known, kube::Now now);
+  void check_controller(Entry& entry, core::KnownClaim& known, kube::Now now);
 
-  void on_pod_answer(const SentPodQuestion& about, const Result<kube::Response>& answer, kube::Now now);
-  void on_holder_answer(Entry& entry, core::KnownClaim& known, const SentHolderQuestion& about,
-                        const Result<kube::Response>& answer, kube::Now now);
+  void on_lookup_response(const SentPodLookup& sent, const Result<kube::Response>& response, kube::Now now);
+  void on_liveness_response(Entry& entry, core::KnownClaim& known, const SentLivenessCheck& sent,
+                            const Result<kube::Response>& response, kube::Now now);
 
  private:
-  void note_missing_pod(const SentPodQuestion& about);
-  [[nodiscard]] kube::Duration holder_interval(const Entry& entry, const core::Claim& claim) const;
+  void note_missing_pod(const SentPodLookup& sent);
+  [[nodiscard]] kube::Duration liveness_interval(const Entry& entry, const core::Claim& claim) const;
 
   Uses use_;
 };

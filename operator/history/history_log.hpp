@@ -1,7 +1,7 @@
 #pragma once
 
 #include "kube/client/clock.hpp"
-#include "operator/history/recorder.hpp"
+#include "operator/history/history_recorder.hpp"
 
 #include <cstdint>
 #include <deque>
@@ -11,32 +11,33 @@
 
 namespace konductor::engine {
 
-/// Makes the lines of one kind's history. The leader numbers them in recordings, so that a reader sees which are
-/// missing. A standby keeps the last entries, and logs them when it takes over: the former leader may not have.
+/// Turns the history entries of one kind into log lines (docs/history.md). A recording is an unbroken series of
+/// numbered lines of one leader, so a reader can see which lines are missing. A standby buffers its latest entries and
+/// logs them when it takes over, because the previous leader may not have logged them.
 class HistoryLog {
  public:
-  struct Situation {
+  struct State {
     bool leads = false;
-    bool watches = false;  // the watches show each change of the kind
+    bool watches = false;  // the watches are up to date, so no change of the kind is missed
     bool has_objects = false;
   };
 
-  /// `process` is a name that no other process and no other kind has.
+  /// `process` is the prefix of the recordings' names. It must be unique among all processes and kinds.
   HistoryLog(std::string kind, std::string process) : kind_(std::move(kind)), process_(std::move(process)) {}
 
-  /// Call this for each event of the watches of the kind's claims and objects, before the next advance(). `is_break`:
-  /// changes may have been missed since the event before.
-  void hear(bool is_break, kube::WallTime now);
-  /// Returns the lines to log now. Call it after each round, and at wake_at().
-  [[nodiscard]] std::string advance(std::vector<HistoryEntry> entries, Situation situation, kube::Now now);
+  /// Call this for each event of the watches of the kind's claims and primitives, before the next advance().
+  /// `after_gap`: changes may have been missed since the previous event.
+  void on_watch_event(bool after_gap, kube::WallTime now);
+  /// Returns the lines to log now. Call it after each KindMachine::work(), and at wake_at().
+  [[nodiscard]] std::string advance(std::vector<HistoryEntry> entries, State state, kube::Now now);
   /// Returns the last line of a process that shuts down.
   [[nodiscard]] std::string stop(kube::WallTime now);
-  /// Call this if the last lines were dropped. Another line follows soon, whose number shows the loss.
+  /// Call this if the log dropped the last lines. A heartbeat then follows soon, and its number reveals the loss.
   void on_dropped(kube::MonoTime now);
   [[nodiscard]] std::optional<kube::MonoTime> wake_at() const { return heartbeat_; }
 
  private:
-  void keep(HistoryEntry entry);
+  void buffer(HistoryEntry entry);
   void write(std::string& out, const HistoryEntry& entry, bool repeated, kube::WallTime now);
   void begin_recording(std::string& out, kube::WallTime now);
   void end_recording(std::string& out, const char* reason, kube::WallTime at, kube::WallTime now);
@@ -47,11 +48,11 @@ class HistoryLog {
   std::string recording_;  // empty: none is in progress
   std::int64_t seq_ = 0;
   std::optional<kube::MonoTime> heartbeat_;
-  kube::WallTime advanced_{};             // the last call of advance()
-  kube::WallTime heard_{};                // the last event of a watch
-  std::optional<kube::WallTime> broken_;  // the last one before a break that advance() has yet to see
-  std::deque<HistoryEntry> kept_;         // all entries since `kept_since_`
-  std::optional<kube::WallTime> kept_since_;
+  kube::WallTime last_advance_{};
+  kube::WallTime last_event_{};
+  std::optional<kube::WallTime> gap_start_;  // time of the last event before a gap; advance() resets it
+  std::deque<HistoryEntry> buffer_;          // complete since `buffered_since_`
+  std::optional<kube::WallTime> buffered_since_;
 };
 
 }  // namespace konductor::engine

@@ -6,7 +6,7 @@ konductor_library(operator_policies
     granted_policy.cpp
     granted_policy_undecided.cpp
     ledger_rebase.cpp
-    namespace_keeper.cpp
+    terminating_namespaces.cpp
     participant_finder.cpp
   HEADERS
     binder.hpp
@@ -14,7 +14,7 @@ konductor_library(operator_policies
     counted_policy.hpp
     granted_policy.hpp
     ledger_rebase.hpp
-    namespace_keeper.hpp
+    terminating_namespaces.hpp
     participant_finder.hpp
     serving_policy.hpp
     withholding.hpp

@@ -1,8 +1,8 @@
 #pragma once
 
+#include "operator/primitives/api_reader.hpp"
 #include "operator/primitives/claim_terms.hpp"
 #include "operator/primitives/claim_writer.hpp"
-#include "operator/primitives/fresh_reader.hpp"
 #include "operator/primitives/status_writer.hpp"
 
 #include <optional>
@@ -11,15 +11,15 @@
 
 namespace konductor::engine {
 
-/// Binds waiting claims to the UID of their primitive, by the rules of binding.hpp.
+/// Binds waiting claims to their primitive: writes its UID into their status. binding.hpp has the rules and the reason.
 class Binder {
  public:
-  /// All of these must outlive this object.
+  /// The collaborators of this class. They must outlive it.
   struct Uses {
     const core::KindDeclaration& kind;
     core::ClaimView& claims;
     const ClaimTerms& terms;
-    FreshReader& reader;
+    ApiReader& reader;
     ClaimWriter& writer;
     Outbox& outbox;
   };
@@ -33,8 +33,8 @@ class Binder {
 
   /// Returns whether some claims may still have to be bound.
   [[nodiscard]] bool has_claims(const Entry& entry) const { return !states_[entry].claims.empty(); }
-  /// Returns why claims cannot be bound. Nullopt: no lasting problem is known.
-  [[nodiscard]] std::optional<Refusal> why_not_bound(const Entry& entry, const core::Ledger& ledger) const;
+  /// Returns why claims cannot be bound. Nullopt: no persistent problem is known.
+  [[nodiscard]] std::optional<NotReadyCause> why_not_bound(const Entry& entry, const core::Ledger& ledger) const;
 
  private:
   struct State {

@@ -7,7 +7,7 @@
 namespace konductor::engine {
 namespace {
 
-constexpr auto longest_lag = std::chrono::seconds{30};  // normally a view lags for less time
+constexpr auto max_view_lag = std::chrono::seconds{30};  // normally a view lags for less time
 
 }  // namespace
 
@@ -42,9 +42,9 @@ bool may_bind(const core::Claim& claim, std::uint64_t confirmed) noexcept {
   return claim.status.bound_uid.empty() || claim.metadata.rv <= confirmed;
 }
 
-kube::MonoTime wait_for_bindings(const core::Ledger& ledger, bool all_refused, kube::MonoTime since) noexcept {
+kube::MonoTime binding_deadline(const core::Ledger& ledger, bool all_refused, kube::MonoTime since) noexcept {
   if (ledger.last_token == 0) return kube::MonoTime::max();
-  return all_refused ? kube::MonoTime::min() : since + longest_lag;
+  return all_refused ? kube::MonoTime::min() : since + max_view_lag;
 }
 
 }  // namespace konductor::engine

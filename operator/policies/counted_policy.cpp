@@ -10,8 +10,8 @@
 namespace konductor::engine {
 namespace {
 
-/// No timeout expires for so long because a claim came in time, but does not count before a write has succeeded.
-constexpr auto longest_record = std::chrono::minutes{1};
+/// For this long, the plugin's timeouts wait for the binding of a claim that was created in time.
+constexpr auto max_binding_wait = std::chrono::minutes{1};
 
 }  // namespace
 
@@ -21,15 +21,15 @@ CountedPolicy::CountedPolicy(const Uses& uses)
 
 void CountedPolicy::serve(Entry& entry, kube::Now now) {
   finder_.drop_resolved(entry);
-  std::erase_if(unrecorded_[entry], [this](const std::string& key) {
+  std::erase_if(unbound_[entry], [this](const std::string& key) {
     const auto* known = use_.claims.known(key);
     return known == nullptr || known->is_ending() || !known->claim.status.bound_uid.empty();
   });
-  if (!entry.is_served() || !use_.reader.reread_after_failure(entry, now)) return;
-  if (const auto at = use_.status.next_write(entry); now.mono < at) return entry.wake_by(at);
+  if (!entry.is_live() || !use_.reader.reread_after_failure(entry, now)) return;
+  if (const auto at = use_.status.next_write(entry); now.mono < at) return entry.requeue_at(at);
   auto& decider = use_.decider;
   if (const auto step = next_step(decider.obstacles_of(entry, now)); step != Step::decide)
-    return decider.hold_back(entry, nullptr, step, now);
+    return decider.handle_obstacle(entry, nullptr, step, now);
   const auto role_of = [&entry](const core::Claim& claim) {
     const bool counts = !core::is_terminal(claim.status.phase) && core::may_count(*entry.primitive, claim);
     return counts ? UnknownFields::Role::counts : UnknownFields::Role::none;
@@ -39,10 +39,10 @@ void CountedPolicy::serve(Entry& entry, kube::Now now) {
   const auto decision = decide(entry, time, now);
   if (!decider.accept(entry, nullptr, decision, now)) return;
   if (must_list(entry, *decision, now)) return list_claims(entry, std::max(time, now.server), now);
-  if (!decider.follow(entry, *decision, now)) return;
-  auto shown = use_.status.shown_of(entry, *decision, why_not_ready(entry, now));
+  if (!decider.follow_plan(entry, *decision, now)) return;
+  auto shown = use_.status.status_of(entry, *decision, why_not_ready(entry, now));
   const bool state_changes = use_.status.record(entry, nullptr, *decision, std::move(shown), now);
-  answer(entry, *decision, state_changes, now);
+  apply_verdicts(entry, *decision, state_changes, now);
 }
 
 Result<core::Decision> CountedPolicy::preview(const Entry& entry, kube::Now now) const {
@@ -51,18 +51,18 @@ Result<core::Decision> CountedPolicy::preview(const Entry& entry, kube::Now now)
 
 void CountedPolicy::forget(const kube::NamespacedName& primitive) {
   finder_.forget(primitive);
-  unrecorded_.forget(primitive);
+  unbound_.forget(primitive);
 }
 
-void CountedPolicy::begin_review(const Entry& entry) {
+void CountedPolicy::begin_resync(const Entry& entry) {
   finder_.forget(entry.name);
 }
 
 bool CountedPolicy::prepare(Entry& entry, core::KnownClaim& known, kube::Now now) {
   const core::Claim& claim = known.claim;
-  if (claim.crosses_namespaces()) record_primitive_on(entry, known, now);
-  // The claim may have been meant for an earlier primitive of this name. It has no owner that would show this, so it
-  // can never be counted.
+  if (claim.crosses_namespaces()) bind(entry, known, now);
+  // The claim may be meant for a deleted primitive of this name. Without an owner reference that cannot be ruled out,
+  // so the claim is never counted.
   if (entry.primitive && claim.status.phase == core::Phase::pending && !claim.metadata.deleting &&
       claim.metadata.owner_uid.empty() && !claim.crosses_namespaces() &&
       claim.metadata.created < entry.primitive->created) {
@@ -74,17 +74,17 @@ bool CountedPolicy::prepare(Entry& entry, core::KnownClaim& known, kube::Now now
   return true;
 }
 
-/// The record tells later whether the primitive that counted the claim is gone. So it is written before the claim
-/// counts.
-void CountedPolicy::record_primitive_on(Entry& entry, core::KnownClaim& known, kube::Now now) {
+/// Writes the primitive's UID on a claim of another namespace, before the claim is counted. The UID later shows whether
+/// the primitive that counted the claim is gone.
+void CountedPolicy::bind(Entry& entry, core::KnownClaim& known, kube::Now now) {
   const core::Claim& claim = known.claim;
-  if (!entry.is_served() || claim.status.phase != core::Phase::pending || claim.metadata.deleting) return;
-  if (!claim.status.bound_uid.empty() || !use_.terms.lets_in(claim, &*entry.primitive)) return;
-  unrecorded_[entry].insert(claim.metadata.key);
+  if (!entry.is_live() || claim.status.phase != core::Phase::pending || claim.metadata.deleting) return;
+  if (!claim.status.bound_uid.empty() || !use_.terms.admits(claim, &*entry.primitive)) return;
+  unbound_[entry].insert(claim.metadata.key);
   const auto write = [&]() -> Outbox::ClaimWrite {
     return {core::record_primitive(use_.kind, claim, entry.primitive->uid)};
   };
-  entry.defer(known, use_.outbox.try_write(known, Urgency::end, write, now.mono));
+  entry.defer_if_unsent(known, use_.outbox.try_write(known, Priority::end, write, now.mono));
 }
 
 void CountedPolicy::deny_as_too_old(Entry& entry, core::KnownClaim& known, kube::Now now) {
@@ -93,7 +93,7 @@ void CountedPolicy::deny_as_too_old(Entry& entry, core::KnownClaim& known, kube:
       fmt::format("this claim is older than {} {}, and may be meant for a deleted one of that name: "
                   "delete the claim and create it again",
                   use_.kind.names.singular, entry.name.name)};
-  entry.defer(known, use_.writer.deny(entry, known, older, Urgency::tidy, now));
+  entry.defer_if_unsent(known, use_.writer.deny(entry, known, older, Priority::cleanup, now));
 }
 
 /// Deletes a claim that its primitive no longer needs, once the operator has known it for `keep_terminal`.
@@ -104,29 +104,30 @@ void CountedPolicy::discard(Entry& entry, core::KnownClaim& known, kube::Now now
     use_.writer.remove(entry, known, now);
 }
 
-void CountedPolicy::on_response(const InFlight& about, const Result<kube::Response>& answer, kube::Now now) {
-  finder_.on_response(std::get<SentParticipantQuestion>(about), answer, now);
+void CountedPolicy::on_response(const InFlight& context, const Result<kube::Response>& response, kube::Now now) {
+  finder_.on_response(std::get<SentParticipantLookup>(context), response, now);
 }
 
 Result<core::Decision> CountedPolicy::decide_at(kube::WallTime time, const Entry& entry, kube::Now now) const {
   const core::Ledger none;
-  const auto is_for = [&entry](const core::Claim& claim) { return core::may_count(*entry.primitive, claim); };
-  return use_.decider.decide_at(time, entry, {none, is_for}, now);
+  const auto is_eligible = [&entry](const core::Claim& claim) { return core::may_count(*entry.primitive, claim); };
+  return use_.decider.decide_at(time, entry, {none, is_eligible}, now);
 }
 
+/// Returns the time that the plugin sees. It stays before the request of each claim that cannot be counted yet.
 kube::WallTime CountedPolicy::decision_time(const Entry& entry, kube::Now now) const {
   auto time = finder_.decision_time(entry, now);
-  for (const auto& key : unrecorded_[entry]) {
+  for (const auto& key : unbound_[entry]) {
     const auto* known = use_.claims.known(key);
-    if (known == nullptr || now.mono >= known->notes.first_seen + longest_record) continue;
+    if (known == nullptr || now.mono >= known->notes.first_seen + max_binding_wait) continue;
     time = std::min(time, kube::WallTime{kube::Duration{known->claim.spec.requested_at - 1}});
   }
   return core::plan_time(*entry.primitive, time);
 }
 
-/// If there are too many claims, the youngest are left out. The plugin then decides again as if no time had passed
-/// since the last stored state. So no timeout expires while it does not see all claims. Claims that it discards make
-/// room for the others.
+/// With more than `max_claims` claims, the youngest are left out. The plugin then decides again as if no time had
+/// passed since the last stored state, so no timeout expires while it cannot see all claims. Each claim that the plugin
+/// discards lets another claim in.
 Result<core::Decision> CountedPolicy::decide(const Entry& entry, kube::WallTime time, kube::Now now) const {
   auto decision = decide_at(time, entry, now);
   if (!decision || decision->left_out == 0) return decision;
@@ -134,10 +135,10 @@ Result<core::Decision> CountedPolicy::decide(const Entry& entry, kube::WallTime 
                    now);
 }
 
-/// A timeout concerns claims that have not come. But a claim that came in time may be missing in the view, because the
-/// watch may lag or this process may have been suspended. So if a timeout has expired since the last list, the claims
-/// are listed before the new state is stored. To find that timeout, the plugin decides with today's claims and the time
-/// of the last list. Its `look_again_at` is the next timeout after that list.
+/// Returns whether a timeout of the plugin has expired since the last list of the claims. The claims must then be
+/// listed before the new state is stored: a lagging watch or a suspended process may have missed a claim that came in
+/// time. To find such a timeout, the plugin decides with the current claims at the time of the last list. The
+/// `look_again_at` of that plan is the first timeout after the list.
 bool CountedPolicy::must_list(const Entry& entry, const core::Decision& decision, kube::Now now) const {
   if (use_.kind.mode != core::Mode::counted) return false;  // this kind has no claims
   if (!decision.plan.state || !core::changes_state(*entry.primitive, *decision.plan.state)) return false;
@@ -148,28 +149,28 @@ bool CountedPolicy::must_list(const Entry& entry, const core::Decision& decision
       core::plan_time(*entry.primitive, std::max(listed, kube::WallTime{kube::Duration{entry.primitive->created}}));
   const auto earlier = decide_at(std::min(since, decision.now), entry, now);
   if (!earlier || !earlier->plan.look_again_at) return false;
-  const auto moment = kube::WallTime{kube::Duration{*earlier->plan.look_again_at}};
-  return listed < moment && moment <= decision.now;
+  const auto timeout_at = kube::WallTime{kube::Duration{*earlier->plan.look_again_at}};
+  return listed < timeout_at && timeout_at <= decision.now;
 }
 
 void CountedPolicy::list_claims(Entry& entry, kube::WallTime time, kube::Now now) {
-  if (const auto why = use_.reader.why_unlisted(entry); !why.empty()) {
+  if (const auto why = use_.reader.why_list_fails(entry); !why.empty()) {
     auto message =
         fmt::format("the timeout is over, but the operator cannot list the claims that arrived in time: {}", why);
-    use_.status.refuse(entry, nullptr, {"ClaimsNotListed", std::move(message)}, now);
+    use_.status.report_not_ready(entry, nullptr, {"ClaimsNotListed", std::move(message)}, now);
   }
   use_.reader.list_claims(entry, time);
 }
 
 std::optional<core::PlanCondition> CountedPolicy::why_not_ready(const Entry& entry, kube::Now now) const {
-  if (auto refused = why_not_recorded(entry)) return refused;
+  if (auto refused = why_not_bound(entry)) return refused;
   return finder_.why_not_counted(entry, now);
 }
 
-std::optional<core::PlanCondition> CountedPolicy::why_not_recorded(const Entry& entry) const {
-  for (const auto& key : unrecorded_[entry]) {
+std::optional<core::PlanCondition> CountedPolicy::why_not_bound(const Entry& entry) const {
+  for (const auto& key : unbound_[entry]) {
     const auto* known = use_.claims.known(key);
-    const auto why = known == nullptr ? std::string{} : use_.writer.why_unwritten(*known);
+    const auto why = known == nullptr ? std::string{} : use_.writer.why_write_fails(*known);
     if (why.empty()) continue;
     return core::PlanCondition{
         "Ready", core::ConditionStatus::false_, "ClaimNotMarked",
@@ -180,26 +181,26 @@ std::optional<core::PlanCondition> CountedPolicy::why_not_recorded(const Entry& 
   return std::nullopt;
 }
 
-/// Writes on the claims what was decided. `state_changes`: the decision has a state that is not stored yet.
-void CountedPolicy::answer(Entry& entry, const core::Decision& decision, bool state_changes, kube::Now now) {
+/// Writes the plugin's verdicts on the claims. `state_changes`: the decision has a state that is not stored yet.
+void CountedPolicy::apply_verdicts(Entry& entry, const core::Decision& decision, bool state_changes, kube::Now now) {
   for (const auto& [known, verdict] : decision.unserved) {
     if (!core::is_refusal(verdict)) continue;
-    entry.postpone(*known, use_.writer.deny(entry, *known, core::denial_of(verdict), Urgency::end, now));
+    entry.requeue_if_unsent(*known, use_.writer.deny(entry, *known, core::denial_of(verdict), Priority::end, now));
   }
   // The new state may never be stored. Until it is, no claim may be deleted because of it.
   if (state_changes || use_.status.is_writing(entry)) return;
   for (const auto& [known, verdict] : decision.unserved) {
     const bool discarded = verdict != nullptr && verdict->kind == core::VerdictKind::discard;
-    if (discarded)
-      use_.statistics.forget_claim(known->claim.metadata.uid, now.server);  // a discarded claim no longer waits
+    if (discarded) use_.statistics.forget_claim(known->claim.metadata.uid, now.server);  // it no longer waits
     if (std::exchange(known->notes.discarded, discarded) != discarded) entry.due.add(*known, now.mono);
-    if (known->claim.status.served.empty()) publish_verdict_on(entry, *known, verdict, now);
+    if (known->claim.status.served.empty()) publish_verdict(entry, *known, verdict, now);
   }
 }
 
-/// Only the stored status counts: another operator could still decide in another way.
-void CountedPolicy::publish_verdict_on(Entry& entry, core::KnownClaim& known, const core::Verdict* decided,
-                                       kube::Now now) {
+/// Copies the primitive's result (open or failed) to a claim. The result comes from the stored status, because another
+/// operator could still overrule an unstored decision.
+void CountedPolicy::publish_verdict(Entry& entry, core::KnownClaim& known, const core::Verdict* decided,
+                                    kube::Now now) {
   const bool is_surplus =
       decided != nullptr && decided->kind == core::VerdictKind::wait && decided->reason == core::surplus;
   // The owners of all other claims read the primitive, so that one write serves them all.
@@ -214,7 +215,7 @@ void CountedPolicy::publish_verdict_on(Entry& entry, core::KnownClaim& known, co
   const auto write = [&]() -> Outbox::ClaimWrite {
     return {core::publish_verdict(use_.kind, known.claim, verdict, now.server)};
   };
-  entry.postpone(known, use_.outbox.try_write(known, Urgency::end, write, now.mono));
+  entry.requeue_if_unsent(known, use_.outbox.try_write(known, Priority::end, write, now.mono));
 }
 
 }  // namespace konductor::engine

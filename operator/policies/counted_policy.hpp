@@ -12,11 +12,11 @@
 
 namespace konductor::engine {
 
-/// Serves kinds that only count their claims. One write of the primitive's status serves all claims, so there is no
-/// ledger. Kinds without claims use this policy too.
+/// Serves kinds that count their claims instead of granting each one. One write of the primitive's status serves all
+/// claims, so there is no ledger. Kinds without claims use this policy too.
 class CountedPolicy final : public ServingPolicy {
  public:
-  /// All of these must outlive this object.
+  /// The collaborators of this class. They must outlive it.
   struct Uses {
     const core::KindDeclaration& kind;
     const KindSettings& settings;
@@ -25,7 +25,7 @@ class CountedPolicy final : public ServingPolicy {
     const ClaimTerms& terms;
     Statistics& statistics;
     const kube::MonoTime& led_since;  // when this process last became the leader
-    FreshReader& reader;
+    ApiReader& reader;
     Decider& decider;
     StatusWriter& status;
     ClaimWriter& writer;
@@ -35,11 +35,11 @@ class CountedPolicy final : public ServingPolicy {
   };
   explicit CountedPolicy(const Uses& uses);
 
-  void begin_review(const Entry& entry) override;
+  void begin_resync(const Entry& entry) override;
   bool prepare(Entry& entry, core::KnownClaim& known, kube::Now now) override;
   void serve(Entry& entry, kube::Now now) override;
   [[nodiscard]] Result<core::Decision> preview(const Entry& entry, kube::Now now) const override;
-  void on_response(const InFlight& about, const Result<kube::Response>& answer, kube::Now now) override;
+  void on_response(const InFlight& context, const Result<kube::Response>& response, kube::Now now) override;
   void forget(const kube::NamespacedName& primitive) override;
 
  private:
@@ -49,18 +49,17 @@ class CountedPolicy final : public ServingPolicy {
   [[nodiscard]] bool must_list(const Entry& entry, const core::Decision& decision, kube::Now now) const;
   void list_claims(Entry& entry, kube::WallTime time, kube::Now now);
   [[nodiscard]] std::optional<core::PlanCondition> why_not_ready(const Entry& entry, kube::Now now) const;
-  void answer(Entry& entry, const core::Decision& decision, bool state_changes, kube::Now now);
-  void record_primitive_on(Entry& entry, core::KnownClaim& known, kube::Now now);
-  /// Returns the condition for a claim of another namespace that does not count, because it cannot be written.
-  [[nodiscard]] std::optional<core::PlanCondition> why_not_recorded(const Entry& entry) const;
+  void apply_verdicts(Entry& entry, const core::Decision& decision, bool state_changes, kube::Now now);
+  void bind(Entry& entry, core::KnownClaim& known, kube::Now now);
+  /// Returns the condition Ready=False if a claim of another namespace cannot be bound, and so is not counted.
+  [[nodiscard]] std::optional<core::PlanCondition> why_not_bound(const Entry& entry) const;
   void deny_as_too_old(Entry& entry, core::KnownClaim& known, kube::Now now);
-  void publish_verdict_on(Entry& entry, core::KnownClaim& known, const core::Verdict* decided, kube::Now now);
+  void publish_verdict(Entry& entry, core::KnownClaim& known, const core::Verdict* decided, kube::Now now);
   void discard(Entry& entry, core::KnownClaim& known, kube::Now now);
 
   Uses use_;
   ParticipantFinder finder_;
-  PerPrimitive<std::set<std::string>>
-      unrecorded_;  // keys of other namespaces' claims that wait for the primitive's UID
+  PerPrimitive<std::set<std::string>> unbound_;  // keys of other namespaces' claims that are not bound yet
 };
 
 }  // namespace konductor::engine

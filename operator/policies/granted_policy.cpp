@@ -17,14 +17,15 @@
 namespace konductor::engine {
 namespace {
 
-constexpr auto blocked_time = std::chrono::milliseconds{100};  // if the view lags longer, the claims are listed
+constexpr auto max_wait_for_watch = std::chrono::milliseconds{100};  // then the claims are listed instead
 
 /// Returns whether the claim's status says why it waits for this very primitive, not for an earlier one of this name.
 bool is_explained_by(const core::Claim& claim, const core::Primitive& primitive) {
   return claim.status.acknowledged && claim.status.bound_uid == primitive.uid;
 }
 
-/// Returns whether the status of a waiting claim says this. Only an excess has numbers that an edit makes untrue.
+/// Returns whether a waiting claim's status already has this reason. The message is compared only for `exceeds_limit`,
+/// whose numbers change when the limit is edited.
 bool shows_reason(const core::Claim& claim, std::string_view reason, std::string_view message) {
   return claim.status.acknowledged && claim.status.reason == reason &&
          (reason != core::exceeds_limit || message.empty() || claim.status.excess == message);
@@ -41,7 +42,7 @@ bool reserves(const core::Claim& claim, const core::Verdict* verdict) {
 /// Returns the units that count as held although their claims were deleted, by "NAMESPACE/deleted".
 UnitsByNamespace deleted_holders(const core::ClaimView& claims, const Entry& entry, const core::Ledger& ledger) {
   UnitsByNamespace holders;
-  for (const auto& [ns, units] : kept_units(ledger, held_elsewhere(claims, entry.name, ledger)))
+  for (const auto& [ns, units] : units_without_claim(ledger, held_elsewhere(claims, entry.name, ledger)))
     holders.emplace(ns + "/deleted", units);
   return holders;
 }
@@ -51,9 +52,9 @@ UnitsByNamespace deleted_holders(const core::ClaimView& claims, const Entry& ent
 GrantedPolicy::GrantedPolicy(const Uses& uses)
     : use_(uses),
       binder_({uses.kind, uses.claims, uses.terms, uses.reader, uses.writer, uses.outbox}),
-      namespaces_({uses.claims, uses.outbox, uses.back_off}) {}
+      terminating_({uses.claims, uses.outbox, uses.back_off}) {}
 
-void GrantedPolicy::begin_review(const Entry& entry) {
+void GrantedPolicy::begin_resync(const Entry& entry) {
   binder_.forget(entry.name);
 }
 
@@ -62,90 +63,92 @@ bool GrantedPolicy::prepare(Entry& entry, core::KnownClaim& known, kube::Now /*n
   return true;
 }
 
+/// Publishes recorded grants, removes the first obstacle to a decision, and decides if no obstacle is left.
 void GrantedPolicy::serve(Entry& entry, kube::Now now) {
-  if (!entry.primitive) return answer_orphans(entry, now);
-  if (!entry.is_served() || !use_.reader.reread_after_failure(entry, now)) return;
+  if (!entry.primitive) return handle_missing_primitive(entry, now);
+  if (!entry.is_live() || !use_.reader.reread_after_failure(entry, now)) return;
   core::Ledger ledger = ledger_of(entry);
-  if (use_.withholding.is_active(now.mono)) entry.wake_by(use_.withholding.end());
-  // Holders learn of their grants before the next decision takes time.
-  if (publish_grants(entry, ledger, now)) return entry.ask_for_turn();
-  if (const auto at = use_.status.next_write(entry); now.mono < at) return entry.wake_by(at);
+  if (use_.withholding.is_active(now.mono)) entry.requeue_at(use_.withholding.end());
+  // Publish recorded grants first, because the next decision may take a while.
+  if (publish_grants(entry, ledger, now)) return entry.enqueue();
+  if (const auto at = use_.status.next_write(entry); now.mono < at) return entry.requeue_at(at);
   const bool is_covered = covers_ledger(entry, ledger);
   const auto& own = use_.status.own_ledger(entry);
-  if (!namespaces_.account(entry, ledger, {own && own == entry.primitive->ledger, is_covered}, now)) return;
+  if (!terminating_.account(entry, ledger, {own && own == entry.primitive->ledger, is_covered}, now)) return;
   const auto step = next_step(obstacles_of(entry, ledger, is_covered, now));
   switch (step) {
-    case Step::rest:
-    case Step::wait_for_room:
-    case Step::say_stopped:
-    case Step::say_unreadable: return use_.decider.hold_back(entry, &ledger, step, now);
-    case Step::say_no_tokens:
-      return use_.status.refuse(entry, &ledger, {core::tokens_exhausted, core::why_no_tokens(ledger, *entry.primitive)},
-                                now);
-    case Step::say_dropped:
-      entry.wake_by(use_.status.store_again(entry));
-      return use_.status.refuse(entry, &ledger, {core::ledger_dropped, core::ledger_not_stored()}, now);
+    case Step::cool_down:
+    case Step::wait_for_slot:
+    case Step::report_quarantine:
+    case Step::report_unreadable_ledger: return use_.decider.handle_obstacle(entry, &ledger, step, now);
+    case Step::report_no_tokens:
+      return use_.status.report_not_ready(entry, &ledger,
+                                          {core::tokens_exhausted, core::why_no_tokens(ledger, *entry.primitive)}, now);
+    case Step::report_dropped_ledger:
+      entry.requeue_at(use_.status.store_again(entry));
+      return use_.status.report_not_ready(entry, &ledger, {core::ledger_dropped, core::ledger_not_stored()}, now);
     case Step::store_ledger: return use_.status.store_ledger(entry, ledger, now);
-    case Step::renew_view: return renew_view(entry, now);
+    case Step::refresh_view: return refresh_view(entry, now);
     case Step::bind_claims:
-    case Step::wait_for_answers:
+    case Step::wait_for_responses:
     case Step::decide: blocked_since_.forget(entry.name); break;
   }
-  if (step == Step::wait_for_answers || is_reservation_in_flight(entry)) return;
+  if (step == Step::wait_for_responses || is_reservation_in_flight(entry)) return;
   reserving_.forget(entry.name);
   if (step == Step::bind_claims && (!bind_claims(entry, ledger, now) || is_batch_in_flight(ledger, now))) return;
-  if (answer_unknown_fields(entry, ledger, now)) decide(entry, ledger, now);
+  if (handle_unknown_fields(entry, ledger, now)) decide(entry, ledger, now);
 }
 
 bool GrantedPolicy::may_serve(const core::Primitive& primitive, const core::Claim& claim) const {
-  return belongs_to(claim, primitive.uid, primitive.created) && use_.terms.lets_in(claim, &primitive);
+  return belongs_to(claim, primitive.uid, primitive.created) && use_.terms.admits(claim, &primitive);
 }
 
+/// Calls the plugin, records its grants in the ledger, and writes its other verdicts on the claims.
 void GrantedPolicy::decide(Entry& entry, const core::Ledger& ledger, kube::Now now) {
-  const auto decision = ask_plugin(entry, ledger, now);
-  if (!use_.decider.accept(entry, &ledger, decision, now) || !use_.decider.follow(entry, *decision, now)) return;
+  const auto decision = call_plugin(entry, ledger, now);
+  if (!use_.decider.accept(entry, &ledger, decision, now) || !use_.decider.follow_plan(entry, *decision, now)) return;
   const auto& primitive = *entry.primitive;
   auto next = core::with_grants(ledger, *decision, primitive.rv, use_.claims.of(entry.name));
   if (primitive.takes_turns && use_.kind.offers_fairness()) core::note_turns(next, ledger.last_token);
-  auto shown = use_.status.shown_of(entry, *decision, why_not_ready(entry, now));
+  auto shown = use_.status.status_of(entry, *decision, why_not_ready(entry, now));
   show_holders(entry, next, shown);
   const bool state_changes = use_.status.record(entry, &next, *decision, std::move(shown), now);
-  answer(entry, *decision, now);
-  if (use_.kind.has_outcomes() && !state_changes) conclude(entry, *decision, now);
+  apply_verdicts(entry, *decision, now);
+  if (use_.kind.has_outcomes() && !state_changes) end_completed_claims(entry, *decision, now);
 }
 
-Result<core::Decision> GrantedPolicy::ask_plugin(const Entry& entry, const core::Ledger& ledger, kube::Now now) const {
+Result<core::Decision> GrantedPolicy::call_plugin(const Entry& entry, const core::Ledger& ledger, kube::Now now) const {
   const auto& primitive = *entry.primitive;
-  const auto is_for = [&](const core::Claim& claim) { return may_serve(primitive, claim); };
-  Decider::Scope scope{ledger, is_for, use_.withholding.is_active(now.mono)};
-  scope.held_without_claim = deleted_holders(use_.claims, entry, ledger);
-  return use_.decider.decide_at(core::plan_time(primitive, now.server), entry, scope, now);
+  const auto is_eligible = [&](const core::Claim& claim) { return may_serve(primitive, claim); };
+  Decider::PolicyInput policy_input{ledger, is_eligible, use_.withholding.is_active(now.mono)};
+  policy_input.held_without_claim = deleted_holders(use_.claims, entry, ledger);
+  return use_.decider.decide_at(core::plan_time(primitive, now.server), entry, policy_input, now);
 }
 
 Result<core::Decision> GrantedPolicy::preview(const Entry& entry, kube::Now now) const {
-  return ask_plugin(entry, ledger_of(entry), now);
+  return call_plugin(entry, ledger_of(entry), now);
 }
 
-void GrantedPolicy::on_response(const InFlight& about, const Result<kube::Response>& answer, kube::Now now) {
-  const auto& question = std::get<SentNamespaceQuestion>(about);
-  namespaces_.on_response(use_.primitives.entry(question.primitive), question, answer, now);
+void GrantedPolicy::on_response(const InFlight& context, const Result<kube::Response>& response, kube::Now now) {
+  const auto& lookup = std::get<SentNamespaceLookup>(context);
+  terminating_.on_response(use_.primitives.entry(lookup.primitive), lookup, response, now);
 }
 
 void GrantedPolicy::forget(const kube::NamespacedName& primitive) {
   binder_.forget(primitive);
-  namespaces_.forget(primitive);
+  terminating_.forget(primitive);
   blocked_since_.forget(primitive);
   reserving_.forget(primitive);
 }
 
-/// Returns the primitive's ledger without the entries that are over, or its first one.
+/// Returns the primitive's ledger without the grants that are published or obsolete, or an initial ledger.
 core::Ledger GrantedPolicy::ledger_of(const Entry& entry) const {
   const auto& primitive = *entry.primitive;
   return core::resolved(primitive.ledger.value_or(core::Ledger{0, primitive.resource_version, {}}),
                         use_.reader.ledger_view(entry));
 }
 
-/// The view rule. `ledger` counts if the API server has none yet.
+/// Returns whether the view of the claims is new enough for the stored ledger, or for `ledger` if none is stored.
 bool GrantedPolicy::covers_ledger(const Entry& entry, const core::Ledger& ledger) const {
   const auto rv = use_.reader.ledger_view(entry).rv;
   if (is_ledger_ahead(*entry.primitive, rv)) return false;
@@ -153,13 +156,14 @@ bool GrantedPolicy::covers_ledger(const Entry& entry, const core::Ledger& ledger
   return stored ? core::covers(rv, *stored, use_.status.own_ledger(entry)) : core::covers(rv, ledger, std::nullopt);
 }
 
-void GrantedPolicy::renew_view(Entry& entry, kube::Now now) {
+/// The view is older than the ledger. Waits briefly for the watch, then lists; rebases a ledger from another store.
+void GrantedPolicy::refresh_view(Entry& entry, kube::Now now) {
   if (const auto rebased = rebased_ledger(*entry.primitive, use_.reader.list_version(entry)))
     return use_.status.replace_ledger(entry, *rebased, rebase_event(*entry.primitive->ledger, *rebased));
   entry.wait_for_newer_view();
   auto& since = blocked_since_[entry];
   if (!since) since = now.mono;
-  if (const auto at = *since + blocked_time; now.mono < at) return entry.wake_by(at);
+  if (const auto at = *since + max_wait_for_watch; now.mono < at) return entry.requeue_at(at);
   since = now.mono;
   use_.reader.list_claims(entry, now.server);
 }
@@ -167,7 +171,7 @@ void GrantedPolicy::renew_view(Entry& entry, kube::Now now) {
 /// Returns false if a decision has to wait until claims are bound.
 bool GrantedPolicy::bind_claims(Entry& entry, const core::Ledger& ledger, kube::Now now) {
   if (binder_.bind_claims(entry, ledger, now)) return true;
-  if (const auto why = binder_.why_not_bound(entry, ledger)) use_.status.refuse(entry, &ledger, *why, now);
+  if (const auto why = binder_.why_not_bound(entry, ledger)) use_.status.report_not_ready(entry, &ledger, *why, now);
   return false;
 }
 
@@ -185,8 +189,8 @@ bool GrantedPolicy::publish_grants(Entry& entry, const core::Ledger& ledger, kub
       const auto term = use_.terms.term_of(known->claim, entry.primitive);
       return {core::publish_grant(use_.kind, known->claim, grant, term, primitive.uid, now.server)};
     };
-    const auto attempt = use_.outbox.try_write(*known, Urgency::grant, write, now.mono);
-    entry.postpone(*known, attempt);
+    const auto attempt = use_.outbox.try_write(*known, Priority::grant, write, now.mono);
+    entry.requeue_if_unsent(*known, attempt);
     has_sent = has_sent || attempt.sent();
   }
   return has_sent;
@@ -197,12 +201,12 @@ Obstacles GrantedPolicy::obstacles_of(const Entry& entry, const core::Ledger& le
   const auto& primitive = *entry.primitive;
   auto obstacles = use_.decider.obstacles_of(entry, now);
   obstacles.no_ledger = !primitive.ledger;
-  // If the API server dropped the ledger of a former leader, this one first tries to store one without grants.
+  // If the API server dropped the ledger of a previous leader, this leader first tries to store one without grants.
   obstacles.ledger_dropped = use_.status.is_ledger_dropped(entry) ||
                              (obstacles.no_ledger && core::stored_refusal(primitive, core::ledger_dropped));
   obstacles.may_try_store = now.mono >= use_.status.store_again(entry);
   obstacles.no_tokens = !core::why_no_tokens(ledger, primitive).empty();
-  obstacles.old_view = !is_covered;
+  obstacles.stale_view = !is_covered;
   obstacles.large_version = core::is_large_version(primitive.rv);
   obstacles.bindings_missing = binder_.has_claims(entry);
   obstacles.batch_in_flight = is_batch_in_flight(ledger, now);
@@ -210,11 +214,11 @@ Obstacles GrantedPolicy::obstacles_of(const Entry& entry, const core::Ledger& le
 }
 
 /// Returns whether more grants should wait. Each batch of grants costs a write, so small batches are expensive. If the
-/// ledger is more than half full, answers to published grants will soon make room for a larger batch.
+/// ledger is more than half full, the grants that are being published will soon free it for a larger batch.
 bool GrantedPolicy::is_batch_in_flight(const core::Ledger& ledger, kube::Now now) const {
-  const auto room = core::free_slots_in(ledger, use_.settings.batch);
-  if (room == 0) return !use_.withholding.is_active(now.mono);
-  if (room >= use_.settings.batch / 2) return false;
+  const auto space = core::free_slots_in(ledger, use_.settings.batch);
+  if (space == 0) return !use_.withholding.is_active(now.mono);
+  if (space >= use_.settings.batch / 2) return false;
   return std::ranges::any_of(ledger.pending, [this](const core::PendingGrant& grant) {
     const auto* known = use_.claims.known(grant.claim, grant.uid);
     return known != nullptr && known->notes.busy;
@@ -223,22 +227,22 @@ bool GrantedPolicy::is_batch_in_flight(const core::Ledger& ledger, kube::Now now
 
 /// Returns a condition if the primitive is not ready for a reason that the plugin does not know.
 std::optional<core::PlanCondition> GrantedPolicy::why_not_ready(const Entry& entry, kube::Now now) const {
-  if (const auto& until = use_.withholding.announced())
+  if (const auto& until = use_.withholding.active_until())
     return core::PlanCondition{"Ready", core::ConditionStatus::false_, core::grants_withheld,
                                core::withheld_message(*until)};
   if (auto why = why_not_published(entry, now); !why.empty())
     return core::PlanCondition{"Ready", core::ConditionStatus::false_, core::grant_not_published, std::move(why)};
-  return namespaces_.why_unknown(entry);
+  return terminating_.why_unknown(entry);
 }
 
-/// A recorded grant takes its share although its claim still waits, so the counts look healthy.
+/// Explains a recorded grant that cannot be published. It counts as held, so the status would otherwise look healthy.
 std::string GrantedPolicy::why_not_published(const Entry& entry, kube::Now now) const {
   if (!entry.primitive->ledger) return {};
   for (const auto& grant : entry.primitive->ledger->pending) {
     const auto* known = use_.claims.known(grant.claim, grant.uid);
     if (known == nullptr || known->claim.status.phase != core::Phase::pending) continue;
     if (now.mono < known->notes.first_seen + core::stall_timeout) continue;
-    if (const auto why = use_.writer.why_unwritten(*known); !why.empty())
+    if (const auto why = use_.writer.why_write_fails(*known); !why.empty())
       return fmt::format("the operator cannot write the grant of {}: {}", grant.claim, why);
   }
   return {};
@@ -253,24 +257,24 @@ std::string GrantedPolicy::why_undecided(const Entry& entry, kube::Now now) cons
 void GrantedPolicy::show_holders(const Entry& entry, const core::Ledger& ledger, core::ShownStatus& shown) const {
   const auto& claims = use_.claims.index(entry.name);
   shown.with_holders = true;
-  // These come first. No claim shows them, so beside many holders nobody would see what takes the places.
+  // Holders whose claims were deleted come first. No claim shows their units, so they must not be cut off the list.
   for (const auto& [name, units] : deleted_holders(use_.claims, entry, ledger))
     shown.holders.push_back({name, "Pods whose claims were deleted", units, {}});
   const auto first = core::first_holders(use_.kind, claims.holders(), ledger, use_.reader.ledger_view(entry));
   shown.holders.insert(shown.holders.end(), first.begin(), first.end());
   if (shown.holders.size() > core::max_holder_lines) shown.holders.resize(core::max_holder_lines);
-  use_.expired.show(*entry.primitive, shown);
-  // A former leader may have written the condition HolderUnreachable. It is taken back only after all holders were
-  // looked at.
+  use_.expired.add_condition(*entry.primitive, shown);
+  // A previous leader may have set HolderUnreachable. The condition is cleared only after all holders were checked.
   if (core::says_true(*entry.primitive, core::holder_unreachable))
     return core::show_holders(use_.kind, *entry.primitive, claims.all(), shown);
   const auto& open = claims.open_claims();
   core::show_holders(use_.kind, *entry.primitive, {open.begin(), open.end()}, shown);
 }
 
-/// Writes on the claims what was decided, except grants.
-void GrantedPolicy::answer(Entry& entry, const core::Decision& decision, kube::Now now) {
-  const auto& withheld_until = use_.withholding.announced();
+/// Writes the plugin's verdicts on the claims, except grants. A claim that stays open in the ClaimView is shown to the
+/// next decision again. A claim whose status is up to date is closed.
+void GrantedPolicy::apply_verdicts(Entry& entry, const core::Decision& decision, kube::Now now) {
+  const auto& withheld_until = use_.withholding.active_until();
   for (const auto& [known, verdict] : decision.unserved) {
     const core::Claim& claim = known->claim;
     if (verdict != nullptr && verdict->kind == core::VerdictKind::satisfied) {
@@ -279,9 +283,10 @@ void GrantedPolicy::answer(Entry& entry, const core::Decision& decision, kube::N
       publish_reservation(entry, *known, *verdict, now);
     } else if (core::is_refusal(verdict) || (!claim.spec.wait && decision.complete)) {
       use_.claims.open(*known);
-      // Whether a claim may have this field depends on the spec, which somebody may have changed just before.
-      if (core::is_refusal(verdict) && !use_.kind.identity_field.empty() && !is_confirmed(entry, claim, now)) continue;
-      entry.postpone(*known, use_.writer.deny(entry, *known, core::denial_of(verdict), Urgency::end, now));
+      // Whether a claim may have the identity field depends on the primitive's spec, which may just have changed.
+      if (core::is_refusal(verdict) && !use_.kind.identity_field.empty() && !confirm_primitive(entry, claim, now))
+        continue;
+      entry.requeue_if_unsent(*known, use_.writer.deny(entry, *known, core::denial_of(verdict), Priority::end, now));
     } else if (withheld_until && verdict == nullptr) {
       explain_wait(entry, *known,
                    {core::Phase::pending, core::grants_withheld, core::withheld_message(*withheld_until)},
@@ -294,7 +299,7 @@ void GrantedPolicy::answer(Entry& entry, const core::Decision& decision, kube::N
       explain_wait(entry, *known, core::waiting_of(verdict), entry.primitive->uid, now);
     }
   }
-  ask_holders_back(entry, decision, now);
+  revoke_holders(entry, decision, now);
   core::park_partitions(decision);
 }
 
@@ -305,12 +310,12 @@ void GrantedPolicy::publish_reservation(Entry& entry, core::KnownClaim& known, c
   const auto write = [&]() -> Outbox::ClaimWrite {
     return {core::acknowledge(use_.kind, claim, verdict.reason, verdict.message, entry.primitive->uid, now.server)};
   };
-  const auto attempt = use_.outbox.try_write(known, Urgency::grant, write, now.mono);
-  entry.postpone(known, attempt);
+  const auto attempt = use_.outbox.try_write(known, Priority::grant, write, now.mono);
+  entry.requeue_if_unsent(known, attempt);
   if (attempt.sent()) reserving_[entry].push_back(claim.metadata.key);
 }
 
-/// A claim comes first in the queue only when it shows its reservation. An earlier decision could give its units away.
+/// Decisions wait until a reservation is stored on its claim. Before that, they could give the reserved units away.
 bool GrantedPolicy::is_reservation_in_flight(const Entry& entry) const {
   return std::ranges::any_of(reserving_[entry], [this](const std::string& key) {
     const auto* known = use_.claims.known(key, {});
@@ -318,45 +323,44 @@ bool GrantedPolicy::is_reservation_in_flight(const Entry& entry) const {
   });
 }
 
-void GrantedPolicy::ask_holders_back(Entry& entry, const core::Decision& decision, kube::Now now) {
+void GrantedPolicy::revoke_holders(Entry& entry, const core::Decision& decision, kube::Now now) {
   for (const auto& verdict : decision.plan.verdicts) {
     auto* known = decision.claims[verdict.claim];
-    // A recorded grant must be published before it can be revoked. A holder that is already Revoking keeps the grace
-    // period that it was given.
+    // Only a published grant can be revoked. A holder that is already Revoking keeps its original grace period.
     if (verdict.kind == core::VerdictKind::revoke && known != nullptr &&
         known->claim.status.phase == core::Phase::granted)
-      ask_back(entry, *known, verdict, now);
+      request_revocation(entry, *known, verdict, now);
   }
 }
 
-/// Ends holders that have reported, and waiting claims whose work is done. The state of the decision must be stored:
-/// after a crash before that, the holder and its outcome are still there, and the next decision records them.
-void GrantedPolicy::conclude(Entry& entry, const core::Decision& decision, kube::Now now) {
+/// Ends holders that have reported an outcome, and waiting claims whose work is already done. The decision's state must
+/// be stored first: after a crash the next decision then still finds the holder and its outcome.
+void GrantedPolicy::end_completed_claims(Entry& entry, const core::Decision& decision, kube::Now now) {
   for (const auto& verdict : decision.plan.verdicts) {
     auto* known = decision.claims[verdict.claim];
     const bool concludes = verdict.kind == core::VerdictKind::finish || verdict.kind == core::VerdictKind::satisfied;
-    if (known == nullptr || !concludes || !is_confirmed(entry, known->claim, now)) continue;
+    if (known == nullptr || !concludes || !confirm_primitive(entry, known->claim, now)) continue;
     if (verdict.kind == core::VerdictKind::finish) {
       finish(entry, *known, "the outcome is recorded", now);
       continue;
     }
     const core::PhaseChange done{core::Phase::denied, core::done_already,
                                  verdict.message.empty() ? "the work is done already" : verdict.message};
-    entry.postpone(*known, use_.writer.end(entry, *known, done, Urgency::end, now));
+    entry.requeue_if_unsent(*known, use_.writer.end(entry, *known, done, Priority::end, now));
   }
 }
 
-/// Returns whether the primitive was read after the operator saw the claim. Otherwise sends that request: the watch of
-/// primitives may not show yet what the claim's owner has changed just before, such as a reset.
-bool GrantedPolicy::is_confirmed(Entry& entry, const core::Claim& claim, kube::Now now) {
+/// Returns whether a GET has read the primitive after the operator saw the claim, and otherwise sends that GET. The
+/// watch may not show yet what the claim's owner has just changed on the primitive, such as a reset.
+bool GrantedPolicy::confirm_primitive(Entry& entry, const core::Claim& claim, kube::Now now) {
   if (claim.metadata.rv <= use_.reader.confirmed(entry)) return true;
-  use_.reader.ask_for_primitive(entry, Urgency::end, now);
+  use_.reader.get_primitive(entry, Priority::end, now);
   return false;
 }
 
 void GrantedPolicy::finish(Entry& entry, core::KnownClaim& known, const std::string& message, kube::Now now) {
   const core::PhaseChange ending{core::Phase::finished, known.claim.spec.outcome, message};
-  entry.postpone(known, use_.writer.end(entry, known, ending, Urgency::grant, now));
+  entry.requeue_if_unsent(known, use_.writer.end(entry, known, ending, Priority::grant, now));
 }
 
 /// Writes on a claim why it waits, but only after it has waited for a moment: most claims are granted sooner.
@@ -365,14 +369,15 @@ void GrantedPolicy::explain_wait(Entry& entry, core::KnownClaim& known, const co
   const core::Claim& claim = known.claim;
   if (shows_reason(claim, waits.reason, waits.message)) return;
   const auto at = known.notes.first_seen + explained_after;
-  if (now.mono < at) return entry.wake_by(at);
+  if (now.mono < at) return entry.requeue_at(at);
   const auto write = [&]() -> Outbox::ClaimWrite {
     return {core::acknowledge(use_.kind, claim, waits.reason, waits.message, primitive_uid, now.server)};
   };
-  entry.postpone(known, use_.outbox.try_write(known, Urgency::tidy, write, now.mono));
+  entry.requeue_if_unsent(known, use_.outbox.try_write(known, Priority::cleanup, write, now.mono));
 }
 
-void GrantedPolicy::ask_back(Entry& entry, core::KnownClaim& known, const core::Verdict& verdict, kube::Now now) {
+void GrantedPolicy::request_revocation(Entry& entry, core::KnownClaim& known, const core::Verdict& verdict,
+                                       kube::Now now) {
   const core::Claim& claim = known.claim;
   const auto write = [&]() -> Outbox::ClaimWrite {
     const core::Revocation revocation{verdict.reason.empty() ? "Revoking" : verdict.reason, verdict.message,
@@ -381,8 +386,8 @@ void GrantedPolicy::ask_back(Entry& entry, core::KnownClaim& known, const core::
             false,
             {{subject_of(use_.kind, claim), {true, revocation.reason, revocation.message}}}};
   };
-  const auto attempt = use_.outbox.try_write(known, Urgency::end, write, now.mono);
-  entry.postpone(known, attempt);
+  const auto attempt = use_.outbox.try_write(known, Priority::end, write, now.mono);
+  entry.requeue_if_unsent(known, attempt);
   if (attempt.sent())
     use_.journal.log(Journal::Level::info, claim.metadata.key + " is asked to leave: " + verdict.message);
 }

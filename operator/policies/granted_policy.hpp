@@ -1,8 +1,8 @@
 #pragma once
 
 #include "operator/policies/binder.hpp"
-#include "operator/policies/namespace_keeper.hpp"
 #include "operator/policies/serving_policy.hpp"
+#include "operator/policies/terminating_namespaces.hpp"
 #include "operator/policies/withholding.hpp"
 #include "operator/primitives/decider.hpp"
 #include "operator/primitives/expired_holders.hpp"
@@ -12,10 +12,11 @@
 
 namespace konductor::engine {
 
-/// Serves kinds that grant claims one by one. A ledger records the grants (docs/grant-protocol.md).
+/// Serves kinds that grant claims one by one. A grant is first recorded in the ledger, a part of the primitive's
+/// status. A later reconcile publishes the grant on its claim (docs/grant-protocol.md).
 class GrantedPolicy final : public ServingPolicy {
  public:
-  /// All of these must outlive this object.
+  /// The collaborators of this class. They must outlive it.
   struct Uses {
     const core::KindDeclaration& kind;
     const KindSettings& settings;
@@ -24,7 +25,7 @@ class GrantedPolicy final : public ServingPolicy {
     const ClaimTerms& terms;
     const Withholding& withholding;
     const ExpiredHolders& expired;
-    FreshReader& reader;
+    ApiReader& reader;
     Decider& decider;
     StatusWriter& status;
     ClaimWriter& writer;
@@ -34,48 +35,48 @@ class GrantedPolicy final : public ServingPolicy {
   };
   explicit GrantedPolicy(const Uses& uses);
 
-  void begin_review(const Entry& entry) override;
+  void begin_resync(const Entry& entry) override;
   bool prepare(Entry& entry, core::KnownClaim& known, kube::Now now) override;
   void serve(Entry& entry, kube::Now now) override;
   [[nodiscard]] Result<core::Decision> preview(const Entry& entry, kube::Now now) const override;
   [[nodiscard]] std::string why_undecided(const Entry& entry, kube::Now now) const override;
-  void on_response(const InFlight& about, const Result<kube::Response>& answer, kube::Now now) override;
+  void on_response(const InFlight& context, const Result<kube::Response>& response, kube::Now now) override;
   void forget(const kube::NamespacedName& primitive) override;
 
  private:
   void decide(Entry& entry, const core::Ledger& ledger, kube::Now now);
-  [[nodiscard]] Result<core::Decision> ask_plugin(const Entry& entry, const core::Ledger& ledger, kube::Now now) const;
+  [[nodiscard]] Result<core::Decision> call_plugin(const Entry& entry, const core::Ledger& ledger, kube::Now now) const;
   [[nodiscard]] core::Ledger ledger_of(const Entry& entry) const;
   [[nodiscard]] bool covers_ledger(const Entry& entry, const core::Ledger& ledger) const;
   [[nodiscard]] Obstacles obstacles_of(const Entry& entry, const core::Ledger& ledger, bool is_covered,
                                        kube::Now now) const;
   [[nodiscard]] bool is_batch_in_flight(const core::Ledger& ledger, kube::Now now) const;
-  void renew_view(Entry& entry, kube::Now now);
+  void refresh_view(Entry& entry, kube::Now now);
   bool bind_claims(Entry& entry, const core::Ledger& ledger, kube::Now now);
   bool publish_grants(Entry& entry, const core::Ledger& ledger, kube::Now now);
   [[nodiscard]] std::optional<core::PlanCondition> why_not_ready(const Entry& entry, kube::Now now) const;
   [[nodiscard]] std::string why_not_published(const Entry& entry, kube::Now now) const;
   void show_holders(const Entry& entry, const core::Ledger& ledger, core::ShownStatus& shown) const;
   [[nodiscard]] bool may_serve(const core::Primitive& primitive, const core::Claim& claim) const;
-  void answer(Entry& entry, const core::Decision& decision, kube::Now now);
+  void apply_verdicts(Entry& entry, const core::Decision& decision, kube::Now now);
   void publish_reservation(Entry& entry, core::KnownClaim& known, const core::Verdict& verdict, kube::Now now);
   [[nodiscard]] bool is_reservation_in_flight(const Entry& entry) const;
-  void ask_holders_back(Entry& entry, const core::Decision& decision, kube::Now now);
-  void conclude(Entry& entry, const core::Decision& decision, kube::Now now);
-  bool is_confirmed(Entry& entry, const core::Claim& claim, kube::Now now);
+  void revoke_holders(Entry& entry, const core::Decision& decision, kube::Now now);
+  void end_completed_claims(Entry& entry, const core::Decision& decision, kube::Now now);
+  bool confirm_primitive(Entry& entry, const core::Claim& claim, kube::Now now);
   void finish(Entry& entry, core::KnownClaim& known, const std::string& message, kube::Now now);
   void explain_wait(Entry& entry, core::KnownClaim& known, const core::PhaseChange& waits,
                     const std::string& primitive_uid, kube::Now now);
-  void ask_back(Entry& entry, core::KnownClaim& known, const core::Verdict& verdict, kube::Now now);
+  void request_revocation(Entry& entry, core::KnownClaim& known, const core::Verdict& verdict, kube::Now now);
   // In granted_policy_undecided.cpp.
-  void answer_orphans(Entry& entry, kube::Now now);
-  bool answer_unknown_fields(Entry& entry, const core::Ledger& ledger, kube::Now now);
+  void handle_missing_primitive(Entry& entry, kube::Now now);
+  bool handle_unknown_fields(Entry& entry, const core::Ledger& ledger, kube::Now now);
 
-  static constexpr auto explained_after = std::chrono::milliseconds{250};  // then a waiting claim shows the reason
+  static constexpr auto explained_after = std::chrono::milliseconds{250};  // see explain_wait()
 
   Uses use_;
   Binder binder_;
-  NamespaceKeeper namespaces_;
+  TerminatingNamespaces terminating_;
   PerPrimitive<std::optional<kube::MonoTime>> blocked_since_;  // since when decisions have waited for a newer view
   PerPrimitive<std::vector<std::string>> reserving_;           // keys of the claims that the last decision has reserved
 };

@@ -1,4 +1,4 @@
-// The answers to claims that no decision of the plugin sees.
+// Handles claims that the plugin never sees: their primitive is missing, or a field in use is unknown to the plugin.
 #include "core/model/claim_writes.hpp"
 #include "operator/policies/granted_policy.hpp"
 
@@ -7,18 +7,18 @@
 
 namespace konductor::engine {
 
-/// Says on waiting claims that their primitive does not exist. They go on waiting. Claims that do not wait are denied.
-/// The view of the primitives may lag, or the operator may not be allowed to read them. So only a GET that was sent
-/// after the operator saw the claim proves that the primitive does not exist.
-void GrantedPolicy::answer_orphans(Entry& entry, kube::Now now) {
-  if (now.mono < entry.rest_until()) return entry.wake_by(entry.rest_until());
-  entry.rest(use_.claims.of(entry.name).size(), now.mono);
+/// Writes on waiting claims that their primitive does not exist, and denies claims with `wait: false`. The view of the
+/// primitives may lag, or RBAC may forbid reading them. So only a GET that was sent after the operator saw the claim
+/// proves that the primitive does not exist.
+void GrantedPolicy::handle_missing_primitive(Entry& entry, kube::Now now) {
+  if (now.mono < entry.cooldown_end()) return entry.requeue_at(entry.cooldown_end());
+  entry.cool_down(use_.claims.of(entry.name).size(), now.mono);
   const auto& names = use_.kind.names;
   const core::PhaseChange waits{core::Phase::pending, names.kind + core::not_found_suffix,
                                 "there is no " + names.singular + " " + kube::to_string(entry.name)};
   for (auto* known : use_.claims.of(entry.name)) {
     const core::Claim& claim = known->claim;
-    if (claim.awaits_record() && use_.reader.confirm_absence(entry, entry.last_claim, now))
+    if (claim.awaits_record() && use_.reader.confirm_absence(entry, entry.last_claim_change, now))
       finish(entry, *known, "the outcome is not recorded, because " + waits.message, now);
     const bool is_explained = claim.spec.wait && claim.status.acknowledged && claim.status.reason == waits.reason;
     if (claim.status.phase != core::Phase::pending || claim.metadata.deleting || is_explained ||
@@ -26,46 +26,46 @@ void GrantedPolicy::answer_orphans(Entry& entry, kube::Now now) {
       continue;
     const auto first_seen = known->notes.first_seen;
     if (now.mono < first_seen + explained_after) {
-      entry.wake_by(first_seen + explained_after);
+      entry.requeue_at(first_seen + explained_after);
     } else if (!use_.reader.confirm_absence(entry, first_seen, now)) {
       return;
     } else if (claim.spec.wait) {
       explain_wait(entry, *known, waits, {}, now);
     } else {
       const core::PhaseChange denial{core::Phase::denied, waits.reason, waits.message};
-      entry.postpone(*known, use_.writer.end(entry, *known, denial, Urgency::tidy, now));
+      entry.requeue_if_unsent(*known, use_.writer.end(entry, *known, denial, Priority::cleanup, now));
     }
   }
 }
 
-/// Answers the claims that cannot be granted because of a field that the plugin lacks. They keep their places, because
-/// an upgrade may be under way. Returns whether the plugin may decide on the others.
-bool GrantedPolicy::answer_unknown_fields(Entry& entry, const core::Ledger& ledger, kube::Now now) {
+/// Explains or denies the claims that a field unknown to the plugin blocks. Waiting claims keep their position in the
+/// queue, because an upgrade may be in progress. Returns whether the plugin may decide on the other claims.
+bool GrantedPolicy::handle_unknown_fields(Entry& entry, const core::Ledger& ledger, kube::Now now) {
   using Role = UnknownFields::Role;
   const auto role_of = [&](const core::Claim& claim) {
     if (core::holds(claim.status.phase)) return claim.is_used_up() ? Role::none : Role::counts;
     if (std::ranges::count(ledger.pending, claim.metadata.uid, &core::PendingGrant::uid) > 0) return Role::counts;
     return claim.status.phase == core::Phase::pending && may_serve(*entry.primitive, claim) ? Role::waits : Role::none;
   };
-  const auto answer = [&](core::KnownClaim& known, const std::string& message) {
+  const auto explain_or_deny = [&](core::KnownClaim& known, const std::string& message) {
     if (known.is_ending()) return;
     use_.claims.open(known);
     if (known.claim.spec.wait)
       return explain_wait(entry, known, {core::Phase::pending, core::unknown_field, message}, entry.primitive->uid,
                           now);
     const core::PhaseChange denial{core::Phase::denied, core::unknown_field, message};
-    entry.postpone(known, use_.writer.deny(entry, known, denial, Urgency::end, now));
+    entry.requeue_if_unsent(known, use_.writer.deny(entry, known, denial, Priority::end, now));
   };
   const auto findings = use_.decider.check_fields(entry, &ledger, std::ref(role_of), now);
-  for (const auto& [known, message] : findings.waiting) answer(*known, message);
+  for (const auto& [known, message] : findings.waiting) explain_or_deny(*known, message);
   if (!findings.stop || findings.stop->empty()) return !findings.stop;
-  entry.rest(use_.claims.of(entry.name).size(), now.mono);
+  entry.cool_down(use_.claims.of(entry.name).size(), now.mono);
   // Other namespaces must not learn the names of holders.
-  const std::string elsewhere =
+  const std::string anonymous_message =
       "it grants nothing, because the operator does not know a field that is in use; ask its owner";
   for (auto* known : use_.claims.of(entry.name))
     if (role_of(known->claim) == Role::waits)
-      answer(*known, known->claim.crosses_namespaces() ? elsewhere : *findings.stop);
+      explain_or_deny(*known, known->claim.crosses_namespaces() ? anonymous_message : *findings.stop);
   return false;
 }
 

@@ -23,7 +23,7 @@ bool is_ledger_ahead(const core::Primitive& primitive, std::uint64_t claims_rv) 
 }
 
 std::optional<core::Ledger> rebased_ledger(const core::Primitive& primitive, std::uint64_t list_rv) {
-  // kine can answer with a list that lags. It may lack a grant that the last write of the ledger has dropped.
+  // kine (etcd's API on SQL) can return a stale list, which may lack a grant that has already left the ledger.
   if (list_rv < primitive.rv || !is_ledger_ahead(primitive, list_rv)) return std::nullopt;
   core::Ledger ledger = *primitive.ledger;
   ledger.seen = std::to_string(list_rv);

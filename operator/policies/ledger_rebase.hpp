@@ -7,8 +7,8 @@
 #include <cstdint>
 #include <optional>
 
-/// A primitive that is copied to another store keeps the resourceVersions in its ledger. If that store counts from a
-/// lower number, no view ever reaches them (docs/grant-protocol.md, "A primitive moves to another store").
+/// A primitive that is copied to another cluster or store keeps the resourceVersions in its ledger. If the new store
+/// counts from a lower number, no view ever reaches them, so they must be lowered (docs/grant-protocol.md).
 namespace konductor::engine {
 
 /// Returns whether the stored ledger has a version above both the primitive's own and `claims_rv`.

@@ -27,12 +27,12 @@ constexpr const char* jobs_forbidden = "JobsForbidden";
 constexpr const char* pod_lost = "PodGone";
 constexpr const char* job_lost = "JobGone";
 
-constexpr auto patience = std::chrono::minutes{1};  // longest wait for a participant, also after a change of leader
-constexpr std::size_t most_jobs = 1000;
+constexpr auto lookup_timeout = std::chrono::minutes{1};  // for a participant; restarts at a change of leader
+constexpr std::size_t max_cached_jobs = 1000;
 
-/// Anybody can create a Pod that names any Job's UID. So a result counts only for Pods of the same namespace that name
-/// the Job in the same way, with its name and its UID.
-std::string key_of(const core::Claim& claim, const core::OwningJob& job) {
+/// Any user can create a Pod that names any Job's UID. So a cached result applies only to Pods of the same namespace
+/// that give the same name and UID of the Job.
+std::string job_cache_key(const core::Claim& claim, const core::OwningJob& job) {
   return kube::to_string(claim.spec.primitive) + "/" + claim.metadata.name.ns + "/" + job.name + "/" + job.uid;
 }
 
@@ -40,20 +40,20 @@ core::NamedPod pod_of(const core::Claim& claim) {
   return {claim.spec.pod_name, claim.spec.pod_uid};
 }
 
-/// Returns the object, or null if the server has none of that name.
-Result<std::unique_ptr<const json>> found(const Result<kube::Response>& answer, const std::string& doing) {
-  if (!answer) return answer.error();
-  const auto object = kube::classify(*answer, doing);
+/// Returns null for a 404.
+Result<std::unique_ptr<const json>> object_or_null(const Result<kube::Response>& response,
+                                                   const std::string& operation) {
+  if (!response) return response.error();
+  const auto object = kube::classify(*response, operation);
   if (object) return std::make_unique<const json>(*object);
   if (object.error().code == Errc::not_found) return std::unique_ptr<const json>();
   return object.error();
 }
 
-/// Returns the participant that was found out for another claim of the same Pod. For example, another container of the
-/// Pod may have created that claim before the Pod was deleted. A participant in a claim's spec counts only for that
-/// claim.
-std::optional<core::Participant> shown_by_another(const std::vector<core::KnownClaim*>& of_pod,
-                                                  const core::Claim& claim) {
+/// Returns the participant of another claim of the same Pod. For example, another container may have created that claim
+/// before the Pod was deleted. A participant that a claim names in its own spec applies only to that claim.
+std::optional<core::Participant> participant_of_sibling(const std::vector<core::KnownClaim*>& of_pod,
+                                                        const core::Claim& claim) {
   for (const auto* other : of_pod) {
     if (other->claim.metadata.name.ns != claim.metadata.name.ns || other->claim.metadata.uid == claim.metadata.uid ||
         other->claim.names_itself)
@@ -66,10 +66,10 @@ std::optional<core::Participant> shown_by_another(const std::vector<core::KnownC
 
 enum class CountedBy { job, controller };
 
-/// Returns the JobIdentity::id by which other Pods of a Job with this name are already counted, or an empty text. `ns`:
-/// the Job's namespace, because Jobs of several namespaces may have the same name.
-std::string counted_as(const std::vector<core::KnownClaim*>& of_primitive, const std::string& ns,
-                       const std::string& job_name, CountedBy by) {
+/// Returns the JobIdentity::id under which other Pods of the Job `ns`/`job_name` are already counted, or an empty
+/// string. `by` selects the type of id: the Job's own UID, or an id of the Job's controller.
+std::string existing_job_id(const std::vector<core::KnownClaim*>& of_primitive, const std::string& ns,
+                            const std::string& job_name, CountedBy by) {
   for (const auto* other : of_primitive) {
     if (other->claim.metadata.name.ns != ns || other->claim.names_itself || other->claim.participant.empty()) continue;
     auto id = core::identity_shown(job_name, pod_of(other->claim), other->claim.participant);
@@ -81,9 +81,9 @@ std::string counted_as(const std::vector<core::KnownClaim*>& of_primitive, const
 
 /// Returns the participant of a Pod whose Job is gone. This needs a completion index, or other Pods of the Job whose
 /// participants are known. If the Job is created again, its new Pods are counted in the same way.
-std::optional<core::Participant> without_job(const std::vector<core::KnownClaim*>& of_primitive,
-                                             const core::Claim& claim, const core::OwningJob& job) {
-  auto id = counted_as(of_primitive, claim.metadata.name.ns, job.name, CountedBy::controller);
+std::optional<core::Participant> participant_without_job(const std::vector<core::KnownClaim*>& of_primitive,
+                                                         const core::Claim& claim, const core::OwningJob& job) {
+  auto id = existing_job_id(of_primitive, claim.metadata.name.ns, job.name, CountedBy::controller);
   const bool job_counts = std::ranges::any_of(of_primitive, [&](const core::KnownClaim* other) {
     return other->claim.participant == job.uid && !other->claim.names_itself &&
            other->claim.metadata.name.ns == claim.metadata.name.ns;
@@ -108,58 +108,56 @@ bool is_countable(const core::KnownClaim& known, const core::Primitive& primitiv
 
 void ParticipantFinder::find(Entry& entry, core::KnownClaim& known, kube::Now now) {
   unresolved_[entry].insert(known.claim.metadata.key);
-  if (!entry.is_served() || !is_countable(known, *entry.primitive)) return;
+  if (!entry.is_live() || !is_countable(known, *entry.primitive)) return;
   auto& search = known.notes.participant;
   const core::Claim& claim = known.claim;
   if (is_final(claim.status.participant_reason)) return;
-  if (search.job && !search.found) look_up_job(entry, known);
+  if (search.job && !search.found) resolve_from_cache(entry, known);
   if (const auto at = known.next_request(); now.mono < at) return entry.due.add(known, at);
   if (search.found) {
     const auto write = [&]() -> Outbox::ClaimWrite {
       return {core::resolve_participant(use_.kind, claim, *search.found, now.server)};
     };
-    return entry.defer(known, use_.outbox.try_write(known, Urgency::end, write, now.mono));
+    return entry.defer_if_unsent(known, use_.outbox.try_write(known, Priority::end, write, now.mono));
   }
   if (!search.job && !kube::is_dns_subdomain(claim.spec.pod_name))
     search.gone = "spec.pod.name is not a valid name of a Pod";
-  if (search.gone.empty()) return ask(entry, known, now);
+  if (search.gone.empty()) return send_lookup(entry, known, now);
   explain(entry, known, search.job ? job_lost : pod_lost, core::gone_message(use_.kind, search.gone), now);
 }
 
 /// Finds the participant without a request, if that is possible.
-void ParticipantFinder::look_up_job(const Entry& entry, core::KnownClaim& known) const {
+void ParticipantFinder::resolve_from_cache(const Entry& entry, core::KnownClaim& known) const {
   auto& search = known.notes.participant;
-  if (const auto job = jobs_.find(key_of(known.claim, *search.job)); job != jobs_.end()) {
+  if (const auto job = jobs_.find(job_cache_key(known.claim, *search.job)); job != jobs_.end()) {
     search.found = core::participant_of(pod_of(known.claim), *search.job, job->second);
-  } else if (!search.job->index.empty() && !jobs_refused_.words(known.claim.metadata.name.ns).empty()) {
-    // The operator may not read this Job. The completion index still identifies the Pod, unless somebody creates the
-    // Job again.
-    search.found = without_job(use_.claims.of(entry.name), known.claim, *search.job);
+  } else if (!search.job->index.empty() && !forbidden_jobs_.message(known.claim.metadata.name.ns).empty()) {
+    // RBAC forbids reading the Job. The completion index still identifies the Pod, unless the Job is created again.
+    search.found = participant_without_job(use_.claims.of(entry.name), known.claim, *search.job);
   }
 }
 
-/// Asks for the Pod's Job if the Pod has named one, and otherwise for the Pod.
-void ParticipantFinder::ask(Entry& entry, core::KnownClaim& known, kube::Now now) {
+/// Sends a GET for the Pod's Job if that is known, and otherwise for the Pod.
+void ParticipantFinder::send_lookup(Entry& entry, core::KnownClaim& known, kube::Now now) {
   const auto& job = known.notes.participant.job;
-  auto& refusals = job ? jobs_refused_ : pods_refused_;
+  auto& forbidden = job ? forbidden_jobs_ : forbidden_pods_;
   const auto& ns = known.claim.metadata.name.ns;
-  if (!refusals.may_send(ns, now.mono)) {
-    entry.due.add(known, refusals.ask_again(ns, now.mono));
+  if (!forbidden.may_send(ns, now.mono)) {
+    entry.due.add(known, forbidden.next_probe(ns, now.mono));
     return explain(entry, known, job ? jobs_forbidden : pods_forbidden,
                    fmt::format("this claim is not counted until its participant is known, and the API server refuses "
                                "the lookup: {}. Run {}, or create a new claim that names the participant in spec.{}",
-                               refusals.words(ns), core::apply_manifests, use_.kind.participant_field),
+                               forbidden.message(ns), core::apply_manifests, use_.kind.participant_field),
                    now);
   }
-  const auto attempt = use_.outbox.try_send(Urgency::end, [&]() -> Outbox::Draft {
+  const auto attempt = use_.outbox.try_send(Priority::end, [&]() -> Outbox::Draft {
     const core::Claim& claim = known.claim;
     const kube::NamespacedName name{ns, job ? job->name : claim.spec.pod_name};
-    return {
-        SentParticipantQuestion{claim.spec.primitive, claim.metadata.key, claim.metadata.uid, name, job.has_value()},
-        job ? kube::get({"batch", "v1", "jobs"}, name) : kube::get_metadata({"", "v1", "pods"}, name)};
+    return {SentParticipantLookup{claim.spec.primitive, claim.metadata.key, claim.metadata.uid, name, job.has_value()},
+            job ? kube::get({"batch", "v1", "jobs"}, name) : kube::get_metadata({"", "v1", "pods"}, name)};
   });
-  if (!attempt.sent()) return entry.defer(known, attempt);
-  refusals.begin_attempt(ns);
+  if (!attempt.sent()) return entry.defer_if_unsent(known, attempt);
+  forbidden.begin_attempt(ns);
   known.notes.busy = true;
 }
 
@@ -171,8 +169,8 @@ void ParticipantFinder::explain(Entry& entry, core::KnownClaim& known, const std
   const auto write = [&]() -> Outbox::ClaimWrite {
     return {core::explain_unresolved(use_.kind, known.claim, reason, message, now.server)};
   };
-  const auto attempt = use_.outbox.try_write(known, Urgency::tidy, write, now.mono);
-  if (!attempt.sent()) return entry.defer(known, attempt);
+  const auto attempt = use_.outbox.try_write(known, Priority::cleanup, write, now.mono);
+  if (!attempt.sent()) return entry.defer_if_unsent(known, attempt);
   search.explained = true;
 }
 
@@ -183,28 +181,27 @@ void ParticipantFinder::drop_resolved(const Entry& entry) {
   });
 }
 
-void ParticipantFinder::on_response(const SentParticipantQuestion& about, const Result<kube::Response>& answer,
+void ParticipantFinder::on_response(const SentParticipantLookup& sent, const Result<kube::Response>& response,
                                     kube::Now now) {
-  const bool job = about.is_job;
-  const auto& ns = about.object.ns;
-  const auto object = found(answer, (job ? "get jobs " : "get pods ") + kube::to_string(about.object));
+  const bool job = sent.is_job;
+  const auto& ns = sent.object.ns;
+  const auto object = object_or_null(response, (job ? "get jobs " : "get pods ") + kube::to_string(sent.object));
   const auto error = object.error();
-  // If the server refuses this question for one claim, it refuses it in the whole namespace. So the other claims do not
-  // ask.
-  const bool allowed_again =
-      (job ? jobs_refused_ : pods_refused_).learn(ns, object ? nullptr : &error, now.mono + use_.back_off.longest());
-  if (allowed_again) use_.primitives.review_namespace(ns);
-  auto* known = use_.claims.known(about.claim_key, about.claim_uid);
+  // RBAC applies to a whole namespace, so one refusal also pauses the lookups for the other claims there.
+  const bool allowed_again = (job ? forbidden_jobs_ : forbidden_pods_)
+                                 .on_result(ns, object ? nullptr : &error, now.mono + use_.back_off.max_delay());
+  if (allowed_again) use_.primitives.resync_namespace(ns);
+  auto* known = use_.claims.known(sent.claim_key, sent.claim_uid);
   // If the claim was forgotten and came back in the meantime, its notes are new and name no Job.
   if (known == nullptr || (job && !known->notes.participant.job)) return;
-  auto& entry = use_.primitives.entry(about.primitive);
+  auto& entry = use_.primitives.entry(sent.primitive);
   known->notes.busy = false;
   if (object) {
     known->notes.last_write.retry = {};
     if (job) learn_from_job(entry, *known, object->get());
-    if (!job) learn_from_pod(*known, about.object.name, object->get());
+    if (!job) learn_from_pod(*known, sent.object.name, object->get());
   } else {
-    entry.ask_for_turn();
+    entry.enqueue();
     if (error.code == Errc::forbidden) {
       use_.journal.log(Journal::Level::warning, error.detail);
     } else {
@@ -217,11 +214,11 @@ void ParticipantFinder::on_response(const SentParticipantQuestion& about, const 
 
 void ParticipantFinder::learn_from_pod(core::KnownClaim& known, const std::string& pod_name, const json* pod) const {
   auto& search = known.notes.participant;
-  auto who = core::participant_of({pod_name, known.claim.spec.pod_uid}, pod);
-  if (auto* job = std::get_if<core::OwningJob>(&who)) search.job = std::move(*job);
-  if (auto* participant = std::get_if<core::Participant>(&who)) search.found = std::move(*participant);
-  if (auto* gone = std::get_if<core::GonePod>(&who)) {
-    search.found = shown_by_another(use_.claims.of_pod(known.claim.spec.pod_uid), known.claim);
+  auto result = core::participant_of({pod_name, known.claim.spec.pod_uid}, pod);
+  if (auto* job = std::get_if<core::OwningJob>(&result)) search.job = std::move(*job);
+  if (auto* participant = std::get_if<core::Participant>(&result)) search.found = std::move(*participant);
+  if (auto* gone = std::get_if<core::GonePod>(&result)) {
+    search.found = participant_of_sibling(use_.claims.of_pod(known.claim.spec.pod_uid), known.claim);
     if (!search.found) search.gone = std::move(gone->why);
   }
 }
@@ -231,22 +228,22 @@ void ParticipantFinder::learn_from_job(const Entry& entry, core::KnownClaim& kno
   const auto& owner = *search.job;
   const auto& claims = use_.claims.of(entry.name);
   if (auto gone = core::why_job_is_gone(owner, job); !gone.empty()) {
-    search.found = shown_by_another(use_.claims.of_pod(known.claim.spec.pod_uid), known.claim);
-    if (!search.found) search.found = without_job(claims, known.claim, owner);
+    search.found = participant_of_sibling(use_.claims.of_pod(known.claim.spec.pod_uid), known.claim);
+    if (!search.found) search.found = participant_without_job(claims, known.claim, owner);
     if (!search.found) search.gone = std::move(gone);
     return;
   }
   auto identity = core::identity_of(owner, *job);
   if (identity.id != owner.uid) {
-    // If a controller creates a Job again, earlier releases counted it by the Job's own UID. A Job that was counted in
-    // this way keeps that identity.
-    auto before = counted_as(claims, known.claim.metadata.name.ns, owner.name, CountedBy::job);
+    // Earlier releases counted a Job by its own UID, even if a controller can create the Job again. A Job that is
+    // already counted by its UID keeps that identity.
+    auto before = existing_job_id(claims, known.claim.metadata.name.ns, owner.name, CountedBy::job);
     if (!before.empty()) identity.id = std::move(before);
   }
   search.found = core::participant_of(pod_of(known.claim), owner, identity);
-  if (jobs_.size() >= most_jobs) jobs_.clear();
+  if (jobs_.size() >= max_cached_jobs) jobs_.clear();
   // Without `completions`, the identity depends on `parallelism`, which can change. So it is not remembered.
-  if (kube::integer_at(*job, "spec.completions")) jobs_[key_of(known.claim, owner)] = std::move(identity);
+  if (kube::integer_at(*job, "spec.completions")) jobs_[job_cache_key(known.claim, owner)] = std::move(identity);
 }
 
 std::string ParticipantFinder::why_unresolved(const core::KnownClaim& known) const {
@@ -259,12 +256,12 @@ std::string ParticipantFinder::why_unresolved(const core::KnownClaim& known) con
   if (reason == job_lost)
     return fmt::format("the Job of its pod {} was deleted before the operator could read it",
                        known.claim.spec.pod_name);
-  const auto words = (reason == jobs_forbidden ? jobs_refused_ : pods_refused_).words(known.claim.metadata.name.ns);
-  return words.empty() ? "the API server refused the lookup; the operator tries again" : words;
+  const auto refusal =
+      (reason == jobs_forbidden ? forbidden_jobs_ : forbidden_pods_).message(known.claim.metadata.name.ns);
+  return refusal.empty() ? "the API server refused the lookup; the operator tries again" : refusal;
 }
 
-/// Returns the claims whose participant is unknown. Each decision calls this, so it does not go through all claims,
-/// which may be thousands.
+/// Returns the claims whose participant is unknown. Each decision calls this, so it must not scan all claims.
 std::vector<const core::KnownClaim*> ParticipantFinder::unresolved(const Entry& entry) const {
   std::vector<const core::KnownClaim*> all;
   for (const auto& key : unresolved_[entry]) {
@@ -282,7 +279,7 @@ std::optional<core::PlanCondition> ParticipantFinder::why_not_counted(const Entr
   std::string example;
   const auto claims = unresolved(entry);
   for (const auto* known : claims) {
-    const auto unwritable = use_.outbox.writes_refused().words(known->claim.metadata.name.ns);
+    const auto unwritable = use_.outbox.forbidden_writes().message(known->claim.metadata.name.ns);
     const bool explained = !known->notes.participant.reason.empty() || !known->claim.status.participant_reason.empty();
     if (!explained && !known->notes.last_write.fails_persistently() && unwritable.empty()) continue;
     if (is_lost(*known)) ++gone;
@@ -290,27 +287,28 @@ std::optional<core::PlanCondition> ParticipantFinder::why_not_counted(const Entr
       example = known->claim.metadata.key + ": " + (unwritable.empty() ? why_unresolved(*known) : unwritable);
   }
   if (unknown == 0) {
-    const bool is_searching = !claims.empty() && now.mono < use_.led_since + patience;
+    const bool is_searching = !claims.empty() && now.mono < use_.led_since + lookup_timeout;
     return is_searching ? core::stored_refusal(*entry.primitive, core::participants_unknown) : std::nullopt;
   }
-  const std::string for_good =
+  const std::string permanent_note =
       gone == 0 ? ""
                 : fmt::format("; {} of them will never be counted: their condition Participant says what to do", gone);
   const auto& names = use_.kind.claim;
   return core::PlanCondition{
       "Ready", core::ConditionStatus::false_, core::participants_unknown,
       fmt::format("{} {} cannot be counted yet, because the operator cannot identify or record the participant: {}{}",
-                  unknown, (unknown == 1 ? names.singular : names.plural), kube::one_line(example, 1000), for_good)};
+                  unknown, (unknown == 1 ? names.singular : names.plural), kube::one_line(example, 1000),
+                  permanent_note)};
 }
 
 kube::WallTime ParticipantFinder::decision_time(const Entry& entry, kube::Now now) const {
-  auto present = now.server;
+  auto time = now.server;
   for (const auto* known : unresolved(entry)) {
     const auto since = std::max(known->notes.first_seen, use_.led_since);
-    if (is_lost(*known) || now.mono >= since + patience) continue;
-    present = std::min(present, kube::WallTime{kube::Duration{known->claim.spec.requested_at - 1}});
+    if (is_lost(*known) || now.mono >= since + lookup_timeout) continue;
+    time = std::min(time, kube::WallTime{kube::Duration{known->claim.spec.requested_at - 1}});
   }
-  return core::plan_time(*entry.primitive, present);
+  return core::plan_time(*entry.primitive, time);
 }
 
 }  // namespace konductor::engine

@@ -12,11 +12,12 @@
 
 namespace konductor::engine {
 
-/// Finds out the participants of claims that name only a Pod, and writes them on the claims. A claim is not counted
-/// before that. If the operator may not read the Pod or its Job, it does not guess, because a participant is final.
+/// A participant is the identity under which a claim is counted (docs/decisions/0015-participants.md). For a claim that
+/// names only a Pod, this class derives the participant from the Pod and its Job, and writes it on the claim. The claim
+/// is not counted before that. If RBAC forbids a lookup, the class does not guess, because a participant is final.
 class ParticipantFinder {
  public:
-  /// All of these must outlive this object.
+  /// The collaborators of this class. They must outlive it.
   struct Uses {
     const core::KindDeclaration& kind;
     core::ClaimView& claims;
@@ -28,25 +29,23 @@ class ParticipantFinder {
   };
   explicit ParticipantFinder(const Uses& uses) : use_(uses) {}
 
-  /// Does the next step for a claim: asks for its Pod, asks for the Pod's Job if necessary, or writes the participant
-  /// on the claim.
+  /// Takes the next step for a claim: gets its Pod, gets the Pod's Job if necessary, or writes the participant.
   void find(Entry& entry, core::KnownClaim& known, kube::Now now);
-  void on_response(const SentParticipantQuestion& about, const Result<kube::Response>& answer, kube::Now now);
+  void on_response(const SentParticipantLookup& sent, const Result<kube::Response>& response, kube::Now now);
   /// Forgets the claims that are gone, or whose participant is known now.
   void drop_resolved(const Entry& entry);
   void forget(const kube::NamespacedName& primitive) { unresolved_.forget(primitive); }
 
-  /// Returns the condition of a primitive if some of its claims cannot be counted. People look at the primitive to see
-  /// why it waits, and perhaps nothing can be written on the claims. A new leader repeats what is stored until it has
-  /// found out itself.
+  /// Returns the primitive's condition Ready=False if some claims cannot be counted. Users look there first, and the
+  /// claims may be unwritable. A new leader repeats the stored condition until its own lookups have finished.
   [[nodiscard]] std::optional<core::PlanCondition> why_not_counted(const Entry& entry, kube::Now now) const;
-  /// Returns the time for which a decision is made. While participants are unknown, this is just before the first of
-  /// their claims was created. So no timeout expires only because the operator has not finished its search.
+  /// Returns the time that the plugin sees. While participants are unknown, it is just before the oldest of their
+  /// claims. So no timeout of the plugin expires only because lookups are unfinished.
   [[nodiscard]] kube::WallTime decision_time(const Entry& entry, kube::Now now) const;
 
  private:
-  void look_up_job(const Entry& entry, core::KnownClaim& known) const;
-  void ask(Entry& entry, core::KnownClaim& known, kube::Now now);
+  void resolve_from_cache(const Entry& entry, core::KnownClaim& known) const;
+  void send_lookup(Entry& entry, core::KnownClaim& known, kube::Now now);
   void explain(Entry& entry, core::KnownClaim& known, const std::string& reason, const std::string& message,
                kube::Now now);
   void learn_from_pod(core::KnownClaim& known, const std::string& pod_name, const nlohmann::json* pod) const;
@@ -57,8 +56,8 @@ class ParticipantFinder {
   Uses use_;
   PerPrimitive<std::set<std::string>> unresolved_;  // keys of claims whose participant may still be unknown
   std::map<std::string, core::JobIdentity> jobs_;   // by primitive, and by namespace, name and UID of the Job
-  Refusals pods_refused_;
-  Refusals jobs_refused_;
+  ForbiddenTracker forbidden_pods_;
+  ForbiddenTracker forbidden_jobs_;
 };
 
 }  // namespace konductor::engine

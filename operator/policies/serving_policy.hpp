@@ -8,24 +8,24 @@
 
 namespace konductor::engine {
 
-/// How a kind serves its claims: it grants them one by one, or only counts them (`Mode`). A KindMachine has one policy,
-/// which it chooses when it starts.
+/// The part of a reconcile that depends on the kind's core::Mode. GrantedPolicy grants claims one by one, and
+/// CountedPolicy only counts them. A KindMachine chooses its policy when it is constructed.
 class ServingPolicy {
  public:
   virtual ~ServingPolicy() = default;
 
-  /// Says that prepare() will now be called for all claims of the primitive.
-  virtual void begin_review(const Entry& entry) = 0;
-  /// Does what a due claim needs before it can be served. Returns false if nothing else has to be done for the claim.
+  /// Called before prepare() is called for all claims of the primitive.
+  virtual void begin_resync(const Entry& entry) = 0;
+  /// Called for each due claim, before serve(). Returns false if the claim needs no further work in this reconcile.
   virtual bool prepare(Entry& entry, core::KnownClaim& known, kube::Now now) = 0;
-  /// The rest of the primitive's turn, after its due claims: a decision and its writes, or what has to come before.
+  /// Gets a decision from the plugin and sends its writes, or first takes a step that the decision has to wait for.
   virtual void serve(Entry& entry, kube::Now now) = 0;
   /// Returns the decision that a leader would make. The primitive must exist.
   [[nodiscard]] virtual Result<core::Decision> preview(const Entry& entry, kube::Now now) const = 0;
-  /// Returns what the next decision on the primitive, which must exist, waits for. Empty: this policy does not know.
+  /// Returns what blocks the next decision, or an empty string if that is unknown. The primitive must exist.
   [[nodiscard]] virtual std::string why_undecided(const Entry& /*entry*/, kube::Now /*now*/) const { return {}; }
-  /// Takes the answer to a question that this policy has sent.
-  virtual void on_response(const InFlight& about, const Result<kube::Response>& answer, kube::Now now) = 0;
+  /// Handles the response to a lookup that this policy has sent.
+  virtual void on_response(const InFlight& context, const Result<kube::Response>& response, kube::Now now) = 0;
   /// Call this when the Entry is dropped.
   virtual void forget(const kube::NamespacedName& primitive) = 0;
 

@@ -6,8 +6,8 @@
 
 namespace konductor::engine {
 
-/// After its start, an operator can withhold all grants for a while. This is for an etcd that was restored from a
-/// backup: it may lack holders that are still working.
+/// Implements --withhold-grants: the operator grants nothing for a while after its start. This is for an etcd that was
+/// restored from a backup, and so may lack holders that are still working.
 class Withholding {
  public:
   explicit Withholding(kube::Duration time) : time_(time) {}
@@ -20,18 +20,18 @@ class Withholding {
   [[nodiscard]] kube::MonoTime end() const { return *end_; }
 
   /// Returns true if withholding has begun or ended since the last call.
-  bool announce(kube::Now now) {
-    if (is_active(now.mono) == announced_.has_value()) return false;
-    announced_ = announced_ ? std::nullopt : std::optional(now.server + (*end_ - now.mono));
+  bool update(kube::Now now) {
+    if (is_active(now.mono) == active_until_.has_value()) return false;
+    active_until_ = active_until_ ? std::nullopt : std::optional(now.server + (*end_ - now.mono));
     return true;
   }
-  /// Returns the end by the last announce(). Nullopt: grants are not withheld.
-  [[nodiscard]] const std::optional<kube::WallTime>& announced() const { return announced_; }
+  /// Returns the end in the server's time, as of the last update(). Nullopt: grants are not withheld.
+  [[nodiscard]] const std::optional<kube::WallTime>& active_until() const { return active_until_; }
 
  private:
   kube::Duration time_;
   std::optional<kube::MonoTime> end_;
-  std::optional<kube::WallTime> announced_;
+  std::optional<kube::WallTime> active_until_;
 };
 
 }  // namespace konductor::engine

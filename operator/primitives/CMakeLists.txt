@@ -1,38 +1,38 @@
 konductor_library(operator_primitives
   SOURCES
-    announcer.cpp
+    event_recorder.cpp
     claim_terms.cpp
     claim_writer.cpp
     decider.cpp
     due_queue.cpp
     entry.cpp
     expired_holders.cpp
-    fresh_reader.cpp
+    api_reader.cpp
     next_step.cpp
     outbox.cpp
     primitive_view.cpp
-    refusals.cpp
+    forbidden_tracker.cpp
     status_writer.cpp
     reconcile_queue.cpp
     unknown_fields.cpp
     write_outcome.cpp
   HEADERS
-    announcer.hpp
+    event_recorder.hpp
     claim_terms.hpp
     claim_writer.hpp
     decider.hpp
     due_queue.hpp
-    endless_changes.hpp
+    hot_loop_detector.hpp
     entry.hpp
     expired_holders.hpp
-    fresh_reader.hpp
+    api_reader.hpp
     in_flight.hpp
     journal.hpp
     kind_settings.hpp
     next_step.hpp
     outbox.hpp
     primitive_view.hpp
-    refusals.hpp
+    forbidden_tracker.hpp
     stall_timer.hpp
     status_writer.hpp
     reconcile_queue.hpp

@@ -7,17 +7,17 @@
 namespace konductor::engine {
 
 core::GrantTerm ClaimTerms::term_of(const core::Claim& claim, const std::optional<core::Primitive>& primitive) const {
-  // A primitive that does not serve the waiting claim must not show in its TTL: that would reveal that it exists.
-  const bool is_known = primitive && (claim.status.phase != core::Phase::pending || lets_in(claim, &*primitive));
+  // A waiting claim that is not admitted must not get the primitive's TTL: that would reveal that the primitive exists.
+  const bool is_known = primitive && (claim.status.phase != core::Phase::pending || admits(claim, &*primitive));
   const bool offered = kind_.offers_lifetime() && is_known;
   const auto lifetime = core::lifetime_of(claim, offered ? primitive->lifetime : core::ClaimLifetime::unspecified);
   if (lifetime != core::ClaimLifetime::ttl) return {lifetime, core::max_ttl};
   return {lifetime, core::effective_ttl(claim, is_known ? primitive->ttl : 0, default_ttl_)};
 }
 
-bool ClaimTerms::lets_in(const core::Claim& claim, const core::Primitive* primitive) const {
+bool ClaimTerms::admits(const core::Claim& claim, const core::Primitive* primitive) const {
   if (!claim.crosses_namespaces()) return true;
-  if (kind_.mode == core::Mode::counted && !claim.status.bound_uid.empty()) return true;  // it is counted, and stays so
+  if (kind_.mode == core::Mode::counted && !claim.status.bound_uid.empty()) return true;  // already counted
   if (primitive == nullptr) return false;
   if (primitive->allowed.includes(namespaces_.labels_of(claim.metadata.name.ns))) return true;
   const auto is_recorded = [&claim](const core::PendingGrant& grant) { return grant.uid == claim.metadata.uid; };

@@ -9,7 +9,7 @@
 
 namespace konductor::engine {
 
-/// The terms on which primitives serve claims.
+/// Determines whether a primitive admits a claim, and how long the claim's grant lasts.
 class ClaimTerms {
  public:
   /// `kind` and `namespaces` must outlive this object.
@@ -19,10 +19,9 @@ class ClaimTerms {
   /// Returns how long this claim holds, or would hold if it were granted now.
   [[nodiscard]] core::GrantTerm term_of(const core::Claim& claim,
                                         const std::optional<core::Primitive>& primitive) const;
-  /// Returns whether the primitive serves this claim, by the claim's namespace. `primitive` is null if it does not
-  /// exist. If spec.allowedNamespaces changes, claims that are already counted are still served, and so are claims with
-  /// a recorded grant.
-  [[nodiscard]] bool lets_in(const core::Claim& claim, const core::Primitive* primitive) const;
+  /// Returns whether the primitive allows the claim's namespace. `primitive` is null if it does not exist. A claim that
+  /// is already counted, or has a recorded grant, stays admitted if spec.allowedNamespaces changes.
+  [[nodiscard]] bool admits(const core::Claim& claim, const core::Primitive* primitive) const;
 
  private:
   const core::KindDeclaration& kind_;

@@ -10,10 +10,10 @@
 
 namespace konductor::engine {
 
-/// The writes of claims that several parts of the operator make.
+/// Ends and deletes claims, through the Outbox.
 class ClaimWriter {
  public:
-  /// All of these must outlive this object.
+  /// The collaborators of this class. They must outlive it.
   struct Uses {
     const core::KindDeclaration& kind;
     const PodTracker& pods;
@@ -23,17 +23,16 @@ class ClaimWriter {
   explicit ClaimWriter(const Uses& uses) : use_(uses) {}
 
   /// Ends a claim: writes a terminal phase, and Events once that has succeeded.
-  Attempt end(const Entry& entry, core::KnownClaim& known, const core::PhaseChange& ending, Urgency urgency,
+  Attempt end(const Entry& entry, core::KnownClaim& known, const core::PhaseChange& ending, Priority priority,
               kube::Now now);
   /// Like end(), and counts the denial.
-  Attempt deny(const Entry& entry, core::KnownClaim& known, const core::PhaseChange& ending, Urgency urgency,
+  Attempt deny(const Entry& entry, core::KnownClaim& known, const core::PhaseChange& ending, Priority priority,
                kube::Now now);
-  /// Deletes a claim, or arranges another look at it.
+  /// Deletes a claim, or defers the claim if the request cannot be sent now.
   void remove(Entry& entry, core::KnownClaim& known, kube::Now now);
 
-  /// Returns why the claim cannot be written, if the API server refuses that or fails again and again. Otherwise
-  /// returns an empty text.
-  [[nodiscard]] std::string why_unwritten(const core::KnownClaim& known) const;
+  /// Returns an explanation if writes of the claim are refused or keep failing. Otherwise returns an empty string.
+  [[nodiscard]] std::string why_write_fails(const core::KnownClaim& known) const;
 
  private:
   Uses use_;

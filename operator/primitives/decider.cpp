@@ -11,32 +11,32 @@
 namespace konductor::engine {
 namespace {
 
-constexpr auto shortest_look = std::chrono::milliseconds{5};   // limits a plugin that asks for a time in the past
-constexpr auto stopped_look = std::chrono::milliseconds{250};  // limit if the decision was made for an earlier time
-constexpr auto longest_look = std::chrono::hours{24};
-constexpr auto unavailable_look = std::chrono::milliseconds{500};
+constexpr auto min_requeue = std::chrono::milliseconds{5};              // for a plugin that asks for a time in the past
+constexpr auto min_requeue_if_behind = std::chrono::milliseconds{250};  // if the decision was made for an earlier time
+constexpr auto max_requeue = std::chrono::hours{24};
+constexpr auto requeue_if_unavailable = std::chrono::milliseconds{500};
 constexpr const char* plugin_unavailable = "PluginUnavailable";  // reason of the condition Ready
 constexpr const char* namespace_throttled = "NamespaceThrottled";
-constexpr auto throttled_look = std::chrono::seconds{1};
-constexpr std::size_t input_per_second = std::size_t{5} << 20U;  // a plugin reads about ten times as much
+constexpr auto requeue_if_throttled = std::chrono::seconds{1};
+constexpr std::size_t input_per_second = std::size_t{5} << 20U;  // bytes; a plugin can read ten times as much
 constexpr auto input_burst = std::chrono::seconds{6};
-constexpr auto takeover_time = std::chrono::seconds{30};  // a leader stores its decisions sooner, or no longer leads
+constexpr auto takeover_time = std::chrono::seconds{30};  // a leader stores a decision sooner, or loses its lock
 
 }  // namespace
 
-void Decider::reserve(const Entry& entry, kube::MonoTime now) {
+void Decider::reserve_time(const Entry& entry, kube::MonoTime now) {
   const auto bytes = use_.observed.input_bytes(entry.name);
-  if (bytes <= core::ObservedView::small_input || states_[entry].reservation) return;
-  std::erase_if(reserved_until_, [now](const auto& one) { return one.second <= now; });
+  if (bytes <= core::ObservedView::small_input || states_[entry].time_slice) return;
+  std::erase_if(reserved_until_, [now](const auto& ns_until) { return ns_until.second <= now; });
   auto& until = reserved_until_.try_emplace(entry.name.ns, now).first->second;
   const kube::Duration cost{static_cast<std::int64_t>(bytes * 1'000'000 / input_per_second)};
-  states_[entry].reservation = {until - input_burst, cost};
+  states_[entry].time_slice = {until - input_burst, cost};
   until += cost;
 }
 
-kube::MonoTime Decider::rest_until(const Entry& entry) const {
-  const auto& reservation = states_[entry].reservation;
-  return std::max({entry.rest_until(), yield_until_, reservation ? reservation->from : kube::MonoTime{}});
+kube::MonoTime Decider::cooldown_end(const Entry& entry) const {
+  const auto& time_slice = states_[entry].time_slice;
+  return std::max({entry.cooldown_end(), yield_until_, time_slice ? time_slice->from : kube::MonoTime{}});
 }
 
 bool Decider::is_quarantined(const Entry& entry) const {
@@ -46,72 +46,72 @@ bool Decider::is_quarantined(const Entry& entry) const {
 }
 
 Obstacles Decider::obstacles_of(const Entry& entry, kube::Now now) const {
-  return {.resting = now.mono < rest_until(entry),
-          .no_room = !use_.outbox.has_room(Urgency::grant),
-          .stopped = is_quarantined(entry),
+  return {.cooling_down = now.mono < cooldown_end(entry),
+          .no_free_slot = !use_.outbox.has_free_slot(Priority::grant),
+          .quarantined = is_quarantined(entry),
           .ledger_unreadable = !entry.primitive->ledger_error.empty()};
 }
 
-void Decider::hold_back(Entry& entry, const core::Ledger* ledger, Step step, kube::Now now) {
-  if (step == Step::rest) return entry.wake_by(rest_until(entry));
-  if (step == Step::wait_for_room) return entry.wait_for_room(Urgency::grant, use_.outbox.more_room_at());
-  if (const auto& quarantine = states_[entry].quarantine; quarantine && step == Step::say_stopped)
-    return use_.status.refuse(entry, ledger, {core::plugin_quarantined, quarantine->message}, now);
-  use_.status.refuse(entry, ledger, {core::ledger_unreadable, entry.primitive->ledger_error}, now);
+void Decider::handle_obstacle(Entry& entry, const core::Ledger* ledger, Step step, kube::Now now) {
+  if (step == Step::cool_down) return entry.requeue_at(cooldown_end(entry));
+  if (step == Step::wait_for_slot) return entry.wait_for_slot(Priority::grant, use_.outbox.more_slots_at());
+  if (const auto& quarantine = states_[entry].quarantine; quarantine && step == Step::report_quarantine)
+    return use_.status.report_not_ready(entry, ledger, {core::plugin_quarantined, quarantine->message}, now);
+  use_.status.report_not_ready(entry, ledger, {core::ledger_unreadable, entry.primitive->ledger_error}, now);
 }
 
 UnknownFields::Findings Decider::check_fields(Entry& entry, const core::Ledger* ledger,
                                               const std::function<UnknownFields::Role(const core::Claim&)>& role_of,
                                               kube::Now now) {
-  auto findings = use_.fields.look_at(entry, role_of, now.mono);
+  auto findings = use_.fields.findings_for(entry, role_of, now.mono);
   if (findings.stop && !findings.stop->empty())
-    use_.status.refuse(entry, ledger, {core::unknown_field, *findings.stop}, now);
+    use_.status.report_not_ready(entry, ledger, {core::unknown_field, *findings.stop}, now);
   return findings;
 }
 
-Result<core::Decision> Decider::decide_at(kube::WallTime time, const Entry& entry, const Scope& scope,
+Result<core::Decision> Decider::decide_at(kube::WallTime time, const Entry& entry, const PolicyInput& policy_input,
                                           kube::Now now) const {
   const auto observed = use_.observed.shown_to(entry.name, time);
-  const auto room = scope.withholds_grants ? 0 : core::free_slots_in(scope.ledger, use_.settings.batch);
-  const bool takes_turns = entry.primitive->takes_turns && use_.kind.offers_fairness();
+  const auto max_grants =
+      policy_input.withholds_grants ? 0 : core::free_slots_in(policy_input.ledger, use_.settings.batch);
+  const bool is_fair = entry.primitive->takes_turns && use_.kind.offers_fairness();
   const auto& by_age = use_.claims.of(entry.name);
-  const auto by_turn = takes_turns ? core::in_turn(by_age, scope.ledger.served) : core::ClaimView::Ordered{};
+  const auto by_fairness = is_fair ? core::in_turn(by_age, policy_input.ledger.served) : core::ClaimView::Ordered{};
   const core::DecisionInput input{
       .kind = use_.kind,
       .primitive = *entry.primitive,
-      .claims = takes_turns ? by_turn : by_age,
-      .ledger = scope.ledger,
-      .max_grants = static_cast<std::uint32_t>(room),
+      .claims = is_fair ? by_fairness : by_age,
+      .ledger = policy_input.ledger,
+      .max_grants = static_cast<std::uint32_t>(max_grants),
       .max_claims = use_.settings.max_claims,
       .first_claims = use_.settings.first_claims,
       .now = time,
       .observed = observed,
-      .held_without_claim = scope.held_without_claim,
+      .held_without_claim = policy_input.held_without_claim,
       .may_be_served =
           [&](const core::KnownClaim& known) {
-            return !known.is_ending() && scope.is_for(known.claim) && !use_.fields.hides(known.claim);
+            return !known.is_ending() && policy_input.is_eligible(known.claim) && !use_.fields.hides(known.claim);
           },
       .deadline = [&](const core::KnownClaim& known) -> std::int64_t {
         if (!core::holds(known.claim.status.phase)) return 0;
-        const auto left = known.notes.seen.stamp + use_.terms.term_of(known.claim, entry.primitive).ttl - now.mono;
-        return (now.server + left).time_since_epoch().count();
+        const auto remaining = known.notes.seen.stamp + use_.terms.term_of(known.claim, entry.primitive).ttl - now.mono;
+        return (now.server + remaining).time_since_epoch().count();
       }};
-  auto decision =
-      use_.kind.sees_first && !takes_turns ? core::decide_on_first(input, use_.claims) : core::decide(input);
+  auto decision = use_.kind.sees_first && !is_fair ? core::decide_on_first(input, use_.claims) : core::decide(input);
   if (decision) core::explain_future_state(decision->plan, use_.kind, *entry.primitive, now.server);
   return decision;
 }
 
 void Decider::note_decision(const Entry& entry, const Result<core::Decision>& decision, kube::MonoTime now) {
-  states_[entry].reservation.reset();
+  states_[entry].time_slice.reset();
   // Two hangs in one round would keep the operator from renewing its leader lock.
-  if (!decision && decision.error().code == Errc::timeout) yield_until_ = now + shortest_look;
+  if (!decision && decision.error().code == Errc::timeout) yield_until_ = now + min_requeue;
 }
 
 bool Decider::accept(Entry& entry, const core::Ledger* ledger, const Result<core::Decision>& decision, kube::Now now) {
   ++use_.journal.counters.decisions;
   note_decision(entry, decision, now.mono);
-  entry.rest(decision ? decision->looked_at : use_.claims.of(entry.name).size(), now.mono);
+  entry.cool_down(decision ? decision->looked_at : use_.claims.of(entry.name).size(), now.mono);
   if (decision) {
     unavailable_.clear();
     return true;
@@ -120,80 +120,80 @@ bool Decider::accept(Entry& entry, const core::Ledger* ledger, const Result<core
   if (error.code == Errc::unavailable) {
     if (std::exchange(unavailable_, error.detail) != error.detail)
       use_.journal.log(Journal::Level::warning, error.detail);
-    entry.wake_by(now.mono + unavailable_look);
-    use_.status.refuse(entry, ledger, {plugin_unavailable, error.detail + "; the operator tries again"}, now);
+    entry.requeue_at(now.mono + requeue_if_unavailable);
+    use_.status.report_not_ready(entry, ledger, {plugin_unavailable, error.detail + "; the operator tries again"}, now);
     return false;
   }
   if (error.code == Errc::invalid) {
-    use_.status.refuse(entry, ledger, {core::invalid_spec, error.detail}, now);
+    use_.status.report_not_ready(entry, ledger, {core::invalid_spec, error.detail}, now);
     return false;
   }
   if (error.code == Errc::too_many_requests) {
-    entry.wake_by(now.mono + throttled_look);
+    entry.requeue_at(now.mono + requeue_if_throttled);
     const auto why = error.detail + ", so it pauses for up to a minute; correct or delete the objects that show " +
                      core::plugin_quarantined;
-    use_.status.refuse(entry, ledger, {namespace_throttled, why}, now);
+    use_.status.report_not_ready(entry, ledger, {namespace_throttled, why}, now);
     return false;
   }
+  // Any other error is a crash, a hang, or a breach of the plugin's contract.
   const auto why = error.detail + "; the operator tries again when the object's spec changes, or after a restart";
   states_[entry].quarantine = {entry.primitive->uid, entry.primitive->generation, why};
   stop_observing(entry);  // the objects may be the cause, and the next spec may not need them
   use_.journal.log(Journal::Level::error, "quarantined: " + why);
-  use_.status.refuse(entry, ledger, {core::plugin_quarantined, why}, now);
+  use_.status.report_not_ready(entry, ledger, {core::plugin_quarantined, why}, now);
   return false;
 }
 
-bool Decider::follow(Entry& entry, const core::Decision& decision, kube::Now now) {
+bool Decider::follow_plan(Entry& entry, const core::Decision& decision, kube::Now now) {
   const auto& plan = decision.plan;
-  if (!follow_needs(entry, plan.dependencies, now)) return false;
+  if (!watch_dependencies(entry, plan.dependencies, now)) return false;
   states_[entry].counts = {decision.holding + decision.grants,
                            decision.waiting - std::min(decision.waiting, decision.grants)};
   if (const auto end = core::future_state_ends(*entry.primitive, now.server))
-    entry.wake_by(now.mono + std::clamp<kube::Duration>(*end - now.server, stopped_look, longest_look));
+    entry.requeue_at(now.mono + std::clamp<kube::Duration>(*end - now.server, min_requeue_if_behind, max_requeue));
   if (plan.look_again_at) {
     const auto present = now.server.time_since_epoch().count();
-    const auto in = kube::Duration{std::max(*plan.look_again_at, present) - present};
-    // A decision for an earlier time would be repeated at once. It need not be repeated often, because the event that
-    // ends the delay also causes a new decision.
-    const auto shortest = decision.now < now.server ? stopped_look : shortest_look;
-    entry.wake_by(now.mono + std::clamp<kube::Duration>(in, shortest, longest_look));
+    const auto delay = kube::Duration{std::max(*plan.look_again_at, present) - present};
+    // If the plugin saw an earlier time, its deadline may have passed already. A slow requeue is enough then, because
+    // the event that lets the time catch up also causes a new decision.
+    const auto min_delay = decision.now < now.server ? min_requeue_if_behind : min_requeue;
+    entry.requeue_at(now.mono + std::clamp<kube::Duration>(delay, min_delay, max_requeue));
   }
   return true;
 }
 
-bool Decider::follow_needs(Entry& entry, const std::vector<core::Dependency>& needs, kube::Now now) {
+bool Decider::watch_dependencies(Entry& entry, const std::vector<core::Dependency>& dependencies, kube::Now now) {
   auto& observed = use_.observed;
-  const bool changed = observed.want(entry.name, needs);
-  entry.wake_by(observed.retry_evicted(entry.name, now.mono));
-  use_.primitives.look_again(observed.take_moved());
+  const bool changed = observed.want(entry.name, dependencies);
+  entry.requeue_at(observed.retry_evicted(entry.name, now.mono));
+  use_.primitives.enqueue_changed(observed.take_moved());
   const auto limit = observed.why_limited(entry.name);
   if (!std::exchange(states_[entry].is_limited, limit.has_value()) && limit)
     use_.journal.log(Journal::Level::warning,
                      kube::to_string(entry.name) + ": asks to see more than it may: " + limit->message);
-  auto& pending = states_[entry].needs;
+  auto& pending = states_[entry].dependencies;
   const auto next = pending.after_decision(changed, observed.is_unanswered(entry.name), now.mono);
-  if (next == core::PendingDependencies::Next::wait) entry.wake_by(pending.until());
-  if (next == core::PendingDependencies::Next::decide_again) entry.ask_for_turn();
+  if (next == core::PendingDependencies::Next::wait) entry.requeue_at(pending.until());
+  if (next == core::PendingDependencies::Next::decide_again) entry.enqueue();
   return next == core::PendingDependencies::Next::carry_out;
 }
 
 void Decider::stop_observing(const Entry& entry) {
   use_.observed.forget(entry.name);
-  use_.primitives.look_again(use_.observed.take_moved());
-  const auto unused = std::exchange(states_[entry].reservation, std::nullopt);
+  use_.primitives.enqueue_changed(use_.observed.take_moved());
+  const auto unused = std::exchange(states_[entry].time_slice, std::nullopt);
   if (const auto until = reserved_until_.find(entry.name.ns); unused && until != reserved_until_.end())
     until->second -= unused->cost;
 }
 
-void Decider::retire(const Entry& entry) {
+void Decider::on_primitive_gone(const Entry& entry) {
   stop_observing(entry);
   states_.forget(entry.name);
   use_.fields.forget(entry.name);
 }
 
-/// A standby makes decisions only to learn which objects they want to see. So it already sees them when it takes over.
-/// It also has the last states of objects that were deleted shortly before, because the old leader may not have stored
-/// its decision about them.
+/// A standby makes decisions only to learn their dependencies, and so already watches them when it takes over. It also
+/// keeps the last states of recently deleted objects: the previous leader may not have stored its decision about them.
 void Decider::observe_as_standby(const std::function<Result<core::Decision>(const Entry&)>& preview, kube::Now now) {
   const auto& kind = use_.kind;
   auto& observed = use_.observed;
@@ -202,11 +202,11 @@ void Decider::observe_as_standby(const std::function<Result<core::Decision>(cons
     observed.forget_gone(takeover_.moment);
     takeover_ = {observed.moment(), now.mono};
   }
-  use_.primitives.turns().run_round(use_.outbox, now.mono, [&](Entry& entry) {
-    if (entry.next_turn() != kube::MonoTime::min()) return;
-    if (entry.is_served()) reserve(entry, now.mono);
-    if ((entry.is_served() && now.mono < rest_until(entry)) || !entry.begin_standby_turn()) return;
-    if (!entry.is_served()) return stop_observing(entry);
+  use_.primitives.queue().run_round(use_.outbox, now.mono, [&](Entry& entry) {
+    if (entry.next_reconcile() != kube::MonoTime::min()) return;
+    if (entry.is_live()) reserve_time(entry, now.mono);
+    if ((entry.is_live() && now.mono < cooldown_end(entry)) || !entry.begin_standby_reconcile()) return;
+    if (!entry.is_live()) return stop_observing(entry);
     const auto decision = preview(entry);
     note_decision(entry, decision, now.mono);
     if (decision) observed.want(entry.name, decision->plan.dependencies);

@@ -21,24 +21,24 @@
 
 namespace konductor::engine {
 
-/// Asks the plugin for decisions, and does what follows from each, whether claims are granted or counted. `ledger` is
-/// null for kinds that have none.
+/// Calls the plugin for decisions, and does the work around each call that both policies share: rate limits, quarantine
+/// after a crash, watches of observed objects, and requeues. `ledger` is null for kinds that have none.
 class Decider {
  public:
   /// What a ServingPolicy adds to the input of a decision.
-  struct Scope {
+  struct PolicyInput {
     const core::Ledger& ledger;
-    std::function<bool(const core::Claim&)> is_for;  // whether this very primitive may serve the waiting claim
+    std::function<bool(const core::Claim&)> is_eligible;  // whether the primitive with this UID may serve the claim
     bool withholds_grants = false;
     std::map<std::string, std::int64_t> held_without_claim = {};  // see DecisionInput
   };
-  /// The numbers of claims by the last decision.
+  /// The numbers of claims according to the last decision.
   struct Counts {
     std::size_t holding = 0;
     std::size_t waiting = 0;
   };
 
-  /// All of these must outlive this object.
+  /// The collaborators of this class. They must outlive it.
   struct Uses {
     const core::KindDeclaration& kind;
     const KindSettings& settings;
@@ -53,33 +53,33 @@ class Decider {
   };
   explicit Decider(const Uses& uses) : use_(uses) {}
 
-  /// Call this at the begin of a turn. All namespaces wait during a decision, so decisions on many observed objects
-  /// share a rate for each namespace. This reserves the time of the next one.
-  void reserve(const Entry& entry, kube::MonoTime now);
-  /// Returns the obstacles that all kinds know.
+  /// Call this at the start of a reconcile. A decision blocks all namespaces, so each namespace has a rate limit for
+  /// decisions with large inputs. This reserves the time slice of the primitive's next decision.
+  void reserve_time(const Entry& entry, kube::MonoTime now);
+  /// Returns the obstacles that apply to all kinds.
   [[nodiscard]] Obstacles obstacles_of(const Entry& entry, kube::Now now) const;
   /// Takes the step that next_step() gives for one of these obstacles.
-  void hold_back(Entry& entry, const core::Ledger* ledger, Step step, kube::Now now);
-  /// Finds the fields that the plugin would ignore. If one stops the primitive, says so in its status.
+  void handle_obstacle(Entry& entry, const core::Ledger* ledger, Step step, kube::Now now);
+  /// Finds fields that the plugin would ignore. If such a field blocks the primitive, reports that in its status.
   UnknownFields::Findings check_fields(Entry& entry, const core::Ledger* ledger,
                                        const std::function<UnknownFields::Role(const core::Claim&)>& role_of,
                                        kube::Now now);
-  /// Asks the plugin what it decides at `time`.
-  [[nodiscard]] Result<core::Decision> decide_at(kube::WallTime time, const Entry& entry, const Scope& scope,
-                                                 kube::Now now) const;
-  /// Counts a decision. If the plugin gave none, says why and returns false.
+  /// Calls the plugin, which sees `time` as the current time.
+  [[nodiscard]] Result<core::Decision> decide_at(kube::WallTime time, const Entry& entry,
+                                                 const PolicyInput& policy_input, kube::Now now) const;
+  /// Counts the call of the plugin. If the call has failed, reports the error in the status and returns false.
   bool accept(Entry& entry, const core::Ledger* ledger, const Result<core::Decision>& decision, kube::Now now);
-  /// Watches the objects that the plan asks for, and arranges the next decision. Returns false if some of these objects
-  /// are not known yet. The plan must then not be carried out, and the plugin decides again once they are known.
-  bool follow(Entry& entry, const core::Decision& decision, kube::Now now);
-  /// Call this in each turn of a primitive that is gone or being deleted.
-  void retire(const Entry& entry);
-  /// The round of a standby. `preview` makes the decision that a leader would make.
+  /// Watches the plan's dependencies, and schedules the next decision. Returns false if some dependencies are not known
+  /// yet. The caller must then discard the plan; the plugin decides again once they are known.
+  bool follow_plan(Entry& entry, const core::Decision& decision, kube::Now now);
+  /// Call this in each reconcile of a primitive that is gone or being deleted.
+  void on_primitive_gone(const Entry& entry);
+  /// Runs the round of a standby. `preview` returns the decision that a leader would make.
   void observe_as_standby(const std::function<Result<core::Decision>(const Entry&)>& preview, kube::Now now);
   void forget(const kube::NamespacedName& primitive) { states_.forget(primitive); }
 
   [[nodiscard]] Counts counts(const Entry& entry) const { return states_[entry].counts; }
-  /// Returns whether a decision on this very spec has crashed, hung or broken the plugin's contract.
+  /// Returns whether the plugin has crashed, hung or broken its contract on this generation of the primitive.
   [[nodiscard]] bool is_quarantined(const Entry& entry) const;
 
  private:
@@ -88,35 +88,35 @@ class Decider {
     std::int64_t generation = 0;
     std::string message;
   };
-  struct Reservation {
+  struct TimeSlice {
     kube::MonoTime from;
     kube::Duration cost;
   };
   struct State {
-    core::PendingDependencies needs;
+    core::PendingDependencies dependencies;
     Counts counts;
     std::optional<Quarantine> quarantine;
-    std::optional<Reservation> reservation;
-    bool is_limited = false;  // by the limits on observed objects; it was logged
+    std::optional<TimeSlice> time_slice;
+    bool is_limited = false;  // a limit on observed objects was reached and logged
   };
-  /// A standby keeps the last states of deleted objects. It drops those up to `moment` some time after `noted`, because
-  /// the leader has certainly seen them by then.
+  /// A standby keeps the last states of deleted objects. It drops the states up to ObservedView's `moment` some time
+  /// after `noted`, because the leader has certainly seen them by then.
   struct Takeover {
     std::uint64_t moment = 0;
     kube::MonoTime noted{};
   };
 
-  [[nodiscard]] kube::MonoTime rest_until(const Entry& entry) const;
+  [[nodiscard]] kube::MonoTime cooldown_end(const Entry& entry) const;
   void note_decision(const Entry& entry, const Result<core::Decision>& decision, kube::MonoTime now);
   void stop_observing(const Entry& entry);
-  bool follow_needs(Entry& entry, const std::vector<core::Dependency>& needs, kube::Now now);
+  bool watch_dependencies(Entry& entry, const std::vector<core::Dependency>& dependencies, kube::Now now);
 
   Uses use_;
   PerPrimitive<State> states_;
   Takeover takeover_;
   std::map<std::string, kube::MonoTime> reserved_until_;  // by namespace
   kube::MonoTime yield_until_{};                          // after a hang, the round makes no further decision
-  std::string unavailable_;  // why the plugin could not be asked, as it was logged; empty after a decision
+  std::string unavailable_;  // the last logged error of an unavailable plugin; empty after a decision
 };
 
 }  // namespace konductor::engine

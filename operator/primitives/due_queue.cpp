@@ -15,11 +15,11 @@ void DueQueue::add(core::KnownClaim& known, kube::MonoTime at) {
   deadlines_.emplace(at, known.claim.metadata.key);
 }
 
-void DueQueue::defer(core::KnownClaim& known, Urgency urgency) {
+void DueQueue::defer(core::KnownClaim& known, Priority priority) {
   if (std::exchange(known.notes.deferred, true)) return;
-  // Claims that may free a place, or that can now be counted, come before others that end.
+  // Claims that may free units, or that can now be counted, come before other claims that end.
   const bool first = core::holds(known.claim.status.phase) || known.notes.over || known.notes.participant.found;
-  (urgency == Urgency::tidy ? removals_ : first ? first_ : ends_).push_back(known.claim.metadata.key);
+  (priority == Priority::cleanup ? removals_ : first ? first_ : ends_).push_back(known.claim.metadata.key);
 }
 
 bool DueQueue::take_all(core::ClaimView& claims) {
@@ -34,7 +34,7 @@ bool DueQueue::take_all(core::ClaimView& claims) {
   return true;
 }
 
-void DueQueue::skip_old(const core::ClaimView& claims, kube::MonoTime now) {
+void DueQueue::drop_stale(const core::ClaimView& claims, kube::MonoTime now) {
   while (is_due(now)) {
     const auto& [at, key] = deadlines_.top();
     const auto* known = claims.known(key);
@@ -44,7 +44,7 @@ void DueQueue::skip_old(const core::ClaimView& claims, kube::MonoTime now) {
 }
 
 core::KnownClaim* DueQueue::take_due(core::ClaimView& claims, kube::MonoTime now) {
-  skip_old(claims, now);
+  drop_stale(claims, now);
   if (!is_due(now)) return nullptr;
   auto* known = claims.known(deadlines_.top().second);
   deadlines_.pop();
@@ -52,9 +52,9 @@ core::KnownClaim* DueQueue::take_due(core::ClaimView& claims, kube::MonoTime now
   return known;
 }
 
-std::optional<Urgency> DueQueue::next_deferred() const {
-  if (!first_.empty() || !ends_.empty()) return Urgency::end;
-  return removals_.empty() ? std::nullopt : std::optional(Urgency::tidy);
+std::optional<Priority> DueQueue::next_deferred() const {
+  if (!first_.empty() || !ends_.empty()) return Priority::end;
+  return removals_.empty() ? std::nullopt : std::optional(Priority::cleanup);
 }
 
 core::KnownClaim* DueQueue::take_deferred(core::ClaimView& claims) {

@@ -20,9 +20,9 @@ class ClaimView;
 
 namespace konductor::engine {
 
-/// Knows which claims of one primitive must be looked at, and when. So the cost of a round depends on the claims that
-/// are due, not on all claims. A deadline is never withdrawn: only the deadline in the claim's notes counts, and others
-/// are skipped.
+/// Schedules the claims of one primitive, so that a reconcile costs time only for the claims that are due. It also
+/// queues deferred claims, whose request found no free slot in the Outbox. Deadlines are never removed early: a
+/// deadline is stale if it differs from ClaimNotes::due, and is then skipped.
 class DueQueue {
  public:
   explicit DueQueue(kube::NamespacedName primitive) : primitive_(std::move(primitive)) {}
@@ -31,24 +31,24 @@ class DueQueue {
   void add_all();
   /// Makes this claim due at `at`, unless it is due earlier.
   void add(core::KnownClaim& known, kube::MonoTime at);
-  /// Notes that this claim is due, but found no room for the request that it needs.
-  void defer(core::KnownClaim& known, Urgency urgency);
+  /// Queues a due claim until the Outbox has a free slot for its request.
+  void defer(core::KnownClaim& known, Priority priority);
 
-  /// Returns true once after add_all(), and empties this queue. The caller must then look at all claims.
+  /// Returns true once after add_all(), and empties this queue. The caller must then reconcile all claims.
   bool take_all(core::ClaimView& claims);
   /// Returns the next claim whose deadline has passed, or null.
   core::KnownClaim* take_due(core::ClaimView& claims, kube::MonoTime now);
-  /// Returns the urgency of the request that the next deferred claim needs. Nullopt: no claim is deferred.
-  [[nodiscard]] std::optional<Urgency> next_deferred() const;
+  /// Returns the priority of the request that the next deferred claim needs. Nullopt: no claim is deferred.
+  [[nodiscard]] std::optional<Priority> next_deferred() const;
   /// Removes the next deferred claim and returns it. Null: it is gone, or no longer deferred.
   core::KnownClaim* take_deferred(core::ClaimView& claims);
 
-  /// Drops deadlines that have passed but no longer count. After that, is_due() is exact.
-  void skip_old(const core::ClaimView& claims, kube::MonoTime now);
-  /// Returns whether a deadline has passed. It may be one that no longer counts.
+  /// Drops stale deadlines that have passed. After that, is_due() is exact.
+  void drop_stale(const core::ClaimView& claims, kube::MonoTime now);
+  /// Returns whether a deadline has passed, even a stale one.
   [[nodiscard]] bool is_due(kube::MonoTime now) const { return !deadlines_.empty() && deadlines_.top().first <= now; }
   [[nodiscard]] std::optional<kube::MonoTime> next() const;
-  /// Returns the number of deadlines, including those that no longer count.
+  /// Returns the number of deadlines, including stale ones.
   [[nodiscard]] std::size_t size() const { return deadlines_.size(); }
 
  private:
@@ -58,8 +58,8 @@ class DueQueue {
   bool all_ = true;
   std::priority_queue<Deadline, std::vector<Deadline>, std::greater<>> deadlines_;
   // Keys of deferred claims, in the order in which they were deferred.
-  std::deque<std::string> first_;     // claims that may free a place, or that can now be counted
-  std::deque<std::string> ends_;      // other claims that end, or whose Pod must be asked for
+  std::deque<std::string> first_;     // claims that may free units, or that can now be counted
+  std::deque<std::string> ends_;      // other claims that end, or whose Pod must be looked up
   std::deque<std::string> removals_;  // claims that only need a delete or a message
 };
 

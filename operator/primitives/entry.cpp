@@ -11,73 +11,73 @@ namespace {
 
 constexpr std::size_t few_deadlines = 1000;
 constexpr std::size_t many_claims = 500;
-constexpr auto rest_per_claim = std::chrono::nanoseconds{300};
+constexpr auto cooldown_per_claim = std::chrono::nanoseconds{300};
 
 }  // namespace
 
-void Entry::rest(std::size_t claims, kube::MonoTime now) {
+void Entry::cool_down(std::size_t claims, kube::MonoTime now) {
   if (claims < many_claims) return;
-  rest_until_ = now + std::chrono::duration_cast<kube::Duration>(static_cast<std::int64_t>(claims) * rest_per_claim);
+  cooldown_end_ =
+      now + std::chrono::duration_cast<kube::Duration>(static_cast<std::int64_t>(claims) * cooldown_per_claim);
 }
 
-void Entry::wake_by(kube::MonoTime at) {
-  wake_ = std::min(wake_, at);
+void Entry::requeue_at(kube::MonoTime at) {
+  requeue_at_ = std::min(requeue_at_, at);
 }
 
-void Entry::review() {
-  ask_for_turn();
+void Entry::resync() {
+  enqueue();
   due.add_all();
 }
 
-void Entry::on_news() {
-  ask_for_turn();
-  ++news_;
+void Entry::on_input_change() {
+  enqueue();
+  ++input_changes_;
 }
 
-void Entry::wait_for_room(Urgency urgency, kube::MonoTime at) {
-  if (!deferred_ || urgency < *deferred_) deferred_ = urgency;
-  wake_by(at);
+void Entry::wait_for_slot(Priority priority, kube::MonoTime at) {
+  if (!deferred_ || priority < *deferred_) deferred_ = priority;
+  requeue_at(at);
 }
 
-void Entry::postpone(core::KnownClaim& known, const Attempt& attempt) {
+void Entry::requeue_if_unsent(core::KnownClaim& known, const Attempt& attempt) {
   if (attempt.result == Attempt::Result::not_before) due.add(known, attempt.at);
-  if (attempt.result == Attempt::Result::no_room) wait_for_room(attempt.urgency, attempt.at);
+  if (attempt.result == Attempt::Result::no_free_slot) wait_for_slot(attempt.priority, attempt.at);
 }
 
-void Entry::defer(core::KnownClaim& known, const Attempt& attempt) {
-  postpone(known, attempt);
-  if (attempt.result == Attempt::Result::no_room) due.defer(known, attempt.urgency);
+void Entry::defer_if_unsent(core::KnownClaim& known, const Attempt& attempt) {
+  requeue_if_unsent(known, attempt);
+  if (attempt.result == Attempt::Result::no_free_slot) due.defer(known, attempt.priority);
 }
 
-void Entry::look_at(core::KnownClaim& known, kube::MonoTime now) {
-  ask_for_turn();
+void Entry::enqueue_claim(core::KnownClaim& known, kube::MonoTime now) {
+  enqueue();
   due.add(known, now);
 }
 
 void Entry::on_newer_view() noexcept {
-  if (waits_for_view_) ask_for_turn();
+  if (waits_for_view_) enqueue();
 }
 
-bool Entry::begin_turn(const core::ClaimView& claims, const Outbox& outbox, kube::MonoTime now) {
-  due.skip_old(claims, now);
-  // An answer makes room for one request. It must not cost a decision for each of the primitives that wait for room.
-  const bool has_room = deferred_ && outbox.has_room(*deferred_);
-  if (!asked_ && now < wake_ && !has_room && !due.is_due(now)) return false;
-  // Deadlines that no longer count stay until they have passed, which can take as long as a TTL. If there are too many
-  // of them, the queue is made again.
+bool Entry::begin_reconcile(const core::ClaimView& claims, const Outbox& outbox, kube::MonoTime now) {
+  due.drop_stale(claims, now);
+  // A response frees one slot. That must not cost a decision for each primitive that waits for a slot.
+  const bool can_send = deferred_ && outbox.has_free_slot(*deferred_);
+  if (!enqueued_ && now < requeue_at_ && !can_send && !due.is_due(now)) return false;
+  // Stale deadlines stay until they have passed, which can take a whole TTL. If there are too many, rebuild the queue.
   if (due.size() > 2 * claims.of(name).size() + few_deadlines) due.add_all();
-  asked_ = waits_for_view_ = false;
+  enqueued_ = waits_for_view_ = false;
   deferred_.reset();
-  wake_ = kube::MonoTime::max();
+  requeue_at_ = kube::MonoTime::max();
   return true;
 }
 
-bool Entry::begin_standby_turn() noexcept {
-  return std::exchange(asked_, false);
+bool Entry::begin_standby_reconcile() noexcept {
+  return std::exchange(enqueued_, false);
 }
 
-kube::MonoTime Entry::next_turn() const {
-  return asked_ ? kube::MonoTime::min() : std::min(wake_, due.next().value_or(kube::MonoTime::max()));
+kube::MonoTime Entry::next_reconcile() const {
+  return enqueued_ ? kube::MonoTime::min() : std::min(requeue_at_, due.next().value_or(kube::MonoTime::max()));
 }
 
 }  // namespace konductor::engine

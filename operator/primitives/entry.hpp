@@ -14,72 +14,70 @@
 
 namespace konductor::engine {
 
-/// A primitive as the operator sees it, and when it has its next turn. Each part of the operator keeps what else it
-/// remembers in a PerPrimitive. All of that is caches, deadlines and requests in flight: a restart may lose it.
+/// The cached state of one primitive, and the schedule of its reconciles. Other parts keep their own state for the
+/// primitive in a PerPrimitive. All of that is caches, deadlines and requests in flight, so a restart may lose it.
 class Entry {
  public:
-  explicit Entry(const kube::NamespacedName& of) : name(of), due(of) {}
+  explicit Entry(const kube::NamespacedName& key) : name(key), due(key) {}
 
-  /// Gives the primitive a turn in the next round.
-  void ask_for_turn() noexcept { asked_ = true; }
-  /// Gives the primitive a turn in the next round, and makes this claim due.
-  void look_at(core::KnownClaim& known, kube::MonoTime now);
-  /// Gives the primitive a turn at `at`, unless it has one earlier. max(): no turn.
-  void wake_by(kube::MonoTime at);
-  /// Makes all claims of the primitive due, because something that concerns all of them has changed.
-  void review();
-  /// Gives the primitive a turn because its claims or the objects that it observes have changed.
-  void on_news();
-  /// Call this if there was no room for a request. The primitive has another turn when there is room for it, and at
-  /// `at` unless that is max().
-  void wait_for_room(Urgency urgency, kube::MonoTime at);
-  /// Arranges another turn if a request about a claim was not sent. For requests that the next decision asks for again.
-  void postpone(core::KnownClaim& known, const Attempt& attempt);
-  /// Arranges another look at the claim if a request about it was not sent. For requests that no decision asks for
-  /// again.
-  void defer(core::KnownClaim& known, const Attempt& attempt);
-  /// The primitive has another turn at the next on_newer_view(). Call this only in its turn.
+  /// Reconciles the primitive in the next round, that is, in the next KindMachine::work().
+  void enqueue() noexcept { enqueued_ = true; }
+  /// Like enqueue(), and makes this claim due.
+  void enqueue_claim(core::KnownClaim& known, kube::MonoTime now);
+  /// Reconciles the primitive at `at`, unless an earlier time is set. max() has no effect.
+  void requeue_at(kube::MonoTime at);
+  /// Like enqueue(), and makes all claims of the primitive due.
+  void resync();
+  /// Like enqueue(), for a change of the primitive's claims or of the objects that it observes.
+  void on_input_change();
+  /// Reconciles the primitive when the Outbox has a free slot for this priority, or at `at` if that is earlier.
+  void wait_for_slot(Priority priority, kube::MonoTime at);
+  /// Requeues the primitive if a request about a claim was not sent. For requests that the next decision repeats.
+  void requeue_if_unsent(core::KnownClaim& known, const Attempt& attempt);
+  /// Like requeue_if_unsent(), but the claim itself is due again. For requests that no decision repeats.
+  void defer_if_unsent(core::KnownClaim& known, const Attempt& attempt);
+  /// Enqueues the primitive at the next on_newer_view(). Call this only during its reconcile.
   void wait_for_newer_view() noexcept { waits_for_view_ = true; }
   [[nodiscard]] bool waits_for_newer_view() const noexcept { return waits_for_view_; }
   /// Call this for each event of the watch of claims, whichever primitive it concerns.
   void on_newer_view() noexcept;
-  /// Delays the next decision if this one looked at many claims, in proportion to their number. Otherwise n events on n
+  /// Delays the next decision if the last one read many claims, in proportion to their number. Otherwise n events on n
   /// claims would cost n² steps.
-  void rest(std::size_t claims, kube::MonoTime now);
+  void cool_down(std::size_t claims, kube::MonoTime now);
 
-  /// Returns true if the primitive has a turn now. The turn must then ask for the next one.
-  bool begin_turn(const core::ClaimView& claims, const Outbox& outbox, kube::MonoTime now);
-  /// Like begin_turn() for a standby, which has no deadlines.
-  bool begin_standby_turn() noexcept;
-  /// Returns when the primitive has its next turn even if nothing happens. max(): never.
-  [[nodiscard]] kube::MonoTime next_turn() const;
-  /// Returns the urgency of the most urgent request that found no room in the last turn.
-  [[nodiscard]] std::optional<Urgency> deferred() const noexcept { return deferred_; }
+  /// Returns true if a reconcile is due, and then clears the schedule. The reconcile must requeue the primitive.
+  bool begin_reconcile(const core::ClaimView& claims, const Outbox& outbox, kube::MonoTime now);
+  /// Like begin_reconcile() for a standby, which has no deadlines.
+  bool begin_standby_reconcile() noexcept;
+  /// Returns when the next reconcile is due without further events. min(): it is enqueued; max(): never.
+  [[nodiscard]] kube::MonoTime next_reconcile() const;
+  /// Returns the highest priority of the requests that found no free slot in the last reconcile.
+  [[nodiscard]] std::optional<Priority> deferred() const noexcept { return deferred_; }
   /// Returns the time before which no decision is made.
-  [[nodiscard]] kube::MonoTime rest_until() const noexcept { return rest_until_; }
-  /// Returns how often on_news() was called.
-  [[nodiscard]] std::uint64_t news() const noexcept { return news_; }
+  [[nodiscard]] kube::MonoTime cooldown_end() const noexcept { return cooldown_end_; }
+  /// Returns how often on_input_change() was called.
+  [[nodiscard]] std::uint64_t input_changes() const noexcept { return input_changes_; }
   /// Returns whether the primitive exists and is not being deleted.
-  [[nodiscard]] bool is_served() const noexcept { return primitive && !primitive->deleting; }
+  [[nodiscard]] bool is_live() const noexcept { return primitive && !primitive->deleting; }
 
   const kube::NamespacedName name;
   std::optional<core::Primitive> primitive;  // only PrimitiveView changes this and `gone_uid`
   std::string gone_uid;                      // UID of the last primitive of this name that was deleted
-  kube::MonoTime last_claim{};               // when one of the primitive's claims last changed
-  DueQueue due;                              // deadlines of the primitive's claims
-  StallTimer stall;                          // KindMachine starts it, and StatusWriter stops it
-  bool had_write_in_vain = false;            // of a claim; until then a scrape need not look at each claim
+  kube::MonoTime last_claim_change{};
+  DueQueue due;                    // deadlines of the primitive's claims
+  StallTimer stall;                // KindMachine starts it, and StatusWriter stops it
+  bool had_failing_write = false;  // of a claim; while false, a scrape can skip the claims
 
  private:
-  bool asked_ = true;
+  bool enqueued_ = true;
   bool waits_for_view_ = false;
-  std::optional<Urgency> deferred_;
-  kube::MonoTime wake_ = kube::MonoTime::max();
-  kube::MonoTime rest_until_{};
-  std::uint64_t news_ = 0;
+  std::optional<Priority> deferred_;
+  kube::MonoTime requeue_at_ = kube::MonoTime::max();
+  kube::MonoTime cooldown_end_{};
+  std::uint64_t input_changes_ = 0;
 };
 
-/// What one part of the operator remembers of each primitive. A state begins as `State{}`.
+/// The state that one part of the operator keeps for each primitive. A missing state reads as `State{}`.
 template <class State>
 class PerPrimitive {
  public:

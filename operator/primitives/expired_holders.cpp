@@ -14,10 +14,10 @@ std::pair<std::string, std::string> name_and_uid_of_pod(const core::Claim& claim
 
 }  // namespace
 
-void ExpiredHolders::look_at(Entry& entry, const core::Claim& claim, kube::MonoTime now) {
+void ExpiredHolders::update(Entry& entry, const core::Claim& claim, kube::MonoTime now) {
   const std::string& uid = claim.metadata.uid;
   const auto lifetime = entry.primitive ? entry.primitive->lifetime : core::ClaimLifetime::unspecified;
-  if (!core::has_expired_by_default(claim, use_.kind, lifetime) || !use_.pods.is_shown(claim.spec.pod_uid) ||
+  if (!core::has_expired_by_default(claim, use_.kind, lifetime) || !use_.pods.is_in_watch(claim.spec.pod_uid) ||
       replaced_.contains(uid)) {
     drop(uid);
     return drop_replaced(entry, claim, now);
@@ -27,12 +27,13 @@ void ExpiredHolders::look_at(Entry& entry, const core::Claim& claim, kube::MonoT
   auto& of_pod = pods_[entry.name][pod];
   of_pod.insert(uid);
   if (of_pod.size() > 1) return;
-  // A new leader may have looked at the Pod's later claim first.
+  // A new leader may have reconciled the Pod's later claim first.
   for (const auto* other : use_.claims.of_pod(claim.spec.pod_uid))
     if (other->claim.spec.primitive == entry.name) drop_replaced(entry, other->claim, now);
 }
 
-/// kondctl deletes its expired claim when it acquires again. Other clients may create one with a new name.
+/// Drops the expired claims of a Pod that holds again, by the claim `held`. kondctl deletes its expired claim when it
+/// acquires again, but other clients may create a claim with a new name.
 void ExpiredHolders::drop_replaced(Entry& entry, const core::Claim& held, kube::MonoTime now) {
   const auto pods = pods_.find(entry.name);
   if (pods == pods_.end() || !core::holds(held.status.phase)) return;
@@ -48,7 +49,7 @@ void ExpiredHolders::drop_replaced(Entry& entry, const core::Claim& held, kube::
   }
 }
 
-bool ExpiredHolders::give_up(const core::Claim& claim) {
+bool ExpiredHolders::try_release_record(const core::Claim& claim) {
   const auto found = records_.find(claim.metadata.uid);
   if (found != records_.end() && pods_.at(found->second.primitive).at(found->second.pod).size() == 1) return false;
   drop(claim.metadata.uid);
@@ -71,7 +72,7 @@ void ExpiredHolders::drop(const std::string& uid) {
   records_.erase(found);
 }
 
-void ExpiredHolders::show(const core::Primitive& primitive, core::ShownStatus& shown) const {
+void ExpiredHolders::add_condition(const core::Primitive& primitive, core::ShownStatus& shown) const {
   if (const auto pods = pods_.find(primitive.name); pods != pods_.end()) {
     std::vector<std::string> first;
     for (auto pod = pods->second.begin(); pod != pods->second.end() && first.size() < core::max_named_expired_holders;

@@ -14,11 +14,11 @@
 
 namespace konductor::engine {
 
-/// Knows the Pods that still run after their claim has expired, for the condition HolderExpired. The expired claim is
-/// the only record of such a Pod, so it is not deleted while the Pod runs. This class is an index of these claims.
+/// Indexes the expired claims whose Pod still runs, for the condition HolderExpired. The expired claim is the only
+/// record of such a Pod, so it is not deleted while the Pod runs.
 class ExpiredHolders {
  public:
-  /// All of these must outlive this object.
+  /// The collaborators of this class. They must outlive it.
   struct Uses {
     const core::KindDeclaration& kind;
     core::ClaimView& claims;
@@ -27,13 +27,13 @@ class ExpiredHolders {
   explicit ExpiredHolders(const Uses& uses) : use_(uses) {}
 
   /// Call this for each due claim, before the primitive's decision.
-  void look_at(Entry& entry, const core::Claim& claim, kube::MonoTime now);
+  void update(Entry& entry, const core::Claim& claim, kube::MonoTime now);
   /// Call this before an ended claim is deleted. Returns false if it must stay, as the last record of its Pod.
-  bool give_up(const core::Claim& claim);
+  bool try_release_record(const core::Claim& claim);
   void forget_claim(const std::string& uid);
 
-  /// Adds the condition if it is true now, or if the primitive's stored status says that it is true.
-  void show(const core::Primitive& primitive, core::ShownStatus& shown) const;
+  /// Adds HolderExpired=True if such a Pod exists. Adds False if none does but the stored condition is True.
+  void add_condition(const core::Primitive& primitive, core::ShownStatus& shown) const;
 
  private:
   using Pod = std::pair<std::string, std::string>;  // "namespace/name", and UID
@@ -48,7 +48,7 @@ class ExpiredHolders {
 
   Uses use_;
   std::unordered_map<std::string, Record> records_;                            // by the UIDs of claims
-  std::map<kube::NamespacedName, std::map<Pod, std::set<std::string>>> pods_;  // these UIDs; no entry is empty
+  std::map<kube::NamespacedName, std::map<Pod, std::set<std::string>>> pods_;  // the same UIDs by Pod; no empty entries
   std::unordered_set<std::string> replaced_;  // UIDs of expired claims whose Pod has acquired again
 };
 

@@ -15,45 +15,45 @@
 
 namespace konductor::engine {
 
-/// A request that the caller has to send. The caller passes the answer to on_response() with the same id.
+/// A request that the caller has to send. The caller passes the response to on_response() with the same id.
 struct Outgoing {
   std::uint64_t id = 0;
   kube::Request request;
 };
 
 /// A write of a primitive's status.
-struct SentRecord {
+struct SentStatusWrite {
   kube::NamespacedName primitive;
   std::string primitive_uid;
   std::string resource_version;  // version of the primitive that the write was based on
   std::optional<core::Ledger> ledger;
-  bool covered = false;           // the decision's view was new enough for the rules of the ledger
+  bool covered = false;           // the decision's view was at least as new as the ledger's `seen`
   std::uint64_t observed_at = 0;  // ObservedView::moment() when it was decided
   std::size_t grants = 0;
   bool with_fields = false;                  // the write has status fields of the plugin
-  std::vector<core::PlanEvent> events;       // events of the plan, to publish once the write has succeeded
-  std::vector<core::Announcement> announce;  // other Events to publish then
+  std::vector<core::PlanEvent> events;       // the plugin's events, published after a successful write
+  std::vector<core::Announcement> announce;  // the operator's own Events, published at the same time
 };
 
-/// A GET of a primitive, because its present state is not certain.
+/// A GET of a primitive whose cached state may be stale.
 struct SentReread {
   kube::NamespacedName primitive;
   std::string primitive_uid;    // the UID that the operator knew; empty: none
   std::uint64_t claims_rv = 0;  // version of the newest claim that was known when it was sent
 };
 
-/// A GET of a primitive, because claims of other namespaces will be denied.
+/// A GET of a primitive, before claims of other namespaces are denied or deleted.
 struct SentAccessCheck {
   kube::NamespacedName primitive;
 };
 
 /// A page of a consistent list of one primitive's claims.
 struct SentPage {
-  static constexpr int claims = 1000;  // most claims on a page; with more the answer could exceed the size limit
+  static constexpr int page_size = 1000;  // page size; a larger response could exceed the size limit
 
   kube::NamespacedName primitive;
-  kube::WallTime time{};  // the list has all claims that came before this time
-  kube::PagedList list{claims, claims};
+  kube::WallTime time{};  // the list has all claims that were created before this time
+  kube::PagedList list{page_size, page_size};
   bool everywhere = false;         // the list has the claims of all namespaces
   std::uint64_t primitive_rv = 0;  // version of the primitive when the first page was requested
 };
@@ -65,25 +65,25 @@ struct SentClaimWrite {
   std::string claim_uid;
   std::string resource_version;  // version of the claim that the write was based on
   bool removes = false;
-  bool ends = false;                         // the request counts towards the limit of Urgency::end
+  bool ends = false;                         // the request counts towards the limit of Priority::end
   std::vector<core::Announcement> announce;  // Events to publish once the write has succeeded
 };
 
 /// A GET of a Pod, to see whether it is alive.
-struct SentPodQuestion {
+struct SentPodLookup {
   std::string pod;  // "namespace/name"
   std::string pod_uid;
 };
 
-/// A question whether a namespace is being deleted, or has running Pods.
-struct SentNamespaceQuestion {
+/// A GET of a namespace to see whether it is terminating, or a LIST of its running Pods.
+struct SentNamespaceLookup {
   kube::NamespacedName primitive;
   std::string ns;
-  std::uint64_t number = 0;  // counts the questions
+  std::uint64_t number = 0;  // identifies the lookup, so that outdated responses are ignored
 };
 
 /// A GET of a Pod's metadata or of its Job, to find the participant of its claim.
-struct SentParticipantQuestion {
+struct SentParticipantLookup {
   kube::NamespacedName primitive;
   std::string claim_key;
   std::string claim_uid;
@@ -91,8 +91,8 @@ struct SentParticipantQuestion {
   bool is_job = false;
 };
 
-/// A GET of the Pod or the node of a holder with lifetime Pod, to see whether it may be lost.
-struct SentHolderQuestion {
+/// A GET of the Pod or the node of a holder with lifetime Pod, to see whether the holder is reachable.
+struct SentLivenessCheck {
   std::string claim_key;
   std::string claim_uid;
   std::string name;
@@ -102,8 +102,8 @@ struct SentHolderQuestion {
 /// A write of an Event, which may fail.
 struct SentEvent {};
 
-/// A request without an answer yet, with everything that is needed to handle the answer.
-using InFlight = std::variant<SentEvent, SentRecord, SentReread, SentAccessCheck, SentPage, SentClaimWrite,
-                              SentPodQuestion, SentNamespaceQuestion, SentParticipantQuestion, SentHolderQuestion>;
+/// Describes a request in flight, with everything that is needed to handle its response.
+using InFlight = std::variant<SentEvent, SentStatusWrite, SentReread, SentAccessCheck, SentPage, SentClaimWrite,
+                              SentPodLookup, SentNamespaceLookup, SentParticipantLookup, SentLivenessCheck>;
 
 }  // namespace konductor::engine

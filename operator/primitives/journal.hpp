@@ -11,22 +11,23 @@
 
 namespace konductor::engine {
 
-/// A line for the log. The machine makes the lines itself, so that tests can see them.
+/// A line for the log. KindMachine returns its lines as values, so that tests can read them.
 struct KindLogLine {
   enum class Level { debug, info, warning, error } level = Level::info;
   std::string text;
 };
 
+/// The metrics of a whole kind. operator/program/metrics.cpp has the help text of each.
 struct KindCounters {
   std::uint64_t decisions = 0, records = 0, grants = 0, denials = 0, expiries = 0, conflicts = 0, failed_writes = 0;
   std::uint64_t failed_events = 0, throttled = 0;
   std::uint64_t claims = 0, primitives = 0, in_flight = 0;
   std::uint64_t holding = 0, waiting = 0, unwritable_namespaces = 0;  // 0 if another replica leads
-  std::uint64_t unattended = 0;  // claims whose controller is silent; 0 if another replica leads
+  std::uint64_t unattended = 0;  // claims that their controller no longer renews; 0 on a standby
   bool quarantined = false, withholds_grants = false;
 };
 
-/// The log lines and the counters of a KindMachine.
+/// Collects the log lines and the counters of a KindMachine.
 class Journal {
  public:
   using Level = KindLogLine::Level;
@@ -35,8 +36,8 @@ class Journal {
   explicit Journal(std::string kind) : kind_(std::move(kind)) {}
 
   void log(Level level, std::string text) {
-    constexpr std::size_t most_lines = 1000;  // limit between two calls of take(); more lines would say the same
-    if (lines_.size() < most_lines) lines_.push_back({level, kind_ + ": " + std::move(text)});
+    constexpr std::size_t max_lines = 1000;  // limit between two calls of take(); more lines would say the same
+    if (lines_.size() < max_lines) lines_.push_back({level, kind_ + ": " + std::move(text)});
   }
   /// Returns the lines since the last call.
   std::vector<KindLogLine> take() { return std::exchange(lines_, {}); }
@@ -48,7 +49,7 @@ class Journal {
   std::vector<KindLogLine> lines_;
 };
 
-/// What follows a request that has failed: a pause before the next one about the same object, and a line in the log.
+/// Handles a failed request: counts it, logs it, and delays the next request about the same object.
 class BackOff {
  public:
   /// `journal` must outlive this object.
@@ -60,7 +61,7 @@ class BackOff {
     journal_.log(Journal::Level::warning, error.detail);
   }
   [[nodiscard]] kube::Duration first() const noexcept { return pauses_.first; }
-  [[nodiscard]] kube::Duration longest() const noexcept { return pauses_.max; }
+  [[nodiscard]] kube::Duration max_delay() const noexcept { return pauses_.max; }
 
  private:
   kube::Retry::Pauses pauses_;

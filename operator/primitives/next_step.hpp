@@ -2,39 +2,39 @@
 
 namespace konductor::engine {
 
-/// The possible obstacles to the next decision for a primitive.
+/// Everything that can block the next decision on a primitive. core/model/ledger.hpp describes the ledger.
 struct Obstacles {
-  bool resting = false;            // the last decision looked at many claims, so the next one waits
-  bool no_room = false;            // there is no room for a request
-  bool stopped = false;            // decisions have broken the plugin's contract
+  bool cooling_down = false;       // a rate limit delays the next decision
+  bool no_free_slot = false;       // the Outbox cannot take another request
+  bool quarantined = false;        // the plugin has crashed, hung or broken its contract
   bool ledger_unreadable = false;  // somebody has edited the ledger, and it is malformed
-  bool ledger_dropped = false;     // the API server does not store the ledger
+  bool ledger_dropped = false;     // the API server does not store the ledger: the CRD lacks its schema
   bool may_try_store = false;      // it is time to try again to store the ledger
   bool no_tokens = false;          // the next fencing tokens would not fit into 64 bits
   bool large_version = false;      // see core::is_large_version()
   bool no_ledger = false;          // the primitive has no ledger yet
-  bool old_view = false;           // the view may lack claims whose grants have left the ledger
+  bool stale_view = false;         // the view may lack claims whose grants have left the ledger
   bool bindings_missing = false;   // some waiting claims may still have to be bound to the primitive's UID
-  bool batch_in_flight = false;    // answers will soon make room in the ledger for a larger batch
+  bool batch_in_flight = false;    // grants being published will soon free the ledger for a larger batch
 };
 
-/// The next step for a primitive.
+/// What a reconcile does next. The `report_` steps set the condition Ready=False.
 enum class Step {
-  rest,
-  wait_for_room,
-  say_stopped,
-  say_unreadable,
+  cool_down,
+  wait_for_slot,
+  report_quarantine,
+  report_unreadable_ledger,
   store_ledger,  // write the ledger without new grants
-  say_dropped,
-  say_no_tokens,
-  renew_view,
+  report_dropped_ledger,
+  report_no_tokens,
+  refresh_view,
   bind_claims,
-  wait_for_answers,
+  wait_for_responses,
   decide
 };
 
 /// Returns the next step. The order of the checks makes grants safe. Nothing is decided before the API server is known
-/// to store the ledger, the view is as new as the ledger asks, and the claims are bound.
+/// to store the ledger, the view is as new as the ledger's `seen`, and the claims are bound.
 [[nodiscard]] Step next_step(const Obstacles& obstacles) noexcept;
 
 }  // namespace konductor::engine

@@ -4,19 +4,18 @@
 #include "kube/client/retry.hpp"
 
 #include <algorithm>
-#include <utility>
 
 namespace konductor::engine {
 namespace {
 
-constexpr std::size_t most_events = 8;
+constexpr std::size_t max_events_in_flight = 8;
 constexpr int too_many_requests = 429;
-constexpr auto longest_pause = std::chrono::seconds{2};
+constexpr auto max_pause = std::chrono::seconds{2};
 
-/// Returns whether the request counts towards the limit of Urgency::end.
-bool counts_as_end(const InFlight& about) {
-  if (const auto* write = std::get_if<SentClaimWrite>(&about)) return write->ends;
-  return std::holds_alternative<SentPodQuestion>(about) || std::holds_alternative<SentParticipantQuestion>(about);
+/// Returns whether the request counts towards the limit of Priority::end.
+bool counts_as_end(const InFlight& context) {
+  if (const auto* write = std::get_if<SentClaimWrite>(&context)) return write->ends;
+  return std::holds_alternative<SentPodLookup>(context) || std::holds_alternative<SentParticipantLookup>(context);
 }
 
 }  // namespace
@@ -29,69 +28,68 @@ void Outbox::begin_round(kube::MonoTime now, std::optional<kube::MonoTime> ends_
   ends_first_until_ = mode_ == core::Mode::granted ? ends_first_until : std::nullopt;
 }
 
-std::optional<InFlight> Outbox::take_answered(std::uint64_t id, const Result<kube::Response>& answer,
-                                              kube::MonoTime now) {
+std::optional<InFlight> Outbox::finish_request(std::uint64_t id, const Result<kube::Response>& response,
+                                               kube::MonoTime now) {
   auto found = in_flight_.extract(id);
   if (found.empty()) return std::nullopt;
-  InFlight about = std::move(found.mapped());
-  if (counts_as_end(about)) --ends_;
-  if (answer && answer->status == too_many_requests) ++throttled_;
-  if (std::holds_alternative<SentEvent>(about)) {
+  InFlight context = std::move(found.mapped());
+  if (counts_as_end(context)) --ends_;
+  if (response && response->status == too_many_requests) ++throttled_;
+  if (std::holds_alternative<SentEvent>(context)) {
     --events_;
   } else {
-    respect_pause(answer, now);
+    respect_pause(response, now);
   }
-  return about;
+  return context;
 }
 
-/// An overloaded server would refuse other requests too, so all of them wait. But they do not wait long. The 429 may
-/// come from a proxy that refuses only this object, each time it is sent again.
-void Outbox::respect_pause(const Result<kube::Response>& answer, kube::MonoTime now) {
-  if (!answer || !kube::is_overload(*answer) || answer->retry_after_s <= 0) return;
-  const auto until = now + std::min<kube::Duration>(kube::requested_pause(answer->retry_after_s), longest_pause);
+/// An overloaded server would refuse other requests too, so all requests pause. The pause is short, because the 429 may
+/// come from a proxy that always refuses only this object.
+void Outbox::respect_pause(const Result<kube::Response>& response, kube::MonoTime now) {
+  if (!response || !kube::is_overload(*response) || response->retry_after_s <= 0) return;
+  const auto until = now + std::min<kube::Duration>(kube::requested_pause(response->retry_after_s), max_pause);
   paused_until_ = std::max(paused_until_.value_or(until), until);
 }
 
-/// Many claims may end while many others can be granted. If a holder is gone, its claim holds until its end is written.
-/// A new leader finds all claims that became due while there was no leader, so at first their ends may take all the
-/// room. Later, ends may only take a share of it. If more of them are still unanswered, for example because a webhook
-/// hangs, they take no room from other requests.
-bool Outbox::has_room(Urgency urgency) const noexcept {
+/// Requests that end claims get three quarters of the slots, so that they cannot block grants. A new leader gives them
+/// all slots at first: it finds all claims that expired without a leader, and these hold until their end is written. If
+/// more than that share is still in flight later, for example in a hanging webhook, the excess takes no slots.
+bool Outbox::has_free_slot(Priority priority) const noexcept {
   const std::size_t share = parallel_ - parallel_ / 4;
   const std::size_t overdue = ends_first_until_ || ends_ <= share ? 0 : ends_ - share;
   const std::size_t busy = in_flight_.size() - overdue;
   const std::size_t half = std::max<std::size_t>(1, parallel_ / 2);
-  switch (urgency) {
-    case Urgency::grant: return busy < parallel_;
-    case Urgency::end: return busy < parallel_ && ends_ < (ends_first_until_ ? parallel_ : share);
-    case Urgency::tidy: return busy < half;
-    case Urgency::best_effort: return events_ < most_events && in_flight_.size() < half && !paused_until_;
+  switch (priority) {
+    case Priority::grant: return busy < parallel_;
+    case Priority::end: return busy < parallel_ && ends_ < (ends_first_until_ ? parallel_ : share);
+    case Priority::cleanup: return busy < half;
+    case Priority::best_effort: return events_ < max_events_in_flight && in_flight_.size() < half && !paused_until_;
   }
   return false;
 }
 
-Attempt Outbox::try_send(Urgency urgency, const std::function<Draft()>& compose) {
-  if (!has_room(urgency)) return {Attempt::Result::no_room, urgency, more_room_at()};
+Attempt Outbox::try_send(Priority priority, const std::function<Draft()>& compose) {
+  if (!has_free_slot(priority)) return {Attempt::Result::no_free_slot, priority, more_slots_at()};
   auto draft = compose();
-  send(std::move(draft.about), std::move(draft.request));
+  send(std::move(draft.context), std::move(draft.request));
   return {};
 }
 
-Attempt Outbox::try_write(core::KnownClaim& known, Urgency urgency, const std::function<ClaimWrite()>& compose,
+Attempt Outbox::try_write(core::KnownClaim& known, Priority priority, const std::function<ClaimWrite()>& compose,
                           kube::MonoTime now) {
   const auto& ns = known.claim.metadata.name.ns;
-  if (const auto at = known.next_request(); now < at) return {Attempt::Result::not_before, urgency, at};
-  if (!writes_refused_.may_send(ns, now))
-    return {Attempt::Result::not_before, urgency, writes_refused_.ask_again(ns, now)};
-  if (!has_room(urgency)) return {Attempt::Result::no_room, urgency, more_room_at()};
-  writes_refused_.begin_attempt(ns);
+  if (const auto at = known.next_request(); now < at) return {Attempt::Result::not_before, priority, at};
+  if (!forbidden_writes_.may_send(ns, now))
+    return {Attempt::Result::not_before, priority, forbidden_writes_.next_probe(ns, now)};
+  if (!has_free_slot(priority)) return {Attempt::Result::no_free_slot, priority, more_slots_at()};
+  forbidden_writes_.begin_attempt(ns);
   write(known, false, compose());
   return {};
 }
 
 Attempt Outbox::try_remove(core::KnownClaim& known, const std::function<kube::Request()>& compose, kube::MonoTime now) {
-  if (const auto at = known.next_request(); now < at) return {Attempt::Result::not_before, Urgency::tidy, at};
-  if (!has_room(Urgency::tidy)) return {Attempt::Result::no_room, Urgency::tidy, more_room_at()};
+  if (const auto at = known.next_request(); now < at) return {Attempt::Result::not_before, Priority::cleanup, at};
+  if (!has_free_slot(Priority::cleanup)) return {Attempt::Result::no_free_slot, Priority::cleanup, more_slots_at()};
   write(known, true, {compose(), true});
   return {};
 }
@@ -100,7 +98,7 @@ void Outbox::write(core::KnownClaim& known, bool removes, ClaimWrite write) {
   const core::Claim& claim = known.claim;
   known.notes.busy = true;
   known.notes.ending = write.ending;
-  // If claims are only counted, one write serves them all. Other writes must leave room for it.
+  // For counted claims, one write of the primitive serves them all. So all writes of claims must leave slots for it.
   const bool ends = !removes && (write.ending || core::holds(claim.status.phase) || mode_ != core::Mode::granted);
   send(SentClaimWrite{.primitive = claim.spec.primitive,
                       .claim_key = claim.metadata.key,
@@ -112,12 +110,12 @@ void Outbox::write(core::KnownClaim& known, bool removes, ClaimWrite write) {
        std::move(write.request));
 }
 
-void Outbox::send(InFlight about, kube::Request request) {
-  if (counts_as_end(about)) ++ends_;
-  if (std::holds_alternative<SentEvent>(about)) ++events_;
+void Outbox::send(InFlight context, kube::Request request) {
+  if (counts_as_end(context)) ++ends_;
+  if (std::holds_alternative<SentEvent>(context)) ++events_;
   const auto id = next_id_++;
   out_.push_back({id, std::move(request)});
-  in_flight_.emplace(id, std::move(about));
+  in_flight_.emplace(id, std::move(context));
 }
 
 }  // namespace konductor::engine

@@ -17,16 +17,16 @@ using nlohmann::json;
 
 /// Returns the object without the metadata that the operator does not read, which can take hundreds of kilobytes.
 std::shared_ptr<const json> trimmed(const json& object, const core::KindDeclaration& kind) {
-  json kept = json::object();
+  json result = json::object();
   for (const char* path :
        {"spec", "status", "metadata.name", "metadata.namespace", "metadata.uid", "metadata.resourceVersion",
         "metadata.generation", "metadata.creationTimestamp", "metadata.deletionTimestamp"})
-    if (const json* value = kube::find_path(object, path)) kube::set_path(kept, path, *value);
+    if (const json* value = kube::find_path(object, path)) kube::set_path(result, path, *value);
   if (core::is_made_for_job(kind, object)) {
-    kept["metadata"]["ownerReferences"].push_back(*kube::find_path(object, "metadata.ownerReferences[0]"));
-    kept["metadata"]["annotations"][std::string(core::api_group) + "/" + kind.for_job.word] = "...";
+    result["metadata"]["ownerReferences"].push_back(*kube::find_path(object, "metadata.ownerReferences[0]"));
+    result["metadata"]["annotations"][std::string(core::api_group) + "/" + kind.for_job.word] = "...";
   }
-  return std::make_shared<const json>(std::move(kept));
+  return std::make_shared<const json>(std::move(result));
 }
 
 }  // namespace
@@ -45,17 +45,17 @@ void PrimitiveView::on_event(const kube::ViewEvent& event) {
       if (const auto meta = kube::parse_meta(*event.object)) {
         auto& known = entry({meta->ns, meta->name});
         known.gone_uid = meta->uid;
-        if (known.primitive && known.primitive->uid == meta->uid) lose(known);
-        known.review();
+        if (known.primitive && known.primitive->uid == meta->uid) mark_gone(known);
+        known.resync();
       }
       break;
     case kube::ViewEvent::Kind::synced: {
       const auto rv = kube::parse_resource_version(event.resource_version).value_or(0);
       for (auto& [name, known] : touch_all()) {
-        known.ask_for_turn();
+        known.enqueue();
         if (!known.primitive || listed_.contains(name) || known.primitive->rv > rv) continue;
         known.gone_uid = known.primitive->uid;
-        lose(known);
+        mark_gone(known);
       }
       listed_.clear();
       listing_ = false;
@@ -71,52 +71,52 @@ void PrimitiveView::put(const std::shared_ptr<const nlohmann::json>& object) {
   auto parsed = core::parse_primitive(trimmed(*object, use_.kind));
   if (!parsed) return use_.journal.log(Journal::Level::warning, "left out: " + parsed.error().detail);
   auto& known = entry(parsed->name);
-  const auto& former = known.primitive;
+  const auto& previous = known.primitive;
   if (parsed->uid == known.gone_uid) return;
-  // Another CRD shows other fields of the same stored object.
-  const bool has_other_fields = listing_ && former && former->rv == parsed->rv && former->spec != parsed->spec;
-  if (former && former->rv != 0 && former->rv >= parsed->rv && !has_other_fields) return;
-  const bool is_new = !former || former->uid != parsed->uid;
-  if (is_new || former->ttl != parsed->ttl || former->lifetime != parsed->lifetime ||
-      former->allowed != parsed->allowed)
-    known.review();
-  if (is_new || former->generation != parsed->generation) use_.claims.open_waiting(parsed->name);
+  // After a change of the CRD, the same resourceVersion can have other fields.
+  const bool has_other_fields = listing_ && previous && previous->rv == parsed->rv && previous->spec != parsed->spec;
+  if (previous && previous->rv != 0 && previous->rv >= parsed->rv && !has_other_fields) return;
+  const bool is_new = !previous || previous->uid != parsed->uid;
+  if (is_new || previous->ttl != parsed->ttl || previous->lifetime != parsed->lifetime ||
+      previous->allowed != parsed->allowed)
+    known.resync();
+  if (is_new || previous->generation != parsed->generation) use_.claims.open_waiting(parsed->name);
   known.primitive = std::move(*parsed);
-  known.ask_for_turn();
+  known.enqueue();
   use_.statistics.put(*known.primitive);
 }
 
 Entry& PrimitiveView::entry(const kube::NamespacedName& name) {
   const auto [known, is_new] = entries_.try_emplace(name, name);
   if (is_new) maybe_unused_.insert(name);
-  turns_.touch(known->second);
+  queue_.touch(known->second);
   return known->second;
 }
 
 PrimitiveView::Entries& PrimitiveView::touch_all() {
-  for (auto& [name, known] : entries_) turns_.touch(known);
+  for (auto& [name, known] : entries_) queue_.touch(known);
   return entries_;
 }
 
-void PrimitiveView::lose(Entry& entry) {
+void PrimitiveView::mark_gone(Entry& entry) {
   maybe_unused_.insert(entry.name);
   entry.primitive.reset();
-  entry.review();
+  entry.resync();
   use_.statistics.remove(entry.name);
 }
 
-void PrimitiveView::wake_all() {
-  for (auto& [name, known] : touch_all()) known.ask_for_turn();
+void PrimitiveView::enqueue_all() {
+  for (auto& [name, known] : touch_all()) known.enqueue();
 }
 
-void PrimitiveView::look_again(const std::set<kube::NamespacedName>& primitives) {
-  for (const auto& name : primitives) entry(name).on_news();
+void PrimitiveView::enqueue_changed(const std::set<kube::NamespacedName>& primitives) {
+  for (const auto& name : primitives) entry(name).on_input_change();
 }
 
-void PrimitiveView::review_namespace(const std::string& ns) {
+void PrimitiveView::resync_namespace(const std::string& ns) {
   const auto is_there = [&ns](const core::KnownClaim* known) { return known->claim.metadata.name.ns == ns; };
   for (const auto& [name, known] : entries_)
-    if (name.ns == ns || std::ranges::any_of(use_.claims.of(name), is_there)) entry(name).review();
+    if (name.ns == ns || std::ranges::any_of(use_.claims.of(name), is_there)) entry(name).resync();
 }
 
 std::vector<kube::NamespacedName> PrimitiveView::drop_unused(const std::function<bool(const Entry&)>& has_request) {
@@ -125,7 +125,7 @@ std::vector<kube::NamespacedName> PrimitiveView::drop_unused(const std::function
     Entry& known = entries_.at(name);
     if (known.primitive) return true;
     if (has_request(known) || !use_.claims.of(name).empty()) return false;
-    turns_.forget(known);
+    queue_.forget(known);
     entries_.erase(name);
     dropped.push_back(name);
     return true;

@@ -18,13 +18,12 @@
 
 namespace konductor::engine {
 
-/// The operator's view of the primitives of a kind. It also has an entry for each name that
-/// claims give although no such primitive exists.
+/// The cache of a kind's primitives. It has an Entry for each primitive, and for each missing one that a claim names.
 class PrimitiveView {
  public:
   using Entries = std::map<kube::NamespacedName, Entry>;
 
-  /// All of these must outlive this object.
+  /// The collaborators of this class. They must outlive it.
   struct Uses {
     const core::KindDeclaration& kind;
     core::ClaimView& claims;
@@ -35,35 +34,34 @@ class PrimitiveView {
 
   /// Takes an event of the watch of primitives.
   void on_event(const kube::ViewEvent& event);
-  /// Takes a primitive from the watch, or from the answer to a request. Does nothing if the view has a newer state, or
-  /// if the watch has already shown that this primitive is gone.
+  /// Takes a primitive from the watch, or from a response. Does nothing if the view has a newer state, or if the watch
+  /// has already shown that this primitive is gone.
   void put(const std::shared_ptr<const nlohmann::json>& object);
   /// Call this when the primitive of this entry no longer exists.
-  void lose(Entry& entry);
+  void mark_gone(Entry& entry);
 
   /// Returns true once all primitives were listed.
   [[nodiscard]] bool is_synced() const noexcept { return synced_; }
 
-  /// Returns the entry of this name, which the next round visits. Creates it if there is none.
+  /// Returns the entry of this name, and creates it if necessary. The next round checks whether it needs a reconcile.
   Entry& entry(const kube::NamespacedName& name);
-  /// Returns all entries, which the next round visits.
+  /// Returns all entries for modification. The next round checks whether they need a reconcile.
   Entries& touch_all();
   [[nodiscard]] const Entries& entries() const noexcept { return entries_; }
-  [[nodiscard]] TurnQueue& turns() noexcept { return turns_; }
-  [[nodiscard]] const TurnQueue& turns() const noexcept { return turns_; }
-  /// Gives each primitive a turn in the next round.
-  void wake_all();
-  /// Gives these primitives a turn, because the objects that they observe have changed.
-  void look_again(const std::set<kube::NamespacedName>& primitives);
-  /// Looks again at all claims of this namespace, because the API server now allows what it had refused there.
-  void review_namespace(const std::string& ns);
+  [[nodiscard]] ReconcileQueue& queue() noexcept { return queue_; }
+  [[nodiscard]] const ReconcileQueue& queue() const noexcept { return queue_; }
+  void enqueue_all();
+  /// Enqueues these primitives, because the objects that they observe have changed.
+  void enqueue_changed(const std::set<kube::NamespacedName>& primitives);
+  /// Makes all claims of this namespace due, because the API server now allows requests that it had forbidden there.
+  void resync_namespace(const std::string& ns);
   /// Drops the entries that have no primitive, no claim and no request in flight. Returns their names.
   std::vector<kube::NamespacedName> drop_unused(const std::function<bool(const Entry&)>& has_request);
 
  private:
   Uses use_;
   Entries entries_;
-  TurnQueue turns_;
+  ReconcileQueue queue_;
   std::set<kube::NamespacedName> maybe_unused_;  // has the name of each entry without a primitive
   std::set<kube::NamespacedName> listed_;        // names of the primitives in a list that is in progress
   bool listing_ = false;

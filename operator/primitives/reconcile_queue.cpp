@@ -6,16 +6,16 @@ namespace konductor::engine {
 namespace {
 
 kube::MonoTime deadline_of(const Entry& entry) {
-  return std::min(entry.next_turn(), entry.stall.deadline());
+  return std::min(entry.next_reconcile(), entry.stall.deadline());
 }
 
 }  // namespace
 
-void TurnQueue::touch(Entry& entry) {
+void ReconcileQueue::touch(Entry& entry) {
   if (touched_.insert(&entry).second) drop_deadline(positions_[&entry]);
 }
 
-void TurnQueue::forget(Entry& entry) {
+void ReconcileQueue::forget(Entry& entry) {
   Position& position = positions_[&entry];
   drop_deadline(position);
   stop_waiting(entry, position);
@@ -24,19 +24,19 @@ void TurnQueue::forget(Entry& entry) {
   awaiting_view_.erase(&entry);
 }
 
-void TurnQueue::on_newer_view() {
+void ReconcileQueue::on_newer_view() {
   for (Entry* entry : std::exchange(awaiting_view_, {})) {
     entry->on_newer_view();
     touch(*entry);
   }
 }
 
-void TurnQueue::drop_deadline(Position& position) {
+void ReconcileQueue::drop_deadline(Position& position) {
   if (position.deadline) deadlines_.erase(*position.deadline);
   position.deadline.reset();
 }
 
-void TurnQueue::stop_waiting(const Entry& entry, Position& position) {
+void ReconcileQueue::stop_waiting(const Entry& entry, Position& position) {
   if (!position.waiting) return;
   Waiting& waiting = waiting_.at(entry.name.ns);
   waiting.erase(*position.waiting);
@@ -44,8 +44,8 @@ void TurnQueue::stop_waiting(const Entry& entry, Position& position) {
   position.waiting.reset();
 }
 
-/// An entry that still waits for room keeps its ticket.
-void TurnQueue::file(Entry& entry) {
+/// Updates the indexes after a visit of the entry. An entry that still waits for a slot keeps its ticket.
+void ReconcileQueue::reindex(Entry& entry) {
   Position& position = positions_[&entry];
   touched_.erase(&entry);
   drop_deadline(position);
@@ -54,20 +54,22 @@ void TurnQueue::file(Entry& entry) {
   if (entry.waits_for_newer_view()) awaiting_view_.insert(&entry);
   const auto ticket = position.waiting ? position.waiting->second : ++last_ticket_;
   stop_waiting(entry, position);
-  if (const auto urgency = entry.deferred())
-    waiting_[entry.name.ns].emplace(position.waiting.emplace(*urgency, ticket), &entry);
+  if (const auto priority = entry.deferred())
+    waiting_[entry.name.ns].emplace(position.waiting.emplace(*priority, ticket), &entry);
 }
 
-Entry* TurnQueue::take_waiting(const Outbox& outbox, std::uint64_t last_ticket) {
-  if (!outbox.has_room(Urgency::grant)) return nullptr;
+/// Removes the next entry that has a free slot, or returns null. Tickets above `last_ticket` wait for the next round.
+Entry* ReconcileQueue::take_waiting(const Outbox& outbox, std::uint64_t last_ticket) {
+  if (!outbox.has_free_slot(Priority::grant)) return nullptr;
   auto ns = waiting_.upper_bound(last_namespace_);
-  for (auto left = waiting_.size(); left > 0; --left, ++ns) {
+  for (auto remaining = waiting_.size(); remaining > 0; --remaining, ++ns) {
     if (ns == waiting_.end()) ns = waiting_.begin();
     Entry* oldest = nullptr;
     auto ticket = last_ticket;
-    for (const auto urgency : {Urgency::grant, Urgency::end, Urgency::tidy, Urgency::best_effort}) {
-      const auto first = ns->second.lower_bound({urgency, 0});
-      if (first == ns->second.end() || first->first.second > ticket || !outbox.has_room(first->first.first)) continue;
+    for (const auto priority : {Priority::grant, Priority::end, Priority::cleanup, Priority::best_effort}) {
+      const auto first = ns->second.lower_bound({priority, 0});
+      if (first == ns->second.end() || first->first.second > ticket || !outbox.has_free_slot(first->first.first))
+        continue;
       oldest = first->second;
       ticket = first->first.second;
     }
@@ -79,22 +81,22 @@ Entry* TurnQueue::take_waiting(const Outbox& outbox, std::uint64_t last_ticket) 
   return nullptr;
 }
 
-void TurnQueue::run_round(const Outbox& outbox, kube::MonoTime now, const std::function<void(Entry&)>& visit) {
+void ReconcileQueue::run_round(const Outbox& outbox, kube::MonoTime now, const std::function<void(Entry&)>& visit) {
   while (!deadlines_.empty() && deadlines_.begin()->first <= now) touch(*deadlines_.begin()->second);
   Entries due = touched_;
   const auto last_ticket = last_ticket_;
   while (Entry* entry = take_waiting(outbox, last_ticket)) {
     due.erase(entry);
     visit(*entry);
-    file(*entry);
+    reindex(*entry);
   }
   for (Entry* entry : due) {
     visit(*entry);
-    file(*entry);
+    reindex(*entry);
   }
 }
 
-kube::MonoTime TurnQueue::next_deadline() const {
+kube::MonoTime ReconcileQueue::next_deadline() const {
   auto earliest = deadlines_.empty() ? kube::MonoTime::max() : deadlines_.begin()->first;
   for (const Entry* entry : touched_) earliest = std::min(earliest, deadline_of(*entry));
   return earliest;

@@ -14,36 +14,36 @@
 
 namespace konductor::engine {
 
-/// Finds the primitives that may have a turn, so that a round costs nothing for all others. If primitives wait for room
-/// in the Outbox, their namespaces take turns. Within a namespace the one that has waited longest is next.
-class TurnQueue {
+/// The work queue of a kind. A round visits only the entries that may need a reconcile. If entries wait for a slot in
+/// the Outbox, their namespaces are served round-robin. Within a namespace, the entry that has waited longest is next.
+class ReconcileQueue {
  public:
-  /// Call this whenever the entry may change outside of its visit. It must live until forget().
+  /// Makes the next round visit the entry. Call it for each change outside a visit. The entry must live until forget().
   void touch(Entry& entry);
   void forget(Entry& entry);
   /// Calls Entry::on_newer_view() for the entries that may wait for it.
   void on_newer_view();
 
-  /// Visits the entries for which there is room now. Then visits those that were touched or have a deadline, by name.
+  /// Visits the waiting entries that now have a slot. Then visits the entries that are touched or due, by name.
   void run_round(const Outbox& outbox, kube::MonoTime now, const std::function<void(Entry&)>& visit);
-  /// Returns the earliest turn or stall deadline of all entries. max(): there is none.
+  /// Returns the earliest reconcile or stall deadline of all entries. max(): there is none.
   [[nodiscard]] kube::MonoTime next_deadline() const;
 
  private:
   struct ByName {
-    bool operator()(const Entry* left, const Entry* right) const { return left->name < right->name; }
+    bool operator()(const Entry* lhs, const Entry* rhs) const { return lhs->name < rhs->name; }
   };
   using Entries = std::set<Entry*, ByName>;
   using Deadlines = std::multimap<kube::MonoTime, Entry*>;
-  /// The entries of one namespace that wait for room, by urgency and ticket. Tickets grow.
-  using Waiting = std::map<std::pair<Urgency, std::uint64_t>, Entry*>;
-  /// Says where an entry is filed.
+  /// The entries of one namespace that wait for a slot, by priority and ticket. A lower ticket has waited longer.
+  using Waiting = std::map<std::pair<Priority, std::uint64_t>, Entry*>;
+  /// Where an entry is in `deadlines_` and in `waiting_`.
   struct Position {
     std::optional<Deadlines::iterator> deadline;
     std::optional<Waiting::key_type> waiting;
   };
 
-  void file(Entry& entry);
+  void reindex(Entry& entry);
   void drop_deadline(Position& position);
   void stop_waiting(const Entry& entry, Position& position);
   Entry* take_waiting(const Outbox& outbox, std::uint64_t last_ticket);
@@ -53,7 +53,7 @@ class TurnQueue {
   Deadlines deadlines_;  // of the entries that are not touched
   Entries awaiting_view_;
   std::map<std::string, Waiting> waiting_;
-  std::string last_namespace_;  // that got room
+  std::string last_namespace_;  // the namespace that got the last slot
   std::uint64_t last_ticket_ = 0;
 };
 

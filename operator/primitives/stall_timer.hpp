@@ -8,8 +8,8 @@
 
 namespace konductor::engine {
 
-/// Runs from the start of a primitive's turn until its status shows a decision, or why there is none. So it finds a
-/// stall without knowing the possible causes.
+/// Runs from the start of a primitive's reconcile until its status shows a decision, or why there is none. If the timer
+/// fires, the primitive has stalled, whatever the cause.
 class StallTimer {
  public:
   /// Does nothing if the timer runs already.

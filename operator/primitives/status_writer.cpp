@@ -11,7 +11,6 @@
 
 #include <algorithm>
 #include <fmt/format.h>
-#include <string>
 #include <utility>
 
 namespace konductor::engine {
@@ -19,11 +18,11 @@ namespace {
 
 using nlohmann::json;
 
-constexpr auto refused_again = std::chrono::seconds{30};  // pause before a refused status is sent again
-constexpr auto shortest_wait = std::chrono::milliseconds{5};
+constexpr auto refused_retry_delay = std::chrono::seconds{30};  // pause before a refused status is sent again
+constexpr auto min_retry_delay = std::chrono::milliseconds{5};
 
 /// Adds a condition, and removes the earlier one of the same type.
-void put(std::vector<core::PlanCondition>& conditions, core::PlanCondition condition) {
+void set_condition(std::vector<core::PlanCondition>& conditions, core::PlanCondition condition) {
   std::erase_if(conditions, [&](const auto& other) { return other.type == condition.type; });
   conditions.push_back(std::move(condition));
 }
@@ -33,14 +32,13 @@ bool is_final(const core::ShownStatus& shown, const core::WaitDeclaration& wait)
   return !phase.empty() && (phase == wait.open_phase || phase == wait.failed_phase);
 }
 
-/// Returns whether the API server may have refused the write because of the plugin's status fields. An error about the
-/// ledger is not about them.
+/// Returns whether the API server may have refused the write because of the plugin's status fields, and not the ledger.
 bool may_be_about_fields(const Error& error) {
   return error.code == Errc::invalid && !kube::is_about_field(error, "status.ledger");
 }
 
-/// Says that the status of this primitive never comes to rest, and names the fields that the last write changes.
-std::string about_endless_changes(const kube::NamespacedName& primitive, const json& changed, bool changes_state) {
+/// Returns the warning about a hot loop, with the fields that the last write changes.
+std::string hot_loop_message(const kube::NamespacedName& primitive, const json& changed, bool changes_state) {
   std::string fields = changes_state ? "status.state" : "";
   for (const auto& [key, value] : changed.items()) fields += (fields.empty() ? "status." : ", status.") + key;
   return kube::to_string(primitive) + ": each write of its status leads to a decision that changes " + fields +
@@ -48,8 +46,8 @@ std::string about_endless_changes(const kube::NamespacedName& primitive, const j
          "ends, and not how long it still takes";
 }
 
-/// Returns a condition if the primitive selects namespaces by labels that the operator may not read. It then serves
-/// none of them.
+/// Returns the condition Ready=False if the primitive selects namespaces by labels, but RBAC forbids reading the
+/// labels. The selector then matches no namespace.
 std::optional<core::PlanCondition> why_none_selected(const core::KindDeclaration& kind,
                                                      const core::NamespaceView& namespaces,
                                                      const core::Primitive& primitive) {
@@ -71,14 +69,14 @@ bool StatusWriter::record(Entry& entry, const core::Ledger* ledger, const core::
   Content content{.shown = std::move(shown), .grants = decision.grants, .covered = true};
   const auto& state = decision.plan.state;
   if (state && core::changes_state(primitive, *state)) content.state = core::NewState{*state, decision.now};
-  const bool must = decision.grants > 0 || content.state;
-  // Events follow a write. But the holder that they are about ends now, perhaps without any.
-  if (!must && std::ranges::count(decision.plan.verdicts, core::VerdictKind::finish, &core::Verdict::kind) > 0)
-    use_.announcer.publish_new(states_[entry].events, subject_of(use_.kind, primitive), content.shown.events, now);
+  const bool is_required = decision.grants > 0 || content.state;
+  // Events normally follow a status write. But a holder that finishes may cause no write, so publish its Events now.
+  if (!is_required && std::ranges::count(decision.plan.verdicts, core::VerdictKind::finish, &core::Verdict::kind) > 0)
+    use_.event_recorder.publish_new(states_[entry].events, subject_of(use_.kind, primitive), content.shown.events, now);
   const auto& refused = states_[entry].refused;
-  if (refused && (must || now.mono < refused->try_again)) {
+  if (refused && (is_required || now.mono < refused->try_again)) {
     core::leave_out_fields(content.shown, *refused);
-    entry.wake_by(std::max(refused->try_again, now.mono + shortest_wait));
+    entry.requeue_at(std::max(refused->try_again, now.mono + min_retry_delay));
   } else {
     core::retract_refusal(content.shown, primitive);
   }
@@ -94,163 +92,166 @@ void StatusWriter::store_ledger(Entry& entry, const core::Ledger& ledger, kube::
 
 void StatusWriter::replace_ledger(const Entry& entry, const core::Ledger& ledger, core::PlanEvent event) {
   use_.journal.log(Journal::Level::warning, kube::to_string(entry.name) + ": " + event.message);
-  core::StatusDifference differs;
-  differs.events.push_back(std::move(event));
-  send(entry, &ledger, {}, differs);
+  core::StatusDifference diff;
+  diff.events.push_back(std::move(event));
+  send(entry, &ledger, {}, diff);
 }
 
-void StatusWriter::refuse(Entry& entry, const core::Ledger* ledger, const Refusal& why, kube::Now now) {
+void StatusWriter::report_not_ready(Entry& entry, const core::Ledger* ledger, const NotReadyCause& why, kube::Now now) {
   const auto& primitive = *entry.primitive;
   Content content;
   content.shown.selector = core::scale_selector(use_.kind, entry.name);
   content.shown.conditions.push_back({"Ready", core::ConditionStatus::false_, why.reason, why.message});
   core::explain_readiness(content.shown, use_.kind, primitive, nullptr);
-  const auto differs = core::difference(primitive, content.shown, now.server);
-  if (!differs.is_important) return entry.stall.stop();
+  const auto diff = core::difference(primitive, content.shown, now.server);
+  if (!diff.is_important) return entry.stall.stop();
   if (primitive.ledger_error.empty() && !is_ledger_dropped(entry)) return write(entry, ledger, content, now);
   // A ledger that cannot be read or stored is left as it is, because a person has to look at it.
   const auto& quiet_until = states_[entry].quiet_until;
-  if (quiet_until && now.mono < *quiet_until) return entry.wake_by(*quiet_until);
-  send(entry, nullptr, content, differs);
+  if (quiet_until && now.mono < *quiet_until) return entry.requeue_at(*quiet_until);
+  send(entry, nullptr, content, diff);
 }
 
-core::ShownStatus StatusWriter::shown_of(const Entry& entry, const core::Decision& decision,
-                                         std::optional<core::PlanCondition> not_ready) const {
+core::ShownStatus StatusWriter::status_of(const Entry& entry, const core::Decision& decision,
+                                          std::optional<core::PlanCondition> not_ready) const {
   core::ShownStatus shown;
   shown.fields = decision.plan.status.value_or("{}");
   shown.selector = core::scale_selector(use_.kind, entry.name);
   shown.conditions = decision.plan.conditions;
   shown.events = decision.plan.events;
   if (decision.left_out > 0) {
-    put(shown.conditions, {"Ready", core::ConditionStatus::false_, "TooManyClaims",
-                           fmt::format("{} claims exceed the limit of {} and wait outside of the queue",
-                                       decision.left_out, use_.settings.max_claims)});
+    set_condition(shown.conditions, {"Ready", core::ConditionStatus::false_, "TooManyClaims",
+                                     fmt::format("{} claims exceed the limit of {} and wait outside of the queue",
+                                                 decision.left_out, use_.settings.max_claims)});
   }
   // The plugin knows only that it sees nothing, and not which limit is the cause.
   if (const auto limit = use_.observed.why_limited(entry.name); limit && !is_final(shown, use_.kind.wait)) {
-    put(shown.conditions, *limit);
-    put(shown.conditions, {"Stalled", core::ConditionStatus::true_, limit->reason, limit->message});
+    set_condition(shown.conditions, *limit);
+    set_condition(shown.conditions, {"Stalled", core::ConditionStatus::true_, limit->reason, limit->message});
   }
   const bool is_explained = std::ranges::any_of(shown.conditions, [](const auto& condition) {
     return condition.type == "Ready" && condition.status == core::ConditionStatus::false_;
   });
   if (!is_explained) {
     if (!not_ready) not_ready = why_none_selected(use_.kind, use_.namespaces, *entry.primitive);
-    if (not_ready) put(shown.conditions, std::move(*not_ready));
+    if (not_ready) set_condition(shown.conditions, std::move(*not_ready));
   }
   core::explain_readiness(shown, use_.kind, *entry.primitive, &decision.plan);
   return shown;
 }
 
+/// Sends the status if it differs from the stored one. Grants, state and a new ledger go at once; the rest is paced.
 void StatusWriter::write(Entry& entry, const core::Ledger* ledger, const Content& content, kube::Now now) {
   const auto& primitive = *entry.primitive;
   auto& status = states_[entry];
-  const auto differs = core::difference(primitive, content.shown, now.server);
+  const auto diff = core::difference(primitive, content.shown, now.server);
   const bool first_ledger = ledger != nullptr && !primitive.ledger;
-  const bool must = content.grants > 0 || content.state || first_ledger || status.not_stored == primitive.uid;
-  if (differs.empty()) status.unshown_since.reset();
-  if (!must && differs.empty()) {
+  const bool is_required =
+      content.grants > 0 || content.state || first_ledger || status.dropped_ledger_uid == primitive.uid;
+  if (diff.empty()) status.unwritten_since.reset();
+  if (!is_required && diff.empty()) {
     status.forbidden.clear();
-    status.endless.end();
+    status.hot_loop.end();
     auto& observed = use_.observed;
-    if (content.covered && observed.forget_seen(entry.name, observed.moment())) entry.ask_for_turn();
+    if (content.covered && observed.forget_seen(entry.name, observed.moment())) entry.enqueue();
     return;
   }
-  if (!must && status.quiet_until && now.mono < *status.quiet_until) return entry.wake_by(*status.quiet_until);
-  if (!status.unshown_since) status.unshown_since = now.mono;
-  const auto at = differs.is_important ? status.urgent.next(now.mono) : show_at(entry);
-  if (!must && now.mono < at) return entry.wake_by(at);
-  if (!use_.outbox.has_room(Urgency::grant)) return entry.wait_for_room(Urgency::grant, use_.outbox.more_room_at());
-  status.last = now.mono;
-  status.unshown_since.reset();
-  if (!must && differs.is_important) status.urgent.reserve(now.mono);
-  if (std::exchange(status.news, entry.news()) != entry.news()) status.endless.end();
-  const bool changes = content.state || !differs.empty();
-  if (changes && content.grants == 0 && status.endless.add(primitive.resource_version, now.mono)) {
-    use_.journal.log(Journal::Level::warning,
-                     about_endless_changes(entry.name, *differs.status, content.state.has_value()));
+  if (!is_required && status.quiet_until && now.mono < *status.quiet_until)
+    return entry.requeue_at(*status.quiet_until);
+  if (!status.unwritten_since) status.unwritten_since = now.mono;
+  const auto at = diff.is_important ? status.important_pacer.next(now.mono) : next_minor_write(entry);
+  if (!is_required && now.mono < at) return entry.requeue_at(at);
+  if (!use_.outbox.has_free_slot(Priority::grant))
+    return entry.wait_for_slot(Priority::grant, use_.outbox.more_slots_at());
+  status.last_write = now.mono;
+  status.unwritten_since.reset();
+  if (!is_required && diff.is_important) status.important_pacer.reserve(now.mono);
+  if (std::exchange(status.input_changes, entry.input_changes()) != entry.input_changes()) status.hot_loop.end();
+  const bool changes = content.state || !diff.empty();
+  if (changes && content.grants == 0 && status.hot_loop.add(primitive.resource_version, now.mono)) {
+    use_.journal.log(Journal::Level::warning, hot_loop_message(entry.name, *diff.status, content.state.has_value()));
   }
   if (content.grants > 0) ++use_.journal.counters.records;
-  send(entry, ledger, content, differs);
+  send(entry, ledger, content, diff);
 }
 
-/// Returns when a change may be written that affects neither the phase nor a condition. If one write serves all claims,
-/// it should come after the last claim. So while claims keep coming, counts are written less often.
-kube::MonoTime StatusWriter::show_at(const Entry& entry) const {
-  constexpr int most_intervals = 4;
+/// Returns when a minor change may be written: one that affects neither the phase nor a condition. For counted kinds,
+/// the write should follow the last claim of a burst. So counts are written less often while claims keep arriving.
+kube::MonoTime StatusWriter::next_minor_write(const Entry& entry) const {
+  constexpr int max_intervals = 4;
   const auto interval = use_.settings.status_interval;
-  const auto at = states_[entry].last ? *states_[entry].last + interval : kube::MonoTime::min();
+  const auto at = states_[entry].last_write ? *states_[entry].last_write + interval : kube::MonoTime::min();
   if (use_.kind.mode != core::Mode::counted) return at;
-  return std::max(at, std::min(entry.last_claim + interval, *states_[entry].unshown_since + most_intervals * interval));
+  return std::max(
+      at, std::min(entry.last_claim_change + interval, *states_[entry].unwritten_since + max_intervals * interval));
 }
 
 void StatusWriter::send(const Entry& entry, const core::Ledger* ledger, const Content& content,
-                        const core::StatusDifference& differs) {
+                        const core::StatusDifference& diff) {
   const auto& primitive = *entry.primitive;
   states_[entry].writing = true;
-  SentRecord about{.primitive = entry.name,
-                   .primitive_uid = primitive.uid,
-                   .resource_version = primitive.resource_version,
-                   .ledger = ledger == nullptr ? std::nullopt : std::optional(*ledger),
-                   .covered = content.covered,
-                   .observed_at = use_.observed.moment(),
-                   .grants = content.grants,
-                   .with_fields = content.shown.fields != "{}",
-                   .events = content.shown.events,
-                   .announce = {}};
-  for (const auto& event : differs.events) about.announce.push_back({subject_of(use_.kind, primitive), event});
-  use_.outbox.send(std::move(about),
-                   core::record(use_.kind, primitive, ledger, content.state ? &*content.state : nullptr, differs));
+  SentStatusWrite sent{.primitive = entry.name,
+                       .primitive_uid = primitive.uid,
+                       .resource_version = primitive.resource_version,
+                       .ledger = ledger == nullptr ? std::nullopt : std::optional(*ledger),
+                       .covered = content.covered,
+                       .observed_at = use_.observed.moment(),
+                       .grants = content.grants,
+                       .with_fields = content.shown.fields != "{}",
+                       .events = content.shown.events,
+                       .announce = {}};
+  for (const auto& event : diff.events) sent.announce.push_back({subject_of(use_.kind, primitive), event});
+  use_.outbox.send(std::move(sent),
+                   core::record(use_.kind, primitive, ledger, content.state ? &*content.state : nullptr, diff));
 }
 
-std::shared_ptr<const json> StatusWriter::on_response(Entry& entry, const SentRecord& about,
-                                                      const Result<kube::Response>& answer, kube::Now now) {
+std::shared_ptr<const json> StatusWriter::on_response(Entry& entry, const SentStatusWrite& sent,
+                                                      const Result<kube::Response>& response, kube::Now now) {
   const auto name = kube::to_string(entry.name);
-  const auto doing = "record on " + use_.kind.names.plural + " " + name;
-  const auto object = kube::parse_response(answer, doing);
+  const auto operation = "record on " + use_.kind.names.plural + " " + name;
+  const auto object = kube::parse_response(response, operation);
   states_[entry].writing = false;
-  entry.ask_for_turn();
+  entry.enqueue();
   if (!object) {
-    on_failure(entry, about, object, now);
+    on_failure(entry, sent, object, now);
     return nullptr;
   }
   auto& status = states_[entry];
-  const auto again = now.mono + use_.settings.retry_max;
+  const auto retry_at = now.mono + use_.settings.retry_max;
   use_.reader.on_stored(entry);
   entry.stall.stop();
-  if (std::exchange(status.uid, about.primitive_uid) != about.primitive_uid) {
+  if (std::exchange(status.uid, sent.primitive_uid) != sent.primitive_uid) {
     status.own.reset();
     status.events.clear();
   }
   status.forbidden.clear();
-  if (about.with_fields) status.refused.reset();
+  if (sent.with_fields) status.refused.reset();
   const auto stored = core::parse_ledger(*object);
-  if (about.ledger && (!stored || *stored != about.ledger)) {
-    // The schema of the CRD drops the ledger, so limits would be exceeded. Nothing is granted until somebody has fixed
-    // the schema.
-    status.not_stored = about.primitive_uid;
-    status.store_again = again;
+  if (sent.ledger && (!stored || *stored != sent.ledger)) {
+    // The CRD's schema drops the ledger, so limits could be exceeded. Nothing is granted until the schema is fixed.
+    status.dropped_ledger_uid = sent.primitive_uid;
+    status.store_again = retry_at;
     status.own.reset();
     use_.journal.log(Journal::Level::error, name + ": " + core::ledger_not_stored());
     return std::make_shared<const json>(*object);
   }
-  if (about.covered) use_.observed.forget_seen(entry.name, about.observed_at);
-  use_.announcer.publish(about.announce, now);
+  if (sent.covered) use_.observed.forget_seen(entry.name, sent.observed_at);
+  use_.event_recorder.publish(sent.announce, now);
   if (entry.primitive) {
     const auto subject = subject_of(use_.kind, *entry.primitive);
-    use_.announcer.publish_new(status.events, subject, about.events, now);
+    use_.event_recorder.publish_new(status.events, subject, sent.events, now);
   }
-  if (about.ledger) {
-    status.not_stored.clear();
-    status.own = about.covered ? about.ledger : std::nullopt;
-    use_.journal.counters.grants += about.grants;
+  if (sent.ledger) {
+    status.dropped_ledger_uid.clear();
+    status.own = sent.covered ? sent.ledger : std::nullopt;
+    use_.journal.counters.grants += sent.grants;
   }
   const auto version = kube::text_at(*object, "metadata.resourceVersion");
-  status.endless.on_stored(version);
-  if (version == about.resource_version) {
+  status.hot_loop.on_stored(version);
+  if (version == sent.resource_version) {
     // The write changed nothing, although the status differed. The schema of the CRD drops these fields.
-    status.quiet_until = again;
-    status.endless.end();
+    status.quiet_until = retry_at;
+    status.hot_loop.end();
     use_.journal.log(Journal::Level::warning, name +
                                                   ": the API server stored nothing of its status; check that the "
                                                   "CustomResourceDefinition is from this release");
@@ -258,7 +259,8 @@ std::shared_ptr<const json> StatusWriter::on_response(Entry& entry, const SentRe
   return std::make_shared<const json>(*object);
 }
 
-void StatusWriter::on_failure(const Entry& entry, const SentRecord& about, const Result<json>& stored, kube::Now now) {
+void StatusWriter::on_failure(const Entry& entry, const SentStatusWrite& sent, const Result<json>& stored,
+                              kube::Now now) {
   const auto& error = stored.error();
   const auto outcome = outcome_of(stored);
   auto& counters = use_.journal.counters;
@@ -267,9 +269,9 @@ void StatusWriter::on_failure(const Entry& entry, const SentRecord& about, const
     states_[entry].forbidden = kube::is_missing_permission(error) ? error.detail : std::string{};
   if (outcome == WriteOutcome::conflict) {
     ++counters.conflicts;
-  } else if (about.with_fields && may_be_about_fields(error)) {
+  } else if (sent.with_fields && may_be_about_fields(error)) {
     ++counters.failed_writes;
-    states_[entry].refused = {error.detail, now.mono + refused_again};
+    states_[entry].refused = {error.detail, now.mono + refused_retry_delay};
     use_.journal.log(Journal::Level::warning, error.detail + "; grants go on without that status");
   } else if (outcome != WriteOutcome::gone) {
     use_.reader.back_off(entry, error, now);

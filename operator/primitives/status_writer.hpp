@@ -5,10 +5,10 @@
 #include "core/model/primitive_status.hpp"
 #include "core/observe/observed_view.hpp"
 #include "kube/client/pacer.hpp"
-#include "operator/primitives/announcer.hpp"
-#include "operator/primitives/endless_changes.hpp"
+#include "operator/primitives/api_reader.hpp"
 #include "operator/primitives/entry.hpp"
-#include "operator/primitives/fresh_reader.hpp"
+#include "operator/primitives/event_recorder.hpp"
+#include "operator/primitives/hot_loop_detector.hpp"
 #include "operator/primitives/journal.hpp"
 #include "operator/primitives/kind_settings.hpp"
 
@@ -22,94 +22,91 @@
 
 namespace konductor::engine {
 
-/// Reason and message of the condition Ready if nothing can be decided for a primitive.
-struct Refusal {
+/// The reason and message of the condition Ready=False, if no decision can be made for a primitive.
+struct NotReadyCause {
   std::string reason;
   std::string message;
 };
 
-/// Writes the status of primitives: the ledger, the plugin's state, and the part for people. Only the part for people
-/// can wait. `ledger` is null for kinds that have none.
+/// Writes the status of primitives: the ledger, the plugin's state, and the fields and conditions for users
+/// (ShownStatus). Only changes of the last part may be delayed. `ledger` is null for kinds that have none.
 class StatusWriter {
  public:
-  /// All of these must outlive this object.
+  /// The collaborators of this class. They must outlive it.
   struct Uses {
     const core::KindDeclaration& kind;
     const KindSettings& settings;
     const core::NamespaceView& namespaces;
     core::ObservedView& observed;
-    FreshReader& reader;
+    ApiReader& reader;
     Outbox& outbox;
-    Announcer& announcer;
+    EventRecorder& event_recorder;
     Journal& journal;
   };
   explicit StatusWriter(const Uses& uses) : use_(uses) {}
 
-  /// Returns what people see of a decision. `not_ready` is a reason that the plugin does not know.
-  [[nodiscard]] core::ShownStatus shown_of(const Entry& entry, const core::Decision& decision,
-                                           std::optional<core::PlanCondition> not_ready) const;
-  /// Records a decision. `ledger` has its grants. Returns true if the decision has a state that is not stored yet.
+  /// Returns the user-facing status for a decision. `not_ready` is a problem that the plugin does not know of.
+  [[nodiscard]] core::ShownStatus status_of(const Entry& entry, const core::Decision& decision,
+                                            std::optional<core::PlanCondition> not_ready) const;
+  /// Writes a decision; `ledger` already has its grants. Returns true if the decision's state is not stored yet.
   bool record(Entry& entry, const core::Ledger* ledger, const core::Decision& decision, core::ShownStatus shown,
               kube::Now now);
   /// Records a ledger without new grants.
   void store_ledger(Entry& entry, const core::Ledger& ledger, kube::Now now);
-  /// Writes nothing but this ledger, and then the Event. There must be room for a request.
+  /// Writes only this ledger, and then the Event. The Outbox must have a free slot.
   void replace_ledger(const Entry& entry, const core::Ledger& ledger, core::PlanEvent event);
-  /// Says in the condition Ready why nothing is decided.
-  void refuse(Entry& entry, const core::Ledger* ledger, const Refusal& why, kube::Now now);
+  /// Sets the condition Ready=False.
+  void report_not_ready(Entry& entry, const core::Ledger* ledger, const NotReadyCause& why, kube::Now now);
 
   /// Returns the primitive as it is stored now. Null: the write failed, and the primitive has to be read again.
-  std::shared_ptr<const nlohmann::json> on_response(Entry& entry, const SentRecord& about,
-                                                    const Result<kube::Response>& answer, kube::Now now);
-  /// Call this when this process becomes the leader. The API server may accept the status since another leader wrote
-  /// it.
+  std::shared_ptr<const nlohmann::json> on_response(Entry& entry, const SentStatusWrite& sent,
+                                                    const Result<kube::Response>& response, kube::Now now);
+  /// Call this on becoming the leader. The API server may by now accept the status fields that it refused before.
   void forget_refusal(const Entry& entry) { states_[entry].refused.reset(); }
   void forget(const kube::NamespacedName& primitive) { states_.forget(primitive); }
 
   [[nodiscard]] bool is_writing(const Entry& entry) const { return states_[entry].writing; }
-  /// Returns when the status may be written. max(): only after an answer.
+  /// Returns when the status may be written. max(): a request in flight must complete first.
   [[nodiscard]] kube::MonoTime next_write(const Entry& entry) const;
-  /// Returns the ledger that this process committed last on the primitive, which must exist. The view has its grants.
+  /// Returns the last ledger that this process stored; the view includes its grants. The primitive must exist.
   [[nodiscard]] const std::optional<core::Ledger>& own_ledger(const Entry& entry) const;
   /// Returns whether the API server did not store the primitive's ledger, and when to try again.
   [[nodiscard]] bool is_ledger_dropped(const Entry& entry) const {
-    return states_[entry].not_stored == entry.primitive->uid;
+    return states_[entry].dropped_ledger_uid == entry.primitive->uid;
   }
   [[nodiscard]] kube::MonoTime store_again(const Entry& entry) const { return states_[entry].store_again; }
-  /// Returns the server's refusal while the operator lacks the right to write the status, or an empty text.
+  /// Returns the server's message while RBAC forbids writing the status. Otherwise returns an empty string.
   [[nodiscard]] const std::string& missing_permission(const Entry& entry) const { return states_[entry].forbidden; }
 
  private:
   struct State {
-    bool writing = false;                         // a write is in flight
-    std::optional<kube::MonoTime> last;           // when the status was last written
-    std::optional<kube::MonoTime> unshown_since;  // since when a change waits to be written
-    kube::Pacer urgent{1, 5};                     // limits the writes that are only for urgent changes
-    std::optional<kube::MonoTime>
-        quiet_until;  // the server stored nothing of the last status; the next one waits until then
-    std::optional<core::RefusedStatus> refused;  // set while the server refuses the plugin's fields
-    std::string not_stored;                      // UID of the primitive if the server does not store its ledger
-    kube::MonoTime store_again{};                // when to try to store the ledger again
+    bool writing = false;  // a write is in flight
+    std::optional<kube::MonoTime> last_write;
+    std::optional<kube::MonoTime> unwritten_since;  // since when a change waits to be written
+    kube::Pacer important_pacer{1, 5};              // limits writes whose only cause is an important change
+    std::optional<kube::MonoTime> quiet_until;      // pause after the server ignored a status write
+    std::optional<core::RefusedStatus> refused;     // set while the server refuses the plugin's fields
+    std::string dropped_ledger_uid;                 // UID of the primitive if the server does not store its ledger
+    kube::MonoTime store_again{};                   // when to try to store the ledger again
     std::string forbidden;
-    std::string uid;  // of the primitive that `own` and `events` are about
+    std::string uid;  // the primitive's UID for which `own` and `events` are valid
     std::optional<core::Ledger> own;
-    Announcer::Published events;
-    EndlessChanges endless;
-    std::uint64_t news = 0;  // Entry::news() as `endless` knows it
+    EventRecorder::Published events;
+    HotLoopDetector hot_loop;
+    std::uint64_t input_changes = 0;  // Entry::input_changes() as `hot_loop` knows it
   };
   /// The content of one write.
   struct Content {
     core::ShownStatus shown;
     std::optional<core::NewState> state = {};
     std::size_t grants = 0;
-    bool covered = false;  // the view of the decision was new enough for the rules of the ledger
+    bool covered = false;  // the decision's view was at least as new as the ledger's `seen`
   };
 
   void write(Entry& entry, const core::Ledger* ledger, const Content& content, kube::Now now);
-  void send(const Entry& entry, const core::Ledger* ledger, const Content& content,
-            const core::StatusDifference& differs);
-  [[nodiscard]] kube::MonoTime show_at(const Entry& entry) const;
-  void on_failure(const Entry& entry, const SentRecord& about, const Result<nlohmann::json>& stored, kube::Now now);
+  void send(const Entry& entry, const core::Ledger* ledger, const Content& content, const core::StatusDifference& diff);
+  [[nodiscard]] kube::MonoTime next_minor_write(const Entry& entry) const;
+  void on_failure(const Entry& entry, const SentStatusWrite& sent, const Result<nlohmann::json>& stored, kube::Now now);
 
   Uses use_;
   PerPrimitive<State> states_;

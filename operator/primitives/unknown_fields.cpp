@@ -9,9 +9,9 @@
 namespace konductor::engine {
 namespace {
 
-constexpr kube::Duration read_for_suspects = std::chrono::milliseconds{250};  // least time between two reads
-constexpr kube::Duration read_for_changes = std::chrono::seconds{10};         // somebody may apply the former CRD again
-constexpr kube::Duration longest_suspicion = std::chrono::seconds{5};  // then people learn of it without the new CRD
+constexpr kube::Duration read_interval_new_suspect = std::chrono::milliseconds{250};
+constexpr kube::Duration read_interval = std::chrono::seconds{10};   // the previous CRD may be applied again
+constexpr kube::Duration max_schema_wait = std::chrono::seconds{5};  // then the field is reported without a fresh CRD
 
 }  // namespace
 
@@ -19,19 +19,19 @@ const core::SpecSchemas& UnknownFields::schemas_for(const Id& id) const {
   return id.second.empty() ? schemas_.primitive : schemas_.claim;
 }
 
-void UnknownFields::check(const Id& id, const nlohmann::json& object, Suspect sighting) {
+void UnknownFields::check(const Id& id, const nlohmann::json& object, Suspect candidate) {
   if (const auto* spec = kube::find_field(object, "spec")) {
-    sighting.field = core::first_unknown(*spec, schemas_for(id), core::CrdRead::before_object);
-    if (!sighting.field.empty()) sighting.spec = std::make_shared<const nlohmann::json>(*spec);
+    candidate.field = core::first_unknown(*spec, schemas_for(id), core::CrdRead::before_object);
+    if (!candidate.field.empty()) candidate.spec = std::make_shared<const nlohmann::json>(*spec);
   }
   if (const auto known = suspects_.find(id); known != suspects_.end()) {
-    if (sighting.rv < known->second.rv) return;
-    if (sighting.field == known->second.field) sighting.since = known->second.since;
+    if (candidate.rv < known->second.rv) return;
+    if (candidate.field == known->second.field) candidate.since = known->second.since;
     suspects_.erase(known);
   }
-  if (sighting.field.empty()) return;
-  last_suspicion_ = std::max(last_suspicion_, sighting.since);
-  suspects_.emplace(id, std::move(sighting));
+  if (candidate.field.empty()) return;
+  last_suspicion_ = std::max(last_suspicion_, candidate.since);
+  suspects_.emplace(id, std::move(candidate));
 }
 
 Result<core::Claim> UnknownFields::parse_claim(const nlohmann::json& object, kube::MonoTime now) {
@@ -42,29 +42,29 @@ Result<core::Claim> UnknownFields::parse_claim(const nlohmann::json& object, kub
 }
 
 bool UnknownFields::begin_read(kube::MonoTime now) {
-  const auto pause = last_suspicion_ > read_begun_ ? read_for_suspects : read_for_changes;
+  const auto pause = last_suspicion_ > read_begun_ ? read_interval_new_suspect : read_interval;
   if (suspects_.empty() || now < read_begun_ + pause) return false;
   read_begun_ = now;
   return true;
 }
 
-std::vector<kube::NamespacedName> UnknownFields::on_schemas(core::KindSchemas schemas, kube::MonoTime asked) {
-  if (asked < schemas_asked_) return {};
+std::vector<kube::NamespacedName> UnknownFields::on_schemas(core::KindSchemas schemas, kube::MonoTime requested_at) {
+  if (requested_at < schemas_requested_at_) return {};
   schemas_ = std::move(schemas);
-  schemas_asked_ = asked;
+  schemas_requested_at_ = requested_at;
   std::vector<kube::NamespacedName> primitives;
   for (auto& [id, suspect] : suspects_) {
-    const auto read = suspect.since <= asked ? core::CrdRead::after_object : core::CrdRead::before_object;
+    const auto read = suspect.since <= requested_at ? core::CrdRead::after_object : core::CrdRead::before_object;
     suspect.field = core::first_unknown(*suspect.spec, schemas_for(id), read);
     if (primitives.empty() || primitives.back() != id.first) primitives.push_back(id.first);
   }
-  std::erase_if(suspects_, [](const auto& one) { return one.second.field.empty(); });
+  std::erase_if(suspects_, [](const auto& item) { return item.second.field.empty(); });
   return primitives;
 }
 
 void UnknownFields::forget_gone_claims() {
-  std::erase_if(suspects_, [this](const auto& one) {
-    const auto& [id, suspect] = one;
+  std::erase_if(suspects_, [this](const auto& item) {
+    const auto& [id, suspect] = item;
     return !id.second.empty() && claims_.known(suspect.claim_key, id.second) == nullptr;
   });
 }
@@ -74,28 +74,30 @@ void UnknownFields::forget(const kube::NamespacedName& primitive) {
   checked_specs_.forget(primitive);
 }
 
-UnknownFields::Findings UnknownFields::look_at(Entry& entry, const std::function<Role(const core::Claim&)>& role_of,
-                                               kube::MonoTime now) {
-  const Id own{entry.name, {}};
+UnknownFields::Findings UnknownFields::findings_for(Entry& entry,
+                                                    const std::function<Role(const core::Claim&)>& role_of,
+                                                    kube::MonoTime now) {
+  const Id primitive_id{entry.name, {}};
   if (auto& checked = checked_specs_[entry]; checked != entry.primitive->spec) {
     checked = entry.primitive->spec;
-    check(own, *entry.primitive->object, {{}, 0, now});
+    check(primitive_id, *entry.primitive->object, {{}, 0, now});
   }
   Findings findings;
-  for (auto one = suspects_.lower_bound(own); one != suspects_.end() && one->first.first == entry.name; ++one) {
-    const auto& [id, suspect] = *one;
+  for (auto item = suspects_.lower_bound(primitive_id); item != suspects_.end() && item->first.first == entry.name;
+       ++item) {
+    const auto& [id, suspect] = *item;
     auto* known = claims_.known(suspect.claim_key, id.second);
-    const Role role = known != nullptr ? role_of(known->claim) : id == own ? Role::counts : Role::none;
+    const Role role = known != nullptr ? role_of(known->claim) : id == primitive_id ? Role::counts : Role::none;
     if (role == Role::none) continue;
-    const bool is_certain = suspect.since <= schemas_asked_ || now >= suspect.since + longest_suspicion;
-    entry.wake_by(now + (is_certain ? read_for_changes : read_for_suspects));
+    const bool is_certain = suspect.since <= schemas_requested_at_ || now >= suspect.since + max_schema_wait;
+    entry.requeue_at(now + (is_certain ? read_interval : read_interval_new_suspect));
     const auto uses = core::uses_unknown(suspect.field, kind_, schemas_for(id).served_by);
     if (role == Role::waits) {
       if (is_certain) findings.waiting.emplace_back(known, "the claim " + uses);
       continue;
     }
-    const auto who = id == own ? "the " + kind_.names.kind : "the claim " + suspect.claim_key;
-    return {is_certain ? who + " " + uses : std::string{}, {}};
+    const auto subject = id == primitive_id ? "the " + kind_.names.kind : "the claim " + suspect.claim_key;
+    return {is_certain ? subject + " " + uses : std::string{}, {}};
   }
   return findings;
 }

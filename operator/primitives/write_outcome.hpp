@@ -6,7 +6,7 @@
 
 namespace konductor::engine {
 
-/// The outcome of a write, as its answer shows it.
+/// The outcome of a write, according to its response.
 enum class WriteOutcome {
   stored,
   gone,      // the object does not exist
@@ -15,7 +15,7 @@ enum class WriteOutcome {
   failed     // perhaps executed; it is worth sending again
 };
 
-/// `answer` is the stored object, or the Error if there is none.
-[[nodiscard]] WriteOutcome outcome_of(const Result<nlohmann::json>& answer);
+/// `response` is the stored object, or the Error of the request.
+[[nodiscard]] WriteOutcome outcome_of(const Result<nlohmann::json>& response);
 
 }  // namespace konductor::engine

@@ -42,30 +42,31 @@
 namespace konductor::engine {
 namespace {
 
-constexpr int wrong_start = 2;
+constexpr int startup_failure = 2;
 
-int complain(const Error& error) {
+int fail_startup(const Error& error) {
   std::fprintf(stderr, "konductor: %s\n", error.detail.c_str());
-  return wrong_start;
+  return startup_failure;
 }
 
 int exit_code_of(const Result<void>& done) {
-  return done ? 0 : complain(done.error());
+  return done ? 0 : fail_startup(done.error());
 }
 
+/// Loads the plugins, and logs which were loaded or refused. It is an Error if none was loaded.
 Result<core::PluginRegistry> load(const Options& options, const kube::Environment& environment) {
-  const auto folders =
+  const auto directories =
       core::plugin_directories(options.plugin_dirs, options.trusted_plugin_dirs,
                                environment.variable("KONDUCTOR_PLUGIN_DIR").value_or(""), kube::executable_path());
-  auto registry = core::load_plugins(folders, kube::thread_now);
+  auto registry = core::load_plugins(directories, kube::thread_now);
   if (!registry) return registry;
   for (const auto& refused : registry->refused)
     spdlog::log(refused.is_replaced ? spdlog::level::warn : spdlog::level::err, "plugin refused: {}", refused.reason);
-  for (const auto& folder : registry->empty)
-    spdlog::warn("there is no plugin in {}: no file there ends in .so", folder);
+  for (const auto& directory : registry->empty)
+    spdlog::warn("there is no plugin in {}: no file there ends in .so", directory);
   if (registry->loaded.empty()) {
     std::string where;
-    for (const auto& folder : folders) where += (where.empty() ? "" : ", ") + folder.path.string();
+    for (const auto& directory : directories) where += (where.empty() ? "" : ", ") + directory.path.string();
     return Error{Errc::bad_config,
                  "no plugin could be loaded from " + where + ": give --plugin-dir, or see kondctl plugin list", 0};
   }
@@ -78,18 +79,18 @@ int print_manifests(const Options& options, const core::PluginRegistry& registry
                     std::span<const jobs::WorkloadType> types) {
   if (options.plugin) {
     const auto text = plugin_manifests(*options.plugin, registry.kinds(), options.guards, types);
-    return text ? print_result(*text) : complain(text.error());
+    return text ? print_result(*text) : fail_startup(text.error());
   }
   const bool names_types = !options.workloads.empty() || !options.workload_files.empty();
   if (names_types && !options.jobs)
-    return complain({Errc::bad_config, "--workloads and --workload-types need --jobs role or --jobs workloads"});
+    return fail_startup({Errc::bad_config, "--workloads and --workload-types need --jobs role or --jobs workloads"});
   if (!names_types && options.jobs == jobs::JobManifests::workloads)
-    return complain({Errc::bad_config, "--jobs workloads needs --workloads or --workload-types"});
+    return fail_startup({Errc::bad_config, "--jobs workloads needs --workloads or --workload-types"});
   // A tool that prunes would delete the CRDs of a plugin that is left out, and with them its objects.
   const auto missing = std::ranges::find(registry.refused, false, &core::RefusedPlugin::is_replaced);
   if (missing != registry.refused.end()) {
-    return complain({Errc::bad_config, "no manifests are printed, because they would lack the refused plugin " +
-                                           missing->file + ": correct or remove this file"});
+    return fail_startup({Errc::bad_config, "no manifests are printed, because they would lack the refused plugin " +
+                                               missing->file + ": correct or remove this file"});
   }
   const auto kinds = registry.kinds();
   if (options.pods) return print_result(jobs::pod_manifests(kinds));
@@ -103,7 +104,7 @@ std::size_t connections_for(const core::PluginRegistry& registry) {
   return 2 * std::size_t{KindSettings{}.parallel} * registry.kinds().size();
 }
 
-/// The operator's process.
+/// The operator's process: a KindRunner for each kind, and the watches and background checks that all kinds share.
 class App final : public core::ControllerProcess {
  public:
   /// `options` and `registry` must outlive this object.
@@ -119,8 +120,8 @@ class App final : public core::ControllerProcess {
     start_kinds();
     start_pods();
     // Without these two watches the operator still serves all claims of a primitive's own namespace.
-    namespaces_ = watch_for_all(core::namespace_watch(), namespaces_trouble_, &KindRunner::on_namespace);
-    crds_ = watch_for_all(crd_watch(), crds_trouble_, &KindRunner::on_crd);
+    namespaces_ = watch_for_all(core::namespace_watch(), namespaces_health_, &KindRunner::on_namespace);
+    crds_ = watch_for_all(crd_watch(), crds_health_, &KindRunner::on_crd);
     start_missing_plugins();
     installation_ = std::make_unique<InstallationCheck>(executor(), client(), pacer(), registry_.kinds());
     kube::run_in_background(executor(), installation_->run());
@@ -157,8 +158,8 @@ class App final : public core::ControllerProcess {
     const auto count = std::max<std::size_t>(kinds.size(), 1);
     settings.watches =
         static_cast<std::uint32_t>(std::clamp<std::size_t>(kube::raise_file_limit() / 2 / count, 8, 1000));
-    // A request contains what the operator knew when it made it. So only about a second's worth of requests may wait
-    // for the pacer. With fewer than 4 at a time, the Outbox could keep no room free for grants.
+    // A request reflects the state at the time it was made, so at most a second's worth of requests may wait for the
+    // pacer. With fewer than 4 slots, the Outbox could not keep one free for grants.
     if (options_.kube_api_qps > 0) {
       const auto share = static_cast<std::size_t>(options_.kube_api_qps) / count;
       settings.parallel = static_cast<std::uint32_t>(std::clamp<std::size_t>(share, 4, settings.parallel));
@@ -179,14 +180,14 @@ class App final : public core::ControllerProcess {
     pods.field_selector = core::running_pods;
     pods.metadata_only = true;
     pods.by_page = true;
-    pods_ = watch_for_all(pods, pods_trouble_, &KindRunner::on_pod);
+    pods_ = watch_for_all(pods, pods_health_, &KindRunner::on_pod);
   }
 
-  /// Starts a watch whose events all kinds get.
-  std::unique_ptr<kube::WatchDriver> watch_for_all(const kube::WatchSettings& settings, core::WatchHealth& trouble,
+  /// Starts a watch, and passes its events to all KindRunners.
+  std::unique_ptr<kube::WatchDriver> watch_for_all(const kube::WatchSettings& settings, core::WatchHealth& health,
                                                    void (KindRunner::*sink)(const kube::ViewEvent&)) {
-    const auto feed = [this, &trouble, sink](const kube::ViewEvent& event) {
-      trouble.see(event);
+    const auto feed = [this, &health, sink](const kube::ViewEvent& event) {
+      health.see(event);
       for (auto& runner : runners_) (*runner.*sink)(event);
     };
     auto watch = std::make_unique<kube::WatchDriver>(executor(), client(), settings, feed);
@@ -208,13 +209,13 @@ class App final : public core::ControllerProcess {
   [[nodiscard]] std::string why_not_ready() const override {
     std::string why;
     for (const auto& problem : connection_problems()) why += problem + "\n";
-    if (!pods_trouble_.why().empty()) why += "pods: " + pods_trouble_.why() + "\n";
+    if (!pods_health_.why().empty()) why += "pods: " + pods_health_.why() + "\n";
     for (const auto& runner : runners_) {
       const auto name = runner->machine().kind().display_name();
       const auto problem = runner->problem();
       if (!problem.empty()) {
         why += name + ": " + problem + "\n";
-      } else if (pods_trouble_.why().empty() && !runner->machine().synced()) {
+      } else if (pods_health_.why().empty() && !runner->machine().synced()) {
         why += name + ": not listed yet\n";
       }
     }
@@ -222,22 +223,22 @@ class App final : public core::ControllerProcess {
   }
 
   [[nodiscard]] std::string metrics() const override {
-    Metrics numbers;
-    numbers.leading = may_lead();
-    numbers.synced = why_not_ready().empty();
-    numbers.throttled = throttled();
+    Metrics result;
+    result.leading = may_lead();
+    result.synced = why_not_ready().empty();
+    result.throttled = throttled();
     for (const auto& runner : runners_) {
       const auto& machine = runner->machine();
       const auto& kind = machine.kind();
       // Two series must not have the same labels.
-      const bool is_taken = std::ranges::count(numbers.kinds, kind.names.kind, &KindMetrics::kind) > 0;
+      const bool is_taken = std::ranges::count(result.kinds, kind.names.kind, &KindMetrics::kind) > 0;
       const auto label = kind.yields_name || is_taken ? kind.names.kind + "." + kind.group : kind.names.kind;
       const auto serial = machine.statistics().serial();
       const auto scraped = std::exchange(scraped_.try_emplace(label, serial).first->second, serial);
-      numbers.kinds.push_back(metrics_of(machine, label, client().now(), scraped));
+      result.kinds.push_back(metrics_of(machine, label, client().now(), scraped));
     }
-    for (const auto& refused : registry_.refused) numbers.refused_plugins.push_back(refused.file);
-    return render(numbers);
+    for (const auto& refused : registry_.refused) result.refused_plugins.push_back(refused.file);
+    return render(result);
   }
 
   const Options& options_;
@@ -247,11 +248,11 @@ class App final : public core::ControllerProcess {
   std::unique_ptr<kube::WatchDriver> pods_;
   std::unique_ptr<MissingPluginRunner> missing_plugins_;
   std::unique_ptr<InstallationCheck> installation_;
-  core::WatchHealth pods_trouble_;
+  core::WatchHealth pods_health_;
   std::unique_ptr<kube::WatchDriver> namespaces_;
-  core::WatchHealth namespaces_trouble_;
+  core::WatchHealth namespaces_health_;
   std::unique_ptr<kube::WatchDriver> crds_;
-  core::WatchHealth crds_trouble_;
+  core::WatchHealth crds_health_;
 };
 
 Result<void> run_controller(const Options& options, core::PluginRegistry& registry,
@@ -289,9 +290,9 @@ int run(const Options& options) {
   // A login plugin may print a code that somebody has to type in. The operator shows it if its stderr is a terminal.
   environment.terminal_access.shows_stderr = isatty(STDERR_FILENO) == 1;
   auto types = jobs::read_workload_types(options.workloads, options.workload_files);
-  if (!types) return complain(types.error());
+  if (!types) return fail_startup(types.error());
   auto registry = load(options, environment);
-  if (!registry) return complain(registry.error());
+  if (!registry) return fail_startup(registry.error());
   if (options.task == Task::manifests) return print_manifests(options, *registry, *types);
   if (options.task == Task::stage_check) return exit_code_of(check_staged(*registry, options.trusted_plugin_dirs));
   return exit_code_of(run_controller(options, *registry, std::move(*types), environment));

@@ -40,21 +40,21 @@ boost::asio::awaitable<std::optional<core::KindSchemas>> CrdCheck::run() {
   std::string problem;
   std::string newer;
   core::KindSchemas schemas;
-  for (const auto place : {core::ResourceRole::primitive, core::ResourceRole::claim}) {
-    if (place == core::ResourceRole::claim && kind_.mode == core::Mode::observed) continue;
-    const auto name = core::crd_name(place == core::ResourceRole::primitive ? kind_.names : kind_.claim, kind_.group);
+  for (const auto role : {core::ResourceRole::primitive, core::ResourceRole::claim}) {
+    if (role == core::ResourceRole::claim && kind_.mode == core::Mode::observed) continue;
+    const auto name = core::crd_name(role == core::ResourceRole::primitive ? kind_.names : kind_.claim, kind_.group);
     const auto request = kube::get(core::crd_resource(), kube::NamespacedName{"", name});
-    const auto answer = co_await client_.send(request, crd_deadline);
-    const auto crd = kube::parse_response(answer, "get the CRD " + name);
+    const auto response = co_await client_.send(request, crd_deadline);
+    const auto crd = kube::parse_response(response, "get the CRD " + name);
     if (!crd) {
       problem = crd.error().detail;
       if (crd.error().code == Errc::not_found) problem += std::string(": run ") + core::apply_manifests;
       break;
     }
-    problem = core::why_not_served(*crd, kind_, place);
+    problem = core::why_not_served(*crd, kind_, role);
     if (!problem.empty()) break;
-    if (newer.empty()) newer = core::what_is_newer(*crd, kind_, place);
-    (place == core::ResourceRole::claim ? schemas.claim : schemas.primitive) = core::spec_schemas(*crd, kind_, place);
+    if (newer.empty()) newer = core::what_is_newer(*crd, kind_, role);
+    (role == core::ResourceRole::claim ? schemas.claim : schemas.primitive) = core::spec_schemas(*crd, kind_, role);
   }
   const std::string& line = problem.empty() ? newer : problem;
   if (std::exchange(logged_, line) != line && !line.empty())

@@ -13,7 +13,7 @@
 
 namespace konductor::engine {
 
-/// The watch whose events CrdCheck::note_change() takes.
+/// Returns the settings of the watch whose events CrdCheck::note_change() takes.
 [[nodiscard]] kube::WatchSettings crd_watch();
 
 /// Finds out whether the API server serves the CRDs of a kind, with all fields that the operator stores.

@@ -44,11 +44,11 @@ void InstallationCheck::stop() {
 }
 
 asio::awaitable<void> InstallationCheck::run() {
-  const auto waiting = asio::as_tuple(asio::use_awaitable);
+  const auto await_tuple = asio::as_tuple(asio::use_awaitable);
   std::string last_error;
   for (kube::Duration pause = before_first_check; !stopped_; pause = between_checks) {
     timer_.expires_after(pause);
-    co_await timer_.async_wait(waiting);
+    co_await timer_.async_wait(await_tuple);
     const auto installation = co_await read();
     if (stopped_) break;
     if (installation) {
@@ -94,11 +94,11 @@ asio::awaitable<void> InstallationCheck::report(const jobs::Installation& instal
   }
 }
 
-asio::awaitable<Result<nlohmann::json>> InstallationCheck::send(const kube::Request& request, const char* doing) {
+asio::awaitable<Result<nlohmann::json>> InstallationCheck::send(const kube::Request& request, const char* operation) {
   if (!stopped_) co_await core::wait_for_pacer(pacer_);
   if (stopped_) co_return Error{Errc::unavailable, "not sent: the operator is shutting down", 0};
-  const auto answer = co_await client_.send(request, check_deadline);
-  co_return kube::parse_response(answer, doing);
+  const auto response = co_await client_.send(request, check_deadline);
+  co_return kube::parse_response(response, operation);
 }
 
 }  // namespace konductor::engine

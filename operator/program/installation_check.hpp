@@ -13,14 +13,13 @@
 
 #include <cstdint>
 #include <span>
-#include <string>
 #include <vector>
 
 namespace konductor::engine {
 
-/// Says in the log and in Events which plugins lack their rights or guards: soon after the start, and then every five
-/// minutes. A standby does so too, because in a rollout only the new replica has a new plugin. Client, pacer and
-/// executor must outlive it. Keep it until the event loop has ended.
+/// Reports in the log and in Events which plugins lack their RBAC rules or admission policies: soon after the start,
+/// and then every five minutes. A standby reports too, because in a rollout only the new replica has a new plugin.
+/// Client, pacer and executor must outlive this object, which must live until the event loop has ended.
 class InstallationCheck {
  public:
   InstallationCheck(const boost::asio::any_io_executor& executor, kube::KubeClient& client, kube::Pacer& pacer,
@@ -33,7 +32,7 @@ class InstallationCheck {
  private:
   boost::asio::awaitable<Result<jobs::Installation>> read();
   boost::asio::awaitable<void> report(const jobs::Installation& installation);
-  boost::asio::awaitable<Result<nlohmann::json>> send(const kube::Request& request, const char* doing);
+  boost::asio::awaitable<Result<nlohmann::json>> send(const kube::Request& request, const char* operation);
 
   kube::KubeClient& client_;
   kube::Pacer& pacer_;

@@ -20,7 +20,7 @@ namespace {
 namespace asio = boost::asio;
 
 constexpr auto request_deadline = std::chrono::seconds{10};
-constexpr auto look_for_crds = std::chrono::seconds{2};
+constexpr auto crd_poll_interval = std::chrono::seconds{2};
 // Each timer is set this much later. If it fired too early, it would only have to be set again.
 constexpr auto oversleep = std::chrono::microseconds{500};
 
@@ -71,9 +71,9 @@ kube::WatchDriver::Consumer KindRunner::feed(Sink sink, Watched& watched) {
   return [this, sink, &watched](const kube::ViewEvent& event) {
     using Kind = kube::ViewEvent::Kind;
     const kube::Now now = client_.now();
-    watched.trouble.see(event);
+    watched.health.see(event);
     if (event.kind == Kind::begin || event.kind == Kind::synced) watched.is_listing = event.kind == Kind::begin;
-    if (history_) history_->hear(event.kind == Kind::begin || event.kind == Kind::failed, now.server);
+    if (history_) history_->on_watch_event(event.kind == Kind::begin || event.kind == Kind::failed, now.server);
     (machine_.*sink)(event, now);
     schedule();
   };
@@ -81,8 +81,8 @@ kube::WatchDriver::Consumer KindRunner::feed(Sink sink, Watched& watched) {
 
 std::string KindRunner::problem() const {
   if (!crds_.problem().empty()) return crds_.problem();
-  if (!primitives_.trouble.why().empty()) return primitives_.trouble.why();
-  if (!claims_.trouble.why().empty()) return claims_.trouble.why();
+  if (!primitives_.health.why().empty()) return primitives_.health.why();
+  if (!claims_.health.why().empty()) return claims_.health.why();
   return machine_.missing_permission();
 }
 
@@ -90,9 +90,9 @@ asio::awaitable<void> KindRunner::run() {
   while (!stopped_) {
     co_await read_crds();
     if (crds_.problem().empty()) break;
-    timer_.expires_after(look_for_crds);
-    const auto waiting = asio::as_tuple(asio::use_awaitable);
-    co_await timer_.async_wait(waiting);
+    timer_.expires_after(crd_poll_interval);
+    const auto await_tuple = asio::as_tuple(asio::use_awaitable);
+    co_await timer_.async_wait(await_tuple);
   }
   if (stopped_) co_return;
   if (machine_.kind().mode != core::Mode::observed) kube::run_in_background(executor_, claims_.watch.run());
@@ -100,10 +100,10 @@ asio::awaitable<void> KindRunner::run() {
 }
 
 asio::awaitable<void> KindRunner::read_crds() {
-  const auto asked = client_.now().mono;
+  const auto requested_at = client_.now().mono;
   const auto schemas = co_await crds_.run();
   if (!schemas) co_return;
-  machine_.on_schemas(*schemas, asked);
+  machine_.on_schemas(*schemas, requested_at);
   schedule();
 }
 
@@ -117,8 +117,8 @@ void KindRunner::on_namespace(const kube::ViewEvent& event) {
   schedule();
 }
 
-/// After a change of a CRD, the API server serves open watches by the former schema for a second or more. Their events
-/// lack the new fields, and no later event corrects them.
+/// After a change of a CRD, the API server serves open watches with the previous schema for a second or more. Their
+/// events lack the new fields, and no later event corrects them. So both watches list again.
 void KindRunner::on_crd(const kube::ViewEvent& event) {
   constexpr auto schema_is_served = std::chrono::milliseconds{500};
   if (!crds_.note_change(event) || !crds_.problem().empty()) return;
@@ -147,6 +147,7 @@ void KindRunner::schedule() {
   });
 }
 
+/// Runs one round of the machine, and carries out its requests, watches, log lines and timer.
 void KindRunner::pump() {
   if (stopped_) return;
   if (const bool may = may_lead_(); may != leading_) {
@@ -155,7 +156,7 @@ void KindRunner::pump() {
   }
   for (auto& outgoing : machine_.work(client_.now())) kube::run_in_background(executor_, send(std::move(outgoing)));
   if (machine_.begin_schema_read(client_.now().mono)) kube::run_in_background(executor_, read_crds());
-  follow_needs();
+  watch_dependencies();
   for (const auto& line : machine_.take_log()) write_log(line);
   log_history();
   set_timer();
@@ -163,20 +164,19 @@ void KindRunner::pump() {
 
 void KindRunner::log_history() {
   if (!history_) return;
-  const HistoryLog::Situation situation{
-      .leads = leading_,
-      .watches = machine_.synced() && primitives_.is_current() && claims_.is_current(),
-      .has_objects = machine_.has_objects()};
+  const HistoryLog::State state{.leads = leading_,
+                                .watches = machine_.synced() && primitives_.is_current() && claims_.is_current(),
+                                .has_objects = machine_.has_objects()};
   const kube::Now now = client_.now();
-  const std::string lines = history_->advance(machine_.take_history(), situation, now);
+  const std::string lines = history_->advance(machine_.take_history(), state, now);
   if (!lines.empty() && !core::log_verbatim(lines)) history_->on_dropped(now.mono);
 }
 
 core::ObservedWatches::Consumer KindRunner::observe() {
   return {.on_event =
               [this](const core::WatchTarget& target, const kube::ViewEvent& event) {
-                if (event.kind == kube::ViewEvent::Kind::failed || observed_trouble_.contains(target))
-                  observed_trouble_[target].see(event);
+                if (event.kind == kube::ViewEvent::Kind::failed || observed_health_.contains(target))
+                  observed_health_[target].see(event);
                 if (machine_.on_observed(target, event, client_.now())) schedule();
               },
           .on_types =
@@ -187,10 +187,10 @@ core::ObservedWatches::Consumer KindRunner::observe() {
               }};
 }
 
-void KindRunner::follow_needs() {
+void KindRunner::watch_dependencies() {
   const auto& targets = machine_.watch_targets();
   observed_.follow(targets, machine_.seeks_types());
-  std::erase_if(observed_trouble_, [&](const auto& known) { return !targets.contains(known.first); });
+  std::erase_if(observed_health_, [&](const auto& known) { return !targets.contains(known.first); });
 }
 
 void KindRunner::set_timer() {
@@ -212,10 +212,10 @@ asio::awaitable<void> KindRunner::send(Outgoing outgoing) {
     schedule();
     co_return;
   }
-  const auto answer = co_await client_.send(outgoing.request, request_deadline);
+  const auto response = co_await client_.send(outgoing.request, request_deadline);
   spdlog::debug("{} {} -> {}", kube::to_string(outgoing.request.method), outgoing.request.target,
-                answer ? std::to_string(answer->status) : answer.error().detail);
-  machine_.on_response(outgoing.id, answer, client_.now());
+                response ? std::to_string(response->status) : response.error().detail);
+  machine_.on_response(outgoing.id, response, client_.now());
   schedule();
 }
 

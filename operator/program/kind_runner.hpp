@@ -15,14 +15,13 @@
 
 #include <functional>
 #include <map>
-#include <memory>
 #include <optional>
 #include <string>
 
 namespace konductor::engine {
 
-/// Drives a KindMachine: feeds it events of its watches and of the Pods, sends its requests, and wakes it in time. It
-/// decides nothing. The client and the executor must outlive it. Keep it until the event loop has ended.
+/// Does the I/O of a KindMachine: passes it watch events, sends its requests, and runs its timer. It decides nothing.
+/// The client and the executor must outlive this object, which must live until the event loop has ended.
 class KindRunner {
  public:
   /// Calls `may_lead` before each round. While that returns false, the machine sends no requests. All runners share the
@@ -30,29 +29,27 @@ class KindRunner {
   KindRunner(boost::asio::any_io_executor executor, kube::KubeClient& client, kube::Pacer& pacer,
              core::KindDeclaration kind, const KindSettings& settings, std::function<bool()> may_lead);
 
-  /// Waits until the API server serves the kind's CRDs with all fields that are needed. Then runs the watches until
-  /// stop().
+  /// Waits until the API server serves the kind's CRDs with all required fields. Then runs the watches until stop().
   boost::asio::awaitable<void> run();
   void on_pod(const kube::ViewEvent& event);
   void on_namespace(const kube::ViewEvent& event);
   void on_crd(const kube::ViewEvent& event);
-  /// Call this when may_lead() may have changed its answer.
+  /// Call this when the result of may_lead() may have changed.
   void on_leadership_change() { schedule(); }
   void stop();
 
   [[nodiscard]] const KindMachine& machine() const { return machine_; }
-  /// Returns why the kind is not served, why its views may be out of date, or which right to write is missing. Empty if
-  /// all is well.
+  /// Returns why the kind is not served, why its views may be stale, or which permission is missing. Otherwise empty.
   [[nodiscard]] std::string problem() const;
 
  private:
   using Sink = void (KindMachine::*)(const kube::ViewEvent&, kube::Now);
   struct Watched {
-    core::WatchHealth trouble;
+    core::WatchHealth health;
     kube::WatchDriver watch;
     bool is_listing = false;
 
-    [[nodiscard]] bool is_current() const { return !is_listing && trouble.why().empty(); }
+    [[nodiscard]] bool is_current() const { return !is_listing && health.why().empty(); }
   };
 
   kube::WatchDriver::Consumer feed(Sink sink, Watched& watched);
@@ -63,7 +60,7 @@ class KindRunner {
   void log_history();
   void set_timer();
   core::ObservedWatches::Consumer observe();
-  void follow_needs();
+  void watch_dependencies();
 
   boost::asio::any_io_executor executor_;
   kube::KubeClient& client_;
@@ -76,7 +73,7 @@ class KindRunner {
   Watched claims_;
   kube::BootTimer timer_;
   core::ObservedWatches observed_;
-  std::map<core::WatchTarget, core::WatchHealth> observed_trouble_;
+  std::map<core::WatchTarget, core::WatchHealth> observed_health_;
   bool leading_ = false;
   bool scheduled_ = false;
   bool stopped_ = false;

@@ -34,7 +34,7 @@ std::vector<nlohmann::json> objects_of_kinds(std::span<const core::KindDeclarati
   for (const auto& own : core::by_plugin(kinds)) {
     core::append_objects(objects, core::plugin_roles(own));
     core::append_objects(objects, core::plugin_policies(own));
-    // The operator does not ask for this policy: a plugin with the manifests of a former release works without it.
+    // InstallationCheck does not require this policy: a plugin with the manifests of an earlier release works too.
     core::append_objects(objects, core::of_plugin(own.front(), core::deletion_hints(own)));
   }
   return objects;

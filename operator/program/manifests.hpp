@@ -15,7 +15,7 @@ namespace konductor::engine {
 /// YAML documents. The CRDs come first, then the roles and policies of each plugin, then those that all share.
 std::string manifests(std::span<const core::KindDeclaration> kinds);
 
-/// Returns the output of `konductor manifests --guards LEVEL`: the guards of these kinds, as YAML documents.
+/// Returns the output of `konductor manifests --guards LEVEL`: the admission policies that protect these kinds' claims.
 std::string guard_manifests(std::span<const core::KindDeclaration> kinds, core::GuardLevel level);
 
 /// Returns the output of `konductor manifests --plugin NAME`: all that this plugin needs, and no object that another

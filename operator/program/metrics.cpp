@@ -3,7 +3,6 @@
 #include "core/drivers/exposition.hpp"
 #include "operator/program/object_metrics.hpp"
 
-#include <cstdint>
 #include <map>
 #include <string_view>
 #include <utility>
@@ -69,7 +68,7 @@ KindMetrics metrics_of(const KindMachine& machine, std::string label, kube::Now 
                       .version = kind.plugin_version,
                       .counters = machine.counters(),
                       .has_limit = kind.scales(),
-                      .objects = statistics.numbers(now.server, scraped),
+                      .objects = statistics.object_metrics(now.server, scraped),
                       .mode = kind.mode,
                       .is_held = kind.mode == core::Mode::granted && !kind.consumes()};
   // Before all lists have come, each object seems to be missing.

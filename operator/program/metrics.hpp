@@ -15,17 +15,18 @@ struct KindMetrics {
   std::string plugin;
   std::string version;
   KindMachine::Counters counters;
-  bool has_limit = false;  // the kind has a scale, so the host knows each object's limit
-  std::vector<ObjectNumbers> objects = {};
+  bool has_limit = false;  // the kind has a scale subresource, which gives each object's limit
+  std::vector<ObjectMetrics> objects = {};
   std::vector<BlockedObject> blocked = {};
   core::Mode mode = core::Mode::granted;
-  bool is_held = true;  // its claims keep what they are granted
+  bool is_held = true;  // grants are held until their release, and not consumed
 };
 
 /// `label` is the value of the label `kind`. `scraped` is Statistics::serial() at the last scrape.
 [[nodiscard]] KindMetrics metrics_of(const KindMachine& machine, std::string label, kube::Now now,
                                      std::uint64_t scraped);
 
+/// Everything that one scrape of /metrics reports.
 struct Metrics {
   bool leading = false;
   bool synced = false;

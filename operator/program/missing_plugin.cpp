@@ -9,7 +9,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <utility>
 
 namespace konductor::engine {
@@ -34,7 +33,8 @@ bool says_no_plugin(const Primitive& object) {
 
 }  // namespace
 
-std::map<std::string, std::set<std::string>> unserved_elsewhere(const json& crds, const std::set<std::string>& served) {
+std::map<std::string, std::set<std::string>> unserved_in_other_groups(const json& crds,
+                                                                      const std::set<std::string>& served) {
   std::map<std::string, std::set<std::string>> plurals;
   for (const auto& crd : list_in(crds, "items")) {
     const std::string& name = kube::text_at(crd, "metadata.name");
@@ -57,8 +57,8 @@ std::vector<UnservedType> types_without_plugin(const json& types, const std::str
     const std::string& name = kube::text_at(type, "name");
     const auto slash = name.find('/');
     if (slash == std::string::npos || name.substr(slash) != "/status") continue;
-    UnservedType one{kube::text_at(type, "kind"), name.substr(0, slash), group};
-    if (!served.contains(one.name())) found.push_back(std::move(one));
+    UnservedType unserved{kube::text_at(type, "kind"), name.substr(0, slash), group};
+    if (!served.contains(unserved.name())) found.push_back(std::move(unserved));
   }
   return found;
 }
@@ -74,24 +74,24 @@ std::vector<Primitive> primitives_in(const json& page) {
   return found;
 }
 
-NoPluginStep no_plugin_step(std::span<const Primitive> objects, const std::string& asked) {
-  const auto of_question = std::ranges::find(objects, asked, &Primitive::uid);
-  const bool has_asked = of_question != objects.end();
-  if (has_asked && kube::integer_at(*of_question->object, observed_generation) != not_observed)
+NoPluginStep no_plugin_step(std::span<const Primitive> objects, const std::string& probed_uid) {
+  const auto probed = std::ranges::find(objects, probed_uid, &Primitive::uid);
+  const bool has_probed = probed != objects.end();
+  if (has_probed && kube::integer_at(*probed->object, observed_generation) != not_observed)
     return {NoPluginStep::Action::leave, {}};
-  NoPluginStep step{has_asked ? NoPluginStep::Action::say : NoPluginStep::Action::ask, {}};
+  NoPluginStep step{has_probed ? NoPluginStep::Action::report : NoPluginStep::Action::probe, {}};
   for (const auto& object : objects)
     if (!object.deleting && !says_no_plugin(object)) step.objects.push_back(&object);
   return step;
 }
 
-kube::Request ask_who_serves(const UnservedType& type, const Primitive& object) {
+kube::Request probe_request(const UnservedType& type, const Primitive& object) {
   const json patch = {{"metadata", {{"resourceVersion", object.resource_version}, {"uid", object.uid}}},
                       {"status", {{"observedGeneration", not_observed}}}};
   return kube::merge_patch(type.resource(), object.name, patch, "status");
 }
 
-kube::Request say_no_plugin(const UnservedType& type, const Primitive& object, kube::WallTime server_now) {
+kube::Request no_plugin_request(const UnservedType& type, const Primitive& object, kube::WallTime server_now) {
   const std::string message =
       "this operator has no plugin for the kind " + type.kind +
       ", so no operator acts on this object; install the plugin and its manifests, and restart the operator";

@@ -14,9 +14,10 @@
 namespace konductor::engine {
 namespace {
 
+/// The metrics of one object, with the labels that all its series share.
 struct Row {
   std::string labels;  // begins with "{", and has no "}" yet
-  const ObjectNumbers* numbers;
+  const ObjectMetrics* values;
   const KindMetrics* kind;
 };
 
@@ -24,7 +25,7 @@ struct IntegerMetric {
   std::string_view name;
   std::string_view type;
   std::string_view help;
-  std::int64_t (*value)(const ObjectNumbers&);
+  std::int64_t (*value)(const ObjectMetrics&);
 };
 
 struct HistogramMetric {
@@ -40,22 +41,23 @@ constexpr std::string_view holder_expired_name = "konductor_object_holder_expire
 
 constexpr IntegerMetric integers[] = {
     {capacity_name, "gauge", "How much the object has, as its kind counts it",
-     [](const ObjectNumbers& one) { return one.usage.limit; }},
+     [](const ObjectMetrics& object) { return object.usage.limit; }},
     {used_name, "gauge", "How much of the capacity is held or spent",
-     [](const ObjectNumbers& one) { return one.usage.used; }},
+     [](const ObjectMetrics& object) { return object.usage.used; }},
     {limit_name, "gauge", "Units that may be held at once, of kinds that kubectl can scale",
-     [](const ObjectNumbers& one) { return one.limit; }},
-    {"konductor_object_in_use", "gauge", "Units that are held", [](const ObjectNumbers& one) { return one.in_use; }},
+     [](const ObjectMetrics& object) { return object.limit; }},
+    {"konductor_object_in_use", "gauge", "Units that are held",
+     [](const ObjectMetrics& object) { return object.in_use; }},
     {"konductor_object_grants_total", "counter", "Claims granted",
-     [](const ObjectNumbers& one) { return static_cast<std::int64_t>(one.totals->grants); }},
+     [](const ObjectMetrics& object) { return static_cast<std::int64_t>(object.totals->grants); }},
     {"konductor_object_denials_total", "counter", "Claims denied",
-     [](const ObjectNumbers& one) { return static_cast<std::int64_t>(one.totals->denials); }},
+     [](const ObjectMetrics& object) { return static_cast<std::int64_t>(object.totals->denials); }},
     {"konductor_object_expiries_total", "counter", "Claims ended by their TTL or by the end of their Pod",
-     [](const ObjectNumbers& one) { return static_cast<std::int64_t>(one.totals->expiries); }},
+     [](const ObjectMetrics& object) { return static_cast<std::int64_t>(object.totals->expiries); }},
     {"konductor_object_unrenewed_total", "counter", "Holders whose TTL expired although their Pod was running",
-     [](const ObjectNumbers& one) { return static_cast<std::int64_t>(one.totals->unrenewed); }},
+     [](const ObjectMetrics& object) { return static_cast<std::int64_t>(object.totals->unrenewed); }},
     {holder_expired_name, "gauge", "1 while a Pod runs whose claim has expired; absent otherwise",
-     [](const ObjectNumbers& one) { return one.holder_expired; }},
+     [](const ObjectMetrics& object) { return object.holder_expired; }},
 };
 
 constexpr HistogramMetric histograms[] = {
@@ -92,16 +94,16 @@ std::vector<Row> rows_of(std::span<const KindMetrics> kinds) {
   const kube::NamespacedName all_others;
   std::vector<Row> rows;
   for (const auto& kind : kinds)
-    for (const auto& one : kind.objects)
-      rows.push_back({labels_of(kind, one.name == nullptr ? all_others : *one.name), &one, &kind});
+    for (const auto& object : kind.objects)
+      rows.push_back({labels_of(kind, object.name == nullptr ? all_others : *object.name), &object, &kind});
   return rows;
 }
 
 /// An object without a limit is full as soon as it is held: claims can only wait for its holders.
-double utilization_of(const ObjectNumbers& one) {
-  const core::Usage& usage = one.usage;
+double utilization_of(const ObjectMetrics& object) {
+  const core::Usage& usage = object.usage;
   if (usage.limit > 0) return static_cast<double>(usage.used) / static_cast<double>(usage.limit);
-  return (usage.is_stated ? usage.used : one.in_use) > 0 ? 1 : 0;
+  return (usage.is_stated ? usage.used : object.in_use) > 0 ? 1 : 0;
 }
 
 /// Returns the label `le` of each bucket.
@@ -115,7 +117,7 @@ std::vector<std::string> bucket_labels() {
 
 void append_histogram(std::string& out, const HistogramMetric& metric, const Row& row) {
   static const auto buckets = bucket_labels();
-  const Histogram& times = row.numbers->totals->*metric.value;
+  const Histogram& times = row.values->totals->*metric.value;
   const std::string start = std::string(metric.name).append("_bucket").append(row.labels);
   std::uint64_t count = 0;  // a bucket in this format also counts all smaller times
   for (std::size_t i = 0; i < buckets.size(); ++i) {
@@ -127,38 +129,38 @@ void append_histogram(std::string& out, const HistogramMetric& metric, const Row
   append_series(out.append(metric.name), "_count", row.labels, count);
 }
 
-/// Claims also wait for objects that do not exist. An alert about their wait must not resolve when the object goes.
+/// Includes missing objects that claims wait for, so that an alert about a wait survives the object's deletion.
 void append_waits(std::string& out, std::span<const Row> rows, std::span<const KindMetrics> kinds) {
   const auto append = [&](std::string_view name, std::string_view help, const auto& value) {
     core::append_metric_header(out, name, "gauge", help);
-    for (const auto& row : rows) append_series(out, name, row.labels, value(*row.numbers));
+    for (const auto& row : rows) append_series(out, name, row.labels, value(*row.values));
     for (const auto& kind : kinds)
-      for (const auto& one : kind.blocked)
-        if (one.is_missing) append_series(out, name, labels_of(kind, one.name), value(one));
+      for (const auto& object : kind.blocked)
+        if (object.is_missing) append_series(out, name, labels_of(kind, object.name), value(object));
   };
   append("konductor_object_waiting", "Claims that wait; 1 while an object without claims is closed",
-         [](const auto& one) { return one.waiting; });
+         [](const auto& object) { return object.waiting; });
   append("konductor_object_oldest_wait_seconds", "Age of the longest of these waits; 0 if none waits",
-         [](const auto& one) { return seconds(one.oldest_wait); });
+         [](const auto& object) { return seconds(object.oldest_wait); });
 }
 
 void append_blocked(std::string& out, std::span<const KindMetrics> kinds) {
   constexpr std::string_view name = "konductor_object_blocked";
   core::append_metric_header(out, name, "gauge", "1 while this cause keeps the object from serving; absent otherwise");
   for (const auto& kind : kinds) {
-    for (const auto& one : kind.blocked) {
-      const auto labels = fmt::format(R"({},cause="{}",reason="{}")", labels_of(kind, one.name), one.blockage.cause,
-                                      core::escaped(one.blockage.reason));
-      append_series(out, name, labels, one.objects);
+    for (const auto& object : kind.blocked) {
+      const auto labels = fmt::format(R"({},cause="{}",reason="{}")", labels_of(kind, object.name),
+                                      object.blockage.cause, core::escaped(object.blockage.reason));
+      append_series(out, name, labels, object.objects);
     }
   }
 }
 
 bool has_series(const IntegerMetric& metric, const Row& row) {
   if (metric.name == limit_name) return row.kind->has_limit;
-  if (metric.name == holder_expired_name) return row.numbers->holder_expired > 0;
-  if (metric.name == capacity_name) return row.numbers->usage.has_limit();
-  return metric.name != used_name || row.numbers->usage.is_stated;
+  if (metric.name == holder_expired_name) return row.values->holder_expired > 0;
+  if (metric.name == capacity_name) return row.values->usage.has_limit();
+  return metric.name != used_name || row.values->usage.is_stated;
 }
 
 /// Returns about how many bytes the series have. Without this, a growing text of megabytes is copied several times.
@@ -178,20 +180,20 @@ void append_object_metrics(std::string& out, std::span<const KindMetrics> kinds)
   for (const auto& metric : integers) {
     core::append_metric_header(out, metric.name, metric.type, metric.help);
     for (const auto& row : rows)
-      if (has_series(metric, row)) append_series(out, metric.name, row.labels, metric.value(*row.numbers));
+      if (has_series(metric, row)) append_series(out, metric.name, row.labels, metric.value(*row.values));
   }
   constexpr std::string_view utilization = "konductor_object_utilization";
   core::append_metric_header(out, utilization, "gauge",
                              "The used part of the capacity; without a capacity 1 while it is held");
   for (const auto& row : rows)
-    if (row.numbers->name != nullptr) append_series(out, utilization, row.labels, utilization_of(*row.numbers));
+    if (row.values->name != nullptr) append_series(out, utilization, row.labels, utilization_of(*row.values));
   append_waits(out, rows, kinds);
   append_blocked(out, kinds);
   for (const auto& metric : histograms) {
     core::append_metric_header(out, metric.name, "histogram", metric.help);
     for (const auto& row : rows) {
       const bool is_never_held = metric.value == &ClaimTotals::held && !row.kind->is_held;
-      if (!is_never_held || row.numbers->totals->held.sum.count() > 0) append_histogram(out, metric, row);
+      if (!is_never_held || row.values->totals->held.sum.count() > 0) append_histogram(out, metric, row);
     }
   }
 }

@@ -15,7 +15,6 @@
 #include <cctype>
 #include <chrono>
 #include <fmt/format.h>
-#include <string>
 
 namespace konductor::engine {
 namespace {
@@ -23,10 +22,10 @@ namespace {
 using kube::Duration;
 using namespace std::chrono_literals;
 
-constexpr int most_per_second = 1'000'000;
-constexpr std::uint32_t most_objects = 100'000;
+constexpr int max_per_second = 1'000'000;
+constexpr std::uint32_t max_objects = 100'000;
 
-Error wrong(const std::string& why) {
+Error usage_error(const std::string& why) {
   return {Errc::bad_config, why + " (see konductor --help)", 0};
 }
 
@@ -43,20 +42,20 @@ struct DurationFlags {
   std::string withhold_grants = "0s";
 };
 
-Result<void> read(const char* flag, const std::string& text, Duration& into) {
+Result<void> parse_duration(const char* flag, const std::string& text, Duration& into) {
   const auto parsed = kube::parse_duration_with_days(text);
-  if (!parsed) return wrong(std::string(flag) + ": " + parsed.error().detail);
+  if (!parsed) return usage_error(std::string(flag) + ": " + parsed.error().detail);
   into = *parsed;
   return {};
 }
 
-/// Returns an empty text if the list has only names of other controllers' scheduling gates.
+/// A validator for CLI11. Returns an empty string if the list has only names of other controllers' scheduling gates.
 std::string why_not_other_gates(const std::string& list) {
-  const auto is_of_name = [](unsigned char c) {
+  const auto is_name_char = [](unsigned char c) {
     return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.' || c == '/';
   };
   for (const std::string& name : jobs::split_list(list)) {
-    if (jobs::parse_gate_name(name) || !std::ranges::all_of(name, is_of_name))
+    if (jobs::parse_gate_name(name) || !std::ranges::all_of(name, is_name_char))
       return fmt::format(
           "{} is not the name of another controller's scheduling gate. Copy it from the Pod's spec.schedulingGates",
           kube::quoted(name));
@@ -71,23 +70,23 @@ Result<void> check_election(const Options& options) {
   const std::string renew = text(DurationFlags::renew, options.renew_deadline);
   const std::string retry = text(DurationFlags::retry, options.retry_period);
   if (options.lease_duration < 1s || options.lease_duration > 1h || options.lease_duration % 1s != 0s)
-    return wrong(fmt::format("{} must be whole seconds from 1s to 1h, because the lock stores seconds", lease));
+    return usage_error(fmt::format("{} must be whole seconds from 1s to 1h, because the lock stores seconds", lease));
   if (options.renew_deadline >= options.lease_duration)
-    return wrong(
+    return usage_error(
         fmt::format("{} must be shorter than {}: a leader must stop before another replica takes over", renew, lease));
   if (options.retry_period >= options.renew_deadline)
-    return wrong(
+    return usage_error(
         fmt::format("{} must be shorter than {}: a leader needs several attempts to renew in that time", retry, renew));
   if (options.retry_period < 100ms)
-    return wrong(fmt::format("{} must be at least 100ms, because each renewal is a write", retry));
+    return usage_error(fmt::format("{} must be at least 100ms, because each renewal is a write", retry));
   return {};
 }
 
-Result<void> read(const DurationFlags& flags, Options& options) {
-  Result<void> done = read(DurationFlags::withhold, flags.withhold_grants, options.withhold_grants);
-  if (done) done = read(DurationFlags::lease, flags.lease_duration, options.lease_duration);
-  if (done) done = read(DurationFlags::renew, flags.renew_deadline, options.renew_deadline);
-  if (done) done = read(DurationFlags::retry, flags.retry_period, options.retry_period);
+Result<void> parse_flags(const DurationFlags& flags, Options& options) {
+  Result<void> done = parse_duration(DurationFlags::withhold, flags.withhold_grants, options.withhold_grants);
+  if (done) done = parse_duration(DurationFlags::lease, flags.lease_duration, options.lease_duration);
+  if (done) done = parse_duration(DurationFlags::renew, flags.renew_deadline, options.renew_deadline);
+  if (done) done = parse_duration(DurationFlags::retry, flags.retry_period, options.retry_period);
   if (done) done = check_election(options);
   return done;
 }
@@ -114,7 +113,7 @@ CLI::Option* add_reports(CLI::App& app, Options& options) {
                       ->capture_default_str();
   app.add_option("--metrics-objects", options.metrics_objects,
                  "How many objects of each kind get their own metrics; the others are summed up")
-      ->check(CLI::Range(0U, most_objects))
+      ->check(CLI::Range(0U, max_objects))
       ->capture_default_str();
   app.add_option("--log-level", options.log_level, "Log level: debug, info, warning or error")
       ->check(CLI::IsMember({"debug", "info", "warning", "error"}))
@@ -125,7 +124,7 @@ CLI::Option* add_reports(CLI::App& app, Options& options) {
   return metrics;
 }
 
-/// The words of the flags of `konductor manifests`.
+/// The unparsed values of the flags of `konductor manifests`.
 struct ManifestFlags {
   std::string guards;
   std::string jobs;
@@ -169,8 +168,8 @@ CLI::App* add_manifests(CLI::App& app, ManifestFlags& flags) {
   return manifests;
 }
 
-Result<void> read(const ManifestFlags& flags, Options& options) {
-  if (flags.guards == "off" && !flags.plugin) return wrong("--guards: off needs --plugin");
+Result<void> parse_flags(const ManifestFlags& flags, Options& options) {
+  if (flags.guards == "off" && !flags.plugin) return usage_error("--guards: off needs --plugin");
   options.plugin = flags.plugin;
   options.pods = flags.pods;
   if (flags.plugin ? flags.guards != "off" : !flags.guards.empty())
@@ -265,10 +264,10 @@ Result<Options> parse_options(int argc, const char* const* argv) {
       ->allow_extra_args(false);
   app.add_option("--kube-api-qps", options.kube_api_qps,
                  "Maximum requests per second to the API server, not counting watches and leader election; 0: no limit")
-      ->check(CLI::Range(0, most_per_second))
+      ->check(CLI::Range(0, max_per_second))
       ->capture_default_str();
   app.add_option("--kube-api-burst", options.kube_api_burst, "Maximum burst of requests to the API server")
-      ->check(CLI::Range(1, most_per_second))
+      ->check(CLI::Range(1, max_per_second))
       ->capture_default_str();
   ManifestFlags manifest_flags;
   auto* manifests = add_manifests(app, manifest_flags);
@@ -289,14 +288,15 @@ Result<Options> parse_options(int argc, const char* const* argv) {
     return options;
   } catch (const CLI::ParseError& error) {
     const std::vector<std::string> args(argv, argv + argc);
-    if (kube::has_kubeconfig_content(args)) return wrong(fmt::format("--kubeconfig: {}", kube::content_is_no_path));
-    return wrong(error.what());
+    if (kube::has_kubeconfig_content(args))
+      return usage_error(fmt::format("--kubeconfig: {}", kube::content_is_no_path));
+    return usage_error(error.what());
   }
-  if (const auto read_all = read(durations, options); !read_all) return read_all.error();
+  if (const auto parsed = parse_flags(durations, options); !parsed) return parsed.error();
   if (*manifests) options.task = Task::manifests;
   if (*jobs) options.task = Task::jobs;
   if (*jobs && metrics->count() == 0) options.metrics_address = default_jobs_metrics_address;
-  if (const auto read_all = read(manifest_flags, options); !read_all) return read_all.error();
+  if (const auto parsed = parse_flags(manifest_flags, options); !parsed) return parsed.error();
   if (*version) options.task = Task::version;
   return options;
 }

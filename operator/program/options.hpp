@@ -13,6 +13,7 @@
 
 namespace konductor::engine {
 
+/// What the command line selects. `run` is the operator itself; the others are subcommands.
 enum class Task { run, jobs, pods, manifests, stage_bundle, stage_self, stage_copy, stage_check, version, help };
 
 /// Not the operator's port, so that all three programs can run on one host.
@@ -24,13 +25,13 @@ struct Options : core::ControllerOptions {
   Task task = Task::run;
   std::string help;                              // the text to print for Task::help
   std::vector<std::string> plugin_dirs;          // empty: $KONDUCTOR_PLUGIN_DIR, or else beside the program
-  std::vector<std::string> trusted_plugin_dirs;  // added to those, whoever can write to them
-  std::uint32_t metrics_objects = 1000;          // so many objects of each kind have series of their own
+  std::vector<std::string> trusted_plugin_dirs;  // more directories, whose owner and mode are not checked
+  std::uint32_t metrics_objects = 1000;          // max. objects of each kind with series of their own
   std::string log_level = "info";
   std::string log_format = "text";
   kube::Duration withhold_grants{0};
   std::vector<std::string> cluster_types;   // the cluster-scoped types that decisions may see
-  std::vector<std::string> workloads;       // each is a list of built-in types, as it was typed
+  std::vector<std::string> workloads;       // comma-separated lists of built-in types
   std::vector<std::string> workload_files;  // paths of files with more types
   bool allow_unconfined = false;            // for Task::pods
   std::vector<std::string> later_gates;     // for Task::pods

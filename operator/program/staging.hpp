@@ -20,7 +20,7 @@ namespace konductor::engine {
 /// Copies a file, so that all users can read and run it. Replaces `to`, because an init container can run again.
 [[nodiscard]] Result<void> stage_file(const std::filesystem::path& from, const std::filesystem::path& to);
 
-/// Returns an Error if a plugin of these directories was refused. A rollout then stops, and the former Pods stay.
+/// Returns an Error if a plugin of these directories was refused. A rollout then stops, and the previous Pods stay.
 [[nodiscard]] Result<void> check_staged(const core::PluginRegistry& registry, std::span<const std::string> directories);
 
 }  // namespace konductor::engine

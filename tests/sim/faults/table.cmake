@@ -57,15 +57,15 @@ konductor_fault(NAME expiry_from_creation SOURCE core/model/upkeep.cpp BOUND 10 
   MEANS "who waited long holds for a short time only, whatever its TTL")
 konductor_fault(NAME dead_pod_holds SOURCE core/model/upkeep.cpp WORLD aging BOUND 30 FINDS "Pod is gone, and it holds still"
   MEANS "the place of a Pod that has finished is free only when its TTL is over")
-konductor_fault(NAME expiry_by_wall_clock SOURCE operator/engine/claim_keeper.cpp BOUND 10
+konductor_fault(NAME expiry_by_wall_clock SOURCE operator/engine/claim_reconciler.cpp BOUND 10
   FINDS "after the last sign|holder believes|longer than its TTL, and it holds still"
   MEANS "a holder whose machine's clock is behind loses its place, and one that is silent keeps it")
 konductor_fault(NAME cold_start_expires SOURCE operator/engine/kind_machine.cpp BOUND 10
   FINDS "after the last sign|holder believes" MEANS "each restart of the operator takes the place of who holds")
-konductor_fault(NAME silent_pod_holder_freed SOURCE operator/engine/claim_keeper.cpp WORLD lasting BOUND 10
+konductor_fault(NAME silent_pod_holder_freed SOURCE operator/engine/claim_reconciler.cpp WORLD lasting BOUND 10
   FINDS "after the last sign|holder believes"
   MEANS "a Pod that works for longer than a TTL loses the place that it was given until its end")
-konductor_fault(NAME expired_holder_forgotten SOURCE operator/engine/claim_keeper.cpp BOUND 20 FINDS "the object is silent"
+konductor_fault(NAME expired_holder_forgotten SOURCE operator/engine/claim_reconciler.cpp BOUND 20 FINDS "the object is silent"
   MEANS "after the clean-up of its expired claim, a Pod works beyond the limit and nothing says so")
 konductor_fault(NAME release_on_event_only SOURCE operator/claims/pod_tracker.cpp WORLD lasting BOUND 150
   FINDS "Pod is gone, and it holds still|at rest"
@@ -93,11 +93,11 @@ konductor_fault(NAME renewed_while_asked_back SOURCE kondctl/protocol/hold/hold_
   MEANS "a holder takes the answer that shows it asked back for a renewal, and works on after its deadline")
 
 # Of claims of several namespaces that use one primitive.
-konductor_fault(NAME deleted_namespace_is_free SOURCE operator/policies/namespace_keeper.cpp WORLD namespaces BOUND 20
+konductor_fault(NAME deleted_namespace_is_free SOURCE operator/policies/terminating_namespaces.cpp WORLD namespaces BOUND 20
   FINDS ${over_granted} MEANS "while a namespace is being deleted, the next holder starts beside its Pods, which still work")
-konductor_fault(NAME deleted_namespace_forgotten SOURCE operator/policies/namespace_keeper.cpp WORLD namespaces BOUND 100
+konductor_fault(NAME deleted_namespace_forgotten SOURCE operator/policies/terminating_namespaces.cpp WORLD namespaces BOUND 100
   FINDS ${over_granted} MEANS "the same, if another operator takes over before these Pods have ended")
-konductor_fault(NAME deleted_namespace_asked_early SOURCE operator/policies/namespace_keeper.cpp WORLD lagging BOUND 5
+konductor_fault(NAME deleted_namespace_asked_early SOURCE operator/policies/terminating_namespaces.cpp WORLD lagging BOUND 5
   FINDS ${over_granted} MEANS "a new leader takes a claim that it has not seen yet for released, and its place for free")
 konductor_fault(NAME every_namespace_allowed SOURCE core/model/allowed_namespaces.cpp WORLD namespaces BOUND 20
   FINDS "namespace that is not allowed" MEANS "a semaphore for a few namespaces serves all others, too")
@@ -109,7 +109,7 @@ konductor_fault(NAME finished_before_stored SOURCE operator/policies/granted_pol
 konductor_fault(NAME done_without_asking SOURCE operator/policies/granted_policy.cpp WORLD once BOUND 300
   FINDS "without a recorded success|before its success is stored"
   MEANS "just after a reset, kondctl once run exits with 0 and runs nothing")
-konductor_fault(NAME reported_holder_expires SOURCE operator/engine/claim_keeper.cpp WORLD once BOUND 100
+konductor_fault(NAME reported_holder_expires SOURCE operator/engine/claim_reconciler.cpp WORLD once BOUND 100
   FINDS "ends in no other way" MEANS "a success is lost if its Pod ends before the operator has recorded it")
 konductor_fault(NAME unknown_item_is_free SOURCE plugins/pool/decide.cpp WORLD pool BOUND 40 FINDS "has two holders"
   MEANS "while a namespace is being deleted, the item of one of its Pods is given to another")

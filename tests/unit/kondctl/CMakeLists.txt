@@ -84,7 +84,7 @@ konductor_test(NAME unit_kondctl_views
 # The operator writes what kondctl reads, so both sides are one suite.
 konductor_test(NAME unit_history
   SOURCES
-    ../operator/history/recorder_test.cpp
+    ../operator/history/history_recorder_test.cpp
     history/collector_test.cpp
     history/log_reader_test.cpp
   LINK konductor_test_objects konductor::kondctl_history konductor::operator_history)

@@ -29,10 +29,10 @@ konductor_test(NAME unit_engine
     policies/binding_test.cpp
     policies/ledger_rebase_test.cpp
     primitives/due_queue_test.cpp
-    primitives/endless_changes_test.cpp
+    primitives/hot_loop_detector_test.cpp
     primitives/next_step_test.cpp
     primitives/outbox_test.cpp
-    primitives/refusals_test.cpp
+    primitives/forbidden_tracker_test.cpp
     primitives/write_outcome_test.cpp
   LINK konductor_test_objects konductor::operator_engine)
 

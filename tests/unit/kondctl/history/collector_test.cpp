@@ -73,7 +73,7 @@ TEST(History, a_restart_is_a_gap_in_which_an_end_is_unknown) {
 TEST(History, a_broken_watch_and_a_suspension_cover_nothing) {
   Replica leader("a", true, 100);
   leader.pass(120);
-  leader.log.hear(true, wall(150));
+  leader.log.on_watch_event(true, wall(150));
   leader.pass(160);
   leader.pass(170);
   leader.leads = false;
@@ -109,7 +109,7 @@ TEST(History, tells_namesakes_of_two_namespaces_apart) {
   for (const std::string ns : {"ns", "team"}) {
     engine::HistoryEntry grant{core::HistoryEvent::granted, wall(110), {}};
     core::append_fields(
-        grant.members,
+        grant.fields,
         {.object = "ns/w", .claim = ns + "/c", .uid = ns, .holder = "job/deploy", .units = 1, .granted_at = wall(110)});
     leader.pass(110, {grant});
   }

@@ -22,14 +22,14 @@ inline kube::WallTime wall(std::int64_t seconds) {
 inline engine::HistoryEntry entry(core::HistoryEvent event, const std::string& holder, std::int64_t granted,
                                   std::int64_t at, std::int64_t token = 0) {
   engine::HistoryEntry made{event, wall(at), {}};
-  core::append_fields(made.members, {.object = "ns/w",
-                                     .uid = "uid-" + holder,
-                                     .holder = holder,
-                                     .units = 1,
-                                     .token = token,
-                                     .requested_at = wall(granted - 3),
-                                     .granted_at = wall(granted),
-                                     .end = event == core::HistoryEvent::ended ? core::end_released : ""});
+  core::append_fields(made.fields, {.object = "ns/w",
+                                    .uid = "uid-" + holder,
+                                    .holder = holder,
+                                    .units = 1,
+                                    .token = token,
+                                    .requested_at = wall(granted - 3),
+                                    .granted_at = wall(granted),
+                                    .end = event == core::HistoryEvent::ended ? core::end_released : ""});
   return made;
 }
 
@@ -40,7 +40,7 @@ struct Replica {
   }
 
   void pass(std::int64_t to, std::vector<engine::HistoryEntry> entries = {}) {
-    log.hear(false, wall(to));
+    log.on_watch_event(false, wall(to));
     text += log.advance(std::move(entries), {leads, true, true}, {kube::MonoTime{std::chrono::seconds{to}}, wall(to)});
   }
   void grant(const std::string& holder, std::int64_t at) {

@@ -81,8 +81,8 @@ KindDeclaration opening_widgets(Mode mode) {
 }
 
 struct Bench {
-  explicit Bench(std::size_t most_objects = 10, KindDeclaration of = scaled_widgets())
-      : kind(std::move(of)), statistics(kind, most_objects) {
+  explicit Bench(std::size_t max_objects = 10, KindDeclaration of = scaled_widgets())
+      : kind(std::move(of)), statistics(kind, max_objects) {
     statistics.lead(true);
   }
   void widget(const Widget& widget) { statistics.put(*parse_primitive(std::make_shared<const json>(widget.object()))); }
@@ -95,15 +95,15 @@ struct Bench {
   void ticket_gone(const std::string& name, std::int64_t at_s) {
     statistics.forget_claim("uid-" + name, WallTime{seconds{at_s}});
   }
-  ObjectNumbers only(std::int64_t at_s) {
-    const auto all = statistics.numbers(WallTime{seconds{at_s}});
+  ObjectMetrics only(std::int64_t at_s) {
+    const auto all = statistics.object_metrics(WallTime{seconds{at_s}});
     EXPECT_EQ(all.size(), 1U);
-    return all.empty() ? ObjectNumbers{} : all.front();
+    return all.empty() ? ObjectMetrics{} : all.front();
   }
   /// "NAME limit/in use/waiting", and "*" for the sum of all others.
   std::vector<std::string> shown() {
     std::vector<std::string> all;
-    for (const auto& one : statistics.numbers(WallTime{seconds{3000}})) {
+    for (const auto& one : statistics.object_metrics(WallTime{seconds{3000}})) {
       all.push_back((one.name == nullptr ? "*" : one.name->name) + " " + std::to_string(one.limit) + "/" +
                     std::to_string(one.in_use) + "/" + std::to_string(one.waiting));
     }
@@ -211,7 +211,7 @@ TEST(Statistics, sum_up_the_objects_over_the_bound) {
   }
   EXPECT_THAT(bench.shown(), ElementsAre("a 2/0/1", "b 2/0/1", "* 4/0/2"));
   bench.ticket({.name = "tc", .rv = 106, .widget = "c", .status = holding(asked_s)}, asked_s);
-  EXPECT_EQ(bench.statistics.numbers(WallTime{})[2].totals->grants, 1U);
+  EXPECT_EQ(bench.statistics.object_metrics(WallTime{})[2].totals->grants, 1U);
   bench.statistics.remove({"ns", "a"});
   EXPECT_THAT(bench.shown(), ElementsAre("b 2/0/1", "* 4/1/1")) << "the numbers of a deleted object go";
   bench.widget({.name = "d", .limit = 3});
@@ -231,7 +231,7 @@ TEST(Statistics, see_nobody_wait_for_an_object_that_serves_all_claims_at_once_an
   bench.widget({.name = "shown", .status = {{"phase", "Open"}}});
   bench.widget({.name = "summed", .status = {{"phase", "Failed"}}});
   EXPECT_THAT(bench.shown(), ElementsAre("shown 0/0/0", "* 0/0/0"));
-  EXPECT_EQ(bench.statistics.numbers(WallTime{seconds{3000}})[0].oldest_wait, Duration{0});
+  EXPECT_EQ(bench.statistics.object_metrics(WallTime{seconds{3000}})[0].oldest_wait, Duration{0});
   bench.widget({.name = "summed", .status = {{"phase", "Waiting"}}});  // its next round has begun
   EXPECT_THAT(bench.shown(), ElementsAre("shown 0/0/0", "* 0/0/1"));
 }
@@ -241,8 +241,8 @@ TEST(Statistics, hear_of_all_that_their_machine_does) {
   const auto widget = Widget{}.object();
   const auto ticket = Ticket{}.object();
   const auto only = [&bench] {
-    const auto all = bench.machine.statistics().numbers(bench.now.server);
-    return all.size() == 1 ? all.front() : ObjectNumbers{};
+    const auto all = bench.machine.statistics().object_metrics(bench.now.server);
+    return all.size() == 1 ? all.front() : ObjectMetrics{};
   };
   bench.start({.widgets = {widget}, .tickets = {ticket}});
   EXPECT_EQ(only().waiting, 1U);
@@ -254,14 +254,14 @@ TEST(Statistics, hear_of_all_that_their_machine_does) {
   bench.ticket_gone(ticket, 122);
   EXPECT_EQ(only().in_use, 0);
   bench.widget_gone(test::patched(widget, "{}", 123));
-  EXPECT_THAT(bench.machine.statistics().numbers(bench.now.server), testing::IsEmpty());
+  EXPECT_THAT(bench.machine.statistics().object_metrics(bench.now.server), testing::IsEmpty());
 }
 
 TEST(Statistics, see_a_claim_wait_no_longer_that_is_discarded) {
   test::KindBench bench(test::counting_widgets());
   const auto widget = Widget{}.object();
   bench.start({.widgets = {widget}, .tickets = {Ticket{.units = 9}.object()}});
-  const auto waiting = [&bench] { return bench.machine.statistics().numbers(bench.now.server).at(0).waiting; };
+  const auto waiting = [&bench] { return bench.machine.statistics().object_metrics(bench.now.server).at(0).waiting; };
   EXPECT_EQ(waiting(), 1U);
   bench.store(bench.only(), widget, 120);
   bench.work();
@@ -350,7 +350,7 @@ TEST(Statistics, show_totals_as_zero_that_have_begun_since_the_last_scrape) {
   Bench bench;
   auto scraped = bench.statistics.serial();
   const auto scrape = [&] {
-    return bench.statistics.numbers({}, std::exchange(scraped, bench.statistics.serial())).at(0).totals->grants;
+    return bench.statistics.object_metrics({}, std::exchange(scraped, bench.statistics.serial())).at(0).totals->grants;
   };
   const auto grant = [&bench](const std::string& name) {
     bench.ticket({.name = name}, asked_s);
@@ -426,7 +426,7 @@ TEST(Statistics, add_up_to_what_is_there) {
           in_use += 2;
         }
       }
-      for (const auto& one : bench.statistics.numbers(WallTime{})) {
+      for (const auto& one : bench.statistics.object_metrics(WallTime{})) {
         in_use -= one.in_use;
         waiting -= one.waiting;
       }

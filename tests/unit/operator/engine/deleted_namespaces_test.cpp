@@ -1,5 +1,5 @@
 // The places of Pods whose namespace is being deleted. Their claims are already gone.
-#include "operator/policies/namespace_keeper.hpp"
+#include "operator/policies/terminating_namespaces.hpp"
 #include "shared_widget.hpp"
 
 #include <gmock/gmock.h>
@@ -169,7 +169,7 @@ TEST(DeletedNamespaces, are_forgotten_when_they_hold_nothing) {
   claims.finish_list(200);
   engine::Outbox outbox(16, core::Mode::granted);
   engine::Journal journal("widget");
-  engine::NamespaceKeeper keeper({claims, outbox, engine::BackOff({seconds{1}, seconds{5}}, journal)});
+  engine::TerminatingNamespaces keeper({claims, outbox, engine::BackOff({seconds{1}, seconds{5}}, journal)});
   engine::Entry entry(kube::NamespacedName{"shared", "w"});
   const auto look_at = [&](const json& status) {
     entry.primitive = *core::parse_primitive(std::make_shared<const json>(shared_widget("All", {.status = status})));
@@ -180,9 +180,9 @@ TEST(DeletedNamespaces, are_forgotten_when_they_hold_nothing) {
   const auto sent = outbox.take();
   ASSERT_EQ(sent.size(), 1U);
   const Result<kube::Response> answer = kube::Response{200, existing_namespace().dump(), 0, {}};
-  const auto question = outbox.take_answered(sent.front().id, answer, now.mono);
+  const auto question = outbox.finish_request(sent.front().id, answer, now.mono);
   ASSERT_TRUE(question);
-  keeper.on_response(entry, std::get<engine::SentNamespaceQuestion>(*question), answer, now);
+  keeper.on_response(entry, std::get<engine::SentNamespaceLookup>(*question), answer, now);
   look_at(held_by_ns("100"));
   EXPECT_THAT(outbox.take(), IsEmpty()) << "the answer counts until the ledger is written";
   look_at(ledger(9, "100"));

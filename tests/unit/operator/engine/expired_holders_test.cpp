@@ -62,7 +62,7 @@ struct Outliving {
   }
 
   [[nodiscard]] std::int64_t gauge() const {
-    return bench.machine.statistics().numbers(bench.now.server).at(0).holder_expired;
+    return bench.machine.statistics().object_metrics(bench.now.server).at(0).holder_expired;
   }
 
   KindBench bench;

@@ -1,5 +1,5 @@
 // What the host makes of the rarer parts of a plan: revocations, needs, Events, kinds without claims.
-#include "operator/primitives/announcer.hpp"
+#include "operator/primitives/event_recorder.hpp"
 #include "tests/support/kind_bench.hpp"
 
 #include <gmock/gmock.h>
@@ -331,12 +331,12 @@ TEST(KindMachineEvents, that_are_refused_are_counted_and_hold_up_nothing) {
 
 TEST(KindMachineEvents, of_one_namespace_leave_room_for_those_of_another) {
   engine::Outbox outbox(16, core::Mode::granted);
-  engine::Announcer announcer("konductor", outbox);
+  engine::EventRecorder announcer("konductor", outbox);
   const auto written = [&](const std::string& ns) {
     std::size_t count = 0;
     for (int i = 0; i < 200; ++i) {
       announcer.publish({{{"Widget", {ns, "w"}, "uid", "1", "v1"}, {true, "Reason", "message"}}}, {});
-      for (const auto& sent : outbox.take()) count += outbox.take_answered(sent.id, kube::Response{}, {}) ? 1U : 0U;
+      for (const auto& sent : outbox.take()) count += outbox.finish_request(sent.id, kube::Response{}, {}) ? 1U : 0U;
     }
     return count;
   };

@@ -71,16 +71,16 @@ TEST(Binding, to_another_uid_is_replaced_only_after_a_get_has_found_the_primitiv
 
 TEST(Binding, is_awaited_without_end_before_the_first_grant) {
   const Ledger none{0, "50", {}};
-  EXPECT_EQ(wait_for_bindings(none, false, noon), MonoTime::max());
-  EXPECT_EQ(wait_for_bindings(none, true, noon), MonoTime::max());
+  EXPECT_EQ(binding_deadline(none, false, noon), MonoTime::max());
+  EXPECT_EQ(binding_deadline(none, true, noon), MonoTime::max());
 }
 
 TEST(Binding, is_awaited_for_a_limited_time_after_the_first_grant_unless_the_server_refuses) {
   const Ledger granted{7, "50", {}};
-  const auto until = wait_for_bindings(granted, false, noon);
+  const auto until = binding_deadline(granted, false, noon);
   EXPECT_GT(until, noon);
   EXPECT_LT(until, noon + seconds{60});
-  EXPECT_LT(wait_for_bindings(granted, true, noon), noon);
+  EXPECT_LT(binding_deadline(granted, true, noon), noon);
 }
 
 TEST(Binding, may_be_needed_only_by_waiting_claims) {

@@ -61,13 +61,13 @@ TEST_F(DueQueueTest, keeps_the_earlier_deadline_of_a_claim) {
   queue.add(known("a"), at(7));
   queue.add(known("a"), at(3));
   EXPECT_EQ(take(at(3)), "a");
-  queue.skip_old(claims, at(9));
+  queue.drop_stale(claims, at(9));
   EXPECT_FALSE(queue.is_due(at(9))) << "the later ones no longer count";
 }
 
 TEST_F(DueQueueTest, forgets_claims_that_are_gone) {
   queue.add(known("a"), at(5));
-  queue.defer(known("b"), Urgency::end);
+  queue.defer(known("b"), Priority::end);
   claims.tombstone("ns/a", "u-a");
   claims.tombstone("ns/b", "u-b");
   EXPECT_EQ(take(at(9)), "");
@@ -77,15 +77,15 @@ TEST_F(DueQueueTest, forgets_claims_that_are_gone) {
 
 TEST_F(DueQueueTest, gives_deferred_claims_first_that_free_something) {
   known("c").claim.status.phase = Phase::granted;
-  queue.defer(known("a"), Urgency::tidy);
-  queue.defer(known("b"), Urgency::end);
-  queue.defer(known("b"), Urgency::end);
-  queue.defer(known("c"), Urgency::end);
+  queue.defer(known("a"), Priority::cleanup);
+  queue.defer(known("b"), Priority::end);
+  queue.defer(known("b"), Priority::end);
+  queue.defer(known("c"), Priority::end);
   for (const char* name : {"c", "b"}) {
-    EXPECT_EQ(queue.next_deferred(), Urgency::end);
+    EXPECT_EQ(queue.next_deferred(), Priority::end);
     EXPECT_EQ(queue.take_deferred(claims), &known(name));
   }
-  EXPECT_EQ(queue.next_deferred(), Urgency::tidy);
+  EXPECT_EQ(queue.next_deferred(), Priority::cleanup);
   EXPECT_EQ(queue.take_deferred(claims), &known("a"));
   EXPECT_FALSE(queue.next_deferred());
 }

@@ -13,15 +13,15 @@ struct Row {
 };
 
 // In the order in which they count.
-const std::vector<Row> rows = {{&Obstacles::resting, Step::rest},
-                               {&Obstacles::no_room, Step::wait_for_room},
-                               {&Obstacles::stopped, Step::say_stopped},
-                               {&Obstacles::ledger_unreadable, Step::say_unreadable},
-                               {&Obstacles::ledger_dropped, Step::say_dropped},
-                               {&Obstacles::no_tokens, Step::say_no_tokens},
-                               {&Obstacles::old_view, Step::renew_view},
+const std::vector<Row> rows = {{&Obstacles::cooling_down, Step::cool_down},
+                               {&Obstacles::no_free_slot, Step::wait_for_slot},
+                               {&Obstacles::quarantined, Step::report_quarantine},
+                               {&Obstacles::ledger_unreadable, Step::report_unreadable_ledger},
+                               {&Obstacles::ledger_dropped, Step::report_dropped_ledger},
+                               {&Obstacles::no_tokens, Step::report_no_tokens},
+                               {&Obstacles::stale_view, Step::refresh_view},
                                {&Obstacles::bindings_missing, Step::bind_claims},
-                               {&Obstacles::batch_in_flight, Step::wait_for_answers}};
+                               {&Obstacles::batch_in_flight, Step::wait_for_responses}};
 
 TEST(NextStep, is_a_decision_where_nothing_stands_in_its_way) {
   EXPECT_EQ(next_step({}), Step::decide);
@@ -39,10 +39,10 @@ TEST(NextStep, is_about_the_first_obstacle_whatever_others_there_are) {
 }
 
 TEST(NextStep, stores_a_ledger_before_anything_depends_on_it) {
-  Obstacles obstacles{.old_view = true, .bindings_missing = true};
+  Obstacles obstacles{.stale_view = true, .bindings_missing = true};
   obstacles.no_ledger = true;
   EXPECT_EQ(next_step(obstacles), Step::store_ledger);
-  obstacles.old_view = false;
+  obstacles.stale_view = false;
   EXPECT_EQ(next_step(obstacles), Step::bind_claims) << "the first grant will store it";
   obstacles.large_version = true;
   EXPECT_EQ(next_step(obstacles), Step::store_ledger);
@@ -50,7 +50,7 @@ TEST(NextStep, stores_a_ledger_before_anything_depends_on_it) {
 
 TEST(NextStep, finds_out_now_and_then_whether_the_server_stores_a_ledger_again) {
   EXPECT_EQ(next_step({.ledger_dropped = true, .may_try_store = true}), Step::store_ledger);
-  EXPECT_EQ(next_step({.ledger_dropped = true}), Step::say_dropped);
+  EXPECT_EQ(next_step({.ledger_dropped = true}), Step::report_dropped_ledger);
   EXPECT_EQ(next_step({.may_try_store = true}), Step::decide);
 }
 

@@ -65,7 +65,7 @@ TEST(MissingPlugin, concerns_types_with_a_status_that_no_plugin_serves) {
   EXPECT_EQ(found[0].kind, "Widget");
   EXPECT_EQ(found[0].name(), "widgets.example.com");
   EXPECT_EQ(list_types("example.com").target, "/apis/example.com/v1");
-  EXPECT_EQ(say_no_plugin(found[0], read(json::array({widget("a")}))[0], today).target,
+  EXPECT_EQ(no_plugin_request(found[0], read(json::array({widget("a")}))[0], today).target,
             "/apis/example.com/v1/namespaces/team-a/widgets/a/status");
 }
 
@@ -73,7 +73,7 @@ TEST(MissingPlugin, finds_other_groups_by_the_names_of_crds) {
   json crds = {{"items", json::array()}};
   for (const char* name : {"widgets.sync.konductor.io", "widgets.example.com", "gadgets.example.com", "odd"})
     crds["items"].push_back({{"metadata", {{"name", name}}}});
-  EXPECT_THAT(unserved_elsewhere(crds, {"gadgets.example.com"}),
+  EXPECT_THAT(unserved_in_other_groups(crds, {"gadgets.example.com"}),
               testing::ElementsAre(testing::Pair("example.com", testing::ElementsAre("widgets"))));
 }
 
@@ -87,15 +87,15 @@ TEST(MissingPlugin, is_said_on_all_objects_if_no_other_operator_answers) {
   json objects = {widget("a"), widget("b")};
   auto found = read(objects);
   auto step = no_plugin_step(found, "");
-  EXPECT_EQ(step.action, Action::ask);
-  objects[0] = after(objects[0], ask_who_serves(widgets, found[0]));
+  EXPECT_EQ(step.action, Action::probe);
+  objects[0] = after(objects[0], probe_request(widgets, found[0]));
 
   found = read(objects);
   step = no_plugin_step(found, "uid-a");
-  EXPECT_EQ(step.action, Action::say);
+  EXPECT_EQ(step.action, Action::report);
   EXPECT_THAT(names_of(step), testing::ElementsAre("a", "b"));
   for (std::size_t i = 0; i < found.size(); ++i)
-    objects[i] = after(objects[i], say_no_plugin(widgets, found[i], today));
+    objects[i] = after(objects[i], no_plugin_request(widgets, found[i], today));
 
   found = read(objects);
   EXPECT_THAT(names_of(no_plugin_step(found, "")), testing::IsEmpty()) << "all is said";
@@ -110,12 +110,12 @@ TEST(MissingPlugin, is_not_said_if_another_operator_serves_the_kind) {
 
 TEST(MissingPlugin, asks_by_another_object_if_the_first_is_gone) {
   const auto found = read(json::array({widget("b")}));
-  EXPECT_EQ(no_plugin_step(found, "uid-a").action, Action::ask);
+  EXPECT_EQ(no_plugin_step(found, "uid-a").action, Action::probe);
 }
 
 TEST(MissingPlugin, is_said_again_after_a_change_but_not_on_objects_that_are_being_deleted) {
   json changed = widget("a");
-  changed = after(changed, say_no_plugin(widgets, read(json::array({changed}))[0], today));
+  changed = after(changed, no_plugin_request(widgets, read(json::array({changed}))[0], today));
   changed["metadata"]["generation"] = 4;
   json deleted = widget("b");
   deleted["metadata"]["deletionTimestamp"] = "2024-01-01T00:00:00Z";
@@ -125,7 +125,7 @@ TEST(MissingPlugin, is_said_again_after_a_change_but_not_on_objects_that_are_bei
 
 TEST(MissingPlugin, shows_in_conditions_and_in_the_column_phase) {
   const json object = widget("a");
-  const auto request = say_no_plugin(widgets, read(json::array({object}))[0], today);
+  const auto request = no_plugin_request(widgets, read(json::array({object}))[0], today);
   EXPECT_EQ(request.target, "/apis/sync.konductor.io/v1/namespaces/team-a/widgets/a/status");
   EXPECT_EQ(json::parse(request.body)["metadata"], json({{"resourceVersion", "7"}, {"uid", "uid-a"}}));
   const json stored = after(object, request);

@@ -1,4 +1,4 @@
-#include "operator/primitives/endless_changes.hpp"
+#include "operator/primitives/hot_loop_detector.hpp"
 
 #include <gtest/gtest.h>
 
@@ -27,7 +27,7 @@ class EndlessChangesOf : public testing::TestWithParam<Course> {};
 
 TEST_P(EndlessChangesOf, are_reported_once) {
   const Course& course = GetParam();
-  EndlessChanges changes;
+  HotLoopDetector changes;
   MonoTime now{seconds{100}};
   int version = 1;
   for (int i = 1; i <= course.writes; ++i) {

@@ -15,13 +15,13 @@
 
 namespace konductor::engine {
 
-/// Reads a primitive or its claims from the API server, if the watches are not enough. For each primitive it sends one
-/// request at a time.
-class FreshReader {
+/// Reads a primitive or its claims directly from the API server, for cases in which the cached views may be stale. At
+/// most one request is in flight for each primitive.
+class ApiReader {
  public:
-  using Changed = std::function<void(const core::ClaimView::Change&)>;
+  using OnChange = std::function<void(const core::ClaimView::Change&)>;
 
-  /// All of these must outlive this object.
+  /// The collaborators of this class. They must outlive it.
   struct Uses {
     const core::KindDeclaration& kind;
     core::ClaimView& claims;
@@ -30,7 +30,7 @@ class FreshReader {
     Outbox& outbox;
     BackOff back_off;
   };
-  explicit FreshReader(const Uses& uses) : use_(uses) {}
+  explicit ApiReader(const Uses& uses) : use_(uses) {}
 
   /// Call this when a write of the primitive has succeeded.
   void on_stored(const Entry& entry) {
@@ -47,60 +47,60 @@ class FreshReader {
 
   /// Reads the primitive again after a write that has failed. Returns false if that request has to wait.
   bool reread_after_failure(Entry& entry, kube::Now now);
-  /// Sends a GET of the primitive, unless a request is in flight. Returns false if there was no room.
-  bool ask_for_primitive(Entry& entry, Urgency urgency, kube::Now now);
+  /// Sends a GET of the primitive, unless a request is in flight. Returns false if the Outbox had no free slot.
+  bool get_primitive(Entry& entry, Priority priority, kube::Now now);
   /// Returns true if a GET that was sent at `since` or later did not find the primitive. Otherwise arranges such a GET.
   bool confirm_absence(Entry& entry, kube::MonoTime since, kube::Now now);
-  /// Begins a consistent list of the primitive's claims. It will have all claims that came before `time`.
-  void list_claims(const Entry& entry, kube::WallTime time) { ask_for_page(entry, {entry.name, time}); }
+  /// Begins a consistent list of the primitive's claims. It will contain all claims that were created before `time`.
+  void list_claims(const Entry& entry, kube::WallTime time) { request_page(entry, {entry.name, time}); }
 
-  void on_response(const SentReread& about, const Result<kube::Response>& answer, kube::Now now);
-  /// `changed` hears of each change that the page makes in the view of the claims.
-  void on_response(SentPage page, const Result<kube::Response>& answer, const Changed& changed, kube::Now now);
+  void on_response(const SentReread& sent, const Result<kube::Response>& response, kube::Now now);
+  /// Calls `on_change` for each change that the page makes in the ClaimView.
+  void on_response(SentPage page, const Result<kube::Response>& response, const OnChange& on_change, kube::Now now);
   void forget(const kube::NamespacedName& primitive) { states_.forget(primitive); }
 
-  [[nodiscard]] bool is_asking(const Entry& entry) const { return states_[entry].asking; }
+  [[nodiscard]] bool is_reading(const Entry& entry) const { return states_[entry].reading; }
   /// Returns whether requests about the primitive have failed many times in a row, and are still being repeated.
   [[nodiscard]] bool keeps_failing(const Entry& entry, kube::MonoTime now) const {
     const auto& retry = states_[entry].retry;
-    return retry.failures >= kube::many_failures && now < retry.not_before + 6 * use_.back_off.longest();
+    return retry.failures >= kube::many_failures && now < retry.not_before + 6 * use_.back_off.max_delay();
   }
-  /// Returns when the primitive may be written. max(): only after an answer.
+  /// Returns when the primitive may be written. max(): a read must complete first.
   [[nodiscard]] kube::MonoTime next_write(const Entry& entry) const;
-  /// Returns the view of this primitive's claims. If they were listed since the last event of the watch, the version of
-  /// that list counts. The primitive must exist.
+  /// Returns the view of the primitive's claims. Its version is that of the watch or of the last list, whichever is
+  /// newer. The primitive must exist.
   [[nodiscard]] core::LedgerView ledger_view(const Entry& entry) const;
-  /// Returns the newest claim's resourceVersion when the last GET was sent that found the primitive's present UID.
+  /// Returns a resourceVersion. After the operator saw the claims up to it, a GET found the primitive's current UID.
   [[nodiscard]] std::uint64_t confirmed(const Entry& entry) const;
   /// Returns the version of the last list if it was sent after the primitive's present version was read. Otherwise 0.
   [[nodiscard]] std::uint64_t list_version(const Entry& entry) const;
   /// Returns why the last read or write of the primitive failed. Empty if a list or a write has succeeded since.
   [[nodiscard]] const std::string& last_error(const Entry& entry) const { return states_[entry].last_error; }
-  /// Returns a time before which the last consistent list has all claims.
+  /// Returns a time such that the last consistent list has all claims that were created before it.
   [[nodiscard]] kube::WallTime listed_at(const Entry& entry) const { return states_[entry].listed_at; }
-  /// Returns why the claims cannot be listed, if that fails again and again. Otherwise returns an empty text.
-  [[nodiscard]] std::string why_unlisted(const Entry& entry) const;
+  /// Returns the error if lists of the claims keep failing. Otherwise returns an empty string.
+  [[nodiscard]] std::string why_list_fails(const Entry& entry) const;
 
  private:
   struct State {
-    bool reread = false;  // the primitive must be read again
-    bool asking = false;  // a GET of the primitive, or a list of its claims, is in flight
+    bool reread = false;   // the primitive must be read again
+    bool reading = false;  // a GET of the primitive, or a list of its claims, is in flight
     kube::Retry retry;
     std::string last_error;
-    std::optional<kube::MonoTime> asked_at;   // when the last GET of the primitive was sent
+    std::optional<kube::MonoTime> sent_at;    // when the last GET of the primitive was sent
     std::optional<kube::MonoTime> absent_at;  // when a GET was sent that did not find the primitive
-    std::string confirmed_uid;                // the UID that `confirmed` is about
+    std::string confirmed_uid;                // the primitive's UID for which `confirmed` is valid
     std::uint64_t confirmed = 0;
     std::uint64_t local_rv = 0;       // resourceVersion of the last list that has the primitive's own namespace
     std::uint64_t everywhere_rv = 0;  // resourceVersion of the last list that has all namespaces
     std::uint64_t listed_for_rv = 0;  // resourceVersion of the primitive when the last list was sent
     kube::WallTime listed_at{};
-    std::string unlisted;          // why the last list of the claims failed; empty: it did not
+    std::string list_error;        // empty if the last list of the claims succeeded
     std::set<std::string> listed;  // UIDs of the claims on the received pages of a list in progress
   };
 
-  void ask_for_page(const Entry& entry, SentPage page);
-  void finish_list(const Entry& entry, const SentPage& page, std::uint64_t rv, const Changed& changed);
+  void request_page(const Entry& entry, SentPage page);
+  void finish_list(const Entry& entry, const SentPage& page, std::uint64_t rv, const OnChange& on_change);
 
   Uses use_;
   PerPrimitive<State> states_;

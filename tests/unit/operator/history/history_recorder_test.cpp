@@ -1,4 +1,4 @@
-#include "operator/history/recorder.hpp"
+#include "operator/history/history_recorder.hpp"
 
 #include "tests/support/objects.hpp"
 #include "tests/support/view_events.hpp"
@@ -34,7 +34,7 @@ class Recording : public testing::Test {
   std::vector<std::string> taken(const std::vector<std::string>& members = {"end", "reason"}) {
     std::vector<std::string> all;
     for (const HistoryEntry& entry : recorder.take()) {
-      const json line = json::parse(core::history_text(entry.event, entry.members, entry.at));
+      const json line = json::parse(core::history_text(entry.event, entry.fields, entry.at));
       all.emplace_back(to_string(entry.event));
       for (const std::string& name : members)
         if (line.contains(name))
@@ -44,7 +44,7 @@ class Recording : public testing::Test {
   }
 
   core::KindDeclaration kind = test::widgets();
-  Recorder recorder{kind, true};
+  HistoryRecorder recorder{kind, true};
 };
 
 TEST_F(Recording, notes_one_grant_and_one_end_whatever_the_renewals) {
@@ -82,7 +82,7 @@ TEST_F(Recording, consumed_units_have_no_end) {
 TEST_F(Recording, grant_whose_answer_was_lost_is_no_withdrawal) {
   recorder.end_list();
   recorder.put(claim(), at(2001));
-  recorder.lose("uid-a", at(2015));
+  recorder.mark_gone("uid-a", at(2015));
   EXPECT_THAT(taken(), IsEmpty());
   recorder.remove(claim(status("Granted")), at(2040));
   EXPECT_THAT(taken({"end", "heldSeconds"}), ElementsAre("granted", "ended Released 5.0"));
@@ -91,7 +91,7 @@ TEST_F(Recording, grant_whose_answer_was_lost_is_no_withdrawal) {
 TEST_F(Recording, list_ends_the_claims_that_it_lacks) {
   recorder.end_list();
   recorder.put(claim(), at(2001));
-  recorder.lose("uid-a", at(2015));
+  recorder.mark_gone("uid-a", at(2015));
   recorder.end_list();
   recorder.end_list();
   EXPECT_THAT(taken(), ElementsAre("ended Withdrawn"));

@@ -1,0 +1,178 @@
+#include "operator/policies/terminating_namespaces.hpp"
+
+#include "core/decision/running_pods.hpp"
+#include "core/model/apply_manifests.hpp"
+#include "core/model/readiness.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <fmt/format.h>
+#include <utility>
+
+namespace konductor::engine {
+namespace {
+
+constexpr auto pod_poll_interval = std::chrono::seconds{1};
+constexpr auto max_lookup_wait = std::chrono::seconds{1};  // then the next decision proceeds without the response
+
+std::int64_t units_in(const UnitsByNamespace& units, const std::string& ns) {
+  const auto found = units.find(ns);
+  return found == units.end() ? 0 : found->second;
+}
+
+/// Returns a GET of the namespace, or a LIST of its running Pods.
+kube::Request lookup_request(const std::string& ns, bool lists_pods) {
+  if (!lists_pods) return kube::get_metadata({"", "v1", "namespaces"}, {"", ns});
+  return core::list_running_pod(ns, {});
+}
+
+}  // namespace
+
+UnitsByNamespace held_elsewhere(const core::ClaimView& claims, const kube::NamespacedName& primitive,
+                                const core::Ledger& ledger) {
+  auto held = claims.index(primitive).held_elsewhere();
+  if (!ledger.across_namespaces) return held;
+  for (const auto& grant : ledger.pending) {
+    const auto ns = grant.claim.substr(0, grant.claim.find('/'));
+    const auto* known = claims.known(grant.claim, grant.uid);
+    const bool is_in_view = known != nullptr && (core::holds(known->claim.status.phase) || !known->claim.is_for_pods());
+    if (ns != primitive.ns && grant.units > 0 && !is_in_view) held[ns] += grant.units;
+  }
+  return held;
+}
+
+UnitsByNamespace units_without_claim(const core::Ledger& ledger, const UnitsByNamespace& held) {
+  UnitsByNamespace missing;
+  for (const auto& [ns, units] : ledger.held_elsewhere)
+    if (const auto more = units - units_in(held, ns); more > 0) missing.emplace(ns, more);
+  return missing;
+}
+
+/// Adds the units that this process has just granted; `recorded` is the namespace's new total in the ledger. Their
+/// claim may already be deleted, so a lookup that was sent before the grant must not free them.
+void TerminatingNamespaces::add_grants(Check& check, std::int64_t recorded) {
+  const auto granted = recorded - check.units;
+  if (granted <= 0) return;
+  check.units += granted;
+  if (check.held_at_lookup) *check.held_at_lookup += granted;
+}
+
+bool TerminatingNamespaces::account(Entry& entry, core::Ledger& ledger, Stored stored, kube::Now now) {
+  auto held = held_elsewhere(use_.claims, entry.name, ledger);
+  auto& state = states_[entry];
+  auto& checks = state.by_namespace;
+  if (held.empty() && ledger.held_elsewhere.empty() && checks.empty()) return true;
+  if (state.last_token != ledger.last_token || state.recorded != ledger.held_elsewhere) {
+    // If another operator has written the ledger, it may have granted more.
+    if (!stored.is_own) checks.clear();
+    for (auto& [ns, check] : checks) add_grants(check, units_in(ledger.held_elsewhere, ns));
+    state.last_token = ledger.last_token;
+    state.recorded = ledger.held_elsewhere;
+  }
+  // Also visit the namespaces in which units count as held although no claim holds any.
+  for (const auto& [ns, check] : checks)
+    if (check.units > 0) held.try_emplace(ns, 0);
+  for (const auto& [ns, units] : ledger.held_elsewhere) held.try_emplace(ns, 0);
+  // A stale view may lack a holder. If its namespace were deleted right after the lookup, no view would ever show it.
+  const bool may_look_up = stored.is_covered;
+  bool may_decide = true;
+  for (const auto& [ns, units] : held) {
+    auto& check = checks.try_emplace(ns, Check{.units = units_in(ledger.held_elsewhere, ns)}).first->second;
+    check.units = std::max(check.units, units);
+    if (check.units > units && may_look_up && !look_up(entry, ns, units, now)) may_decide = false;
+    ledger.held_elsewhere[ns] = check.units;
+  }
+  std::erase_if(ledger.held_elsewhere, [](const auto& item) { return item.second == 0; });
+  if (!ledger.held_elsewhere.empty()) ledger.across_namespaces = true;
+  // Keep a check while the stored ledger has units that a lookup has freed. Otherwise the lookup would be repeated.
+  std::erase_if(checks, [&state](const auto& item) {
+    return item.second.units == 0 && !item.second.held_at_lookup && !state.recorded.contains(item.first);
+  });
+  if (!may_decide) return try_end_wait(entry, now);
+  state.waits_since.reset();
+  return true;
+}
+
+/// Returns true if the next decision has waited for `max_lookup_wait`, and otherwise requeues the primitive for that
+/// time. Without this limit, a steady stream of releases would block decisions. Unconfirmed units count as held.
+bool TerminatingNamespaces::try_end_wait(Entry& entry, kube::Now now) {
+  auto& since = states_[entry].waits_since;
+  if (!since) since = now.mono;
+  const auto until = *since + max_lookup_wait;
+  if (now.mono < until) {
+    entry.requeue_at(until);
+    return false;
+  }
+  since.reset();
+  return true;
+}
+
+/// Sends the next lookup for `ns`, whose claims now hold `held` units. Returns false if the next decision should wait,
+/// because the response will probably free the other units.
+bool TerminatingNamespaces::look_up(Entry& entry, const std::string& ns, std::int64_t held, kube::Now now) {
+  auto& check = states_[entry].by_namespace.at(ns);
+  if (check.held_at_lookup) return check.is_terminating;
+  if (now.mono < check.retry.not_before) {
+    entry.requeue_at(check.retry.not_before);
+    return true;
+  }
+  const auto attempt = use_.outbox.try_send(Priority::grant, [&]() -> Outbox::Draft {
+    return {SentNamespaceLookup{entry.name, ns, lookups_ + 1}, lookup_request(ns, check.lists_pods)};
+  });
+  if (attempt.sent()) {
+    check.held_at_lookup = held;
+    check.lookup = ++lookups_;
+  } else {
+    entry.wait_for_slot(attempt.priority, attempt.at);
+  }
+  return check.is_terminating;
+}
+
+void TerminatingNamespaces::on_response(Entry& entry, const SentNamespaceLookup& sent,
+                                        const Result<kube::Response>& response, kube::Now now) {
+  entry.enqueue();
+  auto& checks = states_[entry].by_namespace;
+  const auto found = checks.find(sent.ns);
+  if (found == checks.end() || !found->second.held_at_lookup || found->second.lookup != sent.number) return;
+  auto& check = found->second;
+  const auto held = *std::exchange(check.held_at_lookup, std::nullopt);
+  const auto object =
+      kube::parse_response(response, (check.lists_pods ? "list pods in " : "get namespaces ") + sent.ns);
+  if (!object && object.error().code != Errc::not_found) {
+    const auto& error = object.error();
+    use_.back_off.after(check.retry, error, now);
+    if (!is_retryable(error.code) || check.retry.failures >= kube::many_failures)
+      check.error =
+          error.detail + (kube::is_missing_permission(error) ? std::string(". Run ") + core::apply_manifests : "");
+    return;
+  }
+  check.error.clear();
+  if (check.lists_pods && object && core::shows_running_pod(*object)) {
+    check.lists_pods = false;  // the Pods may belong to a new namespace of this name
+    check.retry = {};
+    check.retry.not_before = now.mono + pod_poll_interval;
+    return;
+  }
+  const bool is_terminating =
+      object && !check.lists_pods && kube::find_path(*object, "metadata.deletionTimestamp") != nullptr;
+  check.retry = {};
+  check.is_terminating = check.lists_pods = is_terminating;
+  if (!is_terminating) check.units = held;
+}
+
+std::optional<core::PlanCondition> TerminatingNamespaces::why_unknown(const Entry& entry) const {
+  for (const auto& [ns, check] : states_[entry].by_namespace) {
+    if (check.error.empty()) continue;
+    return core::PlanCondition{
+        "Ready", core::ConditionStatus::false_, core::namespace_unknown,
+        fmt::format("the units that namespace {} released stay in use, because the operator cannot "
+                    "check whether its Pods still run: {}",
+                    ns, check.error)};
+  }
+  return std::nullopt;
+}
+
+}  // namespace konductor::engine

@@ -1,0 +1,174 @@
+#include "operator/primitives/api_reader.hpp"
+
+#include "kube/values/json_fields.hpp"
+#include "kube/values/resource_version.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+#include <vector>
+
+namespace konductor::engine {
+namespace {
+
+constexpr const char* not_comparable =
+    "the API server sent a list whose resourceVersion is not a decimal integer: nothing is granted";
+constexpr const char* repeated_token = "the API server sent the same continue token twice in a list";
+
+}  // namespace
+
+bool ApiReader::reread_after_failure(Entry& entry, kube::Now now) {
+  const auto& state = states_[entry];
+  if (!state.reread || state.reading) return true;
+  if (now.mono >= state.retry.not_before) return get_primitive(entry, Priority::grant, now);
+  entry.requeue_at(state.retry.not_before);
+  return false;
+}
+
+bool ApiReader::get_primitive(Entry& entry, Priority priority, kube::Now now) {
+  auto& state = states_[entry];
+  if (state.reading) return true;
+  const auto attempt = use_.outbox.try_send(priority, [&]() -> Outbox::Draft {
+    SentReread sent{entry.name, entry.primitive ? entry.primitive->uid : std::string{}};
+    for (const auto* known : use_.claims.of(entry.name))
+      sent.claims_rv = std::max(sent.claims_rv, known->claim.metadata.rv);
+    return {std::move(sent), kube::get(use_.kind.primitive_resource(), entry.name)};
+  });
+  if (!attempt.sent()) {
+    entry.wait_for_slot(priority, attempt.at);
+    return false;
+  }
+  state.reading = true;
+  state.sent_at = now.mono;
+  return true;
+}
+
+bool ApiReader::confirm_absence(Entry& entry, kube::MonoTime since, kube::Now now) {
+  const auto& state = states_[entry];
+  if (state.absent_at && *state.absent_at >= since) return true;
+  if (now.mono < state.retry.not_before) {
+    entry.requeue_at(state.retry.not_before);
+  } else {
+    get_primitive(entry, Priority::cleanup, now);
+  }
+  return false;
+}
+
+void ApiReader::on_response(const SentReread& sent, const Result<kube::Response>& response, kube::Now now) {
+  auto& entry = use_.primitives.entry(sent.primitive);
+  auto& state = states_[entry];
+  const auto object =
+      kube::parse_response(response, "get " + use_.kind.names.plural + " " + kube::to_string(sent.primitive));
+  state.reading = false;
+  entry.enqueue();
+  if (object) {
+    state.reread = false;
+    use_.primitives.put(std::make_shared<const nlohmann::json>(*object));
+    if (entry.primitive && entry.primitive->uid == kube::text_at(*object, "metadata.uid")) {
+      state.confirmed = std::max(confirmed(entry), sent.claims_rv);
+      state.confirmed_uid = entry.primitive->uid;
+    }
+    if (!entry.primitive) state.retry.not_before = now.mono + use_.back_off.max_delay();
+  } else if (object.error().code == Errc::not_found) {
+    state.reread = false;
+    state.absent_at = state.sent_at;
+    if (entry.primitive && entry.primitive->uid == sent.primitive_uid) use_.primitives.mark_gone(entry);
+  } else {
+    back_off(entry, object.error(), now);
+  }
+}
+
+void ApiReader::request_page(const Entry& entry, SentPage page) {
+  auto& state = states_[entry];
+  state.reading = true;
+  if (!page.list.has_more()) {
+    state.listed.clear();
+    page.everywhere = entry.primitive && core::may_be_held_elsewhere(*entry.primitive);
+    page.primitive_rv = entry.primitive ? entry.primitive->rv : 0;
+  }
+  kube::ListOptions options;
+  options.field_selector = "spec." + use_.kind.primitive_field + "=" + entry.name.name;
+  page.list.set_next_page(options);
+  const auto ns = page.everywhere ? std::string{} : entry.name.ns;
+  use_.outbox.send(std::move(page), kube::list(use_.kind.claim_resource(), ns, options));
+}
+
+void ApiReader::on_response(SentPage page, const Result<kube::Response>& response, const OnChange& on_change,
+                            kube::Now now) {
+  auto& entry = use_.primitives.entry(page.primitive);
+  auto& state = states_[entry];
+  state.reading = false;
+  entry.enqueue();
+  const auto fail = [&](const Error& error) {
+    state.list_error = error.detail;
+    back_off(entry, error, now);
+  };
+  const auto list =
+      kube::parse_response(response, "list " + use_.kind.claim.plural + " of " + kube::to_string(entry.name));
+  if (!list) {
+    const bool can_continue = page.list.reduce_after(list.error()) || page.list.restart_after(list.error());
+    return can_continue ? request_page(entry, page) : fail(list.error());
+  }
+  const auto rv = kube::parse_resource_version(kube::text_at(*list, "metadata.resourceVersion")).value_or(0);
+  const auto* items = kube::find_path(*list, "items");
+  if (rv == 0 || items == nullptr || !items->is_array()) return fail({Errc::protocol_violation, not_comparable, 0});
+  if (!page.list.take(*list, response->body.size())) return fail({Errc::protocol_violation, repeated_token, 0});
+  for (const auto& item : *items) {
+    auto claim = use_.fields.parse_claim(item, now.mono);
+    if (!claim || claim->spec.primitive != entry.name) continue;
+    state.listed.insert(claim->metadata.uid);
+    on_change(use_.claims.overlay(std::move(*claim)));
+  }
+  if (page.list.has_more()) return request_page(entry, page);
+  finish_list(entry, page, rv, on_change);
+}
+
+void ApiReader::finish_list(const Entry& entry, const SentPage& page, std::uint64_t rv, const OnChange& on_change) {
+  auto& state = states_[entry];
+  state.list_error.clear();
+  state.last_error.clear();
+  const auto listed = std::exchange(state.listed, {});
+  std::vector<std::pair<std::string, std::string>> gone;
+  for (const auto* known : use_.claims.of(entry.name)) {
+    const bool in_scope = page.everywhere || !known->claim.crosses_namespaces();
+    if (in_scope && !listed.contains(known->claim.metadata.uid) && known->claim.metadata.rv <= rv)
+      gone.emplace_back(known->claim.metadata.key, known->claim.metadata.uid);
+  }
+  for (const auto& [key, uid] : gone) on_change(use_.claims.tombstone(key, uid));
+  // The primitive may have begun to serve other namespaces since the list was sent. Then this list is not complete.
+  if (!page.everywhere && entry.primitive && core::may_be_held_elsewhere(*entry.primitive)) return;
+  state.local_rv = std::max(state.local_rv, rv);
+  if (page.everywhere) state.everywhere_rv = std::max(state.everywhere_rv, rv);
+  state.listed_at = page.time;
+  state.listed_for_rv = page.primitive_rv;
+}
+
+kube::MonoTime ApiReader::next_write(const Entry& entry) const {
+  const auto& state = states_[entry];
+  return state.reread || state.reading ? kube::MonoTime::max() : state.retry.not_before;
+}
+
+core::LedgerView ApiReader::ledger_view(const Entry& entry) const {
+  const auto& state = states_[entry];
+  const auto listed = core::may_be_held_elsewhere(*entry.primitive) ? state.everywhere_rv : state.local_rv;
+  return {std::max(use_.claims.rv(), listed), [this](const std::string& key) { return use_.claims.find(key); }};
+}
+
+std::uint64_t ApiReader::list_version(const Entry& entry) const {
+  const auto& state = states_[entry];
+  return state.listed_for_rv == entry.primitive->rv ? state.local_rv : 0;
+}
+
+std::uint64_t ApiReader::confirmed(const Entry& entry) const {
+  const auto& state = states_[entry];
+  return state.confirmed_uid == entry.primitive->uid ? state.confirmed : 0;
+}
+
+std::string ApiReader::why_list_fails(const Entry& entry) const {
+  const auto& state = states_[entry];
+  return state.retry.failures >= kube::many_failures ? state.list_error : std::string{};
+}
+
+}  // namespace konductor::engine
