@@ -11,12 +11,12 @@ namespace {
 using core::HistoryEvent;
 using core::HistoryLine;
 
-constexpr std::size_t most_forgettable = 20'000;
-constexpr std::size_t most_earlier = 2'000'000;
-constexpr std::size_t most_drops = 10'000;
-constexpr std::size_t most_namesakes = 3;
-constexpr auto clocks_differ = std::chrono::seconds{2};  // each process knows the API server's time to a second
-constexpr auto log_delay = std::chrono::seconds{5};      // from the operator's write until the kubelet serves the line
+constexpr std::size_t max_forgettable = 20'000;
+constexpr std::size_t max_earlier = 2'000'000;
+constexpr std::size_t max_drops = 10'000;
+constexpr std::size_t max_namesakes = 3;
+constexpr auto max_clock_skew = std::chrono::seconds{2};  // each process knows the API server's time to a second
+constexpr auto log_delay = std::chrono::seconds{5};       // from the operator's write until the kubelet serves the line
 
 HistoryRow row_of(HistoryLine&& line) {
   using State = HistoryRow::State;
@@ -24,7 +24,7 @@ HistoryRow row_of(HistoryLine&& line) {
   return {line.event == HistoryEvent::consumed ? State::consumed : State::unknown, std::move(line)};
 }
 
-/// Returns whether the line says more than the row. Of two ends the earlier one is nearer to the truth.
+/// Returns whether the line should replace the row. If two leaders logged the end, the earlier time is more accurate.
 bool improves(const HistoryLine& line, const HistoryRow& row) {
   if (line.event != HistoryEvent::ended) return !row.line.granted_at;
   if (row.state != HistoryRow::State::ended) return line.granted_at.has_value();
@@ -35,23 +35,23 @@ bool improves(const HistoryLine& line, const HistoryRow& row) {
 /// Sorts the changes, and leaves out those that two leaders have logged.
 std::vector<HistoryLine> without_repetitions(std::vector<HistoryLine> changes) {
   std::ranges::sort(changes, {}, [](const HistoryLine& line) { return std::tie(line.at, line.round, line.event); });
-  std::vector<HistoryLine> kept;
+  std::vector<HistoryLine> unique;
   std::map<std::tuple<std::string, HistoryEvent, std::int64_t>, std::size_t> last;
   for (HistoryLine& line : changes) {
-    const auto [before, is_new] = last.try_emplace({line.uid, line.event, line.round}, kept.size());
+    const auto [before, is_new] = last.try_emplace({line.uid, line.event, line.round}, unique.size());
     if (!is_new) {
-      const HistoryLine& other = kept[before->second];
+      const HistoryLine& other = unique[before->second];
       const bool is_other_source = line.recording != other.recording || line.recording.empty();
-      if (is_other_source && (line.round > 0 || *line.at - *other.at < clocks_differ)) continue;
-      before->second = kept.size();
+      if (is_other_source && (line.round > 0 || *line.at - *other.at < max_clock_skew)) continue;
+      before->second = unique.size();
     }
-    kept.push_back(std::move(line));
+    unique.push_back(std::move(line));
   }
-  return kept;
+  return unique;
 }
 
-/// The end of such a claim was not logged. So it lies in a gap, or after the log.
-void bound_end(HistoryRow& row, const std::optional<CoveredTime>& covered, const PresentClaims& present) {
+/// Sets the bounds for the end of a claim whose end was not logged. That end lies in a gap, or after the log.
+void estimate_end(HistoryRow& row, const std::optional<CoveredTime>& covered, const PresentClaims& present) {
   const kube::WallTime seen = *row.line.at;
   row.ended_after = seen;
   if (present.why_unknown.empty()) row.ended_before = present.at;
@@ -67,29 +67,29 @@ kube::WallTime expected_activity(const PresentClaims& present) {
   kube::WallTime time = present.at - core::history_heartbeat - log_delay;
   for (const core::Claim& claim : present.claims) {
     const kube::WallTime granted{kube::Duration{claim.status.granted_time}};
-    if (granted < present.at - log_delay) time = std::max(time, granted - clocks_differ);
+    if (granted < present.at - log_delay) time = std::max(time, granted - max_clock_skew);
   }
   return time;
 }
 
-/// Orders by time. The clocks of two leaders differ, so among grants that follow closely the tokens tell the order.
-void put_in_order(std::vector<HistoryRow>& rows) {
+/// Sorts by time. The clocks of two leaders differ, so grants within `max_clock_skew` are sorted by their tokens.
+void sort_rows(std::vector<HistoryRow>& rows) {
   const auto time_of = [](const HistoryRow& row) { return row.line.granted_at ? row.line.granted_at : row.line.at; };
   std::ranges::sort(rows, {},
                     [&](const HistoryRow& row) { return std::pair(time_of(row), std::string_view(row.line.uid)); });
-  std::vector<std::size_t> close;  // the places of such grants
+  std::vector<std::size_t> close;  // indexes of the current run of such grants
   const auto order_close = [&] {
     std::vector<HistoryRow> grants;
     grants.reserve(close.size());
-    for (const std::size_t place : close) grants.push_back(std::move(rows[place]));
+    for (const std::size_t index : close) grants.push_back(std::move(rows[index]));
     std::ranges::stable_sort(grants, {}, [](const HistoryRow& row) { return row.line.token; });
     for (std::size_t i = 0; i < close.size(); ++i) rows[close[i]] = std::move(grants[i]);
     close.clear();
   };
-  for (std::size_t place = 0; place < rows.size(); ++place) {
-    if (rows[place].line.token == 0) continue;
-    if (!close.empty() && *time_of(rows[place]) - *time_of(rows[close.back()]) > clocks_differ) order_close();
-    close.push_back(place);
+  for (std::size_t index = 0; index < rows.size(); ++index) {
+    if (rows[index].line.token == 0) continue;
+    if (!close.empty() && *time_of(rows[index]) - *time_of(rows[close.back()]) > max_clock_skew) order_close();
+    close.push_back(index);
   }
   order_close();
 }
@@ -101,7 +101,7 @@ HistoryCollector::HistoryCollector(HistoryQuery query)
 
 void HistoryCollector::add(HistoryLine&& line) {
   has_lines_ = true;
-  if (line.event == HistoryEvent::dropped && *line.at >= query_.from && dropped_.size() < most_drops)
+  if (line.event == HistoryEvent::dropped && *line.at >= query_.from && dropped_.size() < max_drops)
     dropped_[*line.at] = std::clamp<std::int64_t>(line.lines, 0, std::int64_t{1} << 40U);
   if (line.kind != kind_ || is_too_large()) return;
   if (!line.recording.empty()) last_recording_ = line.recording;
@@ -110,7 +110,7 @@ void HistoryCollector::add(HistoryLine&& line) {
   if (line.object != object_) {
     const std::string_view name = std::string_view(line.object).substr(line.object.find('/') + 1);
     if (name == query_.object.name) namesakes_.insert(line.object);
-    if (namesakes_.size() > most_namesakes) namesakes_.erase(std::prev(namesakes_.end()));
+    if (namesakes_.size() > max_namesakes) namesakes_.erase(std::prev(namesakes_.end()));
     return;
   }
   is_mentioned_ = true;
@@ -118,8 +118,8 @@ void HistoryCollector::add(HistoryLine&& line) {
     case HistoryEvent::granted:
     case HistoryEvent::consumed:
     case HistoryEvent::ended: {
-      const bool may_return = line.repeated || seen == Coverage::Seen::unsure;
-      return add_claim(std::move(line), may_return);
+      const bool may_repeat = line.repeated || seen == Coverage::Seen::unsure;
+      return add_claim(std::move(line), may_repeat);
     }
     case HistoryEvent::opened:
     case HistoryEvent::closed:
@@ -134,30 +134,31 @@ void HistoryCollector::end_log(bool is_live) {
 }
 
 bool HistoryCollector::is_too_large() const {
-  return claims_.size() + changes_.size() > max_rows || earlier_.size() > most_earlier;
+  return claims_.size() + changes_.size() > max_rows || earlier_.size() > max_earlier;
 }
 
-bool HistoryCollector::is_asked(const HistoryLine& line) const {
-  if (query_.holder.empty() || query_.means(line.holder) || query_.means(line.pod)) return true;
+bool HistoryCollector::matches_holder(const HistoryLine& line) const {
+  if (query_.holder.empty() || query_.matches(line.holder) || query_.matches(line.pod)) return true;
   // The holder "job/deploy" is also called "deploy", and `why` writes "job/NAMESPACE/deploy".
   const std::size_t slash = line.holder.find('/');
   if (slash == std::string::npos) return false;
   const std::string name = line.holder.substr(slash + 1);
-  return query_.means(name) || query_.means(line.holder.substr(0, slash + 1) + namespace_of_claim(line) + "/" + name);
+  return query_.matches(name) ||
+         query_.matches(line.holder.substr(0, slash + 1) + namespace_of_claim(line) + "/" + name);
 }
 
-void HistoryCollector::add_claim(HistoryLine&& line, bool may_return) {
+void HistoryCollector::add_claim(HistoryLine&& line, bool may_repeat) {
   const bool is_end = line.event == HistoryEvent::ended;
   if (!is_end && !line.granted_at) line.granted_at = line.at;
-  if (!is_asked(line)) return;
-  // Only a claim that holds lasts for a time, and has two lines.
+  if (!matches_holder(line)) return;
+  // Only a held grant has a duration, and two lines. Other claims are a single point in time.
   const bool lasts = line.granted_at && line.event != HistoryEvent::consumed;
   const kube::WallTime first = line.granted_at.value_or(*line.at);
   if (first >= query_.to || (!lasts && first < query_.from) || (!line.granted_at && query_.is_moment())) return;
-  Sighting seen{!is_end, may_return};
+  LinesSeen seen{!is_end, may_repeat};
   const auto known = claims_.find(line.uid);
   if (known != claims_.end())
-    seen = {seen.has_grant || known->second.seen.has_grant, may_return || known->second.seen.may_return};
+    seen = {seen.has_grant || known->second.seen.has_grant, may_repeat || known->second.seen.may_repeat};
   if ((is_end && *line.at < query_.from) || earlier_.contains(line.uid)) {
     if (known != claims_.end()) claims_.erase(known);
     return add_earlier(line.uid, seen);
@@ -167,16 +168,16 @@ void HistoryCollector::add_claim(HistoryLine&& line, bool may_return) {
   if (!collected.row.line.at || improves(line, collected.row)) collected.row = row_of(std::move(line));
 }
 
-/// A grant without an end looks like a holder. So an earlier end is remembered until its grant has come, and a little
-/// longer, because a leader that was suspended can log the grant once more.
-void HistoryCollector::add_earlier(const std::string& uid, Sighting seen) {
-  Sighting& known = earlier_[uid];
+/// Remembers a claim that ended before the query's time range, because its grant alone would look like a holder. The
+/// claim is kept until its grant was seen, and a little longer: a leader that was suspended can log the grant again.
+void HistoryCollector::add_earlier(const std::string& uid, LinesSeen seen) {
+  LinesSeen& known = earlier_[uid];
   const bool had_grant = known.has_grant;
-  known = {had_grant || seen.has_grant, known.may_return || seen.may_return};
+  known = {had_grant || seen.has_grant, known.may_repeat || seen.may_repeat};
   if (had_grant || !known.has_grant) return;
   forgettable_.push_back(uid);
-  if (forgettable_.size() <= most_forgettable) return;
-  if (!earlier_.at(forgettable_.front()).may_return) earlier_.erase(forgettable_.front());
+  if (forgettable_.size() <= max_forgettable) return;
+  if (!earlier_.at(forgettable_.front()).may_repeat) earlier_.erase(forgettable_.front());
   forgettable_.pop_front();
 }
 
@@ -193,7 +194,7 @@ void HistoryCollector::add_present(const PresentClaims& present, HistoryReport& 
   for (const core::Claim& claim : present.claims) {
     HistoryLine line = core::identity_line(claim, *query_.kind);
     core::add_terms(line, claim, *query_.kind);
-    if (!is_asked(line)) continue;
+    if (!matches_holder(line)) continue;
     if (claim.status.phase == core::Phase::pending && query_.kind->mode == core::Mode::granted &&
         !claim.metadata.deleting && !query_.is_moment())
       report.waiting_now.push_back(std::max(present.at - *line.requested_at, kube::Duration{0}));
@@ -222,13 +223,13 @@ HistoryReport HistoryCollector::report(const PresentClaims& present, std::vector
   add_present(present, report);
   while (!claims_.empty()) {
     HistoryRow row = std::move(claims_.extract(claims_.begin()).mapped().row);
-    if (row.state == HistoryRow::State::unknown) bound_end(row, report.covered, present);
-    // The list of claims may be older than such a grant.
-    if (row.ended_before && *row.line.granted_at > present.at - clocks_differ)
+    if (row.state == HistoryRow::State::unknown) estimate_end(row, report.covered, present);
+    // The list of claims may predate this grant, so the claim's absence from the list proves no end.
+    if (row.ended_before && *row.line.granted_at > present.at - max_clock_skew)
       row = {HistoryRow::State::holds, std::move(row.line)};
     if (!row.ended_before || *row.ended_before >= query_.from) report.rows.push_back(std::move(row));
   }
-  put_in_order(report.rows);
+  sort_rows(report.rows);
   if (change_before_) changes_.push_back(std::move(*change_before_));
   report.changes = without_repetitions(std::move(changes_));
   if (report.covered) std::erase_if(report.covered->gaps, [this](const LogGap& gap) { return gap.to < query_.from; });

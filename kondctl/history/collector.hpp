@@ -17,15 +17,15 @@
 
 namespace konductor::kondctl {
 
-/// The claims of the object as the API server showed them, before the logs were read.
+/// The object's current claims, as the API server listed them before the logs were read.
 struct PresentClaims {
   kube::WallTime at{};
   std::vector<core::Claim> claims;
   std::string why_unknown;  // not empty: `claims` may lack holders
 };
 
-/// Collects what the lines of any logs say about one query. Their order and repetitions do not change the answer. It
-/// keeps the claims of the answer, and those of which it has seen only the grant or only the end.
+/// Builds the HistoryReport for one query from log lines, which may come in any order and more than once. It keeps in
+/// memory the claims of the report, and the claims of which it has seen only the grant or only the end.
 class HistoryCollector {
  public:
   static constexpr std::size_t max_rows = 200'000;
@@ -35,30 +35,30 @@ class HistoryCollector {
   void add(core::HistoryLine&& line);
   /// Call this after each log. `is_live`: it was read to its end, and its container still runs.
   void end_log(bool is_live);
-  /// Returns whether the answer has grown beyond max_rows. Further lines are then ignored.
+  /// Returns whether the report has grown beyond max_rows. Further lines are then ignored.
   [[nodiscard]] bool is_too_large() const;
-  /// Returns whether any line was one of the history, of whichever kind.
+  /// Returns whether add() was called, even with a line about another kind.
   [[nodiscard]] bool has_lines() const { return has_lines_; }
 
   /// `unread` has a sentence for each log that could not be read.
   [[nodiscard]] HistoryReport report(const PresentClaims& present, std::vector<std::string> unread) &&;
 
  private:
-  /// Which lines of a claim were seen. If none of them can come again, a claim with both can be forgotten.
-  struct Sighting {
+  /// What was seen of a claim. Once it has its grant and its end, it can be forgotten unless a line may repeat.
+  struct LinesSeen {
     bool has_grant = false;
-    bool may_return = false;
+    bool may_repeat = false;
   };
   struct Collected {
     HistoryRow row;
-    Sighting seen;
+    LinesSeen seen;
   };
 
-  void add_claim(core::HistoryLine&& line, bool may_return);
-  void add_earlier(const std::string& uid, Sighting seen);
+  void add_claim(core::HistoryLine&& line, bool may_repeat);
+  void add_earlier(const std::string& uid, LinesSeen seen);
   void add_change(core::HistoryLine&& line);
   void add_present(const PresentClaims& present, HistoryReport& report);
-  [[nodiscard]] bool is_asked(const core::HistoryLine& line) const;
+  [[nodiscard]] bool matches_holder(const core::HistoryLine& line) const;
 
   const HistoryQuery query_;
   const std::string kind_;
@@ -66,11 +66,11 @@ class HistoryCollector {
   Coverage coverage_;
   std::string last_recording_;  // of the log that is being read
   std::vector<std::string> live_recordings_;
-  std::unordered_map<std::string, Collected> claims_;  // by UID
-  std::unordered_map<std::string, Sighting> earlier_;  // claims that ended before the time of the query
-  std::deque<std::string> forgettable_;                // of `earlier_`, the oldest first
+  std::unordered_map<std::string, Collected> claims_;   // by UID
+  std::unordered_map<std::string, LinesSeen> earlier_;  // claims that ended before the query's time range
+  std::deque<std::string> forgettable_;                 // keys of `earlier_` with a grant, oldest first
   std::vector<core::HistoryLine> changes_;
-  std::optional<core::HistoryLine> change_before_;  // the last one before the time of the query
+  std::optional<core::HistoryLine> change_before_;  // the last change before the query's time range
   std::map<kube::WallTime, std::int64_t> dropped_;
   std::set<std::string> namesakes_;
   bool has_lines_ = false;

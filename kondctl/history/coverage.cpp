@@ -6,8 +6,8 @@
 namespace konductor::kondctl {
 namespace {
 
-constexpr std::size_t most_runs = 100'000;  // lines that would need more count as missing
-constexpr std::int64_t highest_seq = std::int64_t{1} << 53U;
+constexpr std::size_t max_runs = 100'000;  // lines that would need more count as missing
+constexpr std::int64_t max_seq = std::int64_t{1} << 53U;
 
 LogGap::Cause cause_after(const core::HistoryLine& line) {
   if (line.event != core::HistoryEvent::stopped) return LogGap::Cause::log_ends;
@@ -18,8 +18,8 @@ LogGap::Cause cause_after(const core::HistoryLine& line) {
 }  // namespace
 
 Coverage::Seen Coverage::add(const core::HistoryLine& line) {
-  if (line.recording.empty() || line.seq < 1 || line.seq > highest_seq) return Seen::unsure;
-  const bool is_full = runs_ == most_runs;
+  if (line.recording.empty() || line.seq < 1 || line.seq > max_seq) return Seen::unsure;
+  const bool is_full = runs_ == max_runs;
   if (is_full && !recordings_.contains(line.recording)) return Seen::unsure;
   Runs& runs = recordings_[line.recording];
   const auto next = runs.upper_bound(line.seq);
@@ -57,7 +57,7 @@ std::optional<CoveredTime> Coverage::covered() const {
   struct Span {
     kube::WallTime from;
     bool is_first;
-    LogGap after;  // `from` is the end of the span
+    LogGap after;  // the gap after the span, if no other span covers it; `after.from` ends the span
   };
   std::vector<Span> spans;
   for (const auto& [name, runs] : recordings_) {
@@ -74,6 +74,7 @@ std::optional<CoveredTime> Coverage::covered() const {
     }
   }
   if (spans.empty()) return std::nullopt;
+  // Merge the spans of all recordings. `open` is the gap after the latest time that is covered so far.
   std::ranges::stable_sort(spans, {}, &Span::from);
   CoveredTime covered{spans.front().from, {}, spans.front().is_first, {}};
   LogGap open = spans.front().after;

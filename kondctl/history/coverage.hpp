@@ -11,7 +11,7 @@
 
 namespace konductor::kondctl {
 
-/// A time in which grants and ends may have happened that the log does not show.
+/// A time range in which grants and ends may have happened that the log does not show.
 struct LogGap {
   enum class Cause { lines_missing, log_ends, shutdown, no_leader, not_watching };
   kube::WallTime from{};
@@ -20,28 +20,29 @@ struct LogGap {
   std::int64_t lines = 0;  // only for lines_missing
 };
 
+/// The time range that the logs cover, and its gaps.
 struct CoveredTime {
   kube::WallTime from{};
   kube::WallTime to{};
   bool has_first_line = false;  // false: the operator has logged earlier lines
-  std::vector<LogGap> gaps;     // in their order
+  std::vector<LogGap> gaps;     // oldest first
 };
 
-/// Finds out which time the lines of one kind cover. Lines with consecutive numbers cover the time between them. They
-/// may come in any order, and more than once.
+/// Computes which time the log lines of one kind cover. A leader numbers its lines in a series, called a recording.
+/// Lines with consecutive numbers form a run, and cover the time between them. Lines may come in any order, and repeat.
 class Coverage {
  public:
   enum class Seen { first, again, unsure };  // `unsure`: the line has no number, or there are too many gaps to note it
 
   Seen add(const core::HistoryLine& line);
-  /// Lets a recording reach `now`, if it has not stopped and has a line from `active` or later.
+  /// Extends a recording to `now`, if it has not stopped and has a line from the time `active` or later.
   void extend(const std::string& recording, kube::WallTime active, kube::WallTime now);
   /// Returns nothing if no line had a number.
   [[nodiscard]] std::optional<CoveredTime> covered() const;
 
  private:
   struct Run {
-    std::int64_t last = 0;
+    std::int64_t last = 0;  // number of the last line
     kube::WallTime from{};
     kube::WallTime to{};
     LogGap::Cause end = LogGap::Cause::log_ends;

@@ -8,18 +8,18 @@
 namespace konductor::kondctl {
 namespace {
 
-constexpr std::size_t longest_token = std::size_t{1} << 20U;
-constexpr std::size_t most_open = 64;
-constexpr int most_nesting = 4;
+constexpr std::size_t max_token_bytes = std::size_t{1} << 20U;
+constexpr std::size_t max_depth = 64;
+constexpr int max_nesting = 4;
 
-bool is_json_sign(char c) {
+bool is_delimiter(char c) {
   return c == '"' || c == '{' || c == '}' || c == '[' || c == ']' || c == ':' || c == ',' || c == ' ' || c == '\t' ||
          c == '\n';
 }
 
 void append_limited(std::string& token, const char* from, const char* to) {
-  token.append(from,
-               std::min(static_cast<std::size_t>(to - from), longest_token - std::min(token.size(), longest_token)));
+  token.append(
+      from, std::min(static_cast<std::size_t>(to - from), max_token_bytes - std::min(token.size(), max_token_bytes)));
 }
 
 }  // namespace
@@ -29,15 +29,15 @@ void LineScanner::feed(std::string_view text) {
   for (const char* at = text.data(); at != end;) {
     if (*at == '\r') {
       ++at;
-    } else if (within_ != Within::nothing && within_ != Within::word) {
+    } else if (state_ != State::between_tokens && state_ != State::literal) {
       at = read_string(at, end);
-    } else if (is_json_sign(*at)) {
-      if (within_ == Within::word) end_word();
-      read_sign(*at++);
+    } else if (is_delimiter(*at)) {
+      if (state_ == State::literal) end_literal();
+      read_delimiter(*at++);
     } else {
       const char* const first = at;
-      while (at != end && !is_json_sign(*at) && *at != '\r') ++at;
-      if (std::exchange(within_, Within::word) != Within::word) token_.clear();
+      while (at != end && !is_delimiter(*at) && *at != '\r') ++at;
+      if (std::exchange(state_, State::literal) != State::literal) token_.clear();
       append_limited(token_, first, at);
     }
   }
@@ -48,21 +48,21 @@ void LineScanner::finish() {
   abandon();
 }
 
-/// Reads a piece of a string, and returns where to go on.
+/// Reads a piece of a string, and returns the position at which to continue.
 const char* LineScanner::read_string(const char* at, const char* end) {
-  if (within_ == Within::quote && *at != '"') {
+  if (state_ == State::quote && *at != '"') {
     end_string();
     return at;
   }
-  if (*at == '\n') {  // the line was cut, or the quote was one of plain text
-    within_ = Within::nothing;
+  if (*at == '\n') {  // the line was cut, or the quote was part of plain text
+    state_ = State::between_tokens;
     if (token_.find(core::history_marker) != std::string::npos) ++unreadable_;
     abandon();
     return at;
   }
-  if (within_ != Within::string) {
-    is_csv_ = is_csv_ || within_ == Within::quote;
-    within_ = Within::string;
+  if (state_ != State::string) {
+    is_csv_ = is_csv_ || state_ == State::quote;
+    state_ = State::string;
     append_limited(token_, at, at + 1);
     return at + 1;
   }
@@ -71,30 +71,30 @@ const char* LineScanner::read_string(const char* at, const char* end) {
   append_limited(token_, first, at);
   if (at == end || *at == '\n' || *at == '\r') return at;
   if (*at == '"') {
-    within_ = Within::quote;
+    state_ = State::quote;
   } else {
     append_limited(token_, at, at + 1);
     has_escapes_ = true;
-    if (!is_csv_) within_ = Within::escape;
+    if (!is_csv_) state_ = State::escape;
   }
   return at + 1;
 }
 
-void LineScanner::read_sign(char sign) {
-  switch (sign) {
+void LineScanner::read_delimiter(char delimiter) {
+  switch (delimiter) {
     case '"':
-      within_ = Within::string;
+      state_ = State::string;
       token_.clear();
       has_escapes_ = is_csv_ = false;
       break;
     case '{': open(Expects::name); break;
     case '[': open(Expects::element); break;
     case '}':
-    case ']': close(sign); break;
+    case ']': close(delimiter); break;
     case ':':
     case ',':
-      if (expects(sign == ':' ? Expects::colon : Expects::comma)) {
-        open_.back().expects = sign == ':' ? Expects::value : Expects::name;
+      if (expects(delimiter == ':' ? Expects::colon : Expects::comma)) {
+        open_.back().expects = delimiter == ':' ? Expects::value : Expects::name;
       } else if (!expects(Expects::element)) {
         abandon();
       }
@@ -103,8 +103,8 @@ void LineScanner::read_sign(char sign) {
   }
 }
 
-void LineScanner::end_word() {
-  within_ = Within::nothing;
+void LineScanner::end_literal() {
+  state_ = State::between_tokens;
   if (token_ == "null" && expects(Expects::value)) {
     open_.back().expects = Expects::comma;
   } else {
@@ -113,15 +113,15 @@ void LineScanner::end_word() {
 }
 
 void LineScanner::end_string() {
-  within_ = Within::nothing;
+  state_ = State::between_tokens;
   if (expects(Expects::name)) {
-    Open& object = open_.back();
-    object.name.assign(token_, 0, core::history_marker.size() + 1);  // no name of a member is longer
-    object.is_marked = object.is_marked || token_ == core::history_marker;
+    Container& object = open_.back();
+    object.name.assign(token_, 0, core::history_marker.size() + 1);  // no known field has a longer name
+    object.has_marker = object.has_marker || token_ == core::history_marker;
     object.expects = Expects::colon;
     return;
   }
-  // The marker counts only as it is written. A user's text can have it in escapes, which the operator does not spoil.
+  // Search for the marker before decoding. A user's text could spell it with escapes, which the operator does not mask.
   const bool has_marker = token_.find(core::history_marker) != std::string::npos;
   if (has_escapes_ && !is_csv_) {
     auto decoded = nlohmann::json::parse('"' + token_ + '"', nullptr, false);
@@ -133,25 +133,25 @@ void LineScanner::end_string() {
     }
     token_ = std::move(decoded.get_ref<std::string&>());
   }
-  // A member of a history line is a user's text, and never has a line in it.
+  // A field of a history line may be a user's text, so it is never searched for a nested line.
   if (!take_value(token_) && has_marker) search_string(token_);
 }
 
 void LineScanner::search_string(std::string_view text) {
-  if (nesting_ == most_nesting) return;
+  if (nesting_ == max_nesting) return;
   LineScanner inner(sink_, nesting_ + 1);
   inner.feed(text);
   inner.finish();
   unreadable_ += inner.unreadable_;
 }
 
-/// Returns whether the value is a member that history lines have.
+/// Stores the value in the open object. Returns whether it belongs to a field of history lines.
 bool LineScanner::take_value(std::string_view value) {
   if (!expects(Expects::value)) {
     if (!expects(Expects::element)) abandon();
     return false;
   }
-  Open& object = open_.back();
+  Container& object = open_.back();
   object.expects = Expects::comma;
   const core::FieldRead read = core::read_history_field(object.line, object.name, value);
   object.is_malformed = object.is_malformed || read == core::FieldRead::malformed;
@@ -164,25 +164,25 @@ void LineScanner::open(Expects first) {
   } else if (!expects(Expects::element)) {
     abandon();
   }
-  if (open_.size() == most_open) abandon();
+  if (open_.size() == max_depth) abandon();
   open_.push_back({first});
 }
 
-void LineScanner::close(char sign) {
-  const bool fits = sign == ']' ? expects(Expects::element) : expects(Expects::comma) || expects(Expects::name);
+void LineScanner::close(char delimiter) {
+  const bool fits = delimiter == ']' ? expects(Expects::element) : expects(Expects::comma) || expects(Expects::name);
   if (!fits) return abandon();
-  Open& object = open_.back();
-  if (object.is_marked && (object.is_malformed || !object.line.at)) {
+  Container& object = open_.back();
+  if (object.has_marker && (object.is_malformed || !object.line.at)) {
     ++unreadable_;
-  } else if (object.is_marked) {
+  } else if (object.has_marker) {
     sink_(std::move(object.line));
   }
   open_.pop_back();
 }
 
-/// Forgets all open objects, because the text is no JSON here. The next `{` begins again.
+/// Discards all open objects, because the text is not JSON here. The next `{` starts a new object.
 void LineScanner::abandon() {
-  for (const Open& object : open_) unreadable_ += object.is_marked ? 1 : 0;
+  for (const Container& object : open_) unreadable_ += object.has_marker ? 1 : 0;
   open_.clear();
 }
 

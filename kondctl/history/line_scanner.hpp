@@ -2,7 +2,6 @@
 
 #include "core/history/history_line.hpp"
 
-#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <string>
@@ -11,13 +10,14 @@
 
 namespace konductor::kondctl {
 
-/// Finds the operator's history lines in any UTF-8 text: behind a prefix, as objects in a JSON document, and quoted in
-/// a string of JSON or CSV. It keeps only the objects that are open and one string, so a line can have any length.
+/// A streaming JSON scanner that finds the operator's history lines: objects with the field core::history_marker. They
+/// may follow a prefix, be nested in a JSON document, or be quoted in a string of JSON or CSV. The scanner keeps only
+/// the open objects and one token in memory, so a line of the UTF-8 input can have any length.
 class LineScanner {
  public:
   using Sink = std::function<void(core::HistoryLine&&)>;
 
-  /// `nesting` is the number of strings around the text.
+  /// `nesting` is the number of quoted strings that enclose the text.
   explicit LineScanner(Sink sink, int nesting = 0) : sink_(std::move(sink)), nesting_(nesting) {}
 
   void feed(std::string_view text);
@@ -27,34 +27,34 @@ class LineScanner {
   [[nodiscard]] std::uint64_t unreadable() const { return unreadable_; }
 
  private:
-  enum class Expects { element, name, colon, value, comma };  // `element`: it is an array, where anything may come
-  struct Open {
+  enum class Expects { element, name, colon, value, comma };  // `element`: any token, inside an array
+  struct Container {
     Expects expects = Expects::element;
-    std::string name = {};  // of the member that is being read
-    bool is_marked = false;
+    std::string name = {};  // of the field that is being read
+    bool has_marker = false;
     bool is_malformed = false;
     core::HistoryLine line = {};
   };
-  enum class Within { nothing, word, string, escape, quote };  // `quote`: after one that may end the string
+  enum class State { between_tokens, literal, string, escape, quote };  // `quote`: after a `"`, which may be doubled
 
   const char* read_string(const char* at, const char* end);
-  void read_sign(char sign);
-  void end_word();
+  void read_delimiter(char delimiter);
+  void end_literal();
   void end_string();
   void search_string(std::string_view text);
   bool take_value(std::string_view value);
   void open(Expects first);
-  void close(char sign);
+  void close(char delimiter);
   void abandon();
   [[nodiscard]] bool expects(Expects what) const;
 
   Sink sink_;
   int nesting_;
-  std::vector<Open> open_;  // the innermost is last
-  Within within_ = Within::nothing;
-  std::string token_;  // the word or string so far
+  std::vector<Container> open_;  // the innermost is last
+  State state_ = State::between_tokens;
+  std::string token_;  // the current literal or string
   bool has_escapes_ = false;
-  bool is_csv_ = false;  // the string doubles its quotes, so a backslash means nothing
+  bool is_csv_ = false;  // the string escapes quotes by doubling them, so a backslash is plain text
   std::uint64_t unreadable_ = 0;
 };
 

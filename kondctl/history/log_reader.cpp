@@ -12,9 +12,9 @@ namespace konductor::kondctl {
 namespace {
 
 constexpr std::size_t signature_size = 4;
-constexpr std::size_t longest_prefix = 48;  // "2024-01-15T10:30:00.123456789+00:00 stderr F "
+constexpr std::size_t max_prefix_bytes = 48;  // "2024-01-15T10:30:00.123456789+00:00 stderr F "
 
-/// Returns the command that unpacks a file with this start, or an empty text.
+/// Returns the command that unpacks a file with this start, or an empty string.
 std::string_view unpacker_of(std::string_view start) {
   constexpr std::array<std::pair<std::string_view, std::string_view>, 5> formats{{{"\x1f\x8b", "zcat"},
                                                                                   {"\x28\xb5\x2f\xfd", "zstdcat"},
@@ -30,7 +30,7 @@ void append_utf8(std::string& text, char32_t code) {
   const unsigned more = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
   constexpr std::array<char32_t, 4> first{0, 0xc0, 0xe0, 0xf0};
   text += static_cast<char>(first[more] | (code >> (6 * more)));
-  for (unsigned left = more; left > 0; --left) text += static_cast<char>(0x80U | ((code >> (6 * (left - 1))) & 0x3fU));
+  for (unsigned i = more; i > 0; --i) text += static_cast<char>(0x80U | ((code >> (6 * (i - 1))) & 0x3fU));
 }
 
 }  // namespace
@@ -118,14 +118,14 @@ void LogReader::read_text(std::string_view text) {
   }
 }
 
-/// A line of a runtime's file begins with "TIME STREAM TAG ". The tag P says that the next line continues it.
+/// A line of a container runtime's log file begins with "TIME STREAM TAG ". With the tag P the next line continues it.
 void LogReader::read_prefix(char next) {
   prefix_ += next;
   is_partial_ = false;
   if (next == ' ' && (prefix_.ends_with(" stderr P ") || prefix_.ends_with(" stdout P "))) {
     is_partial_ = true;
   } else if (next != ' ' || !(prefix_.ends_with(" stderr F ") || prefix_.ends_with(" stdout F "))) {
-    if (next != '\n' && next != '{' && kube::is_digit(prefix_.front()) && prefix_.size() < longest_prefix) return;
+    if (next != '\n' && next != '{' && kube::is_digit(prefix_.front()) && prefix_.size() < max_prefix_bytes) return;
     scanner_.feed(prefix_);
   }
   prefix_.clear();

@@ -9,7 +9,7 @@
 
 namespace konductor::kondctl {
 
-/// Returns a command for each common log store, one on each line. It exports the history of an operator in `ns`.
+/// Returns one command line for each common log store. The command exports the log of an operator in namespace `ns`.
 [[nodiscard]] std::string export_commands(const std::string& ns);
 
 /// Reads the history lines of one log, which comes in pieces of any size. The log may be UTF-8 or UTF-16, and may be a
@@ -18,7 +18,7 @@ class LogReader {
  public:
   explicit LogReader(LineScanner::Sink sink) : scanner_(std::move(sink)) {}
 
-  /// The error says that the log is compressed. Its text continues the name of the file.
+  /// Fails if the log is compressed. The caller puts the name of the file before the error's message.
   Result<void> feed(std::string_view bytes);
   /// Call this at the end of the log. Returns how many history lines were cut or malformed.
   std::uint64_t finish();
@@ -35,8 +35,8 @@ class LogReader {
   LineScanner scanner_;
   Encoding encoding_ = Encoding::unknown;
   std::string undecoded_;  // the first bytes of the log, or a part of a character of UTF-16
-  std::string prefix_;     // the start of the line, while it may be that of a runtime
-  std::string tail_;       // the last text, in which the marker may have begun
+  std::string prefix_;     // the start of the line, while it may be a container runtime's prefix
+  std::string tail_;       // the last bytes, in case the marker spans two pieces
   bool has_marker_ = false;
   bool is_in_prefix_ = true;
   bool is_partial_ = false;  // the next line continues this one

@@ -5,7 +5,6 @@
 #include "kondctl/commands/suggestion.hpp"
 #include "kube/values/text.hpp"
 
-#include <algorithm>
 #include <chrono>
 #include <fmt/format.h>
 #include <optional>
@@ -38,12 +37,12 @@ std::optional<kube::WallTime> parse_clock_time(std::string text, kube::WallTime 
   auto time = kube::parse_rfc3339(text);
   if (!time) return std::nullopt;
   if (has_date) return *time;
-  // The last time at which the clock showed this.
+  // A time without a date means its most recent occurrence.
   return *time + std::chrono::floor<std::chrono::days>(now - *time);
 }
 
-Result<kube::WallTime> parse_past(std::string_view flag, std::string_view typed, kube::WallTime now) {
-  const std::string text(kube::trimmed(typed));
+Result<kube::WallTime> parse_past(std::string_view flag, std::string_view argument, kube::WallTime now) {
+  const std::string text(kube::trimmed(argument));
   if (text == "now") return now;
   if (const auto age = parse_age(text)) return now - *age;
   const auto time = parse_clock_time(text, now);
@@ -60,15 +59,15 @@ Result<kube::WallTime> parse_past(std::string_view flag, std::string_view typed,
 
 Result<HistoryQuery> parse_history_object(std::string_view object, std::span<const core::KindDeclaration> kinds) {
   const std::size_t slash = object.find('/');
-  const std::string word = kube::in_lower_case(object.substr(0, slash));
-  const core::KindDeclaration* kind = kind_named(kinds, word);
+  const std::string kind_name = kube::in_lower_case(object.substr(0, slash));
+  const core::KindDeclaration* kind = kind_named(kinds, kind_name);
   if (kind == nullptr || slash == std::string_view::npos) {
-    std::vector<std::string> words;
-    words.reserve(kinds.size());
-    for (const core::KindDeclaration& one : kinds) words.push_back(one.display_name());
+    std::vector<std::string> kind_names;
+    kind_names.reserve(kinds.size());
+    for (const core::KindDeclaration& candidate : kinds) kind_names.push_back(candidate.display_name());
     return Error{Errc::bad_config,
                  fmt::format("{} is no primitive: write KIND/NAME, where KIND is one of {}{}", kube::quoted(object),
-                             joined(words), kind == nullptr ? did_you_mean(word, words) : "")};
+                             joined(kind_names), kind == nullptr ? did_you_mean(kind_name, kind_names) : "")};
   }
   auto name = parse_object_name(object.substr(slash + 1));
   if (!name) return name.error();
@@ -77,7 +76,7 @@ Result<HistoryQuery> parse_history_object(std::string_view object, std::span<con
 
 }  // namespace
 
-bool HistoryQuery::means(std::string_view name) const {
+bool HistoryQuery::matches(std::string_view name) const {
   constexpr std::string_view separators = "-./@: ";
   return name.starts_with(holder) &&
          (name.size() == holder.size() || separators.find(name[holder.size()]) != std::string_view::npos);

@@ -20,15 +20,15 @@ namespace {
 using nlohmann::json;
 using RowState = HistoryRow::State;
 
-constexpr std::size_t most_shown_gaps = 10;
+constexpr std::size_t max_shown_gaps = 10;
 
-struct CauseWords {
+struct CauseText {
   const char* name;
   const char* sentence;
 };
 
 // In the order of LogGap::Cause.
-constexpr std::array<CauseWords, 5> cause_words{
+constexpr std::array<CauseText, 5> cause_texts{
     {{"LinesMissing", "the operator dropped them, or the export lacks them"},
      {"LogEnds", "a leader's log ends here: it crashed, or its Pod or the rest of its log is gone"},
      {"Shutdown", "the leader was stopped, and no available log goes on from there"},
@@ -40,7 +40,7 @@ std::string counted(std::size_t count, std::string_view noun) {
 }
 
 std::string why_gap(const LogGap& gap) {
-  const char* sentence = cause_words[static_cast<std::size_t>(gap.cause)].sentence;
+  const char* sentence = cause_texts[static_cast<std::size_t>(gap.cause)].sentence;
   if (gap.cause != LogGap::Cause::lines_missing) return sentence;
   return fmt::format("the log lacks {}: {}", counted(static_cast<std::size_t>(gap.lines), "line"), sentence);
 }
@@ -63,7 +63,7 @@ struct WaitSummary {
     }
     std::ranges::sort(waits);
   }
-  /// By the nearest rank. `waits` must not be empty.
+  /// Uses the nearest-rank method. `waits` must not be empty.
   [[nodiscard]] kube::Duration percentile(std::size_t percent) const {
     return waits[(waits.size() * percent + 99) / 100 - 1];
   }
@@ -74,7 +74,7 @@ struct WaitSummary {
 
 // Text
 
-std::string end_in_words(const HistoryRow& row) {
+std::string describe_end(const HistoryRow& row) {
   switch (row.state) {
     case RowState::holds: return "still holds";
     case RowState::consumed: return "Consumed";
@@ -108,8 +108,9 @@ std::string table_of_claims(const HistoryReport& report, bool is_wide) {
                      line.holder.empty() ? line.claim : line.holder, line.key, line.item, line.options,
                      shown(has_units, std::to_string(line.units)),
                      shown(is_wide && line.token != 0, std::to_string(line.token)), shown(is_wide, line.claim),
-                     shown(is_wide, line.pod), end_in_words(row)});
+                     shown(is_wide, line.pod), describe_end(row)});
   }
+  // Remove the columns that are empty in all rows, and put "-" into the other empty cells.
   for (std::size_t column = table.front().size(); column-- > 0;) {
     const bool is_used =
         std::any_of(table.begin() + 1, table.end(), [&](const Row& row) { return !row[column].empty(); });
@@ -170,7 +171,7 @@ void add_covered(std::vector<std::string>& lines, const HistoryReport& report, c
   lines.push_back(fmt::format("The log covers {} to {}{}, {}", kube::to_rfc3339(covered.from),
                               kube::to_rfc3339(covered.to), reaches_now ? " (now)" : "",
                               covered.gaps.empty() ? no_gap : "with " + counted(covered.gaps.size(), "gap") + ":"));
-  const std::size_t shown = std::min(covered.gaps.size(), most_shown_gaps);
+  const std::size_t shown = std::min(covered.gaps.size(), max_shown_gaps);
   for (const LogGap& gap : std::span(covered.gaps).first(shown))
     lines.push_back(fmt::format("  {} to {}: {}", kube::to_rfc3339(gap.from), kube::to_rfc3339(gap.to), why_gap(gap)));
   if (shown < covered.gaps.size())
@@ -195,21 +196,21 @@ void put_time(json& object, const char* name, std::optional<kube::WallTime> time
   if (time) object[name] = kube::to_rfc3339_micro(*time);
 }
 
-/// Returns the members of the line as the log has them.
-json members_of(const core::HistoryLine& line) {
+/// Returns the fields of the line under the names that they have in the log.
+json fields_of(const core::HistoryLine& line) {
   core::HistoryLine shown = line;
   shown.kind = shown.object = shown.recording = "";
   shown.seq = 0;
   shown.repeated = false;
   shown.at.reset();
-  std::string members;
-  core::append_fields(members, shown);
-  return members.empty() ? json::object() : json::parse("{" + members.substr(1) + "}");
+  std::string fields;
+  core::append_fields(fields, shown);
+  return fields.empty() ? json::object() : json::parse("{" + fields.substr(1) + "}");
 }
 
 json json_of_row(const HistoryRow& row) {
   constexpr std::array<const char*, 4> states{"Unknown", "Holds", "Consumed", "Ended"};  // in the order of State
-  json object = members_of(row.line);
+  json object = fields_of(row.line);
   object["state"] = states[static_cast<std::size_t>(row.state)];
   if (row.state == RowState::ended) put_time(object, "endedAt", row.line.at);
   put_time(object, "endedAfter", row.ended_after);
@@ -242,7 +243,7 @@ json json_of_coverage(const HistoryReport& report) {
   for (const LogGap& gap : report.covered->gaps) {
     coverage["gaps"].push_back({{"from", kube::to_rfc3339_micro(gap.from)},
                                 {"to", kube::to_rfc3339_micro(gap.to)},
-                                {"reason", cause_words[static_cast<std::size_t>(gap.cause)].name},
+                                {"reason", cause_texts[static_cast<std::size_t>(gap.cause)].name},
                                 {"message", why_gap(gap)}});
   }
   return coverage;
@@ -299,7 +300,7 @@ json as_json(const HistoryReport& report) {
   for (const HistoryRow& row : report.rows)
     all[row.line.granted_at ? "holds" : "notGranted"].push_back(json_of_row(row));
   for (const core::HistoryLine& line : report.changes) {
-    json event = members_of(line);
+    json event = fields_of(line);
     event["event"] = to_string(line.event);
     put_time(event, "at", line.at);
     all["events"].push_back(std::move(event));
