@@ -92,6 +92,11 @@ std::optional<Cure> hint_on_ordered_pods(const Graph& graph, const Link& waits) 
               kubectl_command("get", graph.nodes[owner->from].ref) + " -o 'jsonpath={.spec.podManagementPolicy}'");
 }
 
+/// Joins a plugin's text to a name. The ABI does not say whether such a text is a predicate, as "is suspended" is.
+std::string as_clause(const std::string& text) {
+  return text.starts_with("is ") || text.starts_with("has ") ? ", which " + text : after_colon(text);
+}
+
 Cause in_progress(const Graph& graph, LinkId id, bool is_sound, kube::WallTime now) {
   const Link& link = graph.links[id];
   const Node& node = graph.nodes[link.to];
@@ -111,7 +116,7 @@ Cause in_progress(const Graph& graph, LinkId id, bool is_sound, kube::WallTime n
   if (node.role == Node::Role::primitive && !node.ref.name.empty())
     cures.push_back(hint("Its status has more", status_command(node.ref)));
   const std::string state =
-      words.starts_with("is ") || words.starts_with("has ") ? ", which " + words : after_colon(words);
+      link.message.empty() && node.role == Node::Role::worker ? ", which " + node.state : as_clause(words);
   std::vector<LinkId> awaited = graph.links_behind(link);
   // The work whose result it waits for may have failed, and nothing repeats it.
   const bool lacks_run =

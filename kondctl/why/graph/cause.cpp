@@ -29,10 +29,14 @@ Cure deletion(const ObjectRef& worker, std::string text) {
 }
 
 std::string line_of(const Cure& cure) {
+  return sentence_of(cure) + (cure.command.empty() ? "" : " " + cure.command);
+}
+
+std::string sentence_of(const Cure& cure) {
   const char* mark = cure.effect == Cure::Effect::ends_work         ? "[ends work] "
                      : cure.effect == Cure::Effect::owners_decision ? "[owner's decision] "
                                                                     : "";
-  return mark + cure.text + (cure.command.empty() ? "." : ": " + cure.command);
+  return mark + cure.text + (cure.command.empty() ? "." : ":");
 }
 
 std::string kubectl_command(std::string_view verb, const ObjectRef& ref) {

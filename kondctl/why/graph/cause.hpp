@@ -45,6 +45,8 @@ struct Cure {
 
 /// Returns "[MARK] TEXT: COMMAND".
 [[nodiscard]] std::string line_of(const Cure& cure);
+/// Returns the part of line_of() before the command: "[MARK] TEXT:".
+[[nodiscard]] std::string sentence_of(const Cure& cure);
 
 /// Returns a command that people can paste. The type of `ref` must be one that kubectl knows.
 [[nodiscard]] std::string kubectl_command(std::string_view verb, const ObjectRef& ref);

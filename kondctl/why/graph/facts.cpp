@@ -38,10 +38,22 @@ std::optional<Incarnation> workload_of(const json& claim, const Catalogue& catal
   return Incarnation{{type, text_at(claim, "metadata.namespace"), name}, uid};
 }
 
-std::string failure_of(const json& workload, const jobs::Workload& job) {
+/// A message about one primitive begins with the primitive's name.
+WaitingNote parse_waiting_note(std::string_view text, const jobs::Requirements& needs) {
+  const std::size_t colon = text.find(':');
+  WaitingNote note{std::string(text), std::string(text.substr(0, colon)),
+                   std::string(colon == std::string_view::npos ? "" : kube::trimmed(text.substr(colon + 1)))};
+  for (std::size_t i = 0; i < needs.all.size() && !note.message.empty() && !note.requirement; ++i) {
+    const std::string name = to_string(needs.all[i]);
+    if (!needs.all[i].is_own() && (note.message.starts_with(name + ":") || note.message.starts_with(name + " ")))
+      note.requirement = i;
+  }
+  return note;
+}
+
+std::string failure_of(const json& workload, const jobs::Workload& job, const WaitingNote& note) {
   // The controller of a cancelled run does not know why it was cancelled.
-  const std::string_view note = job.annotation(jobs::waiting_annotation);
-  if (job.is_cancelled && note.starts_with(jobs::wait_timed_out)) return std::string(note);
+  if (job.is_cancelled && note.reason == jobs::wait_timed_out) return note.text;
   const json* failed = kube::condition_of(workload, "Failed");
   if (failed == nullptr) failed = kube::condition_of(workload, "Succeeded");
   if (failed == nullptr) return text_at(workload, "status.message");
@@ -182,17 +194,19 @@ std::optional<WorkloadFacts> read_workload(const json& object, const jobs::Workl
   std::erase_if(job->annotations, [](const auto& one) {
     return !one.first.starts_with(jobs::prefix) && one.first != jobs::admission_annotation;
   });
-  std::string failure = job->finished && !job->succeeded ? failure_of(object, *job) : std::string{};
+  WaitingNote note = parse_waiting_note(job->annotation(jobs::waiting_annotation), needs);
+  std::string failure = job->finished && !job->succeeded ? failure_of(object, *job, note) : std::string{};
   const json* failed = kube::condition_of(object, "Failed");
-  const bool is_superseded = job->annotation(jobs::waiting_annotation).starts_with(core::superseded) ||
-                             (failed != nullptr && text_at(*failed, "reason") == core::superseded);
+  const bool is_superseded =
+      note.reason == core::superseded || (failed != nullptr && text_at(*failed, "reason") == core::superseded);
   const auto counts = {"status.active", "status.succeeded", "status.failed", "status.terminating"};
   const bool lacks_pod =
       type.is_batch_job() && job->wants_pods && job->manager.empty() &&
       std::ranges::none_of(counts, [&object](const char* path) { return kube::integer_at(object, path) > 0; });
-  WorkloadFacts facts{std::move(*job),    std::move(needs),
-                      std::move(failure), controller_of(object, catalogue),
-                      is_superseded,      lacks_pod ? time_at(object, "status.startTime") : std::nullopt};
+  WorkloadFacts facts{
+      std::move(*job), std::move(needs), std::move(note), std::move(failure), controller_of(object, catalogue),
+      is_superseded};
+  if (lacks_pod) facts.lacks_pod_since = time_at(object, "status.startTime");
   if (type.is_batch_job() && !facts.job.is_held && !facts.job.finished) read_running_job(object, facts);
   if (facts.job.is_waiting()) facts.priority_class = priority_class_in(object);
   return facts;

@@ -35,9 +35,19 @@ struct ClaimRecord {
   bool is_of_gate = false;              // `konductor pods` has made it
 };
 
+/// The annotation "REASON: MESSAGE" in which `konductor jobs` or `konductor pods` says why a workload waits. It is the
+/// only channel from these programs to kondctl, and may come from another release.
+struct WaitingNote {
+  std::string text;  // the whole annotation; empty: there is none
+  std::string reason;
+  std::string message;
+  std::optional<std::size_t> requirement = {};  // index of the shared primitive that the message is about
+};
+
 struct WorkloadFacts {
   jobs::Workload job;
   jobs::Requirements needs;
+  WaitingNote note;
   std::string failure;  // the message of its failure
   std::optional<Incarnation> owner;
   bool is_superseded = false;                          // it has failed because newer work has displaced it

@@ -108,6 +108,7 @@ struct Node {
   // Only primitives.
   const core::KindDeclaration* kind = nullptr;
   std::vector<LinkId> queue;  // the unmet links `waits` that end here: those with a place first
+  std::string shown_phase;    // the phase with which `state` begins; empty if `state` has none
   std::int64_t used = 0;
   std::optional<std::int64_t> capacity;
   std::size_t places = 0;          // links of the queue that have a place

@@ -25,12 +25,14 @@ using nlohmann::json;
 /// `node.state` has the phase before. `subject` names the primitive.
 void show_usage(const core::Usage& usage, const std::string& subject, Node& node) {
   const std::string phase = std::exchange(node.state, usage.summary);
+  const bool keeps_phase = node.kind->mode != core::Mode::granted && (node.is_done || node.tone == Colour::bad);
+  if (!keeps_phase) node.shown_phase.clear();
   node.used = usage.used;
   if (usage.has_limit()) node.capacity = usage.limit;
   if (node.state.empty())
     node.state = fmt::format("{}{} in use", usage.used, usage.has_limit() ? fmt::format(" of {}", usage.limit) : "");
   if (node.kind->mode != core::Mode::granted) {
-    if (node.is_done || node.tone == Colour::bad) node.state = phase + ", " + node.state;
+    if (keeps_phase) node.state = phase + ", " + node.state;
   } else if (usage.limit == 0 && !node.cause) {
     node.cause = Cause{"NotGranting",
                        subject + " is paused: its limit is 0",
@@ -93,6 +95,7 @@ Node primitive_node(const Snapshot& cluster, const KindDeclaration& kind, const 
     const json& object = *facts->primitive.object;
     const std::string phase = kube::one_line(core::shown_phase(object, kind));
     node.presence = Node::Presence::exists;
+    node.shown_phase = phase;
     node.state = phase.empty() ? "has no status yet" : phase;
     node.tone = phase_colour(object, kind);
     node.cause = cause_in_status(cluster, node, object);

@@ -40,13 +40,12 @@ Cure how_to_admit_pods(const ObjectRef& workload, std::string_view refusal) {
 void judge_refused_starts(Graph& graph, const Snapshot& cluster) {
   const auto events = cluster.newest_refusals(Source::Content::refused_starts);
   const auto failures = cluster.newest_refusals(Source::Content::failed_requests);
-  const std::string head = fmt::format("{}: ", jobs::start_refused);
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     Node& node = graph.nodes[id];
     const WorkloadFacts* facts = waiting_workload_at(cluster, node);
     if (facts == nullptr) continue;
-    const std::string_view note = facts->job.annotation(jobs::waiting_annotation);
-    std::string_view refusal = note.starts_with(head) ? note.substr(head.size()) : std::string_view{};
+    std::string_view refusal;
+    if (facts->note.reason == jobs::start_refused) refusal = facts->note.message;
     // Admission may refuse the annotation too. An Event is past once the workload has changed, or is in a queue again.
     const auto event = events.find(facts->job.uid);
     const auto is_queued = [&graph](LinkId one) {

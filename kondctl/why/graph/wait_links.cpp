@@ -57,45 +57,38 @@ std::string queue_key(const WorkloadFacts& facts, bool is_throttled = false) {
       is_throttled ? jobs::throttled_queue_of(facts.job, facts.needs) : jobs::queue_of(facts.job, facts.needs));
 }
 
-/// A primitive has refused a Pod if the message of `konductor pods` begins with its name.
-Cure advice_on_refusal(const WorkloadFacts& facts, std::string_view note) {
-  const std::string_view message = kube::trimmed(note.substr(note.find(':') + 1));
-  for (const jobs::Requirement& need : facts.needs.all) {
-    const std::string name = to_string(need);
-    const bool is_named = message.starts_with(name + ":") || message.starts_with(name + " ");
-    if (!facts.job.type->is_pod() || need.is_own() || !is_named) continue;
-    ObjectRef ref = primitive_of(need, facts.job);
-    ref.type = kube::to_string(need.kind->primitive_resource());
-    return owners_decision(
-        fmt::format("Change the Pod's request, or the {}. The Pod then goes on by itself", need.kind->display_name()),
-        kubectl_command("edit", ref));
-  }
-  return hint("Read its Events", kubectl_command("describe", incarnation_of(facts.job).ref));
+Cure advice_on_refusal(const WorkloadFacts& facts) {
+  if (!facts.job.type->is_pod() || !facts.note.requirement)
+    return hint("Read its Events", kubectl_command("describe", incarnation_of(facts.job).ref));
+  const jobs::Requirement& need = facts.needs.all[*facts.note.requirement];
+  ObjectRef ref = primitive_of(need, facts.job);
+  ref.type = kube::to_string(need.kind->primitive_resource());
+  return owners_decision(
+      fmt::format("Change the Pod's request, or the {}. The Pod then goes on by itself", need.kind->display_name()),
+      kubectl_command("edit", ref));
 }
 
 /// Without a claim, the annotation "REASON: MESSAGE" of its controller says why a workload waits.
 void judge_note(Graph& graph, NodeId id, const WorkloadFacts& facts) {
   const jobs::Workload& job = facts.job;
   Node& node = graph.nodes[id];
-  const std::string_view note = job.annotation(jobs::waiting_annotation);
-  const std::string reason(note.substr(0, note.find(':')));
+  const WaitingNote& note = facts.note;
   const auto waits = graph.open_links(id, Link::Kind::waits);
   const bool has_claim = std::ranges::any_of(waits, [&](LinkId link) { return !graph.links[link].claim.name.empty(); });
   if (has_claim) return;
-  if (note.empty()) {
+  if (note.text.empty()) {
     node.cause = Cause{job.type->is_pod() ? "NoPodsController" : "NoJobsController",
                        fmt::format("`konductor {}` has not looked at {}", job.type->program(), graph.label(id)),
                        {},
                        waiting_since(job) + usual_silence};
-  } else if (reason == jobs::waiting_reason) {
+  } else if (note.reason == jobs::waiting_reason) {
     for (const LinkId link : waits)
-      if (!graph.links[link].message.empty())
-        graph.links[link].message = kube::one_line(note.substr(reason.size() + 1));
+      if (!graph.links[link].message.empty()) graph.links[link].message = kube::one_line(note.message);
   } else if (waits.empty() || !graph.nodes[graph.links[waits.front()].to].cause) {
-    if (reason != "Deadlock" && reason != "NotFound")
-      node.cause = Cause{kube::one_line(reason),
-                         graph.label(id) + " cannot start" + after_colon(note),
-                         {advice_on_refusal(facts, note)}};
+    if (note.reason != "Deadlock" && note.reason != "NotFound")
+      node.cause = Cause{kube::one_line(note.reason),
+                         graph.label(id) + " cannot start" + after_colon(note.text),
+                         {advice_on_refusal(facts)}};
     if (node.cause && job.type->is_pod() && !waits.empty())
       graph.links[waits.front()].message = "refused: " + node.cause->reason;
   }

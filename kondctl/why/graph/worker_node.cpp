@@ -11,7 +11,8 @@ namespace konductor::kondctl {
 namespace {
 
 /// Returns a sentence about the plugin without which kondctl takes this workload for wrong, or an empty text.
-std::string plugin_missing_for(const jobs::Workload& job, const Catalogue& catalogue) {
+std::string plugin_missing_for(const WorkloadFacts& facts, const Catalogue& catalogue) {
+  const jobs::Workload& job = facts.job;
   if (catalogue.missing.empty()) return {};
   std::vector<std::string> words;
   for (const auto& [key, value] : job.labels)
@@ -25,16 +26,15 @@ std::string plugin_missing_for(const jobs::Workload& job, const Catalogue& catal
         !lack.empty() && kind_named(catalogue.kinds, word) == nullptr)
       return lack;
   // A plugin can also bring an annotation of its own, which `konductor jobs` has understood.
-  const bool is_accepted = job.annotation(jobs::waiting_annotation).starts_with(jobs::waiting_reason);
-  return is_accepted ? jobs::joined(catalogue.missing.sentences(), "; ") : std::string{};
+  return facts.note.reason == jobs::waiting_reason ? jobs::joined(catalogue.missing.sentences(), "; ") : std::string{};
 }
 
 std::optional<Cause> why_not_followed(const WorkloadFacts& facts, const std::string& subject,
                                       const Catalogue& catalogue) {
   const bool seems_wrong = facts.needs.event.reason == jobs::invalid_request && !facts.job.is_managed_by_kueue();
-  const std::string lack = seems_wrong ? plugin_missing_for(facts.job, catalogue) : "";
+  const std::string lack = seems_wrong ? plugin_missing_for(facts, catalogue) : "";
   if (lack.empty()) return std::nullopt;
-  const std::string said = after_colon(facts.job.annotation(jobs::waiting_annotation));
+  const std::string said = after_colon(facts.note.text);
   return Cause{"PluginMissing",
                fmt::format("{} cannot be explained, because {}{}", subject, lack,
                            said.empty() ? "" : fmt::format(". `konductor {}` says{}", facts.job.type->program(), said)),

@@ -31,8 +31,7 @@ void append(Lines& lines, std::string_view text) {
 }
 
 /// Breaks lines at blanks. A command at the end of a sentence gets lines of its own, which a shell takes as they are.
-Lines wrapped(const Lines& lines, std::size_t columns) {
-  Lines all;
+void append_wrapped(Lines& all, const std::vector<ReportLine>& lines, std::size_t columns) {
   const auto add = [&](std::string_view line, std::string_view continued) {
     const std::size_t most = columns - std::min(columns, continued.size());
     for (std::size_t cut = line.rfind(' ', most); line.size() > columns && cut > 4 && cut <= most;
@@ -42,14 +41,11 @@ Lines wrapped(const Lines& lines, std::size_t columns) {
     }
     all.emplace_back(line);
   };
-  for (const std::string_view line : lines) {
-    const std::size_t colon =
-        line.size() > columns ? std::min(line.find(": kubectl "), line.find(": kondctl ")) : std::string_view::npos;
-    const bool is_advice = line.starts_with("  ") && colon != std::string_view::npos;
-    add(is_advice ? line.substr(0, colon + 1) : line, {});
-    if (is_advice) add(line.substr(colon + 1), " \\");
+  for (const ReportLine& line : lines) {
+    const bool is_split = !line.command.empty() && line.joined().size() > columns;
+    add(is_split ? line.text : line.joined(), {});
+    if (is_split) add(" " + line.command, " \\");
   }
-  return all;
 }
 
 /// Something in use never looks empty, and something with room never looks full.
@@ -130,8 +126,8 @@ class Frame {
     const Node& node = graph_.nodes[id];
     Lines lines = {""};
     if (state_.shows_why) {
-      append(lines, as_text(why_report(graph_, {id}, picture_.known_until()), graph_, false));
-      return wrapped(lines, columns_);
+      append_wrapped(lines, as_lines(why_report(graph_, {id}, picture_.known_until()), graph_, false), columns_);
+      return lines;
     }
     lines.push_back(graph_.subject(id) + after_colon(state_of(node)));
     const std::size_t room = height - std::min(height, lines.size());
@@ -172,7 +168,7 @@ class Frame {
   [[nodiscard]] static std::string state_of(const Node& node) {
     if (node.is_deadlocked) return node.state + ", deadlock";
     const bool adds = node.cause && node.presence == Node::Presence::exists && node.cause->from == kube::WallTime{} &&
-                      node.state.find(node.cause->reason) == std::string::npos;
+                      !node.cause->reason.empty() && node.cause->reason != node.shown_phase;
     return adds ? node.state + ", " + node.cause->reason : node.state;
   }
 

@@ -171,11 +171,11 @@ class Chain {
   std::size_t lines_ = 0;
 };
 
-void draw(const ChainLine& line, const std::string& indent, std::string& text) {
+void draw(const ChainLine& line, const std::string& indent, std::vector<ReportLine>& lines) {
   for (const ChainLine& child : line.children) {
     const bool is_last = &child == &line.children.back();
-    text += indent + (is_last ? "└─ " : "├─ ") + child.text + "\n";
-    draw(child, indent + (is_last ? "   " : "│  "), text);
+    lines.push_back({indent + (is_last ? "└─ " : "├─ ") + child.text});
+    draw(child, indent + (is_last ? "   " : "│  "), lines);
   }
 }
 
@@ -189,23 +189,29 @@ std::string as_sentence(std::string text) {
 
 std::string about_stopped(const Cause& cause, const Graph& graph) {
   constexpr std::size_t most_named = 8;
-  if (cause.stops.empty()) return {};
   std::vector<std::string> named;
   for (std::size_t i = 0; i < std::min(cause.stops.size(), most_named); ++i)
     named.push_back(graph.label(cause.stops[i]));
-  return fmt::format("  It {} {}.\n", cause.reason == failed_reason ? "stops" : "delays",
+  return fmt::format("  It {} {}.", cause.reason == failed_reason ? "stops" : "delays",
                      in_prose(std::move(named), cause.stops.size()));
 }
 
-std::string paragraphs_of(const std::vector<Finding>& findings, const Graph& graph, bool colours) {
-  std::string text;
+void add_findings(const std::vector<Finding>& findings, const Graph& graph, bool colours,
+                  std::vector<ReportLine>& lines) {
   for (const Finding& finding : findings) {
     const Cause& cause = finding.cause;
     const Colour colour = !colours || is_harmless(cause) ? Colour::none : Colour::bad;
-    text += "\n" + colourize(as_sentence(cause.message), colour) + "\n" + about_stopped(cause, graph);
-    for (const Cure& cure : cause.cures) text += "  " + line_of(cure) + "\n";
+    lines.insert(lines.end(), {ReportLine{}, ReportLine{colourize(as_sentence(cause.message), colour)}});
+    if (!cause.stops.empty()) lines.push_back({about_stopped(cause, graph)});
+    for (const Cure& cure : cause.cures) lines.push_back({"  " + sentence_of(cure), cure.command});
   }
-  for (const std::string& hidden : graph.hidden) text += "\nThe answer may be incomplete: " + hidden + ".\n";
+  for (const std::string& hidden : graph.hidden)
+    lines.insert(lines.end(), {ReportLine{}, ReportLine{"The answer may be incomplete: " + hidden + "."}});
+}
+
+std::string join_lines(const std::vector<ReportLine>& lines) {
+  std::string text;
+  for (const ReportLine& line : lines) text += line.joined() + "\n";
   return text;
 }
 
@@ -235,10 +241,15 @@ WhyReport why_report(const Graph& graph, const Subject& subject, kube::WallTime 
   return {Chain(graph, now).from(subject), findings_for(graph, subject, now)};
 }
 
+std::vector<ReportLine> as_lines(const WhyReport& answer, const Graph& graph, bool colours) {
+  std::vector<ReportLine> lines = {ReportLine{answer.chain.text}};
+  draw(answer.chain, {}, lines);
+  add_findings(answer.findings, graph, colours, lines);
+  return lines;
+}
+
 std::string as_text(const WhyReport& answer, const Graph& graph, bool colours) {
-  std::string text = answer.chain.text + "\n";
-  draw(answer.chain, {}, text);
-  return text + paragraphs_of(answer.findings, graph, colours);
+  return join_lines(as_lines(answer, graph, colours));
 }
 
 json as_json(const WhyReport& answer, const Graph& graph) {
@@ -264,7 +275,9 @@ std::string as_text(const ProblemReport& answer, const Graph& graph, bool colour
                   : fmt::format("{} cause{} of trouble", causes, causes == 1 ? "" : "s"));
   const std::string list = fmt::format("\nTo list all that waits: kondctl status --waiting {}\n",
                                        graph.home.empty() ? "-A" : "-n " + shell_word(graph.home));
-  return head + paragraphs_of(answer.findings, graph, colours) + (answer.waiting == 0 ? "" : list);
+  std::vector<ReportLine> lines;
+  add_findings(answer.findings, graph, colours, lines);
+  return head + join_lines(lines) + (answer.waiting == 0 ? "" : list);
 }
 
 json as_json(const ProblemReport& answer, const Graph& graph) {

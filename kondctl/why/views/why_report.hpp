@@ -24,6 +24,15 @@ struct WhyReport {
 
 [[nodiscard]] WhyReport why_report(const Graph& graph, const Subject& subject, kube::WallTime now);
 
+/// One line of output. The command is separate, so that `top` can wrap it for a shell.
+struct ReportLine {
+  std::string text;
+  std::string command = {};  // follows the text after a blank; may be empty
+
+  [[nodiscard]] std::string joined() const { return command.empty() ? text : text + " " + command; }
+};
+
+[[nodiscard]] std::vector<ReportLine> as_lines(const WhyReport& answer, const Graph& graph, bool colours);
 [[nodiscard]] std::string as_text(const WhyReport& answer, const Graph& graph, bool colours);
 [[nodiscard]] nlohmann::json as_json(const WhyReport& answer, const Graph& graph);
 

@@ -63,6 +63,25 @@ TEST(Top, shows_bars_and_the_queue_of_the_chosen_one) {
                           StartsWith("holder/Zoë-1   2"), "and 28 more", HasSubstr("q quit")));
 }
 
+TEST(Top, wraps_a_long_command_so_that_a_shell_takes_it) {
+  const Graph graph = shop().graph();
+  const auto lines = top_frame({graph, fresh, now}, after("w", graph), Window{80, 50}, false);
+  EXPECT_THAT(lines, Contains(testing::AllOf(StartsWith(" kubectl scale widgets"), testing::EndsWith(" \\"))));
+}
+
+TEST(Top, adds_the_reason_to_the_state_unless_it_is_the_phase) {
+  for (const auto& [phase, state] : {std::pair("Snapped", "mobile m: Snapped, 0 of 1 hold"),
+                                     std::pair("Askew", "mobile m: Askew, 0 of 1 hold, Snapped")}) {
+    GraphWorld world;
+    world.job("j");
+    json& status = world.mobile("m", {"j"})["status"];
+    status["phase"] = phase;
+    status["conditions"] = R"([{"type": "Ready", "status": "False", "reason": "Snapped"}])"_json;
+    const Graph graph = world.graph();
+    EXPECT_THAT(top_frame({graph, fresh, now}, {}, std::nullopt, false), Contains(state));
+  }
+}
+
 TEST(Top, fills_each_window_exactly) {
   const Graph graph = shop().graph();
   const std::optional<Staleness> stale = Staleness{now - std::chrono::seconds{7}, "connection refused"};

@@ -196,6 +196,20 @@ TEST(Why, blames_a_program_once_and_first) {
   EXPECT_THAT(world.why("job/report"), HasSubstr("No operator leads"));
 }
 
+TEST(Why, joins_the_state_of_an_awaited_job_as_a_clause) {
+  GraphWorld world;
+  world.job("load");
+  world.mobile("loaded", {"load"});
+  EXPECT_THAT(world.why("mobile/loaded"), HasSubstr("waits for job/load, which is running"));
+}
+
+TEST(Why, takes_a_waiting_annotation_without_a_message) {
+  GraphWorld world;
+  world.widget("db", 1);
+  world.job("load", "widget/db")["metadata"]["annotations"]["sync.konductor.io/waiting"] = "Waiting";
+  EXPECT_THAT(world.why("job/load"), StartsWith("job/load has waited"));
+}
+
 TEST(Why, gives_a_new_claim_time_for_its_answer) {
   GraphWorld world;
   world.widget("x", 1);
