@@ -271,7 +271,9 @@ konductor_library(kondctl_views
     why/graph/graph.hpp
     why/graph/inventory.hpp
     why/graph/leadership.hpp
+    why/graph/link.hpp
     why/graph/lookup.hpp
+    why/graph/node.hpp
     why/graph/need_links.hpp
     why/graph/owner_links.hpp
     why/graph/pod_facts.hpp

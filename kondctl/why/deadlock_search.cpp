@@ -80,7 +80,7 @@ void DeadlockSearch::report(const std::string& ns) {
   Graph graph = build_graph(survey_->inventory(), Workers::involved, now);
   std::set<kube::NamespacedName> deadlocked;
   for (const Link& link : graph.links)
-    if (graph.nodes[link.from].is_deadlocked) deadlocked.insert(link.claim);
+    if (graph.nodes[link.from].is_deadlocked) deadlocked.insert(link.claim().object);
   auto calls = take_due(ns);
   std::ranges::partition(calls, [&deadlocked](const auto& one) { return deadlocked.contains(one.second->claim); });
   calls.resize(std::min(calls.size(), most_traced));

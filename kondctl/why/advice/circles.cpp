@@ -15,7 +15,7 @@ namespace {
 std::vector<LinkId> links_within(const Graph& graph, const std::vector<NodeId>& circle) {
   const std::set<NodeId> members(circle.begin(), circle.end());
   const auto rank = [&graph](NodeId id) {
-    return std::tuple(graph.nodes[id].role != Node::Role::worker, graph.nodes[id].is_repeat, graph.nodes[id].id);
+    return std::tuple(!graph.nodes[id].is<WorkerNode>(), graph.nodes[id].is_duplicate(), graph.nodes[id].id);
   };
   std::vector<NodeId> next = {std::ranges::min(circle, {}, rank)};
   std::set<NodeId> seen = {next.front()};
@@ -37,16 +37,16 @@ std::vector<LinkId> links_within(const Graph& graph, const std::vector<NodeId>& 
 std::optional<Cure> cure_for_double_request(const Graph& graph, const std::vector<LinkId>& links) {
   for (const LinkId id : links) {
     const Link& held = graph.links[id];
-    if (held.kind != Link::Kind::held_by) continue;
+    if (!held.is<HoldLink>()) continue;
     const Node& holder = graph.nodes[held.to];
-    if (held.is_of_gate && graph.link_between(held.to, held.from))
+    if (held.claim().is_of_gate && graph.link_between(held.to, held.from))
       return deletion(holder.ref,
                       fmt::format("The Pod holds {} by its scheduling gate, and a process in it asks again. Remove one "
                                   "of the two from the manifest, and then delete the Pod",
                                   graph.subject(held.from)));
-    for (const LinkId runs : graph.open_links(held.to, Link::Kind::runs)) {
+    for (const LinkId runs : graph.open_links<ChildLink>(held.to)) {
       const auto waits = graph.link_between(graph.links[runs].to, held.from);
-      if (!waits || !graph.links[*waits].is_of_gate) continue;
+      if (!waits || !graph.links[*waits].claim().is_of_gate) continue;
       return deletion(holder.ref,
                       fmt::format("{} holds {} by a label, and its Pods ask again by a scheduling gate. Keep only one "
                                   "of the two. Delete it, and create it again",
@@ -56,17 +56,15 @@ std::optional<Cure> cure_for_double_request(const Graph& graph, const std::vecto
   return std::nullopt;
 }
 
-/// Returns the newest link of this kind whose worker may be ended, or else the newest of all. It takes the waits of
-/// processes, and the grants of other workers.
-const Link* newest_among(const Graph& graph, const std::vector<LinkId>& links, Link::Kind kind) {
-  const auto worker_of = [kind](const Link& link) { return kind == Link::Kind::held_by ? link.to : link.from; };
-  const auto rank = [&](const Link& link) { return std::pair(graph.may_be_ended(worker_of(link)), link.since); };
+/// Returns the newest wait of a process, or the newest hold of another worker. Prefers workers that may be ended.
+template <class Type>
+const Link* newest_among(const Graph& graph, const std::vector<LinkId>& links) {
+  const auto rank = [&](const Link& link) { return std::pair(graph.may_be_ended(link.worker()), link.since); };
   const Link* found = nullptr;
   for (const LinkId id : links) {
     const Link& link = graph.links[id];
-    const bool is_process = graph.nodes[worker_of(link)].ref.type == holder_type;
-    if (link.kind == kind && is_process == (kind == Link::Kind::waits) &&
-        (found == nullptr || rank(link) > rank(*found)))
+    const bool is_process = graph.nodes[link.worker()].ref.type == holder_type;
+    if (link.is<Type>() && is_process == link.is<WaitLink>() && (found == nullptr || rank(link) > rank(*found)))
       found = &link;
   }
   return found;
@@ -82,19 +80,17 @@ std::string circle_in_words(const Graph& graph, const std::vector<NodeId>& circl
   for (std::size_t i = 0; i < std::min(links.size(), most_links); ++i) {
     const Link& link = graph.links[links[i]];
     const bool goes_on = std::exchange(last, link.to) == link.from;
-    if (link.kind == Link::Kind::runs && graph.label(link.from) == graph.label(link.to)) {
+    if (link.is<ChildLink>() && graph.label(link.from) == graph.label(link.to)) {
       if (!goes_on) last.reset();
       continue;
     }
-    const char* verb = link.kind == Link::Kind::held_by ? "is held by"
-                       : link.kind == Link::Kind::runs  ? "runs"
-                                                        : "waits for";
+    const char* verb = link.is<HoldLink>() ? "is held by" : link.is<ChildLink>() ? "runs" : "waits for";
     const std::string subject = goes_on ? ", which" : (words.empty() ? "" : "; ") + graph.subject(link.from);
     words += fmt::format("{} {} {}", subject, verb, graph.subject(link.to));
     // Processes of one user have the same name.
     const Node& to = graph.nodes[link.to];
-    if (link.kind == Link::Kind::held_by && to.id != id_of(to.ref) && to.ref.type == holder_type)
-      words += " (claim " + shell_word(link.claim.name) + ")";
+    if (link.is<HoldLink>() && to.id != id_of(to.ref) && to.ref.type == holder_type)
+      words += " (claim " + shell_word(link.claim().object.name) + ")";
   }
   return words + (links.size() > most_links ? ", and so on" : "");
 }
@@ -105,13 +101,13 @@ std::string circle_in_words(const Graph& graph, const std::vector<NodeId>& circl
 Cure way_out_of(const Graph& graph, const std::vector<NodeId>& deadlock) {
   const std::vector<LinkId> links = links_within(graph, deadlock);
   if (auto cure = cure_for_double_request(graph, links)) return std::move(*cure);
-  const Link* held = newest_among(graph, links, Link::Kind::held_by);
-  const Link* waits = newest_among(graph, links, Link::Kind::waits);
+  const Link* held = newest_among<HoldLink>(graph, links);
+  const Link* waits = newest_among<WaitLink>(graph, links);
   if (held != nullptr && (graph.may_be_ended(held->to) || waits == nullptr))
     return deletion(graph.nodes[held->to].ref, "End one of them, for example");
   if (waits != nullptr) return release_of(graph, *waits, "Let one of them give up its wait, for example");
   const auto need = std::ranges::find_if(links, [&graph](LinkId id) {
-    return graph.links[id].kind == Link::Kind::needs && !graph.nodes[graph.links[id].from].ref.name.empty();
+    return graph.links[id].is<DependencyLink>() && !graph.nodes[graph.links[id].from].ref.name.empty();
   });
   if (need == links.end()) return hint("Remove one of these dependencies");
   const Link& link = graph.links[*need];

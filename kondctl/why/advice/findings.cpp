@@ -61,7 +61,7 @@ void follow_links(const Graph& graph, Reach& reach) {
     if (reach.has[to]) continue;
     reach.has[to] = true;
     reach.nodes.push_back(to);
-    std::ranges::copy(graph.links_behind(link), std::back_inserter(reach.links));
+    std::ranges::copy(graph.next_links(link), std::back_inserter(reach.links));
   }
 }
 
@@ -70,16 +70,16 @@ Reach reach_of(const Graph& graph, const Subject& subject) {
   reach.has[subject.node] = true;
   follow_links(graph, reach);
   // The question about a primitive is why its queue does not move.
-  for (const LinkId id : graph.nodes[subject.node].queue)
-    if (!graph.nodes[graph.links[id].from].is_repeat) reach.links.push_back(id);
+  for (const LinkId id : graph.nodes[subject.node].queue())
+    if (!graph.nodes[graph.links[id].from].is_duplicate()) reach.links.push_back(id);
   return reach;
 }
 
 /// A workload that has nothing to do with Konductor may fail or be suspended, and is no trouble here.
 bool is_subject_at_home(const Graph& graph, NodeId id) {
   const Node& node = graph.nodes[id];
-  if (node.is_repeat || !(graph.home.empty() || node.ref.ns == graph.home)) return false;
-  if (node.role == Node::Role::primitive) return node.presence == Node::Presence::exists;
+  if (node.is_duplicate() || !(graph.home.empty() || node.ref.ns == graph.home)) return false;
+  if (node.is<PrimitiveNode>()) return node.presence == Node::Presence::exists;
   return graph.waits(id) ||
          (node.cause && (node.cause->reason == "RunsWithoutClaim" || node.cause->reason == "Forbidden"));
 }
@@ -96,7 +96,7 @@ Reach reach_of_home(const Graph& graph) {
   // Other namespaces may ask in vain for a primitive of this one, also for one that does not exist.
   for (const Node& node : graph.nodes) {
     if (node.ref.ns != graph.home) continue;
-    std::ranges::copy_if(node.queue, std::back_inserter(reach.links),
+    std::ranges::copy_if(node.queue(), std::back_inserter(reach.links),
                          [&graph](LinkId id) { return graph.nodes[graph.links[id].from].ref.ns != graph.home; });
   }
   follow_links(graph, reach);
@@ -123,8 +123,8 @@ std::vector<Finding> causes_in(const Graph& graph, const Reach& reach, kube::Wal
   for (const LinkId id : reach.links) {
     const Link& link = graph.links[id];
     const auto& cause = graph.nodes[link.to].cause;
-    take(link.cause, link.kind == Link::Kind::held_by ? link.to : link.from);
-    const bool is_over = link.kind == Link::Kind::held_by && cause && cause->reason == failed_reason;
+    take(link.cause, link.worker());
+    const bool is_over = link.is<HoldLink>() && cause && cause->reason == failed_reason;
     if (!is_over && seen.insert(link.to).second) take(cause, link.to);
   }
   return found;
@@ -156,8 +156,7 @@ void blame_programs(const Graph& graph, const Reach& reach, bool needs_operator,
   bool has_jobs = false;
   bool has_pods = false;
   for (const NodeId id : reach.nodes)
-    if (const Node& node = graph.nodes[id]; node.needs_controller)
-      (node.ref.type == pod_type ? has_pods : has_jobs) = true;
+    if (const Node& node = graph.nodes[id]; node.is_managed()) (node.ref.type == pod_type ? has_pods : has_jobs) = true;
   blame_program(graph, pods_words, graph.pods_leader, has_pods, found);
   blame_program(graph, jobs_words, graph.jobs_leader, has_jobs, found);
   blame_program(graph, operator_words, graph.operator_leader, needs_operator, found);
@@ -200,9 +199,9 @@ std::vector<std::pair<NodeId, Finding>> idle_holders_in(const Graph& graph, cons
   std::vector<std::pair<NodeId, Finding>> found;
   for (const LinkId id : reach.links) {
     const Link& link = graph.links[id];
-    if (link.kind != Link::Kind::held_by) continue;
+    if (!link.is<HoldLink>()) continue;
     std::vector<NodeId> parts = {link.to};
-    for (const LinkId runs : graph.open_links(link.to, Link::Kind::runs)) parts.push_back(graph.links[runs].to);
+    for (const LinkId runs : graph.open_links<ChildLink>(link.to)) parts.push_back(graph.links[runs].to);
     const auto idle = std::ranges::find_if(parts, [&](NodeId part) { return cannot_work(graph.nodes[part], now); });
     if (idle == parts.end()) continue;
     found.emplace_back(*idle,
@@ -222,7 +221,7 @@ std::vector<Finding> prospects_in(const Graph& graph, const Reach& reach, kube::
   for (const LinkId id : reach.links) {
     const Link& link = graph.links[id];
     if (found.size() == most_findings) break;
-    if ((link.kind != Link::Kind::waits && link.kind != Link::Kind::needs) || !seen.insert(link.to).second) continue;
+    if ((!link.is<WaitLink>() && !link.is<DependencyLink>()) || !seen.insert(link.to).second) continue;
     if (auto prospect = prospect_of(graph, id, is_sound, now)) found.push_back(std::move(*prospect));
   }
   return found;
@@ -239,7 +238,7 @@ std::vector<Finding> faults_in(const Graph& graph, const Reach& reach, std::size
   std::ranges::move(causes, std::back_inserter(found));
   std::ranges::move(throttled_holders(graph, reach.links, now), std::back_inserter(found));
   const auto is_stored = [&graph](NodeId id) {
-    return graph.nodes[id].kind != nullptr && !graph.nodes[id].ref.name.empty();
+    return graph.nodes[id].is<PrimitiveNode>() && !graph.nodes[id].ref.name.empty();
   };
   blame_programs(graph, reach, std::ranges::any_of(reach.nodes, is_stored), found);
   return found;
@@ -261,7 +260,8 @@ std::vector<Finding> remarks_in(const Graph& graph, const Reach& reach) {
   std::set<std::string> reasons;
   for (const LinkId id : reach.links) {
     const NodeId worker = graph.links[id].from;
-    for (const Cause& remark : graph.nodes[worker].remarks)
+    if (!graph.nodes[worker].is<WorkerNode>()) continue;
+    for (const Cause& remark : graph.nodes[worker].as<WorkerNode>().remarks)
       if (reasons.insert(remark.reason).second) found.push_back({remark, {worker}});
   }
   return found;
@@ -316,10 +316,11 @@ std::vector<Finding> trouble_in(const Graph& graph, kube::WallTime now) {
   }
   for (const NodeId id : reach.nodes) {
     const Node& node = graph.nodes[id];
-    if (node.queue.empty() || !waits_for_replicas(graph, graph.links[node.queue.front()])) continue;
+    if (node.queue().empty() || !waits_for_replicas(graph, graph.links[node.queue().front()])) continue;
     const auto is_deadlocked = [&graph](LinkId link) { return graph.nodes[graph.links[link].from].is_deadlocked; };
-    auto lasting = std::ranges::any_of(node.queue, is_deadlocked) ? std::nullopt
-                                                                  : prospect_of(graph, node.queue.front(), false, now);
+    auto lasting = std::ranges::any_of(node.queue(), is_deadlocked)
+                       ? std::nullopt
+                       : prospect_of(graph, node.queue().front(), false, now);
     if (!lasting || is_harmless(lasting->cause)) continue;
     lasting->cause.stops = consequences.workers_behind({id});
     found.push_back(std::move(*lasting));

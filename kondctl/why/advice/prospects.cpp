@@ -12,7 +12,7 @@ namespace {
 
 bool is_unseen(const Graph& graph, const Link& link) {
   const Node& node = graph.nodes[link.to];
-  return node.role == Node::Role::worker && !node.is_seen_working && !graph.waits(link.to);
+  return node.is<WorkerNode>() && !node.as<WorkerNode>().is_seen_working && !graph.waits(link.to);
 }
 
 /// Returns a sentence about the first of these workers that was not seen to work, with a full stop before it.
@@ -21,7 +21,7 @@ std::string about_unseen(const Graph& graph, const std::vector<LinkId>& links) {
   for (const LinkId id : links) {
     const NodeId to = graph.links[id].to;
     if (!is_unseen(graph, graph.links[id])) continue;
-    if (const std::string& doubt = graph.nodes[to].doubt; !doubt.empty())
+    if (const std::string& doubt = graph.nodes[to].as<WorkerNode>().symptom; !doubt.empty())
       return fmt::format(". {} may not be working: {}", graph.label(to), doubt);
     if (!unseen && graph.nodes[to].presence != Node::Presence::missing && !graph.nodes[to].is_done) unseen = to;
   }
@@ -35,25 +35,28 @@ std::string what_moves_queue(const Graph& graph, const Link& waits, const std::v
     const Link& first = graph.links[*in_the_way];
     return fmt::format(". It has room for {}, but {} is ahead in the queue, and {}", graph.label(waits.from),
                        graph.label(first.from),
-                       first.units > waits.units ? fmt::format("asks for {}", first.units) : "must be served first");
+                       first.claim().units > waits.claim().units ? fmt::format("asks for {}", first.claim().units)
+                                                                 : "must be served first");
   }
   const std::int64_t lacking = units_lacking(graph, waits);
-  const auto enough = std::ranges::find_if(holders, [&](LinkId id) { return graph.links[id].units >= lacking; });
+  const auto enough =
+      std::ranges::find_if(holders, [&](LinkId id) { return graph.links[id].claim().units >= lacking; });
   if (enough == holders.end()) return fmt::format(", and the queue moves when holders have freed {} units", lacking);
   const Link& held = graph.links[*enough];
-  return held.is_of_gate && graph.nodes[held.to].needs_controller ? ", and the queue moves when a holder is ready"
-                                                                  : ", and the queue moves when a holder ends";
+  return held.claim().is_of_gate && graph.nodes[held.to].is_managed() ? ", and the queue moves when a holder is ready"
+                                                                      : ", and the queue moves when a holder ends";
 }
 
 /// `holders` are the links `held_by` behind `waits` whose workers do not wait.
 Finding in_use(const Graph& graph, const Link& waits, const std::vector<LinkId>& holders, QueueAdvice advice,
                bool is_sound) {
-  const Node& primitive = graph.nodes[waits.to];
-  const std::string state =
-      primitive.capacity && primitive.used > *primitive.capacity
-          ? graph.subject(waits.to) + " is over its limit"
-          : fmt::format("{}{} is in use{}", is_sound ? "nothing is broken: " : "", graph.subject(waits.to),
-                        waits.behind.empty() || waits.key.empty() ? "" : " for " + waits.key);
+  const auto& primitive = graph.nodes[waits.to].as<PrimitiveNode>();
+  const LinkClaim& claim = waits.claim();
+  const bool is_for_key = claim.blockers && !claim.blockers->empty() && !claim.key.empty();
+  const std::string state = primitive.capacity && primitive.used > *primitive.capacity
+                                ? graph.subject(waits.to) + " is over its limit"
+                                : fmt::format("{}{} is in use{}", is_sound ? "nothing is broken: " : "",
+                                              graph.subject(waits.to), is_for_key ? " for " + claim.key : "");
   Finding found{
       {"InUse", state + what_moves_queue(graph, waits, holders, advice.in_the_way) + about_unseen(graph, holders),
        std::move(advice.cures)},
@@ -68,7 +71,7 @@ Cause held_by_replicas(const Graph& graph, const Link& held, std::vector<Cure> c
   std::erase_if(cures,
                 [&](const Cure& cure) { return !has_limit_cure || cure.ends || cure.effect == Cure::Effect::none; });
   cures.push_back(hint("If a rollout waits for this, let it end an old Pod first, by maxUnavailable: 1"));
-  if (graph.nodes[held.from].kind->limits_starts)
+  if (graph.nodes[held.from].kind()->limits_starts)
     cures.push_back(
         hint(fmt::format("If only starts need a limit, give the Pods and their template the annotation {}: Ready",
                          jobs::until_annotation)));
@@ -81,10 +84,10 @@ Cause held_by_replicas(const Graph& graph, const Link& held, std::vector<Cure> c
 
 /// By default a StatefulSet creates its next Pod only when this one is ready. So the others never arrive.
 std::optional<Cure> hint_on_ordered_pods(const Graph& graph, const Link& waits) {
-  const core::KindDeclaration* kind = graph.nodes[waits.to].kind;
-  if (kind == nullptr || kind->mode != core::Mode::counted || graph.nodes[waits.from].is_running) return std::nullopt;
+  const core::KindDeclaration* kind = graph.nodes[waits.to].kind();
+  if (kind == nullptr || kind->mode != core::Mode::counted || graph.nodes[waits.from].is_running()) return std::nullopt;
   const auto owner = std::ranges::find_if(graph.links, [&](const Link& one) {
-    return one.kind == Link::Kind::runs && one.to == waits.from && graph.nodes[one.from].ref.type == "statefulset";
+    return one.is<ChildLink>() && one.to == waits.from && graph.nodes[one.from].ref.type == "statefulset";
   });
   if (owner == graph.links.end() || graph.open_links(owner->from).size() > 1) return std::nullopt;
   return hint(fmt::format("If it waits for other Pods of {}, that needs podManagementPolicy: Parallel. To check",
@@ -106,33 +109,31 @@ Cause in_progress(const Graph& graph, LinkId id, bool is_sound, kube::WallTime n
     return {"NotFollowed",
             fmt::format("the chain ends at {}, which kondctl why does not read", subject),
             {hint("The log of the Pod that waits says how it stands")}};
-  std::vector<Cure> cures = link.place == 0 ? std::vector<Cure>{} : advise_on_queue(graph, id, {}, now).cures;
+  std::vector<Cure> cures = link.position() == 0 ? std::vector<Cure>{} : advise_on_queue(graph, id, {}, now).cures;
   if (auto ordered = hint_on_ordered_pods(graph, link)) {
     cures.push_back(std::move(*ordered));
     is_sound = false;
   }
-  if (node.role == Node::Role::worker)
-    cures.push_back(hint("If that takes too long", kubectl_command("describe", node.ref)));
-  if (node.role == Node::Role::primitive && !node.ref.name.empty())
+  if (node.is<WorkerNode>()) cures.push_back(hint("If that takes too long", kubectl_command("describe", node.ref)));
+  if (node.is<PrimitiveNode>() && !node.ref.name.empty())
     cures.push_back(hint("Its status has more", status_command(node.ref)));
-  const std::string state =
-      link.message.empty() && node.role == Node::Role::worker ? ", which " + node.state : as_clause(words);
-  std::vector<LinkId> awaited = graph.links_behind(link);
+  const std::string state = link.message.empty() && node.is<WorkerNode>() ? ", which " + node.state : as_clause(words);
+  std::vector<LinkId> awaited = graph.next_links(link);
   // The work whose result it waits for may have failed, and nothing repeats it.
-  const bool lacks_run =
-      link.kind == Link::Kind::needs && awaited.empty() && node.kind != nullptr && !node.doubt.empty();
+  const bool awaits_run = link.is<DependencyLink>() && awaited.empty() && node.is<PrimitiveNode>();
+  const std::string failed_run = awaits_run ? node.as<PrimitiveNode>().failed_run : std::string{};
   awaited.push_back(id);
   return {"InProgress",
-          fmt::format(
-              "{}{} waits for {}{}{}", is_sound && !lacks_run ? "nothing is broken, as far as kondctl can see: " : "",
-              graph.subject(link.from), subject, state, lacks_run ? ". " + node.doubt : about_unseen(graph, awaited)),
+          fmt::format("{}{} waits for {}{}{}",
+                      is_sound && failed_run.empty() ? "nothing is broken, as far as kondctl can see: " : "",
+                      graph.subject(link.from), subject, state,
+                      failed_run.empty() ? about_unseen(graph, awaited) : ". " + failed_run),
           std::move(cures)};
 }
 
 std::vector<LinkId> holders_at_work(const Graph& graph, std::vector<LinkId> links) {
-  std::erase_if(links, [&graph](LinkId id) {
-    return graph.links[id].kind != Link::Kind::held_by || graph.waits(graph.links[id].to);
-  });
+  std::erase_if(links,
+                [&graph](LinkId id) { return !graph.links[id].is<HoldLink>() || graph.waits(graph.links[id].to); });
   return links;
 }
 
@@ -143,19 +144,21 @@ bool are_seen_working(const Graph& graph, const std::vector<LinkId>& links) {
 }
 
 bool waits_for_replicas(const Graph& graph, const Link& link) {
-  const std::vector<LinkId> behind = graph.links_behind(link);
-  return std::ranges::all_of(behind, [&graph](LinkId id) { return graph.links[id].is_of_replica; }) &&
-         !holders_at_work(graph, behind).empty();
+  const std::vector<LinkId> behind = graph.next_links(link);
+  const auto is_of_replica = [&graph](LinkId id) {
+    return graph.links[id].is<HoldLink>() && graph.links[id].as<HoldLink>().is_of_replica;
+  };
+  return std::ranges::all_of(behind, is_of_replica) && !holders_at_work(graph, behind).empty();
 }
 
 std::optional<Finding> prospect_of(const Graph& graph, LinkId id, bool is_sound, kube::WallTime now) {
   const Link& link = graph.links[id];
   const Node& node = graph.nodes[link.to];
-  const std::vector<LinkId> behind = graph.links_behind(link);
+  const std::vector<LinkId> behind = graph.next_links(link);
   const std::vector<LinkId> holders = holders_at_work(graph, behind);
   if (holders.empty() && !behind.empty()) return std::nullopt;
   // It waits for the result of a holder, and not for its place. To end that holder would not help.
-  const bool awaits_result = link.kind == Link::Kind::needs && node.kind != nullptr && node.kind->holders_report;
+  const bool awaits_result = link.is<DependencyLink>() && node.is<PrimitiveNode>() && node.kind()->holders_report;
   if (holders.empty() || awaits_result) return Finding{in_progress(graph, id, is_sound, now), {link.to}};
   QueueAdvice advice = advise_on_queue(graph, id, holders, now);
   if (!waits_for_replicas(graph, link) || advice.in_the_way)

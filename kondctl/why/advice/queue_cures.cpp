@@ -37,18 +37,13 @@ std::optional<std::int64_t> least_of(std::int64_t low, std::int64_t high,
   return low;
 }
 
-std::optional<LinkId> stated_waiter(const Graph& graph, const Link& link) {
-  const bool is_one = !link.behind.empty() && graph.links[link.behind.front()].kind == Link::Kind::waits;
-  return is_one ? std::optional(link.behind.front()) : std::nullopt;
-}
-
 /// Returns a waiting claim that alone keeps this one from a place that is free.
 std::optional<LinkId> waiter_in_the_way(const Graph& graph, const Link& link, const Trial& trial) {
   const std::vector<LinkId>& ahead = trial.ahead();
   if (trial.as_it_is().is_served || !trial.after({ahead}).is_served) return std::nullopt;
   std::vector<LinkId> suspects(ahead.begin(),
                                ahead.begin() + static_cast<std::ptrdiff_t>(std::min(ahead.size(), most_tried)));
-  if (const auto stated = stated_waiter(graph, link)) suspects.insert(suspects.begin(), *stated);
+  if (const auto stated = graph.waiter_ahead_of(link)) suspects.insert(suspects.begin(), *stated);
   for (const LinkId suspect : suspects) {
     std::vector<LinkId> others = ahead;
     std::erase(others, suspect);
@@ -70,18 +65,19 @@ bool serves_sooner(const Trial& trial, std::int64_t priority, const std::vector<
 
 /// Returns whether time would serve the claim no sooner if it were the only one. The link must have a Trial.
 bool waits_as_long_alone(const Graph& graph, const Link& link, kube::WallTime now) {
-  if (!link.until) return false;
-  const Node& primitive = graph.nodes[link.to];
-  const std::vector<const core::Claim*> alone = {link.stored.get()};
+  const auto granted_at = link.as<WaitLink>().granted_at;
+  if (!granted_at) return false;
+  const auto& primitive = graph.nodes[link.to].as<PrimitiveNode>();
+  const std::vector<const core::Claim*> alone = {link.claim().stored.get()};
   const auto facts = core::describe(*primitive.kind, *primitive.stored, now, core::AllClaims(alone));
   return facts && !facts->blocked.empty() &&
-         kube::WallTime{kube::Duration{facts->blocked.front().until}} + std::chrono::seconds{1} > *link.until;
+         kube::WallTime{kube::Duration{facts->blocked.front().until}} + std::chrono::seconds{1} > *granted_at;
 }
 
 /// Priorities that grow with the wait, and a ceiling for them, are the plugin's matter. So this tries several.
 std::optional<std::int64_t> priority_that_helps(const Graph& graph, const Link& link, const Trial& trial) {
-  std::vector<LinkId> blockers = graph.links_behind(link);
-  std::erase_if(blockers, [&graph](LinkId id) { return graph.links[id].kind != Link::Kind::held_by; });
+  std::vector<LinkId> blockers = graph.next_links(link);
+  std::erase_if(blockers, [&graph](LinkId id) { return !graph.links[id].is<HoldLink>(); });
   const std::int64_t highest = std::min(trial.highest_priority(), top_priority);
   for (const std::int64_t step : {1, 100, 10'000}) {
     const std::int64_t priority = std::min(highest + step, top_priority);
@@ -93,8 +89,9 @@ std::optional<std::int64_t> priority_that_helps(const Graph& graph, const Link& 
 /// `konductor jobs` and `konductor pods` give each new claim of a workload the priority of its annotation.
 Cure priority_cure(const Graph& graph, const Link& link, const Trial& trial, std::int64_t priority) {
   const Node& waiter = graph.nodes[link.from];
-  const bool is_kept = link.is_of_gate || (waiter.needs_controller && waiter.ref.type != pod_type);
-  const ObjectRef claim{kube::to_string(graph.nodes[link.to].kind->claim_resource()), link.claim.ns, link.claim.name};
+  const bool is_kept = link.claim().is_of_gate || waiter.is_managed_workload();
+  const ObjectRef claim{kube::to_string(graph.nodes[link.to].kind()->claim_resource()), link.claim().object.ns,
+                        link.claim().object.name};
   std::string command = is_kept ? fmt::format("{} --overwrite {}={}", kubectl_command("annotate", waiter.ref),
                                               jobs::priority_annotation, priority)
                                 : fmt::format(R"({} --type=merge -p '{{"spec":{{"priority":{}}}}}')",
@@ -115,8 +112,8 @@ std::optional<Cure> limit_cure(const Graph& graph, const Link& link, const Trial
   const Node& primitive = graph.nodes[link.to];
   const auto limit = trial.limit();
   if (!limit || trial.after({{}, priority}).is_served) return std::nullopt;
-  std::int64_t all = primitive.used + link.units;
-  for (const LinkId id : trial.ahead()) all += graph.links[id].units;
+  std::int64_t all = primitive.as<PrimitiveNode>().used + link.claim().units;
+  for (const LinkId id : trial.ahead()) all += graph.links[id].claim().units;
   const auto enough = *limit >= all ? std::nullopt : least_of(*limit + 1, all, [&](std::int64_t raised) {
     return trial.after({{}, priority, raised}).is_served;
   });
@@ -136,10 +133,10 @@ Cure end_of_waiter(const Graph& graph, const Link& waits) {
 Cure end_of_a_holder(const Graph& graph, const Link& link, std::vector<LinkId> holders,
                      const std::optional<Trial>& trial) {
   const std::int64_t lacking = units_lacking(graph, link);
-  std::erase_if(holders, [&](LinkId id) { return graph.links[id].units < lacking; });
+  std::erase_if(holders, [&](LinkId id) { return graph.links[id].claim().units < lacking; });
   std::ranges::stable_partition(holders, [&graph](LinkId id) { return graph.may_be_ended(graph.links[id].to); });
   holders.resize(std::min(holders.size(), most_tried));
-  const bool is_first_larger = lacking > 0 && link.place > 1;
+  const bool is_first_larger = lacking > 0 && link.position() > 1;
   for (const LinkId id : holders) {
     const bool helps = !trial || (trial->after({{id}}).moves &&
                                   (is_first_larger || trial->after({with_link(trial->ahead(), id)}).is_served));
@@ -153,7 +150,7 @@ Cure end_of_a_holder(const Graph& graph, const Link& link, std::vector<LinkId> h
 QueueAdvice advise_on_queue(const Graph& graph, LinkId id, const std::vector<LinkId>& holders, kube::WallTime now) {
   const Link& link = graph.links[id];
   const std::optional<Trial> trial = Trial::of(graph, id, now);
-  QueueAdvice advice{trial ? waiter_in_the_way(graph, link, *trial) : stated_waiter(graph, link), {}};
+  QueueAdvice advice{trial ? waiter_in_the_way(graph, link, *trial) : graph.waiter_ahead_of(link), {}};
   if (trial && trial->as_it_is().is_served) return advice;  // the operator is about to grant it
   if (trial) {
     const auto priority =
@@ -166,7 +163,8 @@ QueueAdvice advise_on_queue(const Graph& graph, LinkId id, const std::vector<Lin
   if (!advice.in_the_way && !holders.empty()) advice.cures.push_back(end_of_a_holder(graph, link, holders, trial));
   if (advice.in_the_way && trial && trial->after({{*advice.in_the_way}}).is_served)
     advice.cures.push_back(end_of_waiter(graph, graph.links[*advice.in_the_way]));
-  if (const auto full = graph.nodes[link.from].full_need) {
+  const auto* waiter = std::get_if<WorkerNode>(&graph.nodes[link.from].role);
+  if (const auto full = waiter != nullptr ? waiter->also_full : std::nullopt) {
     // The workload would give this grant back. Nobody should lose work or protection for that.
     std::erase_if(advice.cures, [](const Cure& cure) { return cure.effect != Cure::Effect::changes; });
     advice.cures.push_back(
@@ -181,16 +179,19 @@ QueueAdvice advise_on_queue(const Graph& graph, LinkId id, const std::vector<Lin
 }
 
 std::int64_t units_lacking(const Graph& graph, const Link& waits) {
-  const Node& primitive = graph.nodes[waits.to];
-  if (!primitive.capacity || waits.place == 0 || !waits.is_plain) return 0;
-  return graph.links[primitive.queue.front()].units + primitive.used - std::max<std::int64_t>(*primitive.capacity, 0);
+  if (waits.position() == 0 || !waits.as<WaitLink>().is_only_queued) return 0;
+  const auto& primitive = graph.nodes[waits.to].as<PrimitiveNode>();
+  if (!primitive.capacity) return 0;
+  return graph.links[primitive.queue.front()].claim().units + primitive.used -
+         std::max<std::int64_t>(*primitive.capacity, 0);
 }
 
 /// A Job or a Pod would go on working without its claim.
 Cure how_to_free(const Graph& graph, const Link& held) {
   const Node& holder = graph.nodes[held.to];
   if (holder.presence == Node::Presence::hidden)
-    return hint("If the queue cannot wait, ask the owner of a holder in namespace " + shell_word(held.claim.ns));
+    return hint("If the queue cannot wait, ask the owner of a holder in namespace " +
+                shell_word(held.claim().object.ns));
   if (holder.ref.type == holder_type)
     return release_of(graph, held,
                       fmt::format("Only if the process {} is gone, release its claim", graph.label(held.to)));
@@ -200,14 +201,14 @@ Cure how_to_free(const Graph& graph, const Link& held) {
 }
 
 Cure release_of(const Graph& graph, const Link& link, std::string text) {
-  const bool holds = link.kind == Link::Kind::held_by;
-  const Node& primitive = graph.nodes[holds ? link.from : link.to];
-  const auto is_name = [](const std::string& name) { return kube::is_dns_subdomain(name); };
+  const Node& primitive = graph.nodes[link.primitive()];
+  const kube::NamespacedName& name = link.claim().object;
+  const auto is_name = [](const std::string& text) { return kube::is_dns_subdomain(text); };
   const bool is_plain =
-      is_name(link.claim.ns) && is_name(link.claim.name) && is_name(primitive.ref.ns) && is_name(primitive.ref.name);
-  const ObjectRef claim{kube::to_string(primitive.kind->claim_resource()), link.claim.ns, link.claim.name};
-  return ending(graph.nodes[holds ? link.to : link.from].ref, std::move(text),
-                is_plain ? release_command(*primitive.kind, {primitive.ref.ns, primitive.ref.name}, link.claim)
+      is_name(name.ns) && is_name(name.name) && is_name(primitive.ref.ns) && is_name(primitive.ref.name);
+  const ObjectRef claim{kube::to_string(primitive.kind()->claim_resource()), name.ns, name.name};
+  return ending(graph.nodes[link.worker()].ref, std::move(text),
+                is_plain ? release_command(*primitive.kind(), {primitive.ref.ns, primitive.ref.name}, name)
                          : kubectl_command("delete", claim));
 }
 

@@ -20,7 +20,7 @@ bool has_failed(const Node& node) {
 }
 
 bool follows_from_failure(const Graph& graph, NodeId id) {
-  return std::ranges::any_of(graph.open_links(id, Link::Kind::needs),
+  return std::ranges::any_of(graph.open_links<DependencyLink>(id),
                              [&graph](LinkId link) { return has_failed(graph.nodes[graph.links[link].to]); });
 }
 
@@ -43,11 +43,11 @@ std::vector<Cure> steps_for(const Graph& graph, const std::vector<NodeId>& faile
     const std::size_t before = steps.size();
     // Hints are about the root, unless they are all that people can do about a primitive.
     std::ranges::copy_if(node.cause->cures, std::back_inserter(steps), [&](const Cure& cure) {
-      const bool is_wanted = id == failed.front() || node.kind != nullptr || cure.effect != Cure::Effect::none;
+      const bool is_wanted = id == failed.front() || node.is<PrimitiveNode>() || cure.effect != Cure::Effect::none;
       return is_wanted && std::ranges::count(steps, cure) == 0;
     });
     if (steps.size() != before) deleted.clear();
-    if (!node.can_be_repeated) continue;
+    if (!node.is<WorkerNode>() || !node.as<WorkerNode>().can_be_recreated) continue;
     const ObjectRef& last = graph.nodes[deleted.empty() ? id : deleted.back()].ref;
     if (last.type != node.ref.type || last.ns != node.ref.ns || deleted.size() == most_deleted) deleted.clear();
     if (deleted.empty()) steps.emplace_back();
@@ -78,11 +78,11 @@ std::vector<NodeId> Consequences::behind(const std::vector<NodeId>& causes) cons
   for (std::size_t i = 0; i < found.size(); ++i) {  // NOLINT(modernize-loop-convert): it grows meanwhile
     for (const LinkId id : incoming_[found[i]]) {
       const Link& link = graph_.links[id];
-      if (link.kind != Link::Kind::held_by) add(link.from);
-      if (link.kind != Link::Kind::held_by || has_failed(graph_.nodes[link.to])) continue;
-      if (!followed.emplace(link.from, link.key).second) continue;
+      if (!link.is<HoldLink>()) add(link.from);
+      if (!link.is<HoldLink>() || has_failed(graph_.nodes[link.to])) continue;
+      if (!followed.emplace(link.from, link.claim().key).second) continue;
       for (const LinkId waits : incoming_[link.from])
-        if (graph_.is_behind(graph_.links[waits], id)) add(graph_.links[waits].from);
+        if (graph_.is_blocked_by(graph_.links[waits], id)) add(graph_.links[waits].from);
     }
   }
   found.erase(found.begin(), found.begin() + std::ssize(causes));
@@ -91,7 +91,7 @@ std::vector<NodeId> Consequences::behind(const std::vector<NodeId>& causes) cons
 
 std::vector<NodeId> Consequences::workers_behind(const std::vector<NodeId>& causes) const {
   std::vector<NodeId> found = behind(causes);
-  std::erase_if(found, [this](NodeId id) { return graph_.nodes[id].role != Node::Role::worker; });
+  std::erase_if(found, [this](NodeId id) { return !graph_.nodes[id].is<WorkerNode>(); });
   return found;
 }
 
@@ -101,7 +101,7 @@ std::vector<NodeId> Consequences::failed_with(NodeId root) const {
   for (std::size_t i = 0; i < found.size(); ++i) {  // NOLINT(modernize-loop-convert): it grows meanwhile
     for (const LinkId id : incoming_[found[i]]) {
       const Link& link = graph_.links[id];
-      if (link.kind == Link::Kind::needs && has_failed(graph_.nodes[link.from]) && seen.insert(link.from).second)
+      if (link.is<DependencyLink>() && has_failed(graph_.nodes[link.from]) && seen.insert(link.from).second)
         found.push_back(link.from);
     }
   }
@@ -126,7 +126,7 @@ void fold_failures(const Graph& graph, std::vector<Finding>& found) {
       std::vector<NodeId> failed = consequences.failed_with(root);
       folded.insert(failed.begin(), failed.end());
       // A workload that still waits can try again last. One command can then delete all that have failed.
-      std::ranges::stable_partition(failed, [&graph](NodeId id) { return !graph.nodes[id].made_for; });
+      std::ranges::stable_partition(failed, [&graph](NodeId id) { return graph.origin_of(id) == id; });
       failed.insert(failed.begin(), root);
       one.cause.cures = steps_for(graph, failed);
       one.cause.stops = consequences.workers_behind({root});
@@ -139,8 +139,8 @@ void fold_alike(const Graph& graph, std::vector<Finding>& found) {
   constexpr std::size_t most_alike = 3;
   std::unordered_map<NodeId, NodeId> above;  // the owner of a worker, or else a primitive that it holds
   for (const Link& link : graph.links) {
-    if (link.kind == Link::Kind::runs) above[link.to] = link.from;
-    if (link.kind == Link::Kind::held_by) above.emplace(link.to, link.from);
+    if (link.is<ChildLink>()) above[link.to] = link.from;
+    if (link.is<HoldLink>()) above.emplace(link.to, link.from);
   }
   const auto up = [&above](NodeId id) { return above.contains(id) ? above.at(id) : id; };
   std::map<std::pair<NodeId, std::string>, std::vector<std::size_t>> groups;  // indexes into `kept`

@@ -12,23 +12,24 @@ namespace konductor::kondctl {
 namespace {
 
 bool gives_back_by_itself(const Graph& graph, const Link& waits) {
-  const Node& waiter = graph.nodes[waits.from];
-  return waits.is_of_gate || (waiter.needs_controller && waiter.ref.type != pod_type);
+  return waits.claim().is_of_gate || graph.nodes[waits.from].is_managed_workload();
 }
 
 bool has_far_turn(const Graph& graph, const Link& link, kube::WallTime now) {
-  const core::KindDeclaration* kind = graph.nodes[link.to].kind;
-  if (link.kind != Link::Kind::waits || link.claim.name.empty() || kind == nullptr || !kind->consumes()) return false;
+  const core::KindDeclaration* kind = graph.nodes[link.to].kind();
+  if (!link.is<WaitLink>() || !link.has_claim_object() || kind == nullptr || !kind->consumes()) return false;
   const bool has_waited_long = now >= link.since.value_or(now) + 2 * jobs::long_wait;
   if (gives_back_by_itself(graph, link) && !has_waited_long) return false;
-  return link.until ? *link.until >= now + jobs::long_wait : has_waited_long;
+  const auto granted_at = link.as<WaitLink>().granted_at;
+  return granted_at ? *granted_at >= now + jobs::long_wait : has_waited_long;
 }
 
 Cause cause_of_throttled_holder(const Graph& graph, const Link& held, const Link& waits, kube::WallTime now) {
+  const auto granted_at = waits.as<WaitLink>().granted_at;
   return {
       "HolderThrottled",
       fmt::format("{} keeps {} while it waits for {}{}", graph.label(held.to), graph.subject(held.from),
-                  graph.subject(waits.to), waits.until ? ", where its turn comes in " + age_of(now, *waits.until) : ""),
+                  graph.subject(waits.to), granted_at ? ", where its turn comes in " + age_of(now, *granted_at) : ""),
       {hint(gives_back_by_itself(graph, waits)
                 ? "A Job or Pod that has given its locks back three times keeps them, so that it starts in the end"
                 : "A command keeps its locks while it waits. Give it a --timeout, or let a suspended Job or a gated "
@@ -45,17 +46,17 @@ std::vector<Finding> throttled_holders(const Graph& graph, const std::vector<Lin
   if (far_turns.empty()) return {};
   // Each claim of a process without a name is a worker of its own, which runs the workers of its later claims.
   for (const Link& link : graph.links) {
-    if (link.kind == Link::Kind::runs && graph.nodes[link.from].ref.type == holder_type && far_turns.contains(link.to))
+    if (link.is<ChildLink>() && graph.nodes[link.from].ref.type == holder_type && far_turns.contains(link.to))
       far_turns.emplace(link.from, far_turns.at(link.to));
   }
   std::vector<Finding> found;
   std::set<NodeId> named;
   for (LinkId id = 0; id < graph.links.size(); ++id) {
     const Link& held = graph.links[id];
-    if (held.kind != Link::Kind::held_by || !far_turns.contains(held.to) || named.contains(held.from)) continue;
+    if (!held.is<HoldLink>() || !far_turns.contains(held.to) || named.contains(held.from)) continue;
     const Node& primitive = graph.nodes[held.from];
-    const auto is_delayed = [&](LinkId waits) { return graph.is_behind(graph.links[waits], id); };
-    if (primitive.kind->consumes() || std::ranges::none_of(primitive.queue, is_delayed)) continue;
+    const auto is_delayed = [&](LinkId waits) { return graph.is_blocked_by(graph.links[waits], id); };
+    if (primitive.kind()->consumes() || std::ranges::none_of(primitive.queue(), is_delayed)) continue;
     named.insert(held.from);
     found.push_back({cause_of_throttled_holder(graph, held, graph.links[far_turns.at(held.to)], now), {held.to}});
   }

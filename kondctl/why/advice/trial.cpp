@@ -26,12 +26,12 @@ core::Primitive with_integer(core::Primitive primitive, std::string path, std::i
 Trial::Trial(const Graph& graph, LinkId waits, kube::WallTime now)
     : graph_(&graph), primitive_(&graph.nodes[graph.links[waits].to]), waits_(waits), now_(now) {
   // The queue begins with the claims that have a place, in the order of their places.
-  ahead_.assign(primitive_->queue.begin(), std::ranges::find(primitive_->queue, waits));
+  ahead_.assign(primitive_->queue().begin(), std::ranges::find(primitive_->queue(), waits));
 }
 
 std::optional<Trial> Trial::of(const Graph& graph, LinkId waits, kube::WallTime now) {
   const Link& link = graph.links[waits];
-  if (link.place == 0 || graph.nodes[link.to].stored == nullptr) return std::nullopt;
+  if (link.position() == 0 || graph.nodes[link.to].as<PrimitiveNode>().stored == nullptr) return std::nullopt;
   Trial trial(graph, waits, now);
   const auto outcome = trial.ask({});
   if (!outcome) return std::nullopt;
@@ -40,9 +40,9 @@ std::optional<Trial> Trial::of(const Graph& graph, LinkId waits, kube::WallTime 
 }
 
 std::int64_t Trial::highest_priority() const {
-  const std::int64_t usual = core::default_priority(*primitive_->kind, *primitive_->stored);
+  const std::int64_t usual = core::default_priority(*primitive_->kind(), *primitive_->as<PrimitiveNode>().stored);
   const auto priority_of = [&](LinkId id) {
-    const core::Claim::Spec& spec = graph_->links[id].stored->spec;
+    const core::Claim::Spec& spec = graph_->links[id].claim().stored->spec;
     return spec.by_default ? usual : spec.priority;
   };
   std::int64_t highest = priority_of(waits_);
@@ -51,12 +51,13 @@ std::int64_t Trial::highest_priority() const {
 }
 
 std::optional<std::int64_t> Trial::limit() const {
-  const core::KindDeclaration& kind = *primitive_->kind;
-  return kind.scales() ? kube::integer_at(*primitive_->stored->object, kind.scale.spec) : std::nullopt;
+  const core::KindDeclaration& kind = *primitive_->kind();
+  return kind.scales() ? kube::integer_at(*primitive_->as<PrimitiveNode>().stored->object, kind.scale.spec)
+                       : std::nullopt;
 }
 
 std::optional<Trial::Outcome> Trial::ask(const Change& change) const {
-  core::Claim ours = *graph_->links[waits_].stored;
+  core::Claim ours = *graph_->links[waits_].claim().stored;
   if (change.priority) {
     ours.spec.priority = *change.priority;
     ours.spec.by_default = false;
@@ -66,10 +67,10 @@ std::optional<Trial::Outcome> Trial::ask(const Change& change) const {
   std::unordered_map<const core::Claim*, LinkId> link_of;
   for (const auto* group : {&primitive_->links, &ahead_})
     for (const LinkId id : *group)
-      if (const core::Claim* claim = graph_->links[id].stored.get(); claim != nullptr && !ended.contains(id))
+      if (const core::Claim* claim = graph_->links[id].claim().stored.get(); claim != nullptr && !ended.contains(id))
         link_of.emplace(claims.emplace_back(claim), id);
-  const core::KindDeclaration& kind = *primitive_->kind;
-  const core::Primitive& stored = *primitive_->stored;
+  const core::KindDeclaration& kind = *primitive_->kind();
+  const core::Primitive& stored = *primitive_->as<PrimitiveNode>().stored;
   const auto verdicts =
       dry_run(claims, kind, change.limit ? with_integer(stored, kind.scale.spec, *change.limit) : stored, now_);
   if (!verdicts) return std::nullopt;

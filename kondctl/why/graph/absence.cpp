@@ -14,14 +14,14 @@ namespace {
 
 /// The claim of a process and the scheduling gates of a Pod cannot be changed.
 bool can_correct_name(const Graph& graph, NodeId asker) {
-  const Node& node = graph.nodes[graph.nodes[asker].made_for.value_or(asker)];
-  const bool is_workload = node.needs_controller && node.ref.type != pod_type;
-  return node.presence == Node::Presence::exists && (graph.nodes[asker].kind != nullptr || is_workload);
+  const Node& origin = graph.nodes[graph.origin_of(asker)];
+  return origin.presence == Node::Presence::exists &&
+         (graph.nodes[asker].is<PrimitiveNode>() || origin.is_managed_workload());
 }
 
 /// Returns nothing if the kind needs values that only its owner knows.
 std::optional<Cure> creation_of(const Node& missing) {
-  const auto* create = missing.kind == nullptr ? nullptr : command_for(*missing.kind, core::Action::create);
+  const auto* create = missing.kind() == nullptr ? nullptr : command_for(*missing.kind(), core::Action::create);
   if (create == nullptr || std::ranges::any_of(create->flags, &core::FlagDeclaration::required)) return std::nullopt;
   return owners_decision("If the name is right, create it with the default settings",
                          fmt::format("kondctl {} {} {} -n {}", missing.ref.type, create->verb,
@@ -46,7 +46,7 @@ Cause why_missing(const Snapshot& cluster, const Node& node, const Inventory::Li
   const std::string where = others.refusal ? ": its type is not installed" : " in namespace " + kube::one_line(ref.ns);
   std::string message = subject_in(cluster.inventory.home(), node) + " does not exist" + where;
   std::vector<Cure> cures;
-  if (node.role == Node::Role::worker) {
+  if (node.is<WorkerNode>()) {
     const bool is_job = ref.type == jobs::default_types().front().singular;
     cures.push_back(hint(fmt::format("If the name is right, create it. It may also have run already and been deleted{}",
                                      is_job ? ", by its ttlSecondsAfterFinished" : "")));
@@ -61,13 +61,13 @@ void advise_on_missing(Graph& graph) {
   std::set<NodeId> done;
   for (const Link& link : graph.links) {
     Node& missing = graph.nodes[link.to];
-    const bool is_absent = missing.presence == Node::Presence::missing || missing.role == Node::Role::other;
+    const bool is_absent = missing.presence == Node::Presence::missing || missing.is<UnreadNode>();
     if (link.is_met || !is_absent || !missing.cause || missing.cause->reason != not_found_reason) continue;
     if (!done.insert(link.to).second) continue;
     std::vector<Cure>& cures = missing.cause->cures;
     if (can_correct_name(graph, link.from))
       cures.insert(cures.begin(), fix("If that is misspelled, correct it", graph.edit_command(link.from)));
-    if (missing.kind == nullptr) continue;
+    if (!missing.is<PrimitiveNode>()) continue;
     cures.push_back(creation_of(missing).value_or(hint("If the name is right, create it")));
   }
 }

@@ -35,7 +35,7 @@ std::vector<LinkId> served_among(const Graph& graph, const Snapshot& cluster, No
   }
   core::Primitive without_others = facts->primitive;
   if (without_others.ledger) without_others.ledger->pending.clear();
-  const auto verdicts = dry_run(claims, *graph.nodes[primitive].kind, without_others, cluster.now);
+  const auto verdicts = dry_run(claims, *graph.nodes[primitive].kind(), without_others, cluster.now);
   if (!verdicts) return links;
   std::vector<LinkId> ended;
   for (const auto& [claim, verdict] : *verdicts)
@@ -90,7 +90,9 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   judge_work(graph, cluster);
   note_work_that_must_finish(graph, cluster);
   advise_on_missing(graph);
-  for (Node& node : graph.nodes) node.waiting = std::max(node.waiting, node.queue.size());
+  for (Node& node : graph.nodes)
+    if (auto* primitive = std::get_if<PrimitiveNode>(&node.role))
+      primitive->waiting = std::max(primitive->waiting, primitive->queue.size());
   const WhatIf what_if = [&](NodeId id, const auto& links) { return served_among(graph, cluster, id, links); };
   graph.deadlocks = find_deadlocks(graph, what_if);
   for (const auto& deadlock : graph.deadlocks)

@@ -11,7 +11,8 @@
 /// Why work does not go on, and what people can do about it.
 namespace konductor::kondctl {
 
-using NodeId = std::size_t;
+using NodeId = std::size_t;  // index into Graph::nodes
+using LinkId = std::size_t;  // index into Graph::links
 
 struct ObjectRef {
   std::string type;  // "job", or the word of a kind

@@ -59,12 +59,11 @@ std::vector<Cure> cures_for_refusal(const Graph& graph, const Link& link, const 
   if (reason == core::not_available) {
     if (primitive.presence == Node::Presence::missing) return {};
     return {owners_decision(
-        fmt::format("If the name is right, add {} to spec.allowedNamespaces", kube::one_line(link.claim.ns)),
+        fmt::format("If the name is right, add {} to spec.allowedNamespaces", kube::one_line(link.claim().object.ns)),
         graph.edit_command(link.to))};
   }
-  const bool is_workload = asker.needs_controller && asker.ref.type != pod_type;
-  return {is_workload ? fix("Ask for less", graph.edit_command(link.from)) : hint("Ask for less"),
-          owners_decision(fmt::format("A higher {} protects less. To raise it", primitive.kind->facts.limit_word),
+  return {asker.is_managed_workload() ? fix("Ask for less", graph.edit_command(link.from)) : hint("Ask for less"),
+          owners_decision(fmt::format("A higher {} protects less. To raise it", primitive.kind()->facts.limit_word),
                           graph.edit_command(link.to))};
 }
 
@@ -86,32 +85,37 @@ std::optional<Cause> cause_of_wait(const Graph& graph, const Link& link, const C
 Cause cause_in_spec(const Graph& graph, const Link& link, const std::string& reason) {
   return {kube::one_line(reason),
           fmt::format("{} cannot get {}{}{}", graph.label(link.from), graph.subject(link.to),
-                      link.key.empty() ? "" : " for " + link.key, after_colon(link.message)),
+                      link.claim().key.empty() ? "" : " for " + link.claim().key, after_colon(link.message)),
           {owners_decision("No holder is in its way. If that is not on purpose, change the spec",
                            graph.edit_command(link.to))}};
 }
 
-LinkId link_of_claim(Graph& graph, const Snapshot& cluster, Link::Kind kind, NodeId primitive,
-                     const ClaimRecord& known) {
+LinkClaim link_claim(const ClaimRecord& known, const Node& primitive, std::int64_t units) {
   const Claim& claim = known.view.claim;
-  const NodeId owner = add_owner_of(graph, cluster, known);
-  Link link{.kind = kind, .from = owner, .to = primitive, .claim = claim.metadata.name};
-  link.is_of_gate = known.is_of_gate;
-  link.key = key_of(claim, *graph.nodes[primitive].kind);
-  if (kind == Link::Kind::held_by) {
-    std::swap(link.from, link.to);
-    link.units = bounded(claim.status.is_reserved ? claim.spec.units : claim.status.held_units);
-    link.may_end = claim.status.is_reserved;
-    if (claim.status.is_reserved) link.message = "reserved";
-    if (claim.status.granted_time != 0) link.since = wall_time(claim.status.granted_time);
-    if (claim.status.phase == core::Phase::revoking) link.message = "asked to leave";
-  } else {
-    link.units = bounded(claim.spec.units);
-    link.since = wall_time(claim.metadata.created);
-    link.is_plain = is_only_queued(claim);
-    const bool is_silent = !known.view.has_status && graph.nodes[primitive].kind->mode == core::Mode::granted;
-    link.message = is_silent ? "no operator has answered yet" : kube::one_line(known.view.why(), longest_message);
-  }
+  return {claim.metadata.name, bounded(units), key_of(claim, *primitive.kind()), known.is_of_gate};
+}
+
+void add_hold(Graph& graph, const Snapshot& cluster, NodeId primitive, const ClaimRecord& known) {
+  const Claim& claim = known.view.claim;
+  const std::int64_t units = claim.status.is_reserved ? claim.spec.units : claim.status.held_units;
+  const NodeId holder = add_owner_of(graph, cluster, known);
+  Link link{primitive, holder, HoldLink{link_claim(known, graph.nodes[primitive], units)}};
+  link.may_end = claim.status.is_reserved;
+  if (claim.status.is_reserved) link.message = "reserved";
+  if (claim.status.granted_time != 0) link.since = wall_time(claim.status.granted_time);
+  if (claim.status.phase == core::Phase::revoking) link.message = "asked to leave";
+  graph.connect(std::move(link));
+}
+
+LinkId add_wait(Graph& graph, const Snapshot& cluster, NodeId primitive, const ClaimRecord& known) {
+  const Claim& claim = known.view.claim;
+  const NodeId waiter = add_owner_of(graph, cluster, known);
+  const Node& node = graph.nodes[primitive];
+  Link link{waiter, primitive,
+            WaitLink{.claim = link_claim(known, node, claim.spec.units), .is_only_queued = is_only_queued(claim)}};
+  link.since = wall_time(claim.metadata.created);
+  const bool is_unanswered = !known.view.has_status && node.kind()->mode == core::Mode::granted;
+  link.message = is_unanswered ? "no operator has answered yet" : kube::one_line(known.view.why(), longest_message);
   return graph.connect(std::move(link));
 }
 
@@ -131,17 +135,19 @@ void add_facts(Graph& graph, const Snapshot& cluster, NodeId id, const std::opti
   std::vector<const Claim*> shown;
   shown.reserve(links.size());
   for (const LinkId link : links) shown.push_back(&cluster.claim_at(graph, link)->view.claim);
-  const auto facts = core::describe(*node.kind, stored->primitive, cluster.now,
+  const auto facts = core::describe(*node.kind(), stored->primitive, cluster.now,
                                     claims ? std::optional<core::AllClaims>(shown) : std::nullopt);
   node = with_facts(cluster, std::move(node), facts);
   if (!facts) return;
   for (const core::Blockers& blockers : facts->blocked) {
     Link& link = graph.links[links[blockers.claim]];
-    for (const std::size_t index : blockers.behind) link.behind.push_back(links[index]);
-    if (blockers.until != 0) link.until = wall_time(blockers.until);
-    link.is_behind_nobody = blockers.behind.empty();
-    // The claim's message may be older than the spec.
-    if (link.is_behind_nobody && !link.until && !link.cause && !link.is_plain && !node.cause)
+    auto* wait = std::get_if<WaitLink>(&link.type);  // null for a reserved grant
+    auto& blocking = (wait != nullptr ? wait->claim : link.as<HoldLink>().claim).blockers.emplace();
+    for (const std::size_t index : blockers.behind) blocking.push_back(links[index]);
+    if (wait != nullptr && blockers.until != 0) wait->granted_at = wall_time(blockers.until);
+    // A claim that only says "queued" may not have been updated since the spec changed.
+    const bool is_queued = wait != nullptr && wait->is_only_queued;
+    if (blocking.empty() && blockers.until == 0 && !is_queued && !link.cause && !node.cause)
       link.cause = cause_in_spec(graph, link, shown[blockers.claim]->status.reason);
   }
   if (facts->changes_at != 0) graph.valid_until = std::min(graph.valid_until, wall_time(facts->changes_at));
@@ -154,18 +160,14 @@ void add_hidden_holders(Graph& graph, const Snapshot& cluster, NodeId id) {
   for (const json& line : *holders) {
     const std::string& key = text_at(line, "name");
     const kube::NamespacedName claim{key.substr(0, key.find('/')), key.substr(key.find('/') + 1)};
-    if (cluster.inventory.listing_of(Source::Content::claims, graph.nodes[id].kind->claim_resource(), claim.ns) !=
+    if (cluster.inventory.listing_of(Source::Content::claims, graph.nodes[id].kind()->claim_resource(), claim.ns) !=
         nullptr)
       continue;
     const ObjectRef ref{holder_type, claim.ns, text_at(line, "holder").empty() ? claim.name : text_at(line, "holder")};
-    const NodeId holder = graph.add(new_node(Node::Role::worker, ref, id_of(ref) + "@" + key));
+    const NodeId holder = graph.add({WorkerNode{}, ref, id_of(ref) + "@" + key});
     graph.nodes[holder].presence = Node::Presence::hidden;
-    graph.connect({.kind = Link::Kind::held_by,
-                   .from = id,
-                   .to = holder,
-                   .since = time_at(line, "since"),
-                   .claim = claim,
-                   .units = bounded(kube::integer_at(line, "units").value_or(1))});
+    const LinkClaim held{claim, bounded(kube::integer_at(line, "units").value_or(1))};
+    graph.connect({.from = id, .to = holder, .type = HoldLink{held}, .since = time_at(line, "since")});
   }
 }
 
@@ -173,12 +175,16 @@ void add_hidden_holders(Graph& graph, const Snapshot& cluster, NodeId id) {
 void keep_for_trials(Graph& graph, const Snapshot& cluster, NodeId id, const std::vector<LinkId>& claims) {
   auto primitive = std::make_shared<core::Primitive>(cluster.primitive_at(graph.nodes[id])->primitive);
   if (primitive->ledger) primitive->ledger->pending.clear();
-  graph.nodes[id].stored = std::move(primitive);
-  for (const LinkId link : claims) graph.links[link].stored = cluster.share_claim(graph, link);
+  graph.nodes[id].as<PrimitiveNode>().stored = std::move(primitive);
+  for (const LinkId claim : claims) {
+    Link& link = graph.links[claim];
+    (link.is<WaitLink>() ? link.as<WaitLink>().claim : link.as<HoldLink>().claim).stored =
+        cluster.share_claim(graph, claim);
+  }
 }
 
 void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims& claims) {
-  const core::KindDeclaration& kind = *graph.nodes[id].kind;
+  const core::KindDeclaration& kind = *graph.nodes[id].kind();
   const PrimitiveFacts* facts = cluster.primitive_at(graph.nodes[id]);
   Claims holding;
   Claims waiting;
@@ -187,7 +193,7 @@ void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
         .push_back(known);
   std::ranges::sort(holding, {}, [](const ClaimRecord* one) { return one->view.claim.status.token; });
   order_as_served(waiting, holding, kind, facts, cluster.now);
-  for (const ClaimRecord* known : holding) link_of_claim(graph, cluster, Link::Kind::held_by, id, *known);
+  for (const ClaimRecord* known : holding) add_hold(graph, cluster, id, *known);
 
   const bool is_shared = facts == nullptr || core::may_be_held_elsewhere(facts->primitive);
   const std::string ns = is_shared ? std::string{} : graph.nodes[id].ref.ns;
@@ -195,24 +201,27 @@ void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
   if (facts != nullptr && !sees_all) {
     add_hidden_holders(graph, cluster, id);
     Node& node = graph.nodes[id];
-    node.waiting =
-        static_cast<std::size_t>(bounded(kube::integer_at(*facts->primitive.object, "status.waiting").value_or(0)));
-    if (!node.cause && node.waiting > 0) node.cause = why_hidden(cluster, node, kind.claim_resource(), ns);
+    const std::int64_t count = bounded(kube::integer_at(*facts->primitive.object, "status.waiting").value_or(0));
+    node.as<PrimitiveNode>().waiting = static_cast<std::size_t>(count);
+    if (!node.cause && count > 0) node.cause = why_hidden(cluster, node, kind.claim_resource(), ns);
   }
   for (const ClaimRecord* known : waiting) {
-    Link& link = graph.links[link_of_claim(graph, cluster, Link::Kind::waits, id, *known)];
+    Link& link = graph.links[add_wait(graph, cluster, id, *known)];
     link.cause = cause_of_wait(graph, link, known->view);
     const bool is_skipped = link.cause && known->view.has_status;
-    if (sees_all && facts != nullptr && !is_skipped) link.place = ++graph.nodes[id].places;
+    if (sees_all && facts != nullptr && !is_skipped)
+      link.as<WaitLink>().position = ++graph.nodes[id].as<PrimitiveNode>().positions;
   }
   Node& node = graph.nodes[id];
-  std::ranges::stable_partition(node.queue, [&](LinkId link) { return graph.links[link].place != 0; });
-  for (const LinkId link : node.links) node.used += graph.links[link].units;
-  const std::int64_t held = node.used;
+  std::ranges::stable_partition(node.as<PrimitiveNode>().queue,
+                                [&](LinkId link) { return graph.links[link].position() != 0; });
+  std::int64_t held = 0;
+  for (const LinkId link : node.links) held += graph.links[link].claim().units;
+  node.as<PrimitiveNode>().used = held;
   std::vector<LinkId> all = node.links;
-  all.insert(all.end(), node.queue.begin(), node.queue.end());
+  all.insert(all.end(), node.queue().begin(), node.queue().end());
   add_facts(graph, cluster, id, sees_all ? std::optional(all) : std::nullopt);
-  if (node.places > 0) keep_for_trials(graph, cluster, id, all);
+  if (node.as<PrimitiveNode>().positions > 0) keep_for_trials(graph, cluster, id, all);
   if (kind.consumes() && held > 0) node.state.insert(0, fmt::format("{} reserved; ", held));
 }
 
@@ -233,9 +242,9 @@ void add_counted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
     const bool is_gone = facts != nullptr ? facts->has_ended() || facts->uid != claim.spec.pod_uid
                                           : !pod.name.empty() && cluster.listing_for(pod) != nullptr;
     if (has_passed || is_gone) {
-      graph.idle_claims.push_back(idle_claim(*graph.nodes[id].kind, known->view));
+      graph.idle_claims.push_back(idle_claim(*graph.nodes[id].kind(), known->view));
     } else {
-      link_of_claim(graph, cluster, Link::Kind::waits, id, *known);
+      add_wait(graph, cluster, id, *known);
     }
   }
 }
@@ -245,18 +254,18 @@ void add_enclosures(Graph& graph, const Snapshot& cluster) {
   std::unordered_map<std::string_view, LinkId> held;  // by the UID of the claim
   const LinkId of_claims = graph.links.size();
   for (LinkId id = 0; id < of_claims; ++id) {
-    const auto* known = graph.links[id].kind == Link::Kind::held_by ? cluster.claim_at(graph, id) : nullptr;
+    const auto* known = graph.links[id].is<HoldLink>() ? cluster.claim_at(graph, id) : nullptr;
     if (known != nullptr) held.emplace(known->view.claim.metadata.uid, id);
   }
   for (LinkId id = 0; id < of_claims; ++id) {
-    if (graph.links[id].kind != Link::Kind::waits) continue;
+    if (!graph.links[id].is<WaitLink>()) continue;
     for (const std::string& uid : cluster.claim_at(graph, id)->inside) {
       if (!held.contains(uid)) continue;
       const Link& outer = graph.links[held.at(uid)];
       Link& inner = graph.links[id];
-      inner.is_inside = inner.is_inside || outer.from == inner.to;
+      if (outer.from == inner.to) inner.as<WaitLink>().is_nested = true;
       if (outer.to != inner.from && !graph.link_between(outer.to, inner.from))
-        graph.connect({.kind = Link::Kind::runs, .from = outer.to, .to = inner.from, .since = inner.since});
+        graph.connect({.from = outer.to, .to = inner.from, .type = ChildLink{}, .since = inner.since});
     }
   }
 }
@@ -266,7 +275,7 @@ void add_enclosures(Graph& graph, const Snapshot& cluster) {
 void add_claims(Graph& graph, const Snapshot& cluster) {
   std::map<NodeId, Claims> by_primitive;
   for (NodeId id = 0; id < graph.nodes.size(); ++id)
-    if (graph.nodes[id].kind != nullptr) by_primitive.try_emplace(id);
+    if (graph.nodes[id].is<PrimitiveNode>()) by_primitive.try_emplace(id);
   cluster.inventory.each<ClaimRecord>(Source::Content::claims, [&](const Source& source, const auto&,
                                                                    const ClaimRecord& known) {
     const Claim& claim = known.view.claim;
@@ -275,7 +284,7 @@ void add_claims(Graph& graph, const Snapshot& cluster) {
     by_primitive[add_primitive(graph, cluster, *source.kind, claim.spec.primitive)].push_back(&known);
   });
   for (const auto& [id, claims] : by_primitive) {
-    if (graph.nodes[id].kind->mode == core::Mode::granted) {
+    if (graph.nodes[id].kind()->mode == core::Mode::granted) {
       add_granted(graph, cluster, id, claims);
     } else {
       add_counted(graph, cluster, id, claims);

@@ -27,7 +27,7 @@ class Reduction {
 
   [[nodiscard]] bool is_blocked(LinkId id) const {
     const Link& link = graph_.links[id];
-    const bool is_in_queue = link.kind == Link::Kind::waits && grants(link.to);
+    const bool is_in_queue = link.is<WaitLink>() && grants(link.to);
     return !link.is_met && !link.may_end && !is_clear_[id] && (is_in_queue || !is_free_[link.to]);
   }
 
@@ -35,7 +35,7 @@ class Reduction {
   enum class Effort { cheap, ask_plugins };
 
   [[nodiscard]] bool grants(NodeId id) const {
-    const auto* kind = graph_.nodes[id].kind;
+    const auto* kind = graph_.nodes[id].kind();
     return kind != nullptr && kind->mode == core::Mode::granted;
   }
 
@@ -51,10 +51,10 @@ class Reduction {
     std::vector<NodeId> holders;
     for (const LinkId link : graph_.nodes[id].links) holders.push_back(graph_.links[link].to);
     std::ranges::sort(holders);
-    for (const LinkId waits : graph_.nodes[id].queue) {
+    for (const LinkId waits : graph_.nodes[id].queue()) {
       const Link& link = graph_.links[waits];
-      const bool asks_for_more = !link.is_inside && std::ranges::binary_search(holders, link.from);
-      is_clear_[waits] = link.place == 0 || link.is_behind_nobody || asks_for_more;
+      const bool asks_for_more = !link.as<WaitLink>().is_nested && std::ranges::binary_search(holders, link.from);
+      is_clear_[waits] = link.position() == 0 || link.claim().has_no_blocker() || asks_for_more;
     }
   }
 
@@ -68,10 +68,10 @@ class Reduction {
       const auto stuck = std::ranges::count_if(node.links, is_it);
       // A worker needs all of its links. A primitive may change as soon as one of them ends.
       const bool is_free =
-          stuck == 0 || (node.role == Node::Role::primitive && stuck < std::ranges::count_if(node.links, is_open));
+          stuck == 0 || (node.is<PrimitiveNode>() && stuck < std::ranges::count_if(node.links, is_open));
       if (is_free && !is_free_[id]) is_free_[id] = has_progress = true;
       if (!grants(id)) return is_free;
-      if (stuck == 0) has_progress = clear(blocked(node.queue)) || has_progress;
+      if (stuck == 0) has_progress = clear(blocked(node.queue())) || has_progress;
       if (stuck != 0 && effort == Effort::ask_plugins) has_progress = serve_past_stuck_holders(id) || has_progress;
       return stuck == 0;
     });
@@ -89,7 +89,7 @@ class Reduction {
     constexpr int most_rounds = 100;  // each costs a decision on the whole queue
     const Node& node = graph_.nodes[id];
     for (int round = 0;; ++round) {
-      const std::vector<LinkId> waiting = blocked(node.queue);
+      const std::vector<LinkId> waiting = blocked(node.queue());
       std::vector<LinkId> links = blocked(node.links);
       links.insert(links.end(), waiting.begin(), waiting.end());
       if (waiting.empty() || std::exchange(asked_with_[id], links.size()) == links.size()) return round > 0;

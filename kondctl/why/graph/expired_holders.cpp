@@ -22,7 +22,7 @@ bool holds_again(const Graph& graph, const Snapshot& cluster, NodeId primitive, 
     const auto* held =
         graph.nodes[graph.links[id].to].ref.name == expired.spec.pod_name ? cluster.claim_at(graph, id) : nullptr;
     return held != nullptr && held->view.claim.spec.pod_uid == expired.spec.pod_uid &&
-           core::is_acquired_again(expired, held->view.claim, *node.kind);
+           core::is_acquired_again(expired, held->view.claim, *node.kind());
   });
 }
 
@@ -63,7 +63,7 @@ std::optional<Cause> cause_of_expiry(const Graph& graph, const Snapshot& cluster
   for (auto pod = pods.begin(); pod != pods.end() && first.size() < core::max_named_expired_holders; ++pod)
     first.push_back(graph.nodes[*pod].ref.ns + "/" + graph.nodes[*pod].ref.name);
   return Cause{core::holder_expired,
-               graph.subject(id) + after_colon(core::about_expired_holders(*node.kind, first, pods.size())),
+               graph.subject(id) + after_colon(core::about_expired_holders(*node.kind(), first, pods.size())),
                {hint("To prevent it, acquire with --lifetime pod")}};
 }
 
@@ -72,12 +72,12 @@ std::optional<Cause> cause_of_expiry(const Graph& graph, const Snapshot& cluster
 void add_expired_holders(Graph& graph, const Snapshot& cluster) {
   auto pods = add_expired_pods(graph, cluster);
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
-    if (graph.nodes[id].kind == nullptr) continue;
+    if (!graph.nodes[id].is<PrimitiveNode>()) continue;
     const std::set<NodeId>& own = pods[id];
     auto cause = cause_of_expiry(graph, cluster, id, own);
     if (!cause) continue;
     // The work of a holder that reports its outcome may be half done.
-    if (own.size() == 1 && !graph.nodes[id].kind->holders_report)
+    if (own.size() == 1 && !graph.nodes[id].kind()->holders_report)
       cause->cures.push_back(deletion(graph.nodes[*own.begin()].ref, "If its work does harm, end the Pod"));
     std::set<NodeId> workers = own;
     for (const NodeId pod : own) {

@@ -36,9 +36,9 @@ void judge_opened_pod(Graph& graph, Link& held, const PodFacts& pod, const Opene
                                    graph.label(held.to), graph.subject(held.from)),
                        {hint("Read its Events", kubectl_command("describe", node.ref))},
                        opened.since + usual_creation};
-  held.is_of_replica = !opened.holds_until_ready && pod.is_replica();
+  held.as<HoldLink>().is_of_replica = !opened.holds_until_ready && pod.is_replica();
   if (!opened.holds_until_ready) return;
-  node.needs_controller = true;
+  node.as<WorkerNode>().is_managed = true;
   held.message = "until it is ready";
   // A running Pod can get ready while one of its processes waits. An init container that waits prevents that.
   held.may_end = opened.has_ready_timeout || !is_pending;
@@ -63,8 +63,8 @@ std::string likeness_of(const Graph& graph, NodeId id, const WorkloadFacts& fact
     const auto own = std::ranges::find_if(facts.needs.all, [&](const jobs::Requirement& need) {
       return need.is_own() && need.primitive == awaited.ref.name;
     });
-    text += fmt::format("\n{} {} {}", own == facts.needs.all.end() ? awaited.id : jobs::joined(own->items), link.key,
-                        link.cause ? link.cause->reason : "");
+    text += fmt::format("\n{} {} {}", own == facts.needs.all.end() ? awaited.id : jobs::joined(own->items),
+                        link.claim().key, link.cause ? link.cause->reason : "");
   }
   return text;
 }
@@ -72,7 +72,7 @@ std::string likeness_of(const Graph& graph, NodeId id, const WorkloadFacts& fact
 std::size_t best_place_of(const Graph& graph, NodeId id) {
   std::size_t best = std::numeric_limits<std::size_t>::max();
   for (const LinkId link : graph.nodes[id].links)
-    if (graph.links[link].place != 0) best = std::min(best, graph.links[link].place);
+    if (graph.links[link].position() != 0) best = std::min(best, graph.links[link].position());
   return best;
 }
 
@@ -93,14 +93,14 @@ void add_gated_pod(Graph& graph, const Snapshot& cluster, const WorkloadFacts& f
 void judge_gate_holders(Graph& graph, const Snapshot& cluster) {
   std::map<NodeId, kube::WallTime> last_grants;  // of the Pods that are still gated
   for (Link& held : graph.links) {
-    if (held.kind != Link::Kind::held_by || !held.is_of_gate) continue;
+    if (!held.is<HoldLink>() || !held.claim().is_of_gate) continue;
     const PodFacts* pod = cluster.pod_at(graph.nodes[held.to]);
     if (pod == nullptr) continue;
     if (pod->gated) last_grants[held.to] = std::max(last_grants[held.to], held.since.value_or(cluster.now));
     if (!pod->opened) continue;
     judge_opened_pod(graph, held, *pod, *pod->opened);
-    for (const LinkId waits : graph.open_links(held.to, Link::Kind::waits))
-      if (graph.links[waits].to == held.from) graph.links[waits].is_inside = true;
+    for (const LinkId waits : graph.open_links<WaitLink>(held.to))
+      if (graph.links[waits].to == held.from) graph.links[waits].as<WaitLink>().is_nested = true;
   }
   for (const auto& [id, granted] : last_grants) {
     if (graph.nodes[id].cause || !graph.open_links(id).empty()) continue;
@@ -116,8 +116,8 @@ void judge_uncounted_pods(Graph& graph, const Snapshot& cluster) {
   std::map<NodeId, std::ptrdiff_t> held;
   std::map<NodeId, NodeId> skipped;  // a primitive in whose queue the Pod still is
   for (const Link& link : graph.links) {
-    if (link.is_of_gate && link.kind == Link::Kind::held_by) ++held[link.to];
-    if (link.is_of_gate && link.place != 0) skipped[link.from] = link.to;
+    if (link.claim().is_of_gate && link.is<HoldLink>()) ++held[link.to];
+    if (link.claim().is_of_gate && link.position() != 0) skipped[link.from] = link.to;
   }
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     Node& node = graph.nodes[id];
@@ -139,14 +139,14 @@ void judge_uncounted_pods(Graph& graph, const Snapshot& cluster) {
 void mark_repeats(Graph& graph, const Snapshot& cluster) {
   std::map<std::pair<NodeId, std::string>, std::vector<NodeId>> groups;  // by owner and likeness
   for (const Link& link : graph.links) {
-    const PodFacts* pod = link.kind == Link::Kind::runs ? cluster.pod_at(graph.nodes[link.to]) : nullptr;
+    const PodFacts* pod = link.is<ChildLink>() ? cluster.pod_at(graph.nodes[link.to]) : nullptr;
     if (pod != nullptr && pod->gated) groups[{link.from, likeness_of(graph, link.to, *pod->gated)}].push_back(link.to);
   }
   const auto rank = [&graph](NodeId id) { return std::pair(best_place_of(graph, id), graph.nodes[id].since); };
   for (const auto& [likeness, group] : groups) {
     const NodeId first = std::ranges::min(group, {}, rank);
-    for (const NodeId id : group) graph.nodes[id].is_repeat = id != first;
-    graph.nodes[first].repeats = group.size() - 1;
+    for (const NodeId id : group) graph.nodes[id].as<WorkerNode>().is_duplicate = id != first;
+    graph.nodes[first].as<WorkerNode>().duplicates = group.size() - 1;
   }
 }
 

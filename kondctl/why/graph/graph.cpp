@@ -12,9 +12,10 @@
 namespace konductor::kondctl {
 namespace {
 
+/// Returns whether the plugin has listed the blockers of this claim, and the list has no waiting claim.
 bool names_only_holders(const Graph& graph, const Link& link) {
-  return !link.behind.empty() &&
-         std::ranges::all_of(link.behind, [&graph](LinkId id) { return graph.links[id].kind == Link::Kind::held_by; });
+  const auto& blockers = link.claim().blockers;
+  return blockers && std::ranges::all_of(*blockers, [&graph](LinkId id) { return graph.links[id].is<HoldLink>(); });
 }
 
 }  // namespace
@@ -27,28 +28,35 @@ std::string label_in(const std::string& home, const ObjectRef& ref) {
   return kube::one_line(ref.type + (is_unstored ? " (not stored)" : path), longest);
 }
 
-ObjectRef Node::resource() const {
-  return {kind == nullptr ? ref.type : kube::to_string(kind->primitive_resource()), ref.ns, ref.name};
+const LinkClaim& Link::claim() const {
+  static const LinkClaim none;
+  return is<WaitLink>() ? as<WaitLink>().claim : is<HoldLink>() ? as<HoldLink>().claim : none;
 }
 
-Node new_node(Node::Role role, ObjectRef ref, std::string id) {
-  Node node;
-  node.role = role;
-  node.id = std::move(id);
-  node.ref = std::move(ref);
-  return node;
+const std::vector<LinkId>& Node::queue() const {
+  static const std::vector<LinkId> none;
+  return is<PrimitiveNode>() ? as<PrimitiveNode>().queue : none;
+}
+
+ObjectRef Node::resource() const {
+  return {kind() == nullptr ? ref.type : kube::to_string(kind()->primitive_resource()), ref.ns, ref.name};
 }
 
 std::string subject_in(const std::string& home, const Node& node) {
   std::string text = label_in(home, node.ref);
-  if (const auto slash = text.find('/'); node.role == Node::Role::primitive && slash != std::string::npos)
-    text[slash] = ' ';
+  if (const auto slash = text.find('/'); node.is<PrimitiveNode>() && slash != std::string::npos) text[slash] = ' ';
   return text;
 }
 
 NodeId Graph::add(Node node) {
   const auto [known, is_new] = ids.try_emplace(node.id, nodes.size());
-  if (is_new) nodes.push_back(std::move(node));
+  if (is_new) {
+    nodes.push_back(std::move(node));
+  } else if (Node& taken = nodes[known->second]; node.is<PrimitiveNode>() && node.kind() != taken.kind()) {
+    // A claim can name a workload whose type has the name of a kind. The primitive then replaces that worker.
+    node.links = std::move(taken.links);
+    taken = std::move(node);
+  }
   return known->second;
 }
 
@@ -56,9 +64,9 @@ LinkId Graph::connect(Link link) {
   const LinkId id = links.size();
   Node& from = nodes[link.from];
   from.links.push_back(id);
-  const bool is_queued = link.kind == Link::Kind::waits && !link.is_met;
-  if (is_queued) nodes[link.to].queue.push_back(id);
-  if (link.since && (is_queued || link.kind == Link::Kind::runs))
+  const bool is_queued = link.is<WaitLink>() && !link.is_met;
+  if (is_queued) nodes[link.to].as<PrimitiveNode>().queue.push_back(id);
+  if (link.since && (is_queued || link.is<ChildLink>()))
     from.since = std::min(*link.since, from.since.value_or(kube::WallTime::max()));
   links.push_back(std::move(link));
   return id;
@@ -70,50 +78,58 @@ std::optional<LinkId> Graph::link_between(NodeId from, NodeId to) const {
   return found == all.end() ? std::nullopt : std::optional(*found);
 }
 
-std::vector<LinkId> Graph::open_links(NodeId node, std::optional<Link::Kind> kind) const {
+std::vector<LinkId> Graph::open_links(NodeId node) const {
   std::vector<LinkId> open;
-  std::ranges::copy_if(nodes[node].links, std::back_inserter(open),
-                       [&](LinkId id) { return (!kind || links[id].kind == kind) && !links[id].is_met; });
+  std::ranges::copy_if(nodes[node].links, std::back_inserter(open), [this](LinkId id) { return !links[id].is_met; });
   return open;
 }
 
 std::vector<LinkId> Graph::chain_links(NodeId node) const {
   std::vector<LinkId> open = open_links(node);
-  std::erase_if(open,
-                [this](LinkId id) { return links[id].kind == Link::Kind::runs && nodes[links[id].to].is_repeat; });
+  std::erase_if(open, [this](LinkId id) { return links[id].is<ChildLink>() && nodes[links[id].to].is_duplicate(); });
   return open;
 }
 
-std::vector<LinkId> Graph::links_behind(const Link& link) const {
-  if (link.is_behind_nobody) return {};
-  return names_only_holders(*this, link) ? link.behind : chain_links(link.to);
+std::vector<LinkId> Graph::next_links(const Link& link) const {
+  return names_only_holders(*this, link) ? *link.claim().blockers : chain_links(link.to);
 }
 
-bool Graph::is_behind(const Link& link, LinkId held) const {
-  return !link.is_behind_nobody && (!names_only_holders(*this, link) || std::ranges::count(link.behind, held) > 0);
+bool Graph::is_blocked_by(const Link& link, LinkId held) const {
+  return !names_only_holders(*this, link) || std::ranges::count(*link.claim().blockers, held) > 0;
+}
+
+std::optional<LinkId> Graph::waiter_ahead_of(const Link& link) const {
+  const auto& blockers = link.claim().blockers;
+  if (!blockers || blockers->empty() || !links[blockers->front()].is<WaitLink>()) return std::nullopt;
+  return blockers->front();
+}
+
+NodeId Graph::origin_of(NodeId node) const {
+  return nodes[node].is<PrimitiveNode>() ? nodes[node].as<PrimitiveNode>().made_for.value_or(node) : node;
 }
 
 std::string Graph::edit_command(NodeId node) const {
-  return kubectl_command("edit", nodes[nodes[node].made_for.value_or(node)].resource());
+  return kubectl_command("edit", nodes[origin_of(node)].resource());
 }
 
 bool Graph::concerns_home(NodeId primitive) const {
   const Node& node = nodes[primitive];
   const auto is_home = [this](NodeId id) { return nodes[id].ref.ns == home; };
   return home.empty() || is_home(primitive) ||
-         std::ranges::any_of(node.queue, [&](LinkId id) { return is_home(links[id].from); }) ||
+         std::ranges::any_of(node.queue(), [&](LinkId id) { return is_home(links[id].from); }) ||
          std::ranges::any_of(node.links, [&](LinkId id) { return is_home(links[id].to); });
 }
 
-std::string Graph::place_of(const Link& link) const {
-  return link.place == 0 ? std::string{} : fmt::format("{} of {}", link.place, nodes[link.to].places);
+std::string Graph::position_text(const Link& link) const {
+  return link.position() == 0 ? std::string{}
+                              : fmt::format("{} of {}", link.position(), nodes[link.to].as<PrimitiveNode>().positions);
 }
 
-std::string Graph::why_of(const Link& link) const {
+std::string Graph::why_unmet(const Link& link) const {
   constexpr std::size_t most_named = 2;
   const Node& primitive = nodes[link.to];
   if (!link.message.empty() && primitive.presence != Node::Presence::missing) return link.message;
-  const std::vector<LinkId> lacked = open_links(link.to, Link::Kind::needs);
+  const std::vector<LinkId> lacked = open_links<DependencyLink>(link.to);
   std::vector<std::string> named;
   for (std::size_t i = 0; i < std::min(lacked.size(), most_named); ++i)
     named.push_back(label_in(primitive.ref.ns, nodes[links[lacked[i]].to].ref));

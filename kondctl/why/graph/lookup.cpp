@@ -66,10 +66,7 @@ const Inventory::Listing* listing_for(const ObjectQuery& question, const Invento
 }
 
 Subject add_lone(Graph& graph, const ObjectRef& ref, std::string state) {
-  Node& node = graph.nodes.emplace_back();
-  node.id = id_of(ref);
-  node.ref = ref;
-  node.state = std::move(state);
+  graph.nodes.push_back({.role = WorkerNode{}, .ref = ref, .id = id_of(ref), .state = std::move(state)});
   return {graph.nodes.size() - 1};
 }
 
@@ -77,9 +74,8 @@ std::optional<Subject> find_claim(Graph& graph, const ObjectQuery& question) {
   const kube::NamespacedName name{question.ref.ns, question.ref.name};
   for (LinkId id = 0; id < graph.links.size(); ++id) {
     const Link& link = graph.links[id];
-    const bool holds = link.kind == Link::Kind::held_by;
-    if (link.claim == name && graph.nodes[holds ? link.from : link.to].kind == question.claim_of)
-      return Subject{holds ? link.to : link.from, id};
+    if (link.claim().object == name && graph.nodes[link.primitive()].kind() == question.claim_of)
+      return Subject{link.worker(), id};
   }
   for (const IdleClaim& idle : graph.idle_claims)
     if (idle.kind == question.claim_of && idle.name == name) return add_lone(graph, question.ref, idle.state);
@@ -96,7 +92,7 @@ std::vector<NodeId> nodes_called(const Graph& graph, const ObjectRef& wanted) {
                           (wanted.type == holder_type && wanted.name == node.ref.ns + "/" + node.ref.name);
     const bool is_it = has_name && (wanted.type.empty() || node.ref.type == wanted.type);
     if (is_it && node.presence != Node::Presence::missing &&
-        (node.presence != Node::Presence::hidden || node.role == Node::Role::worker))
+        (node.presence != Node::Presence::hidden || node.is<WorkerNode>()))
       found.push_back(id);
   }
   std::ranges::stable_partition(found, [&graph](NodeId id) { return graph.waits(id); });
@@ -133,9 +129,8 @@ void add_refused_owner(Graph& graph, const ObjectRef& owner, const Inventory& in
 
 /// Returns a primitive that this worker holds, or null.
 const Node* primitive_held_by(const Graph& graph, const ObjectRef& worker) {
-  const auto link = std::ranges::find_if(graph.links, [&](const Link& one) {
-    return one.kind == Link::Kind::held_by && graph.nodes[one.to].ref == worker;
-  });
+  const auto link = std::ranges::find_if(
+      graph.links, [&](const Link& one) { return one.is<HoldLink>() && graph.nodes[one.to].ref == worker; });
   return link == graph.links.end() ? nullptr : &graph.nodes[link->from];
 }
 
@@ -148,8 +143,8 @@ Error not_there(const Graph& graph, const ObjectRef& ref, bool is_owner) {
   std::string text = fmt::format("{} {} {} in namespace {}", is_owner ? "no Pod or Job belongs to a" : "there is no",
                                  ref.type.empty() ? "object" : ref.type, kube::quoted(ref.name), ref.ns);
   if (const auto known = graph.ids.find(id_of(ref));
-      known != graph.ids.end() && !graph.nodes[known->second].queue.empty()) {
-    const std::vector<LinkId>& queue = graph.nodes[known->second].queue;
+      known != graph.ids.end() && !graph.nodes[known->second].queue().empty()) {
+    const std::vector<LinkId>& queue = graph.nodes[known->second].queue();
     text +=
         fmt::format(", but {} wait{} for it", in_prose({graph.label(graph.links[queue.front()].from)}, queue.size()),
                     queue.size() == 1 ? "s" : "");

@@ -38,7 +38,7 @@ std::optional<jobs::StringMap> required_labels(std::string_view selector) {
 }
 
 NodeId unread(Graph& graph, NodeId primitive, const std::string& what, const std::string& state) {
-  const NodeId id = graph.add(new_node(Node::Role::other, {what, {}, {}}, graph.nodes[primitive].id + "/" + what));
+  const NodeId id = graph.add({UnreadNode{}, {what, {}, {}}, graph.nodes[primitive].id + "/" + what});
   graph.nodes[id].state = kube::one_line(state, longest_result);
   return id;
 }
@@ -87,7 +87,7 @@ std::vector<NodeId> nodes_for(Graph& graph, const Snapshot& cluster, NodeId prim
 void add_need(Graph& graph, const Snapshot& cluster, Link link) {
   if (graph.link_between(link.from, link.to)) return;
   Node& target = graph.nodes[link.to];
-  link.kind = Link::Kind::needs;
+  link.type = DependencyLink{};
   link.is_met = link.is_met || graph.nodes[link.from].is_done;
   // The results of a failed primitive are history: an object of that name may be a new one.
   link.message = graph.nodes[link.from].tone == Colour::bad ? "" : kube::one_line(link.message, longest_result);
@@ -145,7 +145,7 @@ void add_needs(Graph& graph, const Snapshot& cluster, NodeId id, std::vector<cor
       const bool is_met = one.progress == Stage::not_judged ? graph.nodes[to].is_done : one.progress == Stage::met;
       // In a selection, an object that comes later may be enough.
       add_need(graph, cluster,
-               {.from = id, .to = to, .is_met = is_met, .message = one.message, .may_end = one.is_selection()});
+               {.from = id, .to = to, .is_met = is_met, .may_end = one.is_selection(), .message = one.message});
     }
   }
   const auto* stored = dependencies.empty() ? nullptr : cluster.primitive_at(graph.nodes[id]);

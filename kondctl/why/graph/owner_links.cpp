@@ -38,7 +38,7 @@ void add_orphans(Graph& graph, const Snapshot& cluster) {
   std::unordered_map<std::string, NodeId> deleted;  // holders, by both results that creators_of can have for them
   for (LinkId id = 0; id < graph.links.size(); ++id) {
     const Link& link = graph.links[id];
-    if (link.kind != Link::Kind::held_by || graph.nodes[link.to].presence != Node::Presence::missing) continue;
+    if (!link.is<HoldLink>() || graph.nodes[link.to].presence != Node::Presence::missing) continue;
     const auto* known = cluster.claim_at(graph, id);
     if (known == nullptr || !known->workload) continue;
     deleted.emplace(known->workload->uid, link.to);
@@ -57,12 +57,12 @@ void add_orphans(Graph& graph, const Snapshot& cluster) {
                         fmt::format("{} was deleted, but it keeps its claims until {} has ended", graph.label(holder),
                                     graph.label(id)),
                         {deletion(pod.ref, "If the queue cannot wait, end the Pod")}};
-    graph.connect({.kind = Link::Kind::runs, .from = holder, .to = id, .since = pod.since});
+    graph.connect({.from = holder, .to = id, .type = ChildLink{}, .since = pod.since});
   });
 }
 
 std::optional<Incarnation> owner_of(const Snapshot& cluster, const Node& node) {
-  if (node.role != Node::Role::worker || node.presence != Node::Presence::exists) return std::nullopt;
+  if (!node.is<WorkerNode>() || node.presence != Node::Presence::exists) return std::nullopt;
   const auto* facts = cluster.facts_of(node.ref);
   const auto* pod = std::get_if<PodFacts>(facts);
   return pod != nullptr ? pod->owner : std::get<WorkloadFacts>(*facts).owner;
@@ -81,7 +81,7 @@ void add_owners(Graph& graph, const Snapshot& cluster, Workers workers) {
     const auto owned = done.insert(part).second ? owner_of(cluster, graph.nodes[part]) : std::nullopt;
     if (!owned) continue;
     const NodeId owner = add_worker(graph, cluster, *owned);
-    graph.connect({.kind = Link::Kind::runs, .from = owner, .to = part, .since = graph.nodes[part].since});
+    graph.connect({.from = owner, .to = part, .type = ChildLink{}, .since = graph.nodes[part].since});
     next.push_back(owner);
   }
   if (workers != Workers::all) return;

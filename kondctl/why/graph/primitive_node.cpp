@@ -24,14 +24,15 @@ using nlohmann::json;
 
 /// `node.state` has the phase before. `subject` names the primitive.
 void show_usage(const core::Usage& usage, const std::string& subject, Node& node) {
+  auto& primitive = node.as<PrimitiveNode>();
   const std::string phase = std::exchange(node.state, usage.summary);
-  const bool keeps_phase = node.kind->mode != core::Mode::granted && (node.is_done || node.tone == Colour::bad);
-  if (!keeps_phase) node.shown_phase.clear();
-  node.used = usage.used;
-  if (usage.has_limit()) node.capacity = usage.limit;
+  const bool keeps_phase = node.kind()->mode != core::Mode::granted && (node.is_done || node.tone == Colour::bad);
+  if (!keeps_phase) primitive.shown_phase.clear();
+  primitive.used = usage.used;
+  if (usage.has_limit()) primitive.capacity = usage.limit;
   if (node.state.empty())
     node.state = fmt::format("{}{} in use", usage.used, usage.has_limit() ? fmt::format(" of {}", usage.limit) : "");
-  if (node.kind->mode != core::Mode::granted) {
+  if (node.kind()->mode != core::Mode::granted) {
     if (keeps_phase) node.state = phase + ", " + node.state;
   } else if (usage.limit == 0 && !node.cause) {
     node.cause = Cause{"NotGranting",
@@ -46,7 +47,7 @@ void show_usage(const core::Usage& usage, const std::string& subject, Node& node
 
 std::optional<Cause> cause_in_status(const Snapshot& cluster, const Node& node, const json& object) {
   const std::string subject = subject_in(cluster.inventory.home(), node);
-  const KindDeclaration& kind = *node.kind;
+  const KindDeclaration& kind = *node.kind();
   const auto complaint = [&](std::string reason, std::string_view verb, const std::string& message) {
     const char* advice = reason == core::watches_exhausted
                              ? "Other namespaces are the cause, so tell an administrator. Its status has more"
@@ -89,13 +90,12 @@ std::optional<Cause> cause_in_status(const Snapshot& cluster, const Node& node, 
 }
 
 Node primitive_node(const Snapshot& cluster, const KindDeclaration& kind, const ObjectRef& ref) {
-  Node node = new_node(Node::Role::primitive, ref, id_of(ref));
-  node.kind = &kind;
+  Node node{PrimitiveNode{&kind}, ref, id_of(ref)};
   if (const auto* facts = cluster.primitive_at(node)) {
     const json& object = *facts->primitive.object;
     const std::string phase = kube::one_line(core::shown_phase(object, kind));
     node.presence = Node::Presence::exists;
-    node.shown_phase = phase;
+    node.as<PrimitiveNode>().shown_phase = phase;
     node.state = phase.empty() ? "has no status yet" : phase;
     node.tone = phase_colour(object, kind);
     node.cause = cause_in_status(cluster, node, object);
@@ -120,14 +120,8 @@ NodeId add_primitive(Graph& graph, const Snapshot& cluster, const KindDeclaratio
                      const kube::NamespacedName& name) {
   const ObjectRef ref{kind.display_name(), name.ns, name.name};
   const auto known = graph.ids.find(id_of(ref));
-  if (known == graph.ids.end()) return graph.add(primitive_node(cluster, kind, ref));
-  // A claim can name a workload whose type is called like a kind.
-  if (Node& node = graph.nodes[known->second]; node.kind != &kind) {
-    auto links = std::move(node.links);
-    node = primitive_node(cluster, kind, ref);
-    node.links = std::move(links);
-  }
-  return known->second;
+  if (known != graph.ids.end() && graph.nodes[known->second].kind() == &kind) return known->second;
+  return graph.add(primitive_node(cluster, kind, ref));
 }
 
 Node with_facts(const Snapshot& cluster, Node node, const Result<core::Facts>& facts) {
@@ -136,7 +130,7 @@ Node with_facts(const Snapshot& cluster, Node node, const Result<core::Facts>& f
     show_usage(facts->usage, subject, node);
   } else if (facts && !node.cause) {
     node.state +=
-        after_colon(core::wait_verdict(*cluster.primitive_at(node)->primitive.object, node.kind->wait, {}).message);
+        after_colon(core::wait_verdict(*cluster.primitive_at(node)->primitive.object, node.kind()->wait, {}).message);
   } else if (!node.cause) {
     node.cause = Cause{"PluginFailed",
                        "kondctl cannot describe " + subject + after_colon(facts.error().detail),
@@ -148,8 +142,8 @@ Node with_facts(const Snapshot& cluster, Node node, const Result<core::Facts>& f
 bool lets_pass(const Snapshot& cluster, const Node& primitive, std::int64_t round) {
   const auto* facts = cluster.primitive_at(primitive);
   if (facts == nullptr) return false;
-  const auto verdict =
-      core::wait_verdict(*facts->primitive.object, primitive.kind->wait, round > 0 ? core::Round{round} : std::nullopt);
+  const auto verdict = core::wait_verdict(*facts->primitive.object, primitive.kind()->wait,
+                                          round > 0 ? core::Round{round} : std::nullopt);
   return verdict.kind == Verdict::served;
 }
 

@@ -10,7 +10,7 @@ namespace konductor::kondctl {
 namespace {
 
 const WorkloadFacts* waiting_workload_at(const Snapshot& cluster, const Node& node) {
-  if (node.role != Node::Role::worker || node.presence != Node::Presence::exists) return nullptr;
+  if (!node.is<WorkerNode>() || node.presence != Node::Presence::exists) return nullptr;
   const PodFacts* pod = cluster.pod_at(node);
   const auto* facts = pod != nullptr ? pod->gated.get() : std::get_if<WorkloadFacts>(cluster.facts_of(node.ref));
   return facts != nullptr && facts->job.is_waiting() ? facts : nullptr;
@@ -50,10 +50,10 @@ void judge_refused_starts(Graph& graph, const Snapshot& cluster) {
     const auto event = events.find(facts->job.uid);
     const auto is_queued = [&graph](LinkId one) {
       const Link& link = graph.links[one];
-      return !link.claim.name.empty() && graph.nodes[link.to].kind->mode == core::Mode::granted;
+      return link.has_claim_object() && graph.nodes[link.to].kind()->mode == core::Mode::granted;
     };
     if (event != events.end() && event->second->resource_version == facts->job.resource_version &&
-        std::ranges::none_of(graph.open_links(id, Link::Kind::waits), is_queued))
+        std::ranges::none_of(graph.open_links<WaitLink>(id), is_queued))
       refusal = event->second->message;
     if (const auto failure = failures.find(facts->job.uid);
         refusal.empty() && failure != failures.end() && is_current(*failure->second, facts->job, cluster.now))
@@ -64,7 +64,7 @@ void judge_refused_starts(Graph& graph, const Snapshot& cluster) {
     node.cause = Cause{jobs::start_refused,
                        graph.label(id) + " cannot start" + after_colon(refusal),
                        {how_to_admit(node.ref, refusal)}};
-    for (const LinkId link : graph.open_links(id, Link::Kind::waits))
+    for (const LinkId link : graph.open_links<WaitLink>(id))
       graph.links[link].message = "refused: " + node.cause->reason;
   }
 }

@@ -22,21 +22,21 @@ std::string priority_class_at(const Snapshot& cluster, const Node& worker) {
 }
 
 void remark_on_priority_classes(Graph& graph, const Snapshot& cluster, NodeId primitive) {
-  const std::vector<LinkId>& queue = graph.nodes[primitive].queue;
+  const std::vector<LinkId>& queue = graph.nodes[primitive].queue();
   const auto class_of = [&](LinkId id) { return priority_class_at(cluster, graph.nodes[graph.links[id].from]); };
   // Nobody expects an order from a class that all have, such as the cluster's default.
   if (queue.size() > 1 && std::ranges::count(queue, class_of(queue.front()), class_of) == std::ssize(queue)) return;
   for (const LinkId id : queue) {
     const std::string name = class_of(id);
-    if (name.empty()) continue;
     const NodeId waiter = graph.links[id].from;
+    if (name.empty() || !graph.nodes[waiter].is<WorkerNode>()) continue;
     const WorkloadFacts* workload = workload_facts_at(cluster, graph.nodes[waiter]);
     const ClaimRecord* known = cluster.claim_at(graph, id);
     if (workload != nullptr && workload->needs.options.priority) continue;
     if (known != nullptr && !known->view.claim.spec.by_default) continue;
     const std::string means = workload != nullptr ? fmt::format("the annotation {}", jobs::priority_annotation)
                                                   : "a priority for its claim, as by kondctl's --priority";
-    graph.nodes[waiter].remarks.push_back(
+    graph.nodes[waiter].as<WorkerNode>().remarks.push_back(
         {priority_class_reason,
          fmt::format("{} has the PriorityClass {}, which does not order the queue of {}", graph.label(waiter),
                      kube::one_line(name), graph.subject(primitive)),
@@ -54,14 +54,14 @@ bool names_only_deployment(const std::string& item, const ObjectRef& ref) {
 void remark_on_rollouts(Graph& graph, const Snapshot& cluster, NodeId primitive, NodeId waiter) {
   const PodFacts* pod = cluster.pod_at(graph.nodes[waiter]);
   if (pod == nullptr || !pod->gated || !pod->owner || !pod->is_replica()) return;
-  for (const LinkId id : graph.open_links(primitive, Link::Kind::needs)) {
+  for (const LinkId id : graph.open_links<DependencyLink>(primitive)) {
     const Node& awaited = graph.nodes[graph.links[id].to];
     if (awaited.presence == Node::Presence::missing) continue;
     for (const jobs::Requirement& need : pod->gated->needs.all) {
       const auto item = std::ranges::find_if(
           need.items, [&awaited](const std::string& one) { return names_only_deployment(one, awaited.ref); });
       if (item == need.items.end()) continue;
-      graph.nodes[waiter].remarks.push_back(
+      graph.nodes[waiter].as<WorkerNode>().remarks.push_back(
           {awaits_rollout_reason,
            fmt::format("each new Pod of {} stays gated during each rollout of {}, also if it only replaces a lost Pod",
                        graph.label(pod->owner->ref), graph.label(awaited.ref)),
@@ -78,9 +78,9 @@ void remark_on_rollouts(Graph& graph, const Snapshot& cluster, NodeId primitive,
 void add_remarks(Graph& graph, const Snapshot& cluster) {
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     const Node& node = graph.nodes[id];
-    if (node.kind == nullptr || node.presence == Node::Presence::missing) continue;
-    if (node.kind->mode == core::Mode::granted) remark_on_priority_classes(graph, cluster, id);
-    if (node.made_for) remark_on_rollouts(graph, cluster, id, *node.made_for);
+    if (!node.is<PrimitiveNode>() || node.presence == Node::Presence::missing) continue;
+    if (node.kind()->mode == core::Mode::granted) remark_on_priority_classes(graph, cluster, id);
+    if (const auto waiter = node.as<PrimitiveNode>().made_for) remark_on_rollouts(graph, cluster, id, *waiter);
   }
 }
 

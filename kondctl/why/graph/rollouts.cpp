@@ -48,10 +48,11 @@ Rollouts rollouts_in(const Snapshot& cluster) {
 /// Returns the links to the holders that keep the primitive until people change their Deployments.
 std::vector<LinkId> lasting_holders(const Graph& graph, const Snapshot& cluster, const Rollouts& all,
                                     NodeId primitive) {
-  std::vector<LinkId> holders = graph.open_links(primitive, Link::Kind::held_by);
+  std::vector<LinkId> holders = graph.open_links<HoldLink>(primitive);
   std::erase_if(holders, [&](LinkId id) {
     const PodFacts* pod = cluster.pod_at(graph.nodes[graph.links[id].to]);
-    if (!graph.links[id].is_of_gate || pod == nullptr || !pod->opened || pod->opened->holds_until_ready) return true;
+    if (!graph.links[id].claim().is_of_gate || pod == nullptr || !pod->opened || pod->opened->holds_until_ready)
+      return true;
     const auto owner = all.find(owner_id_of(pod));
     return owner == all.end() || owner->second.ends_a_pod();
   });
@@ -76,7 +77,7 @@ Cause cause_of_rollout(const Graph& graph, NodeId id, NodeId primitive, const Ro
                                   patch + R"('{"spec":{"strategy":{"rollingUpdate":{"maxUnavailable":1}}}}')")
                             : ending(ref, "To let all old Pods end first, with a downtime",
                                      patch + R"('{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null}}}')"));
-  if (!graph.nodes[primitive].kind->limits_starts) return cause;
+  if (!graph.nodes[primitive].kind()->limits_starts) return cause;
   cause.cures.push_back(owners_decision(
       fmt::format("A higher limit protects less. It needs room for {} Pods, also for their key if they have one",
                   deployment.replicas + 1),
@@ -91,14 +92,14 @@ Cause cause_of_rollout(const Graph& graph, NodeId id, NodeId primitive, const Ro
 /// start.
 std::map<NodeId, std::vector<LinkId>> gate_claims_of(const Graph& graph, const Snapshot& cluster, NodeId owner) {
   std::map<NodeId, std::vector<LinkId>> claims;
-  for (const LinkId runs : graph.open_links(owner, Link::Kind::runs)) {
+  for (const LinkId runs : graph.open_links<ChildLink>(owner)) {
     const NodeId id = graph.links[runs].to;
     const PodFacts* pod = cluster.pod_at(graph.nodes[id]);
     if (pod == nullptr || !pod->gated || pod->gated->needs.all.empty()) continue;
     const std::vector<LinkId> waits = graph.open_links(id);
     if (waits.empty()) return {};
     for (const LinkId link : waits)
-      if (graph.links[link].place != 0) claims[graph.links[link].to].push_back(link);
+      if (graph.links[link].position() != 0) claims[graph.links[link].to].push_back(link);
   }
   return claims;
 }

@@ -17,8 +17,8 @@ const Inventory::Facts* listed_in(const Inventory::Listing* listing, const kube:
 }
 
 const Inventory::Listing* listing_of_claim(const Inventory& inventory, const Graph& graph, const Link& link) {
-  const auto& kind = *graph.nodes[link.kind == Link::Kind::held_by ? link.from : link.to].kind;
-  return inventory.listing_of(Source::Content::claims, kind.claim_resource(), link.claim.ns);
+  const auto& kind = *graph.nodes[link.primitive()].kind();
+  return inventory.listing_of(Source::Content::claims, kind.claim_resource(), link.claim().object.ns);
 }
 
 }  // namespace
@@ -41,24 +41,25 @@ const Inventory::Facts* Snapshot::facts_of(const ObjectRef& worker) const {
 }
 
 const PodFacts* Snapshot::pod_at(const Node& node) const {
-  const bool is_pod = node.ref.type == pod_type && node.presence == Node::Presence::exists;
+  const bool is_pod = node.is<WorkerNode>() && node.ref.type == pod_type && node.presence == Node::Presence::exists;
   return is_pod ? std::get_if<PodFacts>(facts_of(node.ref)) : nullptr;
 }
 
 const PrimitiveFacts* Snapshot::primitive_at(const Node& node) const {
-  const auto* listing = inventory.listing_of(Source::Content::primitives, node.kind->primitive_resource(), node.ref.ns);
+  const auto* listing =
+      inventory.listing_of(Source::Content::primitives, node.kind()->primitive_resource(), node.ref.ns);
   return std::get_if<PrimitiveFacts>(listed_in(listing, {node.ref.ns, node.ref.name}));
 }
 
 const ClaimRecord* Snapshot::claim_at(const Graph& graph, LinkId id) const {
   const Link& link = graph.links[id];
-  if (link.claim.name.empty()) return nullptr;
-  return std::get_if<ClaimRecord>(listed_in(listing_of_claim(inventory, graph, link), link.claim));
+  if (!link.has_claim_object()) return nullptr;
+  return std::get_if<ClaimRecord>(listed_in(listing_of_claim(inventory, graph, link), link.claim().object));
 }
 
 std::shared_ptr<const core::Claim> Snapshot::share_claim(const Graph& graph, LinkId id) const {
   const Link& link = graph.links[id];
-  const auto& facts = listing_of_claim(inventory, graph, link)->objects().at(link.claim);
+  const auto& facts = listing_of_claim(inventory, graph, link)->objects().at(link.claim().object);
   return {facts, &std::get<ClaimRecord>(*facts).view.claim};
 }
 

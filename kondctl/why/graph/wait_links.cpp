@@ -32,21 +32,21 @@ void add_passed(Graph& graph, const Snapshot& cluster, const WorkloadFacts& fact
   const jobs::Workload& job = facts.job;
   for (const jobs::Requirement& need : facts.needs.all) {
     const auto known = graph.ids.find(id_of(primitive_of(need, job)));
-    if (need.kind->holders_report && known != graph.ids.end() && job.finished && !job.succeeded)
-      graph.nodes[known->second].doubt = graph.label(incarnation_of(job).ref) + " has asked for it, and has failed";
-    if (need.kind->mode == Mode::granted || known == graph.ids.end()) continue;
+    if (known == graph.ids.end() || !graph.nodes[known->second].is<PrimitiveNode>()) continue;
     const NodeId passed = known->second;
+    if (need.kind->holders_report && job.finished && !job.succeeded)
+      graph.nodes[passed].as<PrimitiveNode>().failed_run =
+          graph.label(incarnation_of(job).ref) + " has asked for it, and has failed";
+    if (need.kind->mode == Mode::granted) continue;
     const NodeId id = add_worker(graph, cluster, incarnation_of(job));
-    if (need.is_own()) graph.nodes[passed].made_for = id;
+    if (need.is_own()) graph.nodes[passed].as<PrimitiveNode>().made_for = id;
     const bool has_failed_there =
         job.finished && !job.succeeded && job.is_held && !lets_pass(cluster, graph.nodes[passed], need.round);
     // A new workload gets a new primitive of its own, so nothing must be done about this one.
     if (auto& cause = graph.nodes[passed].cause; need.is_own() && job.finished && cause) cause->cures.clear();
-    if (!graph.link_between(id, passed))
-      graph.connect({.kind = has_failed_there ? Link::Kind::needs : Link::Kind::waits,
-                     .from = id,
-                     .to = passed,
-                     .is_met = !has_failed_there});
+    if (graph.link_between(id, passed)) continue;
+    graph.connect(has_failed_there ? Link{id, passed, DependencyLink{}}
+                                   : Link{.from = id, .to = passed, .is_met = true});
   }
 }
 
@@ -73,8 +73,8 @@ void judge_note(Graph& graph, NodeId id, const WorkloadFacts& facts) {
   const jobs::Workload& job = facts.job;
   Node& node = graph.nodes[id];
   const WaitingNote& note = facts.note;
-  const auto waits = graph.open_links(id, Link::Kind::waits);
-  const bool has_claim = std::ranges::any_of(waits, [&](LinkId link) { return !graph.links[link].claim.name.empty(); });
+  const auto waits = graph.open_links<WaitLink>(id);
+  const bool has_claim = std::ranges::any_of(waits, [&](LinkId link) { return graph.links[link].has_claim_object(); });
   if (has_claim) return;
   if (note.text.empty()) {
     node.cause = Cause{job.type->is_pod() ? "NoPodsController" : "NoJobsController",
@@ -104,12 +104,11 @@ bool follow_first(Graph& graph, NodeId id, const WorkloadFacts& facts, const job
   Link link = graph.links[first->second];
   link.from = id;
   link.since = waiting_since(facts.job);
-  link.claim = {};
-  link.stored.reset();
-  link.place = 0;
   link.message = "it has not asked yet";
-  link.is_plain = false;
-  link.until.reset();
+  auto& wait = link.as<WaitLink>();
+  wait = {.claim = wait.claim, .is_nested = wait.is_nested};
+  wait.claim.object = {};
+  wait.claim.stored.reset();
   graph.connect(std::move(link));
   return true;
 }
@@ -120,10 +119,10 @@ void note_first_wait(const Graph& graph, const WorkloadFacts& facts, FirstWaits&
   if (!facts.job.is_waiting() || facts.needs.all.size() < 2) return;
   const auto id = graph.ids.find(id_of(incarnation_of(facts.job).ref));
   if (id == graph.ids.end()) return;
-  for (const LinkId waits : graph.open_links(id->second, Link::Kind::waits)) {
-    const core::KindDeclaration* kind = graph.nodes[graph.links[waits].to].kind;
+  for (const LinkId waits : graph.open_links<WaitLink>(id->second)) {
+    const core::KindDeclaration* kind = graph.nodes[graph.links[waits].to].kind();
     if (kind != nullptr && is_held(*kind)) firsts.emplace(queue_key(facts), waits);
-    if (const auto& claim = graph.links[waits].stored; claim && claim->spec.intent == core::Intent::reserve)
+    if (const auto& claim = graph.links[waits].claim().stored; claim && claim->spec.intent == core::Intent::reserve)
       firsts.emplace(queue_key(facts, /*is_throttled=*/true), waits);
   }
 }
@@ -148,10 +147,10 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
     if (need.is_own() && !graph.ids.contains(id_of(ref))) continue;
     const NodeId asked = add_primitive(graph, cluster, *need.kind, {ref.ns, ref.name});
     needs.emplace_back(&need, asked);
-    if (need.is_own()) graph.nodes[asked].made_for = id;
+    if (need.is_own()) graph.nodes[asked].as<PrimitiveNode>().made_for = id;
     met.push_back(is_need_met(graph, cluster, id, asked, need));
   }
-  const auto stages = jobs::stages_of(met, !graph.open_links(id, Link::Kind::waits).empty());
+  const auto stages = jobs::stages_of(met, !graph.open_links<WaitLink>(id).empty());
   for (std::size_t i = 0; i < needs.size(); ++i) {
     const auto [need, asked] = needs[i];
     const bool grants = need->kind->mode == Mode::granted;
@@ -164,13 +163,13 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
                graph.nodes[asked].presence == Node::Presence::missing) {
       graph.connect({.from = id,
                      .to = asked,
+                     .type = WaitLink{.claim = {.units = need->units}},
                      .is_met = met[i],
                      .since = waiting_since(job),
-                     .units = need->units,
                      .message = grants ? "it has not asked yet" : ""});
-    } else if (const Node& later = graph.nodes[asked];
+    } else if (const auto& later = graph.nodes[asked].as<PrimitiveNode>();
                need->is_held() && later.capacity && later.used + need->units > *later.capacity) {
-      graph.nodes[id].full_need = asked;
+      if (auto* worker = std::get_if<WorkerNode>(&graph.nodes[id].role)) worker->also_full = asked;
     }
   }
   if (!graph.nodes[id].cause) judge_note(graph, id, facts);
@@ -183,8 +182,7 @@ void add_waits(Graph& graph, const Snapshot& cluster, const kube::NamespacedName
       const NodeId id = add_worker(graph, cluster, who);
       const ObjectRef ref{client.kind->display_name(), pod.ns, {}};
       const NodeId unstored =
-          graph.add(new_node(Node::Role::primitive, ref, id_of(ref) + "@" + facts.uid + client.container));
-      graph.nodes[unstored].kind = client.kind;
+          graph.add({PrimitiveNode{client.kind}, ref, id_of(ref) + "@" + facts.uid + client.container});
       graph.nodes[unstored].state = "in container " + kube::quoted(client.container);
       graph.connect({.from = id, .to = unstored, .since = client.since.value_or(cluster.now)});
       add_needs(graph, cluster, unstored, client.dependencies);
@@ -214,7 +212,7 @@ void check_claims(Graph& graph, const Snapshot& cluster, const WorkloadFacts& fa
         cluster.inventory.listing_of(Source::Content::claims, need.kind->claim_resource(), job.name.ns) == nullptr)
       continue;
     const auto primitive = graph.ids.find(id_of(primitive_of(need, job)));
-    if (graph.nodes[id].needs_controller && primitive != graph.ids.end() &&
+    if (graph.nodes[id].is_managed() && primitive != graph.ids.end() &&
         (facts.needs.all.size() == 1 || graph.link_between(primitive->second, id)))
       continue;
     graph.nodes[id].cause = Cause{"RunsWithoutClaim",

@@ -76,18 +76,19 @@ std::string doubt_about(const PodFacts& pod) {
 /// `pods` are those of the worker that have not ended, as far as they were read whole.
 void judge_by_pods(Graph& graph, const Snapshot& cluster, NodeId id, const std::vector<NamedPod>& pods) {
   Node& node = graph.nodes[id];
+  auto& worker = node.as<WorkerNode>();
   for (const NamedPod& pod : pods) {
     if (!node.cause) node.cause = outlived_work(graph, cluster, id, pod);
     const std::string doubt = doubt_about(*pod.facts);
-    node.is_seen_working = node.is_seen_working || doubt.empty();
-    if (node.doubt.empty() && !doubt.empty())
-      node.doubt = (node.ref == pod.ref ? "it " : graph.label(pod.ref) + " ") + doubt;
+    worker.is_seen_working = worker.is_seen_working || doubt.empty();
+    if (worker.symptom.empty() && !doubt.empty())
+      worker.symptom = (node.ref == pod.ref ? "it " : graph.label(pod.ref) + " ") + doubt;
   }
   const auto* workload = std::get_if<WorkloadFacts>(cluster.facts_of(node.ref));
   const bool sees_pods = cluster.sees_whole_pods(node.ref.ns);
-  if (!sees_pods && workload != nullptr && workload->has_ready_pod) node.is_seen_working = true;
-  if (sees_pods && pods.empty() && node.is_running) node.doubt = "it has no Pod";
-  if (node.is_seen_working) node.doubt.clear();
+  if (!sees_pods && workload != nullptr && workload->has_ready_pod) worker.is_seen_working = true;
+  if (sees_pods && pods.empty() && node.is_running()) worker.symptom = "it has no Pod";
+  if (worker.is_seen_working) worker.symptom.clear();
 }
 
 /// The Job controller says in an Event why the API server refuses its Pods.
@@ -107,21 +108,22 @@ void name_managers(Graph& graph, const Snapshot& cluster) {
   constexpr auto usual_dispatch = std::chrono::minutes{1};
   for (Link& held : graph.links) {
     Node& node = graph.nodes[held.to];
-    if (held.kind != Link::Kind::held_by || node.presence != Node::Presence::exists) continue;
+    if (!held.is<HoldLink>() || !node.is<WorkerNode>() || node.presence != Node::Presence::exists) continue;
+    auto& worker = node.as<WorkerNode>();
     const auto* facts = std::get_if<WorkloadFacts>(cluster.facts_of(node.ref));
     if (facts == nullptr || facts->job.manager.empty()) continue;
     const std::string manager = kube::one_line(facts->job.manager) + " (spec.managedBy)";
-    if (node.is_running && facts->job.has_remote_pods) {
-      node.is_seen_working = node.is_seen_working || facts->has_ready_pod;
-      node.doubt = node.is_seen_working ? "" : "its controller " + manager + " reports no ready Pod";
-    } else if (node.is_running || facts->job.has_remote_pods) {
-      held.cause =
-          Cause{"AwaitsController",
-                fmt::format("{} keeps {}, and waits until its controller {} reports {}", graph.label(held.to),
-                            graph.subject(held.from), manager, node.is_running ? "a Pod" : "that its Pods have ended"),
-                {hint("Check that this controller is running"),
-                 deletion(node.ref, "Deleting the Job frees its claims at once, also if its Pods still run")},
-                node.is_running ? held.since.value_or(cluster.now) + usual_dispatch : kube::WallTime{}};
+    if (node.is_running() && facts->job.has_remote_pods) {
+      worker.is_seen_working = worker.is_seen_working || facts->has_ready_pod;
+      worker.symptom = worker.is_seen_working ? "" : "its controller " + manager + " reports no ready Pod";
+    } else if (node.is_running() || facts->job.has_remote_pods) {
+      held.cause = Cause{
+          "AwaitsController",
+          fmt::format("{} keeps {}, and waits until its controller {} reports {}", graph.label(held.to),
+                      graph.subject(held.from), manager, node.is_running() ? "a Pod" : "that its Pods have ended"),
+          {hint("Check that this controller is running"),
+           deletion(node.ref, "Deleting the Job frees its claims at once, also if its Pods still run")},
+          node.is_running() ? held.since.value_or(cluster.now) + usual_dispatch : kube::WallTime{}};
     }
   }
 }
@@ -142,9 +144,9 @@ void judge_work(Graph& graph, const Snapshot& cluster) {
   const auto refusals = cluster.newest_refusals(Source::Content::refusals);
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     const Node& node = graph.nodes[id];
-    if (node.role != Node::Role::worker || node.presence != Node::Presence::exists) continue;
+    if (!node.is<WorkerNode>() || node.presence != Node::Presence::exists) continue;
     const auto* workload = std::get_if<WorkloadFacts>(cluster.facts_of(node.ref));
-    if (workload != nullptr && !node.is_running) continue;
+    if (workload != nullptr && !node.is_running()) continue;
     if (workload != nullptr && workload->lacks_pod_since && refusals.contains(workload->job.uid))
       quote_refusal(graph, id, *workload, *refusals.at(workload->job.uid));
     judge_by_pods(graph, cluster, id, pods[id]);
@@ -157,7 +159,7 @@ void note_work_that_must_finish(Graph& graph, const Snapshot& cluster) {
   std::unordered_map<std::string, NodeId> holders;  // by id_of(), and by each result of creators_of()
   for (LinkId id = 0; id < graph.links.size(); ++id) {
     const Link& held = graph.links[id];
-    if (held.kind != Link::Kind::held_by || !graph.nodes[held.from].kind->holders_report) continue;
+    if (!held.is<HoldLink>() || !graph.nodes[held.from].kind()->holders_report) continue;
     const ObjectRef& holder = graph.nodes[held.to].ref;
     holders.emplace(id_of(holder), held.from);
     graph.must_finish.emplace(id_of(holder), held.from);
@@ -167,7 +169,7 @@ void note_work_that_must_finish(Graph& graph, const Snapshot& cluster) {
   }
   if (holders.empty()) return;
   for (const Node& node : graph.nodes) {
-    if (node.role != Node::Role::worker) continue;
+    if (!node.is<WorkerNode>()) continue;
     const PodFacts* pod = cluster.pod_at(node);
     std::vector<std::string> above = pod != nullptr ? pod->orphan_of : std::vector<std::string>{};
     for (const ObjectRef& owner : owners_above(cluster, node.ref)) above.push_back(id_of(owner));

@@ -128,25 +128,25 @@ Node workload_node(Node node, const std::string& label, const WorkloadFacts& fac
   if (job.finished) {
     node.cause =
         Cause{failed_reason, label + " has failed" + after_colon(facts.failure), cures_for_failure(facts, node.ref)};
-    node.can_be_repeated = !facts.is_superseded && !facts.owner;
+    node.as<WorkerNode>().can_be_recreated = !facts.is_superseded && !facts.owner;
     return is("has failed", Colour::bad);
   }
   if (job.deleting) return is("is being deleted", Colour::none);
-  node.is_running = !job.is_held;
-  if (node.is_running && facts.lacks_pod_since)
+  node.as<WorkerNode>().is_running = !job.is_held;
+  if (node.is_running() && facts.lacks_pod_since)
     node.cause = Cause{no_pod_reason,
                        label + " has started, but has no Pod. A ResourceQuota may be full, also of gated Pods",
                        {hint("Its Events say why", kubectl_command("describe", node.ref))},
                        *facts.lacks_pod_since + std::chrono::minutes{1}};
-  if (node.is_running && facts.is_paused)
+  if (node.is_running() && facts.is_paused)
     node.cause = Cause{no_pod_reason,
                        label + " has started, but runs no Pod, because it has parallelism: 0",
                        {fix("To let it run, raise spec.parallelism", kubectl_command("edit", node.ref))}};
-  if (node.is_running) return is("is running", Colour::none);
+  if (node.is_running()) return is("is running", Colour::none);
   node.state = "is suspended";
   node.tone = Colour::attention;
   if (job.is_waiting() && !facts.needs.all.empty()) {
-    node.needs_controller = true;
+    node.as<WorkerNode>().is_managed = true;
     node.since = waiting_since(job);
     return node;
   }
@@ -161,8 +161,8 @@ Node gated_node(Node node, const std::string& label, const WorkloadFacts& facts,
   node.state = "is gated";
   node.tone = Colour::attention;
   node.since = waiting_since(facts.job);
-  node.needs_controller = !facts.needs.all.empty();
-  if (node.needs_controller) return node;
+  node.as<WorkerNode>().is_managed = !facts.needs.all.empty();
+  if (node.is_managed()) return node;
   node.cause = why_not_followed(facts, label, catalogue).value_or(why_gated(facts, node.ref, label));
   return node;
 }
@@ -170,7 +170,7 @@ Node gated_node(Node node, const std::string& label, const WorkloadFacts& facts,
 Node pod_node(Node node, const std::string& label, const PodFacts& facts, kube::WallTime now) {
   node.presence = Node::Presence::exists;
   node.is_done = facts.phase == "Succeeded";
-  node.is_running = !facts.has_ended() && !facts.is_terminating && facts.phase != "Pending";
+  node.as<WorkerNode>().is_running = !facts.has_ended() && !facts.is_terminating && facts.phase != "Pending";
   node.state = state_of(facts);
   if (!facts.trouble) return node;
   if (facts.trouble->from <= now) node.tone = Colour::bad;
@@ -191,7 +191,7 @@ NodeId add_worker(Graph& graph, const Snapshot& cluster, const Incarnation& who)
   const auto* pod = std::get_if<PodFacts>(facts);
   const std::string& present = workload != nullptr ? workload->job.uid : pod != nullptr ? pod->uid : who.uid;
   const bool is_former = !who.uid.empty() && who.uid != present;
-  Node node = new_node(Node::Role::worker, who.ref, id_of(who.ref) + (is_former ? "@" + who.uid : ""));
+  Node node{WorkerNode{}, who.ref, id_of(who.ref) + (is_former ? "@" + who.uid : "")};
   if (const auto known = graph.ids.find(node.id); known != graph.ids.end()) return known->second;
   if (is_former || (facts == nullptr && cluster.listing_for(who.ref) != nullptr)) {
     node.presence = Node::Presence::missing;
@@ -211,7 +211,7 @@ NodeId add_owner_of(Graph& graph, const Snapshot& cluster, const ClaimRecord& kn
   const std::string& ns = claim.metadata.name.ns;
   if (known.workload) {
     const NodeId id = add_worker(graph, cluster, *known.workload);
-    graph.nodes[id].needs_controller = true;
+    if (auto* worker = std::get_if<WorkerNode>(&graph.nodes[id].role)) worker->is_managed = true;
     return id;
   }
   if (!claim.spec.pod_name.empty())
@@ -220,7 +220,7 @@ NodeId add_owner_of(Graph& graph, const Snapshot& cluster, const ClaimRecord& kn
   const std::string& name = claim.spec.holder;
   const bool is_named = !name.empty() && name.find('@') == std::string::npos;
   const ObjectRef ref{holder_type, ns, name.empty() ? claim.metadata.name.name : name};
-  return graph.add(new_node(Node::Role::worker, ref, id_of(ref) + (is_named ? "" : "@" + claim.metadata.uid)));
+  return graph.add({WorkerNode{}, ref, id_of(ref) + (is_named ? "" : "@" + claim.metadata.uid)});
 }
 
 }  // namespace konductor::kondctl

@@ -39,12 +39,12 @@ const char* word_for(Enum value, std::initializer_list<const char*> words) {
 /// Adds what tells a claim from others, in the words of its kind: ["key eu", "item gpu-0", "priority 5"].
 void add_traits(const Graph& graph, const Snapshot& cluster, LinkId id, json& shown) {
   const Link& link = graph.links[id];
-  if (!link.key.empty()) shown["traits"].push_back(link.key);
+  if (!link.claim().key.empty()) shown["traits"].push_back(link.claim().key);
   const ClaimRecord* known = cluster.claim_at(graph, id);
   if (known == nullptr) return;
   const core::Claim& claim = known->view.claim;
-  if (link.kind == Link::Kind::held_by && !claim.status.given.empty())
-    shown["traits"].push_back(graph.nodes[link.from].kind->given_word + " " + kube::one_line(claim.status.given));
+  if (link.is<HoldLink>() && !claim.status.given.empty())
+    shown["traits"].push_back(graph.nodes[link.from].kind()->given_word + " " + kube::one_line(claim.status.given));
   if (claim.spec.priority != 0) shown["traits"].push_back(fmt::format("priority {}", claim.spec.priority));
 }
 
@@ -52,27 +52,27 @@ void add_traits(const Graph& graph, const Snapshot& cluster, LinkId id, json& sh
 /// workload, which owns it; or it is not stored, and a kondctl in a Pod evaluates it.
 bool is_private_list(const Snapshot& cluster, const Node& node) {
   if (node.ref.name.empty()) return true;
-  const auto* stored = node.kind->for_job.word.empty() ? nullptr : cluster.primitive_at(node);
-  return stored != nullptr && core::is_made_for_job(*node.kind, *stored->primitive.object);
+  const auto* stored = node.kind()->for_job.word.empty() ? nullptr : cluster.primitive_at(node);
+  return stored != nullptr && core::is_made_for_job(*node.kind(), *stored->primitive.object);
 }
 
 /// Names the holders that are in the way of a waiting claim, if its kind says that these are not all.
 void add_blockers(const Graph& graph, const Link& link, json& shown) {
-  const auto holds = [&graph](LinkId id) { return graph.links[id].kind == Link::Kind::held_by; };
-  const bool is_stated = link.is_behind_nobody || !link.behind.empty();
-  if (!is_stated || link.behind.size() > most_blockers || !std::ranges::all_of(link.behind, holds)) return;
+  const auto holds = [&graph](LinkId id) { return graph.links[id].is<HoldLink>(); };
+  const auto& blockers = link.claim().blockers;
+  if (!blockers || blockers->size() > most_blockers || !std::ranges::all_of(*blockers, holds)) return;
   json& behind = shown["behind"] = json::array();
-  for (const LinkId id : link.behind) behind.push_back(graph.nodes[graph.links[id].to].id);
+  for (const LinkId id : *blockers) behind.push_back(graph.nodes[graph.links[id].to].id);
 }
 
 json claim_of(const Graph& graph, const Snapshot& cluster, LinkId id) {
   const Link& link = graph.links[id];
-  const NodeId worker = link.kind == Link::Kind::held_by ? link.to : link.from;
+  const NodeId worker = link.worker();
   json claim;
   claim["id"] = graph.nodes[worker].id;
   claim["label"] = graph.label(worker);
-  claim["claim"] = kube::visible(link.claim.name);
-  claim["units"] = link.units;
+  claim["claim"] = kube::visible(link.claim().object.name);
+  claim["units"] = link.claim().units;
   claim["since"] = milliseconds(link.since);
   add_traits(graph, cluster, id, claim);
   return claim;
@@ -80,22 +80,23 @@ json claim_of(const Graph& graph, const Snapshot& cluster, LinkId id) {
 
 void describe_primitive(const Graph& graph, const Snapshot& cluster, NodeId id, json& shown) {
   const Node& node = graph.nodes[id];
-  const std::vector<LinkId> holders = graph.open_links(id, Link::Kind::held_by);
-  shown["mode"] = word_for(node.kind->mode, {"granted", "counted", "observed"});
+  const auto& primitive = node.as<PrimitiveNode>();
+  const std::vector<LinkId> holders = graph.open_links<HoldLink>(id);
+  shown["mode"] = word_for(node.kind()->mode, {"granted", "counted", "observed"});
   shown["private"] = is_private_list(cluster, node);
-  shown["used"] = node.used;
-  shown["capacity"] = node.capacity ? json(*node.capacity) : json();
+  shown["used"] = primitive.used;
+  shown["capacity"] = primitive.capacity ? json(*primitive.capacity) : json();
   shown["holding"] = holders.size();
-  shown["waiting"] = node.waiting;
+  shown["waiting"] = primitive.waiting;
   json& held = shown["holders"] = json::array();
   for (std::size_t i = 0; i < std::min(holders.size(), most_holders); ++i)
     held.push_back(claim_of(graph, cluster, holders[i]));
   json& queue = shown["queue"] = json::array();
-  for (std::size_t i = 0; i < std::min(node.queue.size(), most_in_queue); ++i) {
-    const Link& link = graph.links[node.queue[i]];
-    json& line = queue.emplace_back(claim_of(graph, cluster, node.queue[i]));
-    line["place"] = link.place == 0 ? json() : json(link.place);
-    line["message"] = graph.why_of(link);
+  for (std::size_t i = 0; i < std::min(primitive.queue.size(), most_in_queue); ++i) {
+    const Link& link = graph.links[primitive.queue[i]];
+    json& line = queue.emplace_back(claim_of(graph, cluster, primitive.queue[i]));
+    line["place"] = link.position() == 0 ? json() : json(link.position());
+    line["message"] = graph.why_unmet(link);
     add_blockers(graph, link, line);
   }
 }
@@ -103,11 +104,11 @@ void describe_primitive(const Graph& graph, const Snapshot& cluster, NodeId id, 
 /// It has no ages and no places of workers, so that it changes seldom.
 json node_of(const Graph& graph, const Snapshot& cluster, NodeId id) {
   const Node& node = graph.nodes[id];
-  const bool waits = !graph.open_links(id, Link::Kind::waits).empty();
+  const bool waits = !graph.open_links<WaitLink>(id).empty();
   const bool has_cause = node.cause && node.cause->from == kube::WallTime{};
   json shown;
   shown["id"] = node.id;
-  shown["role"] = word_for(node.role, {"primitive", "worker", "other"});
+  shown["role"] = word_for(node.role.index(), {"worker", "primitive", "other"});
   shown["type"] = kube::visible(node.ref.type);
   shown["namespace"] = kube::visible(node.ref.ns);
   shown["name"] = kube::visible(node.ref.name);
@@ -120,14 +121,14 @@ json node_of(const Graph& graph, const Snapshot& cluster, NodeId id) {
   json& links = shown["links"] = json::array();
   for (const LinkId one : node.links) {
     const Link& link = graph.links[one];
-    if (link.kind == Link::Kind::held_by) continue;
+    if (link.is<HoldLink>()) continue;
     json& line = links.emplace_back();
     line["to"] = graph.nodes[link.to].id;
-    line["kind"] = word_for(link.kind, {"waits", "", "needs", "runs"});
+    line["kind"] = word_for(link.type.index(), {"waits", "", "needs", "runs"});
     line["met"] = link.is_met;
-    if (link.kind == Link::Kind::waits) add_traits(graph, cluster, one, line);
+    if (link.is<WaitLink>()) add_traits(graph, cluster, one, line);
   }
-  if (node.role == Node::Role::primitive) describe_primitive(graph, cluster, id, shown);
+  if (node.is<PrimitiveNode>()) describe_primitive(graph, cluster, id, shown);
   return shown;
 }
 
@@ -142,7 +143,7 @@ std::vector<NodeId> shown_nodes(const Graph& graph) {
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     if (!graph.concerns_home(id)) continue;
     show(id);
-    for (const LinkId link : graph.nodes[id].queue) show(graph.links[link].from);
+    for (const LinkId link : graph.nodes[id].queue()) show(graph.links[link].from);
   }
   for (std::size_t i = 0; i < shown.size(); ++i)  // NOLINT(modernize-loop-convert): it grows meanwhile
     for (const LinkId link : graph.nodes[shown[i]].links) show(graph.links[link].to);

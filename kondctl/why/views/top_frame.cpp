@@ -49,11 +49,12 @@ void append_wrapped(Lines& all, const std::vector<ReportLine>& lines, std::size_
 }
 
 /// Something in use never looks empty, and something with room never looks full.
-std::string bar_of(const Node& node) {
-  const std::int64_t all = node.capacity.value_or(node.used);
-  std::size_t filled = node.used > 0 ? bar_width : 0;
-  if (node.used > 0 && node.used < all) {
-    const double part = static_cast<double>(node.used) / static_cast<double>(all);
+std::string bar_of(const PrimitiveNode& primitive) {
+  const std::int64_t used = primitive.used;
+  const std::int64_t all = primitive.capacity.value_or(used);
+  std::size_t filled = used > 0 ? bar_width : 0;
+  if (used > 0 && used < all) {
+    const double part = static_cast<double>(used) / static_cast<double>(all);
     filled = std::clamp<std::size_t>(static_cast<std::size_t>(part * bar_width), 1, bar_width - 1);
   }
   std::string bar;
@@ -76,7 +77,7 @@ class Frame {
 
   [[nodiscard]] Lines head() const {
     std::size_t waiting = 0;
-    for (const NodeId id : listed_) waiting += graph_.nodes[id].waiting;
+    for (const NodeId id : listed_) waiting += graph_.nodes[id].as<PrimitiveNode>().waiting;
     Lines lines;
     if (const auto& stale = picture_.stale)
       lines.push_back(in(Colour::bad, fmt::format("OLD DATA for {}{}", age_of(stale->since, picture_.now),
@@ -111,8 +112,8 @@ class Frame {
     for (std::size_t i = first; i < listed_.size() && i - first < page; ++i) {
       const Node& node = graph_.nodes[listed_[i]];
       if (colours_) tints[{rows.size(), 1}] = node.is_deadlocked ? Colour::bad : node.tone;
-      rows.push_back({(i == chosen_ ? "> " : "  ") + short_label(listed_[i]), bar_of(node),
-                      std::to_string(node.waiting), longest_wait(node), state_of(node)});
+      rows.push_back({(i == chosen_ ? "> " : "  ") + short_label(listed_[i]), bar_of(node.as<PrimitiveNode>()),
+                      std::to_string(node.as<PrimitiveNode>().waiting), longest_wait(node), state_of(node)});
     }
     Lines lines;
     append(lines, render_table(rows, tints));
@@ -132,19 +133,19 @@ class Frame {
     lines.push_back(graph_.subject(id) + after_colon(state_of(node)));
     const std::size_t room = height - std::min(height, lines.size());
     const std::vector<LinkId> ahead = graph_.open_links(id);
-    const bool is_held = node.kind->mode == core::Mode::granted;
+    const bool is_held = node.kind()->mode == core::Mode::granted;
     add_table(lines, is_held ? Row{"HELD BY", "UNITS", "AGE", ""} : Row{"WAITS FOR", "", "", ""}, ahead, ahead.size(),
-              std::max(room / 2, room - std::min(room, node.queue.size() + 2)), [&](const Link& link) -> Row {
+              std::max(room / 2, room - std::min(room, node.queue().size() + 2)), [&](const Link& link) -> Row {
                 const std::string& words =
                     link.message.empty() && !is_held ? graph_.nodes[link.to].state : link.message;
                 if (!is_held) return {short_label(link.to), words};
-                return {short_label(link.to), std::to_string(link.units), age_of(link.since, picture_.now),
+                return {short_label(link.to), std::to_string(link.claim().units), age_of(link.since, picture_.now),
                         graph_.waits(link.to) ? "waits itself" : words};
               });
-    add_table(lines, {"WAITING", "PLACE", "AGE", "WHY"}, node.queue, node.waiting,
+    add_table(lines, {"WAITING", "PLACE", "AGE", "WHY"}, node.queue(), node.as<PrimitiveNode>().waiting,
               height - std::min(height, lines.size()), [this](const Link& link) -> Row {
-                return {short_label(link.from), link.place == 0 ? "-" : std::to_string(link.place),
-                        age_of(link.since, picture_.now), graph_.why_of(link)};
+                return {short_label(link.from), link.position() == 0 ? "-" : std::to_string(link.position()),
+                        age_of(link.since, picture_.now), graph_.why_unmet(link)};
               });
     return lines;
   }
@@ -168,14 +169,14 @@ class Frame {
   [[nodiscard]] static std::string state_of(const Node& node) {
     if (node.is_deadlocked) return node.state + ", deadlock";
     const bool adds = node.cause && node.presence == Node::Presence::exists && node.cause->from == kube::WallTime{} &&
-                      !node.cause->reason.empty() && node.cause->reason != node.shown_phase;
+                      !node.cause->reason.empty() && node.cause->reason != node.as<PrimitiveNode>().shown_phase;
     return adds ? node.state + ", " + node.cause->reason : node.state;
   }
 
   [[nodiscard]] std::string longest_wait(const Node& node) const {
-    if (node.queue.empty()) return {};
+    if (node.queue().empty()) return {};
     const auto since = [this](LinkId id) { return graph_.links[id].since; };
-    return age_of(since(std::ranges::min(node.queue, {}, since)), picture_.now);
+    return age_of(since(std::ranges::min(node.queue(), {}, since)), picture_.now);
   }
 
   /// Appends an empty line and a table with as many of the links as fit into `height` lines, and counts the others.

@@ -18,7 +18,7 @@ bool matches(const Graph& graph, const Node& node, const std::string& wanted) {
   };
   return wanted.empty() || has_it(node) ||
          std::ranges::any_of(node.links, [&](LinkId id) { return has_it(graph.nodes[graph.links[id].to]); }) ||
-         std::ranges::any_of(node.queue, [&](LinkId id) { return has_it(graph.nodes[graph.links[id].from]); });
+         std::ranges::any_of(node.queue(), [&](LinkId id) { return has_it(graph.nodes[graph.links[id].from]); });
 }
 
 void edit_filter(TopState& state, Key key) {
@@ -46,13 +46,13 @@ std::vector<NodeId> listed_primitives(const Graph& graph, const std::string& fil
   std::vector<NodeId> listed;
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     const Node& node = graph.nodes[id];
-    if (node.role == Node::Role::primitive && graph.concerns_home(id) && matches(graph, node, wanted))
-      listed.push_back(id);
+    if (node.is<PrimitiveNode>() && graph.concerns_home(id) && matches(graph, node, wanted)) listed.push_back(id);
   }
   const auto urgency = [&graph](NodeId id) {
     const Node& node = graph.nodes[id];
-    return std::tuple(node.is_deadlocked, node.tone == Colour::bad && node.waiting > 0, node.waiting,
-                      !node.is_done && node.used > 0);
+    const auto& primitive = node.as<PrimitiveNode>();
+    return std::tuple(node.is_deadlocked, node.tone == Colour::bad && primitive.waiting > 0, primitive.waiting,
+                      !node.is_done && primitive.used > 0);
   };
   std::ranges::stable_sort(listed, std::greater{}, urgency);
   return listed;

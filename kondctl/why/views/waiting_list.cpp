@@ -16,7 +16,7 @@ using nlohmann::json;
 
 std::string message_of(const Waiting& waiting, const Graph& graph) {
   const Node& worker = graph.nodes[waiting.worker];
-  if (waiting.link) return graph.why_of(graph.links[*waiting.link]);
+  if (waiting.link) return graph.why_unmet(graph.links[*waiting.link]);
   if (worker.cause) return worker.cause->message;
   return worker.ref.type == pod_type ? "`konductor pods` has not started it yet"
                                      : "`konductor jobs` has not started it yet";
@@ -24,7 +24,7 @@ std::string message_of(const Waiting& waiting, const Graph& graph) {
 
 const std::optional<kube::WallTime>& since_of(const Waiting& waiting, const Graph& graph) {
   const Node& worker = graph.nodes[waiting.worker];
-  return waiting.link && !worker.needs_controller ? graph.links[*waiting.link].since : worker.since;
+  return waiting.link && !worker.is_managed() ? graph.links[*waiting.link].since : worker.since;
 }
 
 }  // namespace
@@ -37,7 +37,7 @@ std::vector<Waiting> find_waiting(const Graph& graph, const ObjectRef& primitive
     const bool is_wanted =
         primitives.name.empty() ? primitives.type.empty() || primitives.type == node.ref.type : primitives == node.ref;
     if (!is_wanted) continue;
-    for (const LinkId link : node.queue)
+    for (const LinkId link : node.queue())
       if (is_home(id) || is_home(graph.links[link].from)) all.push_back({graph.links[link].from, link});
     if (graph.waits(id) && is_home(id) && graph.open_links(id).empty()) all.push_back({id, std::nullopt});
   }
@@ -56,7 +56,7 @@ std::string as_table(const std::vector<Waiting>& all, const Graph& graph, kube::
     const std::string& near = graph.home.empty() ? worker.ref.ns : graph.home;
     rows.push_back({worker.ref.ns, label_in(near, worker.ref),
                     link == nullptr ? "" : label_in(near, graph.nodes[link->to].ref),
-                    link == nullptr ? "" : graph.place_of(*link), age_of(since_of(waiting, graph), now),
+                    link == nullptr ? "" : graph.position_text(*link), age_of(since_of(waiting, graph), now),
                     (worker.is_deadlocked ? "deadlock: " : "") + message_of(waiting, graph)});
   }
   if (!graph.home.empty())
@@ -69,13 +69,13 @@ json as_json(const std::vector<Waiting>& all, const Graph& graph) {
   for (const Waiting& waiting : all) {
     const Node& worker = graph.nodes[waiting.worker];
     const Link* link = waiting.link ? &graph.links[*waiting.link] : nullptr;
-    const bool has_place = link != nullptr && link->place != 0;
+    const bool has_place = link != nullptr && link->position() != 0;
     const auto& since = since_of(waiting, graph);
     items.push_back({{"object", object_of(worker)},
                      {"waitsFor", link == nullptr ? json() : object_of(graph.nodes[link->to])},
-                     {"claim", link == nullptr || link->claim.name.empty() ? json() : json(link->claim.name)},
-                     {"place", has_place ? json(link->place) : json()},
-                     {"queueLength", has_place ? json(graph.nodes[link->to].places) : json()},
+                     {"claim", link == nullptr || !link->has_claim_object() ? json() : json(link->claim().object.name)},
+                     {"place", has_place ? json(link->position()) : json()},
+                     {"queueLength", has_place ? json(graph.nodes[link->to].as<PrimitiveNode>().positions) : json()},
                      {"since", since ? json(kube::to_rfc3339(*since)) : json()},
                      {"message", message_of(waiting, graph)},
                      {"deadlocked", worker.is_deadlocked}});

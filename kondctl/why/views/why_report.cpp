@@ -27,11 +27,11 @@ class Chain {
 
   ChainLine from(const Subject& subject) {
     const Node& node = graph_.nodes[subject.node];
-    if (subject.claim && graph_.links[*subject.claim].kind == Link::Kind::held_by)
+    if (subject.claim && graph_.links[*subject.claim].is<HoldLink>())
       return of_held_claim(graph_.links[*subject.claim]);
     ChainLine root = unfolded(subject.node, first_links(graph_, subject), {}, 0);
-    if (node.role == Node::Role::primitive) add_queue(node, root);
-    if (node.role == Node::Role::worker && root.children.empty() && !node.cause) root.text += holdings_of(subject.node);
+    if (node.is<PrimitiveNode>()) add_queue(node.as<PrimitiveNode>(), root);
+    if (node.is<WorkerNode>() && root.children.empty() && !node.cause) root.text += holdings_of(subject.node);
     return root;
   }
 
@@ -61,7 +61,7 @@ class Chain {
       if (line.children.size() >= most_children || depth == most_depth || ++lines_ > most_lines) break;
       const Link& link = graph_.links[next];
       line.children.push_back(
-          unfolded(link.to, graph_.links_behind(link), link.kind == Link::Kind::needs ? link.message : "", depth + 1));
+          unfolded(link.to, graph_.next_links(link), link.is<DependencyLink>() ? link.message : "", depth + 1));
       const std::size_t repeats = repeats_behind(next);
       if (repeats > 0)
         line.children.push_back({fmt::format("and {} more like {}", repeats, graph_.label(link.to)), std::nullopt, {}});
@@ -74,7 +74,7 @@ class Chain {
     return is_same ? std::move(line.children.front()) : std::move(line);
   }
 
-  void add_queue(const Node& primitive, ChainLine& root) const {
+  void add_queue(const PrimitiveNode& primitive, ChainLine& root) const {
     ChainLine queue{fmt::format("{} waiting", primitive.waiting), std::nullopt, {}};
     for (std::size_t i = 0; i < std::min(primitive.queue.size(), most_children); ++i) {
       const Link& link = graph_.links[primitive.queue[i]];
@@ -92,7 +92,8 @@ class Chain {
 
   [[nodiscard]] std::size_t repeats_behind(LinkId id) const {
     const Link& link = graph_.links[id];
-    return link.kind == Link::Kind::runs ? graph_.nodes[link.to].repeats : 0;
+    const auto* child = std::get_if<WorkerNode>(&graph_.nodes[link.to].role);
+    return link.is<ChildLink>() && child != nullptr ? child->duplicates : 0;
   }
 
   static bool is_alarming(const Node& node) { return node.is_deadlocked || node.cause; }
@@ -100,7 +101,7 @@ class Chain {
   /// Holders that simply work are named in the line of their primitive.
   [[nodiscard]] bool is_told_in_line(const Link& link) const {
     const Node& to = graph_.nodes[link.to];
-    return link.kind == Link::Kind::held_by && !to.cause && to.presence != Node::Presence::missing && !to.is_done &&
+    return link.is<HoldLink>() && !to.cause && to.presence != Node::Presence::missing && !to.is_done &&
            graph_.open_links(link.to).empty();
   }
 
@@ -109,42 +110,42 @@ class Chain {
   }
 
   [[nodiscard]] std::string position_of(const Link& link) const {
-    if (link.place == 0) return link.message;
-    std::string place = "place " + graph_.place_of(link);
-    if (link.until) place += ", its turn comes in " + age_of(now_, *link.until);
-    if (!link.behind.empty() && graph_.links[link.behind.front()].kind == Link::Kind::waits)
-      place += ", behind " + graph_.label(graph_.links[link.behind.front()].from);
-    if (!link.is_plain && !link.until) return place + ", " + link.message;
-    return link.units > 1 ? fmt::format("{}, asks for {}", place, link.units) : place;
+    if (link.position() == 0) return link.message;
+    const auto& wait = link.as<WaitLink>();
+    std::string text = "place " + graph_.position_text(link);
+    if (wait.granted_at) text += ", its turn comes in " + age_of(now_, *wait.granted_at);
+    if (const auto ahead = graph_.waiter_ahead_of(link)) text += ", behind " + graph_.label(graph_.links[*ahead].from);
+    if (!wait.is_only_queued && !wait.granted_at) return text + ", " + link.message;
+    return wait.claim.units > 1 ? fmt::format("{}, asks for {}", text, wait.claim.units) : text;
   }
 
   [[nodiscard]] std::string text_of(NodeId id, const std::vector<LinkId>& links, const std::string& message) const {
     const Node& node = graph_.nodes[id];
     const std::string subject = graph_.subject(id);
-    if (node.role == Node::Role::other) return subject + after_colon(node.state);
-    if (node.role == Node::Role::primitive) return subject + after_colon(node.state) + holders_of(links);
-    const auto waits =
-        std::ranges::find_if(links, [this](LinkId link) { return graph_.links[link].kind == Link::Kind::waits; });
+    if (node.is<UnreadNode>()) return subject + after_colon(node.state);
+    if (node.is<PrimitiveNode>()) return subject + after_colon(node.state) + holders_of(links);
+    const auto waits = std::ranges::find_if(links, [this](LinkId link) { return graph_.links[link].is<WaitLink>(); });
     if (waits != links.end()) {
       const Link& link = graph_.links[*waits];
       const bool is_missing = graph_.nodes[link.to].presence == Node::Presence::missing;
-      return subject + has_waited(links.size() == 1 && !node.needs_controller ? link.since : node.since) +
+      return subject + has_waited(links.size() == 1 && !node.is_managed() ? link.since : node.since) +
              after_colon(is_missing ? "" : position_of(link));
     }
     if (node.state.empty()) return subject + after_colon(message);
-    if (node.is_running && !links.empty()) return subject + " has started";
+    if (node.is_running() && !links.empty()) return subject + " has started";
     return subject + " " + node.state +
            (node.cause || node.presence == Node::Presence::missing ? "" : after_colon(message));
   }
 
   [[nodiscard]] std::string holders_of(std::vector<LinkId> holders) const {
-    std::erase_if(holders, [this](LinkId id) { return graph_.links[id].kind != Link::Kind::held_by; });
+    std::erase_if(holders, [this](LinkId id) { return !graph_.links[id].is<HoldLink>(); });
     std::vector<std::string> named;
     for (std::size_t i = 0; i < std::min(holders.size(), most_holders_named); ++i) {
       const Link& link = graph_.links[holders[i]];
       std::string facts;
-      for (const std::string& fact : {link.key, link.units > 1 ? fmt::format("{} units", link.units) : "",
-                                      age_of(link.since, now_), link.message})
+      for (const std::string& fact :
+           {link.claim().key, link.claim().units > 1 ? fmt::format("{} units", link.claim().units) : "",
+            age_of(link.since, now_), link.message})
         facts += (facts.empty() || fact.empty() ? "" : ", ") + fact;
       named.push_back(graph_.label(link.to) + (facts.empty() ? "" : " (" + facts + ")"));
     }
@@ -155,7 +156,7 @@ class Chain {
   [[nodiscard]] std::string holdings_of(NodeId worker) const {
     std::vector<std::string> held;
     for (const Link& link : graph_.links)
-      if (link.kind == Link::Kind::held_by && link.to == worker) held.push_back(graph_.subject(link.from));
+      if (link.is<HoldLink>() && link.to == worker) held.push_back(graph_.subject(link.from));
     const std::size_t all = held.size();
     held.resize(std::min(all, most_children));
     const Node& node = graph_.nodes[worker];

@@ -19,7 +19,7 @@ std::set<std::string> deadlocked(const GraphWorld& world) {
   const Graph graph = world.graph();
   std::set<std::string> labels;
   for (const Node& node : graph.nodes)
-    if (node.is_deadlocked && node.role == Node::Role::worker) labels.insert(graph.label(node.ref));
+    if (node.is_deadlocked && node.is<WorkerNode>()) labels.insert(graph.label(node.ref));
   return labels;
 }
 

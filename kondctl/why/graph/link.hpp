@@ -1,0 +1,79 @@
+#pragma once
+
+#include "core/model/claim.hpp"
+#include "kondctl/why/graph/cause.hpp"
+
+#include <memory>
+#include <variant>
+
+/// The edges of the wait-for graph. A link says that `from` cannot continue, or cannot end, before `to` does.
+namespace konductor::kondctl {
+
+/// What a worker asks of a primitive, or holds of it.
+struct LinkClaim {
+  kube::NamespacedName object = {};  // empty: the worker waits without a claim object
+  std::int64_t units = 1;
+  std::string key = {};     // the kind's identity_field and its value, as "key eu"; may be empty
+  bool is_of_gate = false;  // `konductor pods` created the claim for a Pod's scheduling gate
+  /// The claims that the plugin names as being in the way. Absent if it names none: then all holders count.
+  /// Empty if it says that no claim is in the way. A reserved grant can have blockers too.
+  std::optional<std::vector<LinkId>> blockers = {};
+  std::shared_ptr<const core::Claim> stored = {};  // null unless its primitive has PrimitiveNode::stored
+
+  [[nodiscard]] bool has_no_blocker() const { return blockers && blockers->empty(); }
+};
+
+/// From a worker to the primitive that it waits for.
+struct WaitLink {
+  LinkClaim claim = {};
+  std::size_t position = 0;                       // in the queue, from 1; 0: it has none, or kondctl cannot know it
+  bool is_only_queued = false;                    // Link::message says no more than that the claim is in the queue
+  bool is_nested = false;                         // the worker waits under a claim that holds the same primitive
+  std::optional<kube::WallTime> granted_at = {};  // when the passing of time alone will grant the claim
+};
+
+/// From a primitive to a worker that holds it.
+struct HoldLink {
+  LinkClaim claim = {};
+  bool is_of_replica = false;  // the Pod holds until its controller, such as a Deployment, ends it
+};
+
+/// From a primitive to an object that it observes, or from a failed workload to the primitive that stopped it.
+struct DependencyLink {};
+
+/// From a parent to its child: a Job to its Pod, or `kondctl run` to a kondctl in its command.
+struct ChildLink {};
+
+struct Link {
+  NodeId from = 0;
+  NodeId to = 0;
+  std::variant<WaitLink, HoldLink, DependencyLink, ChildLink> type = WaitLink{};
+  bool is_met = false;   // the wait or dependency is satisfied; the link is kept for display
+  bool may_end = false;  // it can end although `to` is stuck, for example if a Job gives a claim back
+  std::optional<kube::WallTime> since = {};
+  std::string message = {};
+  std::optional<Cause> cause = {};
+
+  template <class Type>
+  [[nodiscard]] bool is() const {
+    return std::holds_alternative<Type>(type);
+  }
+  template <class Type>
+  [[nodiscard]] const Type& as() const {
+    return std::get<Type>(type);
+  }
+  template <class Type>
+  [[nodiscard]] Type& as() {
+    return std::get<Type>(type);
+  }
+
+  /// Returns the claim of a wait or a hold. For other links it returns a default one.
+  [[nodiscard]] const LinkClaim& claim() const;
+  [[nodiscard]] bool has_claim_object() const { return !claim().object.name.empty(); }
+  [[nodiscard]] std::size_t position() const { return is<WaitLink>() ? as<WaitLink>().position : 0; }
+  // The two ends of a wait or a hold.
+  [[nodiscard]] NodeId worker() const { return is<HoldLink>() ? to : from; }
+  [[nodiscard]] NodeId primitive() const { return is<HoldLink>() ? from : to; }
+};
+
+}  // namespace konductor::kondctl
