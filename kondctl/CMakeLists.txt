@@ -213,15 +213,15 @@ add_custom_command(OUTPUT ${embedded_dashboard}
 
 konductor_library(kondctl_views
   SOURCES
-    why/advice/circles.cpp
+    why/advice/cycles.cpp
     why/advice/findings.cpp
-    why/advice/prospects.cpp
-    why/advice/queue_cures.cpp
+    why/advice/normal_waits.cpp
+    why/advice/queue_fixes.cpp
     why/advice/root_causes.cpp
     why/advice/throttled_holders.cpp
-    why/advice/trial.cpp
+    why/advice/forecast.cpp
     why/graph/build.cpp
-    why/graph/absence.cpp
+    why/graph/missing_objects.cpp
     why/graph/cause.cpp
     why/graph/claim_links.cpp
     why/graph/deadlock.cpp
@@ -232,7 +232,7 @@ konductor_library(kondctl_views
     why/graph/inventory.cpp
     why/graph/leadership.cpp
     why/graph/lookup.cpp
-    why/graph/need_links.cpp
+    why/graph/dependency_links.cpp
     why/graph/owner_links.cpp
     why/graph/pod_facts.cpp
     why/graph/primitive_node.cpp
@@ -243,10 +243,9 @@ konductor_library(kondctl_views
     why/graph/source.cpp
     why/graph/wait_links.cpp
     why/graph/wording.cpp
-    why/graph/work_signs.cpp
+    why/graph/work_progress.cpp
     why/graph/worker_node.cpp
     why/views/feed.cpp
-    why/views/keys.cpp
     why/views/site.cpp
     why/views/top_frame.cpp
     why/views/top_state.cpp
@@ -254,40 +253,27 @@ konductor_library(kondctl_views
     why/views/why_report.cpp
     ${embedded_dashboard}
   HEADERS
-    why/advice/circles.hpp
     why/advice/findings.hpp
-    why/advice/prospects.hpp
-    why/advice/queue_cures.hpp
+    why/advice/queue_fixes.hpp
     why/advice/root_causes.hpp
-    why/advice/trial.hpp
+    why/advice/wait_analysis.hpp
+    why/advice/forecast.hpp
     why/graph/build.hpp
-    why/graph/absence.hpp
+    why/graph/build_steps.hpp
     why/graph/cause.hpp
-    why/graph/claim_links.hpp
     why/graph/deadlock.hpp
-    why/graph/expired_holders.hpp
     why/graph/facts.hpp
-    why/graph/gated_pods.hpp
     why/graph/graph.hpp
     why/graph/inventory.hpp
     why/graph/leadership.hpp
     why/graph/link.hpp
     why/graph/lookup.hpp
     why/graph/node.hpp
-    why/graph/need_links.hpp
-    why/graph/owner_links.hpp
     why/graph/pod_facts.hpp
-    why/graph/primitive_node.hpp
-    why/graph/refused_starts.hpp
-    why/graph/rollouts.hpp
     why/graph/snapshot.hpp
     why/graph/source.hpp
-    why/graph/wait_links.hpp
     why/graph/wording.hpp
-    why/graph/work_signs.hpp
-    why/graph/worker_node.hpp
     why/views/feed.hpp
-    why/views/keys.hpp
     why/views/live_graph.hpp
     why/views/site.hpp
     why/views/top_frame.hpp
@@ -310,8 +296,8 @@ konductor_library(kondctl_check
   HEADERS
     check/controllers.hpp
     check/evidence.hpp
-    check/installed.hpp
     check/all_checks.hpp
+    check/installed.hpp
     check/objects.hpp
     check/permissions.hpp
     check/report.hpp

@@ -16,15 +16,15 @@ namespace konductor::kondctl {
 namespace {
 
 constexpr kube::Duration first_pause = std::chrono::seconds{30};
-constexpr kube::Duration longest_pause = std::chrono::minutes{10};
-constexpr std::size_t most_traced = 16;  // calls for each survey: each walks the graph, while renewals wait
+constexpr kube::Duration max_pause = std::chrono::minutes{10};
+constexpr std::size_t max_traced = 16;  // calls per survey; each walks the graph, which delays renewals
 constexpr const char* cannot_search = "this wait may be a deadlock, but kondctl cannot check that: ";
 
-/// Returns whether there is nothing more to tell this call.
+/// Warns the call if it is deadlocked. Returns whether the call needs no further checks.
 bool trace_wait(Graph& graph, const Inventory& inventory, const ClaimRequest& request, Console& console,
                 kube::WallTime now) {
-  const ObjectQuery ours{{request.kind->claim.singular, request.claim.ns, request.claim.name}, request.kind};
-  const auto subject = find_subject(graph, ours, inventory);
+  const ObjectQuery query{{request.kind->claim.singular, request.claim.ns, request.claim.name}, request.kind};
+  const auto subject = find_subject(graph, query, inventory);
   if (!subject) {
     if (subject.error().code == Errc::not_found) return false;
     console.note(cannot_search + subject.error().detail);
@@ -60,10 +60,12 @@ void DeadlockSearch::search_after(kube::Duration pause) {
 
 void DeadlockSearch::search() {
   const kube::MonoTime now = kube::mono_now();
-  std::erase_if(waiters_, [now](const auto& one) { return one.second.due <= now && one.second.awaited() == nullptr; });
+  std::erase_if(waiters_,
+                [now](const auto& entry) { return entry.second.due <= now && entry.second.awaited() == nullptr; });
   is_active_ = !waiters_.empty();
   if (!is_active_) return;
-  const Waiter& first = std::ranges::min_element(waiters_, {}, [](const auto& one) { return one.second.due; })->second;
+  const Waiter& first =
+      std::ranges::min_element(waiters_, {}, [](const auto& entry) { return entry.second.due; })->second;
   if (first.due > now)
     return search_after(std::clamp<kube::Duration>(first.due - now, std::chrono::seconds{1}, first_pause));
   const std::string ns = first.awaited()->claim.ns;
@@ -82,8 +84,8 @@ void DeadlockSearch::report(const std::string& ns) {
   for (const Link& link : graph.links)
     if (graph.nodes[link.from].is_deadlocked) deadlocked.insert(link.claim().object);
   auto calls = take_due(ns);
-  std::ranges::partition(calls, [&deadlocked](const auto& one) { return deadlocked.contains(one.second->claim); });
-  calls.resize(std::min(calls.size(), most_traced));
+  std::ranges::partition(calls, [&deadlocked](const auto& call) { return deadlocked.contains(call.second->claim); });
+  calls.resize(std::min(calls.size(), max_traced));
   for (const auto& [console, request] : calls)
     if (trace_wait(graph, survey_->inventory(), *request, *console, now)) remove(*console);
 }
@@ -103,7 +105,7 @@ std::vector<std::pair<Console*, const ClaimRequest*>> DeadlockSearch::take_due(c
   for (auto& [console, waiter] : waiters_) {
     const ClaimRequest* request = waiter.awaited();
     if (waiter.due > now || request == nullptr || request->claim.ns != ns) continue;
-    waiter.pause = std::min(waiter.pause * 2, longest_pause);
+    waiter.pause = std::min(waiter.pause * 2, max_pause);
     waiter.due = now + waiter.pause;
     due.emplace_back(console, request);
   }

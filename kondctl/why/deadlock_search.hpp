@@ -10,17 +10,17 @@
 
 namespace konductor::kondctl {
 
-/// Tells calls that wait while their callers hold claims if they are in a deadlock, or behind one. A call is first
-/// checked after 30 s, and then ever less often. One survey serves all calls of a namespace, and surveys are at least
-/// 30 s apart, because each lists all claims.
+/// Warns a call if its claim is in a deadlock, or waits behind one. It is for calls whose caller already holds a claim.
+/// A call is first checked after 30 s, and then at growing intervals. One survey serves all calls of a namespace.
+/// Surveys are at least 30 s apart, because each lists all claims.
 class DeadlockSearch {
  public:
-  /// Returns the claim that waits at the moment, or null.
+  /// Returns the claim for which the call waits at the moment, or null.
   using Awaited = std::function<const ClaimRequest*()>;
 
   DeadlockSearch(Session& session, std::span<const core::KindDeclaration> kinds);
 
-  /// A call is known by its console.
+  /// The console identifies the call, and receives the warning.
   void add(Console& console, Awaited awaited);
   void remove(Console& console) { waiters_.erase(&console); }
 

@@ -12,14 +12,14 @@
 
 namespace konductor::kondctl {
 
-/// Fills an Inventory from the API server, on the session's event loop. It only reads.
+/// Fills an Inventory by lists and watches, on the session's event loop. Mode::once only lists.
 class Survey {
  public:
   enum class Mode { once, live };
   struct Hooks {
-    /// The inventory is complete, or has changed since. Calls are spaced out if they take long.
+    /// Called when the inventory is complete, and after later changes. Slow calls are spaced out.
     std::function<void()> changed;
-    /// There will be no complete inventory. The survey has stopped.
+    /// Called if the inventory cannot be completed. The survey has then stopped.
     std::function<void(const Error& error)> failed;
     /// Called each second after the first `changed`; may be empty.
     std::function<void()> ticked = {};
@@ -34,7 +34,7 @@ class Survey {
   /// Ends all lists and watches. No hook is called after this.
   void stop() { watches_.stop(); }
   /// Calls `changed` within a second after this time, even if no object changes.
-  void notify_at(kube::WallTime time) { announce_at_ = time; }
+  void notify_at(kube::WallTime time) { notify_at_ = time; }
 
   [[nodiscard]] const Inventory& inventory() const { return inventory_; }
   [[nodiscard]] const std::optional<Staleness>& stale() const { return stale_; }
@@ -42,16 +42,16 @@ class Survey {
  private:
   struct Reader {
     kube::WatchDriver* driver = nullptr;
-    std::optional<kube::MonoTime> doubted;  // since when it reads a Lease again that seems to have ended
+    std::optional<kube::MonoTime> relisting_since;  // set while an election Lease that seems expired is listed again
   };
 
   void start_readers();
-  void hear(const Source& source, const kube::ViewEvent& event);
-  void announce_soon();
-  void announce();
+  void on_event(const Source& source, const kube::ViewEvent& event);
+  void notify_soon();
+  void notify();
   void tick();
-  void confirm_vacancies();
-  [[nodiscard]] std::optional<Error> trouble() const;
+  void relist_expired_leases();
+  [[nodiscard]] std::optional<Error> current_error() const;
   void fail(const Error& error);
 
   Session& session_;
@@ -60,13 +60,13 @@ class Survey {
   Hooks hooks_;
   Watches watches_;
   std::map<Source, Reader> readers_;
-  kube::BootTimer announcement_;
-  kube::BootTimer ticks_;
-  kube::MonoTime progressed_;   // the last event before the first announcement, failures aside
-  kube::MonoTime rests_until_;  // no announcement comes before
-  kube::WallTime announce_at_ = kube::WallTime::max();
-  bool is_due_ = false;  // an announcement is planned
-  bool has_announced_ = false;
+  kube::BootTimer notify_timer_;
+  kube::BootTimer tick_timer_;
+  kube::MonoTime last_progress_;  // the last successful event before the first `changed`
+  kube::MonoTime pause_until_;    // `changed` is not called before this time
+  kube::WallTime notify_at_ = kube::WallTime::max();
+  bool is_notify_pending_ = false;
+  bool has_notified_ = false;
   std::optional<Staleness> stale_;
 };
 

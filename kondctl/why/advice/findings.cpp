@@ -1,11 +1,9 @@
 #include "kondctl/why/advice/findings.hpp"
 
 #include "jobs/claims/requirements.hpp"
-#include "kondctl/why/advice/circles.hpp"
-#include "kondctl/why/advice/prospects.hpp"
-#include "kondctl/why/advice/queue_cures.hpp"
+#include "kondctl/why/advice/queue_fixes.hpp"
 #include "kondctl/why/advice/root_causes.hpp"
-#include "kondctl/why/advice/throttled_holders.hpp"
+#include "kondctl/why/advice/wait_analysis.hpp"
 #include "kondctl/why/graph/deadlock.hpp"
 
 #include <algorithm>
@@ -19,63 +17,63 @@
 namespace konductor::kondctl {
 namespace {
 
-constexpr std::size_t most_findings = 10;
+constexpr std::size_t max_findings = 10;
 
-/// The words about a program that does not answer.
-struct ProgramWords {
+/// The messages for a program that does not respond.
+struct ProgramMessages {
   const char* reason;
-  const char* vacancy;  // null: operator_leader_warning()
+  const char* vacancy;  // if it has no leader; null: use operator_leader_warning()
   const char* advice_without_leader;
   const char* advice_with_leader;
-  const char* pods;  // as `kubectl logs` takes them
+  const char* pods;  // selects its Pods for `kubectl logs`
 };
 
-constexpr ProgramWords operator_words{"NoOperator", nullptr, "Check that the operator is installed and running",
-                                      "An operator leads, but may lack this plugin or a right",
-                                      "-l app.kubernetes.io/name=konductor"};
-constexpr ProgramWords jobs_words{"NoJobsController",
-                                  "no `konductor jobs` leads, so no Job starts or frees its claims: ",
-                                  "Check that `konductor jobs` is installed and running",
-                                  "It leads, but may not serve this type (--workloads)", "deployment/konductor-jobs"};
-constexpr ProgramWords pods_words{"NoPodsController", "no `konductor pods` leads, so no scheduling gate opens: ",
-                                  "`konductor pods` is off by default. Check that it is installed and running",
-                                  "It leads, but may be unable to patch the Pod", "deployment/konductor-pods"};
+constexpr ProgramMessages operator_messages{"NoOperator", nullptr, "Check that the operator is installed and running",
+                                            "An operator leads, but may lack this plugin or a right",
+                                            "-l app.kubernetes.io/name=konductor"};
+constexpr ProgramMessages jobs_messages{
+    "NoJobsController", "no `konductor jobs` leads, so no Job starts or frees its claims: ",
+    "Check that `konductor jobs` is installed and running", "It leads, but may not serve this type (--workloads)",
+    "deployment/konductor-jobs"};
+constexpr ProgramMessages pods_messages{"NoPodsController", "no `konductor pods` leads, so no scheduling gate opens: ",
+                                        "`konductor pods` is off by default. Check that it is installed and running",
+                                        "It leads, but may be unable to patch the Pod", "deployment/konductor-pods"};
 
 bool is_about_program(const Cause& cause) {
-  return cause.reason == operator_words.reason || cause.reason == jobs_words.reason ||
-         cause.reason == pods_words.reason;
+  return cause.reason == operator_messages.reason || cause.reason == jobs_messages.reason ||
+         cause.reason == pods_messages.reason;
 }
 
-/// The nodes and the unmet links that a subject leads to, the nearest first.
-struct Reach {
+/// The nodes and unmet links that can be reached from some start nodes, the nearest first.
+struct Subgraph {
   std::vector<NodeId> nodes;
   std::vector<LinkId> links;
-  std::vector<bool> has;     // by node
-  std::size_t subjects = 1;  // the first nodes
+  std::vector<bool> contains;   // by node
+  std::size_t start_count = 1;  // `nodes` begins with this many start nodes
 };
 
-void follow_links(const Graph& graph, Reach& reach) {
-  for (std::size_t i = 0; i < reach.links.size(); ++i) {
-    const Link& link = graph.links[reach.links[i]];
+void follow_links(const Graph& graph, Subgraph& scope) {
+  for (std::size_t i = 0; i < scope.links.size(); ++i) {
+    const Link& link = graph.links[scope.links[i]];
     const NodeId to = link.to;
-    if (reach.has[to]) continue;
-    reach.has[to] = true;
-    reach.nodes.push_back(to);
-    std::ranges::copy(graph.next_links(link), std::back_inserter(reach.links));
+    if (scope.contains[to]) continue;
+    scope.contains[to] = true;
+    scope.nodes.push_back(to);
+    std::ranges::copy(graph.next_links(link), std::back_inserter(scope.links));
   }
 }
 
-Reach reach_of(const Graph& graph, const Subject& subject) {
-  Reach reach{{subject.node}, first_links(graph, subject), std::vector<bool>(graph.nodes.size())};
-  reach.has[subject.node] = true;
-  follow_links(graph, reach);
-  // The question about a primitive is why its queue does not move.
+Subgraph subgraph_of(const Graph& graph, const Subject& subject) {
+  Subgraph scope{{subject.node}, first_links(graph, subject), std::vector<bool>(graph.nodes.size())};
+  scope.contains[subject.node] = true;
+  follow_links(graph, scope);
+  // For a primitive, the user wants to know why its queue does not move.
   for (const LinkId id : graph.nodes[subject.node].queue())
-    if (!graph.nodes[graph.links[id].from].is_duplicate()) reach.links.push_back(id);
-  return reach;
+    if (!graph.nodes[graph.links[id].from].is_duplicate()) scope.links.push_back(id);
+  return scope;
 }
 
-/// A workload that has nothing to do with Konductor may fail or be suspended, and is no trouble here.
+/// Returns whether `why` without an argument starts at this node. It ignores workloads that do not use Konductor.
 bool is_subject_at_home(const Graph& graph, NodeId id) {
   const Node& node = graph.nodes[id];
   if (node.is_duplicate() || !(graph.home.empty() || node.ref.ns == graph.home)) return false;
@@ -84,43 +82,43 @@ bool is_subject_at_home(const Graph& graph, NodeId id) {
          (node.cause && (node.cause->reason == "RunsWithoutClaim" || node.cause->reason == "Forbidden"));
 }
 
-Reach reach_of_home(const Graph& graph) {
-  Reach reach{{}, {}, std::vector<bool>(graph.nodes.size())};
+Subgraph subgraph_of_home(const Graph& graph) {
+  Subgraph scope{{}, {}, std::vector<bool>(graph.nodes.size())};
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     if (!is_subject_at_home(graph, id)) continue;
-    reach.has[id] = true;
-    reach.nodes.push_back(id);
-    std::ranges::copy(graph.chain_links(id), std::back_inserter(reach.links));
+    scope.contains[id] = true;
+    scope.nodes.push_back(id);
+    std::ranges::copy(graph.chain_links(id), std::back_inserter(scope.links));
   }
-  reach.subjects = reach.nodes.size();
-  // Other namespaces may ask in vain for a primitive of this one, also for one that does not exist.
+  scope.start_count = scope.nodes.size();
+  // Include the waiters of other namespaces for primitives here, even for primitives that do not exist.
   for (const Node& node : graph.nodes) {
     if (node.ref.ns != graph.home) continue;
-    std::ranges::copy_if(node.queue(), std::back_inserter(reach.links),
+    std::ranges::copy_if(node.queue(), std::back_inserter(scope.links),
                          [&graph](LinkId id) { return graph.nodes[graph.links[id].from].ref.ns != graph.home; });
   }
-  follow_links(graph, reach);
-  return reach;
+  follow_links(graph, scope);
+  return scope;
 }
 
-Reach everything(const Graph& graph) {
-  Reach reach{std::vector<NodeId>(graph.nodes.size()), {}, std::vector<bool>(graph.nodes.size(), true)};
-  std::iota(reach.nodes.begin(), reach.nodes.end(), NodeId{0});
-  return reach;
+Subgraph whole_graph(const Graph& graph) {
+  Subgraph scope{std::vector<NodeId>(graph.nodes.size()), {}, std::vector<bool>(graph.nodes.size(), true)};
+  std::iota(scope.nodes.begin(), scope.nodes.end(), NodeId{0});
+  return scope;
 }
 
-/// Returns the causes of the nodes and links. A holder that has failed keeps nobody waiting: its claim soon ends.
-std::vector<Finding> causes_in(const Graph& graph, const Reach& reach, kube::WallTime now) {
+/// Returns the causes of the nodes and links. It skips failed holders, because their claims will soon end.
+std::vector<Finding> causes_in(const Graph& graph, const Subgraph& scope, kube::WallTime now) {
   std::vector<Finding> found;
   std::set<NodeId> seen;
   const auto take = [&](const std::optional<Cause>& cause, NodeId node) {
-    if (cause && cause->from <= now) found.push_back({*cause, {node}});
+    if (cause && cause->normal_until <= now) found.push_back({*cause, {node}});
   };
-  for (std::size_t i = 0; i < reach.subjects; ++i) {
-    seen.insert(reach.nodes[i]);
-    take(graph.nodes[reach.nodes[i]].cause, reach.nodes[i]);
+  for (std::size_t i = 0; i < scope.start_count; ++i) {
+    seen.insert(scope.nodes[i]);
+    take(graph.nodes[scope.nodes[i]].cause, scope.nodes[i]);
   }
-  for (const LinkId id : reach.links) {
+  for (const LinkId id : scope.links) {
     const Link& link = graph.links[id];
     const auto& cause = graph.nodes[link.to].cause;
     take(link.cause, link.worker());
@@ -130,124 +128,123 @@ std::vector<Finding> causes_in(const Graph& graph, const Reach& reach, kube::Wal
   return found;
 }
 
-/// Many objects lack an answer if a program is down. Replaces their findings with one, at the front.
-void blame_program(const Graph& graph, const ProgramWords& words, const Leadership& leader, bool is_needed,
-                   std::vector<Finding>& found) {
-  const auto is_silence = [&words](const Finding& one) { return one.cause.reason == words.reason; };
-  const auto silence = std::ranges::find_if(found, is_silence);
+/// If a program is down, many objects lack its response. This replaces their findings by a single one, at the front.
+void merge_program_findings(const Graph& graph, const ProgramMessages& messages, const Leadership& leader,
+                            bool is_needed, std::vector<Finding>& found) {
+  const auto is_unanswered = [&messages](const Finding& finding) { return finding.cause.reason == messages.reason; };
+  const auto unanswered = std::ranges::find_if(found, is_unanswered);
   const bool is_vacant = is_needed && leader.state == Leadership::State::vacant;
-  if (!is_vacant && silence == found.end()) return;
-  Finding blame = silence == found.end() ? Finding{{words.reason, {}}, {}} : *silence;
+  if (!is_vacant && unanswered == found.end()) return;
+  Finding merged = unanswered == found.end() ? Finding{{messages.reason, {}}, {}} : *unanswered;
   if (is_vacant) {
-    blame.cause.message = words.vacancy == nullptr ? operator_leader_warning(leader) : words.vacancy + leader.why;
+    merged.cause.message =
+        messages.vacancy == nullptr ? operator_leader_warning(leader) : messages.vacancy + leader.why;
   } else if (leader.state == Leadership::State::unknown) {
-    blame.cause.message += ". Whether it runs is not known: " + leader.why;
+    merged.cause.message += ". Whether it runs is not known: " + leader.why;
   }
-  const std::string ns = shell_word(graph.operator_ns);
-  blame.cause.cures = {leader.state == Leadership::State::leads
-                           ? hint(fmt::format("{}. Read its log", words.advice_with_leader),
-                                  fmt::format("kubectl logs -n {} {}", ns, words.pods))
-                           : hint(words.advice_without_leader, "kubectl get pods -n " + ns)};
-  std::erase_if(found, is_silence);
-  found.insert(found.begin(), std::move(blame));
+  const std::string ns = shell_quoted(graph.operator_ns);
+  merged.cause.fixes = {leader.state == Leadership::State::leads
+                            ? hint(fmt::format("{}. Read its log", messages.advice_with_leader),
+                                   fmt::format("kubectl logs -n {} {}", ns, messages.pods))
+                            : hint(messages.advice_without_leader, "kubectl get pods -n " + ns)};
+  std::erase_if(found, is_unanswered);
+  found.insert(found.begin(), std::move(merged));
 }
 
-void blame_programs(const Graph& graph, const Reach& reach, bool needs_operator, std::vector<Finding>& found) {
+void check_programs(const Graph& graph, const Subgraph& scope, bool needs_operator, std::vector<Finding>& found) {
   bool has_jobs = false;
   bool has_pods = false;
-  for (const NodeId id : reach.nodes)
+  for (const NodeId id : scope.nodes)
     if (const Node& node = graph.nodes[id]; node.is_managed()) (node.ref.type == pod_type ? has_pods : has_jobs) = true;
-  blame_program(graph, pods_words, graph.pods_leader, has_pods, found);
-  blame_program(graph, jobs_words, graph.jobs_leader, has_jobs, found);
-  blame_program(graph, operator_words, graph.operator_leader, needs_operator, found);
+  merge_program_findings(graph, pods_messages, graph.pods_leader, has_pods, found);
+  merge_program_findings(graph, jobs_messages, graph.jobs_leader, has_jobs, found);
+  merge_program_findings(graph, operator_messages, graph.operator_leader, needs_operator, found);
 }
 
-std::vector<Finding> deadlocks_in(const Graph& graph, const Reach& reach, std::size_t most) {
+std::vector<Finding> deadlocks_in(const Graph& graph, const Subgraph& scope, std::size_t limit) {
   std::vector<Finding> found;
-  const auto is_reached = [&reach](NodeId id) { return reach.has[id]; };
+  const auto is_reached = [&scope](NodeId id) { return scope.contains[id]; };
   for (const auto& deadlock : graph.deadlocks) {
-    if (found.size() == most) break;
+    if (found.size() == limit) break;
     if (std::ranges::none_of(deadlock, is_reached)) continue;
-    found.push_back(
-        {{deadlock_reason, "deadlock: " + circle_in_words(graph, deadlock), {way_out_of(graph, deadlock)}}, deadlock});
+    const std::string message = "deadlock: " + describe_cycle(graph, deadlock);
+    found.push_back({{deadlock_reason, message, {fix_for_deadlock(graph, deadlock)}}, deadlock});
   }
   for (const Finding& rollout : graph.stuck_rollouts)
-    if (found.size() < most && std::ranges::any_of(rollout.nodes, is_reached)) found.push_back(rollout);
+    if (found.size() < limit && std::ranges::any_of(rollout.nodes, is_reached)) found.push_back(rollout);
   return found;
 }
 
-std::optional<Finding> circle_in(const Graph& graph, const Reach& reach) {
-  const auto circles =
-      find_circles(graph, [&](LinkId id) { return !graph.links[id].is_met && reach.has[graph.links[id].from]; });
-  if (circles.empty()) return std::nullopt;
+std::optional<Finding> possible_deadlock_in(const Graph& graph, const Subgraph& scope) {
+  const auto cycles =
+      find_cycles(graph, [&](LinkId id) { return !graph.links[id].is_met && scope.contains[graph.links[id].from]; });
+  if (cycles.empty()) return std::nullopt;
   return Finding{
       {"Circle",
-       "a circle, but no certain deadlock: " + circle_in_words(graph, circles.front()),
+       "a circle, but no certain deadlock: " + describe_cycle(graph, cycles.front()),
        {hint("Somebody outside of the circle, or another thread of a holder, may still free enough. Ask again later")}},
-      circles.front()};
+      cycles.front()};
 }
 
 bool cannot_work(const Node& node, kube::WallTime now) {
-  if (!node.cause || node.cause->from > now) return false;
+  if (!node.cause || node.cause->normal_until > now) return false;
   const std::string& reason = node.cause->reason;
   return reason == not_running_reason || reason == no_pod_reason || reason == sidecar_reason || reason == "Suspended" ||
          reason == jobs::start_refused || reason == jobs::request_failed;
 }
 
-/// Returns how to get past each holder that cannot work, with the node that is to blame.
-std::vector<std::pair<NodeId, Finding>> idle_holders_in(const Graph& graph, const Reach& reach, kube::WallTime now) {
+/// Returns a finding for each holder that cannot work. Its key is the node with the problem: the holder or its Pod.
+std::vector<std::pair<NodeId, Finding>> idle_holders_in(const Graph& graph, const Subgraph& scope, kube::WallTime now) {
   std::vector<std::pair<NodeId, Finding>> found;
-  for (const LinkId id : reach.links) {
+  for (const LinkId id : scope.links) {
     const Link& link = graph.links[id];
     if (!link.is<HoldLink>()) continue;
-    std::vector<NodeId> parts = {link.to};
-    for (const LinkId runs : graph.open_links<ChildLink>(link.to)) parts.push_back(graph.links[runs].to);
-    const auto idle = std::ranges::find_if(parts, [&](NodeId part) { return cannot_work(graph.nodes[part], now); });
-    if (idle == parts.end()) continue;
-    found.emplace_back(*idle,
-                       Finding{{"InUse",
-                                fmt::format("{} keeps {} meanwhile", graph.label(link.to), graph.subject(link.from)),
-                                {how_to_free(graph, link)}},
-                               {link.from}});
+    std::vector<NodeId> workers = {link.to};
+    for (const LinkId runs : graph.open_links<ChildLink>(link.to)) workers.push_back(graph.links[runs].to);
+    const auto idle = std::ranges::find_if(workers, [&](NodeId node) { return cannot_work(graph.nodes[node], now); });
+    if (idle == workers.end()) continue;
+    const std::string message = fmt::format("{} keeps {} meanwhile", graph.label(link.to), graph.subject(link.from));
+    found.emplace_back(*idle, Finding{{"InUse", message, {how_to_free(graph, link)}}, {link.from}});
   }
   return found;
 }
 
-std::vector<Finding> prospects_in(const Graph& graph, const Reach& reach, kube::WallTime now) {
+std::vector<Finding> normal_waits_in(const Graph& graph, const Subgraph& scope, kube::WallTime now) {
   std::vector<Finding> found;
-  if (auto circle = circle_in(graph, reach)) found.push_back(std::move(*circle));
-  const bool is_sound = found.empty() && are_seen_working(graph, reach.links);
+  if (auto cycle = possible_deadlock_in(graph, scope)) found.push_back(std::move(*cycle));
+  const bool is_healthy = found.empty() && are_seen_working(graph, scope.links);
   std::set<NodeId> seen;
-  for (const LinkId id : reach.links) {
+  for (const LinkId id : scope.links) {
     const Link& link = graph.links[id];
-    if (found.size() == most_findings) break;
+    if (found.size() == max_findings) break;
     if ((!link.is<WaitLink>() && !link.is<DependencyLink>()) || !seen.insert(link.to).second) continue;
-    if (auto prospect = prospect_of(graph, id, is_sound, now)) found.push_back(std::move(*prospect));
+    if (auto normal_wait = explain_normal_wait(graph, id, is_healthy, now)) found.push_back(std::move(*normal_wait));
   }
   return found;
 }
 
-/// Returns all that is wrong in the reach, the most urgent first.
-std::vector<Finding> faults_in(const Graph& graph, const Reach& reach, std::size_t most_deadlocks, kube::WallTime now) {
-  std::vector<Finding> causes = causes_in(graph, reach, now);
+/// Returns all problems in the subgraph, the most urgent first.
+std::vector<Finding> problems_in(const Graph& graph, const Subgraph& scope, std::size_t max_deadlocks,
+                                 kube::WallTime now) {
+  std::vector<Finding> causes = causes_in(graph, scope, now);
   std::ranges::reverse(causes);  // the end of a chain is the cause of all before it
   fold_failures(graph, causes);
-  const auto is_hidden = [](const Finding& one) { return one.cause.reason == "Hidden"; };
+  const auto is_hidden = [](const Finding& finding) { return finding.cause.reason == "Hidden"; };
   std::ranges::stable_partition(causes, std::not_fn(is_hidden));
-  std::vector<Finding> found = deadlocks_in(graph, reach, most_deadlocks);
+  std::vector<Finding> found = deadlocks_in(graph, scope, max_deadlocks);
   std::ranges::move(causes, std::back_inserter(found));
-  std::ranges::move(throttled_holders(graph, reach.links, now), std::back_inserter(found));
+  std::ranges::move(throttled_holders(graph, scope.links, now), std::back_inserter(found));
   const auto is_stored = [&graph](NodeId id) {
     return graph.nodes[id].is<PrimitiveNode>() && !graph.nodes[id].ref.name.empty();
   };
-  blame_programs(graph, reach, std::ranges::any_of(reach.nodes, is_stored), found);
+  check_programs(graph, scope, std::ranges::any_of(scope.nodes, is_stored), found);
   return found;
 }
 
 template <class Concerns>
 void append_expired_holders(const Graph& graph, const Concerns& concerns, std::vector<Finding>& found) {
   std::ranges::copy_if(graph.expired_holders, std::back_inserter(found),
-                       [&concerns](const Finding& one) { return std::ranges::any_of(one.nodes, concerns); });
+                       [&concerns](const Finding& finding) { return std::ranges::any_of(finding.nodes, concerns); });
 }
 
 void append_expired_at_home(const Graph& graph, std::vector<Finding>& found) {
@@ -255,10 +252,10 @@ void append_expired_at_home(const Graph& graph, std::vector<Finding>& found) {
 }
 
 /// Returns the nearest remark of each reason.
-std::vector<Finding> remarks_in(const Graph& graph, const Reach& reach) {
+std::vector<Finding> remarks_in(const Graph& graph, const Subgraph& scope) {
   std::vector<Finding> found;
   std::set<std::string> reasons;
-  for (const LinkId id : reach.links) {
+  for (const LinkId id : scope.links) {
     const NodeId worker = graph.links[id].from;
     if (!graph.nodes[worker].is<WorkerNode>()) continue;
     for (const Cause& remark : graph.nodes[worker].as<WorkerNode>().remarks)
@@ -267,17 +264,17 @@ std::vector<Finding> remarks_in(const Graph& graph, const Reach& reach) {
   return found;
 }
 
-/// All findings leave through here, so no cure anywhere cuts off work that must finish.
-std::vector<Finding> made_safe(const Graph& graph, std::vector<Finding> found) {
-  for (Finding& one : found) {
-    std::vector<Cure>& cures = one.cause.cures;
-    for (Cure& cure : cures) {
-      const auto held = cure.ends ? graph.must_finish.find(id_of(*cure.ends)) : graph.must_finish.end();
+/// Every finding passes through here. Replaces fixes that end a worker in Graph::must_finish, and sets Cause::advice.
+std::vector<Finding> protect_unfinished_work(const Graph& graph, std::vector<Finding> found) {
+  for (Finding& finding : found) {
+    std::vector<Fix>& fixes = finding.cause.fixes;
+    for (Fix& fix : fixes) {
+      const auto held = fix.ended_worker ? graph.must_finish.find(id_of(*fix.ended_worker)) : graph.must_finish.end();
       if (held == graph.must_finish.end()) continue;
-      cure = hint(fmt::format("Do not end {} before you have asked its owner: its work under {} may be half done",
-                              graph.label(*cure.ends), graph.subject(held->second)));
+      fix = hint(fmt::format("Do not end {} before you have asked its owner: its work under {} may be half done",
+                             graph.label(*fix.ended_worker), graph.subject(held->second)));
     }
-    if (!cures.empty()) one.cause.advice = line_of(cures.front());
+    if (!fixes.empty()) finding.cause.advice = line_of(fixes.front());
   }
   return found;
 }
@@ -290,61 +287,61 @@ std::vector<LinkId> first_links(const Graph& graph, const Subject& subject) {
 }
 
 std::vector<Finding> findings_for(const Graph& graph, const Subject& subject, kube::WallTime now) {
-  const Reach reach = reach_of(graph, subject);
-  std::vector<Finding> found = faults_in(graph, reach, most_findings, now);
-  if (auto idle = idle_holders_in(graph, reach, now); !idle.empty()) found.push_back(std::move(idle.front().second));
-  if (found.empty()) found = prospects_in(graph, reach, now);
-  append_expired_holders(graph, [&reach](NodeId id) { return reach.has[id]; }, found);
-  std::ranges::move(remarks_in(graph, reach), std::back_inserter(found));
-  if (found.size() > most_findings) found.resize(most_findings);
-  return made_safe(graph, std::move(found));
+  const Subgraph scope = subgraph_of(graph, subject);
+  std::vector<Finding> found = problems_in(graph, scope, max_findings, now);
+  if (auto idle = idle_holders_in(graph, scope, now); !idle.empty()) found.push_back(std::move(idle.front().second));
+  if (found.empty()) found = normal_waits_in(graph, scope, now);
+  append_expired_holders(graph, [&scope](NodeId id) { return scope.contains[id]; }, found);
+  std::ranges::move(remarks_in(graph, scope), std::back_inserter(found));
+  if (found.size() > max_findings) found.resize(max_findings);
+  return protect_unfinished_work(graph, std::move(found));
 }
 
-std::vector<Finding> trouble_in(const Graph& graph, kube::WallTime now) {
-  const Reach reach = reach_of_home(graph);
-  std::vector<Finding> found = faults_in(graph, reach, std::numeric_limits<std::size_t>::max(), now);
-  std::erase_if(found, [](const Finding& one) { return is_harmless(one.cause); });
-  fold_alike(graph, found);
+std::vector<Finding> root_causes_in(const Graph& graph, kube::WallTime now) {
+  const Subgraph scope = subgraph_of_home(graph);
+  std::vector<Finding> found = problems_in(graph, scope, std::numeric_limits<std::size_t>::max(), now);
+  std::erase_if(found, [](const Finding& finding) { return is_harmless(finding.cause); });
+  fold_similar(graph, found);
   std::map<NodeId, Finding> idle;
-  for (auto& [blamed, holder] : idle_holders_in(graph, reach, now)) idle.emplace(blamed, std::move(holder));
+  for (auto& [blamed, holder] : idle_holders_in(graph, scope, now)) idle.emplace(blamed, std::move(holder));
   const Consequences consequences(graph);
-  for (Finding& one : found) {
-    one.cause.stops = consequences.workers_behind(one.nodes);
-    const auto holder = one.nodes.empty() ? idle.end() : idle.find(one.nodes.front());
-    if (holder != idle.end() && graph.nodes[holder->first].cause->reason == one.cause.reason)
-      one.cause.cures.push_back(holder->second.cause.cures.front());
+  for (Finding& finding : found) {
+    finding.cause.blocked_workers = consequences.workers_behind(finding.nodes);
+    const auto holder = finding.nodes.empty() ? idle.end() : idle.find(finding.nodes.front());
+    if (holder != idle.end() && graph.nodes[holder->first].cause->reason == finding.cause.reason)
+      finding.cause.fixes.push_back(holder->second.cause.fixes.front());
   }
-  for (const NodeId id : reach.nodes) {
+  // A queue behind replicas never moves by itself, so it counts as a problem although no object is broken.
+  for (const NodeId id : scope.nodes) {
     const Node& node = graph.nodes[id];
     if (node.queue().empty() || !waits_for_replicas(graph, graph.links[node.queue().front()])) continue;
     const auto is_deadlocked = [&graph](LinkId link) { return graph.nodes[graph.links[link].from].is_deadlocked; };
-    auto lasting = std::ranges::any_of(node.queue(), is_deadlocked)
-                       ? std::nullopt
-                       : prospect_of(graph, node.queue().front(), false, now);
-    if (!lasting || is_harmless(lasting->cause)) continue;
-    lasting->cause.stops = consequences.workers_behind({id});
-    found.push_back(std::move(*lasting));
+    if (std::ranges::any_of(node.queue(), is_deadlocked)) continue;
+    auto by_replicas = explain_normal_wait(graph, node.queue().front(), false, now);
+    if (!by_replicas || is_harmless(by_replicas->cause)) continue;
+    by_replicas->cause.blocked_workers = consequences.workers_behind({id});
+    found.push_back(std::move(*by_replicas));
   }
   append_expired_at_home(graph, found);
-  std::ranges::stable_sort(found, std::greater{}, [](const Finding& one) {
-    return std::pair(is_about_program(one.cause), one.nodes.size() + one.cause.stops.size());
+  std::ranges::stable_sort(found, std::greater{}, [](const Finding& finding) {
+    return std::pair(is_about_program(finding.cause), finding.nodes.size() + finding.cause.blocked_workers.size());
   });
-  return made_safe(graph, std::move(found));
+  return protect_unfinished_work(graph, std::move(found));
 }
 
 std::vector<Finding> alerts_of(const Graph& graph, kube::WallTime now) {
-  const Reach all = everything(graph);
-  std::vector<Finding> found = deadlocks_in(graph, all, most_findings);
-  const auto take_silence = [&](const std::optional<Cause>& cause, NodeId node) {
-    const auto is_same = [&cause](const Finding& one) { return one.cause.reason == cause->reason; };
-    const bool is_silence = cause && cause->from <= now && is_about_program(*cause);
-    if (is_silence && std::ranges::none_of(found, is_same)) found.push_back({*cause, {node}});
+  const Subgraph all = whole_graph(graph);
+  std::vector<Finding> found = deadlocks_in(graph, all, max_findings);
+  const auto add_unanswered = [&](const std::optional<Cause>& cause, NodeId node) {
+    const auto is_same = [&cause](const Finding& finding) { return finding.cause.reason == cause->reason; };
+    const bool is_unanswered = cause && cause->normal_until <= now && is_about_program(*cause);
+    if (is_unanswered && std::ranges::none_of(found, is_same)) found.push_back({*cause, {node}});
   };
-  for (const NodeId id : all.nodes) take_silence(graph.nodes[id].cause, id);
-  for (const Link& link : graph.links) take_silence(link.cause, link.from);
-  blame_programs(graph, all, true, found);
+  for (const NodeId id : all.nodes) add_unanswered(graph.nodes[id].cause, id);
+  for (const Link& link : graph.links) add_unanswered(link.cause, link.from);
+  check_programs(graph, all, true, found);
   append_expired_at_home(graph, found);
-  return made_safe(graph, std::move(found));
+  return protect_unfinished_work(graph, std::move(found));
 }
 
 }  // namespace konductor::kondctl

@@ -8,24 +8,24 @@ namespace konductor::kondctl {
 
 inline constexpr const char* deadlock_reason = "Deadlock";
 
-/// Returns whether the cause names nothing that is broken.
+/// Returns whether the cause describes a normal wait or a remark, and nothing is broken.
 [[nodiscard]] inline bool is_harmless(const Cause& cause) {
   return cause.reason == "InUse" || cause.reason == "InProgress" || cause.reason == "NotFollowed" ||
          cause.reason == priority_class_reason || cause.reason == awaits_rollout_reason;
 }
 
-/// Returns the links that lead on from the subject.
+/// Returns the links with which the chains from the subject begin.
 [[nodiscard]] std::vector<LinkId> first_links(const Graph& graph, const Subject& subject);
 
-/// Follows the chain from the subject to all of its ends. Returns what is wrong there, the most urgent first. If
-/// nothing is, it returns what the subject is waiting for in the end.
+/// Follows all chains from the subject, and returns the problems on them, the most urgent first. If there is no
+/// problem, it returns what the subject ultimately waits for.
 [[nodiscard]] std::vector<Finding> findings_for(const Graph& graph, const Subject& subject, kube::WallTime now);
 
-/// Returns each root cause of trouble in the graph's home once, with the workers behind it. Programs that do not answer
-/// come first, then what stops most. The graph must have Workers::all.
-[[nodiscard]] std::vector<Finding> trouble_in(const Graph& graph, kube::WallTime now);
+/// Returns each root cause in the namespace Graph::home once, with the workers that it blocks. Programs that do not
+/// respond come first, then the causes that block the most. The graph must be built with Workers::all.
+[[nodiscard]] std::vector<Finding> root_causes_in(const Graph& graph, kube::WallTime now);
 
-/// Returns what every viewer should know: programs without a leader, deadlocks, and Pods whose claim has expired.
+/// Returns what every view shows: programs without a leader, deadlocks, and Pods whose claim has expired.
 [[nodiscard]] std::vector<Finding> alerts_of(const Graph& graph, kube::WallTime now);
 
 }  // namespace konductor::kondctl

@@ -12,8 +12,8 @@
 namespace konductor::kondctl {
 namespace {
 
-constexpr std::size_t most_steps = 8;     // of the cure for one failure
-constexpr std::size_t most_deleted = 50;  // by one command
+constexpr std::size_t max_steps = 8;     // fixes for one failure
+constexpr std::size_t max_deleted = 50;  // by one command
 
 bool has_failed(const Node& node) {
   return node.cause && node.cause->reason == failed_reason;
@@ -24,38 +24,39 @@ bool follows_from_failure(const Graph& graph, NodeId id) {
                              [&graph](LinkId link) { return has_failed(graph.nodes[graph.links[link].to]); });
 }
 
-Cure deletion_of_failed(const Graph& graph, const std::vector<NodeId>& failed) {
+Fix deletion_of_failed(const Graph& graph, const std::vector<NodeId>& failed) {
   const ObjectRef& first = graph.nodes[failed.front()].ref;
   std::string names;
-  for (const NodeId id : failed) names += " " + shell_word(graph.nodes[id].ref.name);
-  return fix(failed.size() == 1 ? fmt::format("To try again, delete {}, and then create it again", graph.label(first))
-                                : "To try again, delete what has failed, and then create it again",
-             fmt::format("kubectl delete {}{} -n {}", shell_word(first.type), names, shell_word(first.ns)));
+  for (const NodeId id : failed) names += " " + shell_quoted(graph.nodes[id].ref.name);
+  return safe_fix(failed.size() == 1
+                      ? fmt::format("To try again, delete {}, and then create it again", graph.label(first))
+                      : "To try again, delete what has failed, and then create it again",
+                  fmt::format("kubectl delete {}{} -n {}", shell_quoted(first.type), names, shell_quoted(first.ns)));
 }
 
-/// Returns the steps for these failed nodes, in their order. Workloads that follow each other share one command.
-std::vector<Cure> steps_for(const Graph& graph, const std::vector<NodeId>& failed) {
-  std::vector<Cure> steps;
+/// Returns the fixes for these failed nodes, in their order. Consecutive workloads share one delete command.
+std::vector<Fix> steps_for(const Graph& graph, const std::vector<NodeId>& failed) {
+  std::vector<Fix> steps;
   std::vector<NodeId> deleted;  // by the last step
   for (const NodeId id : failed) {
-    if (steps.size() > most_steps) break;
+    if (steps.size() > max_steps) break;
     const Node& node = graph.nodes[id];
     const std::size_t before = steps.size();
-    // Hints are about the root, unless they are all that people can do about a primitive.
-    std::ranges::copy_if(node.cause->cures, std::back_inserter(steps), [&](const Cure& cure) {
-      const bool is_wanted = id == failed.front() || node.is<PrimitiveNode>() || cure.effect != Cure::Effect::none;
-      return is_wanted && std::ranges::count(steps, cure) == 0;
+    // Keep hints only for the root and for primitives, for which a hint may be the only fix.
+    std::ranges::copy_if(node.cause->fixes, std::back_inserter(steps), [&](const Fix& fix) {
+      const bool is_wanted = id == failed.front() || node.is<PrimitiveNode>() || fix.effect != Fix::Effect::none;
+      return is_wanted && std::ranges::count(steps, fix) == 0;
     });
     if (steps.size() != before) deleted.clear();
     if (!node.is<WorkerNode>() || !node.as<WorkerNode>().can_be_recreated) continue;
     const ObjectRef& last = graph.nodes[deleted.empty() ? id : deleted.back()].ref;
-    if (last.type != node.ref.type || last.ns != node.ref.ns || deleted.size() == most_deleted) deleted.clear();
+    if (last.type != node.ref.type || last.ns != node.ref.ns || deleted.size() == max_deleted) deleted.clear();
     if (deleted.empty()) steps.emplace_back();
     deleted.push_back(id);
     steps.back() = deletion_of_failed(graph, deleted);
   }
-  if (steps.size() > most_steps) {
-    steps.resize(most_steps);
+  if (steps.size() > max_steps) {
+    steps.resize(max_steps);
     steps.push_back(hint("More has failed with it. Ask again after these steps"));
   }
   return steps;
@@ -71,7 +72,7 @@ Consequences::Consequences(const Graph& graph) : graph_(graph), incoming_(graph.
 std::vector<NodeId> Consequences::behind(const std::vector<NodeId>& causes) const {
   std::vector<NodeId> found = causes;
   std::unordered_set<NodeId> seen(causes.begin(), causes.end());
-  std::set<std::pair<NodeId, std::string>> followed;  // primitives, with the key of a holder
+  std::set<std::pair<NodeId, std::string>> followed;  // pairs of a primitive and a holder's key
   const auto add = [&](NodeId id) {
     if (seen.insert(id).second) found.push_back(id);
   };
@@ -109,57 +110,59 @@ std::vector<NodeId> Consequences::failed_with(NodeId root) const {
   return found;
 }
 
-/// Workloads that have timed out in a cycle have no root. The first of them then stands for all.
+/// Workloads that have timed out in a cycle have no root. The second pass lets the first of them stand for all.
 void fold_failures(const Graph& graph, std::vector<Finding>& found) {
-  const auto is_failure = [&graph](const Finding& one) {
-    return one.cause.reason == failed_reason && has_failed(graph.nodes[one.nodes.front()]);
+  const auto is_failure = [&graph](const Finding& finding) {
+    return finding.cause.reason == failed_reason && has_failed(graph.nodes[finding.nodes.front()]);
   };
   if (std::ranges::none_of(found, is_failure)) return;
   const Consequences consequences(graph);
   std::unordered_set<NodeId> folded;
   for (const bool takes_only_roots : {true, false}) {
-    for (Finding& one : found) {
-      if (!is_failure(one)) continue;
-      const NodeId root = one.nodes.front();
+    for (Finding& finding : found) {
+      if (!is_failure(finding)) continue;
+      const NodeId root = finding.nodes.front();
       const bool is_root = !follows_from_failure(graph, root);
       if (is_root != takes_only_roots || folded.contains(root)) continue;
       std::vector<NodeId> failed = consequences.failed_with(root);
       folded.insert(failed.begin(), failed.end());
-      // A workload that still waits can try again last. One command can then delete all that have failed.
+      // Put primitives made for a workload last. One command can then delete all failed workloads.
       std::ranges::stable_partition(failed, [&graph](NodeId id) { return graph.origin_of(id) == id; });
       failed.insert(failed.begin(), root);
-      one.cause.cures = steps_for(graph, failed);
-      one.cause.stops = consequences.workers_behind({root});
+      finding.cause.fixes = steps_for(graph, failed);
+      finding.cause.blocked_workers = consequences.workers_behind({root});
     }
   }
-  std::erase_if(found, [&](const Finding& one) { return is_failure(one) && folded.contains(one.nodes.front()); });
+  std::erase_if(found,
+                [&](const Finding& finding) { return is_failure(finding) && folded.contains(finding.nodes.front()); });
 }
 
-void fold_alike(const Graph& graph, std::vector<Finding>& found) {
-  constexpr std::size_t most_alike = 3;
-  std::unordered_map<NodeId, NodeId> above;  // the owner of a worker, or else a primitive that it holds
+void fold_similar(const Graph& graph, std::vector<Finding>& found) {
+  constexpr std::size_t max_alike = 3;
+  std::unordered_map<NodeId, NodeId> parent_of;  // the owner of a worker, or else a primitive that it holds
   for (const Link& link : graph.links) {
-    if (link.is<ChildLink>()) above[link.to] = link.from;
-    if (link.is<HoldLink>()) above.emplace(link.to, link.from);
+    if (link.is<ChildLink>()) parent_of[link.to] = link.from;
+    if (link.is<HoldLink>()) parent_of.emplace(link.to, link.from);
   }
-  const auto up = [&above](NodeId id) { return above.contains(id) ? above.at(id) : id; };
-  std::map<std::pair<NodeId, std::string>, std::vector<std::size_t>> groups;  // indexes into `kept`
-  std::vector<Finding> kept;
-  for (Finding& one : found) {
-    if (one.nodes.size() == 1 && above.contains(one.nodes.front()) && one.cause.reason != failed_reason) {
-      std::vector<std::size_t>& alike = groups[{up(up(one.nodes.front())), one.cause.reason}];
-      if (alike.size() == most_alike) {
-        kept[alike.back()].nodes.push_back(one.nodes.front());
+  const auto parent = [&parent_of](NodeId id) { return parent_of.contains(id) ? parent_of.at(id) : id; };
+  std::map<std::pair<NodeId, std::string>, std::vector<std::size_t>> groups;  // indexes into `result`
+  std::vector<Finding> result;
+  for (Finding& finding : found) {
+    if (finding.nodes.size() == 1 && parent_of.contains(finding.nodes.front()) &&
+        finding.cause.reason != failed_reason) {
+      std::vector<std::size_t>& alike = groups[{parent(parent(finding.nodes.front())), finding.cause.reason}];
+      if (alike.size() == max_alike) {
+        result[alike.back()].nodes.push_back(finding.nodes.front());
         continue;
       }
-      alike.push_back(kept.size());
+      alike.push_back(result.size());
     }
-    kept.push_back(std::move(one));
+    result.push_back(std::move(finding));
   }
-  for (const auto& [likeness, alike] : groups)
-    if (Finding& last = kept[alike.back()]; last.nodes.size() > 1)
-      last.cause.message += fmt::format(" (and {} more with the reason {})", last.nodes.size() - 1, likeness.second);
-  found = std::move(kept);
+  for (const auto& [key, alike] : groups)
+    if (Finding& last = result[alike.back()]; last.nodes.size() > 1)
+      last.cause.message += fmt::format(" (and {} more with the reason {})", last.nodes.size() - 1, key.second);
+  found = std::move(result);
 }
 
 }  // namespace konductor::kondctl

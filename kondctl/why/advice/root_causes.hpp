@@ -4,19 +4,19 @@
 
 #include <vector>
 
-/// One cause stops much work. These functions tell the cause from its consequences.
+/// One cause often blocks many workers. These functions separate the cause from its consequences.
 namespace konductor::kondctl {
 
-/// Follows links backwards. The graph must outlive it.
+/// Follows links backwards, from a cause to the nodes that wait for it. The graph must outlive this object.
 class Consequences {
  public:
   explicit Consequences(const Graph& graph);
 
-  /// Returns all nodes that cannot go on before these do, the nearest first.
+  /// Returns all nodes that cannot continue before these nodes do, the nearest first.
   [[nodiscard]] std::vector<NodeId> behind(const std::vector<NodeId>& causes) const;
   /// Returns the workers among behind().
   [[nodiscard]] std::vector<NodeId> workers_behind(const std::vector<NodeId>& causes) const;
-  /// Returns the nodes that have failed because this one has, the nearest first.
+  /// Returns the nodes that have failed because `root` has failed, the nearest first.
   [[nodiscard]] std::vector<NodeId> failed_with(NodeId root) const;
 
  private:
@@ -24,11 +24,11 @@ class Consequences {
   std::vector<std::vector<LinkId>> incoming_;  // the unmet links that end at each node
 };
 
-/// Removes the failures that follow from another one. That one gets their cures, and names the workers that it stops.
+/// Removes each failure that follows from another. The root failure gets their fixes, and lists the blocked workers.
 void fold_failures(const Graph& graph, std::vector<Finding>& found);
 
-/// A thousand holders of one primitive, or Pods of one owner, may have the same reason. This keeps the findings of the
-/// first three. The third one gets the nodes of the others, and counts them.
-void fold_alike(const Graph& graph, std::vector<Finding>& found);
+/// A thousand holders of one primitive, or Pods of one owner, may have the same reason. This keeps the first three
+/// findings of each such group. The third gets the nodes of the rest, and its message counts them.
+void fold_similar(const Graph& graph, std::vector<Finding>& found);
 
 }  // namespace konductor::kondctl

@@ -1,7 +1,7 @@
-#include "kondctl/why/advice/throttled_holders.hpp"
-
+// Finds workers that keep a lock while they wait long for a consumable grant, such as a unit of a rate.
 #include "jobs/claims/claim_step.hpp"
-#include "kondctl/why/advice/queue_cures.hpp"
+#include "kondctl/why/advice/queue_fixes.hpp"
+#include "kondctl/why/advice/wait_analysis.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -11,15 +11,16 @@
 namespace konductor::kondctl {
 namespace {
 
-bool gives_back_by_itself(const Graph& graph, const Link& waits) {
+/// `konductor jobs` and `konductor pods` release a workload's other grants if it has to wait long for a consumable one.
+bool releases_by_itself(const Graph& graph, const Link& waits) {
   return waits.claim().is_of_gate || graph.nodes[waits.from].is_managed_workload();
 }
 
-bool has_far_turn(const Graph& graph, const Link& link, kube::WallTime now) {
+bool is_long_throttled(const Graph& graph, const Link& link, kube::WallTime now) {
   const core::KindDeclaration* kind = graph.nodes[link.to].kind();
   if (!link.is<WaitLink>() || !link.has_claim_object() || kind == nullptr || !kind->consumes()) return false;
   const bool has_waited_long = now >= link.since.value_or(now) + 2 * jobs::long_wait;
-  if (gives_back_by_itself(graph, link) && !has_waited_long) return false;
+  if (releases_by_itself(graph, link) && !has_waited_long) return false;
   const auto granted_at = link.as<WaitLink>().granted_at;
   return granted_at ? *granted_at >= now + jobs::long_wait : has_waited_long;
 }
@@ -30,7 +31,7 @@ Cause cause_of_throttled_holder(const Graph& graph, const Link& held, const Link
       "HolderThrottled",
       fmt::format("{} keeps {} while it waits for {}{}", graph.label(held.to), graph.subject(held.from),
                   graph.subject(waits.to), granted_at ? ", where its turn comes in " + age_of(now, *granted_at) : ""),
-      {hint(gives_back_by_itself(graph, waits)
+      {hint(releases_by_itself(graph, waits)
                 ? "A Job or Pod that has given its locks back three times keeps them, so that it starts in the end"
                 : "A command keeps its locks while it waits. Give it a --timeout, or let a suspended Job or a gated "
                   "Pod ask for both: those give their locks back"),
@@ -40,25 +41,25 @@ Cause cause_of_throttled_holder(const Graph& graph, const Link& held, const Link
 }  // namespace
 
 std::vector<Finding> throttled_holders(const Graph& graph, const std::vector<LinkId>& links, kube::WallTime now) {
-  std::map<NodeId, LinkId> far_turns;  // by worker
+  std::map<NodeId, LinkId> throttled;  // by worker
   for (const LinkId id : links)
-    if (has_far_turn(graph, graph.links[id], now)) far_turns.emplace(graph.links[id].from, id);
-  if (far_turns.empty()) return {};
-  // Each claim of a process without a name is a worker of its own, which runs the workers of its later claims.
+    if (is_long_throttled(graph, graph.links[id], now)) throttled.emplace(graph.links[id].from, id);
+  if (throttled.empty()) return {};
+  // Each claim of an unnamed process has its own worker, so a parent is throttled if its child is.
   for (const Link& link : graph.links) {
-    if (link.is<ChildLink>() && graph.nodes[link.from].ref.type == holder_type && far_turns.contains(link.to))
-      far_turns.emplace(link.from, far_turns.at(link.to));
+    if (link.is<ChildLink>() && graph.nodes[link.from].ref.type == holder_type && throttled.contains(link.to))
+      throttled.emplace(link.from, throttled.at(link.to));
   }
   std::vector<Finding> found;
   std::set<NodeId> named;
   for (LinkId id = 0; id < graph.links.size(); ++id) {
     const Link& held = graph.links[id];
-    if (!held.is<HoldLink>() || !far_turns.contains(held.to) || named.contains(held.from)) continue;
+    if (!held.is<HoldLink>() || !throttled.contains(held.to) || named.contains(held.from)) continue;
     const Node& primitive = graph.nodes[held.from];
     const auto is_delayed = [&](LinkId waits) { return graph.is_blocked_by(graph.links[waits], id); };
     if (primitive.kind()->consumes() || std::ranges::none_of(primitive.queue(), is_delayed)) continue;
     named.insert(held.from);
-    found.push_back({cause_of_throttled_holder(graph, held, graph.links[far_turns.at(held.to)], now), {held.to}});
+    found.push_back({cause_of_throttled_holder(graph, held, graph.links[throttled.at(held.to)], now), {held.to}});
   }
   return found;
 }

@@ -2,36 +2,24 @@
 
 #include "core/manifests/rbac.hpp"
 #include "kondctl/tables/claim_order.hpp"
-#include "kondctl/why/graph/absence.hpp"
-#include "kondctl/why/graph/claim_links.hpp"
-#include "kondctl/why/graph/deadlock.hpp"
-#include "kondctl/why/graph/expired_holders.hpp"
-#include "kondctl/why/graph/gated_pods.hpp"
-#include "kondctl/why/graph/need_links.hpp"
-#include "kondctl/why/graph/owner_links.hpp"
-#include "kondctl/why/graph/primitive_node.hpp"
-#include "kondctl/why/graph/refused_starts.hpp"
-#include "kondctl/why/graph/remarks.hpp"
-#include "kondctl/why/graph/rollouts.hpp"
-#include "kondctl/why/graph/wait_links.hpp"
-#include "kondctl/why/graph/work_signs.hpp"
-#include "kondctl/why/graph/worker_node.hpp"
+#include "kondctl/why/graph/build_steps.hpp"
 
 #include <algorithm>
 
 namespace konductor::kondctl {
 namespace {
 
-std::vector<LinkId> served_among(const Graph& graph, const Snapshot& cluster, NodeId primitive,
-                                 const std::vector<LinkId>& links) {
+/// Implements WhatIf.
+std::vector<LinkId> resolved_among(const Graph& graph, const Snapshot& cluster, NodeId primitive,
+                                   const std::vector<LinkId>& links) {
   const auto* facts = cluster.primitive_at(graph.nodes[primitive]);
   if (facts == nullptr) return links;
   std::vector<const core::Claim*> claims;
   std::unordered_map<const core::Claim*, LinkId> link_of;
   for (const LinkId id : links) {
-    const auto* known = cluster.claim_at(graph, id);
-    if (known == nullptr) return links;
-    link_of.emplace(claims.emplace_back(&known->view.claim), id);
+    const auto* record = cluster.claim_at(graph, id);
+    if (record == nullptr) return links;
+    link_of.emplace(claims.emplace_back(&record->view.claim), id);
   }
   core::Primitive without_others = facts->primitive;
   if (without_others.ledger) without_others.ledger->pending.clear();
@@ -53,54 +41,52 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   graph.jobs_leader = inventory.leadership(core::jobs_lock_name);
   graph.pods_leader = inventory.leadership(core::pods_lock_name);
   graph.hidden = inventory.gaps();
-  for (std::string& lack : inventory.catalogue().missing.sentences()) graph.hidden.push_back(std::move(lack));
+  for (std::string& sentence : inventory.catalogue().missing.sentences()) graph.hidden.push_back(std::move(sentence));
   for (const auto& [source, listing] : inventory.listings())
     if (source.content == Source::Content::election) graph.operator_ns = source.ns;
   inventory.each<PrimitiveFacts>(Source::Content::primitives, [&](const Source& source, const auto& name, const auto&) {
     add_primitive(graph, cluster, *source.kind, name);
   });
-  const NodeId stored = graph.nodes.size();
+  const NodeId primitive_count = graph.nodes.size();
   add_claims(graph, cluster);
   FirstWaits firsts;
   inventory.each<WorkloadFacts>(Source::Content::workloads, [&](const Source&, const auto&, const auto& facts) {
-    note_first_wait(graph, facts, firsts);
+    record_first_wait(graph, facts, firsts);
   });
   cluster.each_pod([&](const auto&, const PodFacts& facts) {
-    if (facts.gated) note_first_wait(graph, *facts.gated, firsts);
+    if (facts.gated) record_first_wait(graph, *facts.gated, firsts);
   });
-  inventory.each<WorkloadFacts>(Source::Content::workloads,
-                                [&](const Source& source, const auto& name, const auto& facts) {
-                                  if (workers == Workers::all)
-                                    add_worker(graph, cluster, {{source.type->singular, name.ns, name.name}, {}});
-                                  add_waits(graph, cluster, facts, firsts);
-                                  if (workers == Workers::all) check_claims(graph, cluster, facts);
-                                });
+  inventory.each<WorkloadFacts>(Source::Content::workloads, [&](const Source&, const auto& name, const auto& facts) {
+    if (workers == Workers::all) add_worker(graph, cluster, {{facts.job.type->singular, name.ns, name.name}, {}});
+    add_waits(graph, cluster, facts, firsts);
+    if (workers == Workers::all) find_missing_claims(graph, cluster, facts);
+  });
   cluster.each_pod([&](const auto& name, const PodFacts& facts) {
     if (workers == Workers::all) add_worker(graph, cluster, {{pod_type, name.ns, name.name}, {}});
     add_waits(graph, cluster, name, facts);
     if (facts.gated) add_gated_pod(graph, cluster, *facts.gated, firsts);
   });
-  judge_refused_starts(graph, cluster);
-  judge_gate_holders(graph, cluster);
-  judge_uncounted_pods(graph, cluster);
-  for (NodeId id = 0; id < stored; ++id)
-    add_needs(graph, cluster, id, cluster.primitive_at(graph.nodes[id])->dependencies);
+  explain_refused_starts(graph, cluster);
+  evaluate_gate_holders(graph, cluster);
+  find_uncounted_pods(graph, cluster);
+  for (NodeId id = 0; id < primitive_count; ++id)
+    add_dependencies(graph, cluster, id, cluster.primitive_at(graph.nodes[id])->dependencies);
   add_owners(graph, cluster, workers);
   add_expired_holders(graph, cluster);
-  judge_work(graph, cluster);
-  note_work_that_must_finish(graph, cluster);
+  evaluate_progress(graph, cluster);
+  find_work_that_must_finish(graph, cluster);
   advise_on_missing(graph);
   for (Node& node : graph.nodes)
     if (auto* primitive = std::get_if<PrimitiveNode>(&node.role))
       primitive->waiting = std::max(primitive->waiting, primitive->queue.size());
-  const WhatIf what_if = [&](NodeId id, const auto& links) { return served_among(graph, cluster, id, links); };
+  const WhatIf what_if = [&](NodeId id, const auto& links) { return resolved_among(graph, cluster, id, links); };
   graph.deadlocks = find_deadlocks(graph, what_if);
   for (const auto& deadlock : graph.deadlocks)
     for (const NodeId id : deadlock) graph.nodes[id].is_deadlocked = true;
   graph.stuck_rollouts = find_stuck_rollouts(graph, cluster, what_if);
   for (const Finding& rollout : graph.stuck_rollouts)
     for (const NodeId id : rollout.nodes) graph.nodes[id].is_deadlocked = true;
-  mark_repeats(graph, cluster);
+  mark_duplicates(graph, cluster);
   add_remarks(graph, cluster);
   if (const auto* warnings = inventory.catalogue().plugin_warnings)
     graph.hidden.insert(graph.hidden.end(), warnings->begin(), warnings->end());

@@ -7,45 +7,29 @@
 
 namespace konductor::kondctl {
 
-Cure hint(std::string text, std::string command) {
-  if (text.ends_with('.')) text.pop_back();
-  return {Cure::Effect::none, std::move(text), std::move(command)};
+Fix deletion_fix(const ObjectRef& worker, std::string text) {
+  return disruptive_fix(worker, std::move(text), kubectl_command("delete", worker));
 }
 
-Cure fix(std::string text, std::string command) {
-  return {Cure::Effect::changes, std::move(text), std::move(command)};
+std::string line_of(const Fix& fix) {
+  return sentence_of(fix) + (fix.command.empty() ? "" : " " + fix.command);
 }
 
-Cure owners_decision(std::string text, std::string command) {
-  return {Cure::Effect::owners_decision, std::move(text), std::move(command)};
-}
-
-Cure ending(const ObjectRef& worker, std::string text, std::string command) {
-  return {Cure::Effect::ends_work, std::move(text), std::move(command), worker};
-}
-
-Cure deletion(const ObjectRef& worker, std::string text) {
-  return ending(worker, std::move(text), kubectl_command("delete", worker));
-}
-
-std::string line_of(const Cure& cure) {
-  return sentence_of(cure) + (cure.command.empty() ? "" : " " + cure.command);
-}
-
-std::string sentence_of(const Cure& cure) {
-  const char* mark = cure.effect == Cure::Effect::ends_work         ? "[ends work] "
-                     : cure.effect == Cure::Effect::owners_decision ? "[owner's decision] "
-                                                                    : "";
-  return mark + cure.text + (cure.command.empty() ? "." : ":");
+std::string sentence_of(const Fix& fix) {
+  const char* mark = fix.effect == Fix::Effect::ends_work         ? "[ends work] "
+                     : fix.effect == Fix::Effect::owners_decision ? "[owner's decision] "
+                                                                  : "";
+  return mark + fix.text + (fix.command.empty() ? "." : ":");
 }
 
 std::string kubectl_command(std::string_view verb, const ObjectRef& ref) {
-  return fmt::format("kubectl {} {} {} -n {}", verb, shell_word(ref.type), shell_word(ref.name), shell_word(ref.ns));
+  return fmt::format("kubectl {} {} {} -n {}", verb, shell_quoted(ref.type), shell_quoted(ref.name),
+                     shell_quoted(ref.ns));
 }
 
 std::string status_command(const ObjectRef& primitive) {
-  return fmt::format("kondctl status {} {} -n {}", shell_word(primitive.type), shell_word(primitive.name),
-                     shell_word(primitive.ns));
+  return fmt::format("kondctl status {} {} -n {}", shell_quoted(primitive.type), shell_quoted(primitive.name),
+                     shell_quoted(primitive.ns));
 }
 
 }  // namespace konductor::kondctl

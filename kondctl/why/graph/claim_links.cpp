@@ -1,12 +1,9 @@
-#include "kondctl/why/graph/claim_links.hpp"
-
+// Turns claim objects into links: a HoldLink for each grant, and a WaitLink for each claim in a queue.
 #include "core/decision/description.hpp"
 #include "core/model/unknown_field.hpp"
 #include "kondctl/protocol/create/claim_codec.hpp"
 #include "kondctl/tables/claim_order.hpp"
-#include "kondctl/why/graph/absence.hpp"
-#include "kondctl/why/graph/primitive_node.hpp"
-#include "kondctl/why/graph/worker_node.hpp"
+#include "kondctl/why/graph/build_steps.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 
@@ -24,13 +21,13 @@ using Claims = std::vector<const ClaimRecord*>;
 using kube::text_at;
 using nlohmann::json;
 
-constexpr std::size_t longest_message = 200;
+constexpr std::size_t max_message_bytes = 200;
 
-kube::WallTime wall_time(std::int64_t microseconds) {
+kube::WallTime from_microseconds(std::int64_t microseconds) {
   return kube::WallTime{kube::Duration{microseconds}};
 }
 
-/// Others write these numbers, so sums of them must not overflow.
+/// These numbers are untrusted, and sums of them must not overflow.
 std::int64_t bounded(std::int64_t units) {
   return std::clamp<std::int64_t>(units, 0, std::numeric_limits<std::int32_t>::max());
 }
@@ -40,21 +37,22 @@ std::string key_of(const Claim& claim, const core::KindDeclaration& kind) {
   return value.empty() ? std::string{} : kind.identity_field + " " + kube::one_line(value);
 }
 
-void order_as_served(std::vector<const ClaimRecord*>& waiting, const std::vector<const ClaimRecord*>& holding,
-                     const core::KindDeclaration& kind, const PrimitiveFacts* facts, kube::WallTime now) {
+/// Sorts the waiting claims into the order in which the plugin would grant them.
+void order_as_served(Claims& waiting, const Claims& holding, const core::KindDeclaration& kind,
+                     const PrimitiveFacts* facts, kube::WallTime now) {
   std::ranges::sort(waiting, core::served_before,
-                    [](const ClaimRecord* one) -> const Claim& { return one->view.claim; });
+                    [](const ClaimRecord* record) -> const Claim& { return record->view.claim; });
   if (facts == nullptr || waiting.size() < 2) return;
   std::vector<const Claim*> claims;
   for (const auto& group : {holding, waiting})
-    for (const ClaimRecord* known : group) claims.push_back(&known->view.claim);
-  const QueueOrder places(claims, kind, facts->primitive, now);
-  std::ranges::stable_sort(waiting, {}, [&places](const ClaimRecord* one) { return places.of(one->view.claim); });
+    for (const ClaimRecord* record : group) claims.push_back(&record->view.claim);
+  const QueueOrder order(claims, kind, facts->primitive, now);
+  std::ranges::stable_sort(waiting, {}, [&order](const ClaimRecord* record) { return order.of(record->view.claim); });
 }
 
-std::vector<Cure> cures_for_refusal(const Graph& graph, const Link& link, const std::string& reason) {
+std::vector<Fix> fixes_for_refusal(const Graph& graph, const Link& link, const std::string& reason) {
   if (reason == core::unknown_field) return {hint("Compare the versions", "kondctl version")};
-  const Node& asker = graph.nodes[link.from];
+  const Node& waiter = graph.nodes[link.from];
   const Node& primitive = graph.nodes[link.to];
   if (reason == core::not_available) {
     if (primitive.presence == Node::Presence::missing) return {};
@@ -62,27 +60,30 @@ std::vector<Cure> cures_for_refusal(const Graph& graph, const Link& link, const 
         fmt::format("If the name is right, add {} to spec.allowedNamespaces", kube::one_line(link.claim().object.ns)),
         graph.edit_command(link.to))};
   }
-  return {asker.is_managed_workload() ? fix("Ask for less", graph.edit_command(link.from)) : hint("Ask for less"),
+  return {waiter.is_managed_workload() ? safe_fix("Ask for less", graph.edit_command(link.from)) : hint("Ask for less"),
           owners_decision(fmt::format("A higher {} protects less. To raise it", primitive.kind()->facts.limit_word),
                           graph.edit_command(link.to))};
 }
 
+/// Returns a cause if no operator has answered the claim, or if the operator cannot grant it as it is.
 std::optional<Cause> cause_of_wait(const Graph& graph, const Link& link, const ClaimSnapshot& view) {
   const std::string& reason = view.claim.status.reason;
   if (view.has_status && reason != core::exceeds_limit && reason != core::not_available &&
       reason != core::unknown_field)
     return std::nullopt;
-  const std::string asker = graph.label(link.from);
-  const std::string asked = graph.subject(link.to);
+  const std::string waiter = graph.label(link.from);
+  const std::string awaited = graph.subject(link.to);
   if (!view.has_status)
-    return Cause{
-        "NoOperator", fmt::format("no operator has answered {} for {}", asker, asked), {}, *link.since + usual_silence};
-  return Cause{reason, fmt::format("{} cannot get {}{}", asker, asked, after_colon(view.why())),
-               cures_for_refusal(graph, link, reason)};
+    return Cause{"NoOperator",
+                 fmt::format("no operator has answered {} for {}", waiter, awaited),
+                 {},
+                 *link.since + reply_grace};
+  return Cause{reason, fmt::format("{} cannot get {}{}", waiter, awaited, after_colon(view.why())),
+               fixes_for_refusal(graph, link, reason)};
 }
 
-/// For a claim that neither time nor the end of another claim will serve.
-Cause cause_in_spec(const Graph& graph, const Link& link, const std::string& reason) {
+/// For a claim that neither time nor the end of another claim will unblock. Only the primitive's spec can be the cause.
+Cause cause_without_blocker(const Graph& graph, const Link& link, const std::string& reason) {
   return {kube::one_line(reason),
           fmt::format("{} cannot get {}{}{}", graph.label(link.from), graph.subject(link.to),
                       link.claim().key.empty() ? "" : " for " + link.claim().key, after_colon(link.message)),
@@ -90,32 +91,32 @@ Cause cause_in_spec(const Graph& graph, const Link& link, const std::string& rea
                            graph.edit_command(link.to))}};
 }
 
-LinkClaim link_claim(const ClaimRecord& known, const Node& primitive, std::int64_t units) {
-  const Claim& claim = known.view.claim;
-  return {claim.metadata.name, bounded(units), key_of(claim, *primitive.kind()), known.is_of_gate};
+LinkClaim link_claim(const ClaimRecord& record, const Node& primitive, std::int64_t units) {
+  const Claim& claim = record.view.claim;
+  return {claim.metadata.name, bounded(units), key_of(claim, *primitive.kind()), record.is_of_gate};
 }
 
-void add_hold(Graph& graph, const Snapshot& cluster, NodeId primitive, const ClaimRecord& known) {
-  const Claim& claim = known.view.claim;
+void add_hold(Graph& graph, const Snapshot& cluster, NodeId primitive, const ClaimRecord& record) {
+  const Claim& claim = record.view.claim;
   const std::int64_t units = claim.status.is_reserved ? claim.spec.units : claim.status.held_units;
-  const NodeId holder = add_owner_of(graph, cluster, known);
-  Link link{primitive, holder, HoldLink{link_claim(known, graph.nodes[primitive], units)}};
+  const NodeId holder = add_owner_of(graph, cluster, record);
+  Link link{primitive, holder, HoldLink{link_claim(record, graph.nodes[primitive], units)}};
   link.may_end = claim.status.is_reserved;
   if (claim.status.is_reserved) link.message = "reserved";
-  if (claim.status.granted_time != 0) link.since = wall_time(claim.status.granted_time);
+  if (claim.status.granted_time != 0) link.since = from_microseconds(claim.status.granted_time);
   if (claim.status.phase == core::Phase::revoking) link.message = "asked to leave";
   graph.connect(std::move(link));
 }
 
-LinkId add_wait(Graph& graph, const Snapshot& cluster, NodeId primitive, const ClaimRecord& known) {
-  const Claim& claim = known.view.claim;
-  const NodeId waiter = add_owner_of(graph, cluster, known);
+LinkId add_wait(Graph& graph, const Snapshot& cluster, NodeId primitive, const ClaimRecord& record) {
+  const Claim& claim = record.view.claim;
+  const NodeId waiter = add_owner_of(graph, cluster, record);
   const Node& node = graph.nodes[primitive];
   Link link{waiter, primitive,
-            WaitLink{.claim = link_claim(known, node, claim.spec.units), .is_only_queued = is_only_queued(claim)}};
-  link.since = wall_time(claim.metadata.created);
-  const bool is_unanswered = !known.view.has_status && node.kind()->mode == core::Mode::granted;
-  link.message = is_unanswered ? "no operator has answered yet" : kube::one_line(known.view.why(), longest_message);
+            WaitLink{.claim = link_claim(record, node, claim.spec.units), .is_only_queued = is_only_queued(claim)}};
+  link.since = from_microseconds(claim.metadata.created);
+  const bool is_unanswered = !record.view.has_status && node.kind()->mode == core::Mode::granted;
+  link.message = is_unanswered ? "no operator has answered yet" : kube::one_line(record.view.why(), max_message_bytes);
   return graph.connect(std::move(link));
 }
 
@@ -126,7 +127,8 @@ IdleClaim idle_claim(const core::KindDeclaration& kind, const ClaimSnapshot& vie
           says_why ? "is " + std::string(to_string(claim.status.phase)) + after_colon(view.why()) : "has been served"};
 }
 
-/// `claims` are the links of all its claims, in the order of core::AllClaims.
+/// Adds the usage and the blockers that the plugin reports. `claims` has the links of all claims of the primitive, in
+/// the order of core::AllClaims. It is absent if they are not all known.
 void add_facts(Graph& graph, const Snapshot& cluster, NodeId id, const std::optional<std::vector<LinkId>>& claims) {
   Node& node = graph.nodes[id];
   const auto* stored = cluster.primitive_at(node);
@@ -137,32 +139,30 @@ void add_facts(Graph& graph, const Snapshot& cluster, NodeId id, const std::opti
   for (const LinkId link : links) shown.push_back(&cluster.claim_at(graph, link)->view.claim);
   const auto facts = core::describe(*node.kind(), stored->primitive, cluster.now,
                                     claims ? std::optional<core::AllClaims>(shown) : std::nullopt);
-  node = with_facts(cluster, std::move(node), facts);
+  node = with_usage(cluster, std::move(node), facts);
   if (!facts) return;
   for (const core::Blockers& blockers : facts->blocked) {
     Link& link = graph.links[links[blockers.claim]];
     auto* wait = std::get_if<WaitLink>(&link.type);  // null for a reserved grant
     auto& blocking = (wait != nullptr ? wait->claim : link.as<HoldLink>().claim).blockers.emplace();
     for (const std::size_t index : blockers.behind) blocking.push_back(links[index]);
-    if (wait != nullptr && blockers.until != 0) wait->granted_at = wall_time(blockers.until);
+    if (wait != nullptr && blockers.until != 0) wait->granted_at = from_microseconds(blockers.until);
     // A claim that only says "queued" may not have been updated since the spec changed.
     const bool is_queued = wait != nullptr && wait->is_only_queued;
     if (blocking.empty() && blockers.until == 0 && !is_queued && !link.cause && !node.cause)
-      link.cause = cause_in_spec(graph, link, shown[blockers.claim]->status.reason);
+      link.cause = cause_without_blocker(graph, link, shown[blockers.claim]->status.reason);
   }
-  if (facts->changes_at != 0) graph.valid_until = std::min(graph.valid_until, wall_time(facts->changes_at));
+  if (facts->changes_at != 0) graph.valid_until = std::min(graph.valid_until, from_microseconds(facts->changes_at));
 }
 
-/// The status of a primitive has its first holders, for those who may not list claims.
+/// If the user may not list the claims, this takes the first holders from the primitive's status.
 void add_hidden_holders(Graph& graph, const Snapshot& cluster, NodeId id) {
   const json* holders = kube::find_path(*cluster.primitive_at(graph.nodes[id])->primitive.object, "status.holders");
   if (holders == nullptr || !holders->is_array()) return;
   for (const json& line : *holders) {
     const std::string& key = text_at(line, "name");
     const kube::NamespacedName claim{key.substr(0, key.find('/')), key.substr(key.find('/') + 1)};
-    if (cluster.inventory.listing_of(Source::Content::claims, graph.nodes[id].kind()->claim_resource(), claim.ns) !=
-        nullptr)
-      continue;
+    if (cluster.sees_claims(*graph.nodes[id].kind(), claim.ns)) continue;
     const ObjectRef ref{holder_type, claim.ns, text_at(line, "holder").empty() ? claim.name : text_at(line, "holder")};
     const NodeId holder = graph.add({WorkerNode{}, ref, id_of(ref) + "@" + key});
     graph.nodes[holder].presence = Node::Presence::hidden;
@@ -171,8 +171,8 @@ void add_hidden_holders(Graph& graph, const Snapshot& cluster, NodeId id) {
   }
 }
 
-/// The graph outlives the objects of the inventory, so it gets copies.
-void keep_for_trials(Graph& graph, const Snapshot& cluster, NodeId id, const std::vector<LinkId>& claims) {
+/// Stores what a Forecast needs. The graph outlives the inventory's objects, so it must own or share them.
+void store_for_forecasts(Graph& graph, const Snapshot& cluster, NodeId id, const std::vector<LinkId>& claims) {
   auto primitive = std::make_shared<core::Primitive>(cluster.primitive_at(graph.nodes[id])->primitive);
   if (primitive->ledger) primitive->ledger->pending.clear();
   graph.nodes[id].as<PrimitiveNode>().stored = std::move(primitive);
@@ -183,21 +183,23 @@ void keep_for_trials(Graph& graph, const Snapshot& cluster, NodeId id, const std
   }
 }
 
+/// Adds the claims of a primitive whose kind grants them.
 void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims& claims) {
   const core::KindDeclaration& kind = *graph.nodes[id].kind();
   const PrimitiveFacts* facts = cluster.primitive_at(graph.nodes[id]);
   Claims holding;
   Claims waiting;
-  for (const ClaimRecord* known : claims)
-    (core::holds(known->view.claim.status.phase) || known->view.claim.status.is_reserved ? holding : waiting)
-        .push_back(known);
-  std::ranges::sort(holding, {}, [](const ClaimRecord* one) { return one->view.claim.status.token; });
+  for (const ClaimRecord* record : claims) {
+    const Claim::Status& status = record->view.claim.status;
+    (core::holds(status.phase) || status.is_reserved ? holding : waiting).push_back(record);
+  }
+  std::ranges::sort(holding, {}, [](const ClaimRecord* record) { return record->view.claim.status.token; });
   order_as_served(waiting, holding, kind, facts, cluster.now);
-  for (const ClaimRecord* known : holding) add_hold(graph, cluster, id, *known);
+  for (const ClaimRecord* record : holding) add_hold(graph, cluster, id, *record);
 
   const bool is_shared = facts == nullptr || core::may_be_held_elsewhere(facts->primitive);
   const std::string ns = is_shared ? std::string{} : graph.nodes[id].ref.ns;
-  const bool sees_all = cluster.inventory.listing_of(Source::Content::claims, kind.claim_resource(), ns) != nullptr;
+  const bool sees_all = cluster.sees_claims(kind, ns);
   if (facts != nullptr && !sees_all) {
     add_hidden_holders(graph, cluster, id);
     Node& node = graph.nodes[id];
@@ -205,10 +207,10 @@ void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
     node.as<PrimitiveNode>().waiting = static_cast<std::size_t>(count);
     if (!node.cause && count > 0) node.cause = why_hidden(cluster, node, kind.claim_resource(), ns);
   }
-  for (const ClaimRecord* known : waiting) {
-    Link& link = graph.links[add_wait(graph, cluster, id, *known)];
-    link.cause = cause_of_wait(graph, link, known->view);
-    const bool is_skipped = link.cause && known->view.has_status;
+  for (const ClaimRecord* record : waiting) {
+    Link& link = graph.links[add_wait(graph, cluster, id, *record)];
+    link.cause = cause_of_wait(graph, link, record->view);
+    const bool is_skipped = link.cause && record->view.has_status;
     if (sees_all && facts != nullptr && !is_skipped)
       link.as<WaitLink>().position = ++graph.nodes[id].as<PrimitiveNode>().positions;
   }
@@ -221,20 +223,21 @@ void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
   std::vector<LinkId> all = node.links;
   all.insert(all.end(), node.queue().begin(), node.queue().end());
   add_facts(graph, cluster, id, sees_all ? std::optional(all) : std::nullopt);
-  if (node.as<PrimitiveNode>().positions > 0) keep_for_trials(graph, cluster, id, all);
+  if (node.as<PrimitiveNode>().positions > 0) store_for_forecasts(graph, cluster, id, all);
   if (kind.consumes() && held > 0) node.state.insert(0, fmt::format("{} reserved; ", held));
 }
 
-/// Nothing says whether the owner of such a claim waits, or has only joined. It waits for sure if it is a Job.
+/// Adds the claims of a primitive whose kind only counts them. A claim does not say whether its owner still waits. So
+/// it counts as waiting until the primitive opens or its Pod ends.
 void add_counted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims& claims) {
   const json none;
   const auto* stored = cluster.primitive_at(graph.nodes[id]);
   const auto meta = kube::parse_meta(stored != nullptr ? *stored->primitive.object : none);
   std::map<std::int64_t, bool> is_open;  // by round
-  for (const ClaimRecord* known : claims) {
-    const Claim& claim = known->view.claim;
+  for (const ClaimRecord* record : claims) {
+    const Claim& claim = record->view.claim;
     const std::int64_t round = claim.spec.round;
-    if (!is_open.contains(round)) is_open.emplace(round, lets_pass(cluster, graph.nodes[id], round));
+    if (!is_open.contains(round)) is_open.emplace(round, is_open_for(cluster, graph.nodes[id], round));
     const bool has_passed =
         claim.status.served == "True" || is_open.at(round) || (meta && !belongs_to_primitive(claim, *meta));
     const ObjectRef pod{pod_type, claim.metadata.name.ns, claim.spec.pod_name};
@@ -242,22 +245,22 @@ void add_counted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
     const bool is_gone = facts != nullptr ? facts->has_ended() || facts->uid != claim.spec.pod_uid
                                           : !pod.name.empty() && cluster.listing_for(pod) != nullptr;
     if (has_passed || is_gone) {
-      graph.idle_claims.push_back(idle_claim(*graph.nodes[id].kind(), known->view));
+      graph.idle_claims.push_back(idle_claim(*graph.nodes[id].kind(), record->view));
     } else {
-      add_wait(graph, cluster, id, *known);
+      add_wait(graph, cluster, id, *record);
     }
   }
 }
 
-/// A `run` cannot end while a kondctl in its command waits.
-void add_enclosures(Graph& graph, const Snapshot& cluster) {
+/// Links each `kondctl run` to the waiting kondctl calls in its command, because it cannot end before they do.
+void link_nested_claims(Graph& graph, const Snapshot& cluster) {
   std::unordered_map<std::string_view, LinkId> held;  // by the UID of the claim
-  const LinkId of_claims = graph.links.size();
-  for (LinkId id = 0; id < of_claims; ++id) {
-    const auto* known = graph.links[id].is<HoldLink>() ? cluster.claim_at(graph, id) : nullptr;
-    if (known != nullptr) held.emplace(known->view.claim.metadata.uid, id);
+  const LinkId claim_link_count = graph.links.size();
+  for (LinkId id = 0; id < claim_link_count; ++id) {
+    const auto* record = graph.links[id].is<HoldLink>() ? cluster.claim_at(graph, id) : nullptr;
+    if (record != nullptr) held.emplace(record->view.claim.metadata.uid, id);
   }
-  for (LinkId id = 0; id < of_claims; ++id) {
+  for (LinkId id = 0; id < claim_link_count; ++id) {
     if (!graph.links[id].is<WaitLink>()) continue;
     for (const std::string& uid : cluster.claim_at(graph, id)->inside) {
       if (!held.contains(uid)) continue;
@@ -276,13 +279,13 @@ void add_claims(Graph& graph, const Snapshot& cluster) {
   std::map<NodeId, Claims> by_primitive;
   for (NodeId id = 0; id < graph.nodes.size(); ++id)
     if (graph.nodes[id].is<PrimitiveNode>()) by_primitive.try_emplace(id);
-  cluster.inventory.each<ClaimRecord>(Source::Content::claims, [&](const Source& source, const auto&,
-                                                                   const ClaimRecord& known) {
-    const Claim& claim = known.view.claim;
+  const auto collect = [&](const Source& source, const auto&, const ClaimRecord& record) {
+    const Claim& claim = record.view.claim;
     if (core::is_terminal(claim.status.phase) || claim.is_used_up() || (claim.stands_by() && !claim.status.is_reserved))
-      return graph.idle_claims.push_back(idle_claim(*source.kind, known.view));
-    by_primitive[add_primitive(graph, cluster, *source.kind, claim.spec.primitive)].push_back(&known);
-  });
+      return graph.idle_claims.push_back(idle_claim(*source.kind, record.view));
+    by_primitive[add_primitive(graph, cluster, *source.kind, claim.spec.primitive)].push_back(&record);
+  };
+  cluster.inventory.each<ClaimRecord>(Source::Content::claims, collect);
   for (const auto& [id, claims] : by_primitive) {
     if (graph.nodes[id].kind()->mode == core::Mode::granted) {
       add_granted(graph, cluster, id, claims);
@@ -291,7 +294,7 @@ void add_claims(Graph& graph, const Snapshot& cluster) {
       add_facts(graph, cluster, id, std::nullopt);
     }
   }
-  add_enclosures(graph, cluster);
+  link_nested_claims(graph, cluster);
 }
 
 }  // namespace konductor::kondctl

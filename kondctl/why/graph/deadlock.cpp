@@ -9,30 +9,30 @@
 namespace konductor::kondctl {
 namespace {
 
-/// The reduction of a wait-for graph: it begins with all links blocked, and clears each one that can end. What stays
-/// blocked never ends.
+/// Deadlock detection by graph reduction. All unmet links begin as blocked. Each sweep clears the links that can end,
+/// until a sweep finds none. The links that stay blocked can never end.
 class Reduction {
  public:
   Reduction(const Graph& graph, const WhatIf& what_if)
       : graph_(graph),
         what_if_(what_if),
         is_clear_(graph.links.size()),
-        is_free_(graph.nodes.size()),
-        open_(graph.nodes.size()) {
-    std::iota(open_.begin(), open_.end(), NodeId{0});
-    for (NodeId id = 0; id < graph.nodes.size(); ++id) clear_certain(id);
-    while (sweep(Effort::cheap) || sweep(Effort::ask_plugins)) {
+        can_progress_(graph.nodes.size()),
+        unresolved_(graph.nodes.size()) {
+    std::iota(unresolved_.begin(), unresolved_.end(), NodeId{0});
+    for (NodeId id = 0; id < graph.nodes.size(); ++id) clear_unrelated_waits(id);
+    while (sweep(Effort::cheap) || sweep(Effort::dry_runs)) {
     }
   }
 
   [[nodiscard]] bool is_blocked(LinkId id) const {
     const Link& link = graph_.links[id];
     const bool is_in_queue = link.is<WaitLink>() && grants(link.to);
-    return !link.is_met && !link.may_end && !is_clear_[id] && (is_in_queue || !is_free_[link.to]);
+    return !link.is_met && !link.may_end && !is_clear_[id] && (is_in_queue || !can_progress_[link.to]);
   }
 
  private:
-  enum class Effort { cheap, ask_plugins };
+  enum class Effort { cheap, dry_runs };
 
   [[nodiscard]] bool grants(NodeId id) const {
     const auto* kind = graph_.nodes[id].kind();
@@ -45,8 +45,8 @@ class Reduction {
     return found;
   }
 
-  /// Clears the waits that no holder is to blame for. A worker that asks for more of what it holds may have threads.
-  void clear_certain(NodeId id) {
+  /// Clears the waits that no holder causes. A worker that requests more of what it holds may do so in another thread.
+  void clear_unrelated_waits(NodeId id) {
     if (!grants(id)) return;
     std::vector<NodeId> holders;
     for (const LinkId link : graph_.nodes[id].links) holders.push_back(graph_.links[link].to);
@@ -54,28 +54,29 @@ class Reduction {
     for (const LinkId waits : graph_.nodes[id].queue()) {
       const Link& link = graph_.links[waits];
       const bool asks_for_more = !link.as<WaitLink>().is_nested && std::ranges::binary_search(holders, link.from);
-      is_clear_[waits] = link.position() == 0 || link.claim().has_no_blocker() || asks_for_more;
+      const auto& blockers = link.claim().blockers;
+      is_clear_[waits] = link.position() == 0 || (blockers && blockers->empty()) || asks_for_more;
     }
   }
 
-  /// Returns whether it has found something that can end.
+  /// Visits each unresolved node once. Returns whether it has found a node or link that can end.
   bool sweep(Effort effort) {
     bool has_progress = false;
-    std::erase_if(open_, [&](NodeId id) {
+    std::erase_if(unresolved_, [&](NodeId id) {
       const Node& node = graph_.nodes[id];
-      const auto is_it = [this](LinkId link) { return is_blocked(link); };
+      const auto is_link_blocked = [this](LinkId link) { return is_blocked(link); };
       const auto is_open = [this](LinkId link) { return !graph_.links[link].is_met; };
-      const auto stuck = std::ranges::count_if(node.links, is_it);
-      // A worker needs all of its links. A primitive may change as soon as one of them ends.
-      const bool is_free =
+      const auto stuck = std::ranges::count_if(node.links, is_link_blocked);
+      // A worker continues only if none of its links is blocked. A primitive may change as soon as one link ends.
+      const bool can_progress =
           stuck == 0 || (node.is<PrimitiveNode>() && stuck < std::ranges::count_if(node.links, is_open));
-      if (is_free && !is_free_[id]) is_free_[id] = has_progress = true;
-      if (!grants(id)) return is_free;
+      if (can_progress && !can_progress_[id]) can_progress_[id] = has_progress = true;
+      if (!grants(id)) return can_progress;
       if (stuck == 0) has_progress = clear(blocked(node.queue())) || has_progress;
-      if (stuck != 0 && effort == Effort::ask_plugins) has_progress = serve_past_stuck_holders(id) || has_progress;
+      if (stuck != 0 && effort == Effort::dry_runs) has_progress = serve_past_stuck_holders(id) || has_progress;
       return stuck == 0;
     });
-    std::ranges::reverse(open_);  // chains then shrink fast in both directions
+    std::ranges::reverse(unresolved_);  // so that long chains resolve quickly, whatever the order of their nodes
     return has_progress;
   }
 
@@ -84,31 +85,31 @@ class Reduction {
     return !links.empty();
   }
 
-  /// Lets the plugin serve the queue with what the stuck holders leave. Each claim that it serves is taken to end.
+  /// Clears the waits that the plugin would grant beside the stuck holders. Assumes that those claims end, and repeats.
   bool serve_past_stuck_holders(NodeId id) {
-    constexpr int most_rounds = 100;  // each costs a decision on the whole queue
+    constexpr int max_rounds = 100;  // each costs a decision on the whole queue
     const Node& node = graph_.nodes[id];
     for (int round = 0;; ++round) {
       const std::vector<LinkId> waiting = blocked(node.queue());
       std::vector<LinkId> links = blocked(node.links);
       links.insert(links.end(), waiting.begin(), waiting.end());
-      if (waiting.empty() || std::exchange(asked_with_[id], links.size()) == links.size()) return round > 0;
-      if (!clear(round < most_rounds ? what_if_(id, links) : waiting)) return round > 0;
+      if (waiting.empty() || std::exchange(last_dry_run_size_[id], links.size()) == links.size()) return round > 0;
+      if (!clear(round < max_rounds ? what_if_(id, links) : waiting)) return round > 0;
     }
   }
 
   const Graph& graph_;
   const WhatIf& what_if_;
-  std::vector<bool> is_clear_;                // by link
-  std::vector<bool> is_free_;                 // by node: it can end, or change
-  std::vector<NodeId> open_;                  // the nodes that a sweep still looks at
-  std::map<NodeId, std::size_t> asked_with_;  // the number of links in the last question about a primitive
+  std::vector<bool> is_clear_;                       // by link
+  std::vector<bool> can_progress_;                   // by node: it can end, or change
+  std::vector<NodeId> unresolved_;                   // the nodes that the next sweep visits
+  std::map<NodeId, std::size_t> last_dry_run_size_;  // by primitive: how many links its last dry run had
 };
 
 using Neighbours = std::vector<std::vector<NodeId>>;
 
-/// Appends the unvisited nodes that `start` reaches, each after all that it reaches. Chains may be too long to recurse.
-void walk(const Neighbours& next, NodeId start, std::vector<bool>& visited, std::vector<NodeId>& order) {
+/// Appends the unvisited nodes that `start` reaches, in depth-first post-order. Chains may be too long to recurse.
+void visit_post_order(const Neighbours& next, NodeId start, std::vector<bool>& visited, std::vector<NodeId>& order) {
   if (visited[start]) return;
   visited[start] = true;
   for (std::vector<std::pair<NodeId, std::size_t>> path = {{start, 0}}; !path.empty();) {
@@ -127,11 +128,11 @@ void walk(const Neighbours& next, NodeId start, std::vector<bool>& visited, std:
 
 std::vector<std::vector<NodeId>> find_deadlocks(const Graph& graph, const WhatIf& what_if) {
   const Reduction reduction(graph, what_if);
-  return find_circles(graph, [&reduction](LinkId id) { return reduction.is_blocked(id); });
+  return find_cycles(graph, [&reduction](LinkId id) { return reduction.is_blocked(id); });
 }
 
 /// Kosaraju's algorithm for strongly connected components.
-std::vector<std::vector<NodeId>> find_circles(const Graph& graph, const std::function<bool(LinkId)>& follows) {
+std::vector<std::vector<NodeId>> find_cycles(const Graph& graph, const std::function<bool(LinkId)>& follows) {
   const std::size_t count = graph.nodes.size();
   Neighbours forward(count);
   Neighbours backward(count);
@@ -143,15 +144,15 @@ std::vector<std::vector<NodeId>> find_circles(const Graph& graph, const std::fun
   std::vector<bool> visited(count);
   std::vector<NodeId> order;
   for (NodeId id = 0; id < count; ++id)
-    if (!forward[id].empty()) walk(forward, id, visited, order);
+    if (!forward[id].empty()) visit_post_order(forward, id, visited, order);
   visited.assign(count, false);
-  std::vector<std::vector<NodeId>> circles;
+  std::vector<std::vector<NodeId>> cycles;
   for (auto id = order.rbegin(); id != order.rend(); ++id) {
     std::vector<NodeId> group;
-    walk(backward, *id, visited, group);
-    if (group.size() > 1) circles.push_back(std::move(group));
+    visit_post_order(backward, *id, visited, group);
+    if (group.size() > 1) cycles.push_back(std::move(group));
   }
-  return circles;
+  return cycles;
 }
 
 }  // namespace konductor::kondctl

@@ -7,16 +7,15 @@
 
 namespace konductor::kondctl {
 
-/// Takes the links `held_by` and `waits` of a primitive, and assumes that it had no other claims. Returns those that
-/// would then be granted, refused or revoked. Returns all of them if it cannot tell.
+/// A dry run of a primitive's plugin, which sees only the claims of these hold and wait links. Returns the links whose
+/// claims it would grant, refuse or revoke. Returns all links if the plugin cannot decide.
 using WhatIf = std::function<std::vector<LinkId>(NodeId primitive, const std::vector<LinkId>& links)>;
 
-/// Returns the groups of nodes that wait for each other, whatever all others do. In doubt it assumes that a wait ends.
+/// Returns the groups of nodes that wait for each other, whatever others do. If in doubt, it assumes that a wait ends.
 [[nodiscard]] std::vector<std::vector<NodeId>> find_deadlocks(const Graph& graph, const WhatIf& what_if);
 
-/// Returns the largest groups of nodes in which each reaches each other one by the links that `follows` accepts. Nodes
-/// outside of all circles are left out.
-[[nodiscard]] std::vector<std::vector<NodeId>> find_circles(const Graph& graph,
-                                                            const std::function<bool(LinkId)>& follows);
+/// Returns the strongly connected components with more than one node. It uses only links that `follows` accepts.
+[[nodiscard]] std::vector<std::vector<NodeId>> find_cycles(const Graph& graph,
+                                                           const std::function<bool(LinkId)>& follows);
 
 }  // namespace konductor::kondctl

@@ -1,9 +1,7 @@
-#include "kondctl/why/graph/expired_holders.hpp"
-
+// Finds Pods that still run although their claim has expired, so that a limit no longer counts them.
 #include "core/decision/expired_holder.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
-#include "kondctl/why/graph/primitive_node.hpp"
-#include "kondctl/why/graph/worker_node.hpp"
+#include "kondctl/why/graph/build_steps.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
@@ -26,11 +24,11 @@ bool holds_again(const Graph& graph, const Snapshot& cluster, NodeId primitive, 
   });
 }
 
-/// Returns the running Pods whose expired claims the viewer sees, by their primitives.
+/// Adds the running Pods that have an expired claim and no new one. Returns their nodes by primitive.
 std::map<NodeId, std::set<NodeId>> add_expired_pods(Graph& graph, const Snapshot& cluster) {
   std::map<NodeId, std::set<NodeId>> pods;
-  const auto add = [&](const Source& source, const kube::NamespacedName& name, const ClaimRecord& known) {
-    const core::Claim& claim = known.view.claim;
+  const auto add = [&](const Source& source, const kube::NamespacedName& name, const ClaimRecord& record) {
+    const core::Claim& claim = record.view.claim;
     if (!core::has_expired_by_default(claim, *source.kind, core::ClaimLifetime::unspecified)) return;
     const ObjectRef ref{pod_type, name.ns, claim.spec.pod_name};
     const auto* pod = std::get_if<PodFacts>(cluster.facts_of(ref));
@@ -45,17 +43,18 @@ std::map<NodeId, std::set<NodeId>> add_expired_pods(Graph& graph, const Snapshot
   return pods;
 }
 
-/// The condition decides. A viewer who may not read the primitive still learns of the Pods that it sees.
+/// The primitive's condition HolderExpired decides. If the user may not read the primitive, the visible Pods decide.
 std::optional<Cause> cause_of_expiry(const Graph& graph, const Snapshot& cluster, NodeId id,
                                      const std::set<NodeId>& pods) {
   const Node& node = graph.nodes[id];
   if (const auto* stored = cluster.primitive_at(node)) {
-    const auto* said = condition_with(*stored->primitive.object, core::holder_expired, "True");
-    if (said == nullptr) return std::nullopt;
-    Cause cause{core::holder_expired, graph.subject(id) + after_colon(kube::text_at(*said, "message"))};
+    const auto* condition = condition_with(*stored->primitive.object, core::holder_expired, "True");
+    if (condition == nullptr) return std::nullopt;
+    Cause cause{core::holder_expired, graph.subject(id) + after_colon(kube::text_at(*condition, "message"))};
     if (stored->primitive.lifetime != core::ClaimLifetime::pod)
-      cause.cures.push_back(fix("Prevent it for other Pods", kubectl_command("patch", node.resource()) +
-                                                                 R"( --type merge -p '{"spec":{"lifetime":"Pod"}}')"));
+      cause.fixes.push_back(
+          safe_fix("Prevent it for other Pods",
+                   kubectl_command("patch", node.resource()) + R"( --type merge -p '{"spec":{"lifetime":"Pod"}}')"));
     return cause;
   }
   if (pods.empty()) return std::nullopt;
@@ -73,17 +72,18 @@ void add_expired_holders(Graph& graph, const Snapshot& cluster) {
   auto pods = add_expired_pods(graph, cluster);
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     if (!graph.nodes[id].is<PrimitiveNode>()) continue;
-    const std::set<NodeId>& own = pods[id];
-    auto cause = cause_of_expiry(graph, cluster, id, own);
+    const std::set<NodeId>& expired_pods = pods[id];
+    auto cause = cause_of_expiry(graph, cluster, id, expired_pods);
     if (!cause) continue;
-    // The work of a holder that reports its outcome may be half done.
-    if (own.size() == 1 && !graph.nodes[id].kind()->holders_report)
-      cause->cures.push_back(deletion(graph.nodes[*own.begin()].ref, "If its work does harm, end the Pod"));
-    std::set<NodeId> workers = own;
-    for (const NodeId pod : own) {
+    // Do not suggest ending a holder that reports its outcome: its work may be half done.
+    if (expired_pods.size() == 1 && !graph.nodes[id].kind()->holders_report)
+      cause->fixes.push_back(
+          deletion_fix(graph.nodes[*expired_pods.begin()].ref, "If its work does harm, end the Pod"));
+    std::set<NodeId> workers = expired_pods;
+    for (const NodeId pod : expired_pods) {
       const auto* facts = cluster.pod_at(graph.nodes[pod]);
-      if (facts != nullptr && facts->owner && graph.ids.contains(id_of(facts->owner->ref)))
-        workers.insert(graph.ids.at(id_of(facts->owner->ref)));
+      if (const auto owner = facts != nullptr && facts->owner ? graph.find(facts->owner->ref) : std::nullopt)
+        workers.insert(*owner);
     }
     std::vector<NodeId> nodes = {id};
     nodes.insert(nodes.end(), workers.begin(), workers.end());

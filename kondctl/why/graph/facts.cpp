@@ -34,7 +34,7 @@ std::optional<Incarnation> workload_of(const json& claim, const Catalogue& catal
   const std::string type =
       written.empty()
           ? jobs::default_types().front().singular
-          : type_word(written.substr(0, dot), dot == std::string::npos ? "" : written.substr(dot + 1), catalogue);
+          : type_name_of(written.substr(0, dot), dot == std::string::npos ? "" : written.substr(dot + 1), catalogue);
   return Incarnation{{type, text_at(claim, "metadata.namespace"), name}, uid};
 }
 
@@ -52,19 +52,12 @@ WaitingNote parse_waiting_note(std::string_view text, const jobs::Requirements& 
 }
 
 std::string failure_of(const json& workload, const jobs::Workload& job, const WaitingNote& note) {
-  // The controller of a cancelled run does not know why it was cancelled.
+  // The workload's own controller does not know why Konductor cancelled it.
   if (job.is_cancelled && note.reason == jobs::wait_timed_out) return note.text;
   const json* failed = kube::condition_of(workload, "Failed");
   if (failed == nullptr) failed = kube::condition_of(workload, "Succeeded");
   if (failed == nullptr) return text_at(workload, "status.message");
   return text_at(*failed, text_at(*failed, "message").empty() ? "reason" : "message");
-}
-
-/// The graph asks the kind again, and then shows an error.
-std::vector<core::DependencyStatus> stated_dependencies(const core::KindDeclaration& kind,
-                                                        const core::Primitive& primitive) {
-  auto facts = core::describe(kind, primitive, {});
-  return facts ? std::move(facts->dependencies) : std::vector<core::DependencyStatus>{};
 }
 
 void read_running_job(const json& job, WorkloadFacts& facts) {
@@ -77,7 +70,7 @@ void read_running_job(const json& job, WorkloadFacts& facts) {
   for (const json& container : *containers) facts.containers.push_back(text_at(container, "name"));
 }
 
-/// Each type of workloads has its Pod templates at another path.
+/// Searches the whole spec, because each workload type has its Pod templates at a different path.
 std::string priority_class_in(const json& workload) {
   std::vector<const json*> parts;
   if (const json* spec = kube::find_field(workload, "spec")) parts.push_back(spec);
@@ -93,7 +86,7 @@ std::string priority_class_in(const json& workload) {
 }
 
 /// Reads a number of Pods, or a percentage of `all`, which it rounds down.
-std::int64_t pods_at(const json& object, std::string_view path, std::int64_t all) {
+std::int64_t pod_count_at(const json& object, std::string_view path, std::int64_t all) {
   if (const auto number = kube::integer_at(object, path)) return *number;
   const std::string_view text = text_at(object, path);
   return std::clamp<std::int64_t>(jobs::parse_integer(text.substr(0, text.find('%'))).value_or(0), 0, 100) * all / 100;
@@ -101,14 +94,14 @@ std::int64_t pods_at(const json& object, std::string_view path, std::int64_t all
 
 }  // namespace
 
-std::string type_word(const std::string& kind, const std::string& group, const Catalogue& catalogue) {
-  const std::string word = kube::in_lower_case(kind);
-  const std::string full = group.empty() ? word : word + "." + group;
+std::string type_name_of(const std::string& kind, const std::string& group, const Catalogue& catalogue) {
+  const std::string short_name = kube::in_lower_case(kind);
+  const std::string full = group.empty() ? short_name : short_name + "." + group;
   if (const auto* primitive = kind_named(catalogue.kinds, full)) return primitive->display_name();
   if (const auto* type = jobs::find_workload_type(full, catalogue.types)) return type->singular;
-  const bool is_taken =
-      kind_named(catalogue.kinds, word) != nullptr || jobs::find_workload_type(word, catalogue.types) != nullptr;
-  return is_taken ? full : builtin_type(word).value_or(word);
+  const bool is_taken = kind_named(catalogue.kinds, short_name) != nullptr ||
+                        jobs::find_workload_type(short_name, catalogue.types) != nullptr;
+  return is_taken ? full : builtin_type(short_name).value_or(short_name);
 }
 
 std::optional<Incarnation> controller_of(const json& object, const Catalogue& catalogue) {
@@ -122,7 +115,7 @@ std::optional<Incarnation> controller_of(const json& object, const Catalogue& ca
     return Incarnation{{deployment_type, meta->ns, owner->name.substr(0, owner->name.size() - suffix.size())}, {}};
   const std::size_t slash = owner->api_version.find('/');
   const std::string group = slash == std::string::npos ? "" : owner->api_version.substr(0, slash);
-  return Incarnation{{type_word(owner->kind, group, catalogue), meta->ns, owner->name}, owner->uid};
+  return Incarnation{{type_name_of(owner->kind, group, catalogue), meta->ns, owner->name}, owner->uid};
 }
 
 std::vector<std::string> creators_of(const json& pod, const Catalogue& catalogue) {
@@ -149,9 +142,9 @@ DeploymentFacts read_deployment(const json& object) {
   facts.is_rolling = replaces && !recreates;
   facts.is_changing = (replaces && recreates) || number("status.observedGeneration") < number("metadata.generation");
   facts.replicas = number("spec.replicas");
-  facts.max_unavailable = pods_at(object, "spec.strategy.rollingUpdate.maxUnavailable", facts.replicas);
+  facts.max_unavailable = pod_count_at(object, "spec.strategy.rollingUpdate.maxUnavailable", facts.replicas);
   // Kubernetes rounds maxSurge up. If both are 0, it lets one Pod be unavailable.
-  if (facts.max_unavailable == 0 && pods_at(object, "spec.strategy.rollingUpdate.maxSurge", 100) == 0)
+  if (facts.max_unavailable == 0 && pod_count_at(object, "spec.strategy.rollingUpdate.maxSurge", 100) == 0)
     facts.max_unavailable = 1;
   const json* failure = kube::condition_of(object, "ReplicaFailure");
   if (failure != nullptr && text_at(*failure, "reason") == "FailedCreate")
@@ -171,8 +164,10 @@ RefusalFacts read_refusal(const json& event) {
 std::optional<PrimitiveFacts> read_primitive(std::shared_ptr<const json> object, const core::KindDeclaration& kind) {
   auto primitive = core::parse_primitive(std::move(object));
   if (!primitive) return std::nullopt;
-  auto dependencies = stated_dependencies(kind, *primitive);
-  return PrimitiveFacts{std::move(*primitive), std::move(dependencies)};
+  // If the plugin fails here, it fails again while the graph is built, which then shows the error.
+  auto described = core::describe(kind, *primitive, {});
+  if (!described) return PrimitiveFacts{std::move(*primitive), {}};
+  return PrimitiveFacts{std::move(*primitive), std::move(described->dependencies)};
 }
 
 std::optional<ClaimRecord> read_claim(const json& object, const core::KindDeclaration& kind,
@@ -190,9 +185,9 @@ std::optional<WorkloadFacts> read_workload(const json& object, const jobs::Workl
   if (!job) return std::nullopt;
   if (type.is_pod()) jobs::hide_later_gates(*job);
   auto needs = jobs::requirements_of(*job, catalogue.kinds);
-  // Other tools keep whole manifests in annotations, and the inventory has every workload that exists.
-  std::erase_if(job->annotations, [](const auto& one) {
-    return !one.first.starts_with(jobs::prefix) && one.first != jobs::admission_annotation;
+  // Save memory: other tools keep whole manifests in annotations, and the inventory has every workload.
+  std::erase_if(job->annotations, [](const auto& annotation) {
+    return !annotation.first.starts_with(jobs::prefix) && annotation.first != jobs::admission_annotation;
   });
   WaitingNote note = parse_waiting_note(job->annotation(jobs::waiting_annotation), needs);
   std::string failure = job->finished && !job->succeeded ? failure_of(object, *job, note) : std::string{};

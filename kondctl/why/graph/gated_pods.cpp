@@ -1,8 +1,7 @@
-#include "kondctl/why/graph/gated_pods.hpp"
-
+// Pods that wait behind a scheduling gate of Konductor, or hold a claim through one. `konductor pods` manages them.
 #include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/pod.hpp"
-#include "kondctl/why/graph/worker_node.hpp"
+#include "kondctl/why/graph/build_steps.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -14,19 +13,19 @@
 namespace konductor::kondctl {
 namespace {
 
-// How long a Pod may take after its scheduling gates were opened, before that is a cause.
+// How long a Pod may take after its scheduling gates were removed: until a container runs, and until it is ready.
 constexpr std::chrono::minutes usual_creation{1};
 constexpr std::chrono::minutes usual_start{5};
 
 bool sees_all_claims(const Snapshot& cluster, const std::string& ns) {
   const Catalogue& catalogue = cluster.inventory.catalogue();
   return catalogue.missing.empty() && std::ranges::all_of(catalogue.kinds, [&](const core::KindDeclaration& kind) {
-           return kind.mode != core::Mode::granted ||
-                  cluster.inventory.listing_of(Source::Content::claims, kind.claim_resource(), ns) != nullptr;
+           return kind.mode != core::Mode::granted || cluster.sees_claims(kind, ns);
          });
 }
 
-void judge_opened_pod(Graph& graph, Link& held, const PodFacts& pod, const OpenedPod& opened) {
+/// `held` is the claim that a Pod keeps after its scheduling gates were removed. Reports a Pod that is slow to start.
+void evaluate_opened_pod(Graph& graph, Link& held, const PodFacts& pod, const OpenedPod& opened) {
   Node& node = graph.nodes[held.to];
   const bool is_pending = pod.phase == "Pending";
   if (is_pending) held.message = "pending";
@@ -46,14 +45,14 @@ void judge_opened_pod(Graph& graph, Link& held, const PodFacts& pod, const Opene
   held.cause =
       Cause{"HolderNotReady",
             fmt::format("{} is not ready, and holds {} until it is", graph.label(held.to), graph.subject(held.from)),
-            {fix("Give it a deadline, also in its template",
-                 fmt::format("{} {}={}m", kubectl_command("annotate", node.ref), jobs::ready_timeout_annotation,
-                             usual_start.count()))},
+            {safe_fix("Give it a deadline, also in its template",
+                      fmt::format("{} {}={}m", kubectl_command("annotate", node.ref), jobs::ready_timeout_annotation,
+                                  usual_start.count()))},
             node.cause ? kube::WallTime{} : opened.since + usual_start};
 }
 
-/// Returns a text that is the same for Pods with the same explanation.
-std::string likeness_of(const Graph& graph, NodeId id, const WorkloadFacts& facts) {
+/// Returns a string that is equal for Pods that wait for the same things for the same reasons.
+std::string wait_signature(const Graph& graph, NodeId id, const WorkloadFacts& facts) {
   const Node& pod = graph.nodes[id];
   std::string text =
       fmt::format("{} {} {}", pod.cause ? pod.cause->reason : "", pod.is_deadlocked, facts.needs.event.message);
@@ -69,7 +68,7 @@ std::string likeness_of(const Graph& graph, NodeId id, const WorkloadFacts& fact
   return text;
 }
 
-std::size_t best_place_of(const Graph& graph, NodeId id) {
+std::size_t best_position_of(const Graph& graph, NodeId id) {
   std::size_t best = std::numeric_limits<std::size_t>::max();
   for (const LinkId link : graph.nodes[id].links)
     if (graph.links[link].position() != 0) best = std::min(best, graph.links[link].position());
@@ -83,22 +82,22 @@ void add_gated_pod(Graph& graph, const Snapshot& cluster, const WorkloadFacts& f
   add_worker(graph, cluster, {{pod_type, name.ns, name.name}, {}});
   add_waits(graph, cluster, facts, firsts);
   for (const jobs::Requirement& need : facts.needs.all) {
-    const auto own = graph.ids.find(id_of({need.kind->display_name(), name.ns, need.primitive}));
-    if (!need.is_own() || own == graph.ids.end()) continue;
-    if (auto& cause = graph.nodes[own->second].cause; cause && cause->reason == failed_reason)
-      cause->cures = {hint("Repeat the work that has failed. The Pod goes on by itself when that succeeds")};
+    const auto own = graph.find({need.kind->display_name(), name.ns, need.primitive});
+    if (!need.is_own() || !own) continue;
+    if (auto& cause = graph.nodes[*own].cause; cause && cause->reason == failed_reason)
+      cause->fixes = {hint("Repeat the work that has failed. The Pod goes on by itself when that succeeds")};
   }
 }
 
-void judge_gate_holders(Graph& graph, const Snapshot& cluster) {
-  std::map<NodeId, kube::WallTime> last_grants;  // of the Pods that are still gated
+void evaluate_gate_holders(Graph& graph, const Snapshot& cluster) {
+  std::map<NodeId, kube::WallTime> last_grants;  // by Pod, for Pods that are still gated
   for (Link& held : graph.links) {
     if (!held.is<HoldLink>() || !held.claim().is_of_gate) continue;
     const PodFacts* pod = cluster.pod_at(graph.nodes[held.to]);
     if (pod == nullptr) continue;
     if (pod->gated) last_grants[held.to] = std::max(last_grants[held.to], held.since.value_or(cluster.now));
     if (!pod->opened) continue;
-    judge_opened_pod(graph, held, *pod, *pod->opened);
+    evaluate_opened_pod(graph, held, *pod, *pod->opened);
     for (const LinkId waits : graph.open_links<WaitLink>(held.to))
       if (graph.links[waits].to == held.from) graph.links[waits].as<WaitLink>().is_nested = true;
   }
@@ -108,13 +107,13 @@ void judge_gate_holders(Graph& graph, const Snapshot& cluster) {
         Cause{"NoPodsController",
               fmt::format("{} has all that it needs, but `konductor pods` has not started it", graph.label(id)),
               {},
-              granted + usual_silence};
+              granted + reply_grace};
   }
 }
 
-void judge_uncounted_pods(Graph& graph, const Snapshot& cluster) {
+void find_uncounted_pods(Graph& graph, const Snapshot& cluster) {
   std::map<NodeId, std::ptrdiff_t> held;
-  std::map<NodeId, NodeId> skipped;  // a primitive in whose queue the Pod still is
+  std::map<NodeId, NodeId> skipped;  // by Pod: a primitive in whose queue the Pod's claim still waits
   for (const Link& link : graph.links) {
     if (link.claim().is_of_gate && link.is<HoldLink>()) ++held[link.to];
     if (link.claim().is_of_gate && link.position() != 0) skipped[link.from] = link.to;
@@ -132,18 +131,19 @@ void judge_uncounted_pods(Graph& graph, const Snapshot& cluster) {
                                 : fmt::format("{} has not waited, because somebody has removed its scheduling gates. "
                                               "{} counts it only from its turn on",
                                               graph.label(id), graph.subject(skipped.at(id))),
-                       {deletion(node.ref, "If that does harm, end it")}};
+                       {deletion_fix(node.ref, "If that does harm, end it")}};
   }
 }
 
-void mark_repeats(Graph& graph, const Snapshot& cluster) {
-  std::map<std::pair<NodeId, std::string>, std::vector<NodeId>> groups;  // by owner and likeness
+void mark_duplicates(Graph& graph, const Snapshot& cluster) {
+  std::map<std::pair<NodeId, std::string>, std::vector<NodeId>> groups;  // by owner and wait_signature()
   for (const Link& link : graph.links) {
     const PodFacts* pod = link.is<ChildLink>() ? cluster.pod_at(graph.nodes[link.to]) : nullptr;
-    if (pod != nullptr && pod->gated) groups[{link.from, likeness_of(graph, link.to, *pod->gated)}].push_back(link.to);
+    if (pod != nullptr && pod->gated)
+      groups[{link.from, wait_signature(graph, link.to, *pod->gated)}].push_back(link.to);
   }
-  const auto rank = [&graph](NodeId id) { return std::pair(best_place_of(graph, id), graph.nodes[id].since); };
-  for (const auto& [likeness, group] : groups) {
+  const auto rank = [&graph](NodeId id) { return std::pair(best_position_of(graph, id), graph.nodes[id].since); };
+  for (const auto& [signature, group] : groups) {
     const NodeId first = std::ranges::min(group, {}, rank);
     for (const NodeId id : group) graph.nodes[id].as<WorkerNode>().is_duplicate = id != first;
     graph.nodes[first].as<WorkerNode>().duplicates = group.size() - 1;

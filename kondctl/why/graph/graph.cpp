@@ -21,11 +21,11 @@ bool names_only_holders(const Graph& graph, const Link& link) {
 }  // namespace
 
 std::string label_in(const std::string& home, const ObjectRef& ref) {
-  constexpr std::size_t longest = 330;  // a type, a namespace and the longest name
-  const bool is_near = ref.ns == home || ref.ns.empty();
-  const std::string path = (is_near ? "" : "/" + ref.ns) + (ref.name.empty() ? "" : "/" + ref.name);
+  constexpr std::size_t max_length = 330;  // fits a type, a namespace and the longest name
+  const bool is_local = ref.ns == home || ref.ns.empty();
+  const std::string path = (is_local ? "" : "/" + ref.ns) + (ref.name.empty() ? "" : "/" + ref.name);
   const bool is_unstored = ref.name.empty() && !ref.ns.empty();
-  return kube::one_line(ref.type + (is_unstored ? " (not stored)" : path), longest);
+  return kube::one_line(ref.type + (is_unstored ? " (not stored)" : path), max_length);
 }
 
 const LinkClaim& Link::claim() const {
@@ -70,6 +70,11 @@ LinkId Graph::connect(Link link) {
     from.since = std::min(*link.since, from.since.value_or(kube::WallTime::max()));
   links.push_back(std::move(link));
   return id;
+}
+
+std::optional<NodeId> Graph::find(const ObjectRef& ref) const {
+  const auto found = ids.find(id_of(ref));
+  return found == ids.end() ? std::nullopt : std::optional(found->second);
 }
 
 std::optional<LinkId> Graph::link_between(NodeId from, NodeId to) const {
@@ -126,29 +131,31 @@ std::string Graph::position_text(const Link& link) const {
 }
 
 std::string Graph::why_unmet(const Link& link) const {
-  constexpr std::size_t most_named = 2;
+  constexpr std::size_t max_named = 2;
   const Node& primitive = nodes[link.to];
   if (!link.message.empty() && primitive.presence != Node::Presence::missing) return link.message;
-  const std::vector<LinkId> lacked = open_links<DependencyLink>(link.to);
+  const std::vector<LinkId> unmet = open_links<DependencyLink>(link.to);
   std::vector<std::string> named;
-  for (std::size_t i = 0; i < std::min(lacked.size(), most_named); ++i)
-    named.push_back(label_in(primitive.ref.ns, nodes[links[lacked[i]].to].ref));
-  return primitive.state + (named.empty() ? "" : ", waits for " + in_prose(std::move(named), lacked.size()));
+  for (std::size_t i = 0; i < std::min(unmet.size(), max_named); ++i)
+    named.push_back(label_in(primitive.ref.ns, nodes[links[unmet[i]].to].ref));
+  return primitive.state + (named.empty() ? "" : ", waits for " + join_with_and(std::move(named), unmet.size()));
 }
 
 std::string id_of(const ObjectRef& ref) {
   return ref.type + "/" + ref.ns + "/" + ref.name;
 }
 
-std::optional<std::string> builtin_type(const std::string& word) {
-  constexpr std::array<std::pair<std::string_view, std::string_view>, 6> types{{{pod_type, "po"},
-                                                                                {"deployment", "deploy"},
-                                                                                {"statefulset", "sts"},
-                                                                                {"daemonset", "ds"},
-                                                                                {"replicaset", "rs"},
-                                                                                {"cronjob", "cj"}}};
-  const std::string name = word.substr(0, word.find('.'));
-  const std::string group = word.substr(name.size());
+std::optional<std::string> builtin_type(const std::string& type_name) {
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 6> types{{
+      {pod_type, "po"},
+      {"deployment", "deploy"},
+      {"statefulset", "sts"},
+      {"daemonset", "ds"},
+      {"replicaset", "rs"},
+      {"cronjob", "cj"},
+  }};
+  const std::string name = type_name.substr(0, type_name.find('.'));
+  const std::string group = type_name.substr(name.size());
   if (group.size() > 1 && !group.ends_with(".apps") && !group.ends_with(".batch")) return std::nullopt;
   for (const auto& [singular, short_name] : types)
     if (name == singular || name == short_name || name == std::string(singular) + "s") return std::string(singular);

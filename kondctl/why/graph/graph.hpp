@@ -61,6 +61,7 @@ struct Graph {
   /// Adds the link. Invalidates references to links.
   LinkId connect(Link link);
 
+  [[nodiscard]] std::optional<NodeId> find(const ObjectRef& ref) const;
   [[nodiscard]] std::string label(const ObjectRef& ref) const { return label_in(home, ref); }
   [[nodiscard]] std::string label(NodeId node) const { return label(nodes[node].ref); }
   [[nodiscard]] std::string subject(NodeId node) const { return subject_in(home, nodes[node]); }

@@ -10,27 +10,27 @@
 
 namespace konductor::kondctl {
 
-/// The Lease of a leader election.
+/// The parsed coordination.k8s.io Lease of a leader election.
 struct Election {
   kube::WallTime renewed{};
-  kube::WallTime ends{};     // its holder leads until then; the epoch if it has none
-  bool is_restored = false;  // its program has stopped, because etcd was restored
+  kube::WallTime ends{};     // the holder leads until then; the epoch if there is no holder
+  bool is_restored = false;  // the program has stopped, because etcd was restored from a backup
 };
 [[nodiscard]] Election parse_election(const nlohmann::json& lease);
 
-/// Whether a program has a leader.
+/// Whether the operator, `konductor jobs` or `konductor pods` has a leader.
 struct Leadership {
   enum class State { leads, vacant, unknown };
   State state = State::unknown;
-  std::string why = {};  // for people; empty if it leads
+  std::string why = {};  // a message for the user; empty if there is a leader
   bool operator==(const Leadership&) const = default;
 };
 
-/// `election` was current at `seen`. Its error is Errc::not_found if the Lease does not exist.
+/// `election` was up to date at the time `seen`. Its error is Errc::not_found if the Lease does not exist.
 [[nodiscard]] Leadership evaluate_leadership(const kube::NamespacedName& lease, const Result<Election>& election,
                                              kube::WallTime seen);
 
-/// Returns what `status` says about the operator, or an empty text if one leads.
+/// Returns the warning that `status` prints, or an empty string if the operator has a leader.
 [[nodiscard]] std::string operator_leader_warning(const Leadership& leadership);
 
 }  // namespace konductor::kondctl

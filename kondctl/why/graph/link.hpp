@@ -15,12 +15,10 @@ struct LinkClaim {
   std::int64_t units = 1;
   std::string key = {};     // the kind's identity_field and its value, as "key eu"; may be empty
   bool is_of_gate = false;  // `konductor pods` created the claim for a Pod's scheduling gate
-  /// The claims that the plugin names as being in the way. Absent if it names none: then all holders count.
-  /// Empty if it says that no claim is in the way. A reserved grant can have blockers too.
+  /// The claims that are in the way, according to the plugin. Absent if the plugin does not say: then all holders
+  /// count.
   std::optional<std::vector<LinkId>> blockers = {};
   std::shared_ptr<const core::Claim> stored = {};  // null unless its primitive has PrimitiveNode::stored
-
-  [[nodiscard]] bool has_no_blocker() const { return blockers && blockers->empty(); }
 };
 
 /// From a worker to the primitive that it waits for.

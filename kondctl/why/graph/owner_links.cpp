@@ -1,6 +1,5 @@
-#include "kondctl/why/graph/owner_links.hpp"
-
-#include "kondctl/why/graph/worker_node.hpp"
+// Links Pods and workloads to their controllers, so that a chain continues from a Job to its Pods.
+#include "kondctl/why/graph/build_steps.hpp"
 
 #include <algorithm>
 #include <deque>
@@ -10,43 +9,40 @@
 namespace konductor::kondctl {
 namespace {
 
-/// A Pod that does not run matters if its kondctl fails, or if the graph has its owner. A Pod that has ended matters
-/// only while no other has taken its place. Returns the nodes of those that no longer matter.
-std::set<NodeId> add_troubled_pods(Graph& graph, const Snapshot& cluster) {
-  std::set<std::string> have_a_pod;
-  std::set<NodeId> history;
+/// Adds each Pod with a problem if its kondctl has failed, or if the graph has its owner. Returns the nodes of obsolete
+/// Pods: they have ended, and their owner has another Pod or has succeeded.
+std::set<NodeId> add_pods_with_problems(Graph& graph, const Snapshot& cluster) {
+  std::set<std::string> owners_with_pod;
+  std::set<NodeId> obsolete;
   cluster.each_pod([&](const auto&, const PodFacts& facts) {
-    if (facts.owner && !facts.has_ended()) have_a_pod.insert(id_of(facts.owner->ref));
+    if (facts.owner && !facts.has_ended()) owners_with_pod.insert(id_of(facts.owner->ref));
   });
   cluster.each_pod([&](const kube::NamespacedName& name, const PodFacts& facts) {
-    if (!facts.trouble) return;
-    const Incarnation who{{pod_type, name.ns, name.name}, {}};
-    const std::string owner = facts.owner ? id_of(facts.owner->ref) : std::string{};
-    const auto owner_node = graph.ids.find(owner);
-    const bool has_owner = owner_node != graph.ids.end();
-    const bool is_history =
-        facts.has_ended() && (have_a_pod.contains(owner) || (has_owner && graph.nodes[owner_node->second].is_done));
-    if (!is_history && (facts.client_has_failed || has_owner)) add_worker(graph, cluster, who);
-    if (const auto node = graph.ids.find(id_of(who.ref)); is_history && node != graph.ids.end())
-      history.insert(node->second);
+    if (!facts.problem) return;
+    const Incarnation pod_ref{{pod_type, name.ns, name.name}, {}};
+    const auto owner = facts.owner ? graph.find(facts.owner->ref) : std::nullopt;
+    const bool has_successor = facts.owner && owners_with_pod.contains(id_of(facts.owner->ref));
+    const bool is_obsolete = facts.has_ended() && (has_successor || (owner && graph.nodes[*owner].is_done));
+    if (!is_obsolete && (facts.kondctl_has_failed || owner)) add_worker(graph, cluster, pod_ref);
+    if (const auto node = graph.find(pod_ref.ref); is_obsolete && node) obsolete.insert(*node);
   });
-  return history;
+  return obsolete;
 }
 
-/// The claim of a deleted workload lasts as long as its Pods do. After `kubectl delete --cascade=orphan` they go on.
+/// Adds the Pods of deleted workloads, as after `kubectl delete --cascade=orphan`. The claims last until they end.
 void add_orphans(Graph& graph, const Snapshot& cluster) {
-  std::unordered_map<std::string, NodeId> deleted;  // holders, by both results that creators_of can have for them
+  std::unordered_map<std::string, NodeId> deleted;  // holders, by UID and by id_of(), to match creators_of()
   for (LinkId id = 0; id < graph.links.size(); ++id) {
     const Link& link = graph.links[id];
     if (!link.is<HoldLink>() || graph.nodes[link.to].presence != Node::Presence::missing) continue;
-    const auto* known = cluster.claim_at(graph, id);
-    if (known == nullptr || !known->workload) continue;
-    deleted.emplace(known->workload->uid, link.to);
-    deleted.emplace(id_of(known->workload->ref), link.to);
+    const auto* record = cluster.claim_at(graph, id);
+    if (record == nullptr || !record->workload) continue;
+    deleted.emplace(record->workload->uid, link.to);
+    deleted.emplace(id_of(record->workload->ref), link.to);
   }
   if (deleted.empty()) return;
   cluster.each_pod([&](const kube::NamespacedName& name, const PodFacts& facts) {
-    const auto creator = std::ranges::find_if(facts.orphan_of, [&](const auto& one) { return deleted.contains(one); });
+    const auto creator = std::ranges::find_if(facts.orphan_of, [&](const auto& key) { return deleted.contains(key); });
     if (creator == facts.orphan_of.end() || facts.has_ended()) return;
     const NodeId holder = deleted.at(*creator);
     const NodeId id = add_worker(graph, cluster, {{pod_type, name.ns, name.name}, {}});
@@ -56,7 +52,7 @@ void add_orphans(Graph& graph, const Snapshot& cluster) {
       pod.cause = Cause{"Orphaned",
                         fmt::format("{} was deleted, but it keeps its claims until {} has ended", graph.label(holder),
                                     graph.label(id)),
-                        {deletion(pod.ref, "If the queue cannot wait, end the Pod")}};
+                        {deletion_fix(pod.ref, "If the queue cannot wait, end the Pod")}};
     graph.connect({.from = holder, .to = id, .type = ChildLink{}, .since = pod.since});
   });
 }
@@ -71,17 +67,17 @@ std::optional<Incarnation> owner_of(const Snapshot& cluster, const Node& node) {
 }  // namespace
 
 void add_owners(Graph& graph, const Snapshot& cluster, Workers workers) {
-  std::set<NodeId> done = add_troubled_pods(graph, cluster);
+  std::set<NodeId> done = add_pods_with_problems(graph, cluster);
   add_orphans(graph, cluster);
   std::deque<NodeId> next;
   for (NodeId id = 0; id < graph.nodes.size(); ++id)
     if (graph.waits(id) || (graph.nodes[id].cause && graph.nodes[id].ref.type == pod_type)) next.push_back(id);
   for (; !next.empty(); next.pop_front()) {
-    const NodeId part = next.front();
-    const auto owned = done.insert(part).second ? owner_of(cluster, graph.nodes[part]) : std::nullopt;
-    if (!owned) continue;
-    const NodeId owner = add_worker(graph, cluster, *owned);
-    graph.connect({.from = owner, .to = part, .type = ChildLink{}, .since = graph.nodes[part].since});
+    const NodeId child = next.front();
+    const auto parent = done.insert(child).second ? owner_of(cluster, graph.nodes[child]) : std::nullopt;
+    if (!parent) continue;
+    const NodeId owner = add_worker(graph, cluster, *parent);
+    graph.connect({.from = owner, .to = child, .type = ChildLink{}, .since = graph.nodes[child].since});
     next.push_back(owner);
   }
   if (workers != Workers::all) return;

@@ -30,96 +30,97 @@ const json& list_at(const json& object, std::string_view path) {
   return list != nullptr && list->is_array() ? *list : none;
 }
 
-/// Returns the arguments if the container's command is kondctl itself. Its image has kondctl as the entry point.
+/// Returns the arguments if the container runs kondctl directly: as its command, or as its image's entry point.
 std::optional<std::vector<std::string>> kondctl_arguments(const json& container) {
-  std::vector<std::string> words;
+  std::vector<std::string> arguments;
   for (const char* list : {"command", "args"})
-    for (const json& word : list_at(container, list)) words.push_back(text_at(word, ""));
+    for (const json& argument : list_at(container, list)) arguments.push_back(text_at(argument, ""));
   const bool has_command = !list_at(container, "command").empty();
-  const std::string& path = has_command ? words.front() : text_at(container, "image");
+  const std::string& path = has_command ? arguments.front() : text_at(container, "image");
   const std::string file = path.substr(path.rfind('/') + 1);
   if (file.substr(0, file.find_first_of(":@")) != "kondctl") return std::nullopt;
-  if (has_command) words.erase(words.begin());
-  return words;
+  if (has_command) arguments.erase(arguments.begin());
+  return arguments;
 }
 
 bool mentions_kondctl(const json& container) {
-  const auto has_it = [](const json& word) { return text_at(word, "").find("kondctl") != std::string::npos; };
-  return std::ranges::any_of(list_at(container, "command"), has_it) ||
-         std::ranges::any_of(list_at(container, "args"), has_it);
+  const auto has_kondctl = [](const json& arg) { return text_at(arg, "").find("kondctl") != std::string::npos; };
+  return std::ranges::any_of(list_at(container, "command"), has_kondctl) ||
+         std::ranges::any_of(list_at(container, "args"), has_kondctl);
 }
 
-bool may_wait(const ActionOptions& typed) {
-  return typed.action == Action::wait_for_phase || typed.action == Action::evaluate || typed.claim.wait;
+bool may_wait(const ActionOptions& options) {
+  return options.action == Action::wait_for_phase || options.action == Action::evaluate || options.claim.wait;
 }
 
 RunningClient client_of(const Invocation& invocation, const json& pod, const json& status) {
-  const ActionOptions& typed = *invocation.if_action();
+  const ActionOptions& options = *invocation.if_action();
   RunningClient client;
   client.container = text_at(status, "name");
   client.since = time_at(status, "state.running.startedAt");
   if (!client.since) client.since = time_at(status, "lastState.terminated.startedAt");
-  client.kind = typed.kind;
-  const std::string& usual = invocation.global.ns.empty() ? text_at(pod, "metadata.namespace") : invocation.global.ns;
-  client.primitive = {typed.name_ns.empty() ? usual : typed.name_ns, typed.name};
-  client.round = typed.claim.round.value_or(0);
-  if (typed.name.empty())
+  client.kind = options.kind;
+  const std::string& default_ns =
+      invocation.global.ns.empty() ? text_at(pod, "metadata.namespace") : invocation.global.ns;
+  client.primitive = {options.name_ns.empty() ? default_ns : options.name_ns, options.name};
+  client.round = options.claim.round.value_or(0);
+  if (options.name.empty())
     client.dependencies =
-        core::dependencies_in_spec(*typed.kind, client.primitive.ns, compose_change(typed.fields)["spec"].dump());
+        core::dependencies_in_spec(*options.kind, client.primitive.ns, compose_change(options.fields)["spec"].dump());
   return client;
 }
 
-std::string about(const json& pod, std::string_view command) {
-  return fmt::format("kubectl {} {} -n {}", command, shell_word(text_at(pod, "metadata.name")),
-                     shell_word(text_at(pod, "metadata.namespace")));
+std::string kubectl_for_pod(const json& pod, std::string_view command) {
+  return fmt::format("kubectl {} {} -n {}", command, shell_quoted(text_at(pod, "metadata.name")),
+                     shell_quoted(text_at(pod, "metadata.namespace")));
 }
 
-Cure log_of(const json& pod, const std::string& container) {
-  return hint("Read its log", fmt::format("{} -c {}", about(pod, "logs"), shell_word(container)));
+Fix read_log_hint(const json& pod, const std::string& container) {
+  return hint("Read its log", fmt::format("{} -c {}", kubectl_for_pod(pod, "logs"), shell_quoted(container)));
 }
 
-/// The exit code of `run` may be that of its command.
+/// Returns a cause if a kondctl container has failed. With `runs_command`, the exit code may be that of the user's
+/// command. The termination message, which may come from any release of kondctl, then tells the two apart.
 std::optional<Cause> failure_of_client(const json& pod, const json& status, bool runs_command) {
   const json* end = kube::find_path(status, "state.terminated");
   if (kube::find_path(status, "state.waiting") != nullptr) end = kube::find_path(status, "lastState.terminated");
   const std::int64_t code = end == nullptr ? 0 : kube::integer_at(*end, "exitCode").value_or(0);
   if (code == 0) return std::nullopt;
-  const std::string& container = text_at(status, "name");
-  const std::string& said = text_at(*end, "message");
+  const std::string& output = text_at(*end, "message");
   const bool is_refused = code == static_cast<int>(ExitCode::refused) &&
-                          (said.empty() ? !runs_command : said.find("forbidden") != std::string::npos);
+                          (output.empty() ? !runs_command : output.find("forbidden") != std::string::npos);
   const std::string meaning = is_refused ? "it was refused, usually because its service account lacks a right" : "";
   return Cause{is_refused ? "Forbidden" : not_running_reason,
-               fmt::format("has a kondctl that exited with {}{}", code, after_colon(said.empty() ? meaning : said)),
-               {log_of(pod, container)}};
+               fmt::format("has a kondctl that exited with {}{}", code, after_colon(output.empty() ? meaning : output)),
+               {read_log_hint(pod, text_at(status, "name"))}};
 }
 
-Cause cannot(const json& pod, std::string_view what, const json& state) {
+Cause cause_from_state(const json& pod, std::string_view what, const json& state) {
   return {
       not_running_reason,
       fmt::format("cannot {}{}{}", what, after_colon(text_at(state, "reason")), after_colon(text_at(state, "message"))),
-      {hint("Read its Events", about(pod, "describe pod"))}};
+      {hint("Read its Events", kubectl_for_pod(pod, "describe pod"))}};
 }
 
 /// `deadline` is the end of the grace period.
 Cause still_terminating(const json& pod, kube::WallTime deadline) {
   constexpr auto usual_delay = std::chrono::seconds{10};
   const std::string& node = text_at(pod, "spec.nodeName");
-  std::vector<Cure> cures = {
+  std::vector<Fix> fixes = {
       hint("A lost node or a finalizer can keep it. Look first",
-           node.empty() ? about(pod, "describe pod") : "kubectl describe node " + shell_word(node))};
+           node.empty() ? kubectl_for_pod(pod, "describe pod") : "kubectl describe node " + shell_quoted(node))};
   if (!node.empty())
-    cures.push_back(
-        ending({pod_type, text_at(pod, "metadata.namespace"), text_at(pod, "metadata.name")},
-               "Only if the node is switched off for good, let Kubernetes end all its Pods",
-               "kubectl taint node " + shell_word(node) + " node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"));
+    fixes.push_back(disruptive_fix(
+        {pod_type, text_at(pod, "metadata.namespace"), text_at(pod, "metadata.name")},
+        "Only if the node is switched off for good, let Kubernetes end all its Pods",
+        "kubectl taint node " + shell_quoted(node) + " node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"));
   return {"PodTerminating",
           fmt::format("is still terminating{}, and its grace period has ended at {}",
                       node.empty() ? "" : " on node " + kube::one_line(node), kube::to_rfc3339(deadline)),
-          std::move(cures), deadline + usual_delay};
+          std::move(fixes), deadline + usual_delay};
 }
 
-/// The kubelet starts a container again unless the restartPolicy says that its end is final.
+/// Records the containers that have ended and that the kubelet will not restart under the Pod's restartPolicy.
 void read_ended_containers(const json& pod, PodFacts& facts) {
   const std::string& policy = text_at(pod, "spec.restartPolicy");
   for (const json& status : list_at(pod, "status.containerStatuses")) {
@@ -141,15 +142,15 @@ void read_scheduling_gates(const json& pod, const Catalogue& catalogue, PodFacts
   if (read->job.suspended || (opened_at.empty() && read->needs.event.warning)) {
     facts.gated = std::make_shared<const WorkloadFacts>(std::move(*read));
   } else if (const auto since = kube::parse_rfc3339(opened_at)) {
-    const jobs::WaitOptions& terms = read->needs.options;
-    facts.opened = OpenedPod{*since, terms.holds_until_ready, terms.ready_timeout.has_value(), read->job.is_ready,
+    const jobs::WaitOptions& options = read->needs.options;
+    facts.opened = OpenedPod{*since, options.holds_until_ready, options.ready_timeout.has_value(), read->job.is_ready,
                              std::ssize(jobs::uids_to_hold(read->job))};
     if (!has_gates) return;
-    facts.trouble =
+    facts.problem =
         Cause{not_running_reason,
               fmt::format("has had its turn, and waits until another controller removes the scheduling gate {}",
                           kube::one_line(jobs::joined(read->job.scheduling_gates, " and "))),
-              {hint("Ask that controller why. The Pod's Events may say it", about(pod, "describe pod"))}};
+              {hint("Ask that controller why. The Pod's Events may say it", kubectl_for_pod(pod, "describe pod"))}};
   }
 }
 
@@ -170,17 +171,16 @@ PodFacts PodReader::read(const json& pod) {
   if (!facts.owner) facts.orphan_of = creators_of(pod, catalogue_);
   if (const auto deadline = time_at(pod, "metadata.deletionTimestamp"); deadline && !facts.has_ended()) {
     facts.is_terminating = true;
-    facts.trouble = still_terminating(pod, *deadline);
+    facts.problem = still_terminating(pod, *deadline);
     return facts;
   }
   read_scheduling_gates(pod, catalogue_, facts);
   if (facts.gated) return facts;
   if (!facts.has_ended()) read_ended_containers(pod, facts);
-  if (const json* scheduled = condition_with(pod, "PodScheduled", "False")) {
-    // The reason SchedulingGated stays until the scheduler has looked at the Pod.
-    if (!facts.opened || text_at(*scheduled, "reason") != "SchedulingGated")
-      facts.trouble = cannot(pod, "be scheduled", *scheduled);
-  }
+  // The reason SchedulingGated remains until the scheduler has seen that the scheduling gates are gone.
+  const json* scheduled = condition_with(pod, "PodScheduled", "False");
+  if (scheduled != nullptr && (!facts.opened || text_at(*scheduled, "reason") != "SchedulingGated"))
+    facts.problem = cause_from_state(pod, "be scheduled", *scheduled);
   for (const auto& [containers, statuses] : {std::pair("spec.initContainers", "status.initContainerStatuses"),
                                              std::pair("spec.containers", "status.containerStatuses")}) {
     for (const json& container : list_at(pod, containers))
@@ -191,39 +191,39 @@ PodFacts PodReader::read(const json& pod) {
 }
 
 void PodReader::read_container(const json& pod, const json& container, const json& status, PodFacts& facts) {
-  if (kube::find_path(status, "state.running") != nullptr) facts.runs_container = true;
+  const bool is_running = kube::find_path(status, "state.running") != nullptr;
+  if (is_running) facts.runs_container = true;
   if (const auto args = kondctl_arguments(container)) {
-    const std::optional<Invocation>& typed = invocation_of(*args);
-    auto failure = failure_of_client(pod, status, typed && typed->if_action()->action == Action::run);
+    const std::optional<Invocation>& parsed = invocation_of(*args);
+    auto failure = failure_of_client(pod, status, parsed && parsed->if_action()->action == Action::run);
     const bool is_restarted = failure && kube::find_path(status, "state.waiting") != nullptr;
-    if (typed && may_wait(*typed->if_action()) && (is_restarted || kube::find_path(status, "state.running") != nullptr))
-      facts.clients.push_back(client_of(*typed, pod, status));
-    if (failure && !facts.trouble) {
-      facts.trouble = std::move(failure);
-      facts.client_has_failed = true;
+    if (parsed && may_wait(*parsed->if_action()) && (is_restarted || is_running))
+      facts.clients.push_back(client_of(*parsed, pod, status));
+    if (failure && !facts.problem) {
+      facts.problem = std::move(failure);
+      facts.kondctl_has_failed = true;
     }
-  } else if (facts.phase == "Pending" && kube::find_path(status, "state.running") != nullptr &&
-             mentions_kondctl(container)) {
+  } else if (facts.phase == "Pending" && is_running && mentions_kondctl(container)) {
     const std::string& name = text_at(status, "name");
-    facts.script = Cause{
-        "NotFollowed",
-        fmt::format("is in its init container {}, and kondctl cannot see what its script waits for", shell_word(name)),
-        {log_of(pod, name)}};
+    facts.script = Cause{"NotFollowed",
+                         fmt::format("is in its init container {}, and kondctl cannot see what its script waits for",
+                                     shell_quoted(name)),
+                         {read_log_hint(pod, name)}};
   }
   const std::string& reason = text_at(status, "state.waiting.reason");
-  if (facts.trouble || reason.empty() || reason == "PodInitializing" || reason == "ContainerCreating") return;
-  facts.trouble =
-      cannot(pod, "run its container " + kube::one_line(text_at(status, "name")), status["state"]["waiting"]);
+  if (facts.problem || reason.empty() || reason == "PodInitializing" || reason == "ContainerCreating") return;
+  facts.problem =
+      cause_from_state(pod, "run its container " + kube::one_line(text_at(status, "name")), status["state"]["waiting"]);
 }
 
 const std::optional<Invocation>& PodReader::invocation_of(const std::vector<std::string>& args) {
-  constexpr std::size_t most_remembered = 1000;
+  constexpr std::size_t max_remembered = 1000;
   if (const auto known = invocations_.find(args); known != invocations_.end()) return known->second;
-  if (invocations_.size() == most_remembered) invocations_.clear();
+  if (invocations_.size() == max_remembered) invocations_.clear();
   CommandLine line = parse_command_line(args, catalogue_.kinds);
-  auto* typed = std::get_if<Invocation>(&line);
-  const bool is_action = typed != nullptr && typed->if_action() != nullptr;
-  return invocations_[args] = is_action ? std::optional(std::move(*typed)) : std::nullopt;
+  auto* parsed = std::get_if<Invocation>(&line);
+  const bool is_action = parsed != nullptr && parsed->if_action() != nullptr;
+  return invocations_[args] = is_action ? std::optional(std::move(*parsed)) : std::nullopt;
 }
 
 }  // namespace konductor::kondctl

@@ -14,18 +14,18 @@
 
 namespace konductor::kondctl {
 
-/// A container whose command is a kondctl that still runs, or that has failed and is started again.
+/// A container whose command is a kondctl that may wait. It still runs, or has failed and will be restarted.
 struct RunningClient {
   std::string container;
   std::optional<kube::WallTime> since;
   const core::KindDeclaration* kind = nullptr;
-  kube::NamespacedName primitive;  // without a name: flags say what to wait for
+  kube::NamespacedName primitive;  // no name: its flags list what it waits for
   std::int64_t round = 0;
   std::vector<core::DependencyStatus> dependencies;  // what those flags name
   bool operator==(const RunningClient&) const = default;
 };
 
-/// A Pod whose scheduling gates `konductor pods` has opened.
+/// A Pod whose scheduling gates `konductor pods` has removed.
 struct OpenedPod {
   kube::WallTime since{};
   bool holds_until_ready = false;
@@ -35,23 +35,24 @@ struct OpenedPod {
   bool operator==(const OpenedPod&) const = default;
 };
 
+/// A Pod, reduced to what the graph needs.
 struct PodFacts {
   std::string uid;
   std::string phase;  // empty: only its metadata was read
   std::optional<Incarnation> owner;
-  std::vector<std::string> orphan_of;  // without an owner: see creators_of
+  std::vector<std::string> orphan_of;  // creators_of() the Pod, if it has no owner
   std::string priority_class;
   bool is_terminating = false;
   std::vector<RunningClient> clients;
-  std::optional<Cause> script;     // an init container runs a script that starts kondctl
-  std::optional<Cause> trouble;    // its message has no subject: "cannot be scheduled: ..."
-  bool client_has_failed = false;  // that is the trouble
+  std::optional<Cause> script;      // an init container runs a script that starts kondctl
+  std::optional<Cause> problem;     // its message lacks the Pod's name: "cannot be scheduled: ..."
+  bool kondctl_has_failed = false;  // `problem` is the exit of a kondctl container
   bool runs_container = false;
-  // Only set if a container has ended for good. Init containers are in neither list.
+  // The next three are set only if a container has ended and will not restart. Init containers are left out.
   std::vector<std::string> ended_containers;
   std::vector<std::string> other_containers;
-  std::optional<kube::WallTime> work_ended;  // the last of those ends
-  /// Null unless it has a scheduling gate of Konductor, or a misspelled one. Each change of such a Pod makes a new one.
+  std::optional<kube::WallTime> work_ended;  // when the last of `ended_containers` ended
+  /// Null unless the Pod has a scheduling gate of Konductor, or a misspelled one. Each read creates a new pointer.
   std::shared_ptr<const WorkloadFacts> gated;
   std::optional<OpenedPod> opened;
   bool operator==(const PodFacts&) const = default;
@@ -61,7 +62,7 @@ struct PodFacts {
   [[nodiscard]] bool has_ended() const { return phase == "Succeeded" || phase == "Failed"; }
 };
 
-/// Reads Pods. Many have the same command line, and that is slow to parse, so it remembers some.
+/// Parses Pods. It caches parsed command lines, because many Pods have the same one, and parsing it is slow.
 class PodReader {
  public:
   explicit PodReader(const Catalogue& catalogue) : catalogue_(catalogue) {}

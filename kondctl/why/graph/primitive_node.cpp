@@ -1,12 +1,11 @@
-#include "kondctl/why/graph/primitive_node.hpp"
-
+// Builds the node of a primitive: its phase, its usage, and the problem that its status reports.
 #include "core/decision/holder_liveness.hpp"
 #include "core/model/readiness.hpp"
 #include "core/model/wait_verdict.hpp"
 #include "core/observe/watch_quota.hpp"
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
-#include "kondctl/why/graph/absence.hpp"
+#include "kondctl/why/graph/build_steps.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 
@@ -22,7 +21,7 @@ using Verdict = core::WaitVerdict::Kind;
 using kube::text_at;
 using nlohmann::json;
 
-/// `node.state` has the phase before. `subject` names the primitive.
+/// Replaces the phase in `node.state` by the usage. `subject` names the primitive in messages.
 void show_usage(const core::Usage& usage, const std::string& subject, Node& node) {
   auto& primitive = node.as<PrimitiveNode>();
   const std::string phase = std::exchange(node.state, usage.summary);
@@ -48,7 +47,7 @@ void show_usage(const core::Usage& usage, const std::string& subject, Node& node
 std::optional<Cause> cause_in_status(const Snapshot& cluster, const Node& node, const json& object) {
   const std::string subject = subject_in(cluster.inventory.home(), node);
   const KindDeclaration& kind = *node.kind();
-  const auto complaint = [&](std::string reason, std::string_view verb, const std::string& message) {
+  const auto cause_from_status = [&](std::string reason, std::string_view verb, const std::string& message) {
     const char* advice = reason == core::watches_exhausted
                              ? "Other namespaces are the cause, so tell an administrator. Its status has more"
                              : "Correct what the message names. Its status has more";
@@ -60,32 +59,34 @@ std::optional<Cause> cause_in_status(const Snapshot& cluster, const Node& node, 
     return Cause{"NoOperator",
                  "no operator has looked at " + subject,
                  {},
-                 time_at(object, "metadata.creationTimestamp").value_or(cluster.now) + usual_silence};
+                 time_at(object, "metadata.creationTimestamp").value_or(cluster.now) + reply_grace};
   }
   if (const auto verdict = core::wait_verdict(object, kind.wait, {}); verdict.kind == Verdict::failed) {
-    Cause failure = complaint(failed_reason, "has failed", verdict.message);
+    Cause failure = cause_from_status(failed_reason, "has failed", verdict.message);
     const auto* reset = command_for(kind, core::Action::reset);
     const ObjectRef& ref = node.ref;
-    failure.cures = {reset == nullptr
-                         ? fix(fmt::format("{} does not open any more. Delete it, create it again, and repeat the work",
-                                           label_in(cluster.inventory.home(), ref)),
-                               kubectl_command("delete", node.resource()))
-                         : fix(fmt::format("When the cause is fixed, let {} try again", subject),
-                               fmt::format("kondctl {} {} {} -n {}", kind.display_name(), reset->verb,
-                                           shell_word(ref.name), shell_word(ref.ns)))};
+    failure.fixes = {
+        reset == nullptr
+            ? safe_fix(fmt::format("{} does not open any more. Delete it, create it again, and repeat the work",
+                                   label_in(cluster.inventory.home(), ref)),
+                       kubectl_command("delete", node.resource()))
+            : safe_fix(fmt::format("When the cause is fixed, let {} try again", subject),
+                       fmt::format("kondctl {} {} {} -n {}", kind.display_name(), reset->verb, shell_quoted(ref.name),
+                                   shell_quoted(ref.ns)))};
     return failure;
   }
   if (const json* ready = condition_with(object, "Ready", "False")) {
-    Cause cause = complaint(kube::one_line(text_at(*ready, "reason")), "is not ready", text_at(*ready, "message"));
+    Cause cause =
+        cause_from_status(kube::one_line(text_at(*ready, "reason")), "is not ready", text_at(*ready, "message"));
     if (cause.reason == "Forbidden")
-      cause.cures = {
+      cause.fixes = {
           hint("An administrator can let the operator read more types. For Deployments, Pods and Services that is the "
                "setting observe-workloads of the installation")};
     return cause;
   }
   for (const char* type : {core::holder_unreachable, core::holder_asked_back, core::controller_silent})
-    if (const json* said = condition_with(object, type, "True"))
-      return complaint(type, "warns", text_at(*said, "message"));
+    if (const json* condition = condition_with(object, type, "True"))
+      return cause_from_status(type, "warns", text_at(*condition, "message"));
   return std::nullopt;
 }
 
@@ -99,7 +100,7 @@ Node primitive_node(const Snapshot& cluster, const KindDeclaration& kind, const 
     node.state = phase.empty() ? "has no status yet" : phase;
     node.tone = phase_colour(object, kind);
     node.cause = cause_in_status(cluster, node, object);
-    node.is_done = kind.mode != core::Mode::granted && lets_pass(cluster, node, 0);
+    node.is_done = kind.mode != core::Mode::granted && is_open_for(cluster, node, 0);
   } else if (const auto* others =
                  cluster.inventory.listing_of(Source::Content::primitives, kind.primitive_resource(), ref.ns)) {
     node.presence = Node::Presence::missing;
@@ -119,12 +120,11 @@ Node primitive_node(const Snapshot& cluster, const KindDeclaration& kind, const 
 NodeId add_primitive(Graph& graph, const Snapshot& cluster, const KindDeclaration& kind,
                      const kube::NamespacedName& name) {
   const ObjectRef ref{kind.display_name(), name.ns, name.name};
-  const auto known = graph.ids.find(id_of(ref));
-  if (known != graph.ids.end() && graph.nodes[known->second].kind() == &kind) return known->second;
+  if (const auto known = graph.find(ref); known && graph.nodes[*known].kind() == &kind) return *known;
   return graph.add(primitive_node(cluster, kind, ref));
 }
 
-Node with_facts(const Snapshot& cluster, Node node, const Result<core::Facts>& facts) {
+Node with_usage(const Snapshot& cluster, Node node, const Result<core::Facts>& facts) {
   const std::string subject = subject_in(cluster.inventory.home(), node);
   if (facts && facts->usage.is_stated) {
     show_usage(facts->usage, subject, node);
@@ -139,7 +139,7 @@ Node with_facts(const Snapshot& cluster, Node node, const Result<core::Facts>& f
   return node;
 }
 
-bool lets_pass(const Snapshot& cluster, const Node& primitive, std::int64_t round) {
+bool is_open_for(const Snapshot& cluster, const Node& primitive, std::int64_t round) {
   const auto* facts = cluster.primitive_at(primitive);
   if (facts == nullptr) return false;
   const auto verdict = core::wait_verdict(*facts->primitive.object, primitive.kind()->wait,

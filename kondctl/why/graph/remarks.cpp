@@ -1,6 +1,6 @@
-#include "kondctl/why/graph/remarks.hpp"
-
+// Remarks point out settings that are valid, but may not do what the user expects.
 #include "jobs/workloads/keys.hpp"
+#include "kondctl/why/graph/build_steps.hpp"
 #include "kube/values/text.hpp"
 
 #include <algorithm>
@@ -9,31 +9,25 @@
 namespace konductor::kondctl {
 namespace {
 
-/// Returns null unless the worker is a workload or a gated Pod.
-const WorkloadFacts* workload_facts_at(const Snapshot& cluster, const Node& worker) {
-  const PodFacts* pod = cluster.pod_at(worker);
-  return pod != nullptr ? pod->gated.get() : std::get_if<WorkloadFacts>(cluster.facts_of(worker.ref));
-}
-
 std::string priority_class_at(const Snapshot& cluster, const Node& worker) {
   if (const PodFacts* pod = cluster.pod_at(worker)) return pod->priority_class;
-  const WorkloadFacts* workload = workload_facts_at(cluster, worker);
+  const WorkloadFacts* workload = cluster.workload_at(worker);
   return workload != nullptr ? workload->priority_class : std::string{};
 }
 
 void remark_on_priority_classes(Graph& graph, const Snapshot& cluster, NodeId primitive) {
   const std::vector<LinkId>& queue = graph.nodes[primitive].queue();
   const auto class_of = [&](LinkId id) { return priority_class_at(cluster, graph.nodes[graph.links[id].from]); };
-  // Nobody expects an order from a class that all have, such as the cluster's default.
+  // A class that all waiters have, such as the cluster's default, raises no expectation about their order.
   if (queue.size() > 1 && std::ranges::count(queue, class_of(queue.front()), class_of) == std::ssize(queue)) return;
   for (const LinkId id : queue) {
     const std::string name = class_of(id);
     const NodeId waiter = graph.links[id].from;
     if (name.empty() || !graph.nodes[waiter].is<WorkerNode>()) continue;
-    const WorkloadFacts* workload = workload_facts_at(cluster, graph.nodes[waiter]);
-    const ClaimRecord* known = cluster.claim_at(graph, id);
+    const WorkloadFacts* workload = cluster.workload_at(graph.nodes[waiter]);
+    const ClaimRecord* record = cluster.claim_at(graph, id);
     if (workload != nullptr && workload->needs.options.priority) continue;
-    if (known != nullptr && !known->view.claim.spec.by_default) continue;
+    if (record != nullptr && !record->view.claim.spec.by_default) continue;
     const std::string means = workload != nullptr ? fmt::format("the annotation {}", jobs::priority_annotation)
                                                   : "a priority for its claim, as by kondctl's --priority";
     graph.nodes[waiter].as<WorkerNode>().remarks.push_back(
@@ -44,13 +38,13 @@ void remark_on_priority_classes(Graph& graph, const Snapshot& cluster, NodeId pr
   }
 }
 
-/// Returns whether an item of a workload's own list names this Deployment, and no state or condition of it.
+/// Returns whether an item in a workload's list of dependencies names this Deployment without a state or condition.
 bool names_only_deployment(const std::string& item, const ObjectRef& ref) {
   return ref.type == deployment_type && item.ends_with("/" + ref.name) &&
          builtin_type(kube::in_lower_case(item.substr(0, item.find_first_of("./")))) == ref.type;
 }
 
-/// `primitive` was made for the worker `waiter`.
+/// Warns if a replica waits for a Deployment, and so for each of its rollouts. `primitive` was made for `waiter`.
 void remark_on_rollouts(Graph& graph, const Snapshot& cluster, NodeId primitive, NodeId waiter) {
   const PodFacts* pod = cluster.pod_at(graph.nodes[waiter]);
   if (pod == nullptr || !pod->gated || !pod->owner || !pod->is_replica()) return;
@@ -59,7 +53,7 @@ void remark_on_rollouts(Graph& graph, const Snapshot& cluster, NodeId primitive,
     if (awaited.presence == Node::Presence::missing) continue;
     for (const jobs::Requirement& need : pod->gated->needs.all) {
       const auto item = std::ranges::find_if(
-          need.items, [&awaited](const std::string& one) { return names_only_deployment(one, awaited.ref); });
+          need.items, [&awaited](const std::string& text) { return names_only_deployment(text, awaited.ref); });
       if (item == need.items.end()) continue;
       graph.nodes[waiter].as<WorkerNode>().remarks.push_back(
           {awaits_rollout_reason,

@@ -1,6 +1,6 @@
-#include "kondctl/why/graph/rollouts.hpp"
-
+// Finds Deployments whose rolling update is deadlocked by a primitive.
 #include "jobs/workloads/pod.hpp"
+#include "kondctl/why/graph/build_steps.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -12,9 +12,9 @@ namespace {
 
 struct Rollout {
   DeploymentFacts deployment;
-  std::int64_t started = 0;  // its Pods that are neither gated nor ending
+  std::int64_t started = 0;  // its Pods that are neither gated, terminating nor ended
 
-  /// Returns whether Kubernetes ends a started Pod, at the latest when all of them are ready.
+  /// Returns whether Kubernetes will end a started Pod, at the latest when all started Pods are ready.
   [[nodiscard]] bool ends_a_pod() const {
     return deployment.is_changing ||
            started > deployment.replicas - (deployment.is_rolling ? deployment.max_unavailable : 0);
@@ -28,33 +28,33 @@ std::string owner_id_of(const PodFacts* pod) {
 }
 
 Rollouts rollouts_in(const Snapshot& cluster) {
-  Rollouts all;
-  cluster.inventory.each<DeploymentFacts>(Source::Content::deployments,
-                                          [&](const Source&, const auto& name, const auto& facts) {
-                                            all.emplace(id_of({deployment_type, name.ns, name.name}), Rollout{facts});
-                                          });
-  if (std::ranges::none_of(all, [](const auto& one) { return one.second.deployment.is_rolling; })) return {};
-  for (const Source::Content of : {Source::Content::pods, Source::Content::pod_metadata}) {
-    cluster.inventory.each<PodFacts>(of, [&](const Source&, const kube::NamespacedName& name, const PodFacts&) {
+  Rollouts rollouts;
+  const auto add = [&](const Source&, const auto& name, const auto& facts) {
+    rollouts.emplace(id_of({deployment_type, name.ns, name.name}), Rollout{facts});
+  };
+  cluster.inventory.each<DeploymentFacts>(Source::Content::deployments, add);
+  if (std::ranges::none_of(rollouts, [](const auto& entry) { return entry.second.deployment.is_rolling; })) return {};
+  for (const Source::Content content : {Source::Content::pods, Source::Content::pod_metadata}) {
+    cluster.inventory.each<PodFacts>(content, [&](const Source&, const kube::NamespacedName& name, const PodFacts&) {
       // Metadata does not show a Pod's scheduling gates, but the list of pending Pods does.
       const auto* pod = std::get_if<PodFacts>(cluster.facts_of({pod_type, name.ns, name.name}));
       if (pod == nullptr || pod->gated || pod->is_terminating || pod->has_ended()) return;
-      if (const auto owner = all.find(owner_id_of(pod)); owner != all.end()) ++owner->second.started;
+      if (const auto owner = rollouts.find(owner_id_of(pod)); owner != rollouts.end()) ++owner->second.started;
     });
   }
-  return all;
+  return rollouts;
 }
 
-/// Returns the links to the holders that keep the primitive until people change their Deployments.
-std::vector<LinkId> lasting_holders(const Graph& graph, const Snapshot& cluster, const Rollouts& all,
+/// Returns the holders that keep the primitive until a user changes their Deployment.
+std::vector<LinkId> lasting_holders(const Graph& graph, const Snapshot& cluster, const Rollouts& rollouts,
                                     NodeId primitive) {
   std::vector<LinkId> holders = graph.open_links<HoldLink>(primitive);
   std::erase_if(holders, [&](LinkId id) {
     const PodFacts* pod = cluster.pod_at(graph.nodes[graph.links[id].to]);
     if (!graph.links[id].claim().is_of_gate || pod == nullptr || !pod->opened || pod->opened->holds_until_ready)
       return true;
-    const auto owner = all.find(owner_id_of(pod));
-    return owner == all.end() || owner->second.ends_a_pod();
+    const auto owner = rollouts.find(owner_id_of(pod));
+    return owner == rollouts.end() || owner->second.ends_a_pod();
   });
   return holders;
 }
@@ -71,25 +71,24 @@ Cause cause_of_rollout(const Graph& graph, NodeId id, NodeId primitive, const Ro
   Cause cause{"RolloutDeadlock",
               has_all ? fact + " maxUnavailable comes to 0"
                       : fmt::format("{} only {} of {} replicas can run", fact, rollout.started, deployment.replicas)};
-  // A rollout replaces its old Pods in any case. So only the end of all of them at once counts as lost work.
-  cause.cures.push_back(has_all
-                            ? fix("To let one old Pod end first",
-                                  patch + R"('{"spec":{"strategy":{"rollingUpdate":{"maxUnavailable":1}}}}')")
-                            : ending(ref, "To let all old Pods end first, with a downtime",
-                                     patch + R"('{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null}}}')"));
+  // A rollout replaces its old Pods anyway. So only ending all of them at once counts as lost work.
+  cause.fixes.push_back(
+      has_all ? safe_fix("To let one old Pod end first",
+                         patch + R"('{"spec":{"strategy":{"rollingUpdate":{"maxUnavailable":1}}}}')")
+              : disruptive_fix(ref, "To let all old Pods end first, with a downtime",
+                               patch + R"('{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null}}}')"));
   if (!graph.nodes[primitive].kind()->limits_starts) return cause;
-  cause.cures.push_back(owners_decision(
+  cause.fixes.push_back(owners_decision(
       fmt::format("A higher limit protects less. It needs room for {} Pods, also for their key if they have one",
                   deployment.replicas + 1),
       graph.edit_command(primitive)));
-  cause.cures.push_back(
+  cause.fixes.push_back(
       hint(fmt::format("If only starts need a limit, give the old Pods and the template the annotation {}: Ready",
                        jobs::until_annotation)));
   return cause;
 }
 
-/// Returns the waiting claims of an owner's gated Pods, by primitive. Returns none if one of the Pods is about to
-/// start.
+/// Returns the waiting claims of an owner's gated Pods, by primitive. Returns none if a Pod is about to start.
 std::map<NodeId, std::vector<LinkId>> gate_claims_of(const Graph& graph, const Snapshot& cluster, NodeId owner) {
   std::map<NodeId, std::vector<LinkId>> claims;
   for (const LinkId runs : graph.open_links<ChildLink>(owner)) {
@@ -107,31 +106,32 @@ std::map<NodeId, std::vector<LinkId>> gate_claims_of(const Graph& graph, const S
 }  // namespace
 
 std::vector<Finding> find_stuck_rollouts(const Graph& graph, const Snapshot& cluster, const WhatIf& what_if) {
-  const Rollouts all = rollouts_in(cluster);
+  const Rollouts rollouts = rollouts_in(cluster);
   std::vector<Finding> found;
-  for (const auto& [name, rollout] : all) {
+  for (const auto& [name, rollout] : rollouts) {
     const auto deployment = graph.ids.find(name);
     if (!rollout.deployment.is_rolling || rollout.ends_a_pod() || deployment == graph.ids.end()) continue;
-    std::set<NodeId> members = {deployment->second};
-    std::optional<NodeId> full;
+    std::set<NodeId> involved = {deployment->second};
+    std::optional<NodeId> full_primitive;
     for (const auto& [primitive, waiting] : gate_claims_of(graph, cluster, deployment->second)) {
-      std::vector<LinkId> links = lasting_holders(graph, cluster, all, primitive);
+      std::vector<LinkId> links = lasting_holders(graph, cluster, rollouts, primitive);
       std::vector<NodeId> old_pods;
       for (const LinkId held : links)
         if (const NodeId pod = graph.links[held].to; owner_id_of(cluster.pod_at(graph.nodes[pod])) == name)
           old_pods.push_back(pod);
       links.insert(links.end(), waiting.begin(), waiting.end());
-      // If the claims would also wait without holders, the end of an old Pod is no cure.
+      // It is a deadlock only if the new Pods are blocked with these holders, and would be granted without them.
       if (old_pods.empty() || !what_if(primitive, links).empty() || what_if(primitive, waiting).empty()) {
-        full.reset();
+        full_primitive.reset();
         break;
       }
-      full = primitive;
-      members.insert(old_pods.begin(), old_pods.end());
-      for (const LinkId link : waiting) members.insert(graph.links[link].from);
+      full_primitive = primitive;
+      involved.insert(old_pods.begin(), old_pods.end());
+      for (const LinkId link : waiting) involved.insert(graph.links[link].from);
     }
-    if (full)
-      found.push_back({cause_of_rollout(graph, deployment->second, *full, rollout), {members.begin(), members.end()}});
+    if (full_primitive)
+      found.push_back(
+          {cause_of_rollout(graph, deployment->second, *full_primitive, rollout), {involved.begin(), involved.end()}});
   }
   return found;
 }

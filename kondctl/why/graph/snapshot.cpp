@@ -45,6 +45,11 @@ const PodFacts* Snapshot::pod_at(const Node& node) const {
   return is_pod ? std::get_if<PodFacts>(facts_of(node.ref)) : nullptr;
 }
 
+const WorkloadFacts* Snapshot::workload_at(const Node& node) const {
+  const PodFacts* pod = pod_at(node);
+  return pod != nullptr ? pod->gated.get() : std::get_if<WorkloadFacts>(facts_of(node.ref));
+}
+
 const PrimitiveFacts* Snapshot::primitive_at(const Node& node) const {
   const auto* listing =
       inventory.listing_of(Source::Content::primitives, node.kind()->primitive_resource(), node.ref.ns);
@@ -63,10 +68,11 @@ std::shared_ptr<const core::Claim> Snapshot::share_claim(const Graph& graph, Lin
   return {facts, &std::get<ClaimRecord>(*facts).view.claim};
 }
 
-std::unordered_map<std::string_view, const RefusalFacts*> Snapshot::newest_refusals(Source::Content of) const {
+std::unordered_map<std::string_view, const RefusalFacts*> Snapshot::newest_refusals(Source::Content content) const {
   std::unordered_map<std::string_view, const RefusalFacts*> refusals;
-  inventory.each<RefusalFacts>(of, [&](const auto&, const auto&, const RefusalFacts& one) {
-    if (const RefusalFacts*& newest = refusals[one.uid]; newest == nullptr || newest->time < one.time) newest = &one;
+  inventory.each<RefusalFacts>(content, [&](const auto&, const auto&, const RefusalFacts& event) {
+    if (const RefusalFacts*& newest = refusals[event.uid]; newest == nullptr || newest->time < event.time)
+      newest = &event;
   });
   return refusals;
 }
@@ -76,8 +82,9 @@ bool Snapshot::sees_whole_pods(const std::string& ns) const {
 }
 
 void Snapshot::each_pod(const std::function<void(const kube::NamespacedName&, const PodFacts&)>& visit) const {
-  for (const Source::Content of : {Source::Content::pods, Source::Content::pending_pods})
-    inventory.each<PodFacts>(of, [&visit](const Source&, const auto& name, const auto& facts) { visit(name, facts); });
+  for (const Source::Content content : {Source::Content::pods, Source::Content::pending_pods})
+    inventory.each<PodFacts>(content,
+                             [&visit](const Source&, const auto& name, const auto& facts) { visit(name, facts); });
 }
 
 }  // namespace konductor::kondctl

@@ -10,10 +10,10 @@
 
 namespace konductor::kondctl {
 
-/// How long a new object may go without an answer before that is a cause.
-inline constexpr kube::Duration usual_silence = std::chrono::seconds{10};
+/// How long a controller may take to react to a new object before kondctl reports that.
+inline constexpr kube::Duration reply_grace = std::chrono::seconds{10};
 
-/// The cluster as the viewer sees it at one moment. Each look-up returns null for an object that is missing or hidden.
+/// Look-ups in an inventory at one moment. Each returns null if the object is missing, or the user may not list it.
 struct Snapshot {
   const Inventory& inventory;
   kube::WallTime now;
@@ -21,13 +21,18 @@ struct Snapshot {
   [[nodiscard]] const Inventory::Listing* listing_for(const ObjectRef& worker) const;
   [[nodiscard]] const Inventory::Facts* facts_of(const ObjectRef& worker) const;
   [[nodiscard]] const PodFacts* pod_at(const Node& node) const;
+  [[nodiscard]] const WorkloadFacts* workload_at(const Node& node) const;  // of a workload or a gated Pod
   [[nodiscard]] const PrimitiveFacts* primitive_at(const Node& node) const;
   [[nodiscard]] const ClaimRecord* claim_at(const Graph& graph, LinkId id) const;
-  /// Returns the claim of a link that has one. It stays valid when the inventory changes.
+  /// Returns the claim of a link, which must have one. The result stays valid when the inventory changes.
   [[nodiscard]] std::shared_ptr<const core::Claim> share_claim(const Graph& graph, LinkId id) const;
-  /// Returns the newest Event of these sources for each workload, by its UID.
-  [[nodiscard]] std::unordered_map<std::string_view, const RefusalFacts*> newest_refusals(Source::Content of) const;
-  /// Returns whether each_pod() has the Pods of this namespace that are running.
+  /// Returns the newest Event of this content for each workload, by the workload's UID.
+  [[nodiscard]] std::unordered_map<std::string_view, const RefusalFacts*> newest_refusals(
+      Source::Content content) const;
+  [[nodiscard]] bool sees_claims(const core::KindDeclaration& kind, const std::string& ns) const {
+    return inventory.listing_of(Source::Content::claims, kind.claim_resource(), ns) != nullptr;
+  }
+  /// Returns whether each_pod() visits the running Pods of this namespace. With PodDetail::partial it does not.
   [[nodiscard]] bool sees_whole_pods(const std::string& ns) const;
   void each_pod(const std::function<void(const kube::NamespacedName&, const PodFacts&)>& visit) const;
 };

@@ -3,6 +3,7 @@
 #include "core/model/kind.hpp"
 #include "jobs/workloads/workload_type.hpp"
 #include "kondctl/commands/missing_kinds.hpp"
+#include "kube/client/election_record.hpp"
 #include "kube/client/watch_machine.hpp"
 #include "kube/values/resource.hpp"
 
@@ -13,28 +14,28 @@
 
 namespace konductor::kondctl {
 
-/// The types of objects that kondctl knows. The lists must outlive all that is made from them.
+/// The kinds and workload types that kondctl knows. These lists must outlive each inventory and graph made from them.
 struct Catalogue {
   std::span<const core::KindDeclaration> kinds;
   std::span<const jobs::WorkloadType> types;
-  const std::vector<std::string>* plugin_warnings = nullptr;  // grows while `kinds` are called
+  const std::vector<std::string>* plugin_warnings = nullptr;  // grows when a call of a plugin fails
   MissingKinds missing = {};
 };
 
-/// One list of objects that the graph is built from.
+/// One list-and-watch that the graph is built from.
 struct Source {
   enum class Content {
-    election,  // the one Lease `name`
+    election,  // the single Lease called `name`
     primitives,
     claims,
     workloads,
-    deployments,      // only if one of them has a gated Pod
-    refusals,         // Events about Pods that were not created; only if a Job has no Pod
-    refused_starts,   // Events about them; only if a Job or a gated Pod waits
-    failed_requests,  // Events about them, as while a webhook is unreachable; only then too
-    pods,             // all Pods, whole
-    pod_metadata,     // of the Pods that have not ended
-    pending_pods      // whole, because their init containers may wait
+    deployments,      // read only if a Deployment has a gated Pod
+    refusals,         // FailedCreate Events; read only if a Job has no Pod
+    refused_starts,   // Events about refused starts; read only if a Job or a gated Pod waits
+    failed_requests,  // Events about failed requests, as to an unreachable webhook; read at the same time
+    pods,             // all Pods, with spec and status
+    pod_metadata,     // only the metadata of Pods that have not ended
+    pending_pods      // with spec and status, because their init containers may wait
   };
   Content content = Content::primitives;
   kube::Resource resource;
@@ -46,19 +47,29 @@ struct Source {
   auto operator<=>(const Source&) const = default;
 };
 
-/// Returns the primitives of this kind, and their claims if it has some.
+/// Returns the source of this kind's primitives, and that of its claims if it has claims.
 [[nodiscard]] std::vector<Source> sources_of(const core::KindDeclaration& kind, const std::string& ns);
 
-[[nodiscard]] Source election_source(const kube::NamespacedName& lease);
-[[nodiscard]] Source workload_source(const jobs::WorkloadType& type, const std::string& ns);
-[[nodiscard]] Source pod_source(const std::string& ns, Source::Content content = Source::Content::pods);
-[[nodiscard]] Source deployment_source(const std::string& ns);
-[[nodiscard]] Source refusal_source(const std::string& ns, Source::Content content = Source::Content::refusals);
+[[nodiscard]] inline Source election_source(const kube::NamespacedName& lease) {
+  return {Source::Content::election, kube::lease_resource(), lease.ns, lease.name};
+}
+[[nodiscard]] inline Source workload_source(const jobs::WorkloadType& type, const std::string& ns) {
+  return {Source::Content::workloads, type.resource, ns, {}, nullptr, &type};
+}
+[[nodiscard]] inline Source pod_source(const std::string& ns, Source::Content content = Source::Content::pods) {
+  return {content, {"", "v1", "pods"}, ns};
+}
+[[nodiscard]] inline Source deployment_source(const std::string& ns) {
+  return {Source::Content::deployments, {"apps", "v1", "deployments"}, ns};
+}
+[[nodiscard]] inline Source refusal_source(const std::string& ns, Source::Content content = Source::Content::refusals) {
+  return {content, {"", "v1", "events"}, ns};
+}
 
-/// Whole Pods are large and change often. So views that stay open, or look at all namespaces, read only a part.
+/// Whole Pods are large and change often. So live views and `--waiting` read only pod_metadata and pending_pods.
 enum class PodDetail { whole, partial };
 
-/// Returns what a graph of the namespace `ns` begins with. The Leases of the elections are in `operator_ns`.
+/// Returns the sources with which an inventory of the namespace `ns` begins. The election Leases are in `operator_ns`.
 [[nodiscard]] std::vector<Source> initial_sources(const Catalogue& catalogue, const std::string& ns,
                                                   const std::string& operator_ns, PodDetail pods);
 

@@ -10,19 +10,19 @@
 namespace konductor::kondctl {
 
 std::string after_colon(std::string_view text) {
-  constexpr std::size_t longest = 600;
-  return text.empty() ? std::string{} : ": " + kube::one_line(text, longest);
+  constexpr std::size_t max_length = 600;
+  return text.empty() ? std::string{} : ": " + kube::one_line(text, max_length);
 }
 
-std::string shell_word(std::string_view text) {
+std::string shell_quoted(std::string_view text) {
   if (kube::is_dns_subdomain(text)) return std::string(text);
   // kubectl would take a name that begins with a dash for a flag. No object has such a name.
-  std::string word = text.starts_with('-') ? "' " : "'";
-  for (const char c : kube::one_line(text)) word += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return word + "'";
+  std::string quoted = text.starts_with('-') ? "' " : "'";
+  for (const char c : kube::one_line(text)) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  return quoted + "'";
 }
 
-std::string in_prose(std::vector<std::string> first, std::size_t all) {
+std::string join_with_and(std::vector<std::string> first, std::size_t all) {
   if (all > first.size()) first.push_back(fmt::format("{} more", all - first.size()));
   std::string text;
   for (std::size_t i = 0; i < first.size(); ++i)

@@ -1,8 +1,8 @@
-#include "kondctl/why/graph/worker_node.hpp"
-
+// Builds the node of a workload, a Pod or a process: its state, and why it has failed or cannot start.
 #include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/pod.hpp"
 #include "kondctl/commands/command_tree.hpp"
+#include "kondctl/why/graph/build_steps.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -10,91 +10,92 @@
 namespace konductor::kondctl {
 namespace {
 
-/// Returns a sentence about the plugin without which kondctl takes this workload for wrong, or an empty text.
+/// Returns a sentence about a plugin that kondctl lacks and the workload may use, or an empty string.
 std::string plugin_missing_for(const WorkloadFacts& facts, const Catalogue& catalogue) {
   const jobs::Workload& job = facts.job;
   if (catalogue.missing.empty()) return {};
-  std::vector<std::string> words;
+  std::vector<std::string> names;
   for (const auto& [key, value] : job.labels)
-    if (key.starts_with(jobs::prefix)) words.push_back(key.substr(key.find('/') + 1));
-  for (const std::string& one : job.scheduling_gates)
-    if (const auto name = jobs::parse_gate_name(one)) words.emplace_back(name->kind);
+    if (key.starts_with(jobs::prefix)) names.push_back(key.substr(key.find('/') + 1));
+  for (const std::string& gate_name : job.scheduling_gates)
+    if (const auto name = jobs::parse_gate_name(gate_name)) names.emplace_back(name->kind);
   for (const std::string& item : jobs::split_list(job.annotation(jobs::for_annotation)))
-    words.push_back(item.substr(0, item.find('/')));
-  for (const std::string& word : words)
-    if (auto lack = catalogue.missing.sentence_about(word);
-        !lack.empty() && kind_named(catalogue.kinds, word) == nullptr)
-      return lack;
-  // A plugin can also bring an annotation of its own, which `konductor jobs` has understood.
+    names.push_back(item.substr(0, item.find('/')));
+  for (const std::string& type : names)
+    if (auto missing = catalogue.missing.sentence_about(type);
+        !missing.empty() && kind_named(catalogue.kinds, type) == nullptr)
+      return missing;
+  // If the controller has accepted the workload, the unknown part may be an annotation of a missing plugin.
   return facts.note.reason == jobs::waiting_reason ? jobs::joined(catalogue.missing.sentences(), "; ") : std::string{};
 }
 
-std::optional<Cause> why_not_followed(const WorkloadFacts& facts, const std::string& subject,
-                                      const Catalogue& catalogue) {
+std::optional<Cause> why_plugin_is_missing(const WorkloadFacts& facts, const std::string& subject,
+                                           const Catalogue& catalogue) {
   const bool seems_wrong = facts.needs.event.reason == jobs::invalid_request && !facts.job.is_managed_by_kueue();
-  const std::string lack = seems_wrong ? plugin_missing_for(facts, catalogue) : "";
-  if (lack.empty()) return std::nullopt;
-  const std::string said = after_colon(facts.note.text);
+  const std::string missing = seems_wrong ? plugin_missing_for(facts, catalogue) : "";
+  if (missing.empty()) return std::nullopt;
+  const std::string note = after_colon(facts.note.text);
   return Cause{"PluginMissing",
-               fmt::format("{} cannot be explained, because {}{}", subject, lack,
-                           said.empty() ? "" : fmt::format(". `konductor {}` says{}", facts.job.type->program(), said)),
+               fmt::format("{} cannot be explained, because {}{}", subject, missing,
+                           note.empty() ? "" : fmt::format(". `konductor {}` says{}", facts.job.type->program(), note)),
                {hint(missing_plugin_advice)}};
 }
 
 Cause why_stopped(const ObjectRef& ref, const std::string& subject) {
-  return {"Suspended",
-          fmt::format("{} is stopped by the annotation {}", subject, jobs::stop_annotation),
-          {fix("To let it go on", fmt::format("{} {}-", kubectl_command("annotate", ref), jobs::stop_annotation))}};
+  return {
+      "Suspended",
+      fmt::format("{} is stopped by the annotation {}", subject, jobs::stop_annotation),
+      {safe_fix("To let it go on", fmt::format("{} {}-", kubectl_command("annotate", ref), jobs::stop_annotation))}};
 }
 
-/// Returns why a suspended workload asks for nothing. `subject` names it.
+/// Returns why a suspended workload requests nothing. `subject` names it in the message.
 Cause why_suspended(const WorkloadFacts& facts, const ObjectRef& ref, const std::string& subject) {
   const jobs::Workload& job = facts.job;
   if (const auto& event = facts.needs.event; !event.reason.empty() && !job.is_managed_by_kueue())
     return {jobs::invalid_request,
             subject + " cannot start" + after_colon(event.message),
-            {fix("Correct it", kubectl_command("edit", ref))}};
+            {safe_fix("Correct it", kubectl_command("edit", ref))}};
   if (job.is_managed_by_kueue())
     return {"Suspended",
             subject + " waits until Kueue admits it",
-            {hint("Ask Kueue why", "kubectl describe workloads -n " + shell_word(ref.ns))}};
+            {hint("Ask Kueue why", "kubectl describe workloads -n " + shell_quoted(ref.ns))}};
   if (job.has_annotation(jobs::stop_annotation)) return why_stopped(ref, subject);
   return {"Suspended",
           subject + " is suspended, and no label makes it wait for Konductor",
-          {fix("Add the label that is missing, or change " + job.type->hold.path, kubectl_command("edit", ref))}};
+          {safe_fix("Add the label that is missing, or change " + job.type->hold.path, kubectl_command("edit", ref))}};
 }
 
-/// The API server lets nobody add or rename a scheduling gate, or change the template of a Job that has started.
-Cure how_to_correct_pod(const WorkloadFacts& facts, const ObjectRef& pod) {
+/// The API server forbids adding or renaming a scheduling gate, and changing the template of a Job that has started.
+Fix how_to_correct_pod(const WorkloadFacts& facts, const ObjectRef& pod) {
   if (!facts.owner)
-    return fix("Create the Pod again. If only an annotation is wrong, correct it", kubectl_command("edit", pod));
+    return safe_fix("Create the Pod again. If only an annotation is wrong, correct it", kubectl_command("edit", pod));
   const ObjectRef& owner = facts.owner->ref;
-  if (owner.type == deployment_type) return fix("Correct the Pod template", kubectl_command("edit", owner));
+  if (owner.type == deployment_type) return safe_fix("Correct the Pod template", kubectl_command("edit", owner));
   if (builtin_type(owner.type))
-    return fix("Correct the Pod template, and then delete the Pod", kubectl_command("edit", owner));
-  return fix(
+    return safe_fix("Correct the Pod template, and then delete the Pod", kubectl_command("edit", owner));
+  return safe_fix(
       fmt::format("Correct the Pod template of {}, and create it again. To correct an annotation of this Pod alone",
                   label_in(pod.ns, owner)),
       kubectl_command("edit", pod));
 }
 
-/// Returns why a gated Pod asks for nothing. `subject` names it.
+/// Returns why a gated Pod requests nothing. `subject` names it in the message.
 Cause why_gated(const WorkloadFacts& facts, const ObjectRef& ref, const std::string& subject) {
   const auto& event = facts.needs.event;
   const std::string fact = subject + " cannot start" + after_colon(event.message);
   if (event.warning) return {jobs::invalid_request, fact, {how_to_correct_pod(facts, ref)}};
   const auto& all = facts.job.scheduling_gates;
-  const auto other = std::ranges::find_if(all, [](const auto& one) { return !jobs::parse_gate_name(one); });
+  const auto other = std::ranges::find_if(all, [](const auto& gate_name) { return !jobs::parse_gate_name(gate_name); });
   if (other == all.end() || facts.job.has_annotation(jobs::stop_annotation)) return why_stopped(ref, subject);
-  // By its name and not by its index: typed twice, that command would remove Konductor's scheduling gate.
+  // Remove the scheduling gate by name. A patch by index would remove Konductor's if the user ran it twice.
   const std::string patch = R"({"spec":{"schedulingGates":[{"$patch":"delete","name":")" + *other + R"("}]}})";
   return {other_gate_reason,
           fact,
           {owners_decision("Ask that controller why. Only if there is none, remove its scheduling gate",
-                           fmt::format("{} -p {}", kubectl_command("patch", ref), shell_word(patch))),
+                           fmt::format("{} -p {}", kubectl_command("patch", ref), shell_quoted(patch))),
            hint(fmt::format("If that controller waits for Konductor, start `konductor pods` with --later-gates "
                             "{} (in the chart: pods.laterGates)",
-                            shell_word(*other)))}};
+                            shell_quoted(*other)))}};
 }
 
 const char* state_of(const PodFacts& pod) {
@@ -103,35 +104,36 @@ const char* state_of(const PodFacts& pod) {
   return pod.phase == "Pending" ? "is pending" : "is running";
 }
 
-std::vector<Cure> cures_for_failure(const WorkloadFacts& facts, const ObjectRef& ref) {
-  constexpr std::size_t longest_stem = 57;  // the name of a Job has at most 63 characters
+std::vector<Fix> fixes_for_failure(const WorkloadFacts& facts, const ObjectRef& ref) {
+  constexpr std::size_t max_stem_length = 57;  // the name of a Job has at most 63 characters
   if (facts.is_superseded) return {hint("Do not create it again, unless it is to displace the newer work")};
-  std::vector<Cure> cures = {hint("Find out why", kubectl_command("describe", ref))};
-  if (!facts.owner || facts.owner->ref.type != "cronjob") return cures;
+  std::vector<Fix> fixes = {hint("Find out why", kubectl_command("describe", ref))};
+  if (!facts.owner || facts.owner->ref.type != "cronjob") return fixes;
   const ObjectRef& owner = facts.owner->ref;
-  const ObjectRef again{ref.type, ref.ns, ref.name.substr(0, longest_stem) + "-again"};
-  cures.push_back(fix(fmt::format("To run {} again before its schedule does", label_in(ref.ns, owner)),
-                      fmt::format("{} --from=cronjob/{}", kubectl_command("create", again), shell_word(owner.name))));
-  return cures;
+  const ObjectRef rerun{ref.type, ref.ns, ref.name.substr(0, max_stem_length) + "-again"};
+  fixes.push_back(
+      safe_fix(fmt::format("To run {} again before its schedule does", label_in(ref.ns, owner)),
+               fmt::format("{} --from=cronjob/{}", kubectl_command("create", rerun), shell_quoted(owner.name))));
+  return fixes;
 }
 
 Node workload_node(Node node, const std::string& label, const WorkloadFacts& facts, const Catalogue& catalogue) {
   const jobs::Workload& job = facts.job;
   node.presence = Node::Presence::exists;
   node.is_done = job.succeeded;
-  const auto is = [&node](const char* state, Colour tone) {
+  const auto with_state = [&node](const char* state, Colour tone) {
     node.state = state;
     node.tone = tone;
     return node;
   };
-  if (job.succeeded) return is("is complete", Colour::good);
+  if (job.succeeded) return with_state("is complete", Colour::good);
   if (job.finished) {
     node.cause =
-        Cause{failed_reason, label + " has failed" + after_colon(facts.failure), cures_for_failure(facts, node.ref)};
+        Cause{failed_reason, label + " has failed" + after_colon(facts.failure), fixes_for_failure(facts, node.ref)};
     node.as<WorkerNode>().can_be_recreated = !facts.is_superseded && !facts.owner;
-    return is("has failed", Colour::bad);
+    return with_state("has failed", Colour::bad);
   }
-  if (job.deleting) return is("is being deleted", Colour::none);
+  if (job.deleting) return with_state("is being deleted", Colour::none);
   node.as<WorkerNode>().is_running = !job.is_held;
   if (node.is_running() && facts.lacks_pod_since)
     node.cause = Cause{no_pod_reason,
@@ -141,19 +143,17 @@ Node workload_node(Node node, const std::string& label, const WorkloadFacts& fac
   if (node.is_running() && facts.is_paused)
     node.cause = Cause{no_pod_reason,
                        label + " has started, but runs no Pod, because it has parallelism: 0",
-                       {fix("To let it run, raise spec.parallelism", kubectl_command("edit", node.ref))}};
-  if (node.is_running()) return is("is running", Colour::none);
-  node.state = "is suspended";
-  node.tone = Colour::attention;
+                       {safe_fix("To let it run, raise spec.parallelism", kubectl_command("edit", node.ref))}};
+  if (node.is_running()) return with_state("is running", Colour::none);
   if (job.is_waiting() && !facts.needs.all.empty()) {
     node.as<WorkerNode>().is_managed = true;
     node.since = waiting_since(job);
-    return node;
+  } else {
+    node.cause = why_suspended(facts, node.ref, label);
+    if (node.cause->reason == jobs::invalid_request) node.since = waiting_since(job);
+    if (auto missing = why_plugin_is_missing(facts, label, catalogue)) node.cause = std::move(missing);
   }
-  node.cause = why_suspended(facts, node.ref, label);
-  if (node.cause->reason == jobs::invalid_request) node.since = waiting_since(job);
-  if (auto lack = why_not_followed(facts, label, catalogue)) node.cause = std::move(lack);
-  return node;
+  return with_state("is suspended", Colour::attention);
 }
 
 Node gated_node(Node node, const std::string& label, const WorkloadFacts& facts, const Catalogue& catalogue) {
@@ -163,7 +163,7 @@ Node gated_node(Node node, const std::string& label, const WorkloadFacts& facts,
   node.since = waiting_since(facts.job);
   node.as<WorkerNode>().is_managed = !facts.needs.all.empty();
   if (node.is_managed()) return node;
-  node.cause = why_not_followed(facts, label, catalogue).value_or(why_gated(facts, node.ref, label));
+  node.cause = why_plugin_is_missing(facts, label, catalogue).value_or(why_gated(facts, node.ref, label));
   return node;
 }
 
@@ -172,9 +172,9 @@ Node pod_node(Node node, const std::string& label, const PodFacts& facts, kube::
   node.is_done = facts.phase == "Succeeded";
   node.as<WorkerNode>().is_running = !facts.has_ended() && !facts.is_terminating && facts.phase != "Pending";
   node.state = state_of(facts);
-  if (!facts.trouble) return node;
-  if (facts.trouble->from <= now) node.tone = Colour::bad;
-  node.cause = facts.trouble;
+  if (!facts.problem) return node;
+  if (facts.problem->normal_until <= now) node.tone = Colour::bad;
+  node.cause = facts.problem;
   node.cause->message.insert(0, label + " ");
   return node;
 }
@@ -185,38 +185,39 @@ kube::WallTime waiting_since(const jobs::Workload& job) {
   return job.suspended_since.value_or(kube::WallTime{kube::Duration{job.created}});
 }
 
-NodeId add_worker(Graph& graph, const Snapshot& cluster, const Incarnation& who) {
-  const Inventory::Facts* facts = cluster.facts_of(who.ref);
+NodeId add_worker(Graph& graph, const Snapshot& cluster, const Incarnation& incarnation) {
+  const auto& [ref, uid] = incarnation;
+  const Inventory::Facts* facts = cluster.facts_of(ref);
   const auto* workload = std::get_if<WorkloadFacts>(facts);
   const auto* pod = std::get_if<PodFacts>(facts);
-  const std::string& present = workload != nullptr ? workload->job.uid : pod != nullptr ? pod->uid : who.uid;
-  const bool is_former = !who.uid.empty() && who.uid != present;
-  Node node{WorkerNode{}, who.ref, id_of(who.ref) + (is_former ? "@" + who.uid : "")};
+  const std::string& present = workload != nullptr ? workload->job.uid : pod != nullptr ? pod->uid : uid;
+  const bool is_replaced = !uid.empty() && uid != present;
+  Node node{WorkerNode{}, ref, id_of(ref) + (is_replaced ? "@" + uid : "")};
   if (const auto known = graph.ids.find(node.id); known != graph.ids.end()) return known->second;
-  if (is_former || (facts == nullptr && cluster.listing_for(who.ref) != nullptr)) {
+  if (is_replaced || (facts == nullptr && cluster.listing_for(ref) != nullptr)) {
     node.presence = Node::Presence::missing;
-    node.state = who.uid.empty() ? "does not exist" : is_former ? "has ended, and a new one has its name" : "has ended";
+    node.state = uid.empty() ? "does not exist" : is_replaced ? "has ended, and a new one has its name" : "has ended";
   } else if (workload != nullptr) {
-    node = workload_node(std::move(node), graph.label(who.ref), *workload, cluster.inventory.catalogue());
+    node = workload_node(std::move(node), graph.label(ref), *workload, cluster.inventory.catalogue());
   } else if (pod != nullptr && pod->gated) {
-    node = gated_node(std::move(node), graph.label(who.ref), *pod->gated, cluster.inventory.catalogue());
+    node = gated_node(std::move(node), graph.label(ref), *pod->gated, cluster.inventory.catalogue());
   } else if (pod != nullptr) {
-    node = pod_node(std::move(node), graph.label(who.ref), *pod, cluster.now);
+    node = pod_node(std::move(node), graph.label(ref), *pod, cluster.now);
   }
   return graph.add(std::move(node));
 }
 
-NodeId add_owner_of(Graph& graph, const Snapshot& cluster, const ClaimRecord& known) {
-  const core::Claim& claim = known.view.claim;
+NodeId add_owner_of(Graph& graph, const Snapshot& cluster, const ClaimRecord& record) {
+  const core::Claim& claim = record.view.claim;
   const std::string& ns = claim.metadata.name.ns;
-  if (known.workload) {
-    const NodeId id = add_worker(graph, cluster, *known.workload);
+  if (record.workload) {
+    const NodeId id = add_worker(graph, cluster, *record.workload);
     if (auto* worker = std::get_if<WorkerNode>(&graph.nodes[id].role)) worker->is_managed = true;
     return id;
   }
   if (!claim.spec.pod_name.empty())
     return add_worker(graph, cluster, {{pod_type, ns, claim.spec.pod_name}, claim.spec.pod_uid});
-  // Without --holder, all processes of a user on one machine are called USER@HOST. Each is a worker of its own.
+  // Without --holder, all processes of a user on one machine are called USER@HOST. So each claim gets its own worker.
   const std::string& name = claim.spec.holder;
   const bool is_named = !name.empty() && name.find('@') == std::string::npos;
   const ObjectRef ref{holder_type, ns, name.empty() ? claim.metadata.name.name : name};

@@ -17,10 +17,10 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::size_t most_holders = 100;
-constexpr std::size_t most_in_queue = 50;
-constexpr std::size_t most_blockers = 10;  // of one claim
-constexpr std::size_t most_removed = 20'000;
+constexpr std::size_t max_holders = 100;
+constexpr std::size_t max_in_queue = 50;
+constexpr std::size_t max_blockers = 10;  // of one claim
+constexpr std::size_t max_removed = 20'000;
 
 std::string text_of(const json& value) {
   return value.dump(-1, ' ', false, json::error_handler_t::replace);
@@ -30,37 +30,37 @@ json milliseconds(const std::optional<kube::WallTime>& time) {
   return time ? json(std::chrono::floor<std::chrono::milliseconds>(*time).time_since_epoch().count()) : json();
 }
 
-/// `words` has the enumerators in their order.
+/// `names` has a name for each enumerator or variant index, in their order.
 template <class Enum>
-const char* word_for(Enum value, std::initializer_list<const char*> words) {
-  return words.begin()[static_cast<std::size_t>(value)];
+const char* name_of_index(Enum value, std::initializer_list<const char*> names) {
+  return names.begin()[static_cast<std::size_t>(value)];
 }
 
-/// Adds what tells a claim from others, in the words of its kind: ["key eu", "item gpu-0", "priority 5"].
+/// Adds what distinguishes a claim from others: ["key eu", "item gpu-0", "priority 5"].
 void add_traits(const Graph& graph, const Snapshot& cluster, LinkId id, json& shown) {
   const Link& link = graph.links[id];
   if (!link.claim().key.empty()) shown["traits"].push_back(link.claim().key);
-  const ClaimRecord* known = cluster.claim_at(graph, id);
-  if (known == nullptr) return;
-  const core::Claim& claim = known->view.claim;
+  const ClaimRecord* record = cluster.claim_at(graph, id);
+  if (record == nullptr) return;
+  const core::Claim& claim = record->view.claim;
   if (link.is<HoldLink>() && !claim.status.given.empty())
     shown["traits"].push_back(graph.nodes[link.from].kind()->given_word + " " + kube::one_line(claim.status.given));
   if (claim.spec.priority != 0) shown["traits"].push_back(fmt::format("priority {}", claim.spec.priority));
 }
 
-/// Returns whether the primitive only stands for the list of one worker. Konductor has made it from an annotation of a
-/// workload, which owns it; or it is not stored, and a kondctl in a Pod evaluates it.
+/// Returns whether the primitive only lists the dependencies of one worker. Either Konductor created it from a
+/// workload's annotation, or it stands for the flags of a kondctl in a Pod.
 bool is_private_list(const Snapshot& cluster, const Node& node) {
   if (node.ref.name.empty()) return true;
   const auto* stored = node.kind()->for_job.word.empty() ? nullptr : cluster.primitive_at(node);
   return stored != nullptr && core::is_made_for_job(*node.kind(), *stored->primitive.object);
 }
 
-/// Names the holders that are in the way of a waiting claim, if its kind says that these are not all.
+/// Adds the holders that block a waiting claim, if the plugin names them.
 void add_blockers(const Graph& graph, const Link& link, json& shown) {
   const auto holds = [&graph](LinkId id) { return graph.links[id].is<HoldLink>(); };
   const auto& blockers = link.claim().blockers;
-  if (!blockers || blockers->size() > most_blockers || !std::ranges::all_of(*blockers, holds)) return;
+  if (!blockers || blockers->size() > max_blockers || !std::ranges::all_of(*blockers, holds)) return;
   json& behind = shown["behind"] = json::array();
   for (const LinkId id : *blockers) behind.push_back(graph.nodes[graph.links[id].to].id);
 }
@@ -82,17 +82,17 @@ void describe_primitive(const Graph& graph, const Snapshot& cluster, NodeId id, 
   const Node& node = graph.nodes[id];
   const auto& primitive = node.as<PrimitiveNode>();
   const std::vector<LinkId> holders = graph.open_links<HoldLink>(id);
-  shown["mode"] = word_for(node.kind()->mode, {"granted", "counted", "observed"});
+  shown["mode"] = name_of_index(node.kind()->mode, {"granted", "counted", "observed"});
   shown["private"] = is_private_list(cluster, node);
   shown["used"] = primitive.used;
   shown["capacity"] = primitive.capacity ? json(*primitive.capacity) : json();
   shown["holding"] = holders.size();
   shown["waiting"] = primitive.waiting;
   json& held = shown["holders"] = json::array();
-  for (std::size_t i = 0; i < std::min(holders.size(), most_holders); ++i)
+  for (std::size_t i = 0; i < std::min(holders.size(), max_holders); ++i)
     held.push_back(claim_of(graph, cluster, holders[i]));
   json& queue = shown["queue"] = json::array();
-  for (std::size_t i = 0; i < std::min(primitive.queue.size(), most_in_queue); ++i) {
+  for (std::size_t i = 0; i < std::min(primitive.queue.size(), max_in_queue); ++i) {
     const Link& link = graph.links[primitive.queue[i]];
     json& line = queue.emplace_back(claim_of(graph, cluster, primitive.queue[i]));
     line["place"] = link.position() == 0 ? json() : json(link.position());
@@ -101,32 +101,32 @@ void describe_primitive(const Graph& graph, const Snapshot& cluster, NodeId id, 
   }
 }
 
-/// It has no ages and no places of workers, so that it changes seldom.
+/// The JSON has no ages and, for workers, no queue positions. So it seldom changes, and updates stay small.
 json node_of(const Graph& graph, const Snapshot& cluster, NodeId id) {
   const Node& node = graph.nodes[id];
   const bool waits = !graph.open_links<WaitLink>(id).empty();
-  const bool has_cause = node.cause && node.cause->from == kube::WallTime{};
+  const bool has_cause = node.cause && node.cause->normal_until == kube::WallTime{};
   json shown;
   shown["id"] = node.id;
-  shown["role"] = word_for(node.role.index(), {"worker", "primitive", "other"});
+  shown["role"] = name_of_index(node.role.index(), {"worker", "primitive", "other"});
   shown["type"] = kube::visible(node.ref.type);
   shown["namespace"] = kube::visible(node.ref.ns);
   shown["name"] = kube::visible(node.ref.name);
   shown["state"] = waits ? "waits" : node.state;
-  shown["tone"] = word_for(waits && node.tone == Colour::none ? Colour::attention : node.tone,
-                           {"none", "good", "attention", "bad"});
+  shown["tone"] = name_of_index(waits && node.tone == Colour::none ? Colour::attention : node.tone,
+                                {"none", "good", "attention", "bad"});
   shown["deadlocked"] = node.is_deadlocked;
   shown["cause"] = has_cause ? json{{"reason", node.cause->reason}, {"message", node.cause->message}} : json();
   shown["since"] = milliseconds(node.since);
   json& links = shown["links"] = json::array();
-  for (const LinkId one : node.links) {
-    const Link& link = graph.links[one];
+  for (const LinkId link_id : node.links) {
+    const Link& link = graph.links[link_id];
     if (link.is<HoldLink>()) continue;
     json& line = links.emplace_back();
     line["to"] = graph.nodes[link.to].id;
-    line["kind"] = word_for(link.type.index(), {"waits", "", "needs", "runs"});
+    line["kind"] = name_of_index(link.type.index(), {"waits", "", "needs", "runs"});
     line["met"] = link.is_met;
-    if (link.is<WaitLink>()) add_traits(graph, cluster, one, line);
+    if (link.is<WaitLink>()) add_traits(graph, cluster, link_id, line);
   }
   if (node.is<PrimitiveNode>()) describe_primitive(graph, cluster, id, shown);
   return shown;
@@ -150,10 +150,9 @@ std::vector<NodeId> shown_nodes(const Graph& graph) {
   return shown;
 }
 
-json alerts_in(const LiveGraph& picture) {
+json alerts_in(const LiveGraph& live) {
   json alerts = json::array();
-  for (const Finding& alert : alerts_of(picture.graph, picture.known_until()))
-    alerts.push_back(as_json(alert, picture.graph));
+  for (const Finding& alert : alerts_of(live.graph, live.known_until())) alerts.push_back(as_json(alert, live.graph));
   return alerts;
 }
 
@@ -167,30 +166,30 @@ void Feed::update(const Graph& graph, const Snapshot& cluster) {
     if (std::string text = text_of(node_of(graph, cluster, id)); text != entry.json)
       entry = {std::move(text), version_, version_};
   }
-  std::erase_if(entries_, [this](const auto& one) {
-    if (one.second.seen != version_) removed_.emplace_back(version_, one.first);
-    return one.second.seen != version_;
+  std::erase_if(entries_, [this](const auto& entry) {
+    if (entry.second.seen != version_) removed_.emplace_back(version_, entry.first);
+    return entry.second.seen != version_;
   });
-  for (; removed_.size() > most_removed; removed_.pop_front()) complete_from_ = removed_.front().first;
+  for (; removed_.size() > max_removed; removed_.pop_front()) complete_from_ = removed_.front().first;
 }
 
-std::string Feed::changes(std::uint64_t since, const LiveGraph& picture) const {
+std::string Feed::changes(std::uint64_t since, const LiveGraph& live) const {
   const bool is_full = since < complete_from_ || since > version_;
   json removed = json::array();
-  for (auto one = removed_.rbegin(); !is_full && one != removed_.rend() && one->first > since; ++one)
-    if (!entries_.contains(one->second)) removed.push_back(one->second);
-  const auto& stale = picture.stale;
+  for (auto entry = removed_.rbegin(); !is_full && entry != removed_.rend() && entry->first > since; ++entry)
+    if (!entries_.contains(entry->second)) removed.push_back(entry->second);
+  const auto& stale = live.stale;
   std::string text =
       text_of({{"version", version_},
-               {"now", milliseconds(picture.now)},
+               {"now", milliseconds(live.now)},
                {"full", is_full},
                {"cluster", cluster_name_},
-               {"namespace", picture.graph.home},
+               {"namespace", live.graph.home},
                {"stale", stale ? json{{"since", milliseconds(stale->since)}, {"message", stale->message}} : json()},
-               {"alerts", alerts_in(picture)},
-               {"hidden", picture.graph.hidden},
+               {"alerts", alerts_in(live)},
+               {"hidden", live.graph.hidden},
                {"removed", std::move(removed)}});
-  text.pop_back();  // the nodes are text already, and go before the closing brace
+  text.pop_back();  // the nodes are already serialized, and go before the closing brace
   text += R"(,"nodes":[)";
   if (is_full || since != version_) {
     for (const auto& [id, entry] : entries_)

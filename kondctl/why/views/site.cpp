@@ -25,7 +25,7 @@ constexpr std::array<Pair, 4> content_types{{{".html", "text/html; charset=utf-8
                                              {".svg", "image/svg+xml"}}};
 constexpr const char* json_type = "application/json";
 
-/// The port may be another one than ours, because of `ssh -L`.
+/// Checks the Host header. Any port is accepted, because `ssh -L` may forward a different one.
 bool is_loopback(std::string_view header) {
   const std::size_t colon = header.rfind(':');
   const bool has_port =
@@ -34,7 +34,7 @@ bool is_loopback(std::string_view header) {
   return host == "127.0.0.1" || host == "localhost" || host == "[::1]";
 }
 
-/// Takes the same time wherever the texts differ.
+/// Compares in constant time.
 bool is_secret(std::string_view given, std::string_view secret) {
   if (given.size() != secret.size()) return false;
   unsigned differences = 0;
@@ -58,12 +58,12 @@ std::string value_in(std::string_view query, const std::string& name) {
   return value;
 }
 
-SiteResponse why(const std::string& id, const LiveGraph& picture) {
-  const Graph& graph = picture.graph;
+SiteResponse why(const std::string& id, const LiveGraph& live) {
+  const Graph& graph = live.graph;
   const auto node = graph.ids.find(id);
   if (node == graph.ids.end()) return {404, "this object is gone\n"};
-  const nlohmann::json answer = as_json(why_report(graph, {node->second}, picture.known_until()), graph);
-  return {200, answer.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace), json_type};
+  const nlohmann::json report = as_json(why_report(graph, {node->second}, live.known_until()), graph);
+  return {200, report.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace), json_type};
 }
 
 SiteResponse file(std::string_view name) {
@@ -76,18 +76,18 @@ SiteResponse file(std::string_view name) {
 }  // namespace
 
 SiteResponse site_response(const SiteRequest& request, std::string_view secret, const Feed& feed,
-                           const LiveGraph& picture) {
+                           const LiveGraph& live) {
   if (!is_loopback(request.host)) return {403, "open this page as 127.0.0.1 or localhost\n"};
   const std::size_t slash = request.path.find('/', 1);
   if (slash == std::string_view::npos || !is_secret(request.path.substr(1, slash - 1), secret))
     return {404, "open the whole address that `kondctl dashboard` has printed, with the slash at its end\n"};
   const std::string_view name = request.path.substr(slash + 1);
-  if (name == "why") return why(value_in(request.query, "id"), picture);
+  if (name == "why") return why(value_in(request.query, "id"), live);
   if (name != "state") return file(name.empty() ? "index.html" : name);
   const std::string digits = value_in(request.query, "since");
   std::uint64_t since = 0;
   std::from_chars(digits.data(), digits.data() + digits.size(), since);
-  return {200, feed.changes(since, picture), json_type};
+  return {200, feed.changes(since, live), json_type};
 }
 
 }  // namespace konductor::kondctl

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-/// The web site of `dashboard`, without its sockets.
+/// The HTTP handler of `kondctl dashboard`, without its sockets.
 namespace konductor::kondctl {
 
 struct SiteResponse {
@@ -14,8 +14,7 @@ struct SiteResponse {
   std::string content_type = "text/plain; charset=utf-8";
 };
 
-/// Each answer has these headers. The page can load and send nothing but from and to kondctl, and cannot make HTML of
-/// a text.
+/// Each response has these headers. The page can exchange data only with kondctl, and cannot turn a string into HTML.
 inline constexpr std::string_view site_headers =
     "Content-Security-Policy: default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
     "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
@@ -26,14 +25,14 @@ inline constexpr std::string_view site_headers =
     "Cache-Control: no-store\r\n";
 
 struct SiteRequest {
-  std::string_view host;  // the header
+  std::string_view host;  // the Host header
   std::string_view path;
   std::string_view query;
 };
 
-/// All paths begin with /SECRET/, which keeps other users of the machine out. The check of the host keeps out web pages
-/// whose DNS name was made to point to 127.0.0.1.
+/// All paths begin with /SECRET/, which keeps other users of the machine out. The check of the Host header prevents DNS
+/// rebinding, in which a foreign web page makes its name point to 127.0.0.1.
 [[nodiscard]] SiteResponse site_response(const SiteRequest& request, std::string_view secret, const Feed& feed,
-                                         const LiveGraph& picture);
+                                         const LiveGraph& live);
 
 }  // namespace konductor::kondctl

@@ -15,7 +15,7 @@ namespace {
 using Lines = std::vector<std::string>;
 
 constexpr std::size_t bar_width = 10;
-constexpr std::size_t most_alerts = 3;
+constexpr std::size_t max_alerts = 3;
 constexpr std::size_t details_without_window = 42;
 constexpr std::size_t unlimited = std::numeric_limits<std::size_t>::max();
 
@@ -30,12 +30,12 @@ void append(Lines& lines, std::string_view text) {
   }
 }
 
-/// Breaks lines at blanks. A command at the end of a sentence gets lines of its own, which a shell takes as they are.
+/// Wraps lines at blanks. A long command gets its own lines, with backslashes, so that it can be pasted into a shell.
 void append_wrapped(Lines& all, const std::vector<ReportLine>& lines, std::size_t columns) {
   const auto add = [&](std::string_view line, std::string_view continued) {
-    const std::size_t most = columns - std::min(columns, continued.size());
-    for (std::size_t cut = line.rfind(' ', most); line.size() > columns && cut > 4 && cut <= most;
-         cut = line.rfind(' ', most)) {
+    const std::size_t width = columns - std::min(columns, continued.size());
+    for (std::size_t cut = line.rfind(' ', width); line.size() > columns && cut > 4 && cut <= width;
+         cut = line.rfind(' ', width)) {
       all.push_back(std::string(line.substr(0, cut)).append(continued));
       line.remove_prefix(cut);
     }
@@ -48,7 +48,7 @@ void append_wrapped(Lines& all, const std::vector<ReportLine>& lines, std::size_
   }
 }
 
-/// Something in use never looks empty, and something with room never looks full.
+/// Returns a usage bar. It is empty only if nothing is used, and full only if nothing is free.
 std::string bar_of(const PrimitiveNode& primitive) {
   const std::int64_t used = primitive.used;
   const std::int64_t all = primitive.capacity.value_or(used);
@@ -62,16 +62,17 @@ std::string bar_of(const PrimitiveNode& primitive) {
   return bar;
 }
 
+/// Renders the parts of one screen of `top`: head, list of primitives, details of the selected primitive, and help.
 class Frame {
  public:
-  Frame(const LiveGraph& picture, const TopState& state, std::size_t columns, bool colours)
-      : picture_(picture),
-        graph_(picture.graph),
+  Frame(const LiveGraph& live, const TopState& state, std::size_t columns, bool colours)
+      : live_(live),
+        graph_(live.graph),
         state_(state),
         columns_(columns),
         colours_(colours),
         listed_(listed_primitives(graph_, state.filter)),
-        chosen_(chosen_index(state, graph_, listed_)) {}
+        selected_(selected_index(state, graph_, listed_)) {}
 
   [[nodiscard]] std::size_t list_height() const { return listed_.size() + 1; }
 
@@ -79,25 +80,25 @@ class Frame {
     std::size_t waiting = 0;
     for (const NodeId id : listed_) waiting += graph_.nodes[id].as<PrimitiveNode>().waiting;
     Lines lines;
-    if (const auto& stale = picture_.stale)
-      lines.push_back(in(Colour::bad, fmt::format("OLD DATA for {}{}", age_of(stale->since, picture_.now),
-                                                  after_colon(stale->message))));
+    if (const auto& stale = live_.stale)
+      lines.push_back(coloured(
+          Colour::bad, fmt::format("OLD DATA for {}{}", age_of(stale->since, live_.now), after_colon(stale->message))));
     lines.push_back(fmt::format("{}: {} primitive{}, {} waiting{}",
                                 graph_.home.empty() ? "all namespaces" : "namespace " + graph_.home, listed_.size(),
                                 listed_.size() == 1 ? "" : "s", waiting,
                                 state_.filter.empty() ? "" : ", filter " + kube::quoted(state_.filter)));
-    const std::vector<Finding> alerts = alerts_of(graph_, picture_.known_until());
-    for (std::size_t i = 0; i < std::min(alerts.size(), most_alerts); ++i)
-      lines.push_back(in(Colour::bad, "! " + alerts[i].cause.message));
+    const std::vector<Finding> alerts = alerts_of(graph_, live_.known_until());
+    for (std::size_t i = 0; i < std::min(alerts.size(), max_alerts); ++i)
+      lines.push_back(coloured(Colour::bad, "! " + alerts[i].cause.message));
     // Workloads with these causes are in no queue.
     for (const char* reason : {"InvalidRequest", "StartRefused", other_gate_reason}) {
-      const auto has_it = [reason](const Node& node) {
+      const auto has_reason = [reason](const Node& node) {
         return node.since && node.cause && node.cause->reason == reason;
       };
-      if (const auto first = std::ranges::find_if(graph_.nodes, has_it); first != graph_.nodes.end())
-        lines.push_back(in(Colour::attention, "! " + first->cause->message));
+      if (const auto first = std::ranges::find_if(graph_.nodes, has_reason); first != graph_.nodes.end())
+        lines.push_back(coloured(Colour::attention, "! " + first->cause->message));
     }
-    for (const std::string& hidden : graph_.hidden) lines.push_back(in(Colour::attention, "! " + hidden));
+    for (const std::string& hidden : graph_.hidden) lines.push_back(coloured(Colour::attention, "! " + hidden));
     lines.emplace_back();
     return lines;
   }
@@ -106,77 +107,78 @@ class Frame {
     if (listed_.empty())
       return {state_.filter.empty() ? "no primitives here; -A is for all namespaces" : "nothing matches the filter"};
     const std::size_t page = std::max<std::size_t>(height, 2) - 1;
-    const std::size_t first = chosen_ / page * page;
+    const std::size_t first = selected_ / page * page;
     std::vector<Row> rows = {{"  NAME", "USE", "WAITING", "LONGEST", "STATE"}};
-    CellColours tints;
+    CellColours cell_colours;
     for (std::size_t i = first; i < listed_.size() && i - first < page; ++i) {
       const Node& node = graph_.nodes[listed_[i]];
-      if (colours_) tints[{rows.size(), 1}] = node.is_deadlocked ? Colour::bad : node.tone;
-      rows.push_back({(i == chosen_ ? "> " : "  ") + short_label(listed_[i]), bar_of(node.as<PrimitiveNode>()),
-                      std::to_string(node.as<PrimitiveNode>().waiting), longest_wait(node), state_of(node)});
+      if (colours_) cell_colours[{rows.size(), 1}] = node.is_deadlocked ? Colour::bad : node.tone;
+      rows.push_back({(i == selected_ ? "> " : "  ") + short_label(listed_[i]), bar_of(node.as<PrimitiveNode>()),
+                      std::to_string(node.as<PrimitiveNode>().waiting), oldest_wait_age(node), state_of(node)});
     }
     Lines lines;
-    append(lines, render_table(rows, tints));
+    append(lines, render_table(rows, cell_colours));
     return lines;
   }
 
-  /// The holders get at most half of the room if others wait.
+  /// Shows the selected primitive. Its holders get at most half of the rows if the queue needs the rest.
   [[nodiscard]] Lines details(std::size_t height) const {
     if (listed_.empty()) return {};
-    const NodeId id = listed_[chosen_];
+    const NodeId id = listed_[selected_];
     const Node& node = graph_.nodes[id];
     Lines lines = {""};
     if (state_.shows_why) {
-      append_wrapped(lines, as_lines(why_report(graph_, {id}, picture_.known_until()), graph_, false), columns_);
+      append_wrapped(lines, as_lines(why_report(graph_, {id}, live_.known_until()), graph_, false), columns_);
       return lines;
     }
     lines.push_back(graph_.subject(id) + after_colon(state_of(node)));
-    const std::size_t room = height - std::min(height, lines.size());
-    const std::vector<LinkId> ahead = graph_.open_links(id);
+    const std::size_t free_rows = height - std::min(height, lines.size());
+    const std::vector<LinkId> outgoing = graph_.open_links(id);
     const bool is_held = node.kind()->mode == core::Mode::granted;
-    add_table(lines, is_held ? Row{"HELD BY", "UNITS", "AGE", ""} : Row{"WAITS FOR", "", "", ""}, ahead, ahead.size(),
-              std::max(room / 2, room - std::min(room, node.queue().size() + 2)), [&](const Link& link) -> Row {
-                const std::string& words =
-                    link.message.empty() && !is_held ? graph_.nodes[link.to].state : link.message;
-                if (!is_held) return {short_label(link.to), words};
-                return {short_label(link.to), std::to_string(link.claim().units), age_of(link.since, picture_.now),
-                        graph_.waits(link.to) ? "waits itself" : words};
+    add_table(lines, is_held ? Row{"HELD BY", "UNITS", "AGE", ""} : Row{"WAITS FOR", "", "", ""}, outgoing,
+              outgoing.size(), std::max(free_rows / 2, free_rows - std::min(free_rows, node.queue().size() + 2)),
+              [&](const Link& link) -> Row {
+                const std::string& text = link.message.empty() && !is_held ? graph_.nodes[link.to].state : link.message;
+                if (!is_held) return {short_label(link.to), text};
+                return {short_label(link.to), std::to_string(link.claim().units), age_of(link.since, live_.now),
+                        graph_.waits(link.to) ? "waits itself" : text};
               });
     add_table(lines, {"WAITING", "PLACE", "AGE", "WHY"}, node.queue(), node.as<PrimitiveNode>().waiting,
               height - std::min(height, lines.size()), [this](const Link& link) -> Row {
                 return {short_label(link.from), link.position() == 0 ? "-" : std::to_string(link.position()),
-                        age_of(link.since, picture_.now), graph_.why_unmet(link)};
+                        age_of(link.since, live_.now), graph_.why_unmet(link)};
               });
     return lines;
   }
 
   [[nodiscard]] std::string help() const {
     if (state_.edits_filter) return "filter: " + kube::visible(state_.filter) + "_";
-    return fmt::format("↑↓ choose ({} of {})   / filter   w {}   q quit", std::min(chosen_ + 1, listed_.size()),
+    return fmt::format("↑↓ choose ({} of {})   / filter   w {}   q quit", std::min(selected_ + 1, listed_.size()),
                        listed_.size(), state_.shows_why ? "queue" : "why");
   }
 
  private:
-  [[nodiscard]] std::string in(Colour colour, const std::string& text) const {
+  [[nodiscard]] std::string coloured(Colour colour, const std::string& text) const {
     return colours_ ? colourize(text, colour) : text;
   }
 
   [[nodiscard]] std::string short_label(NodeId id) const {
-    constexpr std::size_t least = 16;
-    return kube::one_line(graph_.label(id), std::max(least, columns_ * 2 / 5));
+    constexpr std::size_t min_width = 16;
+    return kube::one_line(graph_.label(id), std::max(min_width, columns_ * 2 / 5));
   }
 
   [[nodiscard]] static std::string state_of(const Node& node) {
     if (node.is_deadlocked) return node.state + ", deadlock";
-    const bool adds = node.cause && node.presence == Node::Presence::exists && node.cause->from == kube::WallTime{} &&
-                      !node.cause->reason.empty() && node.cause->reason != node.as<PrimitiveNode>().shown_phase;
-    return adds ? node.state + ", " + node.cause->reason : node.state;
+    const bool adds_reason = node.cause && node.presence == Node::Presence::exists &&
+                             node.cause->normal_until == kube::WallTime{} && !node.cause->reason.empty() &&
+                             node.cause->reason != node.as<PrimitiveNode>().shown_phase;
+    return adds_reason ? node.state + ", " + node.cause->reason : node.state;
   }
 
-  [[nodiscard]] std::string longest_wait(const Node& node) const {
+  [[nodiscard]] std::string oldest_wait_age(const Node& node) const {
     if (node.queue().empty()) return {};
     const auto since = [this](LinkId id) { return graph_.links[id].since; };
-    return age_of(since(std::ranges::min(node.queue(), {}, since)), picture_.now);
+    return age_of(since(std::ranges::min(node.queue(), {}, since)), live_.now);
   }
 
   /// Appends an empty line and a table with as many of the links as fit into `height` lines, and counts the others.
@@ -192,21 +194,21 @@ class Frame {
     if (shown < all) lines.push_back(fmt::format("and {} more", all - shown));
   }
 
-  const LiveGraph& picture_;
+  const LiveGraph& live_;
   const Graph& graph_;
   const TopState& state_;
   std::size_t columns_;
   bool colours_;
   std::vector<NodeId> listed_;
-  std::size_t chosen_;
+  std::size_t selected_;
 };
 
 }  // namespace
 
-Lines top_frame(const LiveGraph& picture, const TopState& state, const std::optional<Window>& window, bool colours) {
+Lines top_frame(const LiveGraph& live, const TopState& state, const std::optional<Window>& window, bool colours) {
   constexpr std::size_t wide = 1000;
-  constexpr std::size_t small_room = 12;
-  const Frame frame(picture, state, window ? window->columns : wide, colours);
+  constexpr std::size_t min_rows = 12;
+  const Frame frame(live, state, window ? window->columns : wide, colours);
   Lines lines = frame.head();
   const auto add = [&lines](const Lines& more) { lines.insert(lines.end(), more.begin(), more.end()); };
   if (!window) {
@@ -215,8 +217,9 @@ Lines top_frame(const LiveGraph& picture, const TopState& state, const std::opti
     return lines;
   }
   const std::size_t body = std::max<std::size_t>(window->rows, 1) - 1;
-  const std::size_t room = body - std::min(body, lines.size());
-  add(frame.list(std::min(frame.list_height(), state.shows_why || room < small_room ? room / 4 : room / 2)));
+  const std::size_t free_rows = body - std::min(body, lines.size());
+  add(frame.list(
+      std::min(frame.list_height(), state.shows_why || free_rows < min_rows ? free_rows / 4 : free_rows / 2)));
   add(frame.details(body - std::min(body, lines.size())));
   lines.resize(body);
   lines.push_back(frame.help());
@@ -225,23 +228,23 @@ Lines top_frame(const LiveGraph& picture, const TopState& state, const std::opti
 }
 
 std::string clipped(std::string_view line, std::size_t columns) {
-  std::string kept;
+  std::string result;
   std::size_t width = 0;
-  std::size_t last = 0;  // where the last character that fits begins in `kept`
+  std::size_t last = 0;  // where the last character that fits begins in `result`
   std::size_t last_size = 0;
   for (std::size_t i = 0; i < line.size(); ++i) {
     if (line[i] == '\x1b') {
       const std::size_t end = std::min(line.find('m', i), line.size() - 1);
-      kept += line.substr(i, end + 1 - i);
+      result += line.substr(i, end + 1 - i);
       i = end;
       continue;
     }
-    if (!continues_character(line[i]) && ++width == columns) last = kept.size();
+    if (!continues_character(line[i]) && ++width == columns) last = result.size();
     if (width == columns) ++last_size;
-    if (width <= columns) kept += line[i];
+    if (width <= columns) result += line[i];
   }
-  if (width > columns) kept.replace(last, last_size, "…");
-  return kept;
+  if (width > columns) result.replace(last, last_size, "…");
+  return result;
 }
 
 }  // namespace konductor::kondctl

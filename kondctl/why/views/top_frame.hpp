@@ -16,11 +16,11 @@ struct Window {
   std::size_t columns = 0;
 };
 
-/// Returns the lines of `top`, which fill the window exactly. Without a window it has all primitives, and no help.
-[[nodiscard]] std::vector<std::string> top_frame(const LiveGraph& picture, const TopState& state,
+/// Returns the lines of `top`, which fill the window exactly. Without a window it lists all primitives and no help.
+[[nodiscard]] std::vector<std::string> top_frame(const LiveGraph& live, const TopState& state,
                                                  const std::optional<Window>& window, bool colours);
 
-/// Cuts a line to a width, and marks the cut. The line may have the sequences of colourize().
+/// Cuts a line to a width, and marks the cut. The line may contain the escape sequences of colourize().
 [[nodiscard]] std::string clipped(std::string_view line, std::size_t columns);
 
 }  // namespace konductor::kondctl

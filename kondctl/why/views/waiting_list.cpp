@@ -41,8 +41,8 @@ std::vector<Waiting> find_waiting(const Graph& graph, const ObjectRef& primitive
       if (is_home(id) || is_home(graph.links[link].from)) all.push_back({graph.links[link].from, link});
     if (graph.waits(id) && is_home(id) && graph.open_links(id).empty()) all.push_back({id, std::nullopt});
   }
-  std::ranges::stable_sort(all, {}, [&graph](const Waiting& one) {
-    const ObjectRef& ref = graph.nodes[one.link ? graph.links[*one.link].to : one.worker].ref;
+  std::ranges::stable_sort(all, {}, [&graph](const Waiting& waiting) {
+    const ObjectRef& ref = graph.nodes[waiting.link ? graph.links[*waiting.link].to : waiting.worker].ref;
     return std::tie(ref.ns, ref.type, ref.name);
   });
   return all;
@@ -53,9 +53,9 @@ std::string as_table(const std::vector<Waiting>& all, const Graph& graph, kube::
   for (const Waiting& waiting : all) {
     const Node& worker = graph.nodes[waiting.worker];
     const Link* link = waiting.link ? &graph.links[*waiting.link] : nullptr;
-    const std::string& near = graph.home.empty() ? worker.ref.ns : graph.home;
-    rows.push_back({worker.ref.ns, label_in(near, worker.ref),
-                    link == nullptr ? "" : label_in(near, graph.nodes[link->to].ref),
+    const std::string& base_ns = graph.home.empty() ? worker.ref.ns : graph.home;
+    rows.push_back({worker.ref.ns, label_in(base_ns, worker.ref),
+                    link == nullptr ? "" : label_in(base_ns, graph.nodes[link->to].ref),
                     link == nullptr ? "" : graph.position_text(*link), age_of(since_of(waiting, graph), now),
                     (worker.is_deadlocked ? "deadlock: " : "") + message_of(waiting, graph)});
   }
@@ -69,13 +69,13 @@ json as_json(const std::vector<Waiting>& all, const Graph& graph) {
   for (const Waiting& waiting : all) {
     const Node& worker = graph.nodes[waiting.worker];
     const Link* link = waiting.link ? &graph.links[*waiting.link] : nullptr;
-    const bool has_place = link != nullptr && link->position() != 0;
+    const bool has_position = link != nullptr && link->position() != 0;
     const auto& since = since_of(waiting, graph);
     items.push_back({{"object", object_of(worker)},
                      {"waitsFor", link == nullptr ? json() : object_of(graph.nodes[link->to])},
                      {"claim", link == nullptr || !link->has_claim_object() ? json() : json(link->claim().object.name)},
-                     {"place", has_place ? json(link->position()) : json()},
-                     {"queueLength", has_place ? json(graph.nodes[link->to].as<PrimitiveNode>().positions) : json()},
+                     {"place", has_position ? json(link->position()) : json()},
+                     {"queueLength", has_position ? json(graph.nodes[link->to].as<PrimitiveNode>().positions) : json()},
                      {"since", since ? json(kube::to_rfc3339(*since)) : json()},
                      {"message", message_of(waiting, graph)},
                      {"deadlocked", worker.is_deadlocked}});

@@ -8,22 +8,22 @@
 #include <string>
 #include <vector>
 
-/// The answer of `status --waiting`.
+/// The output of `status --waiting`.
 namespace konductor::kondctl {
 
-/// A worker and what it waits for. A Job whose labels are wrong waits for nothing.
+/// A worker and its WaitLink. A worker can wait without a link, for example if its labels are wrong.
 struct Waiting {
   NodeId worker = 0;
   std::optional<LinkId> link;
 };
 
-/// Returns who waits in the graph's home, or for a primitive there, queue by queue. `primitives` may have a type, and
-/// also a name and a namespace.
+/// Returns the workers that wait in Graph::home, or for a primitive there, queue by queue. `primitives` is a filter: it
+/// is empty, has only a type, or names one primitive.
 [[nodiscard]] std::vector<Waiting> find_waiting(const Graph& graph, const ObjectRef& primitives);
 
 [[nodiscard]] std::string as_table(const std::vector<Waiting>& all, const Graph& graph, kube::WallTime now);
 [[nodiscard]] nlohmann::json as_json(const std::vector<Waiting>& all, const Graph& graph);
-/// Returns each worker once, as `why` takes it.
+/// Returns one line for each worker, in the form that `why` accepts.
 [[nodiscard]] std::string as_names(const std::vector<Waiting>& all, const Graph& graph);
 
 }  // namespace konductor::kondctl

@@ -15,21 +15,21 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::size_t most_children = 5;
-constexpr std::size_t most_holders_named = 3;
-constexpr std::size_t most_depth = 40;
-constexpr std::size_t most_lines = 300;
+constexpr std::size_t max_children = 5;
+constexpr std::size_t max_holders_named = 3;
+constexpr std::size_t max_depth = 40;
+constexpr std::size_t max_lines = 300;
 
-/// Draws the graph from one node on as a tree. A node is unfolded only once.
-class Chain {
+/// Turns the chains from one node into a tree of lines. A node is expanded only once.
+class ChainBuilder {
  public:
-  Chain(const Graph& graph, kube::WallTime now) : graph_(graph), now_(now) {}
+  ChainBuilder(const Graph& graph, kube::WallTime now) : graph_(graph), now_(now) {}
 
   ChainLine from(const Subject& subject) {
     const Node& node = graph_.nodes[subject.node];
     if (subject.claim && graph_.links[*subject.claim].is<HoldLink>())
       return of_held_claim(graph_.links[*subject.claim]);
-    ChainLine root = unfolded(subject.node, first_links(graph_, subject), {}, 0);
+    ChainLine root = expand(subject.node, first_links(graph_, subject), {}, 0);
     if (node.is<PrimitiveNode>()) add_queue(node.as<PrimitiveNode>(), root);
     if (node.is<WorkerNode>() && root.children.empty() && !node.cause) root.text += holdings_of(subject.node);
     return root;
@@ -41,34 +41,35 @@ class Chain {
                                graph_.subject(held.from), held.since ? " for " + age_of(held.since, now_) : ""),
                    held.to,
                    {}};
-    if (graph_.waits(held.to)) line.children.push_back(unfolded(held.to, graph_.chain_links(held.to), {}, 1));
+    if (graph_.waits(held.to)) line.children.push_back(expand(held.to, graph_.chain_links(held.to), {}, 1));
     return line;
   }
 
-  ChainLine unfolded(NodeId id, std::vector<LinkId> links, const std::string& message, std::size_t depth) {
+  ChainLine expand(NodeId id, std::vector<LinkId> links, const std::string& message, std::size_t depth) {
     ChainLine line{text_of(id, links, message), id, {}};
-    std::erase_if(links, [this](LinkId link) { return is_told_in_line(graph_.links[link]); });
+    std::erase_if(links, [this](LinkId link) { return is_shown_inline(graph_.links[link]); });
     if (links.empty()) return line;
     if (!seen_.insert(id).second) {
       line.text = graph_.subject(id) + " (see above)";
       return line;
     }
     std::ranges::stable_partition(links,
-                                  [this](LinkId link) { return is_alarming(graph_.nodes[graph_.links[link].to]); });
+                                  [this](LinkId link) { return has_problem(graph_.nodes[graph_.links[link].to]); });
     std::size_t rest = links.size();
-    for (const LinkId next : links) rest += repeats_behind(next);
+    for (const LinkId next : links) rest += duplicates_of(next);
     for (const LinkId next : links) {
-      if (line.children.size() >= most_children || depth == most_depth || ++lines_ > most_lines) break;
+      if (line.children.size() >= max_children || depth == max_depth || ++lines_ > max_lines) break;
       const Link& link = graph_.links[next];
       line.children.push_back(
-          unfolded(link.to, graph_.next_links(link), link.is<DependencyLink>() ? link.message : "", depth + 1));
-      const std::size_t repeats = repeats_behind(next);
-      if (repeats > 0)
-        line.children.push_back({fmt::format("and {} more like {}", repeats, graph_.label(link.to)), std::nullopt, {}});
-      rest -= 1 + repeats;
+          expand(link.to, graph_.next_links(link), link.is<DependencyLink>() ? link.message : "", depth + 1));
+      const std::size_t duplicates = duplicates_of(next);
+      if (duplicates > 0)
+        line.children.push_back(
+            {fmt::format("and {} more like {}", duplicates, graph_.label(link.to)), std::nullopt, {}});
+      rest -= 1 + duplicates;
     }
     count_rest(line, line.children.size() + rest);
-    // A process that holds one claim and waits with another is one line.
+    // A process that holds one claim and waits with another has two nodes. Show them as one line.
     const bool is_same = links.size() == 1 && line.children.front().node &&
                          graph_.label(*line.children.front().node) == graph_.label(id);
     return is_same ? std::move(line.children.front()) : std::move(line);
@@ -76,7 +77,7 @@ class Chain {
 
   void add_queue(const PrimitiveNode& primitive, ChainLine& root) const {
     ChainLine queue{fmt::format("{} waiting", primitive.waiting), std::nullopt, {}};
-    for (std::size_t i = 0; i < std::min(primitive.queue.size(), most_children); ++i) {
+    for (std::size_t i = 0; i < std::min(primitive.queue.size(), max_children); ++i) {
       const Link& link = graph_.links[primitive.queue[i]];
       queue.children.push_back(
           {graph_.label(link.from) + has_waited(link.since) + after_colon(position_of(link)), link.from, {}});
@@ -90,16 +91,16 @@ class Chain {
       line.children.push_back({fmt::format("and {} more", all - line.children.size()), std::nullopt, {}});
   }
 
-  [[nodiscard]] std::size_t repeats_behind(LinkId id) const {
+  [[nodiscard]] std::size_t duplicates_of(LinkId id) const {
     const Link& link = graph_.links[id];
     const auto* child = std::get_if<WorkerNode>(&graph_.nodes[link.to].role);
     return link.is<ChildLink>() && child != nullptr ? child->duplicates : 0;
   }
 
-  static bool is_alarming(const Node& node) { return node.is_deadlocked || node.cause; }
+  static bool has_problem(const Node& node) { return node.is_deadlocked || node.cause; }
 
-  /// Holders that simply work are named in the line of their primitive.
-  [[nodiscard]] bool is_told_in_line(const Link& link) const {
+  /// A holder that simply works gets no line of its own. The line of its primitive names it.
+  [[nodiscard]] bool is_shown_inline(const Link& link) const {
     const Node& to = graph_.nodes[link.to];
     return link.is<HoldLink>() && !to.cause && to.presence != Node::Presence::missing && !to.is_done &&
            graph_.open_links(link.to).empty();
@@ -140,7 +141,7 @@ class Chain {
   [[nodiscard]] std::string holders_of(std::vector<LinkId> holders) const {
     std::erase_if(holders, [this](LinkId id) { return !graph_.links[id].is<HoldLink>(); });
     std::vector<std::string> named;
-    for (std::size_t i = 0; i < std::min(holders.size(), most_holders_named); ++i) {
+    for (std::size_t i = 0; i < std::min(holders.size(), max_holders_named); ++i) {
       const Link& link = graph_.links[holders[i]];
       std::string facts;
       for (const std::string& fact :
@@ -149,7 +150,7 @@ class Chain {
         facts += (facts.empty() || fact.empty() ? "" : ", ") + fact;
       named.push_back(graph_.label(link.to) + (facts.empty() ? "" : " (" + facts + ")"));
     }
-    return named.empty() ? std::string{} : ", held by " + in_prose(std::move(named), holders.size());
+    return named.empty() ? std::string{} : ", held by " + join_with_and(std::move(named), holders.size());
   }
 
   /// Returns the end of the line of a worker that does not wait.
@@ -158,12 +159,12 @@ class Chain {
     for (const Link& link : graph_.links)
       if (link.is<HoldLink>() && link.to == worker) held.push_back(graph_.subject(link.from));
     const std::size_t all = held.size();
-    held.resize(std::min(all, most_children));
+    held.resize(std::min(all, max_children));
     const Node& node = graph_.nodes[worker];
     if (held.empty() && node.state.empty()) return " has no Pod or Job that waits for Konductor";
     if (held.empty())
       return node.presence == Node::Presence::exists ? ", and waits for nothing that kondctl can see" : "";
-    return (node.state.empty() ? " holds " : ", and holds ") + in_prose(std::move(held), all);
+    return (node.state.empty() ? " holds " : ", and holds ") + join_with_and(std::move(held), all);
   }
 
   const Graph& graph_;
@@ -180,7 +181,7 @@ void draw(const ChainLine& line, const std::string& indent, std::vector<ReportLi
   }
 }
 
-/// A name at the start of a sentence keeps its letter case.
+/// Capitalizes the message and ends it with a full stop. A name at its start keeps its letter case.
 std::string as_sentence(std::string text) {
   const bool begins_with_name = text.find('/') < text.find(' ') || text.starts_with("kondctl");
   if (!begins_with_name && !text.empty())
@@ -189,12 +190,12 @@ std::string as_sentence(std::string text) {
 }
 
 std::string about_stopped(const Cause& cause, const Graph& graph) {
-  constexpr std::size_t most_named = 8;
+  constexpr std::size_t max_named = 8;
   std::vector<std::string> named;
-  for (std::size_t i = 0; i < std::min(cause.stops.size(), most_named); ++i)
-    named.push_back(graph.label(cause.stops[i]));
+  for (std::size_t i = 0; i < std::min(cause.blocked_workers.size(), max_named); ++i)
+    named.push_back(graph.label(cause.blocked_workers[i]));
   return fmt::format("  It {} {}.", cause.reason == failed_reason ? "stops" : "delays",
-                     in_prose(std::move(named), cause.stops.size()));
+                     join_with_and(std::move(named), cause.blocked_workers.size()));
 }
 
 void add_findings(const std::vector<Finding>& findings, const Graph& graph, bool colours,
@@ -203,8 +204,8 @@ void add_findings(const std::vector<Finding>& findings, const Graph& graph, bool
     const Cause& cause = finding.cause;
     const Colour colour = !colours || is_harmless(cause) ? Colour::none : Colour::bad;
     lines.insert(lines.end(), {ReportLine{}, ReportLine{colourize(as_sentence(cause.message), colour)}});
-    if (!cause.stops.empty()) lines.push_back({about_stopped(cause, graph)});
-    for (const Cure& cure : cause.cures) lines.push_back({"  " + sentence_of(cure), cure.command});
+    if (!cause.blocked_workers.empty()) lines.push_back({about_stopped(cause, graph)});
+    for (const Fix& fix : cause.fixes) lines.push_back({"  " + sentence_of(fix), fix.command});
   }
   for (const std::string& hidden : graph.hidden)
     lines.insert(lines.end(), {ReportLine{}, ReportLine{"The answer may be incomplete: " + hidden + "."}});
@@ -239,69 +240,68 @@ json json_of_line(const ChainLine& line, const Graph& graph) {
 }  // namespace
 
 WhyReport why_report(const Graph& graph, const Subject& subject, kube::WallTime now) {
-  return {Chain(graph, now).from(subject), findings_for(graph, subject, now)};
+  return {ChainBuilder(graph, now).from(subject), findings_for(graph, subject, now)};
 }
 
-std::vector<ReportLine> as_lines(const WhyReport& answer, const Graph& graph, bool colours) {
-  std::vector<ReportLine> lines = {ReportLine{answer.chain.text}};
-  draw(answer.chain, {}, lines);
-  add_findings(answer.findings, graph, colours, lines);
+std::vector<ReportLine> as_lines(const WhyReport& report, const Graph& graph, bool colours) {
+  std::vector<ReportLine> lines = {ReportLine{report.chain.text}};
+  draw(report.chain, {}, lines);
+  add_findings(report.findings, graph, colours, lines);
   return lines;
 }
 
-std::string as_text(const WhyReport& answer, const Graph& graph, bool colours) {
-  return join_lines(as_lines(answer, graph, colours));
+std::string as_text(const WhyReport& report, const Graph& graph, bool colours) {
+  return join_lines(as_lines(report, graph, colours));
 }
 
-json as_json(const WhyReport& answer, const Graph& graph) {
-  const NodeId subject = *answer.chain.node;
+json as_json(const WhyReport& report, const Graph& graph) {
+  const NodeId subject = *report.chain.node;
   return {{"object", object_of(graph.nodes[subject])},
           {"waits", graph.waits(subject)},
-          {"chain", json_of_line(answer.chain, graph)},
-          {"causes", causes_of(answer.findings, graph)},
+          {"chain", json_of_line(report.chain, graph)},
+          {"causes", causes_of(report.findings, graph)},
           {"hidden", graph.hidden}};
 }
 
 ProblemReport problem_report(const Graph& graph, kube::WallTime now) {
   std::set<NodeId> waiting;
-  for (const Waiting& one : find_waiting(graph, {})) waiting.insert(one.worker);
-  return {waiting.size(), trouble_in(graph, now)};
+  for (const Waiting& entry : find_waiting(graph, {})) waiting.insert(entry.worker);
+  return {waiting.size(), root_causes_in(graph, now)};
 }
 
-std::string as_text(const ProblemReport& answer, const Graph& graph, bool colours) {
-  const std::size_t causes = answer.findings.size();
+std::string as_text(const ProblemReport& report, const Graph& graph, bool colours) {
+  const std::size_t causes = report.findings.size();
   const std::string head = fmt::format(
-      "{}: {} waiting, {}\n", graph.home.empty() ? "all namespaces" : "namespace " + graph.home, answer.waiting,
+      "{}: {} waiting, {}\n", graph.home.empty() ? "all namespaces" : "namespace " + graph.home, report.waiting,
       causes == 0 ? "and kondctl sees no trouble"
                   : fmt::format("{} cause{} of trouble", causes, causes == 1 ? "" : "s"));
   const std::string list = fmt::format("\nTo list all that waits: kondctl status --waiting {}\n",
-                                       graph.home.empty() ? "-A" : "-n " + shell_word(graph.home));
+                                       graph.home.empty() ? "-A" : "-n " + shell_quoted(graph.home));
   std::vector<ReportLine> lines;
-  add_findings(answer.findings, graph, colours, lines);
-  return head + join_lines(lines) + (answer.waiting == 0 ? "" : list);
+  add_findings(report.findings, graph, colours, lines);
+  return head + join_lines(lines) + (report.waiting == 0 ? "" : list);
 }
 
-json as_json(const ProblemReport& answer, const Graph& graph) {
+json as_json(const ProblemReport& report, const Graph& graph) {
   return {{"namespace", graph.home},
-          {"waiting", answer.waiting},
-          {"causes", causes_of(answer.findings, graph)},
+          {"waiting", report.waiting},
+          {"causes", causes_of(report.findings, graph)},
           {"hidden", graph.hidden}};
 }
 
 json as_json(const Finding& finding, const Graph& graph) {
-  constexpr std::array effects = {"None", "Changes", "OwnersDecision", "EndsWork"};  // in the order of Cure::Effect
+  constexpr std::array effects = {"None", "Changes", "OwnersDecision", "EndsWork"};  // in the order of Fix::Effect
   const Cause& cause = finding.cause;
-  json cures = json::array();
-  for (const Cure& cure : cause.cures)
-    cures.push_back({{"effect", effects.at(static_cast<std::size_t>(cure.effect))},
-                     {"text", cure.text},
-                     {"command", cure.command}});
+  json fixes = json::array();
+  for (const Fix& fix : cause.fixes)
+    fixes.push_back(
+        {{"effect", effects.at(static_cast<std::size_t>(fix.effect))}, {"text", fix.text}, {"command", fix.command}});
   return {{"reason", cause.reason},
           {"message", cause.message},
           {"advice", cause.advice},
-          {"cures", std::move(cures)},
+          {"cures", std::move(fixes)},
           {"objects", objects_at(finding.nodes, graph)},
-          {"stops", objects_at(cause.stops, graph)}};
+          {"stops", objects_at(cause.blocked_workers, graph)}};
 }
 
 json object_of(const Node& node) {

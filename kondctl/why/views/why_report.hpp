@@ -8,12 +8,13 @@
 #include <string>
 #include <vector>
 
-/// The answer of `why`.
+/// The output of `why`.
 namespace konductor::kondctl {
 
+/// One line of the tree that shows what the subject waits for.
 struct ChainLine {
   std::string text;
-  std::optional<NodeId> node;  // absent: the line counts others
+  std::optional<NodeId> node;  // absent in a summary line, such as "and 3 more"
   std::vector<ChainLine> children;
 };
 
@@ -32,20 +33,20 @@ struct ReportLine {
   [[nodiscard]] std::string joined() const { return command.empty() ? text : text + " " + command; }
 };
 
-[[nodiscard]] std::vector<ReportLine> as_lines(const WhyReport& answer, const Graph& graph, bool colours);
-[[nodiscard]] std::string as_text(const WhyReport& answer, const Graph& graph, bool colours);
-[[nodiscard]] nlohmann::json as_json(const WhyReport& answer, const Graph& graph);
+[[nodiscard]] std::vector<ReportLine> as_lines(const WhyReport& report, const Graph& graph, bool colours);
+[[nodiscard]] std::string as_text(const WhyReport& report, const Graph& graph, bool colours);
+[[nodiscard]] nlohmann::json as_json(const WhyReport& report, const Graph& graph);
 
-/// The answer of `why` without an object.
+/// The output of `why` without an argument: the root causes in a namespace.
 struct ProblemReport {
-  std::size_t waiting = 0;  // workers in the graph's home
+  std::size_t waiting = 0;  // the number of waiting workers
   std::vector<Finding> findings;
 };
 
 [[nodiscard]] ProblemReport problem_report(const Graph& graph, kube::WallTime now);
 
-[[nodiscard]] std::string as_text(const ProblemReport& answer, const Graph& graph, bool colours);
-[[nodiscard]] nlohmann::json as_json(const ProblemReport& answer, const Graph& graph);
+[[nodiscard]] std::string as_text(const ProblemReport& report, const Graph& graph, bool colours);
+[[nodiscard]] nlohmann::json as_json(const ProblemReport& report, const Graph& graph);
 
 /// Returns {reason, message, advice, cures, objects, stops}.
 [[nodiscard]] nlohmann::json as_json(const Finding& finding, const Graph& graph);

@@ -1,4 +1,4 @@
-#include "kondctl/why/advice/trial.hpp"
+#include "kondctl/why/advice/forecast.hpp"
 
 #include "kondctl/tables/claim_order.hpp"
 #include "kube/values/json_fields.hpp"
@@ -12,7 +12,7 @@
 namespace konductor::kondctl {
 namespace {
 
-/// `path` is that of an integer which the primitive has, as in "spec.size".
+/// Returns the primitive with another value at `path`, such as "spec.size". The field must exist.
 core::Primitive with_integer(core::Primitive primitive, std::string path, std::int64_t value) {
   std::ranges::replace(path, '.', '/');
   nlohmann::json object = *primitive.object;
@@ -23,23 +23,23 @@ core::Primitive with_integer(core::Primitive primitive, std::string path, std::i
 
 }  // namespace
 
-Trial::Trial(const Graph& graph, LinkId waits, kube::WallTime now)
+Forecast::Forecast(const Graph& graph, LinkId waits, kube::WallTime now)
     : graph_(&graph), primitive_(&graph.nodes[graph.links[waits].to]), waits_(waits), now_(now) {
-  // The queue begins with the claims that have a place, in the order of their places.
+  // The queue begins with the claims that have a position, in that order.
   ahead_.assign(primitive_->queue().begin(), std::ranges::find(primitive_->queue(), waits));
 }
 
-std::optional<Trial> Trial::of(const Graph& graph, LinkId waits, kube::WallTime now) {
+std::optional<Forecast> Forecast::of(const Graph& graph, LinkId waits, kube::WallTime now) {
   const Link& link = graph.links[waits];
   if (link.position() == 0 || graph.nodes[link.to].as<PrimitiveNode>().stored == nullptr) return std::nullopt;
-  Trial trial(graph, waits, now);
-  const auto outcome = trial.ask({});
+  Forecast forecast(graph, waits, now);
+  const auto outcome = forecast.decide({});
   if (!outcome) return std::nullopt;
-  trial.as_it_is_ = *outcome;
-  return trial;
+  forecast.unchanged_ = *outcome;
+  return forecast;
 }
 
-std::int64_t Trial::highest_priority() const {
+std::int64_t Forecast::highest_priority() const {
   const std::int64_t usual = core::default_priority(*primitive_->kind(), *primitive_->as<PrimitiveNode>().stored);
   const auto priority_of = [&](LinkId id) {
     const core::Claim::Spec& spec = graph_->links[id].claim().stored->spec;
@@ -50,13 +50,13 @@ std::int64_t Trial::highest_priority() const {
   return highest;
 }
 
-std::optional<std::int64_t> Trial::limit() const {
+std::optional<std::int64_t> Forecast::limit() const {
   const core::KindDeclaration& kind = *primitive_->kind();
   return kind.scales() ? kube::integer_at(*primitive_->as<PrimitiveNode>().stored->object, kind.scale.spec)
                        : std::nullopt;
 }
 
-std::optional<Trial::Outcome> Trial::ask(const Change& change) const {
+std::optional<Forecast::Outcome> Forecast::decide(const Change& change) const {
   core::Claim ours = *graph_->links[waits_].claim().stored;
   if (change.priority) {
     ours.spec.priority = *change.priority;

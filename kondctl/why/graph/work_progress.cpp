@@ -1,6 +1,5 @@
-#include "kondctl/why/graph/work_signs.hpp"
-
-#include "kondctl/why/graph/refused_starts.hpp"
+// Decides from its Pods whether a worker is really working.
+#include "kondctl/why/graph/build_steps.hpp"
 #include "kube/values/api_messages.hpp"
 #include "kube/values/text.hpp"
 
@@ -21,9 +20,9 @@ struct NamedPod {
 
 /// Returns the controllers above a worker, the nearest first.
 std::vector<ObjectRef> owners_above(const Snapshot& cluster, const ObjectRef& worker) {
-  constexpr std::size_t deepest = 5;  // owner references can form a cycle
+  constexpr std::size_t max_owner_depth = 5;  // owner references can form a cycle
   std::vector<ObjectRef> owners;
-  while (owners.size() < deepest) {
+  while (owners.size() < max_owner_depth) {
     const Inventory::Facts* facts = cluster.facts_of(owners.empty() ? worker : owners.back());
     const auto* pod = std::get_if<PodFacts>(facts);
     const auto* workload = std::get_if<WorkloadFacts>(facts);
@@ -42,8 +41,8 @@ bool is_known_sidecar(std::string_view container) {
   return std::ranges::find(names, container) != names.end();
 }
 
-/// Returns a cause if only sidecars keep the Pod running. A container that its Job does not have was injected.
-std::optional<Cause> outlived_work(const Graph& graph, const Snapshot& cluster, NodeId worker, const NamedPod& pod) {
+/// Returns a cause if only sidecars keep the Pod running. Containers that the Job's template lacks count as sidecars.
+std::optional<Cause> sidecar_cause(const Graph& graph, const Snapshot& cluster, NodeId worker, const NamedPod& pod) {
   constexpr auto usual_stop = std::chrono::seconds{10};  // the work may have told its sidecar to stop
   const PodFacts& facts = *pod.facts;
   const auto* job = facts.owner ? std::get_if<WorkloadFacts>(cluster.facts_of(facts.owner->ref)) : nullptr;
@@ -65,24 +64,24 @@ std::optional<Cause> outlived_work(const Graph& graph, const Snapshot& cluster, 
       facts.work_ended ? *facts.work_ended + usual_stop : kube::WallTime{}};
 }
 
-/// Returns an empty text if the Pod works.
-std::string doubt_about(const PodFacts& pod) {
+/// Returns why the Pod may not be working, or an empty string if it works.
+std::string symptom_of(const PodFacts& pod) {
   if (pod.is_terminating) return "is terminating";
-  if (pod.trouble) return "does not run";
+  if (pod.problem) return "does not run";
   if (!pod.ended_containers.empty()) return "has a container that has ended";
   return pod.phase == "Running" || pod.runs_container ? "" : "is pending";
 }
 
-/// `pods` are those of the worker that have not ended, as far as they were read whole.
-void judge_by_pods(Graph& graph, const Snapshot& cluster, NodeId id, const std::vector<NamedPod>& pods) {
+/// `pods` are the worker's Pods that have not ended, as far as kondctl has read more than their metadata.
+void evaluate_pods(Graph& graph, const Snapshot& cluster, NodeId id, const std::vector<NamedPod>& pods) {
   Node& node = graph.nodes[id];
   auto& worker = node.as<WorkerNode>();
   for (const NamedPod& pod : pods) {
-    if (!node.cause) node.cause = outlived_work(graph, cluster, id, pod);
-    const std::string doubt = doubt_about(*pod.facts);
-    worker.is_seen_working = worker.is_seen_working || doubt.empty();
-    if (worker.symptom.empty() && !doubt.empty())
-      worker.symptom = (node.ref == pod.ref ? "it " : graph.label(pod.ref) + " ") + doubt;
+    if (!node.cause) node.cause = sidecar_cause(graph, cluster, id, pod);
+    const std::string symptom = symptom_of(*pod.facts);
+    worker.is_seen_working = worker.is_seen_working || symptom.empty();
+    if (worker.symptom.empty() && !symptom.empty())
+      worker.symptom = (node.ref == pod.ref ? "it " : graph.label(pod.ref) + " ") + symptom;
   }
   const auto* workload = std::get_if<WorkloadFacts>(cluster.facts_of(node.ref));
   const bool sees_pods = cluster.sees_whole_pods(node.ref.ns);
@@ -92,19 +91,19 @@ void judge_by_pods(Graph& graph, const Snapshot& cluster, NodeId id, const std::
 }
 
 /// The Job controller says in an Event why the API server refuses its Pods.
-void quote_refusal(Graph& graph, NodeId id, const WorkloadFacts& facts, const RefusalFacts& refusal) {
+void set_refusal_cause(Graph& graph, NodeId id, const WorkloadFacts& facts, const RefusalFacts& refusal) {
   Node& node = graph.nodes[id];
   const bool lacks_account = kube::lacks_service_account(refusal.message, facts.service_account);
   const ObjectRef account{"serviceaccount", node.ref.ns, facts.service_account};
   node.cause = Cause{
       no_pod_reason,
       graph.label(id) + " has started, but has no Pod" + after_colon(refusal.message),
-      {lacks_account ? fix("If that name is right, create the service account", kubectl_command("create", account))
+      {lacks_account ? safe_fix("If that name is right, create the service account", kubectl_command("create", account))
                      : how_to_admit_pods(node.ref, refusal.message)}};
 }
 
-/// The Pods of a Job with a foreign manager may run in another cluster, so only its status shows them.
-void name_managers(Graph& graph, const Snapshot& cluster) {
+/// A Job with spec.managedBy may run its Pods in another cluster, so only the Job's status shows them.
+void evaluate_managed_by(Graph& graph, const Snapshot& cluster) {
   constexpr auto usual_dispatch = std::chrono::minutes{1};
   for (Link& held : graph.links) {
     Node& node = graph.nodes[held.to];
@@ -122,7 +121,7 @@ void name_managers(Graph& graph, const Snapshot& cluster) {
           fmt::format("{} keeps {}, and waits until its controller {} reports {}", graph.label(held.to),
                       graph.subject(held.from), manager, node.is_running() ? "a Pod" : "that its Pods have ended"),
           {hint("Check that this controller is running"),
-           deletion(node.ref, "Deleting the Job frees its claims at once, also if its Pods still run")},
+           deletion_fix(node.ref, "Deleting the Job frees its claims at once, also if its Pods still run")},
           node.is_running() ? held.since.value_or(cluster.now) + usual_dispatch : kube::WallTime{}};
     }
   }
@@ -130,7 +129,7 @@ void name_managers(Graph& graph, const Snapshot& cluster) {
 
 }  // namespace
 
-void judge_work(Graph& graph, const Snapshot& cluster) {
+void evaluate_progress(Graph& graph, const Snapshot& cluster) {
   std::unordered_map<NodeId, std::vector<NamedPod>> pods;
   cluster.each_pod([&](const kube::NamespacedName& name, const PodFacts& facts) {
     if (facts.has_ended()) return;
@@ -138,8 +137,7 @@ void judge_work(Graph& graph, const Snapshot& cluster) {
     std::vector<ObjectRef> workers = owners_above(cluster, pod);
     workers.push_back(pod);
     for (const ObjectRef& worker : workers)
-      if (const auto id = graph.ids.find(id_of(worker)); id != graph.ids.end())
-        pods[id->second].push_back({pod, &facts});
+      if (const auto id = graph.find(worker)) pods[*id].push_back({pod, &facts});
   });
   const auto refusals = cluster.newest_refusals(Source::Content::refusals);
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
@@ -148,14 +146,14 @@ void judge_work(Graph& graph, const Snapshot& cluster) {
     const auto* workload = std::get_if<WorkloadFacts>(cluster.facts_of(node.ref));
     if (workload != nullptr && !node.is_running()) continue;
     if (workload != nullptr && workload->lacks_pod_since && refusals.contains(workload->job.uid))
-      quote_refusal(graph, id, *workload, *refusals.at(workload->job.uid));
-    judge_by_pods(graph, cluster, id, pods[id]);
+      set_refusal_cause(graph, id, *workload, *refusals.at(workload->job.uid));
+    evaluate_pods(graph, cluster, id, pods[id]);
   }
-  name_managers(graph, cluster);
+  evaluate_managed_by(graph, cluster);
 }
 
-/// To delete an owner ends its Pods, and to delete a Pod ends a part of the work of its owners.
-void note_work_that_must_finish(Graph& graph, const Snapshot& cluster) {
+/// Protects each holder that reports its outcome, its owners and its Pods: deleting any of them would end its work.
+void find_work_that_must_finish(Graph& graph, const Snapshot& cluster) {
   std::unordered_map<std::string, NodeId> holders;  // by id_of(), and by each result of creators_of()
   for (LinkId id = 0; id < graph.links.size(); ++id) {
     const Link& held = graph.links[id];
@@ -164,8 +162,8 @@ void note_work_that_must_finish(Graph& graph, const Snapshot& cluster) {
     holders.emplace(id_of(holder), held.from);
     graph.must_finish.emplace(id_of(holder), held.from);
     for (const ObjectRef& owner : owners_above(cluster, holder)) graph.must_finish.emplace(id_of(owner), held.from);
-    if (const auto* known = cluster.claim_at(graph, id); known != nullptr && known->workload)
-      holders.emplace(known->workload->uid, held.from);
+    if (const auto* record = cluster.claim_at(graph, id); record != nullptr && record->workload)
+      holders.emplace(record->workload->uid, held.from);
   }
   if (holders.empty()) return;
   for (const Node& node : graph.nodes) {
@@ -173,8 +171,8 @@ void note_work_that_must_finish(Graph& graph, const Snapshot& cluster) {
     const PodFacts* pod = cluster.pod_at(node);
     std::vector<std::string> above = pod != nullptr ? pod->orphan_of : std::vector<std::string>{};
     for (const ObjectRef& owner : owners_above(cluster, node.ref)) above.push_back(id_of(owner));
-    for (const std::string& one : above)
-      if (holders.contains(one)) graph.must_finish.emplace(id_of(node.ref), holders.at(one));
+    for (const std::string& owner_id : above)
+      if (holders.contains(owner_id)) graph.must_finish.emplace(id_of(node.ref), holders.at(owner_id));
   }
 }
 

@@ -1,6 +1,6 @@
-#include "kondctl/why/advice/circles.hpp"
-
-#include "kondctl/why/advice/queue_cures.hpp"
+// Describes cycles of the wait-for graph, and suggests how to break a deadlock.
+#include "kondctl/why/advice/queue_fixes.hpp"
+#include "kondctl/why/advice/wait_analysis.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -11,13 +11,13 @@
 namespace konductor::kondctl {
 namespace {
 
-/// Returns the links inside of a circle, each after one that leads to its start.
-std::vector<LinkId> links_within(const Graph& graph, const std::vector<NodeId>& circle) {
-  const std::set<NodeId> members(circle.begin(), circle.end());
+/// Returns the links inside a cycle in the order of a depth-first walk, so that they read as a chain.
+std::vector<LinkId> links_within(const Graph& graph, const std::vector<NodeId>& cycle) {
+  const std::set<NodeId> in_cycle(cycle.begin(), cycle.end());
   const auto rank = [&graph](NodeId id) {
     return std::tuple(!graph.nodes[id].is<WorkerNode>(), graph.nodes[id].is_duplicate(), graph.nodes[id].id);
   };
-  std::vector<NodeId> next = {std::ranges::min(circle, {}, rank)};
+  std::vector<NodeId> next = {std::ranges::min(cycle, {}, rank)};
   std::set<NodeId> seen = {next.front()};
   std::vector<LinkId> links;
   while (!next.empty()) {
@@ -25,30 +25,29 @@ std::vector<LinkId> links_within(const Graph& graph, const std::vector<NodeId>& 
     next.pop_back();
     for (const LinkId id : graph.chain_links(from)) {
       const NodeId to = graph.links[id].to;
-      if (members.contains(to)) links.push_back(id);
-      if (members.contains(to) && seen.insert(to).second) next.push_back(to);
+      if (in_cycle.contains(to)) links.push_back(id);
+      if (in_cycle.contains(to) && seen.insert(to).second) next.push_back(to);
     }
   }
   return links;
 }
 
-/// Returns the cure if work asks for a primitive twice, once by a scheduling gate. It would do so again after a
-/// restart.
-std::optional<Cure> cure_for_double_request(const Graph& graph, const std::vector<LinkId>& links) {
+/// Returns a fix if work requests a primitive twice, once through a scheduling gate. A restart alone would not help.
+std::optional<Fix> fix_for_double_request(const Graph& graph, const std::vector<LinkId>& links) {
   for (const LinkId id : links) {
     const Link& held = graph.links[id];
     if (!held.is<HoldLink>()) continue;
     const Node& holder = graph.nodes[held.to];
     if (held.claim().is_of_gate && graph.link_between(held.to, held.from))
-      return deletion(holder.ref,
-                      fmt::format("The Pod holds {} by its scheduling gate, and a process in it asks again. Remove one "
+      return deletion_fix(
+          holder.ref, fmt::format("The Pod holds {} by its scheduling gate, and a process in it asks again. Remove one "
                                   "of the two from the manifest, and then delete the Pod",
                                   graph.subject(held.from)));
     for (const LinkId runs : graph.open_links<ChildLink>(held.to)) {
       const auto waits = graph.link_between(graph.links[runs].to, held.from);
       if (!waits || !graph.links[*waits].claim().is_of_gate) continue;
-      return deletion(holder.ref,
-                      fmt::format("{} holds {} by a label, and its Pods ask again by a scheduling gate. Keep only one "
+      return deletion_fix(
+          holder.ref, fmt::format("{} holds {} by a label, and its Pods ask again by a scheduling gate. Keep only one "
                                   "of the two. Delete it, and create it again",
                                   graph.label(held.to), graph.subject(held.from)));
     }
@@ -72,47 +71,46 @@ const Link* newest_among(const Graph& graph, const std::vector<LinkId>& links) {
 
 }  // namespace
 
-std::string circle_in_words(const Graph& graph, const std::vector<NodeId>& circle) {
-  constexpr std::size_t most_links = 24;
-  const std::vector<LinkId> links = links_within(graph, circle);
-  std::string words;
+std::string describe_cycle(const Graph& graph, const std::vector<NodeId>& cycle) {
+  constexpr std::size_t max_links = 24;
+  const std::vector<LinkId> links = links_within(graph, cycle);
+  std::string text;
   std::optional<NodeId> last;
-  for (std::size_t i = 0; i < std::min(links.size(), most_links); ++i) {
+  for (std::size_t i = 0; i < std::min(links.size(), max_links); ++i) {
     const Link& link = graph.links[links[i]];
-    const bool goes_on = std::exchange(last, link.to) == link.from;
+    const bool continues = std::exchange(last, link.to) == link.from;
     if (link.is<ChildLink>() && graph.label(link.from) == graph.label(link.to)) {
-      if (!goes_on) last.reset();
+      if (!continues) last.reset();
       continue;
     }
     const char* verb = link.is<HoldLink>() ? "is held by" : link.is<ChildLink>() ? "runs" : "waits for";
-    const std::string subject = goes_on ? ", which" : (words.empty() ? "" : "; ") + graph.subject(link.from);
-    words += fmt::format("{} {} {}", subject, verb, graph.subject(link.to));
+    const std::string subject = continues ? ", which" : (text.empty() ? "" : "; ") + graph.subject(link.from);
+    text += fmt::format("{} {} {}", subject, verb, graph.subject(link.to));
     // Processes of one user have the same name.
     const Node& to = graph.nodes[link.to];
     if (link.is<HoldLink>() && to.id != id_of(to.ref) && to.ref.type == holder_type)
-      words += " (claim " + shell_word(link.claim().object.name) + ")";
+      text += " (claim " + shell_quoted(link.claim().object.name) + ")";
   }
-  return words + (links.size() > most_links ? ", and so on" : "");
+  return text + (links.size() > max_links ? ", and so on" : "");
 }
 
-/// The newest holder has the least work to lose. A process must lose the claim that it waits with: it then gives up,
-/// and releases the others. If it lost a held claim, `run` would kill it, and its waiting claim would be granted to
-/// nobody.
-Cure way_out_of(const Graph& graph, const std::vector<NodeId>& deadlock) {
+/// Prefers to end the newest holder, which has the least work to lose. A process must lose its waiting claim instead,
+/// so that it gives up and releases the rest. If it lost a held claim, `run` would kill it and abandon the waiting one.
+Fix fix_for_deadlock(const Graph& graph, const std::vector<NodeId>& deadlock) {
   const std::vector<LinkId> links = links_within(graph, deadlock);
-  if (auto cure = cure_for_double_request(graph, links)) return std::move(*cure);
+  if (auto fix = fix_for_double_request(graph, links)) return std::move(*fix);
   const Link* held = newest_among<HoldLink>(graph, links);
   const Link* waits = newest_among<WaitLink>(graph, links);
   if (held != nullptr && (graph.may_be_ended(held->to) || waits == nullptr))
-    return deletion(graph.nodes[held->to].ref, "End one of them, for example");
+    return deletion_fix(graph.nodes[held->to].ref, "End one of them, for example");
   if (waits != nullptr) return release_of(graph, *waits, "Let one of them give up its wait, for example");
-  const auto need = std::ranges::find_if(links, [&graph](LinkId id) {
+  const auto dependency = std::ranges::find_if(links, [&graph](LinkId id) {
     return graph.links[id].is<DependencyLink>() && !graph.nodes[graph.links[id].from].ref.name.empty();
   });
-  if (need == links.end()) return hint("Remove one of these dependencies");
-  const Link& link = graph.links[*need];
-  return fix("Remove one of these dependencies, for example that on " + graph.subject(link.to),
-             graph.edit_command(link.from));
+  if (dependency == links.end()) return hint("Remove one of these dependencies");
+  const Link& link = graph.links[*dependency];
+  return safe_fix("Remove one of these dependencies, for example that on " + graph.subject(link.to),
+                  graph.edit_command(link.from));
 }
 
 }  // namespace konductor::kondctl

@@ -1,8 +1,8 @@
-#include "kondctl/why/graph/absence.hpp"
-
+// Explains nodes whose object does not exist, or may not be listed.
 #include "jobs/workloads/workload_table.hpp"
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/commands/suggestion.hpp"
+#include "kondctl/why/graph/build_steps.hpp"
 #include "kube/values/text.hpp"
 
 #include <algorithm>
@@ -12,49 +12,50 @@
 namespace konductor::kondctl {
 namespace {
 
-/// The claim of a process and the scheduling gates of a Pod cannot be changed.
-bool can_correct_name(const Graph& graph, NodeId asker) {
-  const Node& origin = graph.nodes[graph.origin_of(asker)];
+/// Returns whether the user can edit the reference. A process's claim and a Pod's scheduling gates are immutable.
+bool can_correct_name(const Graph& graph, NodeId referrer) {
+  const Node& origin = graph.nodes[graph.origin_of(referrer)];
   return origin.presence == Node::Presence::exists &&
-         (graph.nodes[asker].is<PrimitiveNode>() || origin.is_managed_workload());
+         (graph.nodes[referrer].is<PrimitiveNode>() || origin.is_managed_workload());
 }
 
-/// Returns nothing if the kind needs values that only its owner knows.
-std::optional<Cure> creation_of(const Node& missing) {
+/// Returns the command that creates the primitive, or nothing if that command has required flags.
+std::optional<Fix> creation_of(const Node& missing) {
   const auto* create = missing.kind() == nullptr ? nullptr : command_for(*missing.kind(), core::Action::create);
   if (create == nullptr || std::ranges::any_of(create->flags, &core::FlagDeclaration::required)) return std::nullopt;
   return owners_decision("If the name is right, create it with the default settings",
                          fmt::format("kondctl {} {} {} -n {}", missing.ref.type, create->verb,
-                                     shell_word(missing.ref.name), shell_word(missing.ref.ns)));
+                                     shell_quoted(missing.ref.name), shell_quoted(missing.ref.ns)));
 }
 
 }  // namespace
 
 Cause why_missing(const Snapshot& cluster, const Node& node, const Inventory::Listing& others) {
-  constexpr std::size_t most_compared = 200;  // many names may be missing, and each is compared with all
+  constexpr std::size_t max_compared = 200;  // many names may be missing, and each is compared with all
   const ObjectRef& ref = node.ref;
   std::vector<std::string> names;
-  for (auto one = others.objects().lower_bound({ref.ns, {}});
-       one != others.objects().end() && one->first.ns == ref.ns && names.size() < most_compared; ++one)
-    names.push_back(one->first.name);
-  std::string near = suggestion(ref.name, names);
+  for (auto entry = others.objects().lower_bound({ref.ns, {}});
+       entry != others.objects().end() && entry->first.ns == ref.ns && names.size() < max_compared; ++entry)
+    names.push_back(entry->first.name);
+  std::string similar = suggestion(ref.name, names);
   for (const core::KindDeclaration& kind : cluster.inventory.catalogue().kinds) {
     const auto* listing = cluster.inventory.listing_of(Source::Content::primitives, kind.primitive_resource(), ref.ns);
-    if (near.empty() && listing != nullptr && listing->objects().contains({ref.ns, ref.name}))
-      near = kind.display_name() + " " + ref.name;
+    if (similar.empty() && listing != nullptr && listing->objects().contains({ref.ns, ref.name}))
+      similar = kind.display_name() + " " + ref.name;
   }
-  const std::string where = others.refusal ? ": its type is not installed" : " in namespace " + kube::one_line(ref.ns);
+  const std::string where =
+      others.permanent_error ? ": its type is not installed" : " in namespace " + kube::one_line(ref.ns);
   std::string message = subject_in(cluster.inventory.home(), node) + " does not exist" + where;
-  std::vector<Cure> cures;
+  std::vector<Fix> fixes;
   if (node.is<WorkerNode>()) {
     const bool is_job = ref.type == jobs::default_types().front().singular;
-    cures.push_back(hint(fmt::format("If the name is right, create it. It may also have run already and been deleted{}",
+    fixes.push_back(hint(fmt::format("If the name is right, create it. It may also have run already and been deleted{}",
                                      is_job ? ", by its ttlSecondsAfterFinished" : "")));
-  } else if (near.empty()) {
-    cures.push_back(hint("Check the name and the namespace. To look in all namespaces", "kondctl status -A"));
+  } else if (similar.empty()) {
+    fixes.push_back(hint("Check the name and the namespace. To look in all namespaces", "kondctl status -A"));
   }
-  if (!near.empty()) message += ". Did you mean " + near + "?";
-  return {not_found_reason, std::move(message), std::move(cures)};
+  if (!similar.empty()) message += ". Did you mean " + similar + "?";
+  return {not_found_reason, std::move(message), std::move(fixes)};
 }
 
 void advise_on_missing(Graph& graph) {
@@ -64,11 +65,11 @@ void advise_on_missing(Graph& graph) {
     const bool is_absent = missing.presence == Node::Presence::missing || missing.is<UnreadNode>();
     if (link.is_met || !is_absent || !missing.cause || missing.cause->reason != not_found_reason) continue;
     if (!done.insert(link.to).second) continue;
-    std::vector<Cure>& cures = missing.cause->cures;
+    std::vector<Fix>& fixes = missing.cause->fixes;
     if (can_correct_name(graph, link.from))
-      cures.insert(cures.begin(), fix("If that is misspelled, correct it", graph.edit_command(link.from)));
+      fixes.insert(fixes.begin(), safe_fix("If that is misspelled, correct it", graph.edit_command(link.from)));
     if (!missing.is<PrimitiveNode>()) continue;
-    cures.push_back(creation_of(missing).value_or(hint("If the name is right, create it")));
+    fixes.push_back(creation_of(missing).value_or(hint("If the name is right, create it")));
   }
 }
 

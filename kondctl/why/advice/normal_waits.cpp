@@ -1,7 +1,7 @@
-#include "kondctl/why/advice/prospects.hpp"
-
+// Explains waits in which nothing is broken: a primitive is in use, or awaited work is still running.
 #include "jobs/workloads/pod.hpp"
-#include "kondctl/why/advice/queue_cures.hpp"
+#include "kondctl/why/advice/queue_fixes.hpp"
+#include "kondctl/why/advice/wait_analysis.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -10,35 +10,36 @@
 namespace konductor::kondctl {
 namespace {
 
+/// Returns whether the link ends at a worker that neither waits nor is seen to work.
 bool is_unseen(const Graph& graph, const Link& link) {
   const Node& node = graph.nodes[link.to];
   return node.is<WorkerNode>() && !node.as<WorkerNode>().is_seen_working && !graph.waits(link.to);
 }
 
-/// Returns a sentence about the first of these workers that was not seen to work, with a full stop before it.
+/// Returns ". SENTENCE" about one of these workers that is not seen to work, or an empty string.
 std::string about_unseen(const Graph& graph, const std::vector<LinkId>& links) {
   std::optional<NodeId> unseen;
   for (const LinkId id : links) {
     const NodeId to = graph.links[id].to;
     if (!is_unseen(graph, graph.links[id])) continue;
-    if (const std::string& doubt = graph.nodes[to].as<WorkerNode>().symptom; !doubt.empty())
-      return fmt::format(". {} may not be working: {}", graph.label(to), doubt);
+    if (const std::string& symptom = graph.nodes[to].as<WorkerNode>().symptom; !symptom.empty())
+      return fmt::format(". {} may not be working: {}", graph.label(to), symptom);
     if (!unseen && graph.nodes[to].presence != Node::Presence::missing && !graph.nodes[to].is_done) unseen = to;
   }
   return unseen ? fmt::format(". kondctl cannot see whether {} is working", graph.label(*unseen)) : std::string{};
 }
 
-/// Says what must happen before the claim is served.
-std::string what_moves_queue(const Graph& graph, const Link& waits, const std::vector<LinkId>& holders,
+/// Returns the end of a message, which says what must happen before the claim is granted.
+std::string unblocking_event(const Graph& graph, const Link& waits, const std::vector<LinkId>& holders,
                              std::optional<LinkId> in_the_way) {
   if (in_the_way) {
     const Link& first = graph.links[*in_the_way];
+    const std::int64_t units = first.claim().units;
     return fmt::format(". It has room for {}, but {} is ahead in the queue, and {}", graph.label(waits.from),
                        graph.label(first.from),
-                       first.claim().units > waits.claim().units ? fmt::format("asks for {}", first.claim().units)
-                                                                 : "must be served first");
+                       units > waits.claim().units ? fmt::format("asks for {}", units) : "must be served first");
   }
-  const std::int64_t lacking = units_lacking(graph, waits);
+  const std::int64_t lacking = missing_units(graph, waits);
   const auto enough =
       std::ranges::find_if(holders, [&](LinkId id) { return graph.links[id].claim().units >= lacking; });
   if (enough == holders.end()) return fmt::format(", and the queue moves when holders have freed {} units", lacking);
@@ -47,47 +48,47 @@ std::string what_moves_queue(const Graph& graph, const Link& waits, const std::v
                                                                       : ", and the queue moves when a holder ends";
 }
 
-/// `holders` are the links `held_by` behind `waits` whose workers do not wait.
+/// `holders` are the HoldLinks that block `waits` and whose workers do not wait.
 Finding in_use(const Graph& graph, const Link& waits, const std::vector<LinkId>& holders, QueueAdvice advice,
-               bool is_sound) {
+               bool is_healthy) {
   const auto& primitive = graph.nodes[waits.to].as<PrimitiveNode>();
   const LinkClaim& claim = waits.claim();
   const bool is_for_key = claim.blockers && !claim.blockers->empty() && !claim.key.empty();
   const std::string state = primitive.capacity && primitive.used > *primitive.capacity
                                 ? graph.subject(waits.to) + " is over its limit"
-                                : fmt::format("{}{} is in use{}", is_sound ? "nothing is broken: " : "",
+                                : fmt::format("{}{} is in use{}", is_healthy ? "nothing is broken: " : "",
                                               graph.subject(waits.to), is_for_key ? " for " + claim.key : "");
   Finding found{
-      {"InUse", state + what_moves_queue(graph, waits, holders, advice.in_the_way) + about_unseen(graph, holders),
-       std::move(advice.cures)},
+      {"InUse", state + unblocking_event(graph, waits, holders, advice.in_the_way) + about_unseen(graph, holders),
+       std::move(advice.fixes)},
       {waits.to}};
   if (advice.in_the_way) found.nodes.push_back(graph.links[*advice.in_the_way].from);
   return found;
 }
 
-/// A priority does not help, because no place gets free. A deleted replica comes back.
-Cause held_by_replicas(const Graph& graph, const Link& held, std::vector<Cure> cures) {
-  const bool has_limit_cure = std::ranges::count(cures, Cure::Effect::owners_decision, &Cure::effect) > 0;
-  std::erase_if(cures,
-                [&](const Cure& cure) { return !has_limit_cure || cure.ends || cure.effect == Cure::Effect::none; });
-  cures.push_back(hint("If a rollout waits for this, let it end an old Pod first, by maxUnavailable: 1"));
+/// A priority alone does not help, because no capacity is freed. Nor does deleting a replica, which is created again.
+Cause held_by_replicas(const Graph& graph, const Link& held, std::vector<Fix> fixes) {
+  const bool has_limit_fix = std::ranges::count(fixes, Fix::Effect::owners_decision, &Fix::effect) > 0;
+  std::erase_if(fixes,
+                [&](const Fix& fix) { return !has_limit_fix || fix.ended_worker || fix.effect == Fix::Effect::none; });
+  fixes.push_back(hint("If a rollout waits for this, let it end an old Pod first, by maxUnavailable: 1"));
   if (graph.nodes[held.from].kind()->limits_starts)
-    cures.push_back(
+    fixes.push_back(
         hint(fmt::format("If only starts need a limit, give the Pods and their template the annotation {}: Ready",
                          jobs::until_annotation)));
   return {"HeldByReplicas",
           fmt::format("{} is held by replicas such as {}, which do not end by themselves. The queue moves only when a "
                       "rollout or a scale-down ends one",
                       graph.subject(held.from), graph.label(held.to)),
-          std::move(cures)};
+          std::move(fixes)};
 }
 
-/// By default a StatefulSet creates its next Pod only when this one is ready. So the others never arrive.
-std::optional<Cure> hint_on_ordered_pods(const Graph& graph, const Link& waits) {
+/// By default a StatefulSet creates a Pod only when the previous one is ready, so a wait for siblings never ends.
+std::optional<Fix> hint_on_ordered_pods(const Graph& graph, const Link& waits) {
   const core::KindDeclaration* kind = graph.nodes[waits.to].kind();
   if (kind == nullptr || kind->mode != core::Mode::counted || graph.nodes[waits.from].is_running()) return std::nullopt;
-  const auto owner = std::ranges::find_if(graph.links, [&](const Link& one) {
-    return one.is<ChildLink>() && one.to == waits.from && graph.nodes[one.from].ref.type == "statefulset";
+  const auto owner = std::ranges::find_if(graph.links, [&](const Link& link) {
+    return link.is<ChildLink>() && link.to == waits.from && graph.nodes[link.from].ref.type == "statefulset";
   });
   if (owner == graph.links.end() || graph.open_links(owner->from).size() > 1) return std::nullopt;
   return hint(fmt::format("If it waits for other Pods of {}, that needs podManagementPolicy: Parallel. To check",
@@ -100,38 +101,38 @@ std::string as_clause(const std::string& text) {
   return text.starts_with("is ") || text.starts_with("has ") ? ", which " + text : after_colon(text);
 }
 
-Cause in_progress(const Graph& graph, LinkId id, bool is_sound, kube::WallTime now) {
+Cause in_progress(const Graph& graph, LinkId id, bool is_healthy, kube::WallTime now) {
   const Link& link = graph.links[id];
   const Node& node = graph.nodes[link.to];
   const std::string subject = graph.subject(link.to);
-  const std::string& words = link.message.empty() ? node.state : link.message;
-  if (words.empty())
+  const std::string& text = link.message.empty() ? node.state : link.message;
+  if (text.empty())
     return {"NotFollowed",
             fmt::format("the chain ends at {}, which kondctl why does not read", subject),
             {hint("The log of the Pod that waits says how it stands")}};
-  std::vector<Cure> cures = link.position() == 0 ? std::vector<Cure>{} : advise_on_queue(graph, id, {}, now).cures;
+  std::vector<Fix> fixes = link.position() == 0 ? std::vector<Fix>{} : advise_on_queue(graph, id, {}, now).fixes;
   if (auto ordered = hint_on_ordered_pods(graph, link)) {
-    cures.push_back(std::move(*ordered));
-    is_sound = false;
+    fixes.push_back(std::move(*ordered));
+    is_healthy = false;
   }
-  if (node.is<WorkerNode>()) cures.push_back(hint("If that takes too long", kubectl_command("describe", node.ref)));
+  if (node.is<WorkerNode>()) fixes.push_back(hint("If that takes too long", kubectl_command("describe", node.ref)));
   if (node.is<PrimitiveNode>() && !node.ref.name.empty())
-    cures.push_back(hint("Its status has more", status_command(node.ref)));
-  const std::string state = link.message.empty() && node.is<WorkerNode>() ? ", which " + node.state : as_clause(words);
+    fixes.push_back(hint("Its status has more", status_command(node.ref)));
+  const std::string state = link.message.empty() && node.is<WorkerNode>() ? ", which " + node.state : as_clause(text);
   std::vector<LinkId> awaited = graph.next_links(link);
-  // The work whose result it waits for may have failed, and nothing repeats it.
+  // The work whose result is awaited may have failed, and nothing will repeat it.
   const bool awaits_run = link.is<DependencyLink>() && awaited.empty() && node.is<PrimitiveNode>();
   const std::string failed_run = awaits_run ? node.as<PrimitiveNode>().failed_run : std::string{};
   awaited.push_back(id);
   return {"InProgress",
           fmt::format("{}{} waits for {}{}{}",
-                      is_sound && failed_run.empty() ? "nothing is broken, as far as kondctl can see: " : "",
+                      is_healthy && failed_run.empty() ? "nothing is broken, as far as kondctl can see: " : "",
                       graph.subject(link.from), subject, state,
                       failed_run.empty() ? about_unseen(graph, awaited) : ". " + failed_run),
-          std::move(cures)};
+          std::move(fixes)};
 }
 
-std::vector<LinkId> holders_at_work(const Graph& graph, std::vector<LinkId> links) {
+std::vector<LinkId> working_holders(const Graph& graph, std::vector<LinkId> links) {
   std::erase_if(links,
                 [&graph](LinkId id) { return !graph.links[id].is<HoldLink>() || graph.waits(graph.links[id].to); });
   return links;
@@ -144,26 +145,26 @@ bool are_seen_working(const Graph& graph, const std::vector<LinkId>& links) {
 }
 
 bool waits_for_replicas(const Graph& graph, const Link& link) {
-  const std::vector<LinkId> behind = graph.next_links(link);
+  const std::vector<LinkId> next = graph.next_links(link);
   const auto is_of_replica = [&graph](LinkId id) {
     return graph.links[id].is<HoldLink>() && graph.links[id].as<HoldLink>().is_of_replica;
   };
-  return std::ranges::all_of(behind, is_of_replica) && !holders_at_work(graph, behind).empty();
+  return std::ranges::all_of(next, is_of_replica) && !working_holders(graph, next).empty();
 }
 
-std::optional<Finding> prospect_of(const Graph& graph, LinkId id, bool is_sound, kube::WallTime now) {
+std::optional<Finding> explain_normal_wait(const Graph& graph, LinkId id, bool is_healthy, kube::WallTime now) {
   const Link& link = graph.links[id];
   const Node& node = graph.nodes[link.to];
-  const std::vector<LinkId> behind = graph.next_links(link);
-  const std::vector<LinkId> holders = holders_at_work(graph, behind);
-  if (holders.empty() && !behind.empty()) return std::nullopt;
-  // It waits for the result of a holder, and not for its place. To end that holder would not help.
+  const std::vector<LinkId> next = graph.next_links(link);
+  const std::vector<LinkId> holders = working_holders(graph, next);
+  if (holders.empty() && !next.empty()) return std::nullopt;
+  // The link waits for a holder's result, not for its capacity. Ending that holder would not help.
   const bool awaits_result = link.is<DependencyLink>() && node.is<PrimitiveNode>() && node.kind()->holders_report;
-  if (holders.empty() || awaits_result) return Finding{in_progress(graph, id, is_sound, now), {link.to}};
+  if (holders.empty() || awaits_result) return Finding{in_progress(graph, id, is_healthy, now), {link.to}};
   QueueAdvice advice = advise_on_queue(graph, id, holders, now);
   if (!waits_for_replicas(graph, link) || advice.in_the_way)
-    return in_use(graph, link, holders, std::move(advice), is_sound);
-  return Finding{held_by_replicas(graph, graph.links[holders.front()], std::move(advice.cures)), {link.to}};
+    return in_use(graph, link, holders, std::move(advice), is_healthy);
+  return Finding{held_by_replicas(graph, graph.links[holders.front()], std::move(advice.fixes)), {link.to}};
 }
 
 }  // namespace konductor::kondctl

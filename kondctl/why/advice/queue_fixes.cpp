@@ -1,0 +1,213 @@
+#include "kondctl/why/advice/queue_fixes.hpp"
+
+#include "core/decision/description.hpp"
+#include "jobs/workloads/keys.hpp"
+#include "kondctl/protocol/machine/advice.hpp"
+#include "kondctl/why/advice/forecast.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <fmt/format.h>
+#include <functional>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+constexpr std::size_t max_tried = 8;              // waiters, and holders, to try; each costs a dry run
+constexpr std::int64_t max_priority = 1'000'000;  // the CRDs allow no more
+
+/// Binary search for the lowest number from `low` to `high` that is enough. Each higher number must be enough too.
+std::optional<std::int64_t> lowest_sufficient(std::int64_t low, std::int64_t high,
+                                              const std::function<bool(std::int64_t)>& is_enough) {
+  if (low > high || !is_enough(high)) return std::nullopt;
+  while (low < high) {
+    const std::int64_t middle = low + (high - low) / 2;
+    if (is_enough(middle)) {
+      high = middle;
+    } else {
+      low = middle + 1;
+    }
+  }
+  return low;
+}
+
+/// Returns a claim ahead in the queue that alone keeps this claim from free capacity.
+std::optional<LinkId> waiter_in_the_way(const Graph& graph, const Link& link, const Forecast& forecast) {
+  const std::vector<LinkId>& ahead = forecast.ahead();
+  if (forecast.unchanged().is_served || !forecast.after({ahead}).is_served) return std::nullopt;
+  std::vector<LinkId> suspects(ahead.begin(),
+                               ahead.begin() + static_cast<std::ptrdiff_t>(std::min(ahead.size(), max_tried)));
+  if (const auto named = graph.waiter_ahead_of(link)) suspects.insert(suspects.begin(), *named);
+  for (const LinkId suspect : suspects) {
+    std::vector<LinkId> others = ahead;
+    std::erase(others, suspect);
+    if (!forecast.after({std::move(others)}).is_served) return suspect;
+  }
+  return std::nullopt;
+}
+
+/// Returns whether fewer `blockers` must end with this priority. Overtaking claims of other keys gains nothing.
+bool serves_sooner(const Forecast& forecast, std::int64_t priority, const std::vector<LinkId>& blockers) {
+  const auto first = [&blockers](std::int64_t count) {
+    return std::vector(blockers.begin(), blockers.begin() + count);
+  };
+  const auto needed = lowest_sufficient(
+      0, std::ssize(blockers), [&](std::int64_t count) { return forecast.after({first(count), priority}).is_served; });
+  if (needed) return !forecast.after({first(*needed)}).is_served;
+  return blockers.empty() && forecast.after({{}, priority}).ahead < forecast.unchanged().ahead;
+}
+
+/// Returns whether time would grant the claim no sooner if it were alone in the queue. The link must have a Forecast.
+bool waits_as_long_alone(const Graph& graph, const Link& link, kube::WallTime now) {
+  const auto granted_at = link.as<WaitLink>().granted_at;
+  if (!granted_at) return false;
+  const auto& primitive = graph.nodes[link.to].as<PrimitiveNode>();
+  const std::vector<const core::Claim*> alone = {link.claim().stored.get()};
+  const auto facts = core::describe(*primitive.kind, *primitive.stored, now, core::AllClaims(alone));
+  return facts && !facts->blocked.empty() &&
+         kube::WallTime{kube::Duration{facts->blocked.front().until}} + std::chrono::seconds{1} > *granted_at;
+}
+
+/// Tries several priorities, because the plugin may raise them as claims age, or cap them.
+std::optional<std::int64_t> priority_that_helps(const Graph& graph, const Link& link, const Forecast& forecast) {
+  std::vector<LinkId> blockers = graph.next_links(link);
+  std::erase_if(blockers, [&graph](LinkId id) { return !graph.links[id].is<HoldLink>(); });
+  const std::int64_t highest = std::min(forecast.highest_priority(), max_priority);
+  for (const std::int64_t step : {1, 100, 10'000}) {
+    const std::int64_t priority = std::min(highest + step, max_priority);
+    if (!forecast.ahead().empty() && serves_sooner(forecast, priority, blockers)) return priority;
+  }
+  return std::nullopt;
+}
+
+/// For a managed claim this annotates the workload, because each new claim gets its priority from that annotation.
+Fix priority_fix(const Graph& graph, const Link& link, const Forecast& forecast, std::int64_t priority) {
+  const Node& waiter = graph.nodes[link.from];
+  const bool is_managed = link.claim().is_of_gate || waiter.is_managed_workload();
+  const ObjectRef claim{kube::to_string(graph.nodes[link.to].kind()->claim_resource()), link.claim().object.ns,
+                        link.claim().object.name};
+  std::string command = is_managed ? fmt::format("{} --overwrite {}={}", kubectl_command("annotate", waiter.ref),
+                                                 jobs::priority_annotation, priority)
+                                   : fmt::format(R"({} --type=merge -p '{{"spec":{{"priority":{}}}}}')",
+                                                 kubectl_command("patch", claim), priority);
+  const Forecast::Outcome outcome = forecast.after({{}, priority});
+  if (outcome.revoked && !forecast.unchanged().revoked) {
+    const NodeId holder = graph.links[*outcome.revoked].to;
+    return disruptive_fix(
+        graph.nodes[holder].ref,
+        fmt::format("A higher priority for {} preempts {}", graph.label(link.from), graph.label(holder)),
+        std::move(command));
+  }
+  const char* when = outcome.is_served ? "now" : outcome.ahead == 0 ? "next" : "sooner";
+  return safe_fix(fmt::format("To serve {} {}, raise its priority", graph.label(link.from), when), std::move(command));
+}
+
+std::optional<Fix> limit_fix(const Graph& graph, const Link& link, const Forecast& forecast,
+                             std::optional<std::int64_t> priority) {
+  const Node& primitive = graph.nodes[link.to];
+  const auto limit = forecast.limit();
+  if (!limit || forecast.after({{}, priority}).is_served) return std::nullopt;
+  std::int64_t all = primitive.as<PrimitiveNode>().used + link.claim().units;
+  for (const LinkId id : forecast.ahead()) all += graph.links[id].claim().units;
+  const auto enough = *limit >= all ? std::nullopt : lowest_sufficient(*limit + 1, all, [&](std::int64_t raised) {
+    return forecast.after({{}, priority, raised}).is_served;
+  });
+  if (!enough) return std::nullopt;
+  return owners_decision(fmt::format("A higher limit protects less. To serve it now, {}raise the limit to {}",
+                                     priority ? "also " : "", *enough),
+                         fmt::format("{} --replicas={}", kubectl_command("scale", primitive.resource()), *enough));
+}
+
+Fix end_of_waiter(const Graph& graph, const Link& waits) {
+  const ObjectRef& waiter = graph.nodes[waits.from].ref;
+  std::string text = fmt::format("If {} need not run, take it out of the queue", graph.label(waiter));
+  return waiter.type == holder_type ? release_of(graph, waits, std::move(text)) : deletion_fix(waiter, std::move(text));
+}
+
+/// Suggests ending a holder, if the end of that holder alone moves the queue towards this claim.
+Fix end_of_a_holder(const Graph& graph, const Link& link, std::vector<LinkId> holders,
+                    const std::optional<Forecast>& forecast) {
+  const std::int64_t lacking = missing_units(graph, link);
+  std::erase_if(holders, [&](LinkId id) { return graph.links[id].claim().units < lacking; });
+  std::ranges::stable_partition(holders, [&graph](LinkId id) { return graph.may_be_ended(graph.links[id].to); });
+  holders.resize(std::min(holders.size(), max_tried));
+  const bool is_first_larger = lacking > 0 && link.position() > 1;
+  for (const LinkId id : holders) {
+    std::vector<LinkId> ended = forecast ? forecast->ahead() : std::vector<LinkId>{};
+    ended.push_back(id);
+    if (!forecast || (forecast->after({{id}}).moves && (is_first_larger || forecast->after({ended}).is_served)))
+      return how_to_free(graph, graph.links[id]);
+  }
+  return hint("It is not enough to end one holder. To see all", status_command(graph.nodes[link.to].ref));
+}
+
+}  // namespace
+
+QueueAdvice advise_on_queue(const Graph& graph, LinkId id, const std::vector<LinkId>& holders, kube::WallTime now) {
+  const Link& link = graph.links[id];
+  const std::optional<Forecast> forecast = Forecast::of(graph, id, now);
+  QueueAdvice advice{forecast ? waiter_in_the_way(graph, link, *forecast) : graph.waiter_ahead_of(link), {}};
+  if (forecast && forecast->unchanged().is_served) return advice;  // the operator is about to grant it
+  if (forecast) {
+    const auto priority =
+        waits_as_long_alone(graph, link, now) ? std::nullopt : priority_that_helps(graph, link, *forecast);
+    if (priority) advice.fixes.push_back(priority_fix(graph, link, *forecast, *priority));
+    const bool is_raised = priority && advice.fixes.back().effect == Fix::Effect::changes;
+    if (auto fix = limit_fix(graph, link, *forecast, is_raised ? priority : std::nullopt))
+      advice.fixes.push_back(std::move(*fix));
+  }
+  if (!advice.in_the_way && !holders.empty()) advice.fixes.push_back(end_of_a_holder(graph, link, holders, forecast));
+  if (advice.in_the_way && forecast && forecast->after({{*advice.in_the_way}}).is_served)
+    advice.fixes.push_back(end_of_waiter(graph, graph.links[*advice.in_the_way]));
+  const auto* waiter = std::get_if<WorkerNode>(&graph.nodes[link.from].role);
+  if (const auto full = waiter != nullptr ? waiter->also_full : std::nullopt) {
+    // The workload would release this grant again. So do not suggest losing work or protection for it.
+    std::erase_if(advice.fixes, [](const Fix& fix) { return fix.effect != Fix::Effect::changes; });
+    advice.fixes.push_back(
+        hint(fmt::format("It is not enough to make room here: {} also needs {}, which is full too. To see its holders",
+                         graph.label(link.from), graph.subject(*full)),
+             status_command(graph.nodes[*full].ref)));
+  }
+  std::ranges::stable_partition(advice.fixes, [](const Fix& fix) {
+    return fix.effect == Fix::Effect::changes || fix.effect == Fix::Effect::owners_decision;
+  });
+  return advice;
+}
+
+std::int64_t missing_units(const Graph& graph, const Link& waits) {
+  if (waits.position() == 0 || !waits.as<WaitLink>().is_only_queued) return 0;
+  const auto& primitive = graph.nodes[waits.to].as<PrimitiveNode>();
+  if (!primitive.capacity) return 0;
+  return graph.links[primitive.queue.front()].claim().units + primitive.used -
+         std::max<std::int64_t>(*primitive.capacity, 0);
+}
+
+/// Suggests deleting a Job or Pod, not its claim, because it would keep working without the claim.
+Fix how_to_free(const Graph& graph, const Link& held) {
+  const Node& holder = graph.nodes[held.to];
+  if (holder.presence == Node::Presence::hidden)
+    return hint("If the queue cannot wait, ask the owner of a holder in namespace " +
+                shell_quoted(held.claim().object.ns));
+  if (holder.ref.type == holder_type)
+    return release_of(graph, held,
+                      fmt::format("Only if the process {} is gone, release its claim", graph.label(held.to)));
+  if (holder.presence == Node::Presence::missing || holder.is_done)
+    return hint("Its claim ends when its last Pod has ended");
+  return deletion_fix(holder.ref, "If the queue cannot wait, end a holder");
+}
+
+Fix release_of(const Graph& graph, const Link& link, std::string text) {
+  const Node& primitive = graph.nodes[link.primitive()];
+  const kube::NamespacedName& name = link.claim().object;
+  const auto is_name = [](const std::string& text) { return kube::is_dns_subdomain(text); };
+  const bool has_safe_names =
+      is_name(name.ns) && is_name(name.name) && is_name(primitive.ref.ns) && is_name(primitive.ref.name);
+  const ObjectRef claim{kube::to_string(primitive.kind()->claim_resource()), name.ns, name.name};
+  return disruptive_fix(graph.nodes[link.worker()].ref, std::move(text),
+                        has_safe_names
+                            ? release_command(*primitive.kind(), {primitive.ref.ns, primitive.ref.name}, name)
+                            : kubectl_command("delete", claim));
+}
+
+}  // namespace konductor::kondctl
