@@ -297,7 +297,6 @@ konductor_library(kondctl_check
     check/controllers.hpp
     check/evidence.hpp
     check/all_checks.hpp
-    check/installed.hpp
     check/objects.hpp
     check/permissions.hpp
     check/report.hpp

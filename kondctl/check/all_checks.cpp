@@ -1,7 +1,6 @@
 #include "kondctl/check/all_checks.hpp"
 
 #include "kondctl/check/controllers.hpp"
-#include "kondctl/check/installed.hpp"
 #include "kondctl/check/objects.hpp"
 #include "kondctl/check/permissions.hpp"
 #include "kondctl/protocol/machine/role_binding.hpp"
@@ -45,18 +44,18 @@ CheckLine check_try(const TriedClaim& tried) {
 
 }  // namespace
 
-CheckLine check_server(const Evidence& seen) {
+CheckLine check_server(const Evidence& evidence) {
   constexpr const char* check = "kubernetes";
-  // Most clusters tell their version to anybody.
-  const auto refusal = seen.caller ? std::nullopt : kube::missing_permission(seen.caller.error().cause);
-  if (refusal && is_anonymous(*refusal))
-    return {check, CheckStatus::failed, fmt::format("{} got no credentials that it accepts", seen.server),
+  // Most clusters serve /version without credentials, so only the SelfSubjectReview shows a missing login.
+  const auto missing = evidence.caller ? std::nullopt : kube::missing_permission(evidence.caller.error().cause);
+  if (missing && is_anonymous(*missing))
+    return {check, CheckStatus::failed, fmt::format("{} got no credentials that it accepts", evidence.server),
             "log in, or get a token"};
-  if (!seen.version && seen.caller)
-    return {check, CheckStatus::not_checked, seen.version.error().detail};  // a proxy hides the path
-  if (!seen.version) return {check, CheckStatus::failed, seen.version.error().detail, fix_for_connection};
-  const std::string& release = kube::text_at(**seen.version, "gitVersion");
-  const std::string runs = fmt::format("{} at {}", release, seen.server);
+  if (!evidence.version && evidence.caller)
+    return {check, CheckStatus::not_checked, evidence.version.error().detail};  // a proxy hides the path
+  if (!evidence.version) return {check, CheckStatus::failed, evidence.version.error().detail, fix_for_connection};
+  const std::string& release = kube::text_at(**evidence.version, "gitVersion");
+  const std::string runs = fmt::format("{} at {}", release, evidence.server);
   const auto minor = parse_major_minor(release);
   if (!minor) return {check, CheckStatus::not_checked, "kondctl cannot read the version " + runs};
   if (minor >= parse_major_minor(oldest_kubernetes)) return {check, CheckStatus::ok, runs};
@@ -64,22 +63,22 @@ CheckLine check_server(const Evidence& seen) {
           fmt::format("upgrade the cluster to Kubernetes {} or later", oldest_kubernetes)};
 }
 
-CheckLines evaluate_checks(const Evidence& seen) {
-  CheckLines lines = {check_server(seen)};
-  if (seen.kinds.empty())
+CheckLines evaluate_checks(const Evidence& evidence) {
+  CheckLines lines = {check_server(evidence)};
+  if (evidence.kinds.empty())
     lines.push_back(
         {"plugins", CheckStatus::failed, "this kondctl has loaded no plugin", "`kondctl plugin list` says why"});
-  const bool can_ask = !has_failure(lines);
-  if (can_ask) lines.push_back(check_crds(seen));
-  if (!can_ask || served_kinds(seen).empty()) {
+  const bool can_continue = !has_failure(lines);
+  if (can_continue) lines.push_back(check_crds(evidence));
+  if (!can_continue || served_kinds(evidence).empty()) {
     lines.push_back({"others", CheckStatus::not_checked, "fix the failure above first"});
     return lines;
   }
   for (const auto check :
        {check_schemas, check_roles, check_policies, check_guards, check_controllers, check_plugins, check_objects})
-    for (CheckLine& line : check(seen)) lines.push_back(std::move(line));
-  lines.push_back(check_permissions(seen));
-  if (seen.tried) lines.push_back(check_try(*seen.tried));
+    for (CheckLine& line : check(evidence)) lines.push_back(std::move(line));
+  lines.push_back(check_permissions(evidence));
+  if (evidence.tried) lines.push_back(check_try(*evidence.tried));
   return lines;
 }
 

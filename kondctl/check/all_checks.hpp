@@ -5,10 +5,19 @@
 
 namespace konductor::kondctl {
 
-/// Needs only `server`, `version` and `caller`. If this check fails, evaluate_checks() looks at nothing else.
-[[nodiscard]] CheckLine check_server(const Evidence& seen);
+/// Needs only Evidence::server, version and caller. If this check fails, evaluate_checks() skips all others.
+[[nodiscard]] CheckLine check_server(const Evidence& evidence);
+
+// These check the objects that the manifests install. Each returns at least one line.
+[[nodiscard]] CheckLine check_crds(const Evidence& evidence);  // needs only API discovery, which every user may read
+[[nodiscard]] CheckLines check_schemas(const Evidence& evidence);
+[[nodiscard]] CheckLines check_plugins(const Evidence& evidence);
+[[nodiscard]] CheckLines check_roles(const Evidence& evidence);
+/// Checks only the admission policies that cannot be turned off. check_guards() checks the optional ones.
+[[nodiscard]] CheckLines check_policies(const Evidence& evidence);
+[[nodiscard]] CheckLines check_guards(const Evidence& evidence);
 
 /// Returns all lines of `kondctl check`. It ends early if a failure would only cause more failures.
-[[nodiscard]] CheckLines evaluate_checks(const Evidence& seen);
+[[nodiscard]] CheckLines evaluate_checks(const Evidence& evidence);
 
 }  // namespace konductor::kondctl

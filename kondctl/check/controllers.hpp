@@ -7,15 +7,15 @@
 
 namespace konductor::kondctl {
 
-/// Lists the Deployments of controller_names. `ns` may be empty.
+/// Returns the request for the Deployments of controller_names. An empty `ns` means all namespaces.
 [[nodiscard]] kube::Request list_controllers(const std::string& ns);
-/// Returns the namespace of the operator's Deployment. Returns `usual` if one is there, or if the list has none.
+/// Returns the namespace of the operator's Deployment: `usual` if one is there, or if there is none at all.
 [[nodiscard]] std::string namespace_of_operator(const JsonResponse& deployments, const std::string& usual);
 
 /// Returns whether the controller leads, or has a Deployment.
-[[nodiscard]] bool is_in_use(const Evidence& seen, const std::string& controller);
+[[nodiscard]] bool is_in_use(const Evidence& evidence, const std::string& controller);
 
-/// Returns the lines of the operator, of `konductor jobs` and of `konductor pods`.
-[[nodiscard]] CheckLines check_controllers(const Evidence& seen);
+/// Checks that the operator, `konductor jobs` and `konductor pods` have a leader and ready replicas.
+[[nodiscard]] CheckLines check_controllers(const Evidence& evidence);
 
 }  // namespace konductor::kondctl

@@ -11,15 +11,15 @@ std::span<const nlohmann::json> items_of(const JsonResponse& list) {
   return list ? elements_at(**list, "items") : std::span<const nlohmann::json>{};
 }
 
-Leadership leadership_in(const Evidence& seen, const std::string& controller) {
-  const JsonResponse& lease = seen.elections.at(controller);
-  return evaluate_leadership({seen.operator_ns, controller},
-                             lease ? Result<Election>(parse_election(**lease)) : lease.error(), seen.now);
+Leadership leadership_in(const Evidence& evidence, const std::string& controller) {
+  const JsonResponse& lease = evidence.elections.at(controller);
+  return evaluate_leadership({evidence.operator_ns, controller},
+                             lease ? Result<Election>(parse_election(**lease)) : lease.error(), evidence.now);
 }
 
-nlohmann::json lease_of_leader(const Evidence& seen, const std::string& controller) {
-  if (leadership_in(seen, controller).state != Leadership::State::leads) return nlohmann::json::object();
-  return **seen.elections.at(controller);
+nlohmann::json lease_of_leader(const Evidence& evidence, const std::string& controller) {
+  if (leadership_in(evidence, controller).state != Leadership::State::leads) return nlohmann::json::object();
+  return **evidence.elections.at(controller);
 }
 
 std::set<std::string> served_types(const nlohmann::json& discovery) {
@@ -31,21 +31,21 @@ std::set<std::string> served_types(const nlohmann::json& discovery) {
   return names;
 }
 
-std::vector<core::KindDeclaration> served_kinds(const Evidence& seen) {
-  std::vector<core::KindDeclaration> kinds = seen.kinds;
-  const auto types = seen.discovery ? served_types(**seen.discovery) : std::set<std::string>{};
+std::vector<core::KindDeclaration> served_kinds(const Evidence& evidence) {
+  std::vector<core::KindDeclaration> kinds = evidence.kinds;
+  const auto types = evidence.discovery ? served_types(**evidence.discovery) : std::set<std::string>{};
   if (!types.empty())
     std::erase_if(kinds,
                   [&types](const auto& kind) { return !types.contains(kube::to_string(kind.primitive_resource())); });
   return kinds;
 }
 
-jobs::Installation installation_in(const Evidence& seen) {
+jobs::Installation installation_in(const Evidence& evidence) {
   jobs::Installation installation;
-  for (const auto& [name, role] : seen.roles)
+  for (const auto& [name, role] : evidence.roles)
     if (role) installation.add_role(**role);
-  for (const nlohmann::json& policy : items_of(seen.policies)) installation.add_policy(policy);
-  for (const nlohmann::json& binding : items_of(seen.bindings)) installation.add_binding(binding);
+  for (const nlohmann::json& policy : items_of(evidence.policies)) installation.add_policy(policy);
+  for (const nlohmann::json& binding : items_of(evidence.bindings)) installation.add_binding(binding);
   return installation;
 }
 

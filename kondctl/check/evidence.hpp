@@ -14,10 +14,10 @@
 
 namespace konductor::kondctl {
 
-/// An answer of the API server. The pointer is never null.
+/// The body of a response, or the request's error. The pointer is never null.
 using JsonResponse = Result<std::shared_ptr<const nlohmann::json>>;
 
-/// What became of the claim of --try.
+/// The result of `kondctl check --try`, which acquires and releases one claim.
 struct TriedClaim {
   std::string object;  // "widget/team-a/w"
   ClaimOutcome outcome = {};
@@ -35,7 +35,7 @@ struct ObjectLists {
   JsonResponse unanswered;  // claims without a status; an empty list unless the kind grants
 };
 
-/// All that `kondctl check` has found out, before it judges.
+/// Everything that `kondctl check` reads from the cluster. The checks are pure functions of this struct.
 struct Evidence {
   std::string own_version;
   std::vector<core::KindDeclaration> kinds;
@@ -52,14 +52,14 @@ struct Evidence {
 
   JsonResponse deployments = Error{};
   std::string operator_ns;
-  bool is_operator_ns_unusual = false;            // other commands would look into another namespace
-  kube::WallTime now{};                           // by the API server, before the Leases were read
+  bool is_operator_ns_unusual = false;            // other commands expect the operator in another namespace
+  kube::WallTime now{};                           // by the API server's clock, before the Leases were read
   std::map<std::string, JsonResponse> elections;  // each of controller_names
 
-  std::string ns;                                    // whose permissions are checked
+  std::string ns;                                    // the namespace in which permissions are checked
   kube::NamespacedName account;                      // without a name: the caller's permissions are checked
-  JsonResponse subject = Error{};                    // the service account, or else the namespace
-  std::map<jobs::Permission, JsonResponse> reviews;  // ends with the first error
+  JsonResponse subject = Error{};                    // the GET of `account`, or else of the namespace `ns`
+  std::map<jobs::Permission, JsonResponse> reviews;  // access reviews; none is sent after the first error
 
   std::string objects_ns;  // empty: all namespaces
   std::vector<ObjectLists> objects;
@@ -76,13 +76,13 @@ inline constexpr std::array controller_names = {core::lock_name, core::jobs_lock
 /// Returns the objects of a list, or none if the request has failed.
 [[nodiscard]] std::span<const nlohmann::json> items_of(const JsonResponse& list);
 
-[[nodiscard]] Leadership leadership_in(const Evidence& seen, const std::string& controller);
-/// Returns the controller's Lease, or an empty object unless its holder still leads.
-[[nodiscard]] nlohmann::json lease_of_leader(const Evidence& seen, const std::string& controller);
+[[nodiscard]] Leadership leadership_in(const Evidence& evidence, const std::string& controller);
+/// Returns the controller's Lease if it has a leader, and otherwise an empty object.
+[[nodiscard]] nlohmann::json lease_of_leader(const Evidence& evidence, const std::string& controller);
 /// Returns the kinds of this kondctl that the cluster serves. If discovery has failed, returns all.
-[[nodiscard]] std::vector<core::KindDeclaration> served_kinds(const Evidence& seen);
+[[nodiscard]] std::vector<core::KindDeclaration> served_kinds(const Evidence& evidence);
 /// Returns the names of all types in the discovery, as "widgets.example.com".
 [[nodiscard]] std::set<std::string> served_types(const nlohmann::json& discovery);
-[[nodiscard]] jobs::Installation installation_in(const Evidence& seen);
+[[nodiscard]] jobs::Installation installation_in(const Evidence& evidence);
 
 }  // namespace konductor::kondctl

@@ -1,8 +1,8 @@
-#include "kondctl/check/installed.hpp"
-
+// Checks the objects that the manifests install: CRDs, plugins, roles, admission policies and guards.
 #include "core/manifests/crd.hpp"
 #include "core/manifests/plugin_objects.hpp"
 #include "core/model/apply_manifests.hpp"
+#include "kondctl/check/all_checks.hpp"
 #include "kondctl/check/controllers.hpp"
 #include "kondctl/tables/version_table.hpp"
 #include "kube/client/election_record.hpp"
@@ -10,7 +10,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include <algorithm>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <utility>
@@ -24,85 +23,85 @@ std::string apply_again(const std::string& command = core::apply_manifests) {
   return "apply the chart or the manifests again, or run " + command;
 }
 
-std::optional<core::PluginOrigins> plugins_in(const Evidence& seen, const char* controller) {
-  return plugins_of_leader(Result<nlohmann::json>(boost::system::in_place_value, lease_of_leader(seen, controller)));
+std::optional<core::PluginOrigins> plugins_in(const Evidence& evidence, const char* controller) {
+  return plugins_of_leader(
+      Result<nlohmann::json>(boost::system::in_place_value, lease_of_leader(evidence, controller)));
 }
 
-/// kondctl knows only the manifests of its own release and plugins. An operator of another version may not need them.
-/// `kind` is null for manifests that belong to no plugin.
-CheckLine unless_other_version(const Evidence& seen, const KindDeclaration* kind, CheckLine failure) {
-  const std::string release = kube::leader_version(lease_of_leader(seen, core::lock_name));
-  const auto plugins = plugins_in(seen, core::lock_name).value_or(core::PluginOrigins{});
+/// Turns a failure into a warning if the operator has another version, which may not need kondctl's manifests. `kind`
+/// is null for manifests that belong to no plugin.
+CheckLine downgrade_on_version_skew(const Evidence& evidence, const KindDeclaration* kind, CheckLine failure) {
+  const std::string release = kube::leader_version(lease_of_leader(evidence, core::lock_name));
+  const auto plugins = plugins_in(evidence, core::lock_name).value_or(core::PluginOrigins{});
   const auto plugin = kind == nullptr ? plugins.end() : plugins.find(core::crd_name(kind->names, kind->group));
   const bool is_other_plugin =
       kind != nullptr && plugin != plugins.end() && plugin->second.version != kind->plugin_version;
-  if (!is_other_plugin && (release.empty() || release == seen.own_version)) return failure;
+  if (!is_other_plugin && (release.empty() || release == evidence.own_version)) return failure;
   failure.status = CheckStatus::warning;
   failure.fix =
       "the operator's version may not need it: check with kondctl and plugins of that version (`kondctl version`)";
   return failure;
 }
 
-CheckLines or_else(CheckLines problems, CheckLine otherwise) {
-  if (problems.empty()) problems.push_back(std::move(otherwise));
-  return problems;
+CheckLines ok_if_empty(const CheckLines& problems, const char* check, const std::string& message) {
+  return problems.empty() ? CheckLines{{check, CheckStatus::ok, message}} : problems;
 }
 
-std::optional<CheckLine> problem_of_crd(const Evidence& seen, const KindDeclaration& kind, core::ResourceRole place) {
-  if (place == core::ResourceRole::claim && kind.mode == core::Mode::observed) return std::nullopt;
-  const std::string name = core::crd_name(place == core::ResourceRole::claim ? kind.claim : kind.names, kind.group);
-  for (const nlohmann::json& crd : items_of(seen.crds)) {
+std::optional<CheckLine> problem_of_crd(const Evidence& evidence, const KindDeclaration& kind,
+                                        core::ResourceRole role) {
+  if (role == core::ResourceRole::claim && kind.mode == core::Mode::observed) return std::nullopt;
+  const std::string name = core::crd_name(role == core::ResourceRole::claim ? kind.claim : kind.names, kind.group);
+  for (const nlohmann::json& crd : items_of(evidence.crds)) {
     if (kube::text_at(crd, "metadata.name") != name) continue;
     if (!kube::text_at(crd, "metadata.deletionTimestamp").empty())
       return CheckLine{"schemas", CheckStatus::failed, fmt::format("the CRD {} is being deleted", name),
                        "when it is gone, " + apply_again()};
-    const std::string why = core::why_not_served(crd, kind, place);
+    const std::string why = core::why_not_served(crd, kind, role);
     if (why.empty()) return std::nullopt;
     const std::string without_fix = why.substr(0, why.rfind(std::string("; run ") + core::apply_manifests));
-    return unless_other_version(seen, &kind, {"schemas", CheckStatus::failed, without_fix, apply_again()});
+    return downgrade_on_version_skew(evidence, &kind, {"schemas", CheckStatus::failed, without_fix, apply_again()});
   }
   return CheckLine{"schemas", CheckStatus::not_checked,
                    fmt::format("no CRD {} has the label {}", name, core::our_crds)};
 }
 
-/// Returns a line for each plugin of the cluster for which `lacks` returns names. `what` goes before them.
-template <class Lacks>
-CheckLines lacks_of_plugins(const Evidence& seen, const char* check, const char* what, const Lacks& lacks) {
+/// Returns a failure for each plugin for which `find_missing` returns names. `what` precedes them in the message.
+template <class FindMissing>
+CheckLines check_each_plugin(const Evidence& evidence, const char* check, const char* what,
+                             const FindMissing& find_missing) {
   CheckLines lines;
-  for (const auto& kinds : core::by_plugin(served_kinds(seen))) {
-    const auto names = lacks(kinds);
+  for (const auto& kinds : core::by_plugin(served_kinds(evidence))) {
+    const auto names = find_missing(kinds);
     if (names.empty()) continue;
     const KindDeclaration& kind = kinds.front();
-    lines.push_back(
-        unless_other_version(seen, &kind,
-                             {check, CheckStatus::failed,
-                              fmt::format("plugin {} lacks {} {}", kind.plugin_name, what, fmt::join(names, ", ")),
-                              apply_again(installation_in(seen).apply_command(kind))}));
+    const std::string message = fmt::format("plugin {} lacks {} {}", kind.plugin_name, what, fmt::join(names, ", "));
+    const std::string fix = apply_again(installation_in(evidence).apply_command(kind));
+    lines.push_back(downgrade_on_version_skew(evidence, &kind, {check, CheckStatus::failed, message, fix}));
   }
   return lines;
 }
 
-std::optional<Error> error_of_admission(const Evidence& seen) {
-  if (!seen.policies) return seen.policies.error();
-  if (!seen.bindings) return seen.bindings.error();
+std::optional<Error> error_of_admission(const Evidence& evidence) {
+  if (!evidence.policies) return evidence.policies.error();
+  if (!evidence.bindings) return evidence.bindings.error();
   return std::nullopt;
 }
 
 }  // namespace
 
-CheckLine check_crds(const Evidence& seen) {
-  if (!seen.discovery) return line_for_error("crds", seen.discovery.error());
-  const auto types = served_types(**seen.discovery);
+CheckLine check_crds(const Evidence& evidence) {
+  if (!evidence.discovery) return line_for_error("crds", evidence.discovery.error());
+  const auto types = served_types(**evidence.discovery);
   if (types.empty())
     return {"crds", CheckStatus::not_checked, "the API server, or a proxy before it, has no aggregated discovery"};
-  const auto kinds = served_kinds(seen);
+  const auto kinds = served_kinds(evidence);
   if (kinds.empty())
     return {"crds", CheckStatus::failed, "the cluster serves no kind of this kondctl",
             "install Konductor as docs/install.md says, or choose another cluster with --context"};
   std::set<std::string> missing;
   std::vector<std::string> names;
   names.reserve(kinds.size());
-  for (const auto& [crd, origin] : plugins_in(seen, core::lock_name).value_or(core::PluginOrigins{}))
+  for (const auto& [crd, origin] : plugins_in(evidence, core::lock_name).value_or(core::PluginOrigins{}))
     missing.insert(crd);
   for (const KindDeclaration& kind : kinds) {
     names.push_back(kind.names.kind);
@@ -114,40 +113,39 @@ CheckLine check_crds(const Evidence& seen) {
           apply_again()};
 }
 
-CheckLines check_schemas(const Evidence& seen) {
-  if (!seen.crds) return {line_for_error("schemas", seen.crds.error())};
+CheckLines check_schemas(const Evidence& evidence) {
+  if (!evidence.crds) return {line_for_error("schemas", evidence.crds.error())};
   CheckLines lines;
-  for (const KindDeclaration& kind : served_kinds(seen))
-    for (const auto place : {core::ResourceRole::primitive, core::ResourceRole::claim})
-      if (auto problem = problem_of_crd(seen, kind, place)) lines.push_back(std::move(*problem));
-  return or_else(std::move(lines), {"schemas", CheckStatus::ok, "the CRDs have all fields that this kondctl knows"});
+  for (const KindDeclaration& kind : served_kinds(evidence))
+    for (const auto role : {core::ResourceRole::primitive, core::ResourceRole::claim})
+      if (auto problem = problem_of_crd(evidence, kind, role)) lines.push_back(std::move(*problem));
+  return ok_if_empty(lines, "schemas", "the CRDs have all fields that this kondctl knows");
 }
 
-CheckLines check_plugins(const Evidence& seen) {
-  PluginVersions versions{core::origins_of(seen.kinds), std::nullopt, plugins_in(seen, core::lock_name),
-                          plugins_in(seen, core::jobs_lock_name), plugins_in(seen, core::pods_lock_name)};
-  if (seen.crds) versions.crds = core::origins_in(**seen.crds);
+CheckLines check_plugins(const Evidence& evidence) {
+  PluginVersions versions{core::origins_of(evidence.kinds), std::nullopt, plugins_in(evidence, core::lock_name),
+                          plugins_in(evidence, core::jobs_lock_name), plugins_in(evidence, core::pods_lock_name)};
+  if (evidence.crds) versions.crds = core::origins_in(**evidence.crds);
   CheckLines lines;
   for (const auto& [problem, fix, is_local] : version_advice(versions))
     lines.push_back({"plugins", is_local ? CheckStatus::warning : CheckStatus::failed, problem, fix});
-  for (const std::string& refused : seen.refused_plugins)
+  for (const std::string& refused : evidence.refused_plugins)
     lines.push_back(
         {"plugins", CheckStatus::warning, "this kondctl has refused " + refused, "replace or remove that file"});
   if (!versions.in_operator) {
     lines.push_back({"plugins", CheckStatus::not_checked, "only a leading operator tells the versions of its plugins"});
-  } else if (!seen.crds) {
+  } else if (!evidence.crds) {
     lines.push_back({"plugins", CheckStatus::not_checked,
-                     "the versions of the CRDs: " + line_for_error({}, seen.crds.error()).message});
+                     "the versions of the CRDs: " + line_for_error({}, evidence.crds.error()).message});
   }
-  return or_else(std::move(lines),
-                 {"plugins", CheckStatus::ok, "kondctl, the CRDs and the leaders have the same versions"});
+  return ok_if_empty(lines, "plugins", "kondctl, the CRDs and the leaders have the same versions");
 }
 
-CheckLines check_roles(const Evidence& seen) {
-  const jobs::Installation installation = installation_in(seen);
-  CheckLines lines = lacks_of_plugins(seen, "roles", "its rules in the ClusterRole",
-                                      [&](const auto& kinds) { return installation.incomplete_roles(kinds); });
-  for (const auto& [name, role] : seen.roles) {
+CheckLines check_roles(const Evidence& evidence) {
+  const jobs::Installation installation = installation_in(evidence);
+  CheckLines lines = check_each_plugin(evidence, "roles", "its rules in the ClusterRole",
+                                       [&](const auto& kinds) { return installation.incomplete_roles(kinds); });
+  for (const auto& [name, role] : evidence.roles) {
     if (role) continue;
     if (!is_not_found(role)) {
       lines.push_back(line_for_error("roles", role.error()));
@@ -157,43 +155,41 @@ CheckLines check_roles(const Evidence& seen) {
       lines.push_back({"roles", CheckStatus::warning, fmt::format("the ClusterRole {} does not exist", name),
                        "unless you use roles of your own, " + apply_again()});
   }
-  return or_else(std::move(lines), {"roles", CheckStatus::ok, "the ClusterRoles have the rules of each plugin"});
+  return ok_if_empty(lines, "roles", "the ClusterRoles have the rules of each plugin");
 }
 
-CheckLines check_policies(const Evidence& seen) {
-  if (const auto error = error_of_admission(seen)) return {line_for_error("policies", *error)};
-  const jobs::Installation installation = installation_in(seen);
-  CheckLines lines = lacks_of_plugins(seen, "policies", "the admission policy or binding", [&](const auto& kinds) {
+CheckLines check_policies(const Evidence& evidence) {
+  if (const auto error = error_of_admission(evidence)) return {line_for_error("policies", *error)};
+  const jobs::Installation installation = installation_in(evidence);
+  CheckLines lines = check_each_plugin(evidence, "policies", "the admission policy or binding", [&](const auto& kinds) {
     return installation.absent(core::plugin_policies(kinds));
   });
   auto absent = installation.absent(core::mandatory_guards());
   // These two controllers have a policy of their own name.
   for (const char* name : {core::jobs_lock_name, core::pods_lock_name})
-    if (is_in_use(seen, name) && !installation.enforces(name)) absent.insert(name);
+    if (is_in_use(evidence, name) && !installation.enforces(name)) absent.insert(name);
   if (!absent.empty())
-    lines.push_back(unless_other_version(
-        seen, nullptr,
+    lines.push_back(downgrade_on_version_skew(
+        evidence, nullptr,
         {"policies", CheckStatus::failed,
          fmt::format("the cluster lacks the admission policy or binding {}", fmt::join(absent, ", ")),
          "apply the chart or the manifests again, as docs/install.md says"}));
-  return or_else(std::move(lines),
-                 {"policies", CheckStatus::ok, "the required admission policies and their bindings exist"});
+  return ok_if_empty(lines, "policies", "the required admission policies and their bindings exist");
 }
 
-CheckLines check_guards(const Evidence& seen) {
-  if (const auto error = error_of_admission(seen)) return {line_for_error("guards", *error)};
-  const jobs::Installation installation = installation_in(seen);
+CheckLines check_guards(const Evidence& evidence) {
+  if (const auto error = error_of_admission(evidence)) return {line_for_error("guards", *error)};
+  const jobs::Installation installation = installation_in(evidence);
   const auto level = installation.guard_level();
   if (!level) return {{"guards", CheckStatus::off, "not installed, so a workload can change the claims of others"}};
-  CheckLines lines = lacks_of_plugins(seen, "guards", "the admission policy or binding", [&](const auto& kinds) {
+  CheckLines lines = check_each_plugin(evidence, "guards", "the admission policy or binding", [&](const auto& kinds) {
     return installation.absent(core::plugin_guards(kinds, *level));
   });
   if (const auto absent = installation.absent(core::shared_guards(*level)); !absent.empty())
     lines.push_back({"guards", CheckStatus::warning, fmt::format("installed without {}", fmt::join(absent, ", ")),
                      apply_again(fmt::format("`konductor manifests --guards {} | kubectl apply --server-side -f -`",
                                              core::to_string(*level)))});
-  return or_else(std::move(lines),
-                 {"guards", CheckStatus::ok, fmt::format("installed; by default they {}", core::to_string(*level))});
+  return ok_if_empty(lines, "guards", fmt::format("installed; by default they {}", core::to_string(*level)));
 }
 
 }  // namespace konductor::kondctl

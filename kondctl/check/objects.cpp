@@ -18,7 +18,7 @@ namespace {
 constexpr const char* objects_check = "objects";
 
 struct ObjectProblem {
-  CheckStatus grade;
+  CheckStatus status;
   std::string reason;
   std::string message;
 };
@@ -50,17 +50,17 @@ std::map<kube::NamespacedName, ObjectProblem> problems_in(const ObjectLists& lis
 
 }  // namespace
 
-CheckLines check_objects(const Evidence& seen) {
+CheckLines check_objects(const Evidence& evidence) {
   std::map<std::string, CheckLines> by_reason;
   std::optional<Error> error;
-  for (const ObjectLists& lists : seen.objects) {
+  for (const ObjectLists& lists : evidence.objects) {
     for (const JsonResponse* list : {&lists.primitives, &lists.unanswered})
       if (!*list && !error) error = list->error();
-    for (const auto& [name, problem] : problems_in(lists, seen.now)) {
-      const std::string word = lists.kind.display_name();
+    for (const auto& [name, problem] : problems_in(lists, evidence.now)) {
+      const std::string kind_name = lists.kind.display_name();
       by_reason[problem.reason].push_back(
-          {objects_check, problem.grade, fmt::format("{} {}: {}", word, kube::to_string(name), problem.message),
-           fmt::format("kondctl why {}/{} -n {}", word, shell_word(name.name), shell_word(name.ns))});
+          {objects_check, problem.status, fmt::format("{} {}: {}", kind_name, kube::to_string(name), problem.message),
+           fmt::format("kondctl why {}/{} -n {}", kind_name, shell_quoted(name.name), shell_quoted(name.ns))});
     }
   }
   CheckLines lines;
@@ -71,8 +71,8 @@ CheckLines check_objects(const Evidence& seen) {
   if (error) lines.push_back(line_for_error(objects_check, *error));
   if (!lines.empty()) return lines;
   return {{objects_check, CheckStatus::ok,
-           seen.objects_ns.empty() ? "none is stalled in any namespace"
-                                   : fmt::format("none is stalled in namespace {}", seen.objects_ns)}};
+           evidence.objects_ns.empty() ? "none is stalled in any namespace"
+                                       : fmt::format("none is stalled in namespace {}", evidence.objects_ns)}};
 }
 
 }  // namespace konductor::kondctl

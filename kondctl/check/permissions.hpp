@@ -8,12 +8,12 @@
 
 namespace konductor::kondctl {
 
-/// Returns the permissions of konductor-user for the kinds of the cluster, or only those that the claim of --try needs.
-[[nodiscard]] std::set<jobs::Permission> needed_permissions(const Evidence& seen, const CheckOptions& check);
+/// Returns the permissions of the role konductor-user for the cluster's kinds. With --try, only those for its claim.
+[[nodiscard]] std::set<jobs::Permission> needed_permissions(const Evidence& evidence, const CheckOptions& check);
 
-/// Asks whether the service account, or else the caller, has a permission in the namespace.
-[[nodiscard]] kube::Request access_review(const Evidence& seen, const jobs::Permission& right);
+/// Returns the request that asks whether Evidence::account, or else the caller, has a permission in Evidence::ns.
+[[nodiscard]] kube::Request access_review(const Evidence& evidence, const jobs::Permission& permission);
 
-[[nodiscard]] CheckLine check_permissions(const Evidence& seen);
+[[nodiscard]] CheckLine check_permissions(const Evidence& evidence);
 
 }  // namespace konductor::kondctl

@@ -14,31 +14,31 @@
 namespace konductor::kondctl {
 namespace {
 
-struct StatusWords {
+struct StatusStyle {
   CheckStatus status;
   const char* text;
   const char* in_json;
   Colour colour;
 };
 
-constexpr std::array<StatusWords, 5> status_words{
+constexpr std::array<StatusStyle, 5> status_styles{
     {{CheckStatus::ok, "ok", "Passed", Colour::good},
      {CheckStatus::off, "off", "Off", Colour::none},
      {CheckStatus::not_checked, "not checked", "NotChecked", Colour::attention},
      {CheckStatus::warning, "warning", "Warning", Colour::attention},
      {CheckStatus::failed, "FAILED", "Failed", Colour::bad}}};
 
-const StatusWords& words_for(const CheckLine& line) {
-  return *std::ranges::find(status_words, line.status, &StatusWords::status);
+const StatusStyle& style_of(const CheckLine& line) {
+  return *std::ranges::find(status_styles, line.status, &StatusStyle::status);
 }
 
 }  // namespace
 
 CheckLine line_for_error(const std::string& name, const Error& error) {
   if (error.code != Errc::forbidden) return {name, CheckStatus::failed, error.detail, fix_for_connection};
-  const auto right = kube::missing_permission(error.cause);
+  const auto missing = kube::missing_permission(error.cause);
   return {name, CheckStatus::not_checked,
-          right ? fmt::format("you may not {} {}", right->verb, right->resource) : error.detail};
+          missing ? fmt::format("you may not {} {}", missing->verb, missing->resource) : error.detail};
 }
 
 bool has_failure(const CheckLines& lines) {
@@ -49,17 +49,17 @@ std::string report_text(const CheckLines& lines, bool has_colours) {
   constexpr int column = 13;
   std::string text;
   for (const CheckLine& line : lines) {
-    const StatusWords& words = words_for(line);
-    text += colourize(fmt::format("{:{}}", words.text, column), has_colours ? words.colour : Colour::none);
+    const StatusStyle& style = style_of(line);
+    text += colourize(fmt::format("{:{}}", style.text, column), has_colours ? style.colour : Colour::none);
     text += fmt::format("{:{}}{}\n", line.name, column, kube::visible(line.message));
     if (!line.fix.empty()) text += fmt::format("{:{}}fix: {}\n", "", 2 * column, kube::visible(line.fix));
   }
   std::vector<std::string> counts;
-  for (const StatusWords& words : status_words) {
-    const auto count = std::ranges::count(lines, words.status, &CheckLine::status);
+  for (const StatusStyle& style : status_styles) {
+    const auto count = std::ranges::count(lines, style.status, &CheckLine::status);
     if (count > 0)
       counts.push_back(
-          fmt::format("{} {}{}", count, words.text, words.status == CheckStatus::warning && count > 1 ? "s" : ""));
+          fmt::format("{} {}{}", count, style.text, style.status == CheckStatus::warning && count > 1 ? "s" : ""));
   }
   return text + "\n" + joined(counts) + "\n";
 }
@@ -67,7 +67,7 @@ std::string report_text(const CheckLines& lines, bool has_colours) {
 nlohmann::json report_json(const CheckLines& lines) {
   auto checks = nlohmann::json::array();
   for (const CheckLine& line : lines) {
-    checks.push_back({{"name", line.name}, {"status", words_for(line).in_json}, {"message", line.message}});
+    checks.push_back({{"name", line.name}, {"status", style_of(line).in_json}, {"message", line.message}});
     if (!line.fix.empty()) checks.back()["fix"] = line.fix;
   }
   return {{"passed", !has_failure(lines)},

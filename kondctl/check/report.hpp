@@ -16,14 +16,14 @@ struct CheckLine {
   std::string name;
   CheckStatus status = CheckStatus::not_checked;
   std::string message;
-  std::string fix = {};  // each failure and warning has one
+  std::string fix = {};  // set for each failure and warning
 };
 using CheckLines = std::vector<CheckLine>;
 
 inline constexpr const char* fix_for_connection =
     "check the kubeconfig, the login and the network: `kubectl get --raw /readyz`";
 
-/// Returns the line of a check whose request has failed. A missing permission is no failure, but any other error is.
+/// Returns the line for a check whose request has failed: "not checked" for a missing permission, otherwise a failure.
 [[nodiscard]] CheckLine line_for_error(const std::string& name, const Error& error);
 
 [[nodiscard]] bool has_failure(const CheckLines& lines);

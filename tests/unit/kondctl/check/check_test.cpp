@@ -9,7 +9,7 @@
 #include "kondctl/commands/man_page.hpp"
 #include "kube/client/election_record.hpp"
 #include "tests/unit/core/lamp.hpp"
-#include "widgets.hpp"
+#include "tests/unit/kondctl/widgets.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
