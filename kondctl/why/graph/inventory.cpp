@@ -41,7 +41,7 @@ bool Inventory::store_event(const Source& source, const ViewEvent& event, kube::
     const bool is_permanent = is_permanent_failure(event.code, listing.is_synced());
     listing.temporary_error.reset();
     auto& error = is_permanent ? listing.permanent_error : listing.temporary_error;
-    error = Error{event.code, event.message};
+    error = Error{event.code, event.message, 0, event.cause};
     listing.abandon_list();
     return is_permanent;
   }

@@ -2,6 +2,7 @@
 #include "jobs/claims/managed_claim.hpp"
 #include "kondctl/why/advice/findings.hpp"
 #include "kondctl/why/views/waiting_list.hpp"
+#include "kube/values/api_messages.hpp"
 #include "tests/unit/kondctl/table_time.hpp"
 
 #include <gmock/gmock.h>
@@ -208,6 +209,19 @@ TEST(Why, takes_a_waiting_annotation_without_a_message) {
   world.widget("db", 1);
   world.job("load", "widget/db")["metadata"]["annotations"]["sync.konductor.io/waiting"] = "Waiting";
   EXPECT_THAT(world.why("job/load"), StartsWith("job/load has waited"));
+}
+
+TEST(Why, suggests_a_role_binding_if_no_kind_can_be_listed) {
+  const auto sources = sources_of(GraphWorld::catalogue().kinds.front(), "team");
+  Inventory inventory(GraphWorld::catalogue(), "team", sources);
+  kube::ViewEvent event;
+  event.kind = kube::ViewEvent::Kind::failed;
+  event.code = Errc::forbidden;
+  event.message = R"(widgets.sync.konductor.io is forbidden: User "ann" cannot list resource "widgets" in API group )"
+                  R"("sync.konductor.io" in the namespace "team")";
+  event.cause = kube::cause_of_message(event.code, event.message);
+  for (const Source& source : sources) inventory.apply(source, event, now);
+  EXPECT_THAT(inventory.why_unreadable().value().detail, HasSubstr("to allow this: kubectl create rolebinding"));
 }
 
 TEST(Why, gives_a_new_claim_time_for_its_answer) {
