@@ -56,10 +56,9 @@ std::optional<CheckLine> problem_of_crd(const Evidence& evidence, const KindDecl
     if (!kube::text_at(crd, "metadata.deletionTimestamp").empty())
       return CheckLine{"schemas", CheckStatus::failed, fmt::format("the CRD {} is being deleted", name),
                        "when it is gone, " + apply_again()};
-    const std::string why = core::why_not_served(crd, kind, role);
-    if (why.empty()) return std::nullopt;
-    const std::string without_fix = why.substr(0, why.rfind(std::string("; run ") + core::apply_manifests));
-    return downgrade_on_version_skew(evidence, &kind, {"schemas", CheckStatus::failed, without_fix, apply_again()});
+    const std::string defect = core::crd_defect(crd, kind, role);
+    if (defect.empty()) return std::nullopt;
+    return downgrade_on_version_skew(evidence, &kind, {"schemas", CheckStatus::failed, defect, apply_again()});
   }
   return CheckLine{"schemas", CheckStatus::not_checked,
                    fmt::format("no CRD {} has the label {}", name, core::our_crds)};
