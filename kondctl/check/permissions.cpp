@@ -21,7 +21,7 @@ using VerbsByResource = std::map<std::string, std::vector<std::string>>;
 std::string checked_user(const Evidence& evidence) {
   if (!evidence.account.name.empty())
     return fmt::format("{}{}:{}", service_account_prefix, evidence.account.ns, evidence.account.name);
-  return evidence.caller ? user_in(**evidence.caller) : "";
+  return evidence.caller ? reviewed_user(**evidence.caller) : "";
 }
 
 /// Returns "create, get on badges, tickets; get on widgets".

@@ -85,7 +85,7 @@ void Survey::tick() {
     tick();
     const std::optional<Error> problem = current_error();
     if (!has_notified_) {
-      const kube::Duration timeout = problem ? Session::for_objects : Session::for_claims;
+      const kube::Duration timeout = problem ? Session::default_timeout : Session::claim_update_timeout;
       if (kube::mono_now() >= last_progress_ + timeout) fail(problem.value_or(timeout_error(session_)));
       return;
     }
