@@ -53,7 +53,7 @@ find_package(yaml-cpp 0.7 REQUIRED)
 find_package(spdlog 1.10 REQUIRED)
 find_package(fmt REQUIRED)
 find_package(CLI11 2.1 REQUIRED)
-include(packaging/portable_libraries.cmake)
+include(packaging/cmake/portable_libraries.cmake)
 
 # Linked PRIVATE by every target of the project, never by what it exports.
 # g++ 12 takes the small buffer of a std::string for all of it, and where <string> is precompiled it says so; with -O2 it
@@ -67,8 +67,8 @@ target_compile_options(konductor_warnings INTERFACE
   $<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wno-deprecated-declarations>
   $<$<AND:$<CONFIG:Release>,$<COMPILE_LANG_AND_ID:CXX,GNU>>:-Wno-maybe-uninitialized>)
 
-include(packaging/precompiled.cmake)
-include(packaging/library.cmake)
+include(packaging/cmake/precompiled.cmake)
+include(packaging/cmake/library.cmake)
 add_subdirectory(plugin-api)
 add_subdirectory(kube)
 add_subdirectory(core)
@@ -76,7 +76,7 @@ add_subdirectory(jobs)
 add_subdirectory(operator)
 add_subdirectory(plugins)
 add_subdirectory(kondctl)
-add_subdirectory(packaging)
+add_subdirectory(packaging/release)
 
 add_custom_target(programs)
 add_dependencies(programs konductor kondctl ${konductor_plugins})

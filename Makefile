@@ -17,7 +17,7 @@ build: ## release build: build/bin/konductor, build/bin/kondctl, build/lib/kondu
 	@packaging/setup
 	@cmake --preset release --log-level=WARNING >/dev/null
 	@cmake --build --preset release -j $(JOBS)
-	@packaging/install-tree build/release build
+	@packaging/release/install-tree build/release build
 
 dev: ## development build with all tests, in build/dev; writes compile_commands.json
 	@packaging/setup --unit
@@ -82,28 +82,28 @@ bench: build ## figures against a floor of the same run (ONLY=scenario; DOCS=1 r
 image: build ## container images of the release build, without a shell: build/konductor-image.tar, with what is in them (SPDX)
 	@packaging/setup --image
 	@packaging/image
-	@packaging/spdx build/konductor-image.tar
+	@packaging/release/spdx build/konductor-image.tar
 	@cd build && sha256sum konductor-image.* >SHA256SUMS
 
 manifests: ## build/install.yaml, everything for `kubectl apply --server-side`, and build/crds.yaml; REGISTRY=HOST/PATH of your image, GUARDS=warn, WITH=jobs,pods, WORKLOADS=LIST, HINTS=off
-	@packaging/manifests build '$(REGISTRY)' '$(GUARDS)' '$(WITH)' '$(WORKLOADS)' '$(HINTS)'
+	@packaging/release/manifests build '$(REGISTRY)' '$(GUARDS)' '$(WITH)' '$(WORKLOADS)' '$(HINTS)'
 
 package: $(if $(ARCH)$(PLUGIN),,build) ## Debian packages and RPMs of all parts, an archive that runs from any directory, and the wheel for Python, in build/packages; ARCH=arm64; PLUGIN=NAME: only that plugin
 	$(if $(and $(ARCH),$(PLUGIN)),$(error PLUGIN builds only for this machine. make package ARCH=$(ARCH) builds all packages))
 	@packaging/setup --package
-	@$(if $(ARCH),packaging/cross $(ARCH),packaging/package $(if $(PLUGIN),--plugin '$(PLUGIN)'))
+	@$(if $(ARCH),packaging/release/cross $(ARCH),packaging/release/package $(if $(PLUGIN),--plugin '$(PLUGIN)'))
 
 release: manifests build ## dist/ with all that a page of releases needs; REGISTRY=HOST/PATH is where its images will be, DOWNLOADS=URL where its files will be; ARCH=arm64: for that too
 	@packaging/setup --package
-	@packaging/package
-	@$(if $(ARCH),packaging/cross $(ARCH))
-	@packaging/release $(or $(REGISTRY),konductor.io) '$(DOWNLOADS)' $(ARCH)
+	@packaging/release/package
+	@$(if $(ARCH),packaging/release/cross $(ARCH))
+	@packaging/release/dist $(or $(REGISTRY),konductor.io) '$(DOWNLOADS)' $(ARCH)
 
 ifeq ($(filter publish,$(MAKECMDGOALS))$(REGISTRY),publish)
 $(error publish needs a registry: make publish REGISTRY=registry.example.com/team)
 endif
 publish: release ## copy the images and charts of a release to REGISTRY=HOST/PATH
-	@packaging/publish dist $(REGISTRY)
+	@packaging/release/publish dist $(REGISTRY)
 
 docs: ## the manual as a site with search, in build/site; fails at a broken link
 	@packaging/setup --docs

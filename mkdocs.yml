@@ -2,7 +2,7 @@
 site_name: Konductor
 site_dir: build/site
 strict: true
-hooks: [packaging/docs_site.py]
+hooks: [packaging/docs/docs_site.py]
 extra_css: [site.css]
 theme:
   name: material

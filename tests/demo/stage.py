@@ -73,7 +73,7 @@ class Stage:
 
     def install(self, build):
         """Copies the programs, because under sudo they would refuse the plugins in a user's clone."""
-        self.run(ROOT / "packaging/install-tree", build, self.dir, umask=0o022)
+        self.run(ROOT / "packaging/release/install-tree", build, self.dir, umask=0o022)
         self.run("strip", self.dir / "bin/konductor", self.dir / "bin/kondctl")  # symbols are most of what a node would import
         self.log.step("getting etcd and Kubernetes", CLUSTER, "binaries", *self.flags)
         binaries = self.run(CLUSTER, "binaries", *self.flags).strip()

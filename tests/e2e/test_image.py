@@ -40,7 +40,7 @@ def test_the_images_are_small_and_have_no_shell(world):
 
 
 def test_a_list_in_spdx_names_what_is_in_the_images(world):
-    world.run(str(ROOT / "packaging/spdx"), str(world.first_dir / "konductor.tar"))
+    world.run(str(ROOT / "packaging/release/spdx"), str(world.first_dir / "konductor.tar"))
     document = json.loads((world.first_dir / "konductor.spdx.json").read_text())
     names = {package["SPDXID"]: package["name"] for package in document["packages"]}
     contents = {names[one["relatedSpdxElement"]] for one in document["relationships"]

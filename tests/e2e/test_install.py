@@ -31,7 +31,7 @@ def new_cluster(world: World) -> Iterator[User]:
 @pytest.mark.alone
 def test_install_yaml_is_all_that_a_cluster_needs(world: World) -> None:
     with new_cluster(world) as user:
-        user.types(f"packaging/manifests {world.dir} && kubectl apply --server-side -f {world.dir}/install.yaml")
+        user.types(f"packaging/release/manifests {world.dir} && kubectl apply --server-side -f {world.dir}/install.yaml")
         user.types(f"kubectl -n {SYSTEM} rollout status deployment konductor --timeout=30s")
         user.runs_the_first_job()
 

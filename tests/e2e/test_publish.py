@@ -51,7 +51,7 @@ class Registry:
         return self.world.run("skopeo", command, *arguments, env=self.env, timeout=120).stdout
 
     def publish(self, release: Path, path: str = "team", **options: bool) -> subprocess.CompletedProcess:
-        return self.world.run(str(ROOT / "packaging/publish"), str(release), f"{self.host}/{path}", env=self.env, timeout=300, **options)
+        return self.world.run(str(ROOT / "packaging/release/publish"), str(release), f"{self.host}/{path}", env=self.env, timeout=300, **options)
 
 
 def release_for(registry: Registry) -> Path:

@@ -48,7 +48,7 @@ def import_image(world, root, name):
     for path in root.path.rglob("*"):
         if not (inside := str(path.relative_to(root.path))).startswith(NOT_IN_IMAGE):
             tree.add(inside, os.readlink(path) if path.is_symlink() else None if path.is_dir() else path, path.lstat().st_mode & 0o1777)
-    packaging = runpy.run_path(str(ROOT / "packaging/image"))
+    packaging = runpy.run_path(str(ROOT / "packaging/release/image"))
     file = world.dir / "image.tar"
     file.write_bytes(packaging["archive"]([packaging["Image"]([name], platform.machine(), [tree], {"User": "65532:65532"})]))
     world.run(world.cluster, "image", str(file), "--dir", str(world.cluster_dir), timeout=600)

@@ -19,7 +19,7 @@ PATIENCE = 180  # seconds
 
 def import_image(world: NodeWorld, tool: str, programs: Sequence[str], folder: str = "usr/bin") -> str:
     """Gives the node an image with these programs of tools/TOOL, and returns its name."""
-    packaging = runpy.run_path(str(ROOT / "packaging/image"))
+    packaging = runpy.run_path(str(ROOT / "packaging/release/image"))
     name, tree, file = f"example.com/{tool}:1", Tree(), world.first_dir / f"{tool}.tar"
     for program in programs:
         tree.add(f"{folder}/{program}", folder_of(tool) / program, 0o755)

@@ -12,7 +12,7 @@ EVERYTHING = [MANIFESTS / file for file in ("konductor.yaml", "guards/refuse/gua
 
 
 def install_yaml(world: World, registry: str = "", guards: str = "", component: str = "", workloads: str = "", hints: str = "") -> str:
-    world.run(str(ROOT / "packaging/manifests"), str(world.dir / "written"), registry, guards, component, workloads, hints)
+    world.run(str(ROOT / "packaging/release/manifests"), str(world.dir / "written"), registry, guards, component, workloads, hints)
     return (world.dir / "written/install.yaml").read_text()
 
 

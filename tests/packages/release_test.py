@@ -12,7 +12,7 @@ import tempfile
 import tomllib
 import unittest
 
-PACKAGING = pathlib.Path(__file__).resolve().parents[2] / "packaging"
+PACKAGING = pathlib.Path(__file__).resolve().parents[2] / "packaging/release"
 sys.path.insert(0, str(PACKAGING))
 import krew
 from charts import CHART, CHARTS, description, packed, released_values
@@ -105,7 +105,7 @@ class Release(unittest.TestCase):
             krew.manifest("1.2.3", "example.com", archives)
 
     def test_the_package_for_python_has_the_version_of_the_project(self) -> None:
-        project = tomllib.loads((PACKAGING.parent / "sdk/python/pyproject.toml").read_text())["project"]
+        project = tomllib.loads((PACKAGING.parents[1] / "sdk/python/pyproject.toml").read_text())["project"]
         self.assertEqual(project["version"], version())
 
     def test_charts_have_a_path_that_the_registry_allows(self) -> None:

@@ -35,7 +35,7 @@ def test_each_wrong_value_of_install_yaml_is_refused(world: World) -> None:
     for values in (("https://registry.example.com",), ("registry.example.com/",), ("two words",), ("", "deny"), ("", "", "cronjobs"),
                    ("", "", "pods", "workflow"), ("", "", "jobs,pod"), ("", "", "", "", "never"),
                    ("", "", "", "workflow"), ("", "", "jobs", "rayjob"), ("", "", "jobs", "*"), ("", "", "jobs", "../suspension")):
-        refused = world.run(str(ROOT / "packaging/manifests"), str(world.dir / "refused"), *values, check=False)
+        refused = world.run(str(ROOT / "packaging/release/manifests"), str(world.dir / "refused"), *values, check=False)
         assert refused.returncode == 2 and values[-1] in refused.stderr and not (world.dir / "refused").exists(), refused
 
 

@@ -71,7 +71,8 @@ def install(world: World, source: Path, helm_version: int | None) -> None:
         Helm(world, helm_version)("upgrade", "--install", "konductor", str(source / CHART), "-n", SYSTEM, "--create-namespace",
                                   "--reset-then-reuse-values", "--set=jobs=true", *forced, kubeconfig=str(world.kubeconfig))
     else:
-        world.run(str(source / "packaging/manifests"), str(world.dir), "", "", "jobs")
+        script = "packaging/release/manifests" if source == ROOT else "packaging/manifests"
+        world.run(str(source / script), str(world.dir), "", "", "jobs")
         apply(world, (world.dir / "install.yaml").read_text())
 
 

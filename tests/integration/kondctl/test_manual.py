@@ -24,7 +24,7 @@ def broken_links(page: Path) -> list[str]:
 
 
 def test_reference_is_what_the_plugins_declare():
-    subprocess.run([sys.executable, ROOT / "packaging/reference", "--check"], env={**os.environ, "KONDUCTOR_BUILD": str(BUILD)}, check=True)
+    subprocess.run([sys.executable, ROOT / "packaging/docs/reference", "--check"], env={**os.environ, "KONDUCTOR_BUILD": str(BUILD)}, check=True)
 
 
 def test_help_leads_to_the_keys_of_jobs_and_pods():

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import unquote, urlsplit
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 DOCS = ROOT / "docs"
 log = logging.getLogger("mkdocs.hooks")
 linked_files: set[Path] = set()  # outside of docs/
@@ -71,7 +71,7 @@ def on_post_page(html: str, page: Any, **_: Any) -> str:
 
 
 def write_search_worker(worker: Path) -> None:
-    parts = [*worker.parent.glob("search*.js"), ROOT / "packaging/docs_search.js"]
+    parts = [*worker.parent.glob("search*.js"), ROOT / "packaging/docs/docs_search.js"]
     worker.write_bytes(b"\n".join(part.read_bytes() for part in parts))
 
 

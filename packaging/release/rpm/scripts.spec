@@ -1,4 +1,4 @@
-# As packaging/deb does it. RPM counts how many versions will be installed: 0 after a removal, 2 during an upgrade.
+# As packaging/release/deb does it. RPM counts how many versions will be installed: 0 after a removal, 2 during an upgrade.
 %if "%{name}" == "konductor-operator"
 %post
 if [ -d /run/systemd/system ]; then systemctl --system daemon-reload >/dev/null || true; fi

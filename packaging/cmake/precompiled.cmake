@@ -11,7 +11,7 @@ function(konductor_precompiled_header name)
   add_library(${target} STATIC ${CMAKE_CURRENT_BINARY_DIR}/${target}.cpp)
   set_target_properties(${target} PROPERTIES UNITY_BUILD OFF)
   target_link_libraries(${target} PUBLIC ${arg_LINK} Boost::headers konductor_fmt nlohmann_json::nlohmann_json)
-  target_precompile_headers(${target} PRIVATE ${PROJECT_SOURCE_DIR}/packaging/precompiled/${name}.hpp)
+  target_precompile_headers(${target} PRIVATE ${PROJECT_SOURCE_DIR}/packaging/cmake/precompiled/${name}.hpp)
   target_compile_options(${target} INTERFACE -fPIC) # programs would get -fPIE, which does not fit the header
   target_link_libraries(${target} PRIVATE konductor_warnings) # for g++, -Wpedantic changes a macro
 

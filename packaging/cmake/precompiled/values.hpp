@@ -1,4 +1,4 @@
-// The libraries that most sources include. packaging/precompiled.cmake explains the unused functions.
+// The libraries that most sources include. packaging/cmake/precompiled.cmake explains the unused functions.
 #pragma once
 
 #include <boost/system/result.hpp>

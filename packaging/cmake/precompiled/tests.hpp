@@ -1,4 +1,4 @@
-// The libraries that unit tests include. packaging/precompiled.cmake explains the unused functions.
+// The libraries that unit tests include. packaging/cmake/precompiled.cmake explains the unused functions.
 #pragma once
 
 #include "values.hpp"

@@ -19,7 +19,7 @@ foreach(shell bash-completion zsh fish)
   install(DIRECTORY ${share}/${shell} DESTINATION ${CMAKE_INSTALL_DATADIR} COMPONENT kondctl)
 endforeach()
 # k9s loads the plugins in this directory of /usr and /usr/local by itself.
-install(FILES k9s.yaml DESTINATION ${CMAKE_INSTALL_DATADIR}/k9s/plugins RENAME konductor.yaml COMPONENT kondctl)
+install(FILES ../k9s.yaml DESTINATION ${CMAKE_INSTALL_DATADIR}/k9s/plugins RENAME konductor.yaml COMPONENT kondctl)
 # By these names kubectl finds its plugin `kubectl konductor`, and what completes that command.
 foreach(link kubectl-konductor kubectl_complete-konductor)
   file(CREATE_LINK kondctl ${CMAKE_CURRENT_BINARY_DIR}/${link} SYMBOLIC)
@@ -33,7 +33,7 @@ endforeach()
 
 install(FILES konductor.8 DESTINATION ${CMAKE_INSTALL_MANDIR}/man8 COMPONENT operator)
 install(FILES konductor.service DESTINATION lib/systemd/system COMPONENT operator)
-install(FILES copyright ../LICENSE ../CHANGELOG.md DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT konductor)
+install(FILES copyright ../../LICENSE ../../CHANGELOG.md DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT konductor)
 
 if(PROJECT_IS_TOP_LEVEL)
   include(packages.cmake)

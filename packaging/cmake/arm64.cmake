@@ -1,4 +1,4 @@
-# The toolchain of packaging/cross: builds on amd64 for arm64.
+# The toolchain of packaging/release/cross: builds on amd64 for arm64.
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
 set(CMAKE_C_COMPILER aarch64-linux-gnu-gcc)
