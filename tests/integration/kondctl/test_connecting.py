@@ -350,6 +350,35 @@ def test_an_http_server_gets_no_credentials(world):
     assert "use https://" in said, said
 
 
+class Empty(Refusing):
+    """Has no objects."""
+
+    def do_GET(self):
+        name = self.path.partition("?")[0].rpartition("/")[2]
+        body = json.dumps({"kind": "Status", "message": f'semaphores "{name}" not found', "details": {"name": name}, "code": 404}).encode()
+        self.send_response(404)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+
+def test_the_name_of_an_object_brings_no_advice_on_credentials(world):
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Empty) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        config = Kubeconfig(world)
+        config.cluster = {"server": f"http://127.0.0.1:{server.server_port}"}
+        done = world.kondctl("semaphore", "status", "unauthorized-jobs", kubeconfig=config.with_token("secret"))
+        server.shutdown()
+    assert done.returncode == 4 and "unauthorized-jobs" in done.stderr and "credentials" not in done.stderr, done
+
+
+def test_a_user_without_credentials_is_told_to_log_in(world):
+    config = Kubeconfig(world)
+    config.user = {}
+    said = lists(world, expect=5, kubeconfig=config.write()).stderr
+    assert "log in, or get a token" in said and "kind: ClusterRole" not in said, said
+
+
 def test_through_a_proxy(world):
     port = port_of(world)
     by_name = Kubeconfig(world)

@@ -389,6 +389,7 @@ def test_who_is_not_allowed_hears_which_verb_on_which_resource(world, operator, 
         cure = f"kondctl: to allow this: kubectl create rolebinding -n {ns} konductor-user-{name} --clusterrole=konductor-user --user={name}\n"
         assert said.startswith(cure) == (line[1] == "acquire"), said
         assert "forbidden" in said and f"allows {verb} on semaphores of API group sync.konductor.io in namespace {ns}" in said, said
+        assert "an administrator can grant the missing" in said and "kind: RoleBinding" in said, said
     allow(world, ns, name, {"verb": "get", "resource": "semaphores.sync.konductor.io"})
     wait_for("the role is in effect", lambda: "allows create on permits of API group sync.konductor.io" in refused("semaphore", "acquire", "q"))
     shown = kondctl(world, ns, "semaphore", "status", "q", kubeconfig=ada)
