@@ -2,6 +2,9 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME Layering.holds COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/check.py)
 set_tests_properties(Layering.holds PROPERTIES LABELS lint)
 
+add_test(NAME Layering.refuses_retired_words COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/words.py)
+set_tests_properties(Layering.refuses_retired_words PROPERTIES LABELS lint)
+
 add_test(NAME Architecture.names_functions_that_exist COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/walk.py)
 set_tests_properties(Architecture.names_functions_that_exist PROPERTIES LABELS lint)
 
