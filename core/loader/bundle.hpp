@@ -1,7 +1,7 @@
 #pragma once
 
 /// The bundle is a directory with kondctl, its dynamic loader, its libraries and its plugins, so that kondctl runs in
-/// any container image. packaging/bundle.py builds it.
+/// any container image. packaging/release/bundle.py builds it.
 namespace konductor::core {
 
 inline constexpr const char* bundle_directory = "/konductor";

@@ -1,5 +1,6 @@
 #include "jobs/claims/pod_rules.hpp"
 
+#include "core/model/released_messages.hpp"
 #include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/pod.hpp"
 #include "kube/values/text.hpp"
@@ -10,17 +11,13 @@
 namespace konductor::jobs {
 namespace {
 
-// The message about blocking gates is a wire format, so it must never change. kondctl reads it from the
-// waiting_annotation, which is the only record of these gates that any release of `konductor pods` writes.
-constexpr std::string_view blocking_gates_lead = "another controller must first remove the scheduling gate ";
-
 std::string encode_blocking_gates(const std::vector<std::string>& gates) {
-  return std::string(blocking_gates_lead) + joined(gates, " and ");
+  return std::string(core::blocking_gates_lead) + joined(gates, " and ");
 }
 
 std::vector<std::string> decode_blocking_gates(std::string_view annotation) {
-  const auto at = annotation.find(blocking_gates_lead);
-  return split_list(at == std::string_view::npos ? "" : annotation.substr(at + blocking_gates_lead.size()));
+  const auto at = annotation.find(core::blocking_gates_lead);
+  return split_list(at == std::string_view::npos ? "" : annotation.substr(at + core::blocking_gates_lead.size()));
 }
 
 }  // namespace

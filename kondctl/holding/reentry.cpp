@@ -84,7 +84,7 @@ boost::asio::awaitable<std::optional<ClaimOutcome>> async_refusal_of_reentry(Ses
   const auto held = co_await claims_of_callers(session, request, until);
   if (held.empty()) co_return std::nullopt;
   auto sending = session.async_send(kube::get(request.kind->primitive_resource(), request.primitive),
-                                    describe_operation(Operation::look_up, request), until);
+                                    describe_operation(Operation::get_primitive, request), until);
   auto object = co_await std::move(sending);
   co_return evaluate_reentry(session, request, held, std::move(object));
 }

@@ -72,8 +72,9 @@ void RequestQueue::delete_until_done(kube::Request deletion) {
   const auto reply = [this, deletion](const Result<kube::Response>& response) {
     if (is_undecided(response)) retry_later(deletion);
   };
-  send(FlowKey{},
-       {{.id = 0, .request = std::move(deletion), .time = MachineSettings{}.request_time}, permanent_sender_, reply});
+  send(
+      FlowKey{},
+      {{.id = 0, .request = std::move(deletion), .time = MachineSettings{}.request_timeout}, permanent_sender_, reply});
 }
 
 void RequestQueue::retry_later(kube::Request deletion) {

@@ -16,7 +16,7 @@ namespace {
 /// Returns how long a response may be cached. A ClaimMachine copes with a primitive that has changed since.
 Duration reuse_for(Operation op) {
   if (op == Operation::identify) return std::chrono::minutes{1};
-  return std::chrono::seconds{op == Operation::look_up ? 1 : 0};
+  return std::chrono::seconds{op == Operation::get_primitive ? 1 : 0};
 }
 
 // Appends the valid UIDs or names among `more`.

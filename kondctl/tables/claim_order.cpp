@@ -110,8 +110,8 @@ void sort_by_plugin_order(GroupedClaims& claims, const core::KindDeclaration& ki
                            [&order](const ListedClaim& shown) { return order.of(shown.view.claim); });
 }
 
-std::string place_in_line(const nlohmann::json& list, const core::KindDeclaration& kind,
-                          const nlohmann::json& primitive, const std::string& uid, kube::WallTime now) {
+std::string describe_queue_position(const nlohmann::json& list, const core::KindDeclaration& kind,
+                                    const nlohmann::json& primitive, const std::string& uid, kube::WallTime now) {
   const auto* items = kube::find_path(list, "items");
   if (items == nullptr || !items->is_array() || core::may_be_held_elsewhere(primitive)) return {};
   GroupedClaims claims = sorted_claims({items->begin(), items->end()}, kind, name_of(primitive));

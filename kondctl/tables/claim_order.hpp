@@ -43,7 +43,8 @@ void sort_by_plugin_order(GroupedClaims& claims, const core::KindDeclaration& ki
 
 /// Returns "3 of 12 in line; held by a, b" for the claim with this UID. `list` is the response to a LIST of claims.
 /// Returns an empty string if the claim does not wait, or if other namespaces may have claims that `list` lacks.
-[[nodiscard]] std::string place_in_line(const nlohmann::json& list, const core::KindDeclaration& kind,
-                                        const nlohmann::json& primitive, const std::string& uid, kube::WallTime now);
+[[nodiscard]] std::string describe_queue_position(const nlohmann::json& list, const core::KindDeclaration& kind,
+                                                  const nlohmann::json& primitive, const std::string& uid,
+                                                  kube::WallTime now);
 
 }  // namespace konductor::kondctl

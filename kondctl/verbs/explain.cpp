@@ -35,7 +35,7 @@ std::optional<KeyRow::On> workload_named(const std::string& word) {
   return std::nullopt;
 }
 
-/// packaging/reference reads this layout.
+/// packaging/docs/reference reads this layout.
 std::string key_sections(std::vector<KeyRow> table, KeyRow::On on) {
   std::erase_if(table, [on](const KeyRow& row) { return row.on != on && row.on != KeyRow::On::both; });
   std::ranges::stable_sort(table, {}, &KeyRow::keys);

@@ -15,7 +15,6 @@ namespace konductor::engine {
 /// The limits and intervals of a KindMachine.
 struct KindSettings {
   std::string component = "konductor";  // source of the Events
-  std::string identity;                 // name of this replica
   std::uint32_t batch = 128;            // max. grants in the ledger; below the 1000 tokens per version
   // Max. requests in flight for this kind. More would not be faster, and would slow down other clients.
   std::uint32_t parallel = 16;

@@ -50,7 +50,6 @@ void SimOperator::watch(kube::Resource resource, const std::string& selector,
 void SimOperator::start() {
   if (elector_) crash();  // it was shutting down still
   engine::KindSettings settings;
-  settings.identity = name_;
   settings.default_ttl = seconds{30};
   settings.keep_terminal = seconds{60};
   settings.first_claims = 2;  // so that most lines are longer

@@ -81,7 +81,7 @@ class ClaimMachine::Impl {
         absence_(context_.settings),
         standby_(context_),
         grant_wait_(context_) {
-    slot_.plan(Operation::look_up, started);
+    slot_.plan(Operation::get_primitive, started);
     if (!context_.request.crosses_namespaces()) return;
     context_.assume_primitive();
     stage_ = Stage::creating;
@@ -217,7 +217,7 @@ void ClaimMachine::Impl::on_primitive(const Result<json>& response) {
   if (!response) {
     if (response.error().code == Errc::not_found) return on_absence(AbsenceTimer::Kind::missing);
     if (!is_retryable(response.error().code)) return fail(response.error());
-    return context_.retry(slot_, Operation::look_up, response.error());
+    return context_.retry(slot_, Operation::get_primitive, response.error());
   }
   auto primitive = core::parse_primitive(std::make_shared<const json>(*response));
   if (!primitive) return fail(primitive.error());
@@ -244,7 +244,7 @@ void ClaimMachine::Impl::on_absence(AbsenceTimer::Kind kind) {
   const bool is_new = absence_.begin(context_.now.mono, kind);
   if (!context_.request.wait) return finish({ExitCode::no_such_object, subject + " " + absence_.state()});
   if (is_new) context_.note_waiting(absence_.waiting_message(subject));
-  slot_.plan(Operation::look_up, context_.now.mono + absence_.pause(context_.delay));
+  slot_.plan(Operation::get_primitive, context_.now.mono + absence_.pause(context_.delay));
 }
 
 void ClaimMachine::Impl::on_claim(const RequestSlot::Sent& sent, const Result<json>& response) {
@@ -352,7 +352,7 @@ void ClaimMachine::Impl::on_due(Due due) {
 void ClaimMachine::Impl::send_due() {
   if (stage_ == Stage::waiting) return grant_wait_.send_due();
   if (const auto at = standby_.poll_at(); at && slot_.is_idle()) slot_.plan(Operation::get_existing, *at);
-  Duration limit = context_.settings.request_time;
+  Duration limit = context_.settings.request_timeout;
   if (stage_ == Stage::withdrawing) limit = std::min(limit, withdrawal_.until() - context_.now.mono);
   context_.send_due(slot_, limit, [this](Operation op) { return compose_request(op); });
 }
@@ -360,7 +360,7 @@ void ClaimMachine::Impl::send_due() {
 kube::Request ClaimMachine::Impl::compose_request(Operation op) {
   const ClaimRequest& request = context_.request;
   const kube::Resource claims = request.kind->claim_resource();
-  if (op == Operation::look_up) return kube::get(request.kind->primitive_resource(), request.primitive);
+  if (op == Operation::get_primitive) return kube::get(request.kind->primitive_resource(), request.primitive);
   if (op == Operation::create) {
     const kube::WallTime requested_at = creator_.timestamp(context_.now.server);
     return kube::strict(kube::create(claims, request.claim.ns, compose_claim(request, requested_at)));

@@ -42,7 +42,7 @@ std::string describe_operation(Operation op, const ClaimRequest& request) {
   const std::string claims = to_string(request.kind->claim_resource());
   const std::string claim = claims + " " + kube::to_string(request.claim);
   switch (op) {
-    case Operation::look_up:
+    case Operation::get_primitive:
     case Operation::recheck_primitive:
       return "get " + to_string(request.kind->primitive_resource()) + " " + kube::to_string(request.primitive);
     case Operation::identify: return "create selfsubjectreviews.authentication.k8s.io";

@@ -407,8 +407,8 @@ void GrantWait::watch() {
 void GrantWait::send_due() {
   if (!watch_.is_running() && slot_.is_idle()) slot_.plan(Operation::refresh, watch_.poll_at());
   const auto compose = [this](Operation op) { return compose_request(op); };
-  context_.send_due_as_holder(slot_, context_.settings.request_time, compose);
-  context_.send_due(renewal_, context_.settings.request_time, compose);
+  context_.send_due_as_holder(slot_, context_.settings.request_timeout, compose);
+  context_.send_due(renewal_, context_.settings.request_timeout, compose);
   position_.send_due(context_);
   holders_.send_due(context_);
 }

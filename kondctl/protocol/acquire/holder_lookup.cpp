@@ -32,7 +32,7 @@ void HolderLookup::start(ClaimContext& context, const core::Claim& claim) {
   if (context.request.crosses_namespaces() || kind.consumes() || claim.status.reason.ends_with(core::not_found_suffix))
     return;
   // On a busy server, the primitive that was read at the start may show a holder that has left.
-  if (is_undecided) return slot_.plan(Operation::look_up, now + reread_after);
+  if (is_undecided) return slot_.plan(Operation::get_primitive, now + reread_after);
 
   context.occupancy_read_at = context.primitive_read_at;
   if (context.is_occupancy_fresh())
@@ -41,7 +41,7 @@ void HolderLookup::start(ClaimContext& context, const core::Claim& claim) {
   if (!identity_.empty() && !has_names) {
     slot_.plan(Operation::list, now);
   } else if (core::is_only_queued(claim) && (!has_names || context.occupancy.capacity == Occupancy::Capacity::enough)) {
-    slot_.plan(Operation::look_up, std::max(now, context.primitive_read_at + reread_after));
+    slot_.plan(Operation::get_primitive, std::max(now, context.primitive_read_at + reread_after));
   } else {
     return;
   }
@@ -74,7 +74,7 @@ void HolderLookup::on_response(const ResponseReceived& event, ClaimContext& cont
 }
 
 void HolderLookup::send_due(ClaimContext& context) {
-  context.send_due(slot_, context.settings.request_time, [this, &context](Operation op) {
+  context.send_due(slot_, context.settings.request_timeout, [this, &context](Operation op) {
     const ClaimRequest& request = context.request;
     if (op == Operation::list) return list_holders(*request.kind, request.primitive, identity_);
     return kube::get(request.kind->primitive_resource(), request.primitive);

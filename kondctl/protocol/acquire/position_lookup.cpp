@@ -43,7 +43,7 @@ bool PositionLookup::on_response(const ResponseReceived& event, ClaimContext& co
 }
 
 void PositionLookup::send_due(ClaimContext& context) {
-  context.send_due(slot_, context.settings.request_time, [&context](Operation) {
+  context.send_due(slot_, context.settings.request_timeout, [&context](Operation) {
     const ClaimRequest& request = context.request;
     kube::ListOptions all;
     all.field_selector = "spec." + request.kind->primitive_field + "=" + request.primitive.name;

@@ -96,7 +96,7 @@ ClaimCreator::Next ClaimCreator::on_existing(const json& object, const ClaimSnap
   }
   existing_ = claim;
   is_unclear_ = true;
-  return NextOperation{Operation::look_up, pause};
+  return NextOperation{Operation::get_primitive, pause};
 }
 
 kube::WallTime ClaimCreator::timestamp(kube::WallTime now) {

@@ -229,7 +229,7 @@ void HoldMachine::on_due(Due due) {
 // ---- what to send
 
 void HoldMachine::send_due() {
-  const Duration limit = state_.settings.request_time;
+  const Duration limit = state_.settings.request_timeout;
   const auto compose = [this](Operation op) { return compose_request(op); };
   if (stage_ == Stage::releasing)
     return state_.send_due(release_.slot, std::min(limit, release_.until - state_.now.mono), compose);

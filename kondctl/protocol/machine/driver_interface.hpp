@@ -25,9 +25,9 @@ using kube::MonoTime;
 using kube::Now;
 
 struct MachineSettings {
-  std::optional<MonoTime> deadline;                   // --timeout; without --wait it replaces reply_timeout
-  Duration reply_timeout = std::chrono::seconds{10};  // without --wait: for the operator's decision
-  Duration request_time = std::chrono::seconds{10};   // timeout of one API request
+  std::optional<MonoTime> deadline;                     // --timeout; without --wait it replaces reply_timeout
+  Duration reply_timeout = std::chrono::seconds{10};    // without --wait: for the operator's decision
+  Duration request_timeout = std::chrono::seconds{10};  // timeout of one API request
   Duration retry_first = std::chrono::milliseconds{100};
   Duration retry_max = std::chrono::seconds{5};
   Duration poll_first = std::chrono::milliseconds{250};  // first pause between GETs, if watches are forbidden
@@ -67,7 +67,7 @@ struct MachineStep {
     std::uint64_t id = 0;
     kube::Request request;
     Duration time{0};  // the request's timeout
-    Operation op = Operation::look_up;
+    Operation op = Operation::get_primitive;
     bool keeps_grant = false;  // the request renews a held claim
   };
   struct StartWatch {

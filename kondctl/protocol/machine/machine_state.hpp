@@ -16,7 +16,7 @@ namespace konductor::kondctl {
 
 /// The API request that a state machine wants to send next.
 struct NextOperation {
-  Operation op = Operation::look_up;
+  Operation op = Operation::get_primitive;
   std::optional<Error> after;  // the error that is retried, after a back-off; absent: send at once
 };
 

@@ -9,7 +9,7 @@ namespace konductor::kondctl {
 
 /// The purpose of an API request of a state machine.
 enum class Operation {
-  look_up,            // GET the primitive, or LIST it by its name
+  get_primitive,      // GET the primitive, or LIST it by its name
   recheck_primitive,  // GET the primitive again: its status may say why no operator replies
   identify,           // POST a SelfSubjectReview, to learn our user name
   get_reserved,       // GET the claim with ClaimRequest::reserved_name
@@ -27,7 +27,7 @@ enum class Operation {
 class RequestSlot {
  public:
   struct Sent {
-    Operation op = Operation::look_up;
+    Operation op = Operation::get_primitive;
     kube::MonoTime at;
   };
 

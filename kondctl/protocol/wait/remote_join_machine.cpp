@@ -45,7 +45,7 @@ WaitStep RemoteJoinMachine::resume(const MachineEvent& event, Now now) {
   if (const auto end = deadline(); !finished_ && end && now.mono >= *end) give_up();
   if (!finished_) {
     if (is_counted_) watch_or_poll();
-    state_.send_due(slot_, state_.settings.request_time, [this](Operation op) { return compose_request(op); });
+    state_.send_due(slot_, state_.settings.request_timeout, [this](Operation op) { return compose_request(op); });
     state_.step.wake_at = earlier(deadline(), slot_.due());
   }
   return std::exchange(state_.step, {});

@@ -40,7 +40,7 @@ class WaitMachine::Impl {
         absence_(settings),
         joined_(request_.wait),
         progress_(settings, started) {
-    slot_.plan(Operation::look_up, started);
+    slot_.plan(Operation::get_primitive, started);
   }
 
   WaitStep resume(const MachineEvent& event, Now now);
@@ -142,8 +142,8 @@ void WaitMachine::Impl::on_event(const MachineEvent& event) {
 void WaitMachine::Impl::on_response(const ResponseReceived& event) {
   const auto sent = slot_.take(event.id);
   if (!sent) return;
-  const std::string what = sent->op == Operation::look_up ? watch_.describe_operation(request_)
-                                                          : describe_operation(sent->op, *request_.join);
+  const std::string what = sent->op == Operation::get_primitive ? watch_.describe_operation(request_)
+                                                                : describe_operation(sent->op, *request_.join);
   const Result<json> response = kube::parse_response(event.response, what);
   if (response) {
     state_.delay.reset();
@@ -151,7 +151,7 @@ void WaitMachine::Impl::on_response(const ResponseReceived& event) {
   } else if (sent->op != Operation::refresh && is_retryable(response.error().code)) {
     outage_.begin(state_.now.mono, response.error().detail);
   }
-  if (sent->op == Operation::look_up) return on_primitive(response);
+  if (sent->op == Operation::get_primitive) return on_primitive(response);
   if (sent->op == Operation::refresh) return on_claim_polled(response);
   on_claim(sent->op, response);
 }
@@ -166,10 +166,10 @@ void WaitMachine::Impl::on_primitive(const Result<json>& response) {
     if (error.code == Errc::not_found) return on_absence(AbsenceTimer::Kind::missing);
     if (error.code == Errc::forbidden && watch_.may_list()) {
       watch_.forbid_list();
-      return slot_.plan(Operation::look_up, now);
+      return slot_.plan(Operation::get_primitive, now);
     }
     if (!is_retryable(error.code)) return fail(error);
-    return state_.plan(slot_, {Operation::look_up, error});
+    return state_.plan(slot_, {Operation::get_primitive, error});
   }
   const json* found = watch_.on_response(*response);
   if (found == nullptr) return on_absence(AbsenceTimer::Kind::missing);
@@ -210,7 +210,7 @@ void WaitMachine::Impl::on_absence(AbsenceTimer::Kind kind) {
   primitive_.forget();
   absence_.begin(state_.now.mono, kind);
   progress_.set(absence_.state(), absence_.waiting_message(subject) + request_.advice);
-  if (!request_.wait) slot_.plan(Operation::look_up, state_.now.mono + absence_.pause(state_.delay));
+  if (!request_.wait) slot_.plan(Operation::get_primitive, state_.now.mono + absence_.pause(state_.delay));
 }
 
 /// Ends the machine if the wait is over. Otherwise sets the progress message.
@@ -262,7 +262,7 @@ void WaitMachine::Impl::on_claim(Operation op, const Result<json>& response) {
   if (const auto* claim = std::get_if<OwnClaim>(&next))
     return finish_join(claim->view, claim->origin == OwnClaim::Origin::adopted);
   if (const auto* follow_up = std::get_if<NextOperation>(&next)) {
-    if (follow_up->op == Operation::look_up) {
+    if (follow_up->op == Operation::get_primitive) {
       primitive_.unbind();
       watch_.forget();
     }
@@ -310,7 +310,7 @@ void WaitMachine::Impl::on_claim_polled(const Result<json>& response) {
   // The garbage collector also deletes the claim with its primitive. Read the primitive to learn which was deleted.
   claim_gone_ = true;
   watch_.tracker().drop();
-  slot_.plan(Operation::look_up, state_.now.mono);
+  slot_.plan(Operation::get_primitive, state_.now.mono);
 }
 
 // ---- time
@@ -360,16 +360,16 @@ void WaitMachine::Impl::send_due() {
   WatchTracker& tracker = watch_.tracker();
   if (slot_.is_idle() && request_.wait && !tracker.is_running()) {
     if (watch_.needs_poll()) {
-      slot_.plan(Operation::look_up, tracker.poll_at());
+      slot_.plan(Operation::get_primitive, tracker.poll_at());
     } else {
       state_.watch(tracker, request_.kind->primitive_resource(), request_.primitive, watch_.take_version());
     }
   }
-  state_.send_due(slot_, state_.settings.request_time, [this](Operation op) { return compose_request(op); });
+  state_.send_due(slot_, state_.settings.request_timeout, [this](Operation op) { return compose_request(op); });
 }
 
 kube::Request WaitMachine::Impl::compose_request(Operation op) {
-  if (op == Operation::look_up) {
+  if (op == Operation::get_primitive) {
     watch_.tracker().drop();  // the running watch could deliver a state older than the response
     return watch_.compose_poll(request_);
   }

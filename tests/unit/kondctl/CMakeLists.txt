@@ -54,9 +54,9 @@ konductor_test(NAME unit_kondctl
     commands/object_name_test.cpp
     edits/primitive_edit_test.cpp
     tables/primitive_tables_test.cpp
-    reserved_name_test.cpp
+    commands/reserved_name_test.cpp
     commands/retry_after_test.cpp
-    serve_lines_test.cpp
+    serve/serve_lines_test.cpp
     verbs/object_status_test.cpp
     tables/status_lists_test.cpp
     tables/table_test.cpp

@@ -109,14 +109,14 @@ TEST(ClaimOrder, names_the_place_in_line) {
   held["status"] = {{"phase", "Granted"}, {"token", 4}, {"units", 1}};
   const json list = {{"items", {held, ticket("a", 3), ticket("b", 2), ticket("c", 1)}}};
   const auto kind = speaking_of({3, 1, 2});
-  EXPECT_EQ(place_in_line(list, kind, widget, "uid-c", now), "1 of 3 in line; held by held");
-  EXPECT_EQ(place_in_line(list, kind, widget, "uid-b", now), "3 of 3 in line; held by held");
-  EXPECT_EQ(place_in_line(list, kind, widget, "uid-held", now), "");
-  EXPECT_EQ(place_in_line(list, kind, widget, "of nobody", now), "");
-  EXPECT_EQ(place_in_line(json::object(), kind, widget, "uid-c", now), "");
+  EXPECT_EQ(describe_queue_position(list, kind, widget, "uid-c", now), "1 of 3 in line; held by held");
+  EXPECT_EQ(describe_queue_position(list, kind, widget, "uid-b", now), "3 of 3 in line; held by held");
+  EXPECT_EQ(describe_queue_position(list, kind, widget, "uid-held", now), "");
+  EXPECT_EQ(describe_queue_position(list, kind, widget, "of nobody", now), "");
+  EXPECT_EQ(describe_queue_position(json::object(), kind, widget, "uid-c", now), "");
   json shared = widget;
   shared["spec"]["allowedNamespaces"]["from"] = "All";
-  EXPECT_EQ(place_in_line(list, kind, shared, "uid-c", now), "") << "others may wait in other namespaces";
+  EXPECT_EQ(describe_queue_position(list, kind, shared, "uid-c", now), "") << "others may wait in other namespaces";
 }
 
 }  // namespace
