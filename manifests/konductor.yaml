@@ -8255,7 +8255,7 @@ spec:
   validations:
   - expression: "variables.mayActForOthers || variables.isOperator || variables.isSystem"
     message: only controllers may use the lifetime UntilReleased
-    messageExpression: "'only controllers may create, change or delete a ' + request.kind.kind + ' with the lifetime UntilReleased. User ' + request.userInfo.username + ' lacks the right act-for-others on ' + request.resource.resource"
+    messageExpression: "'only controllers may create, change or delete a ' + request.kind.kind + ' with the lifetime UntilReleased. User ' + request.userInfo.username + ' lacks the permission act-for-others on ' + request.resource.resource"
     reason: Forbidden
   variables:
   - expression: "authorizer.requestResource.check('act-for-others').allowed()"

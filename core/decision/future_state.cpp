@@ -28,7 +28,7 @@ void explain_future_state(Plan& plan, const KindDeclaration& kind, const Primiti
   }
   const auto message = fmt::format(
       "time stands still for this {0} until {1}, because a clock was ahead when its state was stored. Check the clocks "
-      "of the API servers. If they are right, wait until then, or delete the {0} and create it again",
+      "of the API servers. If they are correct, wait until then, or delete the {0} and create it again",
       kind.names.kind, kube::to_rfc3339(kube::WallTime{kube::Duration{primitive.state_time}}));
   conditions.push_back({state_from_future, ConditionStatus::true_, "ClockWasAhead", message});
   const auto ready = std::ranges::find(conditions, std::string_view{"Ready"}, &PlanCondition::type);

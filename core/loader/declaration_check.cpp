@@ -36,9 +36,9 @@ std::string claim_names_error(const KindDeclaration& kind) {
   if (kind.mode != Mode::observed) {
     if (auto why = names_error(kind.claim, "claim"); !why.empty()) return why;
     if (!kube::is_field_name(kind.primitive_field))
-      return "primitive_field: \"" + kind.primitive_field + "\" is not a camelCase member name";
+      return "primitive_field: \"" + kind.primitive_field + "\" is not a camelCase field name";
     if (!kind.units_field.empty() && !kube::is_field_name(kind.units_field))
-      return "units_field: \"" + kind.units_field + "\" is not a camelCase member name";
+      return "units_field: \"" + kind.units_field + "\" is not a camelCase field name";
     static constexpr std::array host_names = {"pod",      "holder",      "ttl",       "namespace",
                                               "priority", "requestedAt", "renewTime", "wait"};
     const auto taken = [](const std::string& name) { return std::ranges::find(host_names, name) != host_names.end(); };

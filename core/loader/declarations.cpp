@@ -63,7 +63,7 @@ class Reader {
   void reject_if_set(bool is_used, const std::string& member) {
     if (is_used && strict_)
       fail(member +
-           ": a reserved or unknown member is not zero; set it to zero, or state the minor version that has it");
+           ": a reserved or unknown field is not zero; set it to zero, or state the minor version that has it");
   }
 
   Names names(const konductor_names& from, const std::string& member) {

@@ -89,7 +89,7 @@ class FactsSink {
   std::string take_text(konductor_str text) {
     constexpr std::size_t max_bytes = 1024;
     if (text.data != nullptr) return kube::one_line(kube::cut_text({text.data, text.size}, max_bytes), max_bytes);
-    if (text.size > 0) fail("a text that is a null pointer with a length");
+    if (text.size > 0) fail("a string that is a null pointer with a length");
     return {};
   }
 

@@ -69,7 +69,7 @@ std::string merge_fragment(const std::string& key, const std::string& text, json
   if (!fragment) return key + " " + fragment.error().detail;
   for (const auto& [name, unused] : fragment->items()) {
     if (name != "properties" && name != "required")
-      return key + ": has the member \"" + name + "\"; only properties and required are allowed";
+      return key + ": has the field \"" + name + "\"; only properties and required are allowed";
   }
   if (auto why = required_error(key, *fragment); !why.empty()) return why;
   if (!fragment->contains("properties")) return {};

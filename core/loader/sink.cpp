@@ -209,7 +209,7 @@ void Sink::verdict(std::size_t index, const konductor_verdict* given) {
   if (has_verdict_[index]) return fail("gives two verdicts on claim " + std::string(observation_->claims[index].key));
   has_verdict_[index] = true;
 
-  if (has_unknown_tail(given)) return fail("gives a verdict with members that this host does not know");
+  if (has_unknown_tail(given)) return fail("gives a verdict with fields that this host does not know");
   const auto copy = copy_growing(given);
   const auto kind = verdict_kind(copy.kind);
   if (!kind) return fail("gives a verdict of the unknown kind " + std::to_string(copy.kind));

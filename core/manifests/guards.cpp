@@ -97,13 +97,13 @@ json with_privilege_checks(json variables) {
 json only_its_pod() {
   auto rule = validation(std::string("variables.isOwn || variables.isOver || ") + is_privileged,
                          "only the Pod that a claim names may create, change or delete it");
-  rule["messageExpression"] =
-      std::string("'this ' + request.kind.kind + '") + names_pod_message +
-      "' + variables.claim.spec.pod.name + ', but the request comes from ' + "
-      "(variables.podUid == '' ? 'a user or token that is bound to no Pod' : "
-      "variables.podName == variables.claim.spec.pod.name ? 'another Pod of that name' : "
-      "'Pod ' + variables.podName) + "
-      "'. Only the named Pod may do this, or a user with the right act-for-others on ' + request.resource.resource";
+  rule["messageExpression"] = std::string("'this ' + request.kind.kind + '") + names_pod_message +
+                              "' + variables.claim.spec.pod.name + ', but the request comes from ' + "
+                              "(variables.podUid == '' ? 'a user or token that is bound to no Pod' : "
+                              "variables.podName == variables.claim.spec.pod.name ? 'another Pod of that name' : "
+                              "'Pod ' + variables.podName) + "
+                              "'. Only the named Pod may do this, or a user with the permission act-for-others on ' + "
+                              "request.resource.resource";
   return rule;
 }
 
@@ -149,7 +149,7 @@ json reserved_names_guard(const GuardedTypes& types) {
   rule["messageExpression"] =
       "'the name ' + object.metadata.name + ' is reserved for the Pod with this UID, but the request comes from ' + "
       "(variables.podUid == '' ? 'a user or token that is bound to no Pod' : 'another Pod') + '. Choose another name. "
-      "Only that Pod may use this name, or a user with the right act-for-others on ' + request.resource.resource";
+      "Only that Pod may use this name, or a user with the permission act-for-others on ' + request.resource.resource";
   const std::string is_reserved = std::string("object.metadata.name.matches('") + reserved_name + "')";
   json variables = json::array({pod_uid(), named("isOwn", "object.metadata.name.endsWith('.' + variables.podUid)")});
   return admission_object("ValidatingAdmissionPolicy", names_policy,
@@ -169,11 +169,11 @@ std::string user_in(const std::string& claim) {
 json only_its_user() {
   auto rule = validation(std::string("variables.user == '' || variables.isOwn || variables.isOver || ") + is_privileged,
                          "only the user whom a claim names may create, change or delete it");
-  rule["messageExpression"] =
-      "'this ' + request.kind.kind + ' names user ' + variables.user + ' in the annotation " +
-      std::string(user_annotation) +
-      ", but the request comes from user ' + request.userInfo.username + "
-      "'. Only the named user may do this, or a user with the right act-for-others on ' + request.resource.resource";
+  rule["messageExpression"] = "'this ' + request.kind.kind + ' names user ' + variables.user + ' in the annotation " +
+                              std::string(user_annotation) +
+                              ", but the request comes from user ' + request.userInfo.username + "
+                              "'. Only the named user may do this, or a user with the permission act-for-others on ' + "
+                              "request.resource.resource";
   return rule;
 }
 
@@ -219,7 +219,7 @@ std::vector<json> until_released_guard(const GuardedTypes& types) {
   auto rule = validation(is_privileged, "only controllers may use the lifetime UntilReleased");
   rule["messageExpression"] =
       "'only controllers may create, change or delete a ' + request.kind.kind + ' with the lifetime UntilReleased. "
-      "User ' + request.userInfo.username + ' lacks the right act-for-others on ' + request.resource.resource";
+      "User ' + request.userInfo.username + ' lacks the permission act-for-others on ' + request.resource.resource";
   return with_binding(until_released_policy,
                       {{"failurePolicy", "Fail"},
                        {"matchConstraints", matches(types, {"CREATE", "UPDATE", "DELETE"})},

@@ -144,7 +144,7 @@ void leave_out_fields(ShownStatus& shown, const RefusedStatus& refused) {
   shown.fields = "{}";
   shown.conditions.push_back({status_stored, ConditionStatus::false_, "StatusRefused",
                               fmt::format("the API server refuses the plugin's part of this status, so only conditions "
-                                          "and holders are up to date; grants go on: {}",
+                                          "and holders are up to date; grants continue: {}",
                                           refused.message)});
 }
 

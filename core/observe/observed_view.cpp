@@ -316,7 +316,7 @@ std::optional<PlanCondition> ObservedView::why_no_watch(const Tracked& tracked) 
   return PlanCondition{"Ready", ConditionStatus::false_, watch_quota_exceeded,
                        "watches are short, and namespace " + ns + " already has its share of " +
                            std::to_string(quota.share()) +
-                           "; it continues when others end. Delete objects of this kind that wait in vain"};
+                           "; it continues when others end. Delete objects of this kind that can never be satisfied"};
 }
 
 std::optional<PlanCondition> ObservedView::why_limited(const kube::NamespacedName& primitive) const {

@@ -38,7 +38,7 @@ ResolvedDependency in_namespace(const Dependency& dependency, const kube::Resour
   const auto& ns = dependency.ns.empty() ? primitive_ns : dependency.ns;
   std::string why;
   if (is_secrets(resource) && !scope.secrets)
-    why = "the operator never reads Secrets: kondctl can wait for one, or for its key, with your own rights";
+    why = "the operator never reads Secrets: kondctl can wait for one, or for its key, with your own permissions";
   if (why.empty() && scope.shared != nullptr && ns != primitive_ns)
     why = scope.shared->why_refused(dependency, resource);
   if (!why.empty()) return {ObservedState::forbidden, std::move(why), {}};

@@ -38,10 +38,10 @@ core::PlanEvent event_of_running_pod(const Workload& pod, const Claims& claims, 
                                      kube::WallTime now) {
   for (const auto& managed : claims) {
     if (const auto deadline = ready_deadline(pod, managed, options); deadline && now >= *deadline) {
-      return {
-          true, "ReadyTimedOut",
-          fmt::format("the Pod is not ready after its ready-timeout of {}. It goes on, and no longer counts against {}",
-                      kube::to_string(options.ready_timeout.value_or(kube::Duration{0})), primitive_of(managed))};
+      return {true, "ReadyTimedOut",
+              fmt::format(
+                  "the Pod is not ready after its ready-timeout of {}. It continues, and no longer counts against {}",
+                  kube::to_string(options.ready_timeout.value_or(kube::Duration{0})), primitive_of(managed))};
     }
     if (managed.claim.status.phase == core::Phase::revoking) {
       return {

@@ -68,7 +68,8 @@ std::string_view flaw_of_binding(const json& binding) {
 }
 
 Confinement unconfined(const std::string& cause, std::string_view fix) {
-  return {Confinement::State::unconfined, fmt::format("the right to patch Pods is not confined: {}. {}", cause, fix)};
+  return {Confinement::State::unconfined,
+          fmt::format("the permission to patch Pods is not confined: {}. {}", cause, fix)};
 }
 
 }  // namespace
@@ -84,7 +85,7 @@ Confinement confinement_of(const ConfinementResponses& responses) {
     const Error error = response->error();
     if (error.code == Errc::not_found && response != &review)
       return unconfined(fmt::format("{} does not exist", response == &policy ? the_policy : the_binding), apply_policy);
-    const auto why = fmt::format("cannot check that the right to patch Pods is confined: {}", error.detail);
+    const auto why = fmt::format("cannot check that the permission to patch Pods is confined: {}", error.detail);
     const bool is_refusal = error.code == Errc::forbidden || error.code == Errc::not_installed;
     if (!is_refusal || !responses.server_is_ready) return {Confinement::State::unknown, why};
     return {Confinement::State::unconfined,

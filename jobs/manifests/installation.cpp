@@ -105,7 +105,7 @@ std::string Installation::apply_command(const core::KindDeclaration& kind) const
 std::string Installation::why_incomplete(std::span<const core::KindDeclaration> kinds) const {
   std::vector<std::string> lacks;
   if (const auto roles = incomplete_roles(kinds); !roles.empty())
-    lacks.push_back(fmt::format("its rights in {}", fmt::join(roles, ", ")));
+    lacks.push_back(fmt::format("its permissions in {}", fmt::join(roles, ", ")));
   if (level_ && !absent(core::plugin_guards(kinds, *level_)).empty()) {
     lacks.emplace_back("its guards");
   } else if (!absent(core::plugin_policies(kinds)).empty()) {

@@ -60,7 +60,7 @@ asio::awaitable<void> ConfinementCheck::repeat() {
     if (found.state == Confinement::State::unknown || found.why == problem_) continue;
     problem_ = found.why;
     if (problem_.empty()) {
-      spdlog::info("the right to patch Pods is confined again");
+      spdlog::info("the permission to patch Pods is confined again");
     } else {
       spdlog::error("{}", problem_);
     }

@@ -44,7 +44,7 @@ class JobsApp final : public core::ControllerProcess {
         executor(),
         core::warn_of_changes(
             configuration_.type_files,
-            "konductor jobs uses the former types until you restart it, so workloads of a new type do not start"));
+            "konductor jobs uses the previous types until you restart it, so workloads of a new type do not start"));
   }
 
   boost::asio::awaitable<void> start_if_confined() {

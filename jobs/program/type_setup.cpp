@@ -47,12 +47,12 @@ std::optional<kube::ViewEvent> with_advice(kube::ViewEvent event, const Workload
     if (is_always_on(type)) return std::nullopt;
     event.message = fmt::format(
         "{} is turned on, but not installed: the API server does not serve {} of {}. Install its CRD, or turn the type "
-        "off. Other types go on",
+        "off. Other types continue",
         type.full_kind(), type.resource.plural, type.api_version());
   } else if (event.code == Errc::forbidden) {
     event.message = fmt::format(
         "{} is turned on, but konductor jobs may not read it: its role must allow get, list, watch and patch of {}. "
-        "Apply the type's role and policy (docs/install.md, \"Let other types wait\"). Other types go on",
+        "Apply the type's role and policy (docs/install.md, \"Let other types wait\"). Other types continue",
         type.full_kind(), kube::to_string(type.resource));
   }
   return event;

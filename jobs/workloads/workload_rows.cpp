@@ -79,7 +79,7 @@ struct Form {
   bool (*fits)(std::string_view);
   const char* name;
 };
-constexpr Form any_text{kube::is_text, "a text"};
+constexpr Form any_text{kube::is_text, "a string"};
 constexpr Form a_kind{kube::is_kind_name, "a kind such as Workflow"};
 constexpr Form a_path{kube::is_dotted_path, "a path such as spec.suspend"};
 constexpr Form a_label{is_label_key, "the key of a label"};
@@ -155,7 +155,7 @@ class RowField {
     double number = 0;
     const bool is_plain = node_.Tag() != "!";
     if (is_plain && YAML::convert<bool>::decode(node_, flag)) return flag;
-    if (is_plain && YAML::convert<double>::decode(node_, number)) refuse("is a number: write a text, true or false");
+    if (is_plain && YAML::convert<double>::decode(node_, number)) refuse("is a number: write a string, true or false");
     return text(any_text);
   }
 
@@ -191,7 +191,7 @@ WorkloadType::GracefulCancel read_graceful_cancel(const RowField& field, const W
     if (value == hold.value || value == hold.start) element.refuse("must differ from value and start");
   }
   if (graceful.values.empty()) field["values"].refuse("is missing or empty: list the values that run the cleanup");
-  if (!std::holds_alternative<std::string>(hold.cancel)) field.refuse("needs a text in hold.cancel");
+  if (!std::holds_alternative<std::string>(hold.cancel)) field.refuse("needs a string in hold.cancel");
   return graceful;
 }
 

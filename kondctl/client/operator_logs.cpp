@@ -26,12 +26,12 @@ kube::Resource pod_resource() {
 
 /// No role of Konductor has these permissions, so the usual RBAC advice would be wrong.
 Error log_forbidden(const char* permission, const std::string& ns) {
-  return {
-      Errc::forbidden,
-      fmt::format("you may not read the operator's log: you lack the right to {} in namespace {}. The log shows all "
-                  "namespaces, so no role of Konductor has this right. Ask an administrator for `list` on pods and "
-                  "`get` on pods/log there, or give an export of the log with --from FILE",
-                  permission, ns)};
+  return {Errc::forbidden,
+          fmt::format(
+              "you may not read the operator's log: you lack the permission to {} in namespace {}. The log shows all "
+              "namespaces, so no role of Konductor has this permission. Ask an administrator for `list` on pods and "
+              "`get` on pods/log there, or give an export of the log with --from FILE",
+              permission, ns)};
 }
 
 void add_logs_of(const nlohmann::json& pod, const std::string& ns, std::vector<OperatorLog>& logs) {

@@ -97,7 +97,7 @@ Result<void> take_duration(const RawCommandLine& raw, const std::string& flag, I
 
 Result<void> take_claim_names(const RawCommandLine& raw, ClaimOptions& claim) {
   if (raw.has("slot") && raw.has("as"))
-    return Error{Errc::bad_config, "--as is the former name of --slot: give only --slot"};
+    return Error{Errc::bad_config, "--as is the previous name of --slot: give only --slot"};
   claim.slot = raw.text(raw.has("as") ? "as" : "slot");
   claim.to = raw.text("to");
   if (raw.has("to") && claim.to.empty()) return Error{Errc::bad_config, "--to must not be empty"};

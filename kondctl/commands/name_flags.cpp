@@ -51,7 +51,8 @@ std::string warning_on_as(std::span<const std::string> args) {
     // Kubernetes user names look like system:NAME, PROVIDER:NAME, a mail address, or end in "admin".
     if (value.find_first_of(":@") == std::string::npos && !value.ends_with("admin")) continue;
     return fmt::format(
-        "--as {} names a slot, and kondctl does not act as that user. Write --slot for a slot. To test the rights of "
+        "--as {} names a slot, and kondctl does not act as that user. Write --slot for a slot. To test the permissions "
+        "of "
         "a user, use `kubectl auth can-i --as`",
         kube::quoted(value));
   }

@@ -31,8 +31,8 @@ struct CauseText {
 constexpr std::array<CauseText, 5> cause_texts{
     {{"LinesMissing", "the operator dropped them, or the export lacks them"},
      {"LogEnds", "a leader's log ends here: it crashed, or its Pod or the rest of its log is gone"},
-     {"Shutdown", "the leader was stopped, and no available log goes on from there"},
-     {"LeaderChanged", "the leader lost its lock, and no available log goes on from there"},
+     {"Shutdown", "the leader was stopped, and no available log continues from there"},
+     {"LeaderChanged", "the leader lost its lock, and no available log continues from there"},
      {"NotWatching", "the operator could not watch the API server"}}};
 
 std::string counted(std::size_t count, std::string_view noun) {

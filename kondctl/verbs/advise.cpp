@@ -56,7 +56,7 @@ void advise(const Session& session, ExitCode code, std::span<const core::KindDec
   }
   const std::string role = missing_role(*permission, session.options.action, kinds);
   if (!role.empty())
-    session.console.lines("an administrator can grant the missing right with `kubectl apply -f -` and this YAML:",
+    session.console.lines("an administrator can grant the missing permission with `kubectl apply -f -` and this YAML:",
                           role);
 }
 

@@ -272,7 +272,7 @@ void StatusWriter::on_failure(const Entry& entry, const SentStatusWrite& sent, c
   } else if (sent.with_fields && may_be_about_fields(error)) {
     ++counters.failed_writes;
     states_[entry].refused = {error.detail, now.mono + refused_retry_delay};
-    use_.journal.log(Journal::Level::warning, error.detail + "; grants go on without that status");
+    use_.journal.log(Journal::Level::warning, error.detail + "; grants continue without that status");
   } else if (outcome != WriteOutcome::gone) {
     use_.reader.back_off(entry, error, now);
   }

@@ -56,7 +56,7 @@ asio::awaitable<void> InstallationCheck::run() {
       co_await report(*installation);
     } else if (last_error != installation.error().detail) {
       last_error = installation.error().detail;
-      spdlog::warn("cannot check whether the plugins have their rights and guards: {}", last_error);
+      spdlog::warn("cannot check whether the plugins have their permissions and guards: {}", last_error);
     }
   }
 }

@@ -47,7 +47,7 @@ constexpr Series series[] = {
     {"konductor_quarantined", "gauge",
      "1 if the plugin is no longer called for some primitives, after a crash, hang or breach of its contract",
      [](const Counters& c) { return std::uint64_t{c.quarantined ? 1U : 0U}; }},
-    {"konductor_unwritable_namespaces", "gauge", "Namespaces where the operator lacks the right to write a status",
+    {"konductor_unwritable_namespaces", "gauge", "Namespaces where the operator lacks the permission to write a status",
      [](const Counters& c) { return c.unwritable_namespaces; }},
     {"konductor_grants_withheld", "gauge", "1 while --withhold-grants holds grants back",
      [](const Counters& c) { return std::uint64_t{c.withholds_grants ? 1U : 0U}; }},

@@ -86,7 +86,8 @@ void publish_warnings(const Decision& decision, const Sink& sink) {
     sink.condition("Missing", KONDUCTOR_FALSE, "NothingMissing", "the Gate waits for no object to be created");
   }
   const auto& [reason, message] = decision.warning;
-  if (reason.empty()) return sink.condition("Outdated", KONDUCTOR_FALSE, "Current", "the Gate remembers no former Job");
+  if (reason.empty())
+    return sink.condition("Outdated", KONDUCTOR_FALSE, "Current", "the Gate remembers no previous Job");
   sink.condition("Outdated", KONDUCTOR_TRUE, reason, message);
   sink.event(KONDUCTOR_EVENT_WARNING, reason, message);
 }

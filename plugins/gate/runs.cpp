@@ -100,7 +100,7 @@ OutdatedWarning check_remembered_result(const Condition& wanted, const Finding& 
   const auto ended = parse_time(reached.since);
   if (wanted.within != 0 || !ended || *ended >= wait_start(wanted, input) - long_ago) return {};
   return {"JobEndedLongAgo", "Job " + wanted.name + " ended at " + reached.since +
-                                 ", over an hour before the wait began. To leave out former runs, write job/" +
+                                 ", over an hour before the wait began. To leave out previous runs, write job/" +
                                  wanted.name + "@1h"};
 }
 

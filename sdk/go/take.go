@@ -8,7 +8,7 @@ import (
 	"konductor.io/sdk/go/internal/clock"
 )
 
-var errVoid = errors.New("the grant is void, because this process saw it too late")
+var errVoid = errors.New("the grant has expired, because this process saw it too late")
 
 // take waits for a grant of a kind with UseWithin, and returns a time at which that grant was not void.
 // The operator deletes the claim.

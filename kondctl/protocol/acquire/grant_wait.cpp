@@ -290,8 +290,8 @@ GrantWait::Next GrantWait::on_gone() {
 GrantWait::Next GrantWait::consume_grant() {
   const ClaimRequest& request = context_.request;
   if (request.starts_work && core::is_grant_expired(view().claim, *request.kind, claim_.operator_time(context_.now))) {
-    const std::string message = fmt::format("the grant of {} is void, because it is older than {}", subject_of(request),
-                                            kube::to_string(Duration{request.kind->use_within}));
+    const std::string message = fmt::format("the grant of {} has expired, because it is older than {}",
+                                            subject_of(request), kube::to_string(Duration{request.kind->use_within}));
     if (!request.wait) return GiveUp{{ExitCode::not_available, message}};
     context_.note(message + "; asking again", Topic::retry);
     return Recreate{};

@@ -29,7 +29,7 @@ struct ProgramMessages {
 };
 
 constexpr ProgramMessages operator_messages{"NoOperator", nullptr, "Check that the operator is installed and running",
-                                            "An operator leads, but may lack this plugin or a right",
+                                            "An operator leads, but may lack this plugin or a permission",
                                             "-l app.kubernetes.io/name=konductor"};
 constexpr ProgramMessages jobs_messages{
     "NoJobsController", "no `konductor jobs` leads, so no Job starts or frees its claims: ",
@@ -181,8 +181,8 @@ std::optional<Finding> possible_deadlock_in(const Graph& graph, const Subgraph& 
   if (cycles.empty()) return std::nullopt;
   return Finding{
       {"Circle",
-       "a circle, but no certain deadlock: " + describe_cycle(graph, cycles.front()),
-       {hint("Somebody outside of the circle, or another thread of a holder, may still free enough. Ask again later")}},
+       "a cycle, but no certain deadlock: " + describe_cycle(graph, cycles.front()),
+       {hint("Somebody outside of the cycle, or another thread of a holder, may still free enough. Ask again later")}},
       cycles.front()};
 }
 

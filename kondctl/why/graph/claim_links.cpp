@@ -57,7 +57,7 @@ std::vector<Fix> fixes_for_refusal(const Graph& graph, const Link& link, const s
   if (reason == core::not_available) {
     if (primitive.presence == Node::Presence::missing) return {};
     return {owners_decision(
-        fmt::format("If the name is right, add {} to spec.allowedNamespaces", kube::one_line(link.claim().object.ns)),
+        fmt::format("If the name is correct, add {} to spec.allowedNamespaces", kube::one_line(link.claim().object.ns)),
         graph.edit_command(link.to))};
   }
   return {waiter.is_managed_workload() ? safe_fix("Ask for less", graph.edit_command(link.from)) : hint("Ask for less"),

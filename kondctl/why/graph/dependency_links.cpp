@@ -80,7 +80,7 @@ std::vector<NodeId> nodes_for(Graph& graph, const Snapshot& cluster, NodeId prim
   graph.nodes[none].cause =
       Cause{not_found_reason,
             fmt::format("no {} has the labels {}", ref.type, kube::one_line(dependency.label_selector)),
-            {hint("If the labels are right, create it")}};
+            {hint("If the labels are correct, create it")}};
   return {none};
 }
 
@@ -114,7 +114,7 @@ void cause_from_missing_condition(Graph& graph, NodeId id, const json& object) {
       Cause{not_found_reason,
             graph.subject(id) + " waits for an object that does not exist" + after_colon(text_at(*missing, "message")),
             {safe_fix("If that is misspelled, correct it", graph.edit_command(id)),
-             hint("If the name is right, create it. An object of another namespace must allow this one in "
+             hint("If the name is correct, create it. An object of another namespace must allow this one in "
                   "spec.allowedNamespaces")}};
 }
 

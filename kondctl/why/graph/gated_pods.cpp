@@ -85,7 +85,7 @@ void add_gated_pod(Graph& graph, const Snapshot& cluster, const WorkloadFacts& f
     const auto own = graph.find({need.kind->display_name(), name.ns, need.primitive});
     if (!need.is_own() || !own) continue;
     if (auto& cause = graph.nodes[*own].cause; cause && cause->reason == failed_reason)
-      cause->fixes = {hint("Repeat the work that has failed. The Pod goes on by itself when that succeeds")};
+      cause->fixes = {hint("Repeat the work that has failed. The Pod continues by itself when that succeeds")};
   }
 }
 

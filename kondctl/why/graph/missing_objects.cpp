@@ -23,7 +23,7 @@ bool can_correct_name(const Graph& graph, NodeId referrer) {
 std::optional<Fix> creation_of(const Node& missing) {
   const auto* create = missing.kind() == nullptr ? nullptr : command_for(*missing.kind(), core::Action::create);
   if (create == nullptr || std::ranges::any_of(create->flags, &core::FlagDeclaration::required)) return std::nullopt;
-  return owners_decision("If the name is right, create it with the default settings",
+  return owners_decision("If the name is correct, create it with the default settings",
                          fmt::format("kondctl {} {} {} -n {}", missing.ref.type, create->verb,
                                      shell_quoted(missing.ref.name), shell_quoted(missing.ref.ns)));
 }
@@ -49,8 +49,9 @@ Cause why_missing(const Snapshot& cluster, const Node& node, const Inventory::Li
   std::vector<Fix> fixes;
   if (node.is<WorkerNode>()) {
     const bool is_job = ref.type == jobs::default_types().front().singular;
-    fixes.push_back(hint(fmt::format("If the name is right, create it. It may also have run already and been deleted{}",
-                                     is_job ? ", by its ttlSecondsAfterFinished" : "")));
+    fixes.push_back(
+        hint(fmt::format("If the name is correct, create it. It may also have run already and been deleted{}",
+                         is_job ? ", by its ttlSecondsAfterFinished" : "")));
   } else if (similar.empty()) {
     fixes.push_back(hint("Check the name and the namespace. To look in all namespaces", "kondctl status -A"));
   }
@@ -69,7 +70,7 @@ void advise_on_missing(Graph& graph) {
     if (can_correct_name(graph, link.from))
       fixes.insert(fixes.begin(), safe_fix("If that is misspelled, correct it", graph.edit_command(link.from)));
     if (!missing.is<PrimitiveNode>()) continue;
-    fixes.push_back(creation_of(missing).value_or(hint("If the name is right, create it")));
+    fixes.push_back(creation_of(missing).value_or(hint("If the name is correct, create it")));
   }
 }
 

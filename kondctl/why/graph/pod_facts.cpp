@@ -89,7 +89,8 @@ std::optional<Cause> failure_of_client(const json& pod, const json& status, bool
   const std::string& output = text_at(*end, "message");
   const bool is_refused = code == static_cast<int>(ExitCode::refused) &&
                           (output.empty() ? !runs_command : output.find("forbidden") != std::string::npos);
-  const std::string meaning = is_refused ? "it was refused, usually because its service account lacks a right" : "";
+  const std::string meaning =
+      is_refused ? "it was refused, usually because its service account lacks a permission" : "";
   return Cause{is_refused ? "Forbidden" : not_running_reason,
                fmt::format("has a kondctl that exited with {}{}", code, after_colon(output.empty() ? meaning : output)),
                {read_log_hint(pod, text_at(status, "name"))}};

@@ -61,7 +61,7 @@ Fix fix_for_refusal(const WorkloadFacts& facts) {
   ObjectRef ref = primitive_of(need, facts.job);
   ref.type = kube::to_string(need.kind->primitive_resource());
   return owners_decision(
-      fmt::format("Change the Pod's request, or the {}. The Pod then goes on by itself", need.kind->display_name()),
+      fmt::format("Change the Pod's request, or the {}. The Pod then continues by itself", need.kind->display_name()),
       kubectl_command("edit", ref));
 }
 

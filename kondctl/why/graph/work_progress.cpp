@@ -95,11 +95,11 @@ void set_refusal_cause(Graph& graph, NodeId id, const WorkloadFacts& facts, cons
   Node& node = graph.nodes[id];
   const bool lacks_account = kube::lacks_service_account(refusal.message, facts.service_account);
   const ObjectRef account{"serviceaccount", node.ref.ns, facts.service_account};
-  node.cause = Cause{
-      no_pod_reason,
-      graph.label(id) + " has started, but has no Pod" + after_colon(refusal.message),
-      {lacks_account ? safe_fix("If that name is right, create the service account", kubectl_command("create", account))
-                     : how_to_admit_pods(node.ref, refusal.message)}};
+  node.cause = Cause{no_pod_reason,
+                     graph.label(id) + " has started, but has no Pod" + after_colon(refusal.message),
+                     {lacks_account ? safe_fix("If that name is correct, create the service account",
+                                               kubectl_command("create", account))
+                                    : how_to_admit_pods(node.ref, refusal.message)}};
 }
 
 /// A Job with spec.managedBy may run its Pods in another cluster, so only the Job's status shows them.

@@ -45,7 +45,7 @@ Cause why_stopped(const ObjectRef& ref, const std::string& subject) {
   return {
       "Suspended",
       fmt::format("{} is stopped by the annotation {}", subject, jobs::stop_annotation),
-      {safe_fix("To let it go on", fmt::format("{} {}-", kubectl_command("annotate", ref), jobs::stop_annotation))}};
+      {safe_fix("To let it continue", fmt::format("{} {}-", kubectl_command("annotate", ref), jobs::stop_annotation))}};
 }
 
 /// Returns why a suspended workload requests nothing. `subject` names it in the message.

@@ -273,8 +273,7 @@ std::string as_text(const ProblemReport& report, const Graph& graph, bool colour
   const std::size_t causes = report.findings.size();
   const std::string head = fmt::format(
       "{}: {} waiting, {}\n", graph.home.empty() ? "all namespaces" : "namespace " + graph.home, report.waiting,
-      causes == 0 ? "and kondctl sees no trouble"
-                  : fmt::format("{} cause{} of trouble", causes, causes == 1 ? "" : "s"));
+      causes == 0 ? "and kondctl sees no problem" : fmt::format("{} root cause{}", causes, causes == 1 ? "" : "s"));
   const std::string list = fmt::format("\nTo list all that waits: kondctl status --waiting {}\n",
                                        graph.home.empty() ? "-A" : "-n " + shell_quoted(graph.home));
   std::vector<ReportLine> lines;

@@ -70,7 +70,7 @@ def test_a_refusal_says_who_asked_and_which_right_is_missing(world: World) -> No
         for who, asked in (("pod-b", "Pod pod-b"), ("ci", "a user or token that is bound to no Pod")):
             status, body = cast.apis[who].request("POST", world.api.path(cast.ns, "permits"), cast.claim(SEMAPHORE, "pod-a"), expect_ok=False)
             said = (f"this Permit names Pod pod-a, but the request comes from {asked}. "
-                    "Only the named Pod may do this, or a user with the right act-for-others on permits")
+                    "Only the named Pod may do this, or a user with the permission act-for-others on permits")
             assert status == 403 and body["message"].endswith(said), body
 
 

@@ -72,7 +72,7 @@ def test_a_refusal_says_whose_the_name_or_claim_is(world: World) -> None:
                                  ("ci", cast.claim(SEMAPHORE, name=name), kept.format("a user or token that is bound to no Pod")),
                                  ("worker", cast.claim(SEMAPHORE, user="ci"), named)):
             status, body = cast.apis[who].request("POST", world.api.path(cast.ns, "permits"), claim, expect_ok=False)
-            assert status == 403 and body["message"].endswith(f"{said}, or a user with the right act-for-others on permits"), body
+            assert status == 403 and body["message"].endswith(f"{said}, or a user with the permission act-for-others on permits"), body
 
 
 def test_another_workload_cannot_take_both_names_of_a_pods_claim(world: World) -> None:

@@ -130,7 +130,7 @@ def test_history_reads_all_replicas_through_the_api_server(world, ns):
         viewer = user(world, "viewer")
         for right in ("list pods", "get pods/log"):
             refused = history(world, ns, "semaphore/db", kubeconfig=viewer)
-            assert refused.returncode == 5 and f"the right to {right} in namespace {ns}" in refused.stderr, refused
+            assert refused.returncode == 5 and f"the permission to {right} in namespace {ns}" in refused.stderr, refused
             allow(world, ns, "viewer", {"verb": "list", "resource": "pods" if right == "list pods" else "configmaps"})
 
 

@@ -157,7 +157,7 @@ def test_the_operator_names_the_command_that_a_plugin_lacks(world: World) -> Non
         undo.callback(operator.kill)
         events = "/api/v1/events?fieldSelector=reason%3DPluginManifestsMissing"
         event, = wait_for(lambda: f"an Event: {operator.lines}", lambda: cluster.api.request("GET", events)["items"], 60)
-        operator.says(event["message"], "lantern lacks its rights in konductor-operator, konductor-user, konductor-jobs and its guards", "--guards warn")
+        operator.says(event["message"], "lantern lacks its permissions in konductor-operator, konductor-user, konductor-jobs and its guards", "--guards warn")
 
         world.run("bash", "-o", "pipefail", "-c", re.search("`(.*)`", event["message"])[1],
                   env={"KUBECONFIG": str(cluster.kubeconfig), "KONDUCTOR_PLUGIN_DIR": str(with_lantern(world))})

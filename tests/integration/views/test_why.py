@@ -167,7 +167,7 @@ def test_names_the_node_on_which_a_holder_does_not_end(scene):
 
 
 def test_explains_all_trouble_in_the_namespace(scene):
-    assert "no trouble" in scene.why("", None).text
+    assert "no problem" in scene.why("", None).text
     scene.primitive("off", permits=0)
     scene.holds(scene.q, scene.running_pod("works"))
     scene.create(job("paused", {LABEL: "off"}), follower("later", "job/paused"), job("wrong", annotations={PREFIX + "permits": "two"}),

@@ -62,7 +62,7 @@ def test_all_views_show_gated_pods_without_a_claim(world, scene):
     scene.cure(refused, edit="/lifetime:/d")
     until_open(scene, "refused")
     scene.api.end_pod(scene.ns, scene.pod("migrate")["metadata"]["name"], "Failed")
-    wait_for("why says that the failure is not final", lambda: "The Pod goes on by itself" in scene.why("pod/later", "Failed").text)
+    wait_for("why says that the failure is not final", lambda: "The Pod continues by itself" in scene.why("pod/later", "Failed").text)
 
 
 @pytest.mark.parametrize(("replicas", "cure"), [(2, "maxUnavailable"), (3, "Recreate"), pytest.param(2, "until: Ready", marks=pytest.mark.long),

@@ -30,7 +30,7 @@ spec:
   validations:
   - expression: "variables.isOwn || variables.isOver || variables.mayActForOthers || variables.isOperator || variables.isSystem"
     message: only the Pod that a claim names may create, change or delete it
-    messageExpression: "'this ' + request.kind.kind + ' names Pod ' + variables.claim.spec.pod.name + ', but the request comes from ' + (variables.podUid == '' ? 'a user or token that is bound to no Pod' : variables.podName == variables.claim.spec.pod.name ? 'another Pod of that name' : 'Pod ' + variables.podName) + '. Only the named Pod may do this, or a user with the right act-for-others on ' + request.resource.resource"
+    messageExpression: "'this ' + request.kind.kind + ' names Pod ' + variables.claim.spec.pod.name + ', but the request comes from ' + (variables.podUid == '' ? 'a user or token that is bound to no Pod' : variables.podName == variables.claim.spec.pod.name ? 'another Pod of that name' : 'Pod ' + variables.podName) + '. Only the named Pod may do this, or a user with the permission act-for-others on ' + request.resource.resource"
     reason: Forbidden
   - expression: "request.operation == 'DELETE' || variables.isSystem || !(size(object.metadata.?ownerReferences.orValue([]).filter(o, optional.of(optional.none().orValue(o)).hasValue() && (o.kind == 'Pod' && o.uid != object.spec.pod.uid))) > 0)"
     message: metadata.ownerReferences names another Pod than spec.pod
@@ -108,7 +108,7 @@ spec:
   validations:
   - expression: "variables.isOwn || variables.mayActForOthers || variables.isOperator || variables.isSystem"
     message: "a name that ends with the UID of a Pod is reserved for that Pod's claims"
-    messageExpression: "'the name ' + object.metadata.name + ' is reserved for the Pod with this UID, but the request comes from ' + (variables.podUid == '' ? 'a user or token that is bound to no Pod' : 'another Pod') + '. Choose another name. Only that Pod may use this name, or a user with the right act-for-others on ' + request.resource.resource"
+    messageExpression: "'the name ' + object.metadata.name + ' is reserved for the Pod with this UID, but the request comes from ' + (variables.podUid == '' ? 'a user or token that is bound to no Pod' : 'another Pod') + '. Choose another name. Only that Pod may use this name, or a user with the permission act-for-others on ' + request.resource.resource"
     reason: Forbidden
   variables:
   - expression: "request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'][?0].orValue('')"
@@ -152,7 +152,7 @@ spec:
   validations:
   - expression: "variables.user == '' || variables.isOwn || variables.isOver || variables.mayActForOthers || variables.isOperator || variables.isSystem"
     message: only the user whom a claim names may create, change or delete it
-    messageExpression: "'this ' + request.kind.kind + ' names user ' + variables.user + ' in the annotation sync.konductor.io/user, but the request comes from user ' + request.userInfo.username + '. Only the named user may do this, or a user with the right act-for-others on ' + request.resource.resource"
+    messageExpression: "'this ' + request.kind.kind + ' names user ' + variables.user + ' in the annotation sync.konductor.io/user, but the request comes from user ' + request.userInfo.username + '. Only the named user may do this, or a user with the permission act-for-others on ' + request.resource.resource"
     reason: Forbidden
   - expression: "request.operation != 'UPDATE' || object.metadata.?annotations[?'sync.konductor.io/user'].orValue('') == variables.user || variables.mayActForOthers || variables.isOperator || variables.isSystem"
     message: "the annotation sync.konductor.io/user cannot be added, changed or removed; delete this claim and create a new one"

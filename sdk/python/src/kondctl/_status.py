@@ -62,7 +62,7 @@ def _asking(command: Command) -> Command:
 def _parse(command: Command, ended: Event) -> Status:
     shown = json.loads(ended["result"])
     if "holding" not in shown:
-        raise Refused(f"{command}: status() needs the right to list the claims: {ended['message']}")
+        raise Refused(f"{command}: status() needs the permission to list the claims: {ended['message']}")
     holders, waiting = ([_claim_status(one) for one in shown[part]] for part in ("holding", "waiting"))
     return Status(holders, waiting, is_complete=not shown.get("claimsHidden"))
 

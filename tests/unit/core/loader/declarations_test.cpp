@@ -200,7 +200,7 @@ const Breach breaches[] = {
      "units_field: \"priority\" is reserved by the host"},
     {"schema_syntax", [](Lamp& l) { l.kind.spec_schema = str("{\"properties\": "); }, "spec_schema is not JSON"},
     {"schema_list", [](Lamp& l) { l.kind.spec_schema = str("[]"); }, "spec_schema is JSON of type array"},
-    {"schema_member", [](Lamp& l) { l.kind.spec_schema = str("{\"type\": \"object\"}"); }, "has the member \"type\""},
+    {"schema_member", [](Lamp& l) { l.kind.spec_schema = str("{\"type\": \"object\"}"); }, "has the field \"type\""},
     {"schema_type", [](Lamp& l) { l.kind.spec_schema = str(R"({"properties": {"a": {"description": "x"}}})"); },
      "spec_schema.a: the type is missing"},
     {"schema_type_typo",
@@ -389,7 +389,7 @@ TEST(Declarations, refuse_a_plugin_as_a_whole_when_its_own_facts_are_wrong) {
 
 TEST(Declarations, are_refused_with_what_this_host_would_drop_or_cannot_serve) {
   const std::vector<std::pair<void (*)(Lamp&), const char*>> cases = {
-      {[](Lamp& lamp) { lamp.kind.reserved = 1; }, "kind: a reserved or unknown member is not zero"},
+      {[](Lamp& lamp) { lamp.kind.reserved = 1; }, "kind: a reserved or unknown field is not zero"},
       {[](Lamp& lamp) { lamp.fields[1].reserved = 1; }, "claim_fields[1].reserved"},
       {[](Lamp& lamp) { lamp.rules[0].reserved = 1; }, "rules[0].reserved"},
       {[](Lamp& lamp) { lamp.kind.traits = 32; }, "traits: this host does not know"},

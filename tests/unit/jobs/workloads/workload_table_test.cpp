@@ -109,7 +109,7 @@ TEST(WorkloadTable, refuses_a_mistake_with_file_row_and_cause) {
       {row_with("value: true", "value: a, cancel: a"), "must differ"},
       {row_with("value: true", "value: true, endsPods: maybe"), "hold.endsPods must be true or false"},
       {row_with("value: true", "value: a, gracefulCancel: {values: [b], cleanup: spec.c}"),
-       "needs a text in hold.cancel"},
+       "needs a string in hold.cancel"},
       {row_with("value: true", "value: a, cancel: b, gracefulCancel: {values: [a], cleanup: spec.c}"), "must differ"},
       {row_with("value: true", "value: a, cancel: b, gracefulCancel: {values: [c]}"), "cleanup is missing"},
       {row_with("value: true", "value: a, cancel: b, gracefulCancel: {cleanup: spec.c}"), "values is missing"},

@@ -1,5 +1,5 @@
 #include "kondctl/commands/served_commands.hpp"
-#include "widgets.hpp"
+#include "tests/unit/kondctl/widgets.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

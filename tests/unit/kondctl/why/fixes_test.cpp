@@ -90,10 +90,10 @@ TEST(Cures, for_a_namespace_put_first_what_stops_most) {
   GraphWorld world;
   one_behind_a_job(world);
   world.pod("p", "holder");
-  EXPECT_THAT(world.why(""), HasSubstr("namespace team: 1 waiting, and kondctl sees no trouble\n"));
+  EXPECT_THAT(world.why(""), HasSubstr("namespace team: 1 waiting, and kondctl sees no problem\n"));
   world.job("wrong", "gadget/x");
   for (const char* name : {"a", "b"}) world.job(name, "widget/gone");
-  EXPECT_THAT(world.why(""), AllOf(HasSubstr("4 waiting, 2 causes of trouble\n\nWidget gone does not exist"),
+  EXPECT_THAT(world.why(""), AllOf(HasSubstr("4 waiting, 2 root causes\n\nWidget gone does not exist"),
                                    HasSubstr("It delays job/a and job/b."), HasSubstr("job/wrong cannot start")));
 }
 

@@ -134,7 +134,7 @@ TEST(Installation, says_what_a_plugin_lacks) {
       {{roles, standing, shared_guards(GuardLevel::refuse), std::vector(guards.begin(), guards.end() - 1)},
        "its guards",
        "refuse"},
-      {{roles_of_others, standing}, "its rights in konductor-user, konductor-jobs", "off"},
+      {{roles_of_others, standing}, "its permissions in konductor-user, konductor-jobs", "off"},
   };
   for (const auto& [objects, lacks, level] : cases) {
     jobs::Installation installation;

@@ -128,7 +128,7 @@ TEST(ClaimMachine, uses_a_consumed_grant_only_while_it_is_fresh_whatever_the_dat
     const ClaimOutcome outcome = world.run();
     SCOPED_TRACE(testing::Message() << one.date_ahead << " " << one.granted << " " << one.late);
     EXPECT_EQ(outcome.code, one.is_used ? ExitCode::done : ExitCode::not_available);
-    EXPECT_EQ(outcome.message.find("is void, because it is older than 5s") == std::string::npos, one.is_used);
+    EXPECT_EQ(outcome.message.find("has expired, because it is older than 5s") == std::string::npos, one.is_used);
   }
 }
 
