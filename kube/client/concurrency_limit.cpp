@@ -22,13 +22,14 @@ bool is_overload(const Response& response) {
 
 void ConcurrencyLimit::on_response(const Response& response, std::size_t others, MonoTime now) {
   if (!is_overload(response)) return;
-  reduced_ = std::max<std::size_t>(std::min(at(now), others + 1) / 2, 1);
+  const std::size_t in_flight = others + 1;  // may be far below the limit, so halve the smaller of both
+  reduced_ = std::max<std::size_t>(std::min(at(now), in_flight) / 2, 1);
   grows_from_ = now + requested_pause(response.retry_after_s);
 }
 
 std::size_t ConcurrencyLimit::at(MonoTime now) const {
-  const auto grown = std::max(now - grows_from_, Duration{0}) / std::chrono::seconds{1};
-  return std::min(max_, reduced_ + static_cast<std::size_t>(grown));
+  const auto seconds_of_growth = std::max(now - grows_from_, Duration{0}) / std::chrono::seconds{1};
+  return std::min(max_, reduced_ + static_cast<std::size_t>(seconds_of_growth));
 }
 
 }  // namespace konductor::kube

@@ -26,7 +26,8 @@ std::int64_t whole_seconds(Duration duration) {
 }
 
 /// Returns the annotation's value after the prefix `signature`. Empty if the prefix differs: another process wrote it.
-std::string signed_text(const nlohmann::json& lease, const char* annotation, const std::string& signature) {
+std::string annotation_after_signature(const nlohmann::json& lease, const char* annotation,
+                                       const std::string& signature) {
   const std::string_view text = annotation_at(lease, annotation);
   return std::string(text.starts_with(signature) ? text.substr(signature.size()) : std::string_view{});
 }
@@ -35,12 +36,12 @@ std::string signed_text(const nlohmann::json& lease, const char* annotation, con
 
 std::string leader_version(const nlohmann::json& lease) {
   const std::string& holder = text_at(lease, "spec.holderIdentity");
-  return holder.empty() ? holder : signed_text(lease, leader_annotation, holder + "/");
+  return holder.empty() ? holder : annotation_after_signature(lease, leader_annotation, holder + "/");
 }
 
 std::string leader_plugins(const nlohmann::json& lease) {
-  return signed_text(lease, plugins_annotation,
-                     text_at(lease, "spec.holderIdentity") + "/" + leader_version(lease) + " ");
+  return annotation_after_signature(lease, plugins_annotation,
+                                    text_at(lease, "spec.holderIdentity") + "/" + leader_version(lease) + " ");
 }
 
 const Resource& lease_resource() {
@@ -48,20 +49,20 @@ const Resource& lease_resource() {
   return resource;
 }
 
-ElectionRecord::ElectionRecord(NamespacedName lease, const Candidate& own, Duration duration)
+ElectionRecord::ElectionRecord(NamespacedName lease, const Candidate& candidate, Duration duration)
     : lease_(std::move(lease)),
-      identity_(own.identity),
-      signature_(own.identity + "/" + own.version),
-      plugins_(own.plugins),
+      identity_(candidate.identity),
+      signature_(candidate.identity + "/" + candidate.version),
+      plugins_(candidate.plugins),
       duration_(duration),
-      versions_(own.accepts_bump) {}
+      versions_(candidate.accepts_bump) {}
 
 void ElectionRecord::observe(const nlohmann::json& lease, MonoTime now) {
   const std::string_view version = text_at(lease, "metadata.resourceVersion");
-  if (version != version_) unchanged_since_ = now;
-  version_ = version;
-  is_annotated_ = !annotation_at(lease, restored_annotation).empty();
-  versions_.observe(version, is_annotated_);
+  if (version != resource_version_) unchanged_since_ = now;
+  resource_version_ = version;
+  has_restored_annotation_ = !annotation_at(lease, restored_annotation).empty();
+  versions_.observe(version, has_restored_annotation_);
   holder_ = text_at(lease, "spec.holderIdentity");
   const std::int64_t transitions = integer_at(lease, "spec.leaseTransitions").value_or(0);
   transitions_ = std::clamp<std::int64_t>(transitions, 0, max_transitions);
@@ -74,7 +75,7 @@ MonoTime ElectionRecord::free_at() const {
 }
 
 bool ElectionRecord::must_annotate() const {
-  return !is_annotated_ && (restore() == Restore::suspected || restore() == Restore::proven);
+  return !has_restored_annotation_ && (restore() == Restore::suspected || restore() == Restore::proven);
 }
 
 std::string ElectionRecord::describe(const std::string& verb) const {
@@ -86,8 +87,8 @@ Request ElectionRecord::get() const {
 }
 
 Request ElectionRecord::create(WallTime now) {
-  version_.clear();
-  is_annotated_ = false;
+  resource_version_.clear();
+  has_restored_annotation_ = false;
   nlohmann::json spec = next_spec(now);
   spec["acquireTime"] = spec["renewTime"];
   spec["leaseTransitions"] = 0;
@@ -135,13 +136,14 @@ nlohmann::json ElectionRecord::annotations() const {
   nlohmann::json all = {{leader_annotation, signature_}};
   if (!plugins_.empty()) all[plugins_annotation] = signature_ + " " + plugins_;
   if (must_annotate()) all[restored_annotation] = to_rfc3339(renew_time_);
-  if (is_annotated_ && restore() == Restore::none) all[restored_annotation] = nullptr;
+  if (has_restored_annotation_ && restore() == Restore::none) all[restored_annotation] = nullptr;  // removes it
   return all;
 }
 
 Request ElectionRecord::patch(const nlohmann::json& spec) const {
-  return merge_patch(lease_resource(), lease_,
-                     {{"metadata", {{"resourceVersion", version_}, {"annotations", annotations()}}}, {"spec", spec}});
+  return merge_patch(
+      lease_resource(), lease_,
+      {{"metadata", {{"resourceVersion", resource_version_}, {"annotations", annotations()}}}, {"spec", spec}});
 }
 
 }  // namespace konductor::kube

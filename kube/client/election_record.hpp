@@ -25,8 +25,8 @@ inline constexpr const char* plugins_annotation = "sync.konductor.io/plugins";
 struct Candidate {
   std::string identity;
   std::string version;
-  std::string plugins;        // may be empty
-  bool accepts_bump = false;  // see LeaseVersions
+  std::string plugins;        // TEXT of plugins_annotation; may be empty
+  bool accepts_bump = false;  // keep running after a restore of etcd with --bump-revision
 };
 
 [[nodiscard]] const Resource& lease_resource();
@@ -35,7 +35,7 @@ struct Candidate {
 class ElectionRecord {
  public:
   /// `duration` is the leaseDurationSeconds that this process writes.
-  ElectionRecord(NamespacedName lease, const Candidate& own, Duration duration);
+  ElectionRecord(NamespacedName lease, const Candidate& candidate, Duration duration);
 
   void observe(const nlohmann::json& lease, MonoTime now);
   /// Returns the identity of the holder. Empty: there is none.
@@ -44,8 +44,9 @@ class ElectionRecord {
   /// Returns when the Lease expires without a renewal: one lease duration after this process saw the last change. The
   /// longer of the holder's duration and ours counts.
   [[nodiscard]] MonoTime free_at() const;
+  /// Returns whether the Lease's resourceVersions show that etcd was restored from a backup.
   [[nodiscard]] Restore restore() const { return versions_.restore(); }
-  /// Returns whether the Lease lacks restored_annotation, although it should have it. Each write then adds it.
+  /// Returns whether a restore was noticed, and the Lease lacks the annotation that reports it. Each write adds it.
   [[nodiscard]] bool must_annotate() const;
 
   /// Describes a request for messages, for example "get leases.coordination.k8s.io konductor/operator".
@@ -71,9 +72,9 @@ class ElectionRecord {
   std::string plugins_;
   Duration duration_;
   LeaseVersions versions_;
-  bool is_annotated_ = false;  // the Lease has restored_annotation
-  WallTime renew_time_{};      // the last renewTime that this process wrote
-  std::string version_;
+  bool has_restored_annotation_ = false;
+  WallTime renew_time_{};  // the last renewTime that this process wrote
+  std::string resource_version_;
   std::string holder_;
   std::int64_t transitions_ = 0;
   Duration holder_duration_{};  // leaseDurationSeconds of the Lease

@@ -6,10 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <chrono>
-#include <string>
 #include <utility>
-#include <variant>
 
 namespace konductor::kube {
 namespace {
@@ -43,6 +40,7 @@ Elector::Action Elector::on(const Started&, Now now) {
 Elector::Action Elector::on(const ResponseReceived& event, Now now) {
   const Result<nlohmann::json> lease = observe_response(event.response, now.mono);
   const bool is_halted = restore() != Restore::none && !is_shutting_down(state_);
+  // While halted by a restore, only a failed GET takes the usual path. on_restore() also handles its own failed write.
   if (is_halted && (lease || state_ == State::acquiring)) return on_restore(now);
   switch (state_) {
     case State::reading: return on_read(lease, now);
@@ -68,12 +66,11 @@ Elector::Action Elector::on(const WaitOver&, Now now) {
 Elector::Action Elector::on(const Shutdown&, Now now) {
   leading_ = false;
   if (is_shutting_down(state_) || !may_be_holder_) return finish();
-  // The server may have executed the abandoned request.
+  // In any state but `leading`, the server may have executed a write whose response we lack. So read first.
   return state_ == State::leading ? release(now) : read(State::checking_before_release, now);
 }
 
-/// Returns the Lease in the response, and stores it in record_. After a failure, updates problem_ and returns the
-/// Error.
+/// Returns the Lease in the response, and stores it in record_. After a failure, updates problem_.
 Result<nlohmann::json> Elector::observe_response(const Result<Response>& response, MonoTime now) {
   const std::string operation = record_.describe(verb_);
   if (!response) {
@@ -95,8 +92,8 @@ Result<nlohmann::json> Elector::observe_response(const Result<Response>& respons
   const bool missing = code == Errc::not_found;
   // If the Lease does not exist, it is created next. Only a failure of that is a problem.
   if (missing && verb_ != "create") return lease;
-  const bool expected = code == Errc::conflict || code == Errc::already_exists;
-  problem_ = expected ? std::string{} : lease.error().detail;
+  const bool lost_race = code == Errc::conflict || code == Errc::already_exists;
+  problem_ = lost_race ? std::string{} : lease.error().detail;
   if (missing) problem_ += "; create that namespace, or choose another for the lock";
   return lease;
 }
@@ -108,16 +105,14 @@ Elector::Action Elector::on_read(const Result<nlohmann::json>& lease, Now now) {
 }
 
 Elector::Action Elector::on_acquired(const Result<nlohmann::json>& lease, Now now) {
-  if (lease && may_be_holder_) return lead(now);
-  if (lease) return try_acquire(now);
+  if (lease) return may_be_holder_ ? lead(now) : try_acquire(now);
   const Errc code = lease.error().code;
   if (code == Errc::conflict || code == Errc::already_exists) return read(State::reading, now);
   return wait(State::waiting, now.mono + pause_after(lease.error()));
 }
 
 Elector::Action Elector::on_renewed(const Result<nlohmann::json>& lease, Now now) {
-  if (lease && may_be_holder_) return lead(now);
-  if (lease) return step_down(now);
+  if (lease) return may_be_holder_ ? lead(now) : step_down(now);
   if (lease.error().code == Errc::conflict && leading_) return read(State::checking, now);
   return on_failed_renewal(lease.error(), now);
 }
@@ -129,8 +124,8 @@ Elector::Action Elector::on_checked(const Result<nlohmann::json>& lease, Now now
   return try_acquire(now);
 }
 
-/// Stops leading after a restore of etcd, and writes restored_annotation. The write has the older resourceVersion as
-/// its precondition. So it succeeds only if etcd really has that version, and never because an API server lags.
+/// Stops leading when the Lease's resourceVersion has gone back, and tries to write restored_annotation. The write has
+/// that old version as its precondition. After a restore of etcd it succeeds; if an API server only lags, it conflicts.
 Elector::Action Elector::on_restore(Now now) {
   leading_ = false;
   if (record_.must_annotate() && state_ != State::acquiring)
@@ -158,10 +153,10 @@ Elector::Action Elector::try_acquire(Now now) {
 
 /// Leads after a successful write. The renew deadline counts from when that write was sent.
 Elector::Action Elector::lead(Now now) {
-  renewed_ = sent_;
+  renewal_sent_at_ = last_sent_at_;
   leading_ = now.mono < deadline();
-  if (!leading_) return read(State::reading, now);
-  return wait(State::leading, std::max(now.mono, sent_ + settings_.retry_period));
+  if (!leading_) return read(State::reading, now);  // the response came after the deadline
+  return wait(State::leading, std::max(now.mono, last_sent_at_ + settings_.retry_period));
 }
 
 Elector::Action Elector::step_down(Now now) {
@@ -175,6 +170,7 @@ Elector::Action Elector::on_failed_renewal(const Error& error, Now now) {
   // Retry a 429 soon: it costs the server little, and API Priority and Fairness may admit the next attempt.
   if (error.code == Errc::too_many_requests)
     return wait(State::leading, std::min(now.mono + settings_.retry_period / 2, deadline()));
+  // Shorten the pause if necessary, so that one more attempt fits before the deadline.
   const MonoTime last_try = deadline() - settings_.retry_period;
   return wait(State::leading, std::min(now.mono + pause_after(error), now.mono < last_try ? last_try : deadline()));
 }
@@ -200,7 +196,7 @@ Elector::Action Elector::write(State next, std::string verb, Request request, No
 
 Elector::Action Elector::send(State next, Request request, Now now) {
   state_ = next;
-  sent_ = now.mono;
+  last_sent_at_ = now.mono;
   MonoTime until = now.mono + settings_.renew_deadline;
   if (leading_) until = deadline();
   if (next == State::checking_before_release || next == State::releasing) until = now.mono + settings_.retry_period;

@@ -16,10 +16,9 @@
 
 namespace konductor::kube {
 
-/// With the default times, a standby takes over within 9 s after the leader was killed. It sees the leader's last
-/// renewal within `poll_period`, and then waits for `lease_duration`. The leader stops 3 s before a standby may start,
-/// because a renewal may still be in flight. `renew_deadline` allows five attempts, which outlasts the restart of an
-/// API server behind a load balancer.
+/// With the default times, a standby takes over within 9 s after the leader was killed: `poll_period` to see the last
+/// renewal, plus `lease_duration`. A leader that cannot renew stops after `renew_deadline`: 3 s earlier, because a
+/// renewal may be in flight. Its five attempts outlast the restart of an API server behind a load balancer.
 struct ElectorSettings {
   std::string ns;
   std::string name;
@@ -30,14 +29,14 @@ struct ElectorSettings {
   Duration retry_period = std::chrono::seconds{1};        // below renew_deadline; also between two renewals
   Duration poll_period = std::chrono::milliseconds{500};  // how often a standby reads the Lease
   std::string plugins = {};                               // informational, see plugins_annotation
-  bool accepts_bump = false;                              // see LeaseVersions
+  bool accepts_bump = false;                              // keep running after a restore with --bump-revision
 };
 
 /// Leader election with a coordination.k8s.io/v1 Lease, as a state machine without I/O. A driver executes one Action at
 /// a time, and calls resume() with the resulting Event. All deadlines use the monotonic clock of this process; the
 /// times in the Lease are informational.
 ///
-/// While a process is suspended, two processes can believe that they lead. The grant protocol is safe then too.
+/// While a process is suspended, two processes can believe that they lead. Grants do not rely on the election.
 class Elector {
  public:
   /// Send the request, and resume with ResponseReceived. Without a response by `until`, pass Errc::timeout.
@@ -90,7 +89,7 @@ class Elector {
   [[nodiscard]] const std::string& holder() const { return record_.holder(); }
   /// Returns why the last request failed. Empty: it succeeded, or its failure was normal, for example a conflict.
   [[nodiscard]] const std::string& problem() const { return problem_; }
-  /// This process leads only while the result is Restore::none.
+  /// Returns whether etcd was restored from a backup. This process leads only while it is Restore::none.
   [[nodiscard]] Restore restore() const { return record_.restore(); }
 
  private:
@@ -122,7 +121,7 @@ class Elector {
 
   Result<nlohmann::json> observe_response(const Result<Response>& response, MonoTime now);
   [[nodiscard]] Duration pause_after(const Error& error) const;
-  [[nodiscard]] MonoTime deadline() const { return renewed_ + settings_.renew_deadline; }
+  [[nodiscard]] MonoTime deadline() const { return renewal_sent_at_ + settings_.renew_deadline; }
 
   ElectorSettings settings_;
   ElectionRecord record_;
@@ -130,9 +129,9 @@ class Elector {
   bool leading_ = false;
   bool may_be_holder_ = false;       // the Lease names us, or a request in flight may make it do so
   bool release_conflicted_ = false;  // the release met a conflict once
-  MonoTime sent_{};                  // when the last request was sent
-  MonoTime renewed_{};               // when the last renewal or acquisition that succeeded was sent
-  std::string verb_;                 // verb of the last request
+  MonoTime last_sent_at_{};
+  MonoTime renewal_sent_at_{};  // of the last renewal or acquisition that succeeded
+  std::string verb_;            // verb of the last request
   std::string problem_;
 };
 

@@ -18,9 +18,9 @@ class Pacer {
   bool take(MonoTime now) noexcept;
 
  private:
-  Duration interval_;
-  Duration tolerance_;
-  MonoTime due_{};  // when the next request could be sent if there were no burst
+  Duration interval_;   // between two requests at the steady rate; 0: no limit
+  Duration tolerance_;  // how long before due_ a request of a burst may be sent
+  MonoTime due_{};      // when the next request could be sent if there were no burst
 };
 
 }  // namespace konductor::kube

@@ -12,7 +12,7 @@ namespace konductor::kube {
 namespace {
 
 // Divides the size of a page that was too large. The server encodes every aborted page, so few large steps are cheaper.
-constexpr int reduction = 8;
+constexpr int size_divisor = 8;
 // Limits the growth from page to page, because a few small objects say little about the next ones.
 constexpr std::size_t max_growth = 4;
 
@@ -26,7 +26,8 @@ int grown_size_limit(int size_limit, std::size_t objects, std::size_t bytes) {
 
 int PagedList::next_size() const {
   const int wanted = restarted_ ? size_after_restart_ : page_size_;
-  return wanted == 0 || size_limit_ == 0 ? std::max(wanted, size_limit_) : std::min(wanted, size_limit_);
+  if (size_limit_ == 0) return wanted;  // no page was too large
+  return wanted == 0 ? size_limit_ : std::min(wanted, size_limit_);
 }
 
 void PagedList::set_next_page(ListOptions& options) const {
@@ -48,7 +49,7 @@ bool PagedList::take(const nlohmann::json& page, std::size_t bytes) {
 bool PagedList::reduce_after(const Error& error) {
   const int requested = next_size();
   if (!is_too_large(error) || requested == 1) return false;
-  size_limit_ = requested == 0 ? ListOptions{}.limit : std::max(requested / reduction, 1);
+  size_limit_ = requested == 0 ? ListOptions{}.limit : std::max(requested / size_divisor, 1);  // 0: it was unpaginated
   return true;
 }
 

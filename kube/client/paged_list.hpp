@@ -17,7 +17,7 @@ namespace konductor::kube {
 /// this class then requests fewer objects. Do not list with resourceVersion 0: the watch cache then ignores the limit.
 class PagedList {
  public:
-  /// Each page has up to `page_size` objects, or up to `size_after_restart` after a restart. 0: no pagination.
+  /// A page has up to `page_size` objects, or `size_after_restart` once the list has expired. 0: no pagination.
   explicit PagedList(int page_size, int size_after_restart = 0)
       : page_size_(page_size), size_after_restart_(size_after_restart) {}
 

@@ -19,10 +19,10 @@ std::string type_path_of(std::string_view target) {
   std::vector<std::string_view> segments;
   for (auto rest = target.substr(0, target.find('?')); !rest.empty(); rest.remove_prefix(segments.back().size()))
     segments.push_back(rest.substr(0, rest.find('/', 1)));
-  const std::ptrdiff_t prefix = target.starts_with("/apis/") ? 3 : 2;
-  if (std::ssize(segments) > prefix + 2 && *(segments.begin() + prefix) == "/namespaces")
-    segments.erase(segments.begin() + prefix, segments.begin() + prefix + 2);
-  segments.resize(std::min(segments.size(), static_cast<std::size_t>(prefix) + 1));
+  const std::ptrdiff_t version_end = target.starts_with("/apis/") ? 3 : 2;  // /apis/GROUP/VERSION or /api/VERSION
+  if (std::ssize(segments) > version_end + 2 && *(segments.begin() + version_end) == "/namespaces")
+    segments.erase(segments.begin() + version_end, segments.begin() + version_end + 2);
+  segments.resize(std::min(segments.size(), static_cast<std::size_t>(version_end) + 1));
   std::string path;
   for (const std::string_view segment : segments) path += segment;
   return path;
@@ -36,20 +36,22 @@ void ProxyOutage::correct(const Request& request, Response& response, bool has_a
   if (response.status < 300) served_types_.insert(type_path_of(request.target));
   if (response.status != 404) return;
   const auto body = nlohmann::json::parse(response.body, nullptr, false);
-  if (!text_at(body, "details.name").empty()) return;  // it is about an object
+  if (!text_at(body, "details.name").empty()) return;  // names a missing object: from the API server
 
   const std::string& message = text_at(body, "message");
   const bool has_foreign_message = !message.empty() && !is_unknown_path(message);
-  // A 404 is suspect if the same resource type was served before.
+  // A proxy is to blame if the API server's responses have had an Audit-Id, or the message is not the API server's, or
+  // this resource type was served before. Otherwise pass the 404 on: the CRD may really be missing.
   const bool is_suspect =
       served_types_.empty() ? suspects_from_start_ : served_types_.contains(type_path_of(request.target));
   if (!has_seen_audit_id_ && !has_foreign_message && !is_suspect) {
     if (served_types_.empty() && !body.is_object())
-      response.body = one_line(response.body, 60) + " (perhaps from a proxy: check the address, or try again)";
+      response.body =
+          one_line(response.body, /*limit=*/60) + " (perhaps from a proxy: check the address, or try again)";
     return;
   }
 
-  const std::string quote = one_line(message.empty() ? response.body : message, 200);
+  const std::string quote = one_line(message.empty() ? response.body : message, /*limit=*/200);
   const nlohmann::json status = {{"kind", "Status"},
                                  {"message", "a proxy in front of the API server answered 404: " + quote}};
   response.status = 503;

@@ -12,8 +12,8 @@ namespace konductor::kube {
 /// Traefik sends the same page as an API server that lacks a CRD. But only the API server sends the header Audit-Id.
 class ProxyOutage {
  public:
-  /// Also blames a proxy for a 404 before the first successful request. By default such a 404 is passed on, because the
-  /// address may be wrong. Call this in a program that retries in any case.
+  /// Makes correct() blame a proxy even for a 404 that comes before any success. By default that 404 is passed on,
+  /// because the server's address may be wrong. Call this in a program that retries in any case.
   void suspect_from_start() { suspects_from_start_ = true; }
 
   /// Call this for each response. It turns a proxy's 404 into a 503 that quotes the proxy.

@@ -22,8 +22,8 @@ bool is_older_version(std::string_view version, std::string_view than) {
   return version.size() == than.size() ? version < than : version.size() < than.size();
 }
 
-/// Returns whether the version rose by roughly documented_bump. The bump is added to the backup's version, which is
-/// lower by an unknown amount. The upper bound excludes stores whose versions are times in nanoseconds.
+/// Returns whether the version rose by 50% to 110% of documented_bump. It may be less than 100%, because the bump is
+/// added to the backup's older version. The upper bound excludes stores whose versions are times in nanoseconds.
 bool is_documented_bump(std::string_view before, std::string_view after) {
   const auto from = parse_resource_version(before);
   const auto to = parse_resource_version(after);
@@ -36,10 +36,11 @@ void LeaseVersions::observe(std::string_view version, bool is_annotated) {
   if (restore_ == Restore::acknowledged) return;
   if (is_annotated) {
     restore_ = accepts_bump_ && is_documented_bump(highest_, version) ? Restore::none : Restore::proven;
-    annotated_ = version;
+    last_annotated_ = version;
   } else if (restore_ == Restore::proven) {
-    // A lagging server and a second restore show the Lease without the annotation too, but with an older version.
-    if (is_older_version(annotated_, version)) restore_ = Restore::acknowledged;
+    // The annotation is gone. Only a newer version shows that a person removed it. An older one comes from a lagging
+    // server or a second restore.
+    if (is_older_version(last_annotated_, version)) restore_ = Restore::acknowledged;
   } else if (is_older_version(version, highest_)) {
     restore_ = Restore::suspected;
   } else {
@@ -53,6 +54,7 @@ void ListVersions::observe(const Result<Response>& list) {
   const Result<nlohmann::json> read = parse_response(list, "");
   if (!read) {
     const bool is_unreachable = read.error().code == Errc::unavailable || read.error().code == Errc::timeout;
+    // etcd may be being restored right now. Suspect that until a list shows the version again.
     if (is_unreachable && !highest_.empty()) restore_ = Restore::suspected;
     return;
   }

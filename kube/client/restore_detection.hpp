@@ -17,7 +17,7 @@ inline constexpr const char* restored_annotation = "sync.konductor.io/restored";
 enum class Restore {
   none,
   suspected,    // the API server may just be lagging or unreachable
-  proven,       // lasts until a person acts
+  proven,       // lasts until a person removes the annotation, or restarts a process that has no election
   acknowledged  // a person has removed the annotation; the caches of this process are still from before the restore
 };
 
@@ -25,18 +25,19 @@ enum class Restore {
 /// second, so every backup has an older version, whatever is written to other objects after the restore.
 class LeaseVersions {
  public:
-  /// With `accepts_bump`, a restore is ignored if it raised the versions with --bump-revision, as docs/backup.md says.
+  /// With `accepts_bump`, a restore is ignored if it was done with `etcdutl snapshot restore --bump-revision`, which
+  /// raises all versions. docs/backup.md has that procedure.
   explicit LeaseVersions(bool accepts_bump) : accepts_bump_(accepts_bump) {}
 
-  /// Call this for each response with the Lease, in the order of the requests. `is_annotated`: by restored_annotation.
+  /// Call this for each response with the Lease, in request order. `is_annotated`: it has restored_annotation.
   void observe(std::string_view version, bool is_annotated);
   [[nodiscard]] Restore restore() const { return restore_; }
 
  private:
   bool accepts_bump_;
   Restore restore_ = Restore::none;
-  std::string highest_;    // before the restore
-  std::string annotated_;  // the last version that had the annotation
+  std::string highest_;         // the highest version seen before the restore
+  std::string last_annotated_;  // the last version that had the annotation
 };
 
 /// Detects a restore when the resourceVersion of consistent lists goes back. For a process without an election.

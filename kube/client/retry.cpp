@@ -6,21 +6,22 @@
 namespace konductor::kube {
 namespace {
 
-Duration doubled(Duration first, int times, int max_times) {
-  return first * (std::int64_t{1} << std::min(times, max_times));
+Duration doubled(Duration first, int times, int max_doublings) {
+  return first * (std::int64_t{1} << std::min(times, max_doublings));
 }
 
 }  // namespace
 
 void Retry::fail(const Error& error, const Pauses& pauses, MonoTime now) {
   // If the server rejects the request itself (400, 422), an early retry does not help.
-  const auto pause = is_retryable(error.code) ? std::min(doubled(pauses.first, failures, 10), pauses.max) : pauses.max;
+  Duration pause = pauses.max;
+  if (is_retryable(error.code)) pause = std::min(doubled(pauses.first, failures, /*max_doublings=*/10), pauses.max);
   ++failures;
   not_before = now + std::max(pause, requested_pause(error.retry_after_s));
 }
 
 void Retry::poll_later(Duration first, MonoTime now) {
-  not_before = now + doubled(first, ++failures, 7);
+  not_before = now + doubled(first, ++failures, /*max_doublings=*/7);
 }
 
 Duration requested_pause(int retry_after_s) noexcept {
@@ -30,13 +31,14 @@ Duration requested_pause(int retry_after_s) noexcept {
 
 Duration Backoff::next(double jitter, Duration at_least) {
   // This comparison makes NaN count as 0.
-  const double part = jitter > 0 ? std::min(jitter, 1.0) : 0.0;
+  const double fraction = jitter > 0 ? std::min(jitter, 1.0) : 0.0;
   const Duration step = std::min(next_, max_);
   const Duration half = step / 2;
-  const Duration delay = half + Duration{static_cast<Duration::rep>(part * static_cast<double>((step - half).count()))};
+  const Duration delay =
+      half + Duration{static_cast<Duration::rep>(fraction * static_cast<double>((step - half).count()))};
   next_ = step > max_ / 2 ? max_ : step * 2;
   // Retry-After gets jitter too, so that clients that were throttled together do not retry together.
-  return std::max(delay, std::chrono::duration_cast<Duration>(at_least * (1 + part / 2)));
+  return std::max(delay, std::chrono::duration_cast<Duration>(at_least * (1 + fraction / 2)));
 }
 
 }  // namespace konductor::kube

@@ -19,7 +19,7 @@ struct Retry {
   void poll_later(Duration first, MonoTime now);
 
   MonoTime not_before{};
-  int failures = 0;
+  int failures = 0;  // calls of fail() and poll_later(); each doubles the pause
 };
 
 /// After this many consecutive failures, which take about three seconds, a status condition reports the problem.
@@ -37,7 +37,6 @@ class Backoff {
   /// between half a step and a whole one. The delay is at least `at_least`, the server's Retry-After.
   Duration next(double jitter, Duration at_least = Duration{0});
 
-  /// Starts again with the first step.
   void reset() { next_ = first_; }
 
  private:

@@ -13,8 +13,8 @@
 namespace konductor::kube {
 namespace {
 
-/// For this long after a disconnect, a verb that was never used counts as allowed before, if another verb on the same
-/// collection was. For example, the holder of a claim sends only one DELETE.
+/// A starting server may refuse a verb that we use for the first time, such as the one DELETE of a claim. For this long
+/// after a disconnect, such a refusal counts as temporary if the server allowed another verb on the same collection.
 constexpr Duration restart_window = std::chrono::minutes{1};
 
 /// Returns where the path ends after `count` more segments. `from` is the position of a slash.
@@ -48,6 +48,7 @@ TransientRefusals::Access TransientRefusals::access_of(const Request& request) {
   const std::string_view target = request.target;
   const std::string_view path = target.substr(0, target.find('?'));
   const std::string_view query = target.substr(path.size());
+  // The path is /apis/GROUP/VERSION or /api/VERSION, then perhaps /namespaces/NS, then /PLURAL, then perhaps /NAME.
   std::size_t end = after_segments(path, 0, path.starts_with("/apis/") ? 3 : 2);
   const bool in_namespace = path.substr(end).starts_with("/namespaces/") && after_segments(path, end, 2) < path.size();
   end = after_segments(path, end, in_namespace ? 3 : 1);
@@ -64,7 +65,8 @@ TransientRefusals::Access TransientRefusals::access_of(const Request& request) {
 std::optional<TransientRefusals::Refusal> TransientRefusals::on_response(const Request& request,
                                                                          const Response& response, MonoTime now) {
   const int status = response.status;
-  // These say nothing about permissions: throttling comes before authorization, and a 5xx may come from a proxy.
+  // These say nothing about permissions, but the server may be restarting. Throttling comes before authorization, and a
+  // 5xx may come from a proxy.
   if (status == 429 || status >= 500) {
     on_disconnect(now);
     return std::nullopt;
@@ -90,14 +92,14 @@ std::optional<TransientRefusals::Refusal> TransientRefusals::on_response(const R
 
 void TransientRefusals::allow(const Access& access) {
   collections_.insert(access.collection);
-  records_[access] = {true, std::nullopt};
+  records_[access] = {/*is_allowed=*/true, std::nullopt};
   // Assume that GET is allowed too, because a client falls back to a GET when its watch ends.
   if (access.verb == "WATCH") records_.try_emplace({"GET", access.collection, access.name}, Record{true, std::nullopt});
 }
 
 bool TransientRefusals::was_allowed(const Access& access, int status, MonoTime now) const {
   if (const auto known = records_.find(access); known != records_.end()) return known->second.is_allowed;
-  if (status == 401) return !collections_.empty();
+  if (status == 401) return !collections_.empty();  // our credentials have worked before
   return collections_.contains(access.collection) && disconnected_at_ && now - *disconnected_at_ < restart_window;
 }
 

@@ -40,8 +40,8 @@ class TransientRefusals {
     auto operator<=>(const Access&) const = default;
   };
   struct Record {
-    bool is_allowed = false;
-    std::optional<MonoTime> refused_since;
+    bool is_allowed = false;                // the server allowed it before, so a refusal counts as temporary
+    std::optional<MonoTime> refused_since;  // absent: the last request was allowed
   };
 
   [[nodiscard]] static Access access_of(const Request& request);

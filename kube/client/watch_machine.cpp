@@ -1,3 +1,5 @@
+// The normal cycle is start_list(), next_page() until the last page, after_list(), and open_watch() whenever a stream
+// ends. A failure leads to back_off(). After that wait, must_list_ chooses between a list and a watch.
 #include "kube/client/watch_machine.hpp"
 
 #include "kube/values/json_fields.hpp"
@@ -8,19 +10,14 @@
 
 #include <chrono>
 #include <memory>
-#include <optional>
-#include <string>
-#include <string_view>
 #include <utility>
-#include <variant>
-#include <vector>
 
 namespace konductor::kube {
 namespace {
 
 /// A stream that stayed open this long counts as healthy, even without an event.
 constexpr Duration healthy_stream_age = std::chrono::seconds{10};
-constexpr int restart_page_factor = 10;
+constexpr int restart_page_factor = 10;  // with by_page, an expired list restarts with pages this much larger
 
 ViewEvent view_event(ViewEvent::Kind kind, std::shared_ptr<const nlohmann::json> object, std::string version) {
   return {.kind = kind, .object = std::move(object), .resource_version = std::move(version), .message = {}};
@@ -31,9 +28,9 @@ ViewEvent view_event_of(WatchEvent&& event) {
   if (event.type == WatchEventType::deleted) kind = ViewEvent::Kind::remove;
   if (event.type == WatchEventType::bookmark)
     return view_event(ViewEvent::Kind::progress, nullptr, event.resource_version);
-  ViewEvent shown = view_event(kind, std::move(event.object), std::move(event.resource_version));
-  shown.is_added = event.type == WatchEventType::added;
-  return shown;
+  ViewEvent delta = view_event(kind, std::move(event.object), std::move(event.resource_version));
+  delta.is_added = event.type == WatchEventType::added;
+  return delta;
 }
 
 const std::string& version_of(const nlohmann::json& object) noexcept {
@@ -63,7 +60,7 @@ Error violation(std::string why) {
 WatchMachine::WatchMachine(WatchSettings settings)
     : settings_(std::move(settings)),
       backoff_(settings_.retry_first, settings_.retry_max),
-      // As in client-go, an expired list restarts without pagination. With by_page it only gets larger pages.
+      // As in client-go, an expired list restarts without pagination (0), unless the consumer needs pages.
       list_(settings_.page, settings_.by_page ? settings_.page * restart_page_factor : 0) {}
 
 WatchMachine::Step WatchMachine::resume(const Event& event, MonoTime now, double jitter) {
@@ -73,11 +70,11 @@ WatchMachine::Step WatchMachine::resume(const Event& event, MonoTime now, double
 
 void WatchMachine::relist() {
   relist_requested_ = true;
-  list_next_ = true;
+  must_list_ = true;
 }
 
 WatchMachine::Step WatchMachine::on(const Started&, const Context& context) {
-  return state_ == State::start ? send_list() : on_unexpected("a start", context);
+  return state_ == State::start ? start_list() : on_unexpected("a start", context);
 }
 
 WatchMachine::Step WatchMachine::on(const ListReceived& event, const Context& context) {
@@ -86,11 +83,11 @@ WatchMachine::Step WatchMachine::on(const ListReceived& event, const Context& co
     if (list_.reduce_after(event.response.error())) return next_page();
     return on_failed_list(prefixed(describe("list") + ": ", event.response.error()), context);
   }
-  if (mode_ == ReadMode::get) return on_object(classify(*event.response, describe("get")), context);
+  if (mode_ == ReadMode::get) return on_get_response(classify(*event.response, describe("get")), context);
   Result<nlohmann::json> page = classify(*event.response, describe("list"));
   if (!page) return on_failed_list(page.error(), context);
   // relist() promises a list that was sent after the call.
-  if (relist_requested_) return send_list();
+  if (relist_requested_) return start_list();
   if (std::optional<Error> problem = buffer_page(*page)) return on_failed_list(*problem, context);
   if (!list_.take(*page, event.response->body.size()))
     return on_failed_list(violation(describe("list") + ": the server gave the same continue token twice"), context);
@@ -103,7 +100,7 @@ WatchMachine::Step WatchMachine::on(const ListReceived& event, const Context& co
 }
 
 /// Treats the response to a GET as a list of one object, or of none after a 404.
-WatchMachine::Step WatchMachine::on_object(Result<nlohmann::json> object, const Context& context) {
+WatchMachine::Step WatchMachine::on_get_response(Result<nlohmann::json> object, const Context& context) {
   if (!object && object.error().code != Errc::not_found) return back_off(object.error(), context);
   if (object && text_at(*object, "metadata.name") != settings_.object_name)
     return back_off(violation(describe("get") + ": the answer is not the object " + settings_.object_name), context);
@@ -111,31 +108,31 @@ WatchMachine::Step WatchMachine::on_object(Result<nlohmann::json> object, const 
   return after_list();
 }
 
+/// Delivers the complete list. Then opens the watch, or in a polling mode waits for the next list.
 WatchMachine::Step WatchMachine::after_list() {
   std::vector<ViewEvent> deltas = finish_list();
   if (mode_ == ReadMode::watch) return {open_watch().action, std::move(deltas)};
-  deltas.back().message = why_polling_;
+  deltas.back().message = why_polling_;  // on the `synced` event
   backoff_.reset();
-  list_next_ = true;
+  must_list_ = true;
   state_ = State::waiting;
   return {Wait{settings_.poll_every}, std::move(deltas)};
 }
 
-WatchMachine::Step WatchMachine::poll_by(ReadMode mode, const Error& refusal) {
+WatchMachine::Step WatchMachine::fall_back_to_polling(ReadMode mode, const Error& refusal) {
   mode_ = mode;
   why_polling_ = refusal.detail;
-  return send_list();
+  return start_list();
 }
 
 WatchMachine::Step WatchMachine::on(const StreamOpened&, const Context& context) {
   if (state_ != State::watching) return on_unexpected("an opened stream", context);
-  stream_opened_ = context.now;
-  if (list_next_) return send_list();
+  stream_opened_at_ = context.now;
+  if (must_list_) return start_list();  // relist() was called while the stream was being opened
   Step step{KeepReading{}, {}};
   // Report the recovery now. The next event may be a minute away.
-  if (std::exchange(failed_, false)) {
+  if (std::exchange(failure_reported_, false))
     step.deltas.push_back(view_event(ViewEvent::Kind::progress, nullptr, resource_version_));
-  }
   return step;
 }
 
@@ -144,8 +141,9 @@ WatchMachine::Step WatchMachine::on(const StreamRefused& event, const Context& c
   const Result<nlohmann::json> parsed = classify(event.response, describe("watch"));
   if (!parsed) {
     const Errc code = parsed.error().code;
-    // The server rejects this resourceVersion, or has not reached it yet. A list gets a new one.
-    if (code == Errc::invalid || (code == Errc::unavailable && std::exchange(broken_once_, true))) list_next_ = true;
+    const bool failed_twice = code == Errc::unavailable && std::exchange(had_server_failure_, true);
+    // The server rejects this resourceVersion, or seems not to have reached it. A list gets a new one.
+    if (code == Errc::invalid || failed_twice) must_list_ = true;
     return on_failed_stream(parsed.error(), context);
   }
   return on_failed_stream(violation(describe("watch") + ": the server answered with something that is not a stream"),
@@ -158,35 +156,35 @@ WatchMachine::Step WatchMachine::on(const Line& event, const Context& context) {
   if (!parsed) {
     const Error error = prefixed(describe("watch") + ": ", parsed.error());
     // After a second failure, assume that the server always fails at this event. A list skips the event.
-    list_next_ = list_next_ || std::exchange(broken_once_, true);
+    must_list_ = must_list_ || std::exchange(had_server_failure_, true);
     return on_failed_stream(error, context);
   }
-  if (std::optional<Error> problem = check_version(parsed->resource_version)) {
+  if (std::optional<Error> problem = check_version(parsed->resource_version))
     return on_failed_stream(*problem, context);
-  }
   strip_metadata(*parsed->object, settings_);
   resource_version_ = parsed->resource_version;
   stream_had_event_ = true;
-  expired_once_ = false;
-  broken_once_ = false;
+  had_expired_version_ = false;
+  had_server_failure_ = false;
   backoff_.reset();
-  Step step = list_next_ ? send_list() : Step{KeepReading{}, {}};
+  Step step = must_list_ ? start_list() : Step{KeepReading{}, {}};
   step.deltas.push_back(view_event_of(std::move(*parsed)));
   return step;
 }
 
 WatchMachine::Step WatchMachine::on(const StreamEnded& event, const Context& context) {
   if (state_ != State::watching) return on_unexpected("the end of a stream", context);
-  const bool lasted = stream_opened_ && context.now - *stream_opened_ >= healthy_stream_age;
-  if (lasted) on_healthy_stream();
+  const bool was_healthy = stream_opened_at_ && context.now - *stream_opened_at_ >= healthy_stream_age;
+  if (was_healthy) on_healthy_stream();
   // Load balancers cut quiet streams, and servers are replaced. Report a failure only if the next stream cannot open.
   const bool was_cut = event.error && is_retryable(event.error->code);
-  if (lasted && was_cut) return list_or_watch();
+  if (was_healthy && was_cut) return list_or_watch();
   if (event.error) {
-    if (settings_.lists_after_outage && !stream_opened_) list_next_ = true;
+    if (settings_.lists_after_outage && !stream_opened_at_) must_list_ = true;  // the server was unreachable
     return on_failed_stream(prefixed(describe("watch") + ": ", *event.error), context);
   }
-  if (list_next_ || lasted || stream_had_event_) return list_or_watch();
+  // A normal end. Back off only after a short, empty stream that relist() did not end, to avoid a busy loop.
+  if (must_list_ || was_healthy || stream_had_event_) return list_or_watch();
   return on_failed_stream({Errc::unavailable, describe("watch") + ": the server ended the stream at once"}, context);
 }
 
@@ -202,15 +200,15 @@ WatchMachine::Step WatchMachine::on(const WaitOver&, const Context& context) {
 }
 
 WatchMachine::Step WatchMachine::list_or_watch() {
-  return list_next_ ? send_list() : open_watch();
+  return must_list_ ? start_list() : open_watch();
 }
 
 void WatchMachine::on_healthy_stream() {
   backoff_.reset();
-  expired_once_ = false;
+  had_expired_version_ = false;
 }
 
-WatchMachine::Step WatchMachine::send_list() {
+WatchMachine::Step WatchMachine::start_list() {
   list_ = list_.again();
   return first_page();
 }
@@ -218,9 +216,9 @@ WatchMachine::Step WatchMachine::send_list() {
 /// Requests the first page, and drops the pages that came before.
 WatchMachine::Step WatchMachine::first_page() {
   buffer_.clear();
-  begun_ = false;
+  begin_delivered_ = false;
   relist_requested_ = false;
-  list_next_ = true;
+  must_list_ = true;
   return next_page();
 }
 
@@ -241,7 +239,7 @@ WatchMachine::Step WatchMachine::next_page() {
 WatchMachine::Step WatchMachine::open_watch() {
   state_ = State::watching;
   stream_had_event_ = false;
-  stream_opened_.reset();
+  stream_opened_at_.reset();
   WatchOptions options;
   options.field_selector = settings_.field_selector;
   options.label_selector = settings_.label_selector;
@@ -255,9 +253,8 @@ WatchMachine::Step WatchMachine::open_watch() {
 std::optional<Error> WatchMachine::buffer_page(nlohmann::json& page) {
   if (version_of(page).empty()) return violation(describe("list") + ": the answer has no resourceVersion");
   const auto items = page.find("items");
-  if (items == page.end() || !(items->is_array() || items->is_null())) {
+  if (items == page.end() || !(items->is_array() || items->is_null()))
     return violation(describe("list") + ": the answer has no items");
-  }
   for (nlohmann::json& item : *items) {
     if (!item.is_object()) return violation(describe("list") + ": an item of the answer is not an object");
     buffer_object(item);
@@ -273,8 +270,8 @@ void WatchMachine::buffer_object(nlohmann::json& object) {
 
 std::vector<ViewEvent> WatchMachine::flush_buffer() {
   std::vector<ViewEvent> deltas;
-  deltas.reserve(buffer_.size() + 2);
-  if (!std::exchange(begun_, true)) deltas.push_back(view_event(ViewEvent::Kind::begin, nullptr, {}));
+  deltas.reserve(buffer_.size() + 2);  // with `begin` and `synced`
+  if (!std::exchange(begin_delivered_, true)) deltas.push_back(view_event(ViewEvent::Kind::begin, nullptr, {}));
   for (ViewEvent& delta : buffer_) deltas.push_back(std::move(delta));
   buffer_.clear();
   return deltas;
@@ -284,8 +281,8 @@ std::vector<ViewEvent> WatchMachine::finish_list() {
   std::vector<ViewEvent> deltas = flush_buffer();
   deltas.push_back(view_event(ViewEvent::Kind::synced, nullptr, list_.version()));
   resource_version_ = list_.version();
-  list_next_ = false;
-  failed_ = false;
+  must_list_ = false;
+  failure_reported_ = false;
   return deltas;
 }
 
@@ -306,21 +303,22 @@ std::optional<Error> WatchMachine::check_version(const std::string& version) con
 }
 
 WatchMachine::Step WatchMachine::on_failed_list(const Error& error, const Context& context) {
-  list_next_ = true;
+  must_list_ = true;
   if (list_.restart_after(error)) return first_page();
   const bool may_get = settings_.poll_every > Duration{0} && !settings_.object_name.empty();
-  if (error.code == Errc::forbidden && may_get) return poll_by(ReadMode::get, error);
-  if (error.code == Errc::expired && !std::exchange(expired_once_, true)) return send_list();
+  if (error.code == Errc::forbidden && may_get) return fall_back_to_polling(ReadMode::get, error);
+  if (error.code == Errc::expired && !std::exchange(had_expired_version_, true)) return start_list();
   return back_off(error, context);
 }
 
 WatchMachine::Step WatchMachine::on_failed_stream(const Error& error, const Context& context) {
-  if (error.code == Errc::forbidden && settings_.poll_every > Duration{0}) return poll_by(ReadMode::list, error);
-  // Events may be missed until the server allows the watch again, so a list comes first.
-  const bool lists = error.code == Errc::forbidden || error.code == Errc::expired ||
-                     error.code == Errc::protocol_violation || error.code == Errc::not_installed;
-  list_next_ = list_next_ || lists;
-  if (error.code == Errc::expired && !std::exchange(expired_once_, true)) return send_list();
+  if (error.code == Errc::forbidden && settings_.poll_every > Duration{0})
+    return fall_back_to_polling(ReadMode::list, error);
+  // After these errors, a watch from resource_version_ would fail again or could miss events.
+  const bool cannot_resume = error.code == Errc::forbidden || error.code == Errc::expired ||
+                             error.code == Errc::protocol_violation || error.code == Errc::not_installed;
+  must_list_ = must_list_ || cannot_resume;
+  if (error.code == Errc::expired && !std::exchange(had_expired_version_, true)) return start_list();
   return back_off(error, context);
 }
 
@@ -332,13 +330,13 @@ WatchMachine::Step WatchMachine::back_off(const Error& error, const Context& con
   failed.message = error.detail;
   failed.code = error.code;
   failed.cause = error.cause;
-  failed_ = true;
+  failure_reported_ = true;
   return {Wait{backoff_.next(context.jitter, requested_pause(error.retry_after_s))}, {std::move(failed)}};
 }
 
 /// Handles an event that the driver must not send in this state. Watch events may have been missed, so a list follows.
 WatchMachine::Step WatchMachine::on_unexpected(std::string_view event, const Context& context) {
-  list_next_ = true;
+  must_list_ = true;
   return back_off(violation(describe("watch") + ": " + std::string(event) + " came out of turn"), context);
 }
 

@@ -32,7 +32,7 @@ struct WatchSettings {
   Duration idle_timeout = std::chrono::seconds{90};  // maximum silence of a stream; bookmarks come about every minute
   Duration retry_first = std::chrono::milliseconds{100};
   Duration retry_max = std::chrono::seconds{30};
-  bool whole_metadata = false;  // with metadata_only: objects have all of their metadata
+  bool whole_metadata = false;  // with metadata_only: keep all of the metadata after all
   /// If the server forbids the watch, poll with a list at this interval instead. 0: a forbidden watch is a failure.
   Duration poll_every{0};
   /// With poll_every: the one object that the field selector names. If the server forbids the list, a GET reads it.
@@ -85,7 +85,7 @@ class WatchMachine {
 
   struct Step {
     Action action;
-    std::vector<ViewEvent> deltas;  // the consumer gets them, in this order, before the action
+    std::vector<ViewEvent> deltas;  // for the consumer, which caches the objects; deliver them before the action
   };
 
   enum class State {
@@ -127,11 +127,11 @@ class WatchMachine {
   Step on(const IdleTimeout& event, const Context& context);
   Step on(const WaitOver& event, const Context& context);
 
-  Step on_object(Result<nlohmann::json> object, const Context& context);
-  Step poll_by(ReadMode mode, const Error& refusal);
+  Step on_get_response(Result<nlohmann::json> object, const Context& context);
+  Step fall_back_to_polling(ReadMode mode, const Error& refusal);
   Step after_list();
   void buffer_object(nlohmann::json& object);
-  Step send_list();
+  Step start_list();
   Step first_page();
   Step next_page();
   Step open_watch();
@@ -151,18 +151,18 @@ class WatchMachine {
   Backoff backoff_;
   State state_ = State::start;
   ReadMode mode_ = ReadMode::watch;
-  std::string why_polling_;        // message of the 403 that changed `mode_`
-  bool list_next_ = true;          // the next request is a list; otherwise a watch from resource_version_
-  bool relist_requested_ = false;  // relist() was called since the last list was sent
-  bool expired_once_ = false;      // a 410 came since the last valid event; a second one causes a back-off
-  bool broken_once_ = false;       // the server failed since the last valid event; a second failure causes a list
+  std::string why_polling_;           // message of the 403 that changed `mode_`
+  bool must_list_ = true;             // the next request is a list, not a watch from resource_version_
+  bool relist_requested_ = false;     // relist() was called since the last list was sent
+  bool had_expired_version_ = false;  // since the last valid event; a first 410 lists at once, a second backs off
+  bool had_server_failure_ = false;   // since the last valid event; a first one resumes the watch, a second lists
   bool stream_had_event_ = false;
-  bool failed_ = false;  // the consumer got `failed`, and has not heard of a recovery yet
-  std::optional<MonoTime> stream_opened_;
+  bool failure_reported_ = false;             // the consumer got `failed`, and no recovery yet
+  std::optional<MonoTime> stream_opened_at_;  // absent until the server has accepted the watch request
   std::string resource_version_;
   // Objects of the list in progress. The consumer gets them with the last page, or page by page (by_page).
   std::vector<ViewEvent> buffer_;
-  bool begun_ = false;  // the consumer got the `begin` of this list
+  bool begin_delivered_ = false;  // the consumer got the `begin` of the list in progress
   PagedList list_;
 };
 
