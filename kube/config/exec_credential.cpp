@@ -9,8 +9,6 @@
 
 #include <algorithm>
 #include <fmt/format.h>
-#include <string>
-#include <string_view>
 #include <utility>
 
 namespace konductor::kube {
@@ -29,39 +27,35 @@ std::string with_hint(std::string sentence, const ExecPlugin& plugin) {
   return hint.empty() ? sentence : std::move(sentence) + "; " + hint;
 }
 
-/// Parses JSON or YAML, like kubectl. Returns null for any other text.
-nlohmann::json read(const std::string& output) {
+/// Like kubectl, accepts both. Returns null for any other text.
+nlohmann::json parse_json_or_yaml(const std::string& output) {
   auto document = nlohmann::json::parse(output, nullptr, false);
   if (!document.is_discarded()) return document;
   const auto text = yaml_to_json_text(output);
   return text ? nlohmann::json::parse(*text, nullptr, false) : nlohmann::json();
 }
 
-Result<ExecCredential> parse(const std::string& output, const ExecPlugin& plugin) {
+Result<ExecCredential> parse_credential(const std::string& output, const ExecPlugin& plugin) {
   // The output may contain a part of a secret, so no message quotes it.
-  const auto document = read(output);
+  const auto document = parse_json_or_yaml(output);
   const std::string& kind = text_at(document, "kind");
   const std::string& version = text_at(document, "apiVersion");
   // Like kubectl, accept output without a kind, but not without an apiVersion.
-  if (kind != "ExecCredential" && (!kind.empty() || version.empty())) {
+  if (kind != "ExecCredential" && (!kind.empty() || version.empty()))
     return plugin_error(plugin, fmt::format("printed {} bytes that are not an ExecCredential", output.size()));
-  }
   if (version != plugin.api_version) {
     return plugin_error(plugin, "answered in " + kube::quoted(version) + ", and its apiVersion in the kubeconfig is " +
                                     kube::quoted(plugin.api_version));
   }
   ExecCredential credential{text_at(document, "status.token"), text_at(document, "status.clientCertificateData"),
                             text_at(document, "status.clientKeyData"), std::nullopt};
-  if (credential.certificate.empty() != credential.key.empty()) {
+  if (credential.certificate.empty() != credential.key.empty())
     return plugin_error(plugin, "gave only one of clientCertificateData and clientKeyData");
-  }
-  if (credential.token.empty() && credential.key.empty()) {
+  if (credential.token.empty() && credential.key.empty())
     return plugin_error(plugin, "gave neither a token nor a client certificate");
-  }
   // The token becomes part of an HTTP header.
-  if (!std::ranges::all_of(credential.token, is_visible_ascii)) {
+  if (!std::ranges::all_of(credential.token, is_visible_ascii))
     return plugin_error(plugin, "gave a token with white space or control characters");
-  }
   const std::string& expiry = text_at(document, "status.expirationTimestamp");
   if (expiry.empty()) return credential;
   const auto time = parse_rfc3339(expiry);
@@ -98,7 +92,7 @@ std::string exec_info(const ExecPlugin& plugin, const ExecCluster& cluster, bool
 
 Result<ExecCredential> parse_exec_result(const ExecRun& run, const ExecPlugin& plugin) {
   if (run.out_too_long) return plugin_error(plugin, "printed too much output for an ExecCredential");
-  if (run.signal == 0 && run.exit_code == 0) return parse(run.out, plugin);
+  if (run.signal == 0 && run.exit_code == 0) return parse_credential(run.out, plugin);
   const std::string stderr_text = one_line(run.err, max_stderr_bytes);
   std::string sentence = name_of(plugin) + " failed with ";
   sentence += run.signal != 0 ? "signal " + std::to_string(run.signal) : "exit code " + std::to_string(run.exit_code);

@@ -8,7 +8,7 @@
 
 namespace konductor::kube {
 
-/// The identity in the JWT claims of a service account token.
+/// The identity in a service account token. "Claims" here are the fields of a JWT, not Konductor's claims.
 struct BoundToken {
   std::string ns;
   std::string service_account;

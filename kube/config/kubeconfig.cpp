@@ -1,3 +1,4 @@
+// Parses and merges kubeconfig files. resolve() is in kubeconfig_resolve.cpp.
 #include "kube/config/kubeconfig.hpp"
 
 #include "kube/config/yaml_json.hpp"
@@ -7,10 +8,7 @@
 
 #include <cstddef>
 #include <exception>
-#include <string>
-#include <string_view>
 #include <utility>
-#include <vector>
 
 namespace konductor::kube {
 namespace {
@@ -50,9 +48,8 @@ bool flag_at(const YAML::Node& map, const std::string& key) {
   const YAML::Node value = map[key];
   if (!is_set(value)) return false;
   bool flag = false;
-  if (!value.IsScalar() || !YAML::convert<bool>::decode(value, flag)) {
+  if (!value.IsScalar() || !YAML::convert<bool>::decode(value, flag))
     throw ParseError{value.Mark(), key + " must be true or false"};
-  }
   return flag;
 }
 
@@ -85,8 +82,7 @@ YAML::Node list_at(const YAML::Node& map, const std::string& key) {
   return is_set(value) ? value : YAML::Node(YAML::NodeType::Sequence);
 }
 
-/// Returns the cluster's extension "client.authentication.k8s.io/exec" as JSON text, which exec plugins get. Empty if
-/// there is none.
+/// Returns the cluster's extension for exec plugins as JSON text, or an empty string.
 std::string read_exec_config(const YAML::Node& cluster) {
   for (const YAML::Node& extension : list_at(cluster, "extensions")) {
     if (!extension.IsMap() || string_at(extension, "name") != "client.authentication.k8s.io/exec") continue;
@@ -117,9 +113,8 @@ std::vector<std::string> read_env(const YAML::Node& list) {
   for (const YAML::Node& variable : list) {
     expect_map(variable, "an entry of env");
     const std::string name = string_at(variable, "name");
-    if (name.empty() || name.find('=') != std::string::npos) {
+    if (name.empty() || name.find('=') != std::string::npos)
       throw ParseError{variable.Mark(), "an entry of env has no name, or one with a '='"};
-    }
     env.push_back(name + "=" + string_at(variable, "value"));
   }
   return env;
@@ -129,12 +124,12 @@ std::vector<std::string> read_env(const YAML::Node& list) {
 /// have old users that are never selected.
 std::string why_unusable(const ExecPlugin& plugin, const std::string& mode) {
   if (plugin.command.empty()) return "exec has no command";
-  const bool stable = plugin.api_version == "client.authentication.k8s.io/v1";
-  if (!stable && plugin.api_version != "client.authentication.k8s.io/v1beta1") {
+  const bool is_v1 = plugin.api_version == "client.authentication.k8s.io/v1";
+  if (!is_v1 && plugin.api_version != "client.authentication.k8s.io/v1beta1") {
     return "exec has the apiVersion " + kube::quoted(plugin.api_version) +
            "; known are client.authentication.k8s.io/v1 and client.authentication.k8s.io/v1beta1";
   }
-  if (mode.empty()) return stable ? "exec has no interactiveMode: Never, IfAvailable or Always" : "";
+  if (mode.empty()) return is_v1 ? "exec has no interactiveMode: Never, IfAvailable or Always" : "";
   const bool known = mode == "Never" || mode == "IfAvailable" || mode == "Always";
   return known ? ""
                : "exec has the interactiveMode " + kube::quoted(mode) + "; known are Never, IfAvailable and Always";
@@ -193,8 +188,9 @@ KubeconfigFile::ByName<T> read_entries(const YAML::Node& root, const std::string
     if (name.empty()) throw ParseError{element.Mark(), "an entry of " + singular + "s has no name"};
     const YAML::Node body = element[singular];
     if (is_set(body)) expect_map(body, singular + " of " + kube::quoted(name));
-    const bool fresh = entries.emplace(name, is_set(body) ? read(body, paths) : T{}).second;
-    if (!fresh) throw ParseError{element.Mark(), "two " + singular + "s have the same name, " + kube::quoted(name)};
+    const bool is_new_name = entries.emplace(name, is_set(body) ? read(body, paths) : T{}).second;
+    if (!is_new_name)
+      throw ParseError{element.Mark(), "two " + singular + "s have the same name, " + kube::quoted(name)};
   }
   return entries;
 }
@@ -207,9 +203,8 @@ KubeconfigFile read_file(std::string_view text, std::string_view path) {
   if (!is_set(root)) return file;
   expect_map(root, "a kubeconfig");
   const std::string kind = string_at(root, "kind");
-  if (!kind.empty() && kind != "Config") {
+  if (!kind.empty() && kind != "Config")
     throw ParseError{root["kind"].Mark(), "this is of kind " + kube::quoted(kind) + ", a kubeconfig is of kind Config"};
-  }
   const PathResolver paths(path);
   file.current_context = string_at(root, "current-context");
   file.clusters = read_entries(root, "cluster", paths, read_cluster);

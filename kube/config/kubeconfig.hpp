@@ -14,8 +14,7 @@
 
 namespace konductor::kube {
 
-/// A kubeconfig file, or several merged ones. File names in it are already resolved against the directory of their
-/// file.
+/// A kubeconfig file, or several merged ones. Relative file names are already resolved against the file's directory.
 struct KubeconfigFile {
   struct Cluster {
     std::string server;
@@ -82,8 +81,7 @@ struct ClusterAccess {
   std::string warning;  // about the configuration, for the user; empty: none
 };
 
-/// `path` is for messages, and relative file names start from its directory. An error is Errc::bad_config, with line
-/// and column.
+/// `path` is for messages, and is the base of relative file names. An error is Errc::bad_config, with line and column.
 Result<KubeconfigFile> parse_kubeconfig(std::string_view text, std::string_view path);
 
 /// Merges files like kubectl. A cluster, user or context comes as a whole from the first file that has it. The

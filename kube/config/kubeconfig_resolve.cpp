@@ -1,3 +1,4 @@
+// Implements resolve() of kubeconfig.hpp: picks a context, checks its cluster and user, and makes a ClusterAccess.
 #include "kube/config/kubeconfig.hpp"
 #include "kube/values/base64.hpp"
 #include "kube/values/text.hpp"
@@ -15,6 +16,7 @@ Error bad_config(std::string_view what, const std::string& why) {
   return {Errc::bad_config, std::string(what) + ": " + why};
 }
 
+/// Lists the names for an error message, up to about 500 bytes: "it has a, b".
 template <class T>
 std::string names_in(const KubeconfigFile::ByName<T>& entries) {
   std::string names;
@@ -55,9 +57,8 @@ std::string why_unusable(const KubeconfigFile::User& user) {
 /// Copies a cluster's settings into `access`. `what` names the kubeconfig entry in errors, as in apply_user().
 Result<void> apply_cluster(const KubeconfigFile::Cluster& cluster, const std::string& what, ClusterAccess& access) {
   if (cluster.server.empty()) return bad_config(what, "it has no server");
-  if (cluster.insecure_skip_tls_verify && (!cluster.ca_data.empty() || !cluster.ca_file.empty())) {
+  if (cluster.insecure_skip_tls_verify && (!cluster.ca_data.empty() || !cluster.ca_file.empty()))
     return bad_config(what, "insecure-skip-tls-verify and a certificate-authority exclude each other");
-  }
   Result<ServerUrl> server = parse_server_url(cluster.server, what);
   if (!server) return server.error();
   Result<PemSource> ca = pem_source(cluster.ca_data, cluster.ca_file, what + ": certificate-authority");
@@ -108,15 +109,13 @@ Result<ClusterAccess> resolve(const KubeconfigFile& file, std::string_view conte
                                   "), for example with kubectl config use-context NAME");
   }
   const auto found = file.contexts.find(wanted);
-  if (found == file.contexts.end()) {
+  if (found == file.contexts.end())
     return bad_config(prefix, "no context " + kube::quoted(wanted) + "; " + names_in(file.contexts));
-  }
   const std::string needed_by = ", which context " + kube::quoted(wanted) + " names; ";
   const KubeconfigFile::Context& chosen = found->second;
   const auto cluster = file.clusters.find(chosen.cluster);
-  if (cluster == file.clusters.end()) {
+  if (cluster == file.clusters.end())
     return bad_config(prefix, "no cluster " + kube::quoted(chosen.cluster) + needed_by + names_in(file.clusters));
-  }
   ClusterAccess access;
   if (!chosen.ns.empty()) access.ns = chosen.ns;
   const std::string of_cluster = "kubeconfig " + cluster->second.from + ": cluster " + kube::quoted(chosen.cluster);
@@ -125,9 +124,8 @@ Result<ClusterAccess> resolve(const KubeconfigFile& file, std::string_view conte
   // Like kubectl, treat a context without a user as anonymous.
   if (chosen.user.empty()) return access;
   const auto user = file.users.find(chosen.user);
-  if (user == file.users.end()) {
+  if (user == file.users.end())
     return bad_config(prefix, "no user " + kube::quoted(chosen.user) + needed_by + names_in(file.users));
-  }
   // Like kubectl, send no credentials over http://, because everybody on the way could read them.
   access.withheld = !access.server.tls;
   if (access.withheld) return access;

@@ -20,7 +20,7 @@ Result<Allowlist> allowlist_of(const nlohmann::json* policy, const nlohmann::jso
   if (type != "Allowlist") {
     if (entries != nullptr)
       return Error{Errc::bad_config, "credentialPluginAllowlist needs credentialPluginPolicy: Allowlist"};
-    return type == "DenyAll" ? Allowlist(std::in_place) : Allowlist();
+    return type == "DenyAll" ? Allowlist(std::in_place) : Allowlist();  // an empty list, or no restriction
   }
   if (entries == nullptr || !entries->is_array() || entries->empty())
     return Error{Errc::bad_config, "credentialPluginAllowlist must be a list with at least one entry"};

@@ -34,9 +34,9 @@ bool looks_like_content(std::string_view path) {
   // Lines, YAML, JSON, PEM, and the base64 of "-----BEGIN" and of "apiVersion".
   constexpr std::array<std::string_view, 6> markers{"\n", ": ", "\":", "-----BEGIN", "LS0tLS1CRUdJT", "YXBpVmVyc2lvb"};
   const auto is_in_path = [path](std::string_view marker) { return path.find(marker) != std::string_view::npos; };
-  constexpr std::size_t min_base64_length = 200;  // slashes count, so this must be longer than paths are
-  return std::ranges::any_of(markers, is_in_path) || file_name_in(path).starts_with("eyJ") ||
-         has_random_run(path, base64_alphabet, min_base64_length);
+  const bool is_jwt = file_name_in(path).starts_with("eyJ");  // the base64 of {"
+  constexpr std::size_t min_base64_length = 200;              // slashes count, so this must be longer than paths are
+  return std::ranges::any_of(markers, is_in_path) || is_jwt || has_random_run(path, base64_alphabet, min_base64_length);
 }
 
 bool looks_like_token(std::string_view path) {

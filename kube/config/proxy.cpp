@@ -7,7 +7,6 @@
 #include <array>
 #include <charconv>
 #include <cstddef>
-#include <string>
 #include <system_error>
 #include <utility>
 
@@ -31,10 +30,10 @@ std::optional<Address> parse_address(const std::string& text) {
   // The IPv4-mapped address ::ffff:10.0.0.1 is 10.0.0.1.
   constexpr std::array<unsigned char, 12> mapped{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff};
   if (!std::equal(mapped.begin(), mapped.end(), address.bytes.begin())) return address;
-  Address four;
-  four.size = 4;
-  std::copy(address.bytes.begin() + 12, address.bytes.end(), four.bytes.begin());
-  return four;
+  Address ipv4;
+  ipv4.size = 4;
+  std::copy(address.bytes.begin() + 12, address.bytes.end(), ipv4.bytes.begin());
+  return ipv4;
 }
 
 bool is_loopback(const Address& address) {
@@ -77,12 +76,13 @@ struct Target {
 /// Splits "name:80" and "[::1]:80" into host and port, but not "::1". The port is 0 if there is none. It is absent if
 /// it is malformed, and the entry then matches nothing.
 std::pair<std::string, std::optional<std::uint16_t>> split_port(const std::string& entry) {
-  const bool literal = entry.starts_with('[');
-  const std::size_t colon = literal ? entry.find("]:") + 1 : entry.find(':');
+  const bool has_brackets = entry.starts_with('[');
+  const std::size_t colon = has_brackets ? entry.find("]:") + 1 : entry.find(':');  // npos + 1 is 0
+  // Without brackets, a second colon means an IPv6 address.
   const bool has_port =
-      literal ? colon != 0 : colon != std::string::npos && entry.find(':', colon + 1) == std::string::npos;
+      has_brackets ? colon != 0 : colon != std::string::npos && entry.find(':', colon + 1) == std::string::npos;
   if (!has_port) return {entry, std::uint16_t{0}};
-  const std::string host = literal ? entry.substr(1, colon - 2) : entry.substr(0, colon);
+  const std::string host = has_brackets ? entry.substr(1, colon - 2) : entry.substr(0, colon);
   const std::string_view port = std::string_view(entry).substr(colon + 1);
   if (port.empty()) return {host, std::uint16_t{0}};
   return {host, parse_number<std::uint16_t>(port)};
@@ -132,8 +132,8 @@ bool take_credentials(std::string_view text, Proxy& proxy) {
 struct Scheme {
   std::string_view prefix;
   Proxy::Kind kind;
-  std::uint16_t port;
-  std::string_view shown;
+  std::uint16_t port;      // the default
+  std::string_view shown;  // the prefix in messages
 };
 constexpr std::array<Scheme, 4> schemes{{{"http://", Proxy::Kind::http, 80, "http://"},
                                          {"https://", Proxy::Kind::https, 443, "https://"},
@@ -153,7 +153,7 @@ Result<Proxy> parse_proxy_url(std::string_view url, const std::string& given_by)
       return bad_url("a proxy of the scheme " + kube::quoted(url.substr(0, end)) +
                      "; known are http, https and socks5");
     }
-    scheme = schemes.begin();
+    scheme = schemes.begin();  // no scheme means http
   } else {
     url.remove_prefix(scheme->prefix.size());
   }
@@ -168,9 +168,8 @@ Result<Proxy> parse_proxy_url(std::string_view url, const std::string& given_by)
     url.remove_prefix(at + 1);
   }
   auto authority = parse_host_port(url, scheme->port);
-  if (!authority || authority->port == 0) {
+  if (!authority || authority->port == 0)
     return bad_url("it is not of the form [http://|https://|socks5://][USER:PASSWORD@]HOST[:PORT]");
-  }
   proxy.host = std::move(authority->host);
   proxy.port = authority->port;
   proxy.origin = std::string(scheme->shown) + with_brackets(proxy.host) + ":" + std::to_string(proxy.port);

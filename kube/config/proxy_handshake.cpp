@@ -9,7 +9,6 @@
 #include <charconv>
 #include <cstddef>
 #include <optional>
-#include <string>
 #include <system_error>
 #include <utility>
 
@@ -19,7 +18,14 @@ namespace {
 constexpr std::size_t max_head = std::size_t{16} << 10U;
 constexpr std::size_t max_error_page_bytes = 2048;
 
+constexpr std::size_t status_begin = 9;  // position of the three digits in "HTTP/1.1 200 OK"
+constexpr std::size_t status_end = 12;
+
 constexpr char socks_version = 5;
+constexpr char password_auth_version = 1;
+constexpr char connect_command = 1;
+constexpr char not_allowed_by_rules = 2;  // a status of the reply
+// Methods of authentication.
 constexpr char no_authentication = 0;
 constexpr char by_password = 2;
 constexpr char no_acceptable_method = static_cast<char>(0xff);
@@ -30,10 +36,10 @@ Error protocol_error(const std::string& why) {
 
 /// Returns the status of an HTTP/1.x status line, or nothing if the text is not one.
 std::optional<int> status_of(std::string_view head) {
-  if (!head.starts_with("HTTP/1.") || head.size() < 12 || head[8] != ' ') return std::nullopt;
+  if (!head.starts_with("HTTP/1.") || head.size() < status_end || head[status_begin - 1] != ' ') return std::nullopt;
   int status = 0;
-  const auto [end, problem] = std::from_chars(head.data() + 9, head.data() + 12, status);
-  if (problem != std::errc{} || end != head.data() + 12 || status < 100) return std::nullopt;
+  const auto [end, problem] = std::from_chars(head.data() + status_begin, head.data() + status_end, status);
+  if (problem != std::errc{} || end != head.data() + status_end || status < 100) return std::nullopt;
   return status;
 }
 
@@ -56,7 +62,7 @@ std::size_t page_size(std::string_view head) {
 
 /// Joins the status line and the error page: "403 Filtered: not on the list".
 std::string refusal_message(std::string_view head, std::string_view page) {
-  std::string reason = one_line(head.substr(9, head.find("\r\n") - 9), 200);
+  std::string reason = one_line(head.substr(status_begin, head.find("\r\n") - status_begin), 200);
   const std::string more = one_line(page.substr(0, max_error_page_bytes), 300);
   return more.empty() ? reason : reason + ": " + more;
 }
@@ -75,7 +81,7 @@ std::string_view socks_error_message(char reply) {
   }
 }
 
-/// Encodes address type and address for SOCKS. A name stays a name, because the proxy resolves it.
+/// Encodes a SOCKS address: its type (1: IPv4, 4: IPv6, 3: a name, which the proxy resolves), then its bytes.
 std::string socks_address(const std::string& host) {
   std::array<char, 16> raw{};
   if (inet_pton(AF_INET, host.c_str(), raw.data()) == 1) return std::string(1, '\1') + std::string(raw.data(), 4);
@@ -88,10 +94,10 @@ std::string socks_address(const std::string& host) {
 /// address is unknown.
 std::optional<std::size_t> reply_size(std::string_view reply) {
   if (reply.size() < 5) return std::nullopt;
-  switch (reply[3]) {
-    case 1: return 10;
-    case 3: return std::size_t{7} + static_cast<unsigned char>(reply[4]);
-    case 4: return 22;
+  switch (reply[3]) {   // the address type; the reply has 4 bytes, the address, and 2 bytes of a port
+    case 1: return 10;  // IPv4
+    case 3: return std::size_t{7} + static_cast<unsigned char>(reply[4]);  // a name after its length
+    case 4: return 22;                                                     // IPv6
     default: return 0;
   }
 }
@@ -104,10 +110,10 @@ std::string proxy_authorization(const Proxy& proxy) {
 }
 
 Error proxy_wants_credentials(const Proxy& proxy, std::string_view reason) {
-  const bool has = !proxy.user.empty() || !proxy.password.empty();
+  const bool was_given = !proxy.user.empty() || !proxy.password.empty();
   return {Errc::bad_config,
           std::string(reason) +
-              (has ? "; check the user and password in " : "; put USER:PASSWORD@ before the host in ") +
+              (was_given ? "; check the user and password in " : "; put USER:PASSWORD@ before the host in ") +
               proxy.given_by};
 }
 
@@ -119,7 +125,7 @@ ProxyHandshake::ProxyHandshake(Proxy proxy, std::string host, std::uint16_t port
       state_(proxy_.kind == Proxy::Kind::socks5 ? State::socks_method : State::http_response) {}
 
 std::string ProxyHandshake::start() const {
-  if (state_ == State::socks_method) {
+  if (state_ == State::socks_method) {  // the version, the number of methods, and the methods
     return has_credentials() ? std::string{socks_version, 2, no_authentication, by_password}
                              : std::string{socks_version, 1, no_authentication};
   }
@@ -133,11 +139,11 @@ std::string ProxyHandshake::start() const {
 
 Result<ProxyHandshake::Step> ProxyHandshake::feed(std::string_view bytes) {
   unread_.append(bytes);
-  return state_ == State::http_response ? feed_http(false) : feed_socks();
+  return state_ == State::http_response ? feed_http(/*ended=*/false) : feed_socks();
 }
 
 Result<ProxyHandshake::Step> ProxyHandshake::end() {
-  if (state_ == State::http_response && unread_.find("\r\n\r\n") != std::string::npos) return feed_http(true);
+  if (state_ == State::http_response && unread_.find("\r\n\r\n") != std::string::npos) return feed_http(/*ended=*/true);
   return Error{Errc::unavailable, "it closed the connection without an answer"};
 }
 
@@ -151,12 +157,11 @@ Error ProxyHandshake::refused(int status, std::string_view reason) const {
 
 Result<ProxyHandshake::Step> ProxyHandshake::feed_http(bool ended) {
   const std::string_view all = unread_;
-  const bool http = all.substr(0, 7) == std::string_view("HTTP/1.").substr(0, all.size());
+  const bool may_be_http = all.substr(0, 7) == std::string_view("HTTP/1.").substr(0, all.size());  // also a part of it
   const std::size_t head_end = all.find("\r\n\r\n");
-  if (!http || (head_end == std::string_view::npos && all.size() > max_head)) {
+  if (!may_be_http || (head_end == std::string_view::npos && all.size() > max_head))
     return protocol_error("its answer is not HTTP: " + kube::quoted(all));
-  }
-  if (head_end == std::string_view::npos) return Step();
+  if (head_end == std::string_view::npos) return Step();  // an empty Step asks for more bytes
   const std::string_view head = all.substr(0, head_end);
   const std::string_view page = all.substr(head_end + 4);
   const auto status = status_of(head);
@@ -164,7 +169,7 @@ Result<ProxyHandshake::Step> ProxyHandshake::feed_http(bool ended) {
   if (*status >= 200 && *status <= 299) {
     // The server sends nothing before the client does.
     if (!page.empty()) return protocol_error("it sent more than its answer");
-    return Step{{}, true};
+    return Step{{}, /*done=*/true};
   }
   if (!ended && page.size() < page_size(head)) return Step();
   return refused(*status, refusal_message(head, page));
@@ -172,24 +177,23 @@ Result<ProxyHandshake::Step> ProxyHandshake::feed_http(bool ended) {
 
 Result<ProxyHandshake::Step> ProxyHandshake::feed_socks() {
   const auto port = static_cast<unsigned>(port_);
-  const std::string connect = std::string{socks_version, 1, 0} + socks_address(host_) + static_cast<char>(port >> 8U) +
-                              static_cast<char>(port & 0xffU);
-  if (!unread_.empty() && unread_[0] != (state_ == State::socks_auth ? 1 : socks_version)) {
+  const std::string connect = std::string{socks_version, connect_command, /*reserved=*/0} + socks_address(host_) +
+                              static_cast<char>(port >> 8U) + static_cast<char>(port & 0xffU);
+  if (!unread_.empty() && unread_[0] != (state_ == State::socks_auth ? password_auth_version : socks_version))
     return protocol_error("its answer is not SOCKS 5: " + kube::quoted(unread_));
-  }
   if (unread_.size() < 2) return Step();
   const char code_byte = unread_[1];  // the chosen method, or a status where 0 is success
   if (state_ == State::socks_method) {
     unread_.erase(0, 2);
     if (code_byte == no_authentication) {
       state_ = State::socks_reply;
-      return Step{connect, false};
+      return Step{connect, /*done=*/false};
     }
     if (code_byte == by_password && has_credentials()) {
       state_ = State::socks_auth;
-      return Step{std::string{1, static_cast<char>(proxy_.user.size())} + proxy_.user +
+      return Step{std::string{password_auth_version, static_cast<char>(proxy_.user.size())} + proxy_.user +
                       static_cast<char>(proxy_.password.size()) + proxy_.password,
-                  false};
+                  /*done=*/false};
     }
     if (code_byte != no_acceptable_method)
       return protocol_error("it requires an authentication method that was not offered");
@@ -199,16 +203,16 @@ Result<ProxyHandshake::Step> ProxyHandshake::feed_socks() {
     unread_.erase(0, 2);
     if (code_byte != 0) return proxy_wants_credentials(proxy_, "it refused the user and password");
     state_ = State::socks_reply;
-    return Step{connect, false};
+    return Step{connect, /*done=*/false};
   }
   if (code_byte != 0) {
-    const Errc code = code_byte == 2 ? Errc::forbidden : Errc::unavailable;
+    const Errc code = code_byte == not_allowed_by_rules ? Errc::forbidden : Errc::unavailable;
     return Error{code, "it could not connect: " + std::string(socks_error_message(code_byte))};
   }
   const auto size = reply_size(unread_);
   if (!size || unread_.size() < *size) return Step();
   if (*size == 0 || unread_.size() > *size) return protocol_error("it sent something other than a reply of SOCKS 5");
-  return Step{{}, true};
+  return Step{{}, /*done=*/true};
 }
 
 }  // namespace konductor::kube

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <charconv>
 #include <cstddef>
-#include <string>
 #include <system_error>
 
 namespace konductor::kube {
@@ -40,17 +39,15 @@ Result<ServerUrl> parse_server_url(std::string_view url, std::string_view what) 
   Error malformed = {Errc::bad_config, prefix + " is not of the form https://HOST[:PORT][/PATH]"};
   ServerUrl server;
   server.tls = starts_with_ignoring_case(url, "https://");
-  if (!server.tls && !starts_with_ignoring_case(url, "http://")) {
+  if (!server.tls && !starts_with_ignoring_case(url, "http://"))
     return Error{Errc::bad_config, prefix + " must start with https:// or http://"};
-  }
-  url.remove_prefix(server.tls ? 8 : 7);
+  url.remove_prefix(url.find("://") + 3);
 
   const std::size_t slash = url.find('/');
   std::string_view path = slash == std::string_view::npos ? std::string_view{} : url.substr(slash);
   while (path.ends_with('/')) path.remove_suffix(1);
-  if (!std::ranges::all_of(path, is_visible_ascii) || path.find_first_of("?#") != std::string_view::npos) {
+  if (!std::ranges::all_of(path, is_visible_ascii) || path.find_first_of("?#") != std::string_view::npos)
     return malformed;
-  }
   server.base_path = path;
 
   auto authority = parse_host_port(url.substr(0, slash), default_port(server.tls));
@@ -62,17 +59,17 @@ Result<ServerUrl> parse_server_url(std::string_view url, std::string_view what) 
 }
 
 std::optional<HostPort> parse_host_port(std::string_view text, std::uint16_t default_port) {
-  const bool literal = text.starts_with('[');
-  const std::size_t host_end = literal ? text.find(']') : std::min(text.find(':'), text.size());
+  const bool has_brackets = text.starts_with('[');
+  const std::size_t host_end = has_brackets ? text.find(']') : std::min(text.find(':'), text.size());
   if (host_end == std::string_view::npos) return std::nullopt;
-  HostPort authority{std::string(literal ? text.substr(1, host_end - 1) : text.substr(0, host_end)), default_port};
+  HostPort authority{std::string(has_brackets ? text.substr(1, host_end - 1) : text.substr(0, host_end)), default_port};
   if (authority.host.empty() ||
-      !std::ranges::all_of(authority.host, literal ? is_address_character : is_host_character)) {
+      !std::ranges::all_of(authority.host, has_brackets ? is_address_character : is_host_character)) {
     return std::nullopt;
   }
-  if (literal && authority.host.find(':') == std::string::npos)
+  if (has_brackets && authority.host.find(':') == std::string::npos)
     return std::nullopt;  // only IPv6 addresses have brackets
-  text.remove_prefix(literal ? host_end + 1 : host_end);
+  text.remove_prefix(has_brackets ? host_end + 1 : host_end);
   if (text.empty()) return authority;
   if (text.front() != ':') return std::nullopt;
   authority.port = parse_port(text.substr(1));

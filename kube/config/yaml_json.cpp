@@ -7,13 +7,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <exception>
-#include <string>
 
 namespace konductor::kube {
 namespace {
 
 constexpr int max_depth = 50;  // an alias can make YAML endless
-/// Limit for the number of values plus the bytes of their texts. Without it a few nested aliases could fill the memory.
+/// Each value costs 1, and each byte of a string costs 1. Without a limit, a few nested aliases could fill the memory.
 constexpr std::size_t max_cost = 100'000;
 
 nlohmann::json scalar(const YAML::Node& node) {
