@@ -16,8 +16,9 @@ namespace konductor::kube {
 
 namespace {
 
-const std::string service_account = "/var/run/secrets/kubernetes.io/serviceaccount/";
+const std::string service_account_directory = "/var/run/secrets/kubernetes.io/serviceaccount/";
 
+/// The error for a value of `source` that is the content of a kubeconfig instead of its path.
 Error content_error(std::string_view source) {
   return {Errc::bad_config, fmt::format("{}: {}", source, content_is_no_path)};
 }
@@ -39,8 +40,8 @@ Result<KubeconfigFile> from_files(const std::vector<KubeconfigFile>& files, cons
 
 /// Reads and merges the files in `list`, the value of $KUBECONFIG.
 Result<KubeconfigFile> from_list(std::string_view list, const std::string& context, const Environment& environment) {
-  const std::string whole(list);
-  const bool is_content = looks_like_content(whole);
+  const std::string original_list(list);
+  const bool is_content = looks_like_content(original_list);
   std::vector<KubeconfigFile> files;
   while (!list.empty()) {
     const auto colon = list.find(':');
@@ -54,9 +55,9 @@ Result<KubeconfigFile> from_list(std::string_view list, const std::string& conte
       return is_content ? content_error("KUBECONFIG") : file.error();
     }
   }
-  // This is not Errc::not_found: the user means a certain cluster, so a Pod must not use its own instead.
+  // Not Errc::not_found, which would fall back to the Pod's service account: the user means a particular cluster.
   if (files.empty() && is_content) return content_error("KUBECONFIG");
-  if (files.empty()) return Error{Errc::not_found, "KUBECONFIG=" + whole + ": no such file"};
+  if (files.empty()) return Error{Errc::not_found, "KUBECONFIG=" + original_list + ": no such file"};
   return from_files(files, context);
 }
 
@@ -79,12 +80,11 @@ Result<ClusterAccess> from_pod(const Environment& environment) {
   if (!server) return server.error();
   ClusterAccess access;
   access.server = std::move(*server);
-  access.token_file = service_account + "token";
-  access.ca = {.data = {}, .file = service_account + "ca.crt", .field = "the service account of this pod"};
-  if (const auto token = environment.read_file(access.token_file); !token) {
+  access.token_file = service_account_directory + "token";
+  access.ca = {.data = {}, .file = service_account_directory + "ca.crt", .field = "the service account of this pod"};
+  if (const auto token = environment.read_file(access.token_file); !token)
     return Error{Errc::bad_config, "this pod has no usable service account token: " + token.error().detail};
-  }
-  if (auto ns = environment.read_file(service_account + "namespace"); ns && !ns->empty()) {
+  if (auto ns = environment.read_file(service_account_directory + "namespace"); ns && !ns->empty()) {
     while (!ns->empty() && (ns->back() == '\n' || ns->back() == ' ')) ns->pop_back();
     access.ns = std::move(*ns);
   }
@@ -124,9 +124,8 @@ Result<ClusterAccess> find_cluster(const ConfigOptions& options, const Environme
   if (file.error().code != Errc::not_found) return file.error();
   const std::string& why_no_kubeconfig = file.error().detail;
   if (server_of_pod(environment).empty()) return Error{Errc::bad_config, why_no_kubeconfig};
-  if (!options.context.empty()) {
+  if (!options.context.empty())
     return Error{Errc::bad_config, fmt::format("--context {}: no kubeconfig was found", options.context)};
-  }
   auto by_account = from_pod(environment);
   if (!by_account) return Error{Errc::bad_config, why_no_kubeconfig + "; " + by_account.error().detail};
   return by_account;
@@ -154,14 +153,15 @@ std::string path_of_command(const std::string& command) {
 /// Returns an error if the user's kuberc does not let the exec plugin run. Finds the file like kubectl.
 Result<void> apply_kuberc(ClusterAccess& access, const Environment& environment) {
   if (!access.exec) return {};
-  const std::string named = environment.variable("KUBERC").value_or("");
+  const std::string explicit_path = environment.variable("KUBERC").value_or("");
   const std::string home = environment.variable("HOME").value_or("");
-  const bool is_off = named == "off" || in_lower_case(environment.variable("KUBECTL_KUBERC").value_or("")) == "false";
-  if (is_off || (named.empty() && home.empty())) return {};
-  const std::string path = named.empty() ? home + "/.kube/kuberc" : named;
+  const bool is_off =
+      explicit_path == "off" || in_lower_case(environment.variable("KUBECTL_KUBERC").value_or("")) == "false";
+  if (is_off || (explicit_path.empty() && home.empty())) return {};
+  const std::string path = explicit_path.empty() ? home + "/.kube/kuberc" : explicit_path;
   const auto text = environment.read_file(path);
   if (!text) {
-    if (!named.empty()) return Error{Errc::bad_config, "KUBERC: " + text.error().detail};
+    if (!explicit_path.empty()) return Error{Errc::bad_config, "KUBERC: " + text.error().detail};
     // A container's user often may not enter HOME. Like kubectl, continue then.
     if (text.error().code != Errc::not_found) access.warning = "kuberc is ignored: " + text.error().detail;
     return {};
@@ -171,7 +171,7 @@ Result<void> apply_kuberc(ClusterAccess& access, const Environment& environment)
   };
   const auto allowlist = parse_kuberc(*text);
   if (!allowlist) return refuse(allowlist.error().detail);
-  if (!*allowlist) return {};
+  if (!*allowlist) return {};  // no restriction
   if ((*allowlist)->empty())
     return refuse("credentialPluginPolicy is DenyAll. If you trust the plugin, allow it in that file");
   // Run exactly the path that was checked: after a symlink, ".." leads elsewhere than in the normalized path.

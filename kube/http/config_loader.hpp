@@ -14,9 +14,9 @@ struct ConfigOptions {
 };
 
 /// Finds the cluster like kubectl: by --kubeconfig, else $KUBECONFIG, else ~/.kube/config. The files of $KUBECONFIG are
-/// merged, and missing ones are skipped. If the last two configure nothing, the Pod's service account is used. Then
-/// adds the proxy from the environment, if any. The error says what was tried. An exec plugin that the user's kuberc
-/// does not allow is an error too.
+/// merged, and missing ones are skipped. Without --kubeconfig, if no file configures anything, the Pod's service
+/// account is used. Then adds the proxy from the environment, if any. The error says what was tried. An exec plugin
+/// that the user's kuberc does not allow is an error too.
 Result<ClusterAccess> load_config(const ConfigOptions& options, const Environment& environment);
 
 /// Returns the name of the context that load_config() chooses. It is empty without a kubeconfig, as in a Pod.

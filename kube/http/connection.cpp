@@ -23,7 +23,7 @@ using boost::system::error_code;
 
 namespace {
 
-using Bytes = std::pair<error_code, std::size_t>;
+using ReadOutcome = std::pair<error_code, std::size_t>;  // with the number of bytes
 
 }  // namespace
 
@@ -59,7 +59,7 @@ class Connection::Impl : public std::enable_shared_from_this<Impl> {
   asio::awaitable<Result<void>> connect(NameLookup& names);
   asio::awaitable<Result<void>> tunnel();
   asio::awaitable<Result<void>> handshake(TlsStream& tls, const std::string& host);
-  asio::awaitable<Bytes> receive(std::span<char> buffer);
+  asio::awaitable<ReadOutcome> receive(std::span<char> buffer);
   asio::awaitable<error_code> transmit(std::string_view bytes);
   Error failure(const std::string& operation, const error_code& code);
   Error not_connected(const Error& error);
@@ -138,13 +138,14 @@ asio::awaitable<Result<void>> Connection::Impl::connect(NameLookup& names) {
   co_return Result<void>();
 }
 
+/// Asks the proxy for a tunnel to the server, by HTTP CONNECT or SOCKS 5.
 asio::awaitable<Result<void>> Connection::Impl::tunnel() {
   ProxyHandshake handshake(*server_->proxy, server_->host, server_->port, "konductor");
   std::array<char, 4096> buffer;
-  std::string next = handshake.start();
+  std::string to_send = handshake.start();
   for (;;) {
-    if (!next.empty()) {
-      const auto failed = co_await transmit(next);
+    if (!to_send.empty()) {
+      const auto failed = co_await transmit(to_send);
       if (failed) co_return failure(connect_operation(), failed);
     }
     const auto [code, bytes] = co_await receive(buffer);
@@ -153,7 +154,7 @@ asio::awaitable<Result<void>> Connection::Impl::tunnel() {
     auto step = ended ? handshake.end() : handshake.feed(std::string_view(buffer.data(), bytes));
     if (!step) co_return not_connected(step.error());
     if (step->done) co_return Result<void>();
-    next = std::move(step->send);
+    to_send = std::move(step->send);
   }
 }
 
@@ -167,29 +168,29 @@ asio::awaitable<Result<void>> Connection::Impl::handshake(TlsStream& tls, const 
 }
 
 asio::awaitable<Result<void>> Connection::Impl::open(NameLookup& names) {
-  auto done = co_await connect(names);
-  if (done && server_->proxy_tls) {
+  auto outcome = co_await connect(names);
+  if (outcome && server_->proxy_tls) {
     proxy_tls_.emplace(socket_, server_->proxy_tls);
-    done = co_await handshake(*proxy_tls_, server_->proxy->host);
+    outcome = co_await handshake(*proxy_tls_, server_->proxy->host);
   }
-  if (done && server_->proxy && !server_->uses_forward_proxy()) done = co_await tunnel();
-  if (done && server_->tls) {
+  if (outcome && server_->proxy && !server_->uses_forward_proxy()) outcome = co_await tunnel();
+  if (outcome && server_->tls) {
     if (proxy_tls_) {
       tls_.emplace(*proxy_tls_, server_->tls);
     } else {
       tls_.emplace(socket_, server_->tls);
     }
-    done = co_await handshake(*tls_, server_->host);
+    outcome = co_await handshake(*tls_, server_->host);
   }
-  co_return done;
+  co_return outcome;
 }
 
-asio::awaitable<Bytes> Connection::Impl::receive(std::span<char> buffer) {
+asio::awaitable<ReadOutcome> Connection::Impl::receive(std::span<char> buffer) {
   if (tls_) co_return co_await tls_->read_some(buffer);
   if (proxy_tls_) co_return co_await proxy_tls_->read_some(buffer);
   const auto into = asio::buffer(buffer.data(), buffer.size());
   const auto [code, bytes] = co_await socket_.async_read_some(into, as_result);
-  co_return Bytes(code, bytes);
+  co_return ReadOutcome(code, bytes);
 }
 
 asio::awaitable<error_code> Connection::Impl::transmit(std::string_view bytes) {

@@ -1,3 +1,5 @@
+// borrow() queues a Waiter, and starts a background coroutine that opens a connection. Each connection that is opened
+// or given back goes to idle_, and wakes the first Waiter. Only that Waiter may take it, whoever had it opened.
 #include "kube/http/connection_pool.hpp"
 
 #include "kube/os/clock.hpp"
@@ -9,7 +11,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <optional>
 #include <string>
 #include <utility>
 
@@ -21,15 +22,15 @@ namespace {
 
 /// Shorter than the idle limits of API servers and load balancers.
 constexpr Duration max_idle = std::chrono::seconds{30};
-constexpr std::size_t max_opening = 8;
-/// Extra wait for a request whose connection is being opened. That attempt ends at the request's own deadline, and its
-/// error is more specific than the queue's timeout.
+constexpr std::size_t max_opening = 8;  // connections that are being opened at the same time
+/// A waiter and the attempt to open its connection have the same deadline. The waiter stays this much longer, so that
+/// it reports the attempt's specific error instead of the queue's timeout.
 constexpr Duration connect_grace = std::chrono::seconds{1};
 constexpr Duration prepare_timeout = std::chrono::seconds{10};
 
 }  // namespace
 
-/// A request in the queue. Cancelling its timer wakes it.
+/// A request in the queue. It sleeps on its timer. Cancelling the timer, or setting a new expiry, wakes it.
 struct ConnectionPool::Waiter {
   Waiter(const asio::any_io_executor& executor, MonoTime time) : until(time), timer(executor, time) {}
 
@@ -39,22 +40,23 @@ struct ConnectionPool::Waiter {
   std::optional<Error> error;
 };
 
-ConnectionPool::Loan::Loan(std::shared_ptr<ConnectionPool> pool, std::unique_ptr<Connection> connection, bool counted)
-    : pool_(std::move(pool)), connection_(std::move(connection)), counted_(counted) {
+ConnectionPool::Loan::Loan(std::shared_ptr<ConnectionPool> pool, std::unique_ptr<Connection> connection,
+                           bool counts_to_limit)
+    : pool_(std::move(pool)), connection_(std::move(connection)), counts_to_limit_(counts_to_limit) {
   pool_->in_use_.push_back(connection_.get());
-  if (counted_) ++pool_->lent_count_;
+  if (counts_to_limit_) ++pool_->lent_count_;
 }
 
 ConnectionPool::Loan::~Loan() {
   if (!pool_) return;
-  if (connection_) pool_->forget(*connection_);
-  if (!counted_) return;
+  if (connection_) pool_->untrack(*connection_);
+  if (!counts_to_limit_) return;
   --pool_->lent_count_;
   pool_->wake_first();
 }
 
 asio::awaitable<Result<void>> ConnectionPool::Loan::renew(MonoTime until) {
-  pool_->forget(*connection_);
+  pool_->untrack(*connection_);
   connection_ = pool_->make_connection();
   pool_->in_use_.push_back(connection_.get());
   reused_ = false;
@@ -63,10 +65,10 @@ asio::awaitable<Result<void>> ConnectionPool::Loan::renew(MonoTime until) {
 }
 
 void ConnectionPool::Loan::give_back() {
-  pool_->forget(*connection_);
-  if (pool_->closed_ || connection_->server() != pool_->server_) return;
+  pool_->untrack(*connection_);
+  if (pool_->closed_ || connection_->server() != pool_->server_) return;  // another Server has newer credentials
   connection_->idle();
-  pool_->idle_.push_back({std::move(connection_), mono_now(), true});
+  pool_->idle_.push_back({std::move(connection_), mono_now(), /*reused=*/true});
 }
 
 ConnectionPool::ConnectionPool(asio::any_io_executor executor, std::shared_ptr<const Server> server, std::size_t limit)
@@ -86,18 +88,19 @@ asio::awaitable<Result<ConnectionPool::Loan>> ConnectionPool::borrow(MonoTime un
 }
 
 asio::awaitable<Result<ConnectionPool::Loan>> ConnectionPool::wait_in_queue(Waiter& waiter) {
-  bool is_late = false;
-  while (!closed_ && !is_late) {
+  bool timed_out = false;
+  while (!closed_ && !timed_out) {
     if (waiter.error) co_return std::move(*waiter.error);
-    auto loan = waiters_.front().get() == &waiter ? take_idle(true) : std::nullopt;
+    const bool is_first = waiters_.front().get() == &waiter;
+    auto loan = is_first ? take_idle(/*counts_to_limit=*/true) : std::nullopt;
     if (loan) co_return std::move(*loan);
-    open_more();
-    const auto [cancelled] = co_await waiter.timer.async_wait(asio::as_tuple(asio::use_awaitable));
-    is_late = !cancelled && waiter.timer.expiry() <= mono_now();
+    open_for_waiters();
+    const auto [was_woken] = co_await waiter.timer.async_wait(asio::as_tuple(asio::use_awaitable));
+    timed_out = !was_woken && waiter.timer.expiry() <= mono_now();
     const auto cancellation = co_await asio::this_coro::cancellation_state;
     if (cancellation.cancelled() != asio::cancellation_type::none) break;
   }
-  if (!is_late) co_return Error{Errc::cancelled, server_->origin + ": given up"};
+  if (!timed_out) co_return Error{Errc::cancelled, server_->origin + ": given up"};
   const auto why = lent_count_ >= limit_.at(mono_now())
                        ? "all " + std::to_string(lent_count_) + " connections stayed busy"
                        : std::string("no connection could be opened in time");
@@ -106,14 +109,14 @@ asio::awaitable<Result<ConnectionPool::Loan>> ConnectionPool::wait_in_queue(Wait
 
 ConnectionPool::Loan ConnectionPool::borrow_for_stream(bool takes_idle) {
   if (takes_idle && waiters_.empty()) {
-    if (auto idle = take_idle(false)) return std::move(*idle);
+    if (auto idle = take_idle(/*counts_to_limit=*/false)) return std::move(*idle);
   }
-  return {shared_from_this(), make_connection(), false};
+  return {shared_from_this(), make_connection(), /*counts_to_limit=*/false};
 }
 
 void ConnectionPool::prepare() {
-  if (closed_ || !idle_.empty() || opening_ > 0) return;
-  start_opening(nullptr, mono_now() + prepare_timeout);
+  if (closed_ || !idle_.empty() || opening_count_ > 0) return;
+  start_opening(/*requester=*/nullptr, mono_now() + prepare_timeout);
 }
 
 void ConnectionPool::adapt_to(const Response& response) {
@@ -133,13 +136,13 @@ void ConnectionPool::close() {
   for (const auto& waiter : waiters_) waiter->timer.cancel();
 }
 
-std::optional<ConnectionPool::Loan> ConnectionPool::take_idle(bool counted) {
+std::optional<ConnectionPool::Loan> ConnectionPool::take_idle(bool counts_to_limit) {
   const auto oldest = mono_now() - max_idle;
   std::erase_if(idle_, [oldest](const Idle& idle) { return idle.since < oldest || !idle.connection->usable(); });
-  if (closed_ || idle_.empty() || (counted && lent_count_ >= limit_.at(mono_now()))) return std::nullopt;
+  if (closed_ || idle_.empty() || (counts_to_limit && lent_count_ >= limit_.at(mono_now()))) return std::nullopt;
   Idle idle = std::move(idle_.back());
   idle_.pop_back();
-  Loan loan(shared_from_this(), std::move(idle.connection), counted);
+  Loan loan(shared_from_this(), std::move(idle.connection), counts_to_limit);
   loan.reused_ = idle.reused;
   return loan;
 }
@@ -149,11 +152,11 @@ void ConnectionPool::wake_first() {
 }
 
 /// Starts opening a connection for each waiter that has none coming, as far as the limits allow.
-void ConnectionPool::open_more() {
-  bool takes_prepared = preparing_ != nullptr;
+void ConnectionPool::open_for_waiters() {
+  bool has_unassigned_connection = preparing_ != nullptr;  // the one that prepare() is opening
   for (const auto& waiter : waiters_) {
-    if (closed_ || opening_ >= max_opening || lent_count_ + opening_ >= limit_.at(mono_now())) return;
-    if (std::exchange(takes_prepared, false)) continue;
+    if (closed_ || opening_count_ >= max_opening || lent_count_ + opening_count_ >= limit_.at(mono_now())) return;
+    if (std::exchange(has_unassigned_connection, false)) continue;  // the first waiter will get that one
     if (std::exchange(waiter->has_opening, true)) continue;
     waiter->timer.expires_at(waiter->until + connect_grace);
     start_opening(waiter, waiter->until);
@@ -162,7 +165,7 @@ void ConnectionPool::open_more() {
 
 /// `requester` gets the error if the connection cannot be opened. It is null for prepare().
 void ConnectionPool::start_opening(const std::shared_ptr<Waiter>& requester, MonoTime until) {
-  ++opening_;
+  ++opening_count_;
   auto connection = make_connection();
   in_use_.push_back(connection.get());
   connection->expire_at(until);
@@ -174,18 +177,19 @@ asio::awaitable<void> ConnectionPool::open_connection(std::shared_ptr<Connection
                                                       std::unique_ptr<Connection> connection,
                                                       std::weak_ptr<Waiter> requester) {
   const auto opened = co_await connection->open(self->names_);
-  --self->opening_;
-  self->forget(*connection);
+  --self->opening_count_;
+  self->untrack(*connection);
   if (self->preparing_ == connection.get()) self->preparing_ = nullptr;
   const auto waiter = requester.lock();
   if (waiter) {
     waiter->has_opening = false;
     if (!opened) waiter->error = opened.error();
-    waiter->timer.expires_at(waiter->until);
+    waiter->timer.expires_at(waiter->until);  // ends connect_grace, and wakes the waiter
   }
   if (opened && !self->closed_ && connection->server() == self->server_) {
     connection->idle();
-    self->idle_.push_back({std::move(connection), mono_now(), waiter == nullptr});
+    // Without a waiter it will lie idle, and the server may close it. So it counts as reused.
+    self->idle_.push_back({std::move(connection), mono_now(), /*reused=*/waiter == nullptr});
   }
   self->wake_first();
 }
@@ -194,7 +198,7 @@ std::unique_ptr<Connection> ConnectionPool::make_connection() {
   return std::make_unique<Connection>(executor_, server_);
 }
 
-void ConnectionPool::forget(const Connection& connection) {
+void ConnectionPool::untrack(const Connection& connection) {
   std::erase(in_use_, &connection);
 }
 

@@ -27,7 +27,7 @@ class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
   /// A connection that was taken out of the pool. The destructor closes it, unless give_back() was called.
   class Loan {
    public:
-    Loan(std::shared_ptr<ConnectionPool> pool, std::unique_ptr<Connection> connection, bool counted);
+    Loan(std::shared_ptr<ConnectionPool> pool, std::unique_ptr<Connection> connection, bool counts_to_limit);
     Loan(Loan&& other) noexcept = default;
     Loan& operator=(Loan&&) = delete;
     ~Loan();
@@ -44,7 +44,7 @@ class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
     friend class ConnectionPool;
     std::shared_ptr<ConnectionPool> pool_;  // null after a move
     std::unique_ptr<Connection> connection_;
-    bool counted_;  // counts towards the pool's limit
+    bool counts_to_limit_;  // false for a stream, such as a watch
     bool reused_ = false;
   };
 
@@ -52,8 +52,8 @@ class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
 
   /// Waits in the queue, and returns an open connection.
   boost::asio::awaitable<Result<Loan>> borrow(MonoTime until);
-  /// Returns a connection that does not count towards the limit. With `takes_idle` it may be an idle one. If it is not
-  /// usable(), the caller opens it with names().
+  /// Returns a connection for a long stream, at once and outside of the limit. With `takes_idle` it may be an idle one.
+  /// Otherwise it is not open yet, so it is not usable(): the caller opens it with names().
   Loan borrow_for_stream(bool takes_idle);
   /// Opens a connection for a later request, unless one is idle or being opened. If that fails, the later request opens
   /// one by itself, and reports the error.
@@ -75,23 +75,23 @@ class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
     MonoTime since;
     bool reused;  // becomes Loan::reused()
   };
-  std::optional<Loan> take_idle(bool counted);
+  std::optional<Loan> take_idle(bool counts_to_limit);
   boost::asio::awaitable<Result<Loan>> wait_in_queue(Waiter& waiter);
   void wake_first();
-  void open_more();
+  void open_for_waiters();
   void start_opening(const std::shared_ptr<Waiter>& requester, MonoTime until);
   static boost::asio::awaitable<void> open_connection(std::shared_ptr<ConnectionPool> self,
                                                       std::unique_ptr<Connection> connection,
                                                       std::weak_ptr<Waiter> requester);
   std::unique_ptr<Connection> make_connection();
-  void forget(const Connection& connection);
+  void untrack(const Connection& connection);
 
   boost::asio::any_io_executor executor_;
   std::shared_ptr<const Server> server_;
   NameLookup names_;
   ConcurrencyLimit limit_;
-  std::size_t lent_count_ = 0;
-  std::size_t opening_ = 0;
+  std::size_t lent_count_ = 0;     // loans that count towards limit_
+  std::size_t opening_count_ = 0;  // connections that are being opened
   bool closed_ = false;
   std::vector<Idle> idle_;                       // the last used one is at the end
   const Connection* preparing_ = nullptr;        // the connection that prepare() is opening, or null

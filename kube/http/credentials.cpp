@@ -36,10 +36,10 @@ asio::awaitable<Result<Credentials::Snapshot>> Credentials::current(MonoTime unt
   if (exec_) {
     auto from_plugin = co_await exec_->get(until, now);
     if (!from_plugin) co_return from_plugin.error();
-    const auto known = server_.use_plugin_certificate(**from_plugin, *plugin_, mono_now());
-    if (!known) {
-      exec_->discard(*from_plugin, known.error());
-      co_return known.error();
+    const auto applied = server_.use_plugin_certificate(**from_plugin, *plugin_, mono_now());
+    if (!applied) {
+      exec_->discard(*from_plugin, applied.error());
+      co_return applied.error();
     }
     snapshot.from_plugin = std::move(*from_plugin);
     if (!snapshot.from_plugin->token.empty()) snapshot.authorization = "Bearer " + snapshot.from_plugin->token;
@@ -53,10 +53,10 @@ asio::awaitable<Result<Credentials::Snapshot>> Credentials::current(MonoTime unt
 }
 
 bool Credentials::renew(const Snapshot& refused, Rejected why) {
-  const bool other_server = server_.renew(refused.server, mono_now());
-  if (why == Rejected::server) return other_server;
-  if (exec_) return exec_->refuse(refused.from_plugin, mono_now()) || other_server;
-  return token_.renew(refused.authorization, mono_now()) || other_server;
+  const bool tls_files_changed = server_.renew(refused.server, mono_now());
+  if (why == Rejected::server) return tls_files_changed;
+  if (exec_) return exec_->refuse(refused.from_plugin, mono_now()) || tls_files_changed;
+  return token_.renew(refused.authorization, mono_now()) || tls_files_changed;
 }
 
 void Credentials::close() {

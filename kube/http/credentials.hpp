@@ -42,7 +42,7 @@ class Credentials {
   /// Reloads the credentials after a rejection. Returns true if they have changed: the caller should then retry once.
   bool renew(const Snapshot& refused, Rejected why);
   void close();
-  /// ExecSource::delay(), or empty without an exec plugin.
+  /// Returns a message if an exec plugin has been running for unusually long, or else an empty string.
   [[nodiscard]] std::string delay(MonoTime now) const { return exec_ ? exec_->delay(now) : std::string{}; }
   [[nodiscard]] std::shared_ptr<const Server> server() const { return server_.current(); }
 

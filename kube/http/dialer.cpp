@@ -94,10 +94,10 @@ struct Dialer::Attempts : public std::enable_shared_from_this<Attempts> {
 
   asio::any_io_executor executor;
   Endpoints endpoints;
-  BootTimer wake;
+  BootTimer wake;                                     // dial() sleeps on it; cancelling it wakes dial()
   std::vector<std::unique_ptr<tcp::socket>> sockets;  // one for each attempt, in order
   std::size_t pending = 0;
-  std::optional<std::size_t> winner;
+  std::optional<std::size_t> winner;  // index of the first socket that connected
   std::string failures;
   bool given_up = false;
 };
@@ -116,7 +116,7 @@ void Dialer::cancel() {
 
 asio::awaitable<Result<tcp::socket>> Dialer::dial(MonoTime until) {
   const auto attempts = attempts_;
-  auto next_at = mono_now();
+  auto next_attempt_at = mono_now();
   while (!attempts->winner) {
     // Check explicitly: a wait that completed just before the cancellation does not report it.
     const auto cancellation = co_await asio::this_coro::cancellation_state;
@@ -129,14 +129,14 @@ asio::awaitable<Result<tcp::socket>> Dialer::dial(MonoTime until) {
       attempts->close_all();
       co_return Error{Errc::timeout, "timed out"};
     }
-    const bool more = attempts->sockets.size() < attempts->endpoints.size();
-    if (!more && attempts->pending == 0) co_return Error{Errc::unavailable, attempts->failures};
-    if (more && (attempts->pending == 0 || now >= next_at)) {
+    const bool has_untried_address = attempts->sockets.size() < attempts->endpoints.size();
+    if (!has_untried_address && attempts->pending == 0) co_return Error{Errc::unavailable, attempts->failures};
+    if (has_untried_address && (attempts->pending == 0 || now >= next_attempt_at)) {
       attempts->start_next();
-      next_at = now + attempt_delay;
+      next_attempt_at = now + attempt_delay;
       continue;
     }
-    attempts->wake.expires_at(more ? std::min(until, next_at) : until);
+    attempts->wake.expires_at(has_untried_address ? std::min(until, next_attempt_at) : until);
     co_await attempts->wake.async_wait(asio::as_tuple(asio::use_awaitable));
   }
   tcp::socket connected = std::move(*attempts->sockets[*attempts->winner]);

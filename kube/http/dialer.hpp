@@ -18,8 +18,7 @@ namespace konductor::kube {
 class Dialer {
  public:
   Dialer(boost::asio::any_io_executor executor, const Endpoints& endpoints);
-  /// Calls cancel().
-  ~Dialer();
+  ~Dialer();  // calls cancel()
   Dialer(const Dialer&) = delete;
   Dialer& operator=(const Dialer&) = delete;
 

@@ -59,7 +59,7 @@ asio::awaitable<Elector::Action> ElectorDriver::send(const Elector::Send& what) 
   if (take_shutdown()) co_return resume(Elector::Shutdown());
   auto response = co_await asio::co_spawn(executor_, client_.send(what.request, what.until - mono_now()),
                                           asio::bind_cancellation_slot(cancel_.slot(), asio::use_awaitable));
-  if (!response && response.error().code == Errc::cancelled) stop_requested_ = true;
+  if (!response && response.error().code == Errc::cancelled) stop_requested_ = true;  // also if the client was closed
   if (take_shutdown()) co_return resume(Elector::Shutdown());
   Elector::ResponseReceived event{std::move(response)};
   co_return resume(event);

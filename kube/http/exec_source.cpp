@@ -8,7 +8,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <optional>
 #include <utility>
 #include <vector>
 
@@ -74,9 +73,9 @@ void ExecSource::close() {
 }
 
 bool ExecSource::refuse(const Credential& refused, MonoTime now) {
-  if (credential_ != refused) return true;
-  if (now < refuse_again_) return false;
-  refuse_again_ = now + max_credential_age;
+  if (credential_ != refused) return true;  // already replaced or dropped
+  if (now < ignore_rejections_until_) return false;
+  ignore_rejections_until_ = now + max_credential_age;
   credential_ = nullptr;
   return true;
 }
@@ -88,9 +87,9 @@ void ExecSource::discard(const Credential& useless, const Error& why) {
 
 Error ExecSource::record_failure(Error failure) {
   // The plugin has worked before in this process, so its configuration is right and the failure is temporary.
-  if (worked_ && failure.code != Errc::cancelled) failure.code = Errc::unavailable;
+  if (has_succeeded_ && failure.code != Errc::cancelled) failure.code = Errc::unavailable;
   failure_ = failure;
-  run_again_ = mono_now() + pause_after_failure;
+  no_run_before_ = mono_now() + pause_after_failure;
   return failure;
 }
 
@@ -120,20 +119,20 @@ asio::awaitable<Result<ExecSource::Credential>> ExecSource::get(MonoTime until, 
   collect_run();
   if (credential_ && (!credential_->expiry || now < *credential_->expiry)) co_return credential_;
   if (closed_) co_return Error{Errc::cancelled, name_of(plugin_) + ": given up"};
-  if (failure_ && mono_now() < run_again_) co_return *failure_;
+  if (failure_ && mono_now() < no_run_before_) co_return *failure_;
   auto started = start();
   if (!started) co_return record_failure(started.error());
   const std::shared_ptr<Run> run = std::move(*started);
   BootTimer timer(executor_, until);
   const Run::Waiting registration(*run, timer);
-  const auto waited = co_await timer.async_wait(asio::as_tuple(asio::use_awaitable));
+  const auto [timer_cancelled] = co_await timer.async_wait(asio::as_tuple(asio::use_awaitable));
   if (!run->outcome) {
-    if (!std::get<0>(waited)) co_return Error{Errc::timeout, name_of(plugin_) + " has not answered yet"};
+    if (!timer_cancelled) co_return Error{Errc::timeout, name_of(plugin_) + " has not answered yet"};
     co_return Error{Errc::cancelled, name_of(plugin_) + ": given up"};
   }
   collect_run();
   if (*run->outcome) co_return **run->outcome;
-  if (failure_) co_return *failure_;
+  if (failure_) co_return *failure_;  // the run's error, as record_failure() has adjusted it
   co_return run->outcome->error();
 }
 
@@ -146,14 +145,14 @@ std::string ExecSource::delay(MonoTime now) const {
 /// Stores the credential or the error of a finished run, even if its callers have timed out.
 void ExecSource::collect_run() {
   if (!run_ || !run_->outcome) return;
-  const auto over = std::exchange(run_, nullptr);
-  if (!*over->outcome) {
-    record_failure(over->outcome->error());
+  const auto finished = std::exchange(run_, nullptr);
+  if (!*finished->outcome) {
+    record_failure(finished->outcome->error());
     return;
   }
-  worked_ = true;
+  has_succeeded_ = true;
   failure_.reset();
-  credential_ = **over->outcome;
+  credential_ = **finished->outcome;
 }
 
 }  // namespace konductor::kube

@@ -24,8 +24,7 @@ class ExecSource {
 
   ExecSource(boost::asio::any_io_executor executor, ExecPlugin plugin, const ExecCluster& cluster,
              const TerminalAccess& terminal_access);
-  /// Calls close().
-  ~ExecSource();
+  ~ExecSource();  // calls close()
   ExecSource(const ExecSource&) = delete;
   ExecSource& operator=(const ExecSource&) = delete;
 
@@ -55,9 +54,9 @@ class ExecSource {
   Credential credential_;
   std::shared_ptr<Run> run_;  // null once its outcome was collected
   std::optional<Error> failure_;
-  MonoTime run_again_{};     // after a failure, the program does not run before this time
-  MonoTime refuse_again_{};  // until this time, another rejection does not run the program
-  bool worked_ = false;
+  MonoTime no_run_before_{};            // after a failure; until then get() returns failure_
+  MonoTime ignore_rejections_until_{};  // so that rejections do not run the program again and again
+  bool has_succeeded_ = false;
   bool closed_ = false;
 };
 

@@ -52,14 +52,14 @@ class ResponseParser final : public http::basic_parser<false> {
  public:
   ResponseParser(const Request& request, ProxyOutage& outage, std::size_t max_body, const StreamSink* sink)
       : request_(request), outage_(outage), max_body_(max_body), sink_(sink) {
-    eager(true);
+    eager(true);  // parse the body in the same put() as the head
     header_limit(max_header_bytes);
     body_limit(max_body);
   }
 
   /// Returns whether the server has sent anything yet.
   [[nodiscard]] bool started() const { return started_; }
-  [[nodiscard]] bool has_rest() const { return !rest_.empty(); }
+  [[nodiscard]] bool has_unparsed_bytes() const { return !unparsed_.empty(); }
   [[nodiscard]] const Response& response() const { return response_; }
   [[nodiscard]] Response take_response() { return std::move(response_); }
   [[nodiscard]] std::size_t max_body() const { return max_body_; }
@@ -73,9 +73,9 @@ class ResponseParser final : public http::basic_parser<false> {
       return code;
     }
     started_ = true;
-    rest_.append(bytes);
-    const std::size_t used = put(asio::buffer(rest_), code);
-    rest_.erase(0, used);
+    unparsed_.append(bytes);
+    const std::size_t used = put(asio::buffer(unparsed_), code);
+    unparsed_.erase(0, used);
     if (code == http::error::need_more) code.clear();
     return code;
   }
@@ -83,7 +83,7 @@ class ResponseParser final : public http::basic_parser<false> {
  private:
   using View = boost::beast::string_view;
 
-  void take(View body, error_code& code) {
+  void add_to_body(View body, error_code& code) {
     code.clear();
     if (streaming()) {
       sink_->on_bytes(body);
@@ -91,7 +91,7 @@ class ResponseParser final : public http::basic_parser<false> {
       response_.body.append(body);
     }
   }
-  void deliver() {
+  void deliver_response() {
     outage_.correct(request_, response_, has_audit_id_);
     if (sink_ != nullptr) sink_->on_response(response_);
   }
@@ -121,21 +121,21 @@ class ResponseParser final : public http::basic_parser<false> {
   void on_header_impl(error_code& code) override {
     code.clear();
     response_.retry_after_s = retry_after(retry_after_, response_.date);
-    if (streaming()) deliver();
+    if (streaming()) deliver_response();
   }
   void on_body_init_impl(const boost::optional<std::uint64_t>& /*length*/, error_code& code) override { code.clear(); }
   std::size_t on_body_impl(View body, error_code& code) override {
-    take(body, code);
+    add_to_body(body, code);
     return body.size();
   }
   void on_chunk_header_impl(std::uint64_t /*size*/, View /*extensions*/, error_code& code) override { code.clear(); }
   std::size_t on_chunk_body_impl(std::uint64_t /*remain*/, View body, error_code& code) override {
-    take(body, code);
+    add_to_body(body, code);
     return body.size();
   }
   void on_finish_impl(error_code& code) override {
     code.clear();
-    if (!streaming()) deliver();
+    if (!streaming()) deliver_response();
   }
 
   const Request& request_;
@@ -144,7 +144,7 @@ class ResponseParser final : public http::basic_parser<false> {
   const StreamSink* sink_;
   Response response_;
   std::string retry_after_;
-  std::string rest_;
+  std::string unparsed_;
   bool started_ = false;
   bool has_audit_id_ = false;
 };
@@ -167,13 +167,11 @@ Result<std::string> serialize(const Request& request, std::string_view authoriza
   if (!request.content_type.empty()) head += "\r\nContent-Type: " + request.content_type;
   for (const std::string_view part : {std::string_view(request.target), std::string_view(request.accept), authorization,
                                       std::string_view(request.content_type)}) {
-    if (has_control_characters(part)) {
+    if (has_control_characters(part))
       return Error{Errc::invalid, "a line break or control character in the token or the request's target"};
-    }
   }
-  if (!request.body.empty() || request.method != Method::get) {
+  if (!request.body.empty() || request.method != Method::get)
     head += "\r\nContent-Length: " + std::to_string(request.body.size());
-  }
   return head + "\r\n\r\n" + request.body;
 }
 
@@ -246,15 +244,13 @@ asio::awaitable<Result<void>> HttpTransport::Impl::read_response(Connection& con
   while (!parser.is_done()) {
     // Check explicitly: an operation that completed just before the cancellation does not report it.
     const auto cancellation = co_await asio::this_coro::cancellation_state;
-    if (cancellation.cancelled() != asio::cancellation_type::none) {
+    if (cancellation.cancelled() != asio::cancellation_type::none)
       co_return Error{Errc::cancelled, origin() + ": given up"};
-    }
     if (idle.count() > 0) connection.expire_at(mono_now() + idle);
     const auto bytes = co_await connection.read_some(buffer);
     if (!bytes) co_return bytes.error();
-    if (const error_code code = parser.feed(std::string_view(buffer.data(), *bytes))) {
+    if (const error_code code = parser.feed(std::string_view(buffer.data(), *bytes)))
       co_return bad_response(origin(), code, parser);
-    }
   }
   co_return Result<void>();
 }
@@ -274,6 +270,7 @@ asio::awaitable<Result<Response>> HttpTransport::Impl::send(std::shared_ptr<Impl
   if (!text) co_return text.error();
   auto loan = co_await self->pool_->borrow(until);
   if (!loan) co_return loan.error();
+  // The first reused connection shows that a TLS session exists. Open the spare connection for the stream now.
   if (loan->reused() && std::exchange(self->settings_.expects_stream, false)) {
     self->has_spare_ = true;
     self->pool_->prepare();
@@ -281,10 +278,10 @@ asio::awaitable<Result<Response>> HttpTransport::Impl::send(std::shared_ptr<Impl
   for (;;) {
     loan->connection().expire_at(until);
     ResponseParser parser(request, *self->settings_.proxy_outage, max_response_bytes(request, self->settings_.max_body),
-                          nullptr);
+                          /*sink=*/nullptr);
     auto done = co_await self->exchange(*loan, *text, parser, Duration::zero());
     if (done) {
-      if (parser.keep_alive() && !parser.has_rest()) loan->give_back();
+      if (parser.keep_alive() && !parser.has_unparsed_bytes()) loan->give_back();
       if (parser.response().status == proxy_authentication_required && self->pool_->server().uses_forward_proxy()) {
         const Server& server = self->pool_->server();
         co_return proxy_wants_credentials(
@@ -297,7 +294,9 @@ asio::awaitable<Result<Response>> HttpTransport::Impl::send(std::shared_ptr<Impl
     const bool is_write = request.method != Method::get;
     if (is_write && (error.code == Errc::unavailable || error.code == Errc::timeout))
       error.detail += "; the " + std::string(to_string(request.method)) + " may have been executed";
-    if (is_write || !closed_before_response || !loan->reused()) co_return error;
+    // The server may close an idle connection just as we reuse it. Only a GET is safe to send again then.
+    const bool may_resend = !is_write && closed_before_response && loan->reused();
+    if (!may_resend) co_return error;
     const auto renewed = co_await loan->renew(until);
     if (!renewed) co_return renewed.error();
   }
@@ -312,7 +311,8 @@ asio::awaitable<Result<void>> HttpTransport::Impl::stream(std::shared_ptr<Impl> 
   self->settings_.expects_stream = false;
   const bool has_spare = std::exchange(self->has_spare_, false);
   ConnectionPool::Loan loan = self->pool_->borrow_for_stream(has_spare || self->settings_.streams_take_idle);
-  if (has_spare && loan.reused()) self->pool_->prepare();  // the spare may have failed or expired
+  // If the spare has failed or expired, the stream has taken the requests' connection. Then open another for them.
+  if (has_spare && loan.reused()) self->pool_->prepare();
   const Stoppable stoppable(sink.stop, loan);
   loan.connection().expire_at(mono_now() + idle);
   if (!loan.connection().usable()) {
@@ -326,8 +326,8 @@ asio::awaitable<Result<void>> HttpTransport::Impl::stream(std::shared_ptr<Impl> 
   if (!was_closed) co_return done;
   auto renewed = co_await loan.renew(mono_now() + idle);
   if (!renewed) co_return renewed;
-  ResponseParser second(request, *self->settings_.proxy_outage, self->settings_.max_body, &sink);
-  co_return co_await self->exchange(loan, *text, second, idle);
+  ResponseParser retry_parser(request, *self->settings_.proxy_outage, self->settings_.max_body, &sink);
+  co_return co_await self->exchange(loan, *text, retry_parser, idle);
 }
 
 HttpTransport::HttpTransport(const asio::any_io_executor& executor, std::shared_ptr<const Server> server,

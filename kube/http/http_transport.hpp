@@ -24,8 +24,8 @@ struct TransportSettings {
   std::string user_agent = "konductor";
   std::string path_prefix;         // path in the server's URL, without a slash at the end
   bool streams_take_idle = false;  // a stream may reuse the idle connection of an earlier request
-  /// Set this if a stream will soon run beside the requests. The transport then opens a spare connection for it during
-  /// the second request, when it can resume the first request's TLS session.
+  /// Set this if a stream, such as a watch, will soon run beside the requests. The transport opens a spare connection
+  /// for it in advance. It does so at the second request, because the first one's TLS session can be resumed by then.
   bool expects_stream = false;
   /// Shared by all transports with a copy of these settings, because they go through the same proxy.
   std::shared_ptr<ProxyOutage> proxy_outage = std::make_shared<ProxyOutage>();
@@ -61,8 +61,7 @@ class HttpTransport {
  public:
   HttpTransport(const boost::asio::any_io_executor& executor, std::shared_ptr<const Server> server,
                 TransportSettings settings);
-  /// Calls close().
-  ~HttpTransport();
+  ~HttpTransport();  // calls close()
   HttpTransport(const HttpTransport&) = delete;
   HttpTransport& operator=(const HttpTransport&) = delete;
 

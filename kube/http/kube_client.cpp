@@ -5,16 +5,14 @@
 
 #include <boost/asio/this_coro.hpp>
 
-#include <utility>
-
 namespace konductor::kube {
 
 namespace asio = boost::asio;
 
 namespace {
 
-constexpr int status_opened = 200;
-constexpr int unauthorized = 401;
+constexpr int status_ok = 200;
+constexpr int status_unauthorized = 401;
 constexpr int status_throttled = 429;
 
 }  // namespace
@@ -49,17 +47,17 @@ asio::awaitable<Result<Credentials::Snapshot>> KubeClient::current_credentials(M
   co_return snapshot;
 }
 
-/// Reloads the credentials after a certificate error. Returns true if they have changed.
-bool KubeClient::renew(const Credentials::Snapshot& used, const Error& error) {
+/// Reloads the credentials if either side has refused the other's certificate. Returns true if they have changed.
+bool KubeClient::renew_after_tls_error(const Credentials::Snapshot& used, const Error& error) {
   if (error.code == Errc::unauthorized) return credentials_->renew(used, Credentials::Rejected::client);
   return error.code == Errc::bad_config && credentials_->renew(used, Credentials::Rejected::server);
 }
 
 /// Updates the clock and the concurrency limit from a response, and reports its warnings.
-void KubeClient::learn(const Response& response, MonoTime sent) {
+void KubeClient::record_response(const Response& response, MonoTime sent) {
   clock_.learn(response.date, sent, mono_now());
   if (response.status == status_throttled) ++throttled_;
-  if (adapting_ != nullptr) adapting_->adapt_to(response);
+  if (throttled_transport_ != nullptr) throttled_transport_->adapt_to(response);
   if (!on_warning_) return;
   for (const std::string& warning : response.warnings) on_warning_(warning);
 }
@@ -87,12 +85,12 @@ asio::awaitable<Result<Response>> KubeClient::send(const Request& request, Durat
     if (!used) co_return used.error();
     const MonoTime sent = mono_now();
     auto response = co_await transport_->send(request, used->authorization, until - sent);
-    if (response) learn(*response, sent);
-    const bool accepted = response && response->status != unauthorized;
-    const bool renewed =
-        !accepted && !is_retry &&
-        (response ? credentials_->renew(*used, Credentials::Rejected::client) : renew(*used, response.error()));
-    if (renewed) continue;
+    if (response) record_response(*response, sent);
+    if (!is_retry) {  // retry once if the credentials were rejected and have changed since
+      const bool got_401 = response && response->status == status_unauthorized;
+      if (got_401 && credentials_->renew(*used, Credentials::Rejected::client)) continue;
+      if (!response && renew_after_tls_error(*used, response.error())) continue;
+    }
     if (!response) {
       on_disconnect();
     } else if (auto error = transient_error(request, *response)) {
@@ -102,29 +100,33 @@ asio::awaitable<Result<Response>> KubeClient::send(const Request& request, Durat
   }
 }
 
+/// Wraps the caller's sink to hide two kinds of response from it. A 401 is retried once if the credentials have
+/// changed. A temporary refusal is returned as an Error.
 asio::awaitable<Result<void>> KubeClient::stream(const Request& request, const StreamSink& sink, Duration idle) {
   co_await asio::this_coro::throw_if_cancelled(false);
   for (bool is_retry = false;; is_retry = true) {
     const auto used = co_await current_credentials(mono_now() + idle);
     if (!used) co_return used.error();
     bool try_again = false;
-    int status = 0;  // 0: no response came
-    std::optional<Error> transient;
+    std::optional<int> status;  // absent: no response came
+    std::optional<Error> temporary_refusal;
     const MonoTime sent = mono_now();
-    StreamSink inner = sink;
-    inner.on_response = [&](const Response& response) {
+    StreamSink filtering_sink = sink;
+    filtering_sink.on_response = [&](const Response& response) {
       status = response.status;
-      learn(response, sent);
-      try_again =
-          response.status == unauthorized && !is_retry && credentials_->renew(*used, Credentials::Rejected::client);
-      if (!try_again) transient = transient_error(request, response);
-      if (!try_again && !transient) sink.on_response(response);
+      record_response(response, sent);
+      const bool is_first_401 = response.status == status_unauthorized && !is_retry;
+      try_again = is_first_401 && credentials_->renew(*used, Credentials::Rejected::client);
+      if (try_again) return;
+      temporary_refusal = transient_error(request, response);
+      if (!temporary_refusal) sink.on_response(response);
     };
-    auto ended = co_await transport_->stream(request, used->authorization, inner, idle);
-    if (transient) co_return *transient;
+    auto ended = co_await transport_->stream(request, used->authorization, filtering_sink, idle);
+    if (temporary_refusal) co_return *temporary_refusal;
     const bool was_stopped = !ended && ended.error().code == Errc::cancelled;
-    if ((status == 0 || status == status_opened) && !was_stopped) on_disconnect();
-    if (!ended && status == 0 && !is_retry) try_again = renew(*used, ended.error());
+    const bool was_refused = status && *status != status_ok;
+    if (!was_refused && !was_stopped) on_disconnect();  // it never opened, or it ended: the server may be restarting
+    if (!ended && !status && !is_retry) try_again = renew_after_tls_error(*used, ended.error());
     if (!try_again) co_return ended;
   }
 }

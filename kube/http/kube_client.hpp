@@ -43,10 +43,10 @@ class KubeClient {
 
   /// Runs the exec plugin, if any, ahead of the requests and their deadlines. The next request reports a failure.
   boost::asio::awaitable<void> log_in(MonoTime until);
-  /// Like send() and stream() of HttpTransport.
+  /// Like send() and stream() of HttpTransport, with credentials. `idle` is the maximum silence of the stream.
   boost::asio::awaitable<Result<Response>> send(const Request& request, Duration deadline);
   boost::asio::awaitable<Result<void>> stream(const Request& request, const StreamSink& sink, Duration idle);
-  /// Like prepare() of HttpTransport.
+  /// Opens a connection in advance for a later request.
   void prepare() { transport_->prepare(); }
   /// Ends all calls with Errc::cancelled. Later calls fail too.
   void close();
@@ -60,17 +60,17 @@ class KubeClient {
   void retry_transient_refusals() { refusals_.emplace(); }
 
   /// Makes this client send fewer requests at a time after a 429.
-  void adapt_to_overload() { adapting_ = transport_.get(); }
+  void adapt_to_overload() { throttled_transport_ = transport_.get(); }
   /// Makes a 429 for this client slow down `other` instead, which must outlive this client's calls. Use it for a client
-  /// that sends renewals, because they must not wait.
-  void take_precedence_over(KubeClient& other) { adapting_ = other.transport_.get(); }
+  /// that renews a Lease or a claim, because renewals must not wait.
+  void take_precedence_over(KubeClient& other) { throttled_transport_ = other.transport_.get(); }
 
   /// Returns how many 429 responses this client has received.
   [[nodiscard]] std::uint64_t throttled() const { return throttled_; }
 
   /// Reads both clocks.
   [[nodiscard]] Now now();
-  /// Like now(), but precise enough for a new claim: see kube::with_exact_time().
+  /// Like now(), but with our own, finer wall clock if that agrees with the server's: see with_exact_time().
   [[nodiscard]] Now exact_now();
   /// Returns the API server's time, or our own before its first response.
   [[nodiscard]] WallTime server_now() { return now().server; }
@@ -83,14 +83,14 @@ class KubeClient {
   KubeClient(const boost::asio::any_io_executor& executor, std::shared_ptr<Credentials> credentials,
              TransportSettings settings);
   boost::asio::awaitable<Result<Credentials::Snapshot>> current_credentials(MonoTime until);
-  bool renew(const Credentials::Snapshot& used, const Error& error);
-  void learn(const Response& response, MonoTime sent);
+  bool renew_after_tls_error(const Credentials::Snapshot& used, const Error& error);
+  void record_response(const Response& response, MonoTime sent);
   std::optional<Error> transient_error(const Request& request, const Response& response);
   void on_disconnect();
 
   std::unique_ptr<HttpTransport> transport_;
-  std::shared_ptr<Credentials> credentials_;  // shared by all siblings
-  HttpTransport* adapting_ = nullptr;         // the transport that a 429 slows down; may be null
+  std::shared_ptr<Credentials> credentials_;      // shared by all siblings
+  HttpTransport* throttled_transport_ = nullptr;  // the transport that a 429 slows down; may be null
   std::uint64_t throttled_ = 0;
   ServerClock clock_;
   std::optional<TransientRefusals> refusals_;

@@ -52,6 +52,7 @@ Result<NameLookup::Addresses> system_resolver(const std::string& host) {
 
 }  // namespace
 
+/// One look-up on its thread, and the callers that wait for it.
 struct NameLookup::Query {
   std::string host;
   bool done = false;
@@ -137,11 +138,10 @@ asio::awaitable<Result<Endpoints>> NameLookup::resolve(std::string host, std::ui
   if (!query->done) {
     BootTimer timer(executor_, until);
     const Waiting registration(query->waiting, timer);
-    const auto waited = co_await timer.async_wait(asio::as_tuple(asio::use_awaitable));
+    const auto [timer_cancelled] = co_await timer.async_wait(asio::as_tuple(asio::use_awaitable));
     if (!query->done) {
-      if (!std::get<0>(waited)) {
+      if (!timer_cancelled)
         co_return Error{Errc::timeout, "look up " + host + ": the name servers did not answer in time"};
-      }
       co_return Error{Errc::cancelled, "look up " + host + ": given up"};
     }
   }

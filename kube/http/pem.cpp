@@ -6,7 +6,6 @@
 #include <array>
 #include <cstddef>
 #include <utility>
-#include <vector>
 
 namespace konductor::kube {
 
@@ -20,7 +19,7 @@ constexpr std::size_t max_label_bytes = 40;
 
 struct Block {
   std::string_view label;
-  bool closed = false;
+  bool closed = false;  // it has its END line
   bool encrypted = false;
 };
 
@@ -71,16 +70,16 @@ bool share_a_block(std::string_view lhs, std::string_view rhs) {
 
 std::string pem_blocks(std::string_view text) {
   std::string names;
-  std::size_t named = 0;
+  std::size_t listed_count = 0;
   const auto blocks = blocks_of(text);
   for (std::size_t i = 0; i < blocks.size();) {
-    std::size_t next = i;
-    while (next < blocks.size() && blocks[next].label == blocks[i].label) ++next;
-    if (named++ == max_listed_labels) return names + ", ...";
+    std::size_t run_end = i;
+    while (run_end < blocks.size() && blocks[run_end].label == blocks[i].label) ++run_end;
+    if (listed_count++ == max_listed_labels) return names + ", ...";
     names += names.empty() ? "" : ", ";
-    if (next - i > 1) names += std::to_string(next - i) + " x ";
+    if (run_end - i > 1) names += std::to_string(run_end - i) + " x ";
     names += one_line(blocks[i].label, max_label_bytes);
-    i = next;
+    i = run_end;
   }
   return names;
 }
@@ -91,13 +90,13 @@ std::string why_no_pem(std::string_view text, PemUse use) {
       wants_key ? "an unencrypted PRIVATE KEY in PEM form is needed" : "a CERTIFICATE in PEM form is needed";
   const auto blocks = blocks_of(text);
   if (blocks.empty()) return std::to_string(text.size()) + " bytes without a -----BEGIN line were found; " + needed;
-  const auto fits = std::ranges::find_if(blocks, [wants_key](const Block& block) {
+  const auto match = std::ranges::find_if(blocks, [wants_key](const Block& block) {
     return wants_key ? block.label.ends_with("PRIVATE KEY") : is_certificate(block.label);
   });
-  if (fits == blocks.end()) return pem_blocks(text) + " was found; " + needed;
-  if (wants_key && fits->encrypted) return "an encrypted private key was found; " + needed;
-  if (!fits->closed) {
-    return "a -----BEGIN " + one_line(fits->label, max_label_bytes) +
+  if (match == blocks.end()) return pem_blocks(text) + " was found; " + needed;
+  if (wants_key && match->encrypted) return "an encrypted private key was found; " + needed;
+  if (!match->closed) {
+    return "a -----BEGIN " + one_line(match->label, max_label_bytes) +
            "----- without its -----END was found: it is cut short";
   }
   return {};

@@ -38,14 +38,15 @@ ProbeReply reply_of(ProbeResponse response, bool with_body) {
 ProbeReply reply_to(std::string_view head, const RequestHandler& handler) {
   HeadParser parser;
   parser.header_limit(std::numeric_limits<std::uint32_t>::max());  // the server limits what it reads
-  parser.skip(true);                                               // the body
+  parser.skip(true);                                               // do not expect a body
   boost::beast::error_code failed;
   parser.put(boost::asio::const_buffer(head.data(), head.size()), failed);
   const std::string_view target = parser.get().target();
-  if (failed || !target.starts_with('/')) return reply_of({.status = 400, .body = "not an HTTP/1 request\n"}, true);
+  if (failed || !target.starts_with('/'))
+    return reply_of({.status = 400, .body = "not an HTTP/1 request\n"}, /*with_body=*/true);
   const http::verb method = parser.get().method();
   if (method != http::verb::get && method != http::verb::head)
-    return reply_of({.status = 405, .body = "only GET and HEAD\n"}, true);
+    return reply_of({.status = 405, .body = "only GET and HEAD\n"}, /*with_body=*/true);
   const std::string_view path = target.substr(0, target.find('?'));
   const std::string_view query = target.substr(std::min(path.size() + 1, target.size()));
   const std::string_view host = parser.hosts.size() == 1 ? parser.hosts.front() : std::string_view();

@@ -33,13 +33,15 @@ namespace {
 
 /// What one connection may use.
 struct ConnectionLimits {
-  std::size_t max_head;
-  Duration time;
-  bool serves_slow_readers;  // `time` restarts whenever the client has read a part of the response
+  std::size_t max_head_bytes;
+  Duration timeout;
+  bool serves_slow_readers;  // `timeout` restarts whenever the client has read a part of the response
 };
 
-constexpr ConnectionLimits limits_of_probes{std::size_t{8} << 10U, std::chrono::seconds{5}, false};
-constexpr ConnectionLimits limits_of_browsers{std::size_t{256} << 10U, std::chrono::seconds{30}, true};
+constexpr ConnectionLimits limits_of_probes{std::size_t{8} << 10U, std::chrono::seconds{5},
+                                            /*serves_slow_readers=*/false};
+constexpr ConnectionLimits limits_of_browsers{std::size_t{256} << 10U, std::chrono::seconds{30},
+                                              /*serves_slow_readers=*/true};
 // By default a send buffer grows to 4 MB, and Linux wakes the writer only when a third is free. That hides slow reads.
 constexpr int send_buffer_for_slow_readers = 128 << 10;
 constexpr std::size_t max_connections = 32;
@@ -51,35 +53,34 @@ struct AddressFlag {
   std::string_view flag;
 };
 
-Error bad_address(const AddressFlag& given, const std::string& why) {
-  const std::string flag(given.flag);
-  return {Errc::bad_config, flag + " " + kube::quoted(given.text) + ": " + why +
+Error bad_address(const AddressFlag& listen_address, const std::string& why) {
+  const std::string flag(listen_address.flag);
+  return {Errc::bad_config, flag + " " + kube::quoted(listen_address.text) + ": " + why +
                                 "; give IP:PORT, [IPv6]:PORT or :PORT, for example " + flag +
                                 " 127.0.0.1:9473, or \"off\""};
 }
 
 /// Parses "IP:PORT", "[IPv6]:PORT", "localhost:PORT" or ":PORT".
-Result<tcp::endpoint> parse_address(const AddressFlag& given) {
-  const std::string_view text = given.text;
+Result<tcp::endpoint> parse_address(const AddressFlag& listen_address) {
+  const std::string_view text = listen_address.text;
   const auto colon = text.rfind(':');
-  if (colon == std::string_view::npos) return bad_address(given, "it has no :PORT");
+  if (colon == std::string_view::npos) return bad_address(listen_address, "it has no :PORT");
   std::uint16_t port = 0;
   const std::string_view digits = text.substr(colon + 1);
   const auto [end, failed] = std::from_chars(digits.data(), digits.data() + digits.size(), port);
-  if (failed != std::errc{} || end != digits.data() + digits.size()) {
-    return bad_address(given, kube::quoted(digits) + " is not a port from 0 to 65535");
-  }
+  if (failed != std::errc{} || end != digits.data() + digits.size())
+    return bad_address(listen_address, kube::quoted(digits) + " is not a port from 0 to 65535");
   std::string host(text.substr(0, colon));
   if (host.starts_with('[') && host.ends_with(']')) {
     host = host.substr(1, host.size() - 2);
   } else if (host.find(':') != std::string::npos) {
-    return bad_address(given, "an IPv6 address needs brackets, as in [::1]:9473");
+    return bad_address(listen_address, "an IPv6 address needs brackets, as in [::1]:9473");
   }
   if (host.empty()) return tcp::endpoint(tcp::v6(), port);
   if (host == "localhost") host = "127.0.0.1";
   error_code not_literal;
   const auto address = asio::ip::make_address(host, not_literal);
-  if (not_literal) return bad_address(given, kube::quoted(host) + " is not an IP address");
+  if (not_literal) return bad_address(listen_address, kube::quoted(host) + " is not an IP address");
   return tcp::endpoint(address, port);
 }
 
@@ -89,9 +90,8 @@ error_code open_acceptor(tcp::acceptor& acceptor, const tcp::endpoint& endpoint)
   if (failed) return failed;
   error_code ignored;
   acceptor.set_option(asio::socket_base::reuse_address(true), ignored);
-  if (endpoint.address().is_v6() && endpoint.address().is_unspecified()) {
+  if (endpoint.address().is_v6() && endpoint.address().is_unspecified())
     acceptor.set_option(asio::ip::v6_only(false), ignored);
-  }
   acceptor.bind(endpoint, failed);
   if (!failed) acceptor.listen(asio::socket_base::max_listen_connections, failed);
   if (failed) acceptor.close(ignored);
@@ -135,9 +135,8 @@ struct ProbeServer::Impl::Session : std::enable_shared_from_this<Session> {
   ~Session() { server.forget(this); }
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
-  /// Replaces an earlier deadline.
-  void limit_time() {
-    timer.expires_at(mono_now() + server.limits_.time);
+  void restart_timeout() {
+    timer.expires_at(mono_now() + server.limits_.timeout);
     timer.async_wait([weak = weak_from_this()](const error_code& cancelled) {
       if (const auto self = weak.lock(); self && !cancelled && self->timer.expiry() <= mono_now()) self->close();
     });
@@ -150,17 +149,16 @@ struct ProbeServer::Impl::Session : std::enable_shared_from_this<Session> {
 
   Impl& server;
   tcp::socket socket;
-  BootTimer timer;           // closes it at its deadline
-  bool has_request = false;  // the request has arrived
+  BootTimer timer;  // closes it at its deadline
+  bool has_request = false;
 };
 
 error_code ProbeServer::Impl::open(const tcp::endpoint& endpoint) {
   const error_code failed = open_acceptor(acceptor_, endpoint);
   // On a machine without IPv6, listen on all IPv4 addresses.
-  const bool any = endpoint.address().is_v6() && endpoint.address().is_unspecified();
-  if (failed == asio::error::address_family_not_supported && any) {
+  const bool is_wildcard = endpoint.address().is_v6() && endpoint.address().is_unspecified();
+  if (failed == asio::error::address_family_not_supported && is_wildcard)
     return open_acceptor(acceptor_, tcp::endpoint(tcp::v4(), endpoint.port()));
-  }
   return failed;
 }
 
@@ -194,9 +192,9 @@ asio::awaitable<void> ProbeServer::Impl::accept(std::shared_ptr<Impl> self) {
 
 asio::awaitable<void> ProbeServer::Impl::serve(std::shared_ptr<Impl> self, tcp::socket socket) {
   const auto session = std::make_shared<Session>(*self, std::move(socket));
-  session->limit_time();
+  session->restart_timeout();
   std::string head;
-  auto buffer = asio::dynamic_buffer(head, limits_.max_head);
+  auto buffer = asio::dynamic_buffer(head, limits_.max_head_bytes);
   const auto [failed, size] = co_await asio::async_read_until(session->socket, buffer, "\r\n\r\n", as_result);
   // Stop if the connection was cut, timed out or was evicted. `not_found` is a head over the limit, which gets a 400.
   if (failed && failed != asio::error::not_found) co_return;
@@ -204,10 +202,10 @@ asio::awaitable<void> ProbeServer::Impl::serve(std::shared_ptr<Impl> self, tcp::
   const ProbeReply reply = reply_to(std::string_view(head).substr(0, failed ? 0 : size), handler_);
   std::array<asio::const_buffer, 2> rest{asio::buffer(reply.head), asio::buffer(reply.body)};
   while (asio::buffer_size(rest) > 0) {
-    if (limits_.serves_slow_readers) session->limit_time();
+    if (limits_.serves_slow_readers) session->restart_timeout();
     const auto [cut, written] = co_await session->socket.async_write_some(rest, as_result);
     if (cut) break;
-    rest[1] += written - std::min(written, rest[0].size());
+    rest[1] += written - std::min(written, rest[0].size());  // bytes beyond the head were of the body
     rest[0] += written;
   }
   error_code ignored;
@@ -218,13 +216,13 @@ asio::awaitable<void> ProbeServer::Impl::serve(std::shared_ptr<Impl> self, tcp::
 Result<std::unique_ptr<ProbeServer>> ProbeServer::listen(const asio::any_io_executor& executor,
                                                          std::string_view address, PathHandler handler,
                                                          std::string_view flag) {
-  const AddressFlag given{address, flag};
-  const auto endpoint = parse_address(given);
+  const AddressFlag listen_address{address, flag};
+  const auto endpoint = parse_address(listen_address);
   if (!endpoint) return endpoint.error();
   const auto by_path = [handler = std::move(handler)](const ProbeRequest& request) { return handler(request.path); };
   auto impl = std::make_shared<Impl>(executor, by_path, limits_of_probes);
   if (const error_code failed = impl->open(*endpoint))
-    return bad_address(given, "can't listen there: " + message_of(failed));
+    return bad_address(listen_address, "can't listen there: " + message_of(failed));
   impl->start();
   return std::unique_ptr<ProbeServer>(new ProbeServer(std::move(impl)));
 }

@@ -18,21 +18,21 @@ void ServerClock::learn(std::string_view date, MonoTime sent, MonoTime now) {
   constexpr auto resolution = std::chrono::seconds{1};
   if (!offset_ || *offset_ < offset - resolution || *offset_ > offset + (now - sent) + resolution) {
     offset_ = offset;
-    learned_ = now;
+    offset_changed_at_ = now;
     return;
   }
-  // If the server's clock was set back by over 10 s, let now() go back too. Otherwise it would stand still for that
-  // long, and so would all rates and timeouts. A later response must confirm it, because only one of several API
-  // servers may have a wrong clock.
-  const bool is_confirmed = now - learned_ >= std::chrono::seconds{2};
+  // now() does not go back. So after the server's clock was set back, now() stands still, and with it all rates and
+  // timeouts. If that would last over 10 s, let it jump back. But first a response at least 2 s later must agree with
+  // the new offset, because only one of several API servers may have a wrong clock.
+  const bool is_confirmed = now - offset_changed_at_ >= std::chrono::seconds{2};
   if (is_confirmed && last_ > WallTime{now.time_since_epoch() + *offset_ + std::chrono::seconds{10}})
     last_ = WallTime::min();
 }
 
-WallTime ServerClock::now(MonoTime now, WallTime own) {
-  if (!offset_) return own;
-  // Each call returns a later time. A renewal with the same time as the previous one would change nothing, so the
-  // operator would not see it. But the holder would take its success as proof that the claim was extended.
+WallTime ServerClock::now(MonoTime now, WallTime local_time) {
+  if (!offset_) return local_time;
+  // Each call returns a later time, because a holder renews its claim by writing this time. Writing the same time again
+  // would succeed without a change. The operator would see no renewal, while the holder would rely on it.
   last_ = std::max(last_ + std::chrono::microseconds{1}, WallTime{now.time_since_epoch() + *offset_});
   return last_;
 }

@@ -14,14 +14,13 @@ class ServerClock {
   /// `date` is the Date header of a response read at `now`, to a request sent at `sent`. An invalid date is ignored.
   void learn(std::string_view date, MonoTime sent, MonoTime now);
 
-  /// Returns `own`, our wall clock, until the first Date header. After that, consecutive calls never return the same
-  /// time.
-  WallTime now(MonoTime now, WallTime own);
+  /// Returns `local_time` until the first Date header. After that, consecutive calls never return the same time.
+  WallTime now(MonoTime now, WallTime local_time);
 
  private:
   std::optional<Duration> offset_;  // server's clock minus monotonic clock, both since their epochs
-  MonoTime learned_{};              // when the offset changed
-  WallTime last_ = WallTime::min();
+  MonoTime offset_changed_at_{};
+  WallTime last_ = WallTime::min();  // the last result of now(); min() lets the next result be any time
 };
 
 }  // namespace konductor::kube

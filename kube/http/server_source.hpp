@@ -31,7 +31,7 @@ class ServerSource {
  private:
   ServerSource(const ClusterAccess& access, const Environment& environment);
   Result<void> read(MonoTime now);
-  Result<void> apply(TlsSettings settings);
+  Result<void> apply(TlsSettings settings);  // replaces the Server if the settings have changed
 
   ClusterAccess access_;
   Environment environment_;
@@ -39,7 +39,7 @@ class ServerSource {
   NamedPem plugin_certificate_;
   NamedPem plugin_key_;
   std::shared_ptr<const Server> server_;
-  MonoTime read_again_;
+  MonoTime read_again_;  // max(): never, because there are no files
 };
 
 }  // namespace konductor::kube

@@ -6,10 +6,8 @@
 #include <filesystem>
 #include <set>
 #include <sstream>
-#include <string>
 #include <system_error>
 #include <utility>
-#include <vector>
 
 namespace konductor::kube {
 namespace {
@@ -51,7 +49,7 @@ std::vector<std::string> files_in_directories(const std::string& directories) {
 
 }  // namespace
 
-std::vector<std::string> system_authorities(const Environment& environment, const std::string& loaded) {
+std::vector<std::string> system_authorities(const Environment& environment, const std::string& already_loaded_file) {
   const std::string directories = environment.variable("SSL_CERT_DIR").value_or("");
   auto files = files_in_directories(directories.empty() ? system_directories : directories);
   std::string bundle = environment.variable("SSL_CERT_FILE").value_or("");
@@ -61,7 +59,7 @@ std::vector<std::string> system_authorities(const Environment& environment, cons
   }
   files.push_back(std::move(bundle));
 
-  const auto of_loaded = certificates_of_file(loaded, environment);
+  const auto of_loaded = certificates_of_file(already_loaded_file, environment);
   std::set<std::string> known(of_loaded.begin(), of_loaded.end());
   std::vector<std::string> found;
   for (const std::string& file : files) {

@@ -9,7 +9,7 @@ namespace konductor::kube {
 
 /// Returns the CAs of this system that Go, and so kubectl, trusts, as base64 of DER. Go reads each file in a
 /// certificate directory, while OpenSSL finds only files that are named by their hash. Unreadable files are skipped.
-/// Parsing is slow, so each CA comes once, and those in the file `loaded` are left out. `loaded` may be empty.
-std::vector<std::string> system_authorities(const Environment& environment, const std::string& loaded);
+/// Parsing is slow, so duplicates are left out, and so are the CAs in `already_loaded_file`, which may be empty.
+std::vector<std::string> system_authorities(const Environment& environment, const std::string& already_loaded_file);
 
 }  // namespace konductor::kube

@@ -33,8 +33,8 @@ using boost::system::error_code;
 
 namespace {
 
-/// The TLS session ticket of the last full handshake, for resumption. A resumed handshake verifies no certificate, so
-/// it never renews the ticket.
+/// The TLS session ticket of the last full handshake, for resumption. Tickets of resumed handshakes are not kept, so
+/// the server's certificate is verified again at least once in `lifetime`.
 class SessionTicket {
  public:
   /// Call this before the handshake. Returns whether there was a ticket.
@@ -48,14 +48,14 @@ class SessionTicket {
   /// new key exchange, so its sessions are not kept.
   void keep(const SSL* connection) {
     const SSL_SESSION* const session = SSL_get_session(connection);
-    if (is_refused_ || SSL_version(connection) < TLS1_3_VERSION || SSL_session_reused(connection) == 1 ||
+    if (server_rejects_tickets_ || SSL_version(connection) < TLS1_3_VERSION || SSL_session_reused(connection) == 1 ||
         SSL_SESSION_is_resumable(session) != 1) {
       return;
     }
-    std::time_t soon = std::chrono::system_clock::to_time_t(wall_now() + min_validity);
+    std::time_t must_be_valid_until = std::chrono::system_clock::to_time_t(wall_now() + min_validity);
     const auto* const chain = SSL_get0_verified_chain(connection);
     for (int i = 0; i < sk_X509_num(chain); ++i) {
-      if (X509_cmp_time(X509_get0_notAfter(sk_X509_value(chain, i)), &soon) <= 0) return;
+      if (X509_cmp_time(X509_get0_notAfter(sk_X509_value(chain, i)), &must_be_valid_until) <= 0) return;
     }
     session_.reset(SSL_SESSION_dup(session));
     until_ = mono_now() + lifetime;
@@ -64,7 +64,7 @@ class SessionTicket {
   /// Call this if a handshake with the ticket has failed. A misconfigured server answers each ticket with an alert.
   void drop(const error_code& failure) {
     session_.reset();
-    is_refused_ = is_refused_ || failure.category() == asio::error::get_ssl_category();
+    server_rejects_tickets_ = server_rejects_tickets_ || failure.category() == asio::error::get_ssl_category();
   }
 
  private:
@@ -75,7 +75,7 @@ class SessionTicket {
 
   Copy session_{nullptr, SSL_SESSION_free};
   MonoTime until_;
-  bool is_refused_ = false;
+  bool server_rejects_tickets_ = false;
 };
 
 }  // namespace
@@ -141,9 +141,8 @@ error_code load_authorities(asio::ssl::context& context, const TlsSettings& sett
   // Like Go, trust a given CA even if it is not a root. A company's CA may have signed the cluster's.
   X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context.native_handle()), X509_V_FLAG_PARTIAL_CHAIN);
   if (settings.authorities.text.empty() || settings.system_too) load_system_authorities(context.native_handle());
-  if (!settings.authorities.text.empty()) {
+  if (!settings.authorities.text.empty())
     context.add_certificate_authority(asio::buffer(settings.authorities.text), failed);
-  }
   return failed;
 }
 
@@ -203,7 +202,7 @@ Result<void> load_identity(asio::ssl::context& context, const NamedPem& certific
   return unreadable_pem(key, failed);
 }
 
-std::string advice_on(long verify_result, const TlsContext& tls) {
+std::string advice_on_verify_error(long verify_result, const TlsContext& tls) {
   switch (verify_result) {
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
@@ -250,9 +249,8 @@ Result<std::shared_ptr<TlsContext>> make_tls_context(const TlsSettings& settings
   SSL_CTX_set_min_proto_version(native, TLS1_2_VERSION);
   SSL_CTX_set_default_passwd_cb(native, no_password);
   if (!settings.insecure) {
-    if (const error_code failed = load_authorities(tls->context, settings)) {
+    if (const error_code failed = load_authorities(tls->context, settings))
       return unreadable_pem(settings.authorities, failed);
-    }
   }
   const auto loaded = load_identity(tls->context, settings.certificate, settings.key);
   if (!loaded) return loaded.error();
@@ -275,7 +273,7 @@ class TlsStream::Impl {
 
   std::shared_ptr<TlsContext> context;
   std::variant<Direct, Nested> stream;
-  bool has_read = false;
+  bool has_read = false;  // the first read has started, after which the session ticket is kept
 };
 
 namespace {
@@ -325,17 +323,17 @@ asio::awaitable<error_code> TlsStream::handshake(const std::string& host) {
   if (name.ends_with('.')) name.pop_back();  // certificates omit the final dot of an FQDN, and SNI forbids it
   // Asio sets a mode that allocates a buffer of 17 KB for each record. That is an eighth of the cost of a busy watch.
   SSL_ctrl(native, SSL_CTRL_CLEAR_MODE, SSL_MODE_RELEASE_BUFFERS, nullptr);
-  bool checked = false;
+  bool is_name_set = false;
   if (is_ip_literal(name)) {
     const std::string address = name.substr(0, name.find('%'));  // no certificate has a zone
-    checked = X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(native), address.c_str()) == 1;
+    is_name_set = X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(native), address.c_str()) == 1;
   } else {
     // The macro SSL_set_tlsext_host_name() does the same with a C cast.
     SSL_ctrl(native, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, const_cast<char*>(name.c_str()));
     SSL_set_hostflags(native, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS | X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
-    checked = SSL_set1_host(native, name.c_str()) == 1;
+    is_name_set = SSL_set1_host(native, name.c_str()) == 1;
   }
-  if (!checked && !tls.insecure) return fail_without_name();
+  if (!is_name_set && !tls.insecure) return fail_without_name();
   SSL_set_verify(native, tls.insecure ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, nullptr);
   return std::visit([&tls](auto& stream) { return shake_hands(stream, tls.ticket); }, impl_->stream);
 }
@@ -354,15 +352,14 @@ std::optional<Error> TlsStream::explain(const error_code& code, const std::strin
   const TlsContext& tls = *impl_->context;
   if (!tls.insecure && verdict != X509_V_OK) {
     return Error{Errc::bad_config, where + "certificate verify failed: " + X509_verify_cert_error_string(verdict) +
-                                       advice_on(verdict, tls)};
+                                       advice_on_verify_error(verdict, tls)};
   }
   if (code.category() == asio::error::get_ssl_category() &&
       ERR_GET_REASON(static_cast<unsigned long>(code.value())) == SSL_R_WRONG_VERSION_NUMBER) {
     return Error{Errc::bad_config, where + "the server does not speak TLS on this port (is its address http://?)"};
   }
-  if (code == asio::error::eof || code == asio::ssl::error::stream_truncated) {
+  if (code == asio::error::eof || code == asio::ssl::error::stream_truncated)
     return Error{Errc::unavailable, where + "the server closed the connection during the TLS handshake"};
-  }
   return std::nullopt;
 }
 

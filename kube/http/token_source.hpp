@@ -8,8 +8,7 @@
 
 namespace konductor::kube {
 
-/// Provides the bearer token, if any. It is fixed, or comes from a rotated file, such as a projected service account
-/// token.
+/// Provides the bearer token, if any. It is fixed, or comes from a rotated file, as for a service account.
 class TokenSource {
  public:
   using ReadFile = std::function<Result<std::string>(const std::string& path)>;

@@ -10,7 +10,6 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include <chrono>
-#include <cstddef>
 #include <optional>
 #include <string>
 #include <utility>
@@ -63,7 +62,7 @@ asio::awaitable<void> WatchDriver::run() {
       co_await timer_.async_wait(asio::as_tuple(asio::use_awaitable));
       continue;
     }
-    relist_ = false;
+    interrupted_by_relist_ = false;
     const Machine::Action current = std::move(action);
     if (const auto* to_list = std::get_if<Machine::SendList>(&current)) {
       action = co_await list(to_list->request);
@@ -81,14 +80,15 @@ asio::awaitable<Machine::Action> WatchDriver::list(const Request& request) {
   auto response = co_await asio::co_spawn(executor_, client_.send(request, list_deadline),
                                           asio::bind_cancellation_slot(cancel_list_.slot(), asio::use_awaitable));
   if (!response && response.error().code == Errc::cancelled) stopped_ = true;
-  if (stopped_) co_return Machine::KeepReading();
+  if (stopped_) co_return Machine::KeepReading();  // any action: run() ends
   if (response) listed_bytes_ += response->body.size();
   Machine::Action next = resume(Machine::ListReceived{std::move(response)});
-  const bool is_over = !std::holds_alternative<Machine::SendList>(next);
-  if (is_over && std::exchange(listed_bytes_, 0) >= long_list_bytes) trim_heap();
+  const bool is_list_over = !std::holds_alternative<Machine::SendList>(next);
+  if (is_list_over && std::exchange(listed_bytes_, 0) >= long_list_bytes) trim_heap();
   co_return next;
 }
 
+/// Feeds the machine with a stream until it ends, or until the machine asks for another action, which is returned.
 asio::awaitable<Machine::Action> WatchDriver::watch(const Machine::OpenWatch& open) {
   LineSplitter lines(max_event_bytes);
   std::optional<Machine::Action> next;  // the machine's first action other than KeepReading
@@ -114,8 +114,9 @@ asio::awaitable<Machine::Action> WatchDriver::watch(const Machine::OpenWatch& op
     for (std::string& line : *complete) feed_machine(Machine::Line{std::move(line)});
   };
   const auto ended = co_await client_.stream(open.request, sink, open.idle_timeout);
-  if (!ended && ended.error().code == Errc::cancelled && !next && !relist_) stopped_ = true;
-  feed_machine(end_of_stream(ended, opened, relist_));
+  // If neither feed_machine nor relist() cancelled the stream, then stop() was called or the client was closed.
+  if (!ended && ended.error().code == Errc::cancelled && !next && !interrupted_by_relist_) stopped_ = true;
+  feed_machine(end_of_stream(ended, opened, interrupted_by_relist_));
   if (!next) next = Machine::KeepReading();
   co_return std::move(*next);
 }
@@ -123,15 +124,15 @@ asio::awaitable<Machine::Action> WatchDriver::watch(const Machine::OpenWatch& op
 asio::awaitable<Machine::Action> WatchDriver::wait(Duration duration) {
   timer_.expires_at(mono_now() + duration);
   const auto [cancelled] = co_await timer_.async_wait(asio::as_tuple(asio::use_awaitable));
-  if (cancelled && !relist_) stopped_ = true;
-  if (stopped_) co_return Machine::KeepReading();
+  if (cancelled && !interrupted_by_relist_) stopped_ = true;
+  if (stopped_) co_return Machine::KeepReading();  // any action: run() ends
   co_return resume(Machine::WaitOver());
 }
 
 void WatchDriver::relist(Duration delay) {
   paused_until_ = mono_now() + delay;
   machine_.relist();
-  relist_ = true;
+  interrupted_by_relist_ = true;
   stream_.stop();
   timer_.cancel();
 }

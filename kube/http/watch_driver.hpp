@@ -45,9 +45,9 @@ class WatchDriver {
   boost::asio::cancellation_signal cancel_list_;
   std::mt19937_64 random_;
   std::size_t listed_bytes_ = 0;  // of the pages of the list in progress
-  MonoTime paused_until_{};       // see relist()
+  MonoTime paused_until_{};       // end of the delay of relist()
   bool stopped_ = false;
-  bool relist_ = false;  // our own relist() ended the stream or the wait
+  bool interrupted_by_relist_ = false;  // relist(), not a shutdown, cancelled the stream or the wait
 };
 
 }  // namespace konductor::kube
