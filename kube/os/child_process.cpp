@@ -1,3 +1,4 @@
+// start() forks and executes the program, then waits for its pidfd and its two pipes. finish() reaps it and reports.
 #include "kube/os/child_process.hpp"
 
 #include "kube/os/pipe.hpp"
@@ -28,6 +29,7 @@ using boost::system::error_code;
 
 namespace {
 
+constexpr int exit_cannot_run = 127;  // as in shells
 constexpr std::size_t max_stdout_bytes = std::size_t{1} << 20U;
 constexpr std::size_t max_stderr_bytes = std::size_t{16} << 10U;
 
@@ -60,7 +62,7 @@ struct ExecPlan {
   int max_files;
 };
 
-/// Closes all other files on exec(), because Asio opens its sockets without O_CLOEXEC.
+/// Closes all files from 3 up on exec(), because Asio opens its sockets without O_CLOEXEC.
 void close_files_on_exec(int limit) {
   constexpr unsigned close_on_exec = 4;  // CLOSE_RANGE_CLOEXEC, Linux 5.11
   if (syscall(SYS_close_range, 3U, ~0U, close_on_exec) == 0) return;
@@ -77,7 +79,7 @@ int max_files() {
 [[noreturn]] void execute(const ExecPlan& plan) {
   if (plan.own_group) setpgid(0, 0);
   prctl(PR_SET_PDEATHSIG, SIGKILL);
-  if (getppid() != plan.parent) _exit(127);
+  if (getppid() != plan.parent) _exit(exit_cannot_run);  // the parent died before prctl()
   // exec() keeps ignored signals ignored, and our handlers must not run in the child.
   for (const int number : {SIGPIPE, SIGINT, SIGTERM, SIGHUP, SIGCHLD}) signal(number, SIG_DFL);
   // With `stty tostop`, the terminal would stop a process of another group that writes an error message.
@@ -92,7 +94,7 @@ int max_files() {
   execve(plan.path, plan.arguments, plan.environment);
   const int code = errno;
   [[maybe_unused]] const auto bytes = write(plan.failure, &code, sizeof code);
-  _exit(127);
+  _exit(exit_cannot_run);
 }
 
 }  // namespace
@@ -115,7 +117,7 @@ Result<std::string> find_program(const std::string& name) {
 }
 
 ChildProcess::ChildProcess(const asio::any_io_executor& executor, OnEnd on_end)
-    : end_(executor), out_(executor), err_(executor), on_end_(std::move(on_end)) {
+    : pidfd_(executor), out_(executor), err_(executor), on_end_(std::move(on_end)) {
   out_.max_bytes = max_stdout_bytes;
   err_.max_bytes = max_stderr_bytes;
 }
@@ -168,8 +170,8 @@ Result<void> ChildProcess::spawn(const ChildCommand& command, const std::string&
                       arguments.data(),
                       variables.data(),
                       out.write_end(),
-                      command.shows_errors ? -1 : err.write_end(),
-                      command.terminal ? -1 : dev_null,
+                      command.shows_errors ? -1 : err.write_end(),  // -1: inherited
+                      command.terminal ? -1 : dev_null,             // -1: inherited
                       failure.write_end(),
                       getpid(),
                       own_group_,
@@ -177,16 +179,16 @@ Result<void> ChildProcess::spawn(const ChildCommand& command, const std::string&
   // If our parent made us ignore SIGCHLD, the kernel does not report the end of a child.
   struct sigaction children{};
   if (sigaction(SIGCHLD, nullptr, &children) == 0 && children.sa_handler == SIG_IGN) std::signal(SIGCHLD, SIG_DFL);
-  sigset_t all;
+  sigset_t all;  // blocked during fork(), so that no handler of ours runs in the child
   sigset_t before;
   sigfillset(&all);
   pthread_sigmask(SIG_SETMASK, &all, &before);
   const pid_t child = fork();
   if (child == 0) execute(plan);
-  const int fork_failed = errno;
+  const int fork_errno = errno;
   pthread_sigmask(SIG_SETMASK, &before, nullptr);
   close(dev_null);
-  if (child < 0) return Error{Errc::unavailable, "could not be run: " + errno_message(fork_failed)};
+  if (child < 0) return Error{Errc::unavailable, "could not be run: " + errno_message(fork_errno)};
   pid_ = child;
   running().push_back(child);
   // Parent and child both do this, so that the group exists before it can be killed.
@@ -206,14 +208,15 @@ Result<void> ChildProcess::spawn(const ChildCommand& command, const std::string&
   return watched.error();
 }
 
+/// Hands the pidfd and both pipes to Asio. Closes those that it could not hand over.
 Result<void> ChildProcess::watch(int out, int err) {
   const int pidfd = static_cast<int>(syscall(SYS_pidfd_open, pid_, 0));
   const std::string why = pidfd < 0 ? "could not be watched (pidfd_open): " + errno_message(errno) : std::string{};
   error_code failed;
-  for (const auto& [descriptor, file] : {std::pair{&end_, pidfd}, {&out_.pipe, out}, {&err_.pipe, err}}) {
+  for (const auto& [descriptor, file] : {std::pair{&pidfd_, pidfd}, {&out_.pipe, out}, {&err_.pipe, err}}) {
     if (file < 0) continue;
     if (!failed) descriptor->assign(file, failed);
-    if (!failed && descriptor != &end_) descriptor->non_blocking(true, failed);
+    if (!failed && descriptor != &pidfd_) descriptor->non_blocking(true, failed);
     if (failed && !descriptor->is_open()) close(file);
   }
   if (!why.empty()) return Error{Errc::bad_config, why};
@@ -224,14 +227,14 @@ Result<void> ChildProcess::watch(int out, int err) {
 void ChildProcess::await_output(Output& output) {
   output.pipe.async_wait(asio::posix::stream_descriptor::wait_read,
                          [self = shared_from_this(), &output](const error_code& code) {
-                           if (!code && self->take_available(output)) self->await_output(output);
+                           if (!code && self->read_available(output)) self->await_output(output);
                          });
 }
 
 /// Reads the available output, up to 128 KiB so that the event loop is not blocked. Returns false at end of file. Too
 /// much stdout kills the program. Too much stderr is dropped, so that the program does not hang on a full pipe.
-bool ChildProcess::take_available(Output& output) {
-  constexpr int max_reads = 32;  // of 4 KiB each, which is more than a pipe holds
+bool ChildProcess::read_available(Output& output) {
+  constexpr int max_reads = 32;  // of 4 KiB each; together more than a pipe holds
   error_code code;
   for (int reads = 0; reads < max_reads && output.pipe.is_open(); ++reads) {
     const std::size_t bytes = output.pipe.read_some(asio::buffer(output.buffer), code);
@@ -245,7 +248,7 @@ bool ChildProcess::take_available(Output& output) {
 }
 
 void ChildProcess::await_end() {
-  end_.async_wait(asio::posix::stream_descriptor::wait_read, [self = shared_from_this()](const error_code& code) {
+  pidfd_.async_wait(asio::posix::stream_descriptor::wait_read, [self = shared_from_this()](const error_code& code) {
     if (!code) self->finish();
   });
 }
@@ -254,16 +257,16 @@ void ChildProcess::finish() {
   kill_all();  // before waitpid(), because the PID can be reused after it
   int status = 0;
   stop_awaiting();
-  const bool known = waitpid(std::exchange(pid_, -1), &status, WNOHANG) > 0;
+  const bool has_status = waitpid(std::exchange(pid_, -1), &status, WNOHANG) > 0;
   // Reads the rest of the output. Other processes may hold the pipe open, so it does not wait for the pipe's end.
-  take_available(out_);
-  take_available(err_);
+  read_available(out_);
+  read_available(err_);
   error_code ignored;
-  for (auto* descriptor : {&out_.pipe, &err_.pipe, &end_}) descriptor->close(ignored);
+  for (auto* descriptor : {&out_.pipe, &err_.pipe, &pidfd_}) descriptor->close(ignored);
   if (!on_end_) return;
   ExecRun run;
-  run.signal = known && WIFSIGNALED(status) ? WTERMSIG(status) : 0;
-  run.exit_code = known && WIFEXITED(status) ? WEXITSTATUS(status) : run.signal == 0 ? 127 : 0;
+  run.signal = has_status && WIFSIGNALED(status) ? WTERMSIG(status) : 0;
+  run.exit_code = has_status && WIFEXITED(status) ? WEXITSTATUS(status) : run.signal == 0 ? exit_cannot_run : 0;
   run.out = std::move(out_.text);
   run.err = std::move(err_.text);
   run.err_shown = shows_errors_;

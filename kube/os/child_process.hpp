@@ -59,13 +59,13 @@ class ChildProcess : public std::enable_shared_from_this<ChildProcess> {
   Result<void> spawn(const ChildCommand& command, const std::string& path);
   Result<void> watch(int out, int err);
   void await_output(Output& output);
-  bool take_available(Output& output);
+  bool read_available(Output& output);
   void await_end();
   void finish();
   void kill_all() const;
   void stop_awaiting() const;
 
-  boost::asio::posix::stream_descriptor end_;  // a pidfd: readable once the program has ended
+  boost::asio::posix::stream_descriptor pidfd_;  // readable once the program has ended
   Output out_;
   Output err_;
   OnEnd on_end_;

@@ -8,7 +8,7 @@ namespace konductor::kube {
 
 namespace {
 
-MonoTime time_of(clockid_t clock) noexcept {
+MonoTime read_system_clock(clockid_t clock) noexcept {
   timespec now{};
   clock_gettime(clock, &now);
   return MonoTime{std::chrono::seconds{now.tv_sec} +
@@ -18,11 +18,11 @@ MonoTime time_of(clockid_t clock) noexcept {
 }  // namespace
 
 MonoTime mono_now() noexcept {
-  return time_of(CLOCK_BOOTTIME);
+  return read_system_clock(CLOCK_BOOTTIME);
 }
 
 MonoTime thread_now() noexcept {
-  return time_of(CLOCK_THREAD_CPUTIME_ID);
+  return read_system_clock(CLOCK_THREAD_CPUTIME_ID);
 }
 
 WallTime wall_now() noexcept {

@@ -27,8 +27,8 @@ struct BootClock {
   static time_point now() noexcept { return mono_now(); }
 };
 
-/// Asio's timers stand still while the machine is suspended. They check the clock each second, so after a suspension
-/// they are at most a second late.
+/// Asio's timers stand still while the machine is suspended. These traits make them check the clock each second, so
+/// after a suspension they are at most a second late.
 struct BootWaitTraits {
   static Duration to_wait_duration(const Duration& duration) noexcept;
   static Duration to_wait_duration(const MonoTime& time) noexcept;

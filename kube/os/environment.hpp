@@ -36,8 +36,7 @@ Result<std::string> read_file(const std::string& path);
 /// Returns the value of the variable USER, or else "uid" and the number of the user.
 [[nodiscard]] std::string user_name(const Environment& environment);
 
-/// Returns the name of this machine. In a container this is normally the name of the Pod. Returns "localhost" if it is
-/// unknown.
+/// Returns the name of this machine, or "localhost" if it is unknown. In a container it is normally the Pod's name.
 [[nodiscard]] std::string host_name();
 
 }  // namespace konductor::kube

@@ -28,8 +28,7 @@ class Pipe {
   int take_read_end() { return std::exchange(ends_[0], -1); }
   void close_write_end() { close(std::exchange(ends_[1], -1)); }
 
-  /// Returns the errno that a forked child wrote because its exec() failed. Returns 0 if exec() succeeded, which closes
-  /// the pipe.
+  /// Returns the errno that a forked child wrote after a failed exec(), or 0 if exec() succeeded and closed the pipe.
   [[nodiscard]] int read_failure() const {
     int code = 0;
     ssize_t bytes = 0;

@@ -26,9 +26,8 @@ void end_interrupted();
 /// Raises this process's limit of open files as far as allowed, and returns it.
 std::size_t raise_file_limit();
 
-/// Undoes the changes that the bundle's launcher (packaging/release/launcher.c) made to the environment.
-/// KONDCTL_ADDED_NAME marks a variable NAME that the launcher set. KONDCTL_HIDDEN_NAME has the caller's original value
-/// of NAME.
+/// Undoes the changes that kondctl's launcher in release archives (packaging/release/launcher.c) made to the
+/// environment. Removes each variable X for which KONDCTL_ADDED_X exists, and renames KONDCTL_HIDDEN_X back to X.
 std::vector<std::string> callers_environment(const std::vector<std::string>& variables);
 
 /// Returns the environment that our caller gave us, with the "NAME=value" of `more` added or replaced.
