@@ -17,9 +17,11 @@ using nlohmann::json;
 constexpr std::string_view group_list = "APIGroupDiscoveryList";
 constexpr const char* accept_group_list = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
+constexpr int rank_of_third_party = 2;  // see Entry::rank
+
 int rank_of(std::string_view group, std::string_view own_group) {
   if (group == own_group) return 0;
-  return group.find('.') == std::string_view::npos || group.ends_with(".k8s.io") ? 1 : 2;
+  return group.find('.') == std::string_view::npos || group.ends_with(".k8s.io") ? 1 : rank_of_third_party;
 }
 
 const json& list_at(const json& object, std::string_view key) {
@@ -71,23 +73,23 @@ Result<ApiCatalogue> ApiCatalogue::parse(const std::vector<json>& documents, std
   for (const auto& document : documents) {
     if (text_at(document, "kind") != group_list) {
       return Error{Errc::protocol_violation,
-                   "the API server does not list its types in one answer: Kubernetes 1.31 or later is needed", 0};
+                   "the API server does not list its types in one answer: Kubernetes 1.31 or later is needed"};
     }
-    for (const auto& group : list_at(document, "items")) catalogue.take_group(group, own_group);
+    for (const auto& group : list_at(document, "items")) catalogue.add_group(group, own_group);
   }
   // The server lists its preferred version first, and a stable sort keeps that.
   for (auto& [name, entries] : catalogue.types_) std::ranges::stable_sort(entries, {}, &Entry::rank);
   return catalogue;
 }
 
-void ApiCatalogue::take_group(const json& group, std::string_view own_group) {
+void ApiCatalogue::add_group(const json& group, std::string_view own_group) {
   const auto& name = text_at(group, "metadata.name");
   for (const auto& version : list_at(group, "versions")) {
     for (const auto& resource : list_at(version, "resources")) {
       const Entry entry{{{name, text_at(version, "version"), text_at(resource, "resource")},
                          text_at(resource, "responseKind.kind"),
-                         text_at(resource, "scope") == "Namespaced",
-                         has_verb(resource, "list") && has_verb(resource, "watch"),
+                         /*namespaced=*/text_at(resource, "scope") == "Namespaced",
+                         /*watchable=*/has_verb(resource, "list") && has_verb(resource, "watch"),
                          has_status(resource)},
                         rank_of(name, own_group)};
       if (entry.type.resource.plural.empty() || entry.type.resource.version.empty()) continue;
@@ -106,7 +108,7 @@ Result<ServedType> ApiCatalogue::find(const TypeName& name) const {
   if (found == types_.end()) {
     for (const auto& part : qualified_names(in_lower_case(name.name)))
       if (auto type = find(part)) return type;
-    return Error{Errc::not_installed, "the API server knows no kind " + kube::quoted(name.name), 0};
+    return Error{Errc::not_installed, "the API server knows no kind " + kube::quoted(name.name)};
   }
   const bool has_one_group = std::ranges::all_of(found->second, [&](const Entry& entry) {
     return entry.type.resource.group == found->second.front().type.resource.group;
@@ -114,9 +116,10 @@ Result<ServedType> ApiCatalogue::find(const TypeName& name) const {
   std::set<std::string> others;
   for (const auto& [type, rank] : found->second) {
     const auto& [group, version, plural] = type.resource;
-    const bool of_group = group == name.group && (name.version.empty() || version == name.version);
-    const bool any_group = name.group.empty() && name.version.empty();
-    if (any_group ? rank < 2 || has_one_group : of_group) return type;
+    const bool is_in_named_group = group == name.group && (name.version.empty() || version == name.version);
+    const bool names_no_group = name.group.empty() && name.version.empty();
+    const bool needs_no_group = rank < rank_of_third_party || has_one_group;
+    if (names_no_group ? needs_no_group : is_in_named_group) return type;
     others.insert(api_version(group, version));
   }
   std::string served;
@@ -124,8 +127,7 @@ Result<ServedType> ApiCatalogue::find(const TypeName& name) const {
   const auto wanted = name.version.empty() ? name.group : api_version(name.group, name.version);
   return Error{Errc::not_installed,
                "the API server has " + found->second.front().type.kind + " in " + served +
-                   (wanted.empty() ? ": name its group, as in KIND.GROUP" : ", not in " + kube::quoted(wanted)),
-               0};
+                   (wanted.empty() ? ": name its group, as in KIND.GROUP" : ", not in " + kube::quoted(wanted))};
 }
 
 }  // namespace konductor::kube

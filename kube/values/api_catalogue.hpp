@@ -30,9 +30,9 @@ struct TypeName {
   std::string name;
 };
 
-/// Resolves type names by API discovery, like client-go's RESTMapper. If no group is named, Konductor's own group comes
-/// first, and then the groups of Kubernetes itself, which have no dot or end in ".k8s.io". A type of another group
-/// needs its group only if a second group has that name too.
+/// Resolves type names by API discovery, like client-go's RESTMapper. A name without a group is looked up first in
+/// Konductor's group, then in the groups of Kubernetes, which have no dot or end in ".k8s.io". Any other group is
+/// chosen only if it alone has that name.
 class ApiCatalogue {
  public:
   /// Requests the aggregated discovery of Kubernetes 1.30 and later. Every authenticated user may read it.
@@ -50,7 +50,7 @@ class ApiCatalogue {
     ServedType type;
     int rank = 0;  // 0: Konductor's own group, 1: a group of Kubernetes, 2: any other group
   };
-  void take_group(const nlohmann::json& group, std::string_view own_group);
+  void add_group(const nlohmann::json& group, std::string_view own_group);
 
   /// Keys are all names of a type, in lower case. Each list begins with the lowest rank.
   std::unordered_map<std::string, std::vector<Entry>> types_;

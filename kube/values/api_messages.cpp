@@ -6,8 +6,6 @@
 #include <array>
 #include <cstddef>
 #include <span>
-#include <string>
-#include <string_view>
 #include <utility>
 
 namespace konductor::kube {
@@ -77,9 +75,9 @@ std::string between(std::string_view text, std::string_view before, std::string_
   return end == std::string_view::npos ? std::string{} : one_line(text.substr(0, end), 253);
 }
 
-bool is_lower_name(std::string_view text, std::string_view also) {
-  return std::ranges::all_of(text, [also](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || also.find(c) != std::string_view::npos;
+bool is_lower_name(std::string_view text, std::string_view extra_characters) {
+  return std::ranges::all_of(text, [extra_characters](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || extra_characters.find(c) != std::string_view::npos;
   });
 }
 
@@ -122,10 +120,10 @@ std::optional<MissingPermission> missing_permission(const ErrorCause& cause) {
   } else {
     reader.expect(" at the cluster scope");
   }
-  const bool possible = reader.matches_so_far() && !permission.resource.empty() &&
+  const bool is_valid = reader.matches_so_far() && !permission.resource.empty() &&
                         is_lower_name(permission.resource, "-/") && is_lower_name(permission.group, "-.") &&
                         is_lower_name(permission.ns, "-");
-  return possible ? std::optional(std::move(permission)) : std::nullopt;
+  return is_valid ? std::optional(std::move(permission)) : std::nullopt;
 }
 
 // The message is: User "u" cannot VERB resource "R" in API group "G" in the namespace "N".

@@ -21,9 +21,8 @@ struct MissingPermission {
   std::string ns;        // empty: in the whole cluster
 };
 
-/// Returns nothing for other causes, and for names that no RBAC rule can have. The result is safe to put into YAML and
-/// commands. forbiddenMessage() in k8s.io/apiserver/pkg/endpoints/handlers/responsewriters/errors.go builds the
-/// message.
+/// Parses the message of an RBAC refusal, which forbiddenMessage() of k8s.io/apiserver builds. Returns nothing for
+/// other causes, and for names that no RBAC rule can have. So the result is safe to put into YAML and commands.
 std::optional<MissingPermission> missing_permission(const ErrorCause& cause);
 /// Returns the end of an error detail that says which role to ask for. It is empty unless RBAC has refused.
 std::string role_advice(std::string_view message);

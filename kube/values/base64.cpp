@@ -3,9 +3,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <optional>
-#include <string>
-#include <string_view>
 
 namespace konductor::kube {
 namespace {
@@ -19,7 +16,7 @@ std::optional<std::string> decode(std::string_view text, std::string_view alphab
   std::string bytes;
   bytes.reserve(text.size() * 3 / 4);
   std::uint32_t bits = 0;
-  unsigned have = 0;
+  unsigned have = 0;  // the lowest bits of `bits` that are not yet in `bytes`
   for (const char c : text) {
     const std::size_t value = alphabet.find(c);
     if (value == std::string_view::npos) return std::nullopt;
@@ -36,25 +33,24 @@ std::optional<std::string> decode(std::string_view text, std::string_view alphab
 }  // namespace
 
 std::optional<std::string> decode_base64(std::string_view text) {
-  std::string dense;
-  dense.reserve(text.size());
+  std::string without_blanks;
+  without_blanks.reserve(text.size());
   for (const char c : text) {
-    if (c != '\n' && c != '\r' && c != ' ' && c != '\t') dense += c;
+    if (c != '\n' && c != '\r' && c != ' ' && c != '\t') without_blanks += c;
   }
-  if (dense.size() % 4 != 0) return std::nullopt;
-  for (int padding = 0; padding < 2 && dense.ends_with('='); ++padding) dense.pop_back();
-  return decode(dense, standard);
+  if (without_blanks.size() % 4 != 0) return std::nullopt;
+  for (int padding = 0; padding < 2 && without_blanks.ends_with('='); ++padding) without_blanks.pop_back();
+  return decode(without_blanks, standard);
 }
 
 std::string encode_base64(std::string_view bytes) {
   std::string text;
   text.reserve((bytes.size() + 2) / 3 * 4);
   for (std::size_t at = 0; at < bytes.size(); at += 3) {
-    const std::size_t have = std::min<std::size_t>(bytes.size() - at, 3);
+    const std::size_t have = std::min<std::size_t>(bytes.size() - at, 3);  // 3 bytes make 4 characters of 6 bits
     std::uint32_t bits = 0;
-    for (std::size_t i = 0; i < 3; ++i) {
+    for (std::size_t i = 0; i < 3; ++i)
       bits = (bits << 8U) | (i < have ? static_cast<unsigned char>(bytes[at + i]) : 0U);
-    }
     for (std::size_t i = 0; i < 4; ++i) text += i <= have ? standard[(bits >> (18 - 6 * i)) & 0x3fU] : '=';
   }
   return text;

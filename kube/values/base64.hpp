@@ -6,8 +6,7 @@
 
 namespace konductor::kube {
 
-/// Decodes RFC 4648 section 4, with padding. Skips line breaks and spaces, which YAML blocks have. Returns nothing for
-/// malformed text.
+/// Decodes RFC 4648 section 4, with padding. Skips white space, which YAML blocks have. Returns nothing if malformed.
 std::optional<std::string> decode_base64(std::string_view text);
 
 /// Encodes by RFC 4648 section 4, with padding, on one line.

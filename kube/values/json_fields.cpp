@@ -4,11 +4,7 @@
 
 #include <algorithm>
 #include <charconv>
-#include <cstdint>
 #include <limits>
-#include <optional>
-#include <string>
-#include <string_view>
 #include <vector>
 
 namespace konductor::kube {
@@ -37,7 +33,7 @@ PathStep take_step(std::string_view& path) noexcept {
   std::size_t end = 0;
   if (path.starts_with('[')) {
     end = std::min(path.find(']'), path.size());
-    step = {path.substr(1, end - 1), true};
+    step = {path.substr(1, end - 1), /*is_index=*/true};
     end = std::min(end + 1, path.size());
   } else {
     for (; end < path.size() && path[end] != '.' && path[end] != '['; ++end) {
@@ -91,6 +87,7 @@ class DocumentBuilder {
   }
   bool key(const std::string& name) {
     const std::size_t depth = open_.size();
+    // A key that is not below the current "metadata" ends it, and may begin another.
     if (metadata_depth_ == 0 || depth <= metadata_depth_) metadata_depth_ = name == "metadata" ? depth : 0;
     const bool is_dropped = metadata_depth_ != 0 && depth == metadata_depth_ + 1 && name == "managedFields";
     next_ = is_dropped || open_.back() == nullptr ? nullptr : &(*open_.back())[name];

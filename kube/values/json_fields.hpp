@@ -8,7 +8,8 @@
 #include <string_view>
 
 /// These functions read untrusted JSON, and never throw, whatever its shape. Their pointers and references are valid as
-/// long as `object`. A path is field names joined by dots ("status.ledger.seen"); the empty path is `object` itself.
+/// long as `object`. A path is field names joined by dots ("metadata.name"); the empty path is `object`
+/// itself.
 namespace konductor::kube {
 
 /// Parses a response of the API server, and drops metadata.managedFields, which are often half of an object and are

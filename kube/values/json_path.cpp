@@ -1,3 +1,4 @@
+// Evaluates a JsonPath. select_values() applies one step to one value. json_path_parser.cpp has JsonPath::parse().
 #include "kube/values/json_path.hpp"
 
 #include <nlohmann/json.hpp>
@@ -14,7 +15,7 @@ using Values = std::vector<const json*>;
 
 Values follow(const std::vector<json_path::Step>& steps, const json& from);
 
-bool holds(json_path::Comparison comparison, std::partial_ordering order) {
+bool satisfies(json_path::Comparison comparison, std::partial_ordering order) {
   switch (comparison) {
     case json_path::Comparison::exists: return true;
     case json_path::Comparison::equal: return order == 0;
@@ -31,22 +32,22 @@ bool holds(json_path::Comparison comparison, std::partial_ordering order) {
 bool matches(const json& value, const json_path::Filter& filter) {
   if (const auto* text = std::get_if<std::string>(&filter.constant)) {
     const auto* found = value.get_ptr<const std::string*>();
-    return found != nullptr && holds(filter.comparison, *found <=> *text);
+    return found != nullptr && satisfies(filter.comparison, *found <=> *text);
   }
   if (const auto* truth = std::get_if<bool>(&filter.constant)) {
     const auto* found = value.get_ptr<const bool*>();
-    return found != nullptr && holds(filter.comparison, *found <=> *truth);
+    return found != nullptr && satisfies(filter.comparison, *found <=> *truth);
   }
-  return value.is_number() && holds(filter.comparison, value.get<double>() <=> std::get<double>(filter.constant));
+  return value.is_number() && satisfies(filter.comparison, value.get<double>() <=> std::get<double>(filter.constant));
 }
 
-void take(const json_path::All& /*all*/, const json& from, Values& found) {
+void select_values(const json_path::All& /*all*/, const json& from, Values& found) {
   if (!from.is_structured()) return;
   for (const auto& value : from) found.push_back(&value);
 }
 
 /// Has no recursion, because the API server accepts objects that are nested 10,000 deep.
-void take(const json_path::Descent& /*descent*/, const json& from, Values& found) {
+void select_values(const json_path::Descent& /*descent*/, const json& from, Values& found) {
   Values pending{&from};
   while (!pending.empty()) {
     const json* value = pending.back();
@@ -57,23 +58,23 @@ void take(const json_path::Descent& /*descent*/, const json& from, Values& found
   }
 }
 
-void take(const json_path::Field& field, const json& from, Values& found) {
+void select_values(const json_path::Field& field, const json& from, Values& found) {
   const auto* fields = from.get_ptr<const json::object_t*>();
   if (fields == nullptr) return;
   if (const auto value = fields->find(field.name); value != fields->end()) found.push_back(&value->second);
 }
 
-void take(const json_path::Slice& slice, const json& from, Values& found) {
+void select_values(const json_path::Slice& slice, const json& from, Values& found) {
   const auto* elements = from.get_ptr<const json::array_t*>();
   if (elements == nullptr) return;
   const auto size = static_cast<std::int64_t>(elements->size());
-  const auto counted = [size](std::int64_t index) { return index < 0 ? index + size : index; };
-  const auto end = std::min(slice.end ? counted(*slice.end) : size, size);
-  for (auto i = std::max<std::int64_t>(counted(slice.begin), 0); i < end; ++i)
+  const auto from_start = [size](std::int64_t index) { return index < 0 ? index + size : index; };
+  const auto end = std::min(slice.end ? from_start(*slice.end) : size, size);
+  for (auto i = std::max<std::int64_t>(from_start(slice.begin), 0); i < end; ++i)
     found.push_back(&(*elements)[static_cast<std::size_t>(i)]);
 }
 
-void take(const json_path::Filter& filter, const json& from, Values& found) {
+void select_values(const json_path::Filter& filter, const json& from, Values& found) {
   const auto* elements = from.get_ptr<const json::array_t*>();
   if (elements == nullptr) return;
   for (const auto& element : *elements) {
@@ -87,7 +88,8 @@ Values follow(const std::vector<json_path::Step>& steps, const json& from) {
   Values values{&from};
   for (const auto& step : steps) {
     Values next;
-    for (const json* value : values) std::visit([&](const auto& what) { take(what, *value, next); }, step.what);
+    for (const json* value : values)
+      std::visit([&](const auto& what) { select_values(what, *value, next); }, step.what);
     values = std::move(next);
   }
   return values;

@@ -1,3 +1,4 @@
+// Implements JsonPath::parse() of json_path.hpp, by recursive descent.
 #include "kube/values/json_path.hpp"
 #include "kube/values/text.hpp"
 
@@ -26,7 +27,7 @@ class Parser {
     expect('{', "a path begins with '{'");
     skip_blanks();
     if (!skip('$')) skip('@');
-    read_steps(steps, false);
+    read_steps(steps, /*in_filter=*/false);
     if (steps.empty()) fail("a path begins with '.' or '[', and names a field");
     skip_blanks();
     expect('}', "'.', '[' or '}' is expected");
@@ -89,7 +90,7 @@ class Parser {
     }
   }
 
-  /// With a second `..` a path would visit a value once for each object above it.
+  /// Only one `..` is allowed: with a second one, a path would visit a value once for each object above it.
   void read_descent(Steps& steps, bool in_filter) {
     if (in_filter || std::exchange(has_descent_, true))
       return fail("a path can have only one '..', and none in a filter: write the rest of the path out");
@@ -137,7 +138,7 @@ class Parser {
       // kubectl takes [] for [0].
       if (!begin && peek() != ']') fail("a number, a name in quotation marks, '*' or a filter ?(...) is expected");
       const auto index = begin.value_or(0);
-      return {index, index == -1 ? std::nullopt : std::optional(index + 1)};
+      return {index, index == -1 ? std::nullopt : std::optional(index + 1)};  // -1: the last element, so no end
     }
     const auto end = read_integer();
     if (peek() == ':') fail("a slice with steps is not supported");
@@ -159,7 +160,7 @@ class Parser {
     expect('(', "a filter is written as ?(@.field==\"value\")");
     skip_blanks();
     skip('@');
-    read_steps(filter.path, true);
+    read_steps(filter.path, /*in_filter=*/true);
     skip_blanks();
     if (!failed() && peek() != ')') {
       filter.comparison = read_comparison();

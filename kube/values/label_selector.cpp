@@ -48,12 +48,13 @@ std::optional<Requirement> parse_expression(const json& expression) {
     requirement.values.push_back((*values)[i].get<std::string>());
   }
   const bool needs_values = requirement.op == Operator::in || requirement.op == Operator::not_in;
-  if (needs_values == requirement.values.empty()) return std::nullopt;
+  const bool has_values = !requirement.values.empty();
+  if (needs_values != has_values) return std::nullopt;
   return requirement;
 }
 
 Error malformed(const char* part) {
-  return Error{Errc::invalid, std::string("the label selector's ") + part + " is malformed", 0};
+  return Error{Errc::invalid, std::string("the label selector's ") + part + " is malformed"};
 }
 
 }  // namespace

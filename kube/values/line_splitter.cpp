@@ -1,28 +1,24 @@
 #include "kube/values/line_splitter.hpp"
 
-#include <cstddef>
-#include <string>
-#include <string_view>
 #include <utility>
-#include <vector>
 
 namespace konductor::kube {
 
 Result<std::vector<std::string>> LineSplitter::feed(std::string_view chunk) {
   std::vector<std::string> lines;
-  while (!broken_) {
+  while (!exceeded_limit_) {
     const std::size_t end = chunk.find('\n');
     const std::string_view piece = chunk.substr(0, end);
-    if (piece.size() > max_line_ - rest_.size()) {
-      broken_ = true;
-      rest_.clear();
+    if (piece.size() > max_line_ - partial_line_.size()) {
+      exceeded_limit_ = true;
+      partial_line_.clear();
       break;
     }
-    rest_ += piece;
+    partial_line_ += piece;
     if (end == std::string_view::npos) return lines;
     chunk.remove_prefix(end + 1);
-    if (rest_.ends_with('\r')) rest_.pop_back();
-    if (!rest_.empty()) lines.push_back(std::exchange(rest_, {}));
+    if (partial_line_.ends_with('\r')) partial_line_.pop_back();
+    if (!partial_line_.empty()) lines.push_back(std::exchange(partial_line_, {}));
   }
   return Error{Errc::protocol_violation,
                "the server sent a line of more than " + std::to_string(max_line_) + " bytes in a watch stream"};

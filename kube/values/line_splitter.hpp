@@ -19,9 +19,9 @@ class LineSplitter {
   Result<std::vector<std::string>> feed(std::string_view chunk);
 
  private:
-  std::string rest_;
+  std::string partial_line_;
   std::size_t max_line_;
-  bool broken_ = false;
+  bool exceeded_limit_ = false;
 };
 
 }  // namespace konductor::kube

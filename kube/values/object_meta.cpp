@@ -5,9 +5,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include <cstdint>
 #include <optional>
-#include <string>
 #include <string_view>
 #include <utility>
 
@@ -92,9 +90,8 @@ void read_owners(const nlohmann::json& metadata, FieldReader& reader, ObjectMeta
 
 Result<ObjectMeta> parse_meta(const nlohmann::json& object) {
   const nlohmann::json* metadata = find_field(object, "metadata");
-  if (metadata == nullptr || !metadata->is_object()) {
+  if (metadata == nullptr || !metadata->is_object())
     return Error{Errc::protocol_violation, "the server sent an object without metadata"};
-  }
   ObjectMeta meta;
   FieldReader reader(*metadata, "metadata");
   reader.read("name", meta.name);
@@ -106,7 +103,7 @@ Result<ObjectMeta> parse_meta(const nlohmann::json& object) {
   meta.deleting = find_field(*metadata, "deletionTimestamp") != nullptr;
   read_labels(*metadata, reader, meta);
   read_owners(*metadata, reader, meta);
-  if (meta.name.empty()) reader.refuse("name", "there");
+  if (meta.name.empty()) reader.refuse("name", "there");  // reads "metadata.name is not there"
   if (reader.problem().empty()) return meta;
   const std::string who = meta.name.empty() ? "an object" : "object " + one_line(to_string(meta.key()), 300);
   return Error{Errc::protocol_violation, "the server sent " + who + " whose " + reader.problem()};

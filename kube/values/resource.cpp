@@ -5,8 +5,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <string>
-#include <string_view>
 
 namespace konductor::kube {
 namespace {
@@ -50,23 +48,22 @@ std::string why_not_dns_label(std::string_view name) {
     if (byte == 0x20) what = "a space";
     return "must consist of lower-case letters, digits and '-', it has " + what;
   }
-  if (!is_alphanumeric(name.front()) || !is_alphanumeric(name.back())) {
+  if (!is_alphanumeric(name.front()) || !is_alphanumeric(name.back()))
     return "must start and end with a lower-case letter or a digit";
-  }
   return {};
 }
 
 bool is_dns_subdomain(std::string_view name) noexcept {
   if (name.empty() || name.size() > max_subdomain) return false;
-  char before = '.';
+  char previous = '.';
   for (const char c : name) {
-    const bool joins = c == '-' || c == '.';
-    if (!joins && !is_alphanumeric(c)) return false;
-    if (joins && before == '.') return false;
-    if (c == '.' && before == '-') return false;
-    before = c;
+    const bool is_separator = c == '-' || c == '.';
+    if (!is_separator && !is_alphanumeric(c)) return false;
+    if (is_separator && previous == '.') return false;
+    if (c == '.' && previous == '-') return false;
+    previous = c;
   }
-  return is_alphanumeric(before);
+  return is_alphanumeric(previous);
 }
 
 }  // namespace konductor::kube

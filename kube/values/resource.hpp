@@ -34,9 +34,8 @@ std::string to_string(const Resource& resource);
 /// must be such labels.
 std::string why_not_dns_label(std::string_view name);
 
-/// Returns whether `name` is an RFC 1123 subdomain, like the names of Pods, Jobs and most other objects. Check
-/// untrusted names before you put them into a URL path: the server may split any other name, even if it is
-/// percent-encoded.
+/// Returns whether `name` is an RFC 1123 subdomain, like the names of most objects. Check untrusted names before you
+/// put them into a URL path: the server may split any other name, even if it is percent-encoded.
 [[nodiscard]] bool is_dns_subdomain(std::string_view name) noexcept;
 
 }  // namespace konductor::kube

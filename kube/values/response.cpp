@@ -10,8 +10,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <string>
-#include <string_view>
 #include <utility>
 
 namespace konductor::kube {
@@ -121,7 +119,7 @@ Result<nlohmann::json> classify(const Response& response, std::string_view opera
     return make_error(Errc::protocol_violation, operation,
                       "HTTP status " + std::to_string(response.status) +
                           " with a body that is not a JSON object: " + one_line(response.body, 120),
-                      0);
+                      /*retry_after_s=*/0);
   }
   if (text_at(body, "kind") != "Status") return error_of_page(response, operation);
   return error_of(body, response.status, clamp_retry_after(response.retry_after_s), operation);
@@ -134,7 +132,8 @@ Result<nlohmann::json> parse_response(const Result<Response>& response, std::str
 
 Error error_of_status(const nlohmann::json& status, int http_status, std::string_view operation) {
   const std::int64_t code = integer_at(status, "code").value_or(0);
-  return error_of(status, code >= 100 && code <= 599 ? static_cast<int>(code) : http_status, 0, operation);
+  if (code >= 100 && code <= 599) http_status = static_cast<int>(code);
+  return error_of(status, http_status, /*retry_after_s=*/0, operation);
 }
 
 }  // namespace konductor::kube

@@ -1,9 +1,6 @@
 #include "kube/values/text.hpp"
 
 #include <array>
-#include <cstddef>
-#include <string>
-#include <string_view>
 
 namespace konductor::kube {
 
@@ -31,8 +28,8 @@ Character decode(std::string_view text) {
     if (!is_continuation_byte(text[i])) return {};
     code = (code << 6U) | (static_cast<unsigned char>(text[i]) & 0x3fU);
   }
-  constexpr std::array<char32_t, 5> least{0, 0, 0x80, 0x800, 0x10000};
-  if (code < least[size] || code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff)) return {};
+  constexpr std::array<char32_t, 5> min_code_by_size{0, 0, 0x80, 0x800, 0x10000};
+  if (code < min_code_by_size[size] || code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff)) return {};
   return {code, size};
 }
 
@@ -58,7 +55,7 @@ std::string escape(char32_t code, char letter, std::size_t digits) {
 bool is_text(std::string_view text) noexcept {
   while (!text.empty()) {
     const auto [code, size] = decode(text);
-    if (code == 0) return false;
+    if (code == 0) return false;  // NUL, or not UTF-8
     text.remove_prefix(size);
   }
   return true;
@@ -111,7 +108,7 @@ std::string one_line(std::string_view text, std::size_t limit) {
     const bool blank = is_blank(c);
     if (blank && (blanks_joined.empty() || blanks_joined.back() == ' ')) continue;
     blanks_joined += blank ? ' ' : c;
-    if (blanks_joined.size() > limit + 4) break;  // one character more than fits is enough
+    if (blanks_joined.size() > limit + 4) break;  // it will be cut; a character has up to 4 bytes
   }
   std::string line = visible(blanks_joined);
   if (line.size() > limit) return cut_text(line, limit) + "...";

@@ -6,13 +6,8 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 #include <cstddef>
-#include <cstdint>
 #include <cstdio>
-#include <optional>
-#include <string>
-#include <string_view>
 
 namespace konductor::kube {
 namespace {
@@ -135,7 +130,7 @@ void append_fixed(std::string& text, std::uint64_t value, std::uint64_t scale, s
   if (value == 0) return;
   text += std::to_string(value / scale);
   if (value % scale != 0) {
-    std::string fraction = std::to_string(scale + value % scale).substr(1);
+    std::string fraction = std::to_string(scale + value % scale).substr(1);  // adding `scale` keeps leading zeros
     fraction.erase(fraction.find_last_not_of('0') + 1);
     text += '.' + fraction;
   }
@@ -146,14 +141,14 @@ Result<Duration> duration_in(std::string_view text, bool takes_days) {
   const std::string example = R"(: write "90s", "5m" or "1h30m")";
   if (text.empty()) return invalid_duration(text, "is empty" + example);
   if (text.front() == '-' || text.front() == '+') return invalid_duration(text, "has a sign" + example);
-  std::int64_t total = 0;
+  std::int64_t total_ns = 0;
   using Fault = plugin::detail::DurationFault;
-  switch (plugin::detail::read_duration(text, total, takes_days)) {
+  switch (plugin::detail::read_duration(text, total_ns, takes_days)) {
     case Fault::none: break;
     case Fault::no_number: return invalid_duration(text, "is not understood" + example);
     case Fault::no_unit: {
-      const bool plain = count_digits(text) == text.size() && text.size() < 10;
-      const std::string fix = plain ? ": write \"" + std::string(text) + R"(s", "5m" or "1h30m")" : example;
+      const bool is_short_number = count_digits(text) == text.size() && text.size() < 10;
+      const std::string fix = is_short_number ? ": write \"" + std::string(text) + R"(s", "5m" or "1h30m")" : example;
       return invalid_duration(text, "has no unit" + fix);
     }
     case Fault::unknown_unit:
@@ -161,7 +156,7 @@ Result<Duration> duration_in(std::string_view text, bool takes_days) {
           text, "has an unknown unit (known: " + std::string(takes_days ? "d, " : "") + "h, m, s, ms, us)" + example);
     case Fault::too_long: return invalid_duration(text, "is too long");
   }
-  return std::chrono::floor<Duration>(std::chrono::nanoseconds{total});
+  return std::chrono::floor<Duration>(std::chrono::nanoseconds{total_ns});
 }
 
 }  // namespace
@@ -205,9 +200,9 @@ std::string to_rfc3339_micro(WallTime time) {
 }
 
 std::optional<WallTime> parse_http_date(std::string_view text) {
-  constexpr std::string_view names = "JanFebMarAprMayJunJulAugSepOctNovDec";
+  constexpr std::string_view months = "JanFebMarAprMayJunJulAugSepOctNovDec";
   constexpr std::string_view weekdays = "MonTueWedThuFriSatSun";
-  if (text.size() != 29) return std::nullopt;
+  if (text.size() != 29) return std::nullopt;  // "Mon, 15 Jan 2024 10:30:00 GMT"
   const std::size_t weekday = weekdays.find(text.substr(0, 3));
   if (weekday == std::string_view::npos || weekday % 3 != 0) return std::nullopt;
   Cursor cursor(text.substr(3));
@@ -215,10 +210,10 @@ std::optional<WallTime> parse_http_date(std::string_view text) {
   cursor.literal(", ");
   parts.day = cursor.number(2);
   cursor.literal(" ");
-  const std::size_t month = names.find(cursor.rest().substr(0, 3));
+  const std::size_t month = months.find(cursor.rest().substr(0, 3));
   if (month == std::string_view::npos || month % 3 != 0) return std::nullopt;
   parts.month = static_cast<int>(month / 3) + 1;
-  cursor.literal(names.substr(month, 3));
+  cursor.literal(months.substr(month, 3));
   cursor.literal(" ");
   parts.year = cursor.number(4);
   cursor.literal(" ");
@@ -229,11 +224,11 @@ std::optional<WallTime> parse_http_date(std::string_view text) {
 }
 
 Result<Duration> parse_duration(std::string_view text) {
-  return duration_in(text, false);
+  return duration_in(text, /*takes_days=*/false);
 }
 
 Result<Duration> parse_duration_with_days(std::string_view text) {
-  return duration_in(text, true);
+  return duration_in(text, /*takes_days=*/true);
 }
 
 std::string to_string(Duration duration) {
@@ -247,7 +242,7 @@ std::string to_string(Duration duration) {
   left %= 3600 * second;
   append_fixed(text, left / (60 * second), 1, "m");
   left %= 60 * second;
-  if (left >= second || text.size() > 1) {
+  if (left >= second || text.size() > 1) {  // after hours or minutes, the rest is always in seconds
     append_fixed(text, left, second, "s");
   } else if (left >= 1000) {
     append_fixed(text, left, 1000, "ms");
