@@ -29,7 +29,7 @@ namespace asio = boost::asio;
 
 constexpr std::size_t election_connections = 2;
 
-/// The Lease's namespace comes from the command line, else from `access`, else it is the default one.
+/// The Lease's namespace comes from the command line, else from `access`, else it is the default, `lock_namespace`.
 kube::ElectorSettings election_settings(const ControllerOptions& options, const kube::ClusterAccess& access,
                                         const ControllerProcess::Settings& process) {
   kube::ElectorSettings settings;
@@ -43,9 +43,10 @@ kube::ElectorSettings election_settings(const ControllerOptions& options, const 
   settings.lease_duration = options.lease_duration;
   settings.renew_deadline = options.renew_deadline;
   settings.retry_period = options.retry_period;
-  // The restore procedure of docs/backup.md restarts only the operator. The other programs can keep running, because
-  // they start no work that the operator has not granted.
-  settings.accepts_bump = process.lock != lock_name;
+  // docs/backup.md restores etcd with --bump-revision, and restarts only the operator. The Job and Pod controllers may
+  // keep running, because they start no work that the operator has not granted.
+  const bool is_operator = process.lock == lock_name;
+  settings.accepts_bump = !is_operator;
   return settings;
 }
 
@@ -90,7 +91,7 @@ Result<void> ControllerProcess::run(const kube::Environment& environment) {
   start();
   context_.run();
   signals.clear();
-  exit_at_termination();
+  exit_at_termination();  // nothing is left to release
   return outcome_;
 }
 
@@ -132,8 +133,8 @@ void ControllerProcess::start_election(const kube::ClusterAccess& access) {
   });
 }
 
-/// Detects a restore of etcd when there is no election, by polling for a resourceVersion that goes back. It lists Pods
-/// by name, because every program has that permission, and etcd reads only one key. Runs until the event loop ends.
+/// Detects a restore of etcd without an election, by polling for a resourceVersion that goes back. Only the list's
+/// version matters, so the Pod need not exist. Every program may list Pods, and a name makes etcd read only one key.
 asio::awaitable<void> ControllerProcess::detect_restore() {
   constexpr kube::Duration deadline = std::chrono::seconds{10};
   kube::ListOptions by_name;

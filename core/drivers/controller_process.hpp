@@ -30,12 +30,12 @@ void exit_at_termination();
 
 /// Base class of the operator, `konductor jobs` and `konductor pods`, like controller-runtime's Manager. It owns the
 /// event loop, the API clients, the leader election, the probes and the shutdown. A subclass adds the watches and the
-/// work. Its members may refer to client(), pacer() and executor(), because they are destroyed first.
+/// work. The subclass's members may refer to client(), pacer() and executor(), which outlive them.
 class ControllerProcess {
  public:
   struct Settings {
     std::string lock;             // name of the coordination.k8s.io Lease that elects the leading process
-    std::size_t connections = 0;  // maximum of requests in flight; the client's default applies if it is larger
+    std::size_t connections = 0;  // limit of requests in flight; raised to the client's default if it is lower
     PluginOrigins plugins;        // the loaded plugins, which the leader publishes on its Lease
   };
 
@@ -43,8 +43,8 @@ class ControllerProcess {
   ControllerProcess(const ControllerProcess&) = delete;
   ControllerProcess& operator=(const ControllerProcess&) = delete;
 
-  /// Runs until SIGTERM or SIGINT, or until a person acknowledges a restore of etcd. Returns an error if the process
-  /// cannot start. Call this once.
+  /// Runs until SIGTERM or SIGINT, or until a person acknowledges a restore of etcd (see kube::Restore). Returns an
+  /// error if the process cannot start. Call this once.
   Result<void> run(const kube::Environment& environment);
 
  protected:
@@ -89,7 +89,7 @@ class ControllerProcess {
 
   const ControllerOptions& options_;
   const Settings settings_;
-  boost::asio::io_context context_{1};  // the members below refer to it
+  boost::asio::io_context context_{1};  // 1: one thread runs it; the members below refer to it
   kube::Pacer pacer_;
   std::unique_ptr<kube::KubeClient> client_;
   std::unique_ptr<kube::KubeClient> election_client_;  // also for detect_restore()

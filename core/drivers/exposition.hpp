@@ -15,8 +15,8 @@ namespace konductor::core {
 /// line break.
 void append_metric_header(std::string& out, std::string_view name, std::string_view type, std::string_view help);
 
-/// Appends konductor_throttled_total. `total` counts all 429s of the process, and includes those of `by_kind`. The rest
-/// gets the series with an empty `kind`.
+/// Appends konductor_throttled_total. `total` counts all 429s of the process, and includes those of `by_kind`. The
+/// remaining 429s belong to no kind, and get the label kind="".
 void append_throttled(std::string& out, std::uint64_t total, const std::map<std::string, std::uint64_t>& by_kind = {});
 
 }  // namespace konductor::core

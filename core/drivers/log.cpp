@@ -20,11 +20,12 @@
 namespace konductor::core {
 namespace {
 
-constexpr std::size_t log_capacity = std::size_t{4} << 20U;  // about 8,000 lines
+constexpr std::size_t log_capacity_bytes = std::size_t{4} << 20U;  // about 8,000 lines
 constexpr std::size_t max_message_bytes = 65536;
 constexpr std::size_t max_plugin_line_bytes = 4096;
 
-/// Writes the message so that it stays one line: it may quote the API server or a user, and contain any character.
+/// The flag %* of the log pattern. It writes the message as one line, although it may quote the API server or a user.
+/// without_marker() keeps such a quote from passing for a line of the grant history.
 class SafeMessage : public spdlog::custom_flag_formatter {
  public:
   explicit SafeMessage(bool is_json) : is_json_(is_json) {}
@@ -50,7 +51,7 @@ class SafeMessage : public spdlog::custom_flag_formatter {
 class StderrSink : public spdlog::sinks::base_sink<std::mutex> {
  public:
   /// Only the main thread calls this, before any other thread logs.
-  void start_writer() { writer_ = std::make_unique<LogWriter>(STDERR_FILENO, log_capacity); }
+  void start_writer() { writer_ = std::make_unique<LogWriter>(STDERR_FILENO, log_capacity_bytes); }
   [[nodiscard]] LogWriter* writer() const { return writer_.get(); }
 
   bool write(std::string_view lines) const {
@@ -82,7 +83,8 @@ void relay_plugin_output(int pipe, const std::shared_ptr<spdlog::logger>& logger
   for (ssize_t got = 0; (got = ::read(pipe, block.data(), block.size())) > 0;) {
     for (const char byte : std::string_view(block.data(), static_cast<std::size_t>(got))) {
       if (byte != '\n') line += byte;
-      if (line.empty() || (byte != '\n' && line.size() < max_plugin_line_bytes)) continue;
+      const bool is_complete = byte == '\n' || line.size() >= max_plugin_line_bytes;
+      if (line.empty() || !is_complete) continue;
       logger->warn("a plugin printed: {}", line);
       line.clear();
     }

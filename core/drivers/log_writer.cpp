@@ -37,6 +37,7 @@ std::string_view write_all(int file, std::string_view bytes) {
   return bytes;
 }
 
+/// The notice is a line of the grant history, so that `kondctl history` knows that lines are missing.
 std::string notice_of_drop(std::uint64_t lines) {
   const auto now = std::chrono::floor<kube::Duration>(spdlog::details::os::now());
   std::string fields;
@@ -54,7 +55,7 @@ struct LogWriter::Queue {
   std::mutex mutex;  // guards the members below; nobody holds it during a write
   std::condition_variable has_work;
   std::condition_variable is_idle;
-  std::string waiting;
+  std::string queued_lines;
   bool is_writing = false;
   bool is_closed = false;
   std::uint64_t dropped = 0;
@@ -65,9 +66,9 @@ void LogWriter::Queue::run() {
   std::unique_lock lock(mutex);
   while (true) {
     // Not wait(): g++ 12 binds it to GLIBCXX_3.4.30, which RHEL 9 lacks.
-    while (waiting.empty() && !is_closed) has_work.wait_for(lock, std::chrono::hours{1});
-    if (waiting.empty()) return;
-    const std::string batch = std::exchange(waiting, {});
+    while (queued_lines.empty() && !is_closed) has_work.wait_for(lock, std::chrono::hours{1});
+    if (queued_lines.empty()) return;
+    const std::string batch = std::exchange(queued_lines, {});
     const std::uint64_t to_report = std::exchange(unreported, 0);
     is_writing = true;
     lock.unlock();
@@ -95,10 +96,12 @@ LogWriter::~LogWriter() {
 
 bool LogWriter::add(std::string_view lines) {
   std::unique_lock lock(queue_->mutex);
-  const std::size_t free_bytes = queue_->capacity - queue_->waiting.size();
-  const std::size_t fits = lines.size() <= free_bytes ? lines.size() : lines.substr(0, free_bytes).rfind('\n') + 1;
-  queue_->waiting.append(lines.substr(0, fits));
-  const std::uint64_t lost = count_lines(lines.substr(fits));
+  const std::size_t free_bytes = queue_->capacity - queue_->queued_lines.size();
+  // Keep only whole lines. If none fits, npos + 1 is 0.
+  const std::size_t fitting_bytes =
+      lines.size() <= free_bytes ? lines.size() : lines.substr(0, free_bytes).rfind('\n') + 1;
+  queue_->queued_lines.append(lines.substr(0, fitting_bytes));
+  const std::uint64_t lost = count_lines(lines.substr(fitting_bytes));
   queue_->dropped += lost;
   queue_->unreported += lost;
   lock.unlock();
@@ -108,7 +111,8 @@ bool LogWriter::add(std::string_view lines) {
 
 bool LogWriter::flush(std::chrono::milliseconds timeout) {
   std::unique_lock lock(queue_->mutex);
-  return queue_->is_idle.wait_for(lock, timeout, [this] { return queue_->waiting.empty() && !queue_->is_writing; });
+  return queue_->is_idle.wait_for(lock, timeout,
+                                  [this] { return queue_->queued_lines.empty() && !queue_->is_writing; });
 }
 
 std::uint64_t LogWriter::dropped() const {

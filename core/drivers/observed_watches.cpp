@@ -31,6 +31,7 @@ kube::WatchSettings settings_of(const WatchTarget& target, kube::WatchSettings s
   settings.ns = target.ns;
   settings.label_selector = target.label_selector;
   settings.by_page = true;
+  // Do not fetch a Secret's data unless a plugin needs its keys.
   settings.metadata_only = is_secrets(target.resource) && !target.with_secret_keys;
   settings.whole_metadata = true;
   settings.object_name = target.object_name;
@@ -48,7 +49,7 @@ ObservedWatches::ObservedWatches(asio::any_io_executor executor, kube::KubeClien
       defaults_(std::move(defaults)),
       timer_(executor_) {}
 
-void ObservedWatches::follow(const std::set<WatchTarget>& targets, bool seeks_types) {
+void ObservedWatches::follow(const std::set<WatchTarget>& targets, bool needs_discovery) {
   if (stopped_) return;
   // `targets` and `drivers_` are both sorted, so one pass finds the watches to start and to stop.
   auto running = drivers_.begin();
@@ -63,8 +64,8 @@ void ObservedWatches::follow(const std::set<WatchTarget>& targets, bool seeks_ty
       running = drivers_.erase(running);
     }
   }
-  seeks_types_ = seeks_types;
-  if (seeks_types_ && !std::exchange(discovering_, true)) kube::run_in_background(executor_, poll_discovery());
+  needs_discovery_ = needs_discovery;
+  if (needs_discovery_ && !std::exchange(discovering_, true)) kube::run_in_background(executor_, poll_discovery());
 }
 
 void ObservedWatches::start(const WatchTarget& target) {
@@ -85,13 +86,12 @@ void ObservedWatches::stop() {
 
 asio::awaitable<void> ObservedWatches::poll_discovery() {
   auto pause = first_pause;
-  while (seeks_types_ && !stopped_) {
+  while (needs_discovery_ && !stopped_) {
     const auto types = co_await fetch_types();
     if (stopped_) break;
     consumer_.on_types(types);
     timer_.expires_after(pause);
-    const auto waiting = asio::as_tuple(asio::use_awaitable);
-    co_await timer_.async_wait(waiting);
+    co_await timer_.async_wait(asio::as_tuple(asio::use_awaitable));
     pause = std::min({2 * pause, max_pause, defaults_.retry_max});
   }
   discovering_ = false;

@@ -15,9 +15,9 @@
 
 namespace konductor::core {
 
-/// Does the I/O for an ObservedView, the cache of the objects that plugins observe. It runs a watch for each target,
-/// and polls API discovery while the view has unresolved types. The client must outlive this object, and this object
-/// must live until is_idle() or until the event loop has ended.
+/// Does the I/O for an ObservedView, the cache of other Kubernetes objects that plugins read, such as a Job to wait
+/// for. It runs a watch for each target, and polls API discovery while the view has type names to resolve. The client
+/// must outlive this object, and this object must live until is_idle() or until the event loop has ended.
 class ObservedWatches {
  public:
   struct Consumer {
@@ -31,7 +31,7 @@ class ObservedWatches {
                   kube::WatchSettings defaults = {});
 
   /// Starts and stops watches to match `targets`. Call this after changes of the view, but not from a callback.
-  void follow(const std::set<WatchTarget>& targets, bool seeks_types);
+  void follow(const std::set<WatchTarget>& targets, bool needs_discovery);
   void stop();
   /// Returns whether this object may be destroyed after stop(), while the event loop still runs.
   [[nodiscard]] bool is_idle() const { return !discovering_; }
@@ -47,7 +47,7 @@ class ObservedWatches {
   kube::WatchSettings defaults_;
   std::map<WatchTarget, std::shared_ptr<kube::WatchDriver>> drivers_;
   kube::BootTimer timer_;
-  bool seeks_types_ = false;
+  bool needs_discovery_ = false;
   bool discovering_ = false;
   bool stopped_ = false;
 };
