@@ -15,7 +15,7 @@
 namespace konductor::core {
 namespace {
 
-constexpr std::size_t max_value_bytes = 1024;  // bytes
+constexpr std::size_t max_value_bytes = 1024;  // longer strings are cut
 
 template <class Value>
 struct LineField {
@@ -82,8 +82,8 @@ void append_quoted(std::string& fields, const std::string& text) {
     return;
   }
   std::string quoted = nlohmann::json(kube::cut_text(text, max_value_bytes))
-                           .dump(-1, ' ', true, nlohmann::json::error_handler_t::replace);
-  replace_marker(quoted, R"(konductor\u0045vent)");
+                           .dump(-1, ' ', /*ensure_ascii=*/true, nlohmann::json::error_handler_t::replace);
+  replace_marker(quoted, R"(konductor\u0045vent)");  // the same string to a JSON parser, but not to grep
   fields += quoted;
 }
 
@@ -98,9 +98,11 @@ void append_seconds(std::string& fields, std::string_view name, kube::Duration t
 Result<kube::WallTime> parse_exported_time(std::string_view value) {
   auto time = kube::parse_rfc3339(value);
   constexpr std::size_t date_end = 10;
-  if (time || value.size() < 2 * date_end) return time;
+  constexpr std::size_t min_size = 20;  // date, clock, and at least one character of a zone
+  if (time || value.size() < min_size) return time;
   std::string text(value);
   if (text[date_end] == ' ') text[date_end] = 'T';
+  // "+0000" becomes "+00:00".
   if (const char sign = text[text.size() - 5]; sign == '+' || sign == '-') text.insert(text.size() - 2, 1, ':');
   return kube::parse_rfc3339(text);
 }
@@ -112,7 +114,8 @@ FieldRead read_exported_number(std::string_view value, Number& number) {
   return error == std::errc{} && rest == value.data() + value.size() ? FieldRead::taken : FieldRead::malformed;
 }
 
-/// Returns spec.units, or the spent units if the claim only reports them (see spent_units_flag()).
+/// Returns spec.units. But some claims only report units that were already spent: then returns that claim field, which
+/// is the one that a command's spent_units_flag() sets.
 std::int64_t requested_units(const Claim& claim, const KindDeclaration& kind) {
   if (!kind.consumes()) return claim.spec.units;
   for (std::size_t i = 0; i < std::min(kind.claim_fields.size(), claim.spec.fields.size()); ++i) {
@@ -155,10 +158,10 @@ HistoryLine identity_line(const Claim& claim, const KindDeclaration& kind) {
 void add_terms(HistoryLine& line, const Claim& claim, const KindDeclaration& kind) {
   line.units = claim.status.held_units > 0 ? claim.status.held_units : requested_units(claim, kind);
   line.requested_at = kube::WallTime{kube::Duration{claim.spec.requested_at}};
-  if (claim.status.granted_at.empty()) return;
+  if (claim.status.granted_at.empty()) return;  // never granted
   line.item = claim.status.given;
   line.token = claim.status.token;
-  if (claim.status.granted_time != 0) {
+  if (claim.status.granted_time != 0) {  // microseconds; 0: only the string is known
     line.granted_at = kube::WallTime{kube::Duration{claim.status.granted_time}};
   } else if (const auto time = kube::parse_rfc3339(claim.status.granted_at)) {
     line.granted_at = *time;
@@ -205,12 +208,13 @@ std::string history_text(HistoryEvent event, std::string_view fields, kube::Wall
 FieldRead read_history_field(HistoryLine& line, std::string_view name, std::string_view value) {
   for (const auto& field : text_fields) {
     if (field.name != name) continue;
-    if (value.size() > 4 * max_value_bytes) return FieldRead::malformed;
+    if (value.size() > 4 * max_value_bytes) return FieldRead::malformed;  // far more than we ever write
     line.*field.value = value;
     return FieldRead::taken;
   }
   if (name == token_string_field) return read_exported_number(value, line.token);
-  // A log store may have rounded `token`, even to the form 6.4e+18. tokenString wins, whichever field comes first.
+  // A log store may have rounded `token`. Only check it, and do not store it, if tokenString has already given the
+  // exact value, or if it has the form 6.4e+18.
   if (double rounded = 0; name == "token" && (line.token != 0 || value.find_first_of("eE") != std::string_view::npos))
     return read_exported_number(value, rounded);
   for (const auto& field : number_fields)

@@ -10,7 +10,8 @@
 #include <string_view>
 
 /// The history is a JSON line in the operator's log for each grant and each end of a claim. `kondctl history` reads
-/// these lines. docs/history.md defines their fields.
+/// these lines. docs/history.md defines their fields. A recording is a period in which one process logged one kind
+/// without gaps. Its lines are numbered, so a reader notices missing ones.
 namespace konductor::core {
 
 /// The field that marks a history line. It is escaped everywhere else in the log, so that no input can forge a line.
@@ -21,7 +22,7 @@ inline constexpr kube::Duration history_heartbeat = std::chrono::minutes{10};
 
 enum class HistoryEvent { unknown, granted, consumed, ended, opened, closed, failed, started, alive, stopped, dropped };
 
-/// The values of `end` for a claim that was deleted while it held, or while it waited. Other ends are phases.
+/// The values of `end` for a claim that was deleted while it held, or while it waited.
 inline constexpr const char* end_released = "Released";
 inline constexpr const char* end_withdrawn = "Withdrawn";
 
@@ -34,23 +35,23 @@ inline constexpr const char* stop_not_watching = "NotWatching";
 struct HistoryLine {
   HistoryEvent event = HistoryEvent::unknown;
   std::optional<kube::WallTime> at = {};  // when the operator learned of it
-  std::string recording = {};             // ID of a period in which one process logged one kind without gaps
+  std::string recording = {};             // ID of the recording
   std::int64_t seq = 0;                   // counts the lines of the recording from 1
   bool repeated = false;                  // the previous leader may have logged the same event
   std::string kind = {};
-  std::string object = {};  // "namespace/name"
+  std::string object = {};  // "namespace/name" of the primitive
   std::string claim = {};   // "namespace/name"
-  std::string uid = {};     // of the claim; in a line without a claim, of the object
+  std::string uid = {};     // of the claim; in a line without a claim, of the primitive
   std::string holder = {};
   std::string pod = {};
-  std::string key = {};
+  std::string key = {};      // the key that the claim names, if its kind has keys
   std::string options = {};  // the claim's fields that have a list of choices: "mode=Write"
-  std::string item = {};
+  std::string item = {};     // the value that came with the grant, such as an account
   std::int64_t units = 0;
-  std::int64_t token = 0;
+  std::int64_t token = 0;  // fencing token
   std::optional<kube::WallTime> requested_at = {};
   std::optional<kube::WallTime> granted_at = {};
-  std::string end = {};
+  std::string end = {};  // how the claim ended: end_released, end_withdrawn or its phase
   std::string reason = {};
   std::string detail = {};
   std::int64_t round = 0;
@@ -74,7 +75,7 @@ void append_durations(std::string& fields, const HistoryLine& times, kube::WallT
 /// Returns the complete line with its line break. It begins with the usual fields of the JSON log.
 [[nodiscard]] std::string history_text(HistoryEvent event, std::string_view fields, kube::WallTime now);
 
-enum class FieldRead { foreign, taken, malformed };
+enum class FieldRead { foreign, taken, malformed };  // foreign: not a field of the history
 /// Sets the field `name` from its unquoted, unescaped `value`. Log stores turn numbers into strings too.
 FieldRead read_history_field(HistoryLine& line, std::string_view name, std::string_view value);
 
