@@ -4,11 +4,6 @@
 #include <utility>
 
 namespace konductor::engine {
-namespace {
-
-constexpr std::size_t claims_in_block = 256;
-
-}  // namespace
 
 void ClaimList::add(core::Claim claim, const core::ClaimView& view) {
   if (const core::Claim* known = view.find(claim.metadata.key);
@@ -16,6 +11,7 @@ void ClaimList::add(core::Claim claim, const core::ClaimView& view) {
     unchanged_.push_back(std::move(claim.metadata.key));
     return;
   }
+  constexpr std::size_t claims_in_block = 256;
   if (blocks_.empty() || blocks_.back().size() == claims_in_block) blocks_.emplace_back();
   blocks_.back().push_back(std::move(claim));
 }
@@ -24,9 +20,8 @@ void ClaimList::apply_to(core::ClaimView& view, std::uint64_t rv,
                          const std::function<void(const core::ClaimView::Change&)>& on_change) && {
   on_change(view.begin());
   for (std::string& key : unchanged_) view.keep(std::move(key));
-  for (std::vector<core::Claim>& block : blocks_) {
+  for (std::vector<core::Claim>& block : blocks_)
     for (core::Claim& claim : std::exchange(block, {})) on_change(view.apply(std::move(claim)));
-  }
   on_change(view.finish_list(rv));
 }
 

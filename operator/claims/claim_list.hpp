@@ -22,7 +22,7 @@ class ClaimList {
 
  private:
   std::vector<std::vector<core::Claim>> blocks_;  // the changed claims; apply_to() frees block after block
-  std::vector<std::string> unchanged_;
+  std::vector<std::string> unchanged_;            // keys of the claims that the view already has
 };
 
 }  // namespace konductor::engine

@@ -13,10 +13,6 @@ bool has_ended(core::PodState state) noexcept {
 
 }  // namespace
 
-void PodTracker::begin() {
-  alive_.begin_list();
-}
-
 bool PodTracker::apply(const std::string& uid, std::uint64_t rv) {
   const bool is_new = alive_.target().insert(uid).second;
   if (alive_.is_listing()) return false;  // the caller checks all Pods after finish_list()

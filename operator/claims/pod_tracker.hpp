@@ -18,7 +18,7 @@ namespace konductor::engine {
 class PodTracker {
  public:
   // These functions take the events of the watch of Pods.
-  void begin();
+  void begin() { alive_.begin_list(); }
   /// Returns true if the Pod was not known to be alive. It is always false during a list.
   bool apply(const std::string& uid, std::uint64_t rv);
   void remove(const std::string& uid, std::uint64_t rv);
@@ -49,7 +49,7 @@ class PodTracker {
   [[nodiscard]] bool is_in_watch(const std::string& uid) const { return alive_.objects().contains(uid); }
   /// Returns true if the watch does not show the Pod, and no lookup has found that the Pod has ended.
   [[nodiscard]] bool is_unresolved(const std::string& uid) const;
-  /// Returns true if an unresolved Pod was never looked up, or if the watch has passed the last lookup's version.
+  /// Returns true if an unresolved Pod was never looked up, or if the watch should show it by now, but does not.
   [[nodiscard]] bool needs_lookup(const std::string& uid) const;
   [[nodiscard]] bool is_synced() const noexcept { return alive_.is_synced(); }
   [[nodiscard]] bool is_referenced(const std::string& uid) const { return referenced_.contains(uid); }
@@ -66,7 +66,7 @@ class PodTracker {
   std::unordered_map<std::string, ReferencedPod> referenced_;
   std::unordered_map<std::string, std::string> pod_of_;  // UIDs of Pods by the UIDs of claims
   std::unordered_set<std::string> lookups_in_flight_;
-  std::uint64_t rv_ = 0;  // how far the watch has come
+  std::uint64_t rv_ = 0;  // the resourceVersion that the watch has reached
 };
 
 }  // namespace konductor::engine

@@ -10,7 +10,8 @@
 #include <string>
 #include <string_view>
 
-/// Reads the state of a stored primitive of any kind, for the metrics and for the detection of stalls.
+/// Reads the state of a stored primitive, for the metrics and for the detection of stalls. Kinds without grants serve
+/// all waiters at once: such a primitive is closed until its phase says that it has opened or failed.
 namespace konductor::engine {
 
 /// Why a primitive cannot serve its claims: the labels of konductor_object_blocked. Alerts select by `cause`.
@@ -26,8 +27,7 @@ struct Blockage {
   bool operator==(const Blockage&) const = default;
 };
 
-/// Returns the most serious problem in the primitive's conditions. A primitive that has opened or failed has no
-/// blockage, because no claim waits for it.
+/// Returns the most serious problem in the primitive's conditions. Nullopt once it has opened or failed: nobody waits.
 [[nodiscard]] std::optional<Blockage> blockage_in_status(const core::KindDeclaration& kind,
                                                          const nlohmann::json& primitive);
 

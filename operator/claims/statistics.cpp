@@ -82,7 +82,7 @@ void Statistics::put(const core::Primitive& primitive) {
 /// the series from an object of the namespace that has the most.
 bool Statistics::try_allot_series(const std::string& ns) {
   if (with_series_.size() < max_objects_) return true;
-  const std::size_t share = max_objects_ / 50;
+  const std::size_t share = max_objects_ / 50;  // each namespace is entitled to 2 % of the series
   const auto own = series_by_namespace_.find(ns);
   if ((own == series_by_namespace_.end() ? 0 : own->second) >= share) return false;
   const auto& [largest, count] =
@@ -125,10 +125,9 @@ void Statistics::put(const core::Claim& claim, core::PodState pod, kube::WallTim
   const Stage before = std::exchange(known.stage, stage_of(claim));
   known.units = claim.status.held_units;
   if (known.stage != Stage::waits || before != Stage::waits) {
-    const auto since = known.stage == Stage::holds ? claim.status.granted_time : claim.spec.requested_at;
-    known.since = since == 0 || (before == Stage::announced && known.stage == Stage::waits)
-                      ? now
-                      : kube::WallTime{kube::Duration{since}};
+    const auto since = known.stage == Stage::holds ? claim.status.granted_time : claim.spec.requested_at;  // 0: unset
+    const bool begins_to_wait = before == Stage::announced && known.stage == Stage::waits;
+    known.since = since == 0 || begins_to_wait ? now : kube::WallTime{kube::Duration{since}};
   }
   add(known);
 }
@@ -162,7 +161,7 @@ std::vector<ObjectMetrics> Statistics::object_metrics(kube::WallTime now, std::u
     all.back().holder_expired = object->holder_expired ? 1 : 0;
   }
   if (!has_sum_) return all;
-  append(nullptr, sum_, lead_serial_ > scraped ? zero_totals : sum_totals_, false);
+  append(nullptr, sum_, lead_serial_ > scraped ? zero_totals : sum_totals_, /*none_waits=*/false);
   for (const auto& [name, object] : objects_)
     if (object.holder_expired && is_summed(object)) ++all.back().holder_expired;
   return all;
@@ -185,12 +184,9 @@ std::vector<BlockedObject> Statistics::blocked(kube::WallTime now,
     const auto& [name, object] = known;
     const bool is_refused = refused.erase(name) > 0;
     if (!object.exists && !object.is_settled && !object.gauges.waiting.empty()) {
-      append({name,
-              {is_refused ? Blockage::cannot_write : Blockage::not_found},
-              1,
-              true,
-              object.gauges.waiting.size(),
-              object.gauges.oldest_wait(now)});
+      const auto cause = is_refused ? Blockage::cannot_write : Blockage::not_found;
+      const Gauges& gauges = object.gauges;
+      append({name, {cause}, /*objects=*/1, /*is_missing=*/true, gauges.waiting.size(), gauges.oldest_wait(now)});
     } else if (is_refused) {
       append({name, {Blockage::cannot_write}});  // its conditions may be out of date
     } else if (object.blockage) {
@@ -204,7 +200,7 @@ std::vector<BlockedObject> Statistics::blocked(kube::WallTime now,
   return all;
 }
 
-/// Returns null if the call of the plugin fails. The next scrape then calls it again.
+/// Returns the plugin's description of the object, cached until its `changes_at` (0: never). Null if the plugin fails.
 const core::Facts* Statistics::facts_of(const Object& object, kube::WallTime now) const {
   auto& facts = object.facts;
   if (facts && (facts->changes_at == 0 || now.time_since_epoch().count() < facts->changes_at)) return facts.get();
@@ -241,7 +237,6 @@ Statistics::Stage Statistics::stage_of(const core::Claim& claim) {
   // A claim that was granted but holds no units has used them up.
   if (core::holds(claim.status.phase)) return claim.status.held_units > 0 ? Stage::holds : Stage::ended;
   if (core::is_terminal(claim.status.phase) || claim.metadata.deleting) return Stage::ended;
-  // A claim with the intent Announce does not wait for this object yet: its owner still waits for other primitives.
   return claim.spec.intent == core::Intent::announce ? Stage::announced : Stage::waits;
 }
 
@@ -284,10 +279,6 @@ void Statistics::count_transition(const TrackedClaim& before, const core::Claim&
   if (before.stage != Stage::holds || !core::is_terminal(claim.status.phase)) return;
   totals->held.add(now - before.since);
   if (claim.status.reason == core::ttl_expired && pod == core::PodState::alive) ++totals->unrenewed;
-}
-
-bool Statistics::is_summed(const Object& object) {
-  return object.exists && !object.totals && !object.is_settled;
 }
 
 void Statistics::join_sum(const Object& object) {

@@ -59,14 +59,14 @@ struct ObjectMetrics {
 struct BlockedObject {
   kube::NamespacedName name;
   Blockage blockage;
-  std::size_t objects = 1;
-  bool is_missing = false;  // the object does not exist; the next two fields describe its waiting claims
-  std::size_t waiting = 0;
-  kube::Duration oldest_wait{0};
+  std::size_t objects = 1;        // how many objects this stands for
+  bool is_missing = false;        // claims wait for the object, but it does not exist
+  std::size_t waiting = 0;        // those claims; only if `is_missing`
+  kube::Duration oldest_wait{0};  // only if `is_missing`
 };
 
-/// Maintains the per-object metrics of one kind. Each change of a claim or primitive updates them, so no reconcile or
-/// scrape iterates over all claims. A scrape calls the plugin only for objects whose facts may have changed.
+/// Maintains the per-object metrics of one kind; an object is a primitive. Each change of a claim or primitive updates
+/// them, so no scrape iterates over all claims. Objects beyond the limit of Prometheus series are reported as one sum.
 class Statistics {
  public:
   /// At most `max_objects` objects get series of their own; the others are summed. `kind` must outlive this object.
@@ -84,8 +84,7 @@ class Statistics {
   void forget_claim(const std::string& uid, kube::WallTime now);
 
   /// Returns nothing on a standby. The result points into this object, so use it before the next change. `scraped` is
-  /// serial() at the last scrape. Series that were created since then report zero totals, because Prometheus does not
-  /// count the first sample of a series as an increase.
+  /// serial() at the last scrape. Newer series report zero totals: Prometheus counts no first sample as an increase.
   [[nodiscard]] std::vector<ObjectMetrics> object_metrics(
       kube::WallTime now, std::uint64_t scraped = std::numeric_limits<std::uint64_t>::max()) const;
   /// Returns a number that grows whenever series are created or reset.
@@ -119,7 +118,7 @@ class Statistics {
     std::unique_ptr<ClaimTotals> totals;         // null: the object has no series, and is part of the sum
   };
   using Objects = std::map<kube::NamespacedName, Object>;
-  enum class Stage { announced, waits, holds, ended };
+  enum class Stage { announced, waits, holds, ended };  // `announced`: its owner still waits for other primitives
   struct TrackedClaim {
     Objects::iterator object;
     Stage stage = Stage::ended;
@@ -137,7 +136,7 @@ class Statistics {
   void add(const TrackedClaim& claim);
   void subtract(const TrackedClaim& claim);
   void count_transition(const TrackedClaim& before, const core::Claim& claim, core::PodState pod, kube::WallTime now);
-  [[nodiscard]] static bool is_summed(const Object& object);
+  static bool is_summed(const Object& object) { return object.exists && !object.totals && !object.is_settled; }
   void join_sum(const Object& object);
   void leave_sum(const Object& object);
   [[nodiscard]] ClaimTotals* totals_of(const Object& object);
