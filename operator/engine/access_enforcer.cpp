@@ -13,10 +13,10 @@ namespace {
 
 using nlohmann::json;
 
-constexpr auto shown_after = std::chrono::milliseconds{250};  // then the status says why it waits
-constexpr auto denied_after = std::chrono::seconds{30};       // with `wait: false`, after `shown_after`
+constexpr auto explain_delay = std::chrono::milliseconds{250};  // then an unserved claim's status says why it waits
+constexpr auto deny_delay = std::chrono::seconds{30};           // then it is denied, even with `wait: true`
 
-/// Returns whether the claim was bound to a primitive before. Such a claim may have waited for a long time.
+/// Returns whether the claim was bound to a primitive before: has its UID in the status. It may have waited for long.
 bool was_served(const core::Claim& claim) {
   return !claim.status.bound_uid.empty() && claim.status.bound_uid != core::no_primitive;
 }
@@ -30,38 +30,42 @@ core::PhaseChange unavailable(const core::KindDeclaration& kind, const core::Cla
 }  // namespace
 
 bool AccessEnforcer::enforce(Entry& entry, core::KnownClaim& known, kube::Now now) {
-  if (is_outdated(entry, known.claim)) {
+  if (has_lost_primitive(entry, known.claim)) {
     remove(entry, known, now);
     return true;
   }
   update_unserved_since(entry, known, now);
   const auto since = known.notes.unserved_since;
-  if (!since) return false;
+  if (!since) return false;  // the claim is allowed, or no longer waits
   const core::Claim& claim = known.claim;
-  const auto shown_at = *since + shown_after;
-  const auto denied_at = claim.spec.wait ? *since + denied_after : shown_at;
+  const auto explain_at = *since + explain_delay;
+  const auto deny_at = claim.spec.wait ? *since + deny_delay : explain_at;
   const auto why = unavailable(use_.kind, claim);
-  if (now.mono >= shown_at && bind_after_conflict(entry, known, now)) return false;
-  if (now.mono < denied_at) {
-    entry.due.add(known, now.mono < shown_at ? shown_at : denied_at);
-    if (now.mono >= shown_at) explain(entry, known, why, now);
+  if (now.mono < explain_at) {  // 1. The primitive may still appear.
+    entry.due.add(known, explain_at);
     return false;
   }
-  // The view lacks all namespaces before their first list, and each new namespace for a moment. The claim is due again
-  // when its namespace appears. That may never happen without RBAC, so `wait: false` is denied after `denied_after`.
-  const auto unseen_until = claim.spec.wait ? kube::MonoTime::max() : *since + denied_after;
-  if (now.mono < unseen_until && use_.namespaces.labels_of(claim.metadata.name.ns) == nullptr) {
-    if (!claim.spec.wait) entry.due.add(known, unseen_until);
-    explain(entry, known, why, now);
+  if (bind_after_conflict(entry, known, now)) return false;
+  if (now.mono < deny_at) {  // 2. The claim waits, and its status says why.
+    entry.due.add(known, deny_at);
+    explain_wait(entry, known, why, now);
     return false;
   }
-  if (!confirm_primitive(entry, known, denied_at, now)) return false;
+  // 3. The denial waits while the cache lacks the claim's namespace, whose labels may be allowed. The claim is due
+  // again when the namespace appears. Without RBAC it never does, so `wait: false` waits only for `deny_delay`.
+  const auto namespace_deadline = claim.spec.wait ? kube::MonoTime::max() : *since + deny_delay;
+  if (now.mono < namespace_deadline && use_.namespaces.labels_of(claim.metadata.name.ns) == nullptr) {
+    if (!claim.spec.wait) entry.due.add(known, namespace_deadline);
+    explain_wait(entry, known, why, now);
+    return false;
+  }
+  if (!confirm_primitive(entry, known, deny_at, now)) return false;  // 4. A GET refreshes the cache before the denial.
   entry.defer_if_unsent(known, use_.writer.deny(entry, known, why, Priority::cleanup, now));
   return true;
 }
 
 /// Returns whether the primitive that counted the claim seems to be gone.
-bool AccessEnforcer::is_outdated(const Entry& entry, const core::Claim& claim) const {
+bool AccessEnforcer::has_lost_primitive(const Entry& entry, const core::Claim& claim) const {
   const bool is_counted =
       use_.kind.mode == core::Mode::counted && claim.status.phase == core::Phase::pending && !claim.metadata.deleting;
   if (!is_counted || !claim.crosses_namespaces() || claim.status.bound_uid.empty()) return false;
@@ -76,12 +80,11 @@ void AccessEnforcer::remove(Entry& entry, core::KnownClaim& known, kube::Now now
   if (confirm_primitive(entry, known, *since, now)) use_.writer.remove(entry, known, now);
 }
 
-/// Sets `unserved_since` while the claim is pending and not admitted. The metrics do not count such a claim as waiting.
+/// Sets `unserved_since` while the claim is unserved, or else clears it. The metrics leave unserved claims out.
 void AccessEnforcer::update_unserved_since(const Entry& entry, core::KnownClaim& known, kube::Now now) {
   const core::Claim& claim = known.claim;
   auto& since = known.notes.unserved_since;
-  // A claim that is being deleted is included: a finalizer may keep it, and the primitive's first grant waits until the
-  // claim is bound to core::no_primitive.
+  // A claim that a finalizer keeps stays unserved, because the primitive's first grant waits for its explain_wait().
   if (claim.status.phase != core::Phase::pending ||
       use_.terms.admits(claim, entry.primitive ? &*entry.primitive : nullptr)) {
     if (std::exchange(since, std::nullopt)) use_.statistics.put(claim, known.notes.pod, now.server);
@@ -91,9 +94,9 @@ void AccessEnforcer::update_unserved_since(const Entry& entry, core::KnownClaim&
   use_.statistics.forget_claim(claim.metadata.uid, now.server);
 }
 
-/// Writes on the claim why it waits, and binds it to core::no_primitive. The binding stops a suspended operator from
-/// publishing a grant that a deleted primitive of this name had recorded.
-void AccessEnforcer::explain(Entry& entry, core::KnownClaim& known, const core::PhaseChange& why, kube::Now now) {
+/// Writes on the claim why it waits, and binds it to core::no_primitive, which bars all grants. Without that, a leader
+/// could decide a grant and freeze, and then write the grant after the primitive was replaced.
+void AccessEnforcer::explain_wait(Entry& entry, core::KnownClaim& known, const core::PhaseChange& why, kube::Now now) {
   const core::Claim& claim = known.claim;
   if (use_.kind.mode == core::Mode::counted) return;  // such a claim has no status before it counts
   if (claim.status.reason == why.reason && claim.status.bound_uid == core::no_primitive) return;
@@ -114,11 +117,11 @@ bool AccessEnforcer::bind_after_conflict(Entry& entry, core::KnownClaim& known, 
   return true;
 }
 
-/// Returns true if a GET of the primitive that was sent at `since` or later has completed. Otherwise sends a GET, and
-/// the claim is due again after the response.
+/// Returns true if a GET of the primitive, sent at `since` or later, has updated the cache. Otherwise arranges such a
+/// GET, and the claim is due again after the response.
 bool AccessEnforcer::confirm_primitive(Entry& entry, core::KnownClaim& known, kube::MonoTime since, kube::Now now) {
   auto& check = checks_[entry];
-  if (check.confirmed_at && *check.confirmed_at >= since) return true;
+  if (check.answered_get_sent_at && *check.answered_get_sent_at >= since) return true;
   if (!check.sent_at) {
     if (now.mono < check.retry.not_before) {
       entry.due.add(known, check.retry.not_before);
@@ -144,7 +147,7 @@ std::shared_ptr<const json> AccessEnforcer::on_response(Entry& entry, const Resu
   const auto object =
       kube::parse_response(response, "get " + use_.kind.names.plural + " " + kube::to_string(entry.name));
   if (object || object.error().code == Errc::not_found) {
-    check.confirmed_at = sent_at;
+    check.answered_get_sent_at = sent_at;
     check.retry = {};
   } else {
     use_.back_off.after(check.retry, object.error(), now);

@@ -14,13 +14,13 @@
 
 namespace konductor::engine {
 
-/// Enforces spec.allowedNamespaces. It handles waiting claims on a primitive of another namespace that is missing or
-/// does not allow the claim's namespace. Both cases get the same requests, status and timing, so a claim cannot reveal
-/// whether the primitive exists. It also deletes counted claims whose primitive in another namespace is gone.
+/// Enforces spec.allowedNamespaces. A waiting claim is "unserved" if its primitive is in another namespace, and is
+/// missing or does not allow the claim's namespace. Both cases get the same requests, status and timing, so a claim
+/// cannot reveal whether the primitive exists. This class explains the wait on the claim, and later denies the claim.
+/// It also deletes claims that a deleted primitive of another namespace had counted (Mode::counted, without grants).
 class AccessEnforcer {
  public:
-  /// The collaborators of this class. They must outlive it.
-  struct Uses {
+  struct Uses {  // collaborators, which must outlive this object
     const core::KindDeclaration& kind;
     core::ClaimView& claims;
     const core::NamespaceView& namespaces;
@@ -32,8 +32,7 @@ class AccessEnforcer {
   };
   explicit AccessEnforcer(const Uses& uses) : use_(uses) {}
 
-  /// Writes on the claim why it waits, or denies or deletes the claim when that is due. Returns true if the claim is
-  /// being denied or deleted, and so needs no further work.
+  /// Takes the next step for a claim. Returns true if the claim is being denied or deleted, and needs no further work.
   bool enforce(Entry& entry, core::KnownClaim& known, kube::Now now);
   /// Handles the response to a SentAccessCheck. Returns the primitive as it is stored now, or null.
   std::shared_ptr<const nlohmann::json> on_response(Entry& entry, const Result<kube::Response>& response,
@@ -43,16 +42,16 @@ class AccessEnforcer {
  private:
   /// The GETs of one primitive. The cached view may lag, so only such a GET justifies denying or deleting a claim.
   struct Check {
-    std::optional<kube::MonoTime> sent_at;       // when the GET in flight was sent
-    std::optional<kube::MonoTime> confirmed_at;  // when the last GET was sent that got 200 or 404
-    std::vector<std::string> claims;             // keys of the claims that wait for the response
+    std::optional<kube::MonoTime> sent_at;               // when the GET in flight was sent
+    std::optional<kube::MonoTime> answered_get_sent_at;  // when the last GET was sent that got 200 or 404
+    std::vector<std::string> claims;                     // keys of the claims that wait for the response
     kube::Retry retry;
   };
 
   void update_unserved_since(const Entry& entry, core::KnownClaim& known, kube::Now now);
-  bool is_outdated(const Entry& entry, const core::Claim& claim) const;
+  bool has_lost_primitive(const Entry& entry, const core::Claim& claim) const;
   void remove(Entry& entry, core::KnownClaim& known, kube::Now now);
-  void explain(Entry& entry, core::KnownClaim& known, const core::PhaseChange& why, kube::Now now);
+  void explain_wait(Entry& entry, core::KnownClaim& known, const core::PhaseChange& why, kube::Now now);
   bool bind_after_conflict(Entry& entry, core::KnownClaim& known, kube::Now now);
   bool confirm_primitive(Entry& entry, core::KnownClaim& known, kube::MonoTime since, kube::Now now);
 

@@ -9,11 +9,11 @@ namespace konductor::engine {
 
 void ClaimReconciler::reconcile_due_claims(Entry& entry, kube::Now now) {
   auto& claims = use_.claims;
-  if (entry.due.take_all(claims)) {
+  if (entry.due.take_all(claims)) {  // something has changed that concerns all claims
     use_.policy.begin_resync(entry);
     for (auto* known : claims.of(entry.name)) reconcile(entry, *known, now);
   } else {
-    while (const auto priority = entry.due.next_deferred()) {
+    while (const auto priority = entry.due.next_deferred()) {  // claims whose request had found no free slot
       if (!use_.outbox.has_free_slot(*priority)) {
         entry.wait_for_slot(*priority, use_.outbox.more_slots_at());
         break;
@@ -31,26 +31,26 @@ void ClaimReconciler::reconcile(Entry& entry, core::KnownClaim& known, kube::Now
   notes.pod = use_.pods.state(claim.spec.pod_uid);
   use_.expired.update(entry, claim, now.mono);
   const auto term = use_.terms.term_of(claim, entry.primitive);
-  const bool with_pod = use_.kind.claim_owner == core::ClaimOwner::pod;
+  const bool owned_by_pod = use_.kind.claim_owner == core::ClaimOwner::pod;
   const bool kind_has_ttl = use_.kind.mode == core::Mode::granted;
-  const bool ends_with_pod = with_pod && term.lifetime != core::ClaimLifetime::until_released;
+  const bool ends_with_pod = owned_by_pod && term.lifetime != core::ClaimLifetime::until_released;
   // The operator never looks up the Pod of a claim that outlives its Pod. So only some replicas would know that the Pod
   // is gone, and decisions must not depend on that.
   if (!ends_with_pod && notes.pod == core::PodState::gone) notes.pod = core::PodState::unknown;
-  notes.over = false;
+  notes.over = false;  // whether its TTL or Pod has ended the claim; computed below
   const bool is_rejected = use_.access.enforce(entry, known, now);
   if (!use_.policy.prepare(entry, known, now) || is_rejected) return;
-  if (claim.awaits_record()) return;  // the policy ends it, when the outcome is stored
+  if (claim.awaits_record()) return;  // the holder has reported an outcome; the policy stores it and ends the claim
   if (use_.kind.consumes() && claim.is_used_up()) return remove_consumed(entry, known, now);
-  const bool ended = core::is_terminal(claim.status.phase);
-  if (!with_pod && !kind_has_ttl && !ended) return;
-  if (!ended && ends_with_pod) use_.checker.look_up_pod(entry, known, now);
+  const bool has_ended = core::is_terminal(claim.status.phase);
+  if (!owned_by_pod && !kind_has_ttl && !has_ended) return;  // neither a Pod nor a TTL can end it
+  if (!has_ended && ends_with_pod) use_.checker.look_up_pod(entry, known, now);
   const bool ends_by_time = kind_has_ttl && term.lifetime == core::ClaimLifetime::ttl;
   const auto ttl = ends_by_time ? std::optional(term.ttl) : std::nullopt;
   const auto pod = ends_with_pod ? notes.pod : core::PodState::none;
   const auto due = core::upkeep(claim, notes.seen, ttl, pod, use_.settings.keep_terminal, now.mono);
   notes.over = due.end.has_value();
-  if (notes.over && claim.status.phase == core::Phase::pending) use_.claims.open(known);
+  if (notes.over && claim.status.phase == core::Phase::pending) use_.claims.open(known);  // for the plugin
   if (due.due) entry.due.add(known, *due.due);
   if (due.end) return end(entry, known, *due.end, now);
   if (core::holds(claim.status.phase) && term.lifetime == core::ClaimLifetime::pod)
@@ -60,7 +60,7 @@ void ClaimReconciler::reconcile(Entry& entry, core::KnownClaim& known, kube::Now
   if (due.remove && use_.expired.try_release_record(claim)) use_.writer.remove(entry, known, now);
 }
 
-/// A consumed grant holds no units, and expires after `use_within`. Its claim is deleted after twice that time.
+/// Deletes the claim of a one-time grant, which is never released, after twice the time in which it had to be used.
 void ClaimReconciler::remove_consumed(Entry& entry, core::KnownClaim& known, kube::Now now) {
   const auto at = known.notes.seen.stamp + 2 * kube::Duration{use_.kind.use_within};
   if (now.mono < at) return entry.due.add(known, at);

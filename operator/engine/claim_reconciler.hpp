@@ -11,8 +11,7 @@ namespace konductor::engine {
 /// its Pod ends, and deletes claims that ended long ago.
 class ClaimReconciler {
  public:
-  /// The collaborators of this class. They must outlive it.
-  struct Uses {
+  struct Uses {  // collaborators, which must outlive this object
     const core::KindDeclaration& kind;
     const KindSettings& settings;
     core::ClaimView& claims;

@@ -1,3 +1,4 @@
+// KindMachine::Impl: the watch events, then a round of work. At the end, KindMachine forwards its calls to the Impl.
 #include "operator/engine/kind_machine.hpp"
 
 #include "kube/values/json_fields.hpp"
@@ -61,12 +62,12 @@ void KindMachine::Impl::on_claim(const kube::ViewEvent& event, kube::Now now) {
     case kube::ViewEvent::Kind::remove: {
       auto claim = fields_.parse_claim(*event.object, now.mono);
       if (!claim) {
-        journal_.log(Journal::Level::warning, "left out: " + claim.error().detail);
+        journal_.log(Journal::Level::warning, "left out: " + claim.error().detail);  // malformed
         if (!claim_list_) claims_.progress(rv_of(event));
       } else if (event.kind == kube::ViewEvent::Kind::remove) {
         recorder_.remove(*claim, now.server);
         on_claim_change(claims_.remove(*claim), now);
-      } else if (claim_list_) {
+      } else if (claim_list_) {  // a list is in progress; its claims are applied together at `synced`
         claim_list_->add(std::move(*claim), claims_);
       } else {
         on_claim_change(claims_.apply(std::move(*claim)), now);
@@ -100,7 +101,7 @@ void KindMachine::Impl::on_claim_change(const core::ClaimView::Change& change, k
     const core::Claim* claim = &change.applied->claim;
     recorder_.put(*claim, now.server);
     auto& notes = change.applied->notes;
-    const bool is_new = notes.stamp.empty();
+    const bool is_new = notes.stamp.empty();  // `stamp` identifies the last change that restarted the claim's TTL
     if (is_new) notes.first_seen = now.mono;
     if (core::was_granted_since(notes.stamp, *claim)) notes.liveness.known = true;  // its Pod was running a moment ago
     if (core::restarts_clock(notes.stamp, *claim, notes.seen.revoking)) {
@@ -172,13 +173,13 @@ void KindMachine::Impl::on_schemas(const core::KindSchemas& schemas, kube::MonoT
 }
 
 void KindMachine::Impl::lead(bool leading, kube::Now now) {
-  const bool begins = leading && !leading_;
-  if (begins) led_since_ = now.mono;
+  const bool takes_over = leading && !leading_;
+  if (takes_over) led_since_ = now.mono;
   leading_ = leading;
   statistics_.lead(leading);
   for (auto& [name, entry] : primitives_.touch_all()) {
     entry.resync();
-    if (!begins) continue;
+    if (!takes_over) continue;
     entry.stall.stop();
     status_.forget_refusal(entry);
     for (auto* claim : claims_.of(name)) claim->notes.liveness.forget_result();
@@ -201,14 +202,14 @@ std::vector<Outgoing> KindMachine::Impl::work(kube::Now now) {
   }
   const auto caught_up = led_since_ + catch_up_time;
   outbox_.begin_round(now.mono, leading_ && now.mono < caught_up ? std::optional(caught_up) : std::nullopt);
-  if (!leading_ && synced())
+  if (!leading_ && synced())  // a standby only prepares the watches that it will need
     decider_.observe_as_standby([&](const Entry& entry) { return policy_->preview(entry, now); }, now);
   if (leading_ && !outbox_.paused_until() && synced()) {
     primitives_.queue().run_round(outbox_, now.mono, [&](Entry& entry) {
       if (entry.begin_reconcile(claims_, outbox_, now.mono)) reconcile(entry, now);
       report_stall(entry, now);
     });
-  } else if (leading_ && !outbox_.paused_until()) {
+  } else if (leading_ && !outbox_.paused_until()) {  // the lists are incomplete, so only report stalls
     for (auto& [name, entry] : primitives_.touch_all()) {
       expect_decision(entry, now);
       report_stall(entry, now);
@@ -353,7 +354,7 @@ const Statistics& KindMachine::statistics() const {
 core::ObservedView::Settings KindMachine::Impl::observed_settings() const {
   core::ObservedView::Settings view;
   view.watches = settings_.watches;
-  view.last_states = kind_.min_host_minor >= 1;
+  view.last_states = kind_.min_host_minor >= 1;  // plugins for ABI 1.0 do not expect deleted objects
   view.rbac_hint = settings_.rbac_hint;
   view.scope.shared = &shared_;
   view.scope.cluster_types = settings_.cluster_types;

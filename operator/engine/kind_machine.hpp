@@ -23,7 +23,7 @@ namespace konductor::engine {
 
 class Statistics;
 
-/// The controller of one kind. It has the views of primitives and claims, and handles the grant protocol
+/// The controller of one kind. It has the views (caches) of primitives and claims, and handles the grant protocol
 /// (docs/grant-protocol.md), TTLs, Pods, conditions and Events. It does no I/O: watch events and responses come in as
 /// values, and requests go out as values. So the simulation runs the same object as the operator.
 class KindMachine {
@@ -35,14 +35,12 @@ class KindMachine {
 
   void on_primitive(const kube::ViewEvent& event, kube::Now now);
   void on_claim(const kube::ViewEvent& event, kube::Now now);
-  /// Takes the events of a watch of Pods that have not finished, with only their metadata. So `remove` means that a Pod
-  /// has finished or was deleted.
+  /// Takes the events of a metadata watch of unfinished Pods. So `remove` means that a Pod has finished or was deleted.
   void on_pod(const kube::ViewEvent& event, kube::Now now);
   /// Takes the events of a metadata watch of namespaces. Before their first list, claims across namespaces are not
   /// denied, no label selector admits such claims, and decisions see no objects of other namespaces.
   void on_namespace(const kube::ViewEvent& event, kube::Now now);
-  /// Takes an event of the watch for `target`, which is one of watch_targets(). Returns false if the event gives work()
-  /// nothing to do: an object has changed only in fields that no decision reads.
+  /// Takes an event of the watch for `target`, one of watch_targets(). Returns false if work() has nothing to do.
   bool on_observed(const core::WatchTarget& target, const kube::ViewEvent& event, kube::Now now);
   /// Takes the result of API discovery. Call this while seeks_types() is true.
   void on_types(const Result<core::ObservedView::Types>& types);
@@ -73,7 +71,7 @@ class KindMachine {
 
   using LogLine = KindLogLine;
   std::vector<LogLine> take_log();
-  /// Returns the grants, ends and openings that this process has seen since the last call, also as a standby.
+  /// Returns the entries for `kondctl history` that this process has seen since the last call, also as a standby.
   std::vector<HistoryEntry> take_history();
   [[nodiscard]] bool has_objects() const;
 

@@ -61,17 +61,17 @@ class KindMachine::Impl {
   void report_stall(Entry& entry, kube::Now now);
   [[nodiscard]] std::string stall_cause(const Entry& entry, kube::Now now) const;
 
-  // Each member uses only members above it.
+  // Each member uses only members above it. The lists in double braces fill the members' `Uses` structs.
   const core::KindDeclaration kind_;
   const KindSettings settings_;
   bool leading_ = false;
-  kube::MonoTime led_since_{};  // when this process last became the leader
-  Withholding withholding_{settings_.withhold_grants};
-  Journal journal_{kind_.display_name()};
+  kube::MonoTime led_since_{};                          // when this process last became the leader
+  Withholding withholding_{settings_.withhold_grants};  // --withhold-grants
+  Journal journal_{kind_.display_name()};               // log lines and counters
   Statistics statistics_{kind_, settings_.metrics_objects};
   HistoryRecorder recorder_{kind_, settings_.keeps_history};
 
-  // Views
+  // Views: caches of the API server's objects
   core::ClaimView claims_;
   std::optional<ClaimList> claim_list_;  // set while a paged list of the claims is in progress
   UnknownFields fields_{kind_, claims_};

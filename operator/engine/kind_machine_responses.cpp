@@ -1,3 +1,4 @@
+// The part of KindMachine::Impl that passes each response to the sender of its request, and reports failing writes.
 #include "operator/engine/kind_machine_impl.hpp"
 #include "operator/primitives/write_outcome.hpp"
 
@@ -25,7 +26,7 @@ void note_outcome(core::ClaimNotes& notes, WriteOutcome outcome, const std::stri
   notes.last_write.error = failed ? error : std::string{};
   notes.last_write.conflict_rv.clear();
   if (outcome == WriteOutcome::stored) notes.last_write.retry = {};
-  if (outcome != WriteOutcome::stored) notes.participant.explained = false;
+  if (outcome != WriteOutcome::stored) notes.participant.explained = false;  // ParticipantFinder must write again
 }
 
 std::string namespace_of(const std::string& claim_key) {
@@ -42,34 +43,36 @@ bool is_about_object(const Error& error) {
 void KindMachine::Impl::on_response(std::uint64_t id, const Result<kube::Response>& response, kube::Now now) {
   const auto context = outbox_.finish_request(id, response, now.mono);
   if (!context) return;
-  const auto put = [this](const std::shared_ptr<const nlohmann::json>& primitive) {
+  const auto cache = [this](const std::shared_ptr<const nlohmann::json>& primitive) {
     if (primitive) primitives_.put(primitive);
   };
-  const Overloaded dispatch{
-      [&](const SentStatusWrite& sent) {
-        put(status_.on_response(primitives_.entry(sent.primitive), sent, response, now));
-      },
-      [&](const SentReread& sent) { reader_.on_response(sent, response, now); },
-      [&](const SentAccessCheck& sent) { put(access_.on_response(primitives_.entry(sent.primitive), response, now)); },
-      [&](const SentPage& sent) {
-        reader_.on_response(
-            sent, response, [&](const core::ClaimView::Change& change) { on_claim_change(change, now); }, now);
-      },
-      [&](const SentClaimWrite& sent) { on_claim_write(sent, response, now); },
-      [&](const SentPodLookup& sent) {
-        enqueue_claims_of_pod(sent.pod_uid, now);
-        pod_checker_.on_lookup_response(sent, response, now);
-      },
-      [&](const SentNamespaceLookup&) { policy_->on_response(*context, response, now); },
-      [&](const SentParticipantLookup&) { policy_->on_response(*context, response, now); },
-      [&](const SentLivenessCheck& sent) {
-        if (auto* known = claims_.known(sent.claim_key, sent.claim_uid))
-          pod_checker_.on_liveness_response(primitives_.entry(known->claim.spec.primitive), *known, sent, response,
-                                            now);
-      },
-      [&](const SentEvent&) {
-        if (!response || response->status >= 300) ++journal_.counters.failed_events;
-      }};
+  const Overloaded dispatch{[&](const SentStatusWrite& sent) {
+                              cache(status_.on_response(primitives_.entry(sent.primitive), sent, response, now));
+                            },
+                            [&](const SentReread& sent) { reader_.on_response(sent, response, now); },
+                            [&](const SentAccessCheck& sent) {
+                              cache(access_.on_response(primitives_.entry(sent.primitive), response, now));
+                            },
+                            [&](const SentPage& sent) {
+                              reader_.on_response(
+                                  sent, response,
+                                  [&](const core::ClaimView::Change& change) { on_claim_change(change, now); }, now);
+                            },
+                            [&](const SentClaimWrite& sent) { on_claim_write(sent, response, now); },
+                            [&](const SentPodLookup& sent) {
+                              enqueue_claims_of_pod(sent.pod_uid, now);
+                              pod_checker_.on_lookup_response(sent, response, now);
+                            },
+                            [&](const SentNamespaceLookup&) { policy_->on_response(*context, response, now); },
+                            [&](const SentParticipantLookup&) { policy_->on_response(*context, response, now); },
+                            [&](const SentLivenessCheck& sent) {
+                              if (auto* known = claims_.known(sent.claim_key, sent.claim_uid))
+                                pod_checker_.on_liveness_response(primitives_.entry(known->claim.spec.primitive),
+                                                                  *known, sent, response, now);
+                            },
+                            [&](const SentEvent&) {
+                              if (!response || response->status >= 300) ++journal_.counters.failed_events;
+                            }};
   std::visit(dispatch, *context);
 }
 
@@ -83,12 +86,12 @@ void KindMachine::Impl::on_claim_write(const SentClaimWrite& sent, const Result<
   if (sent.removes && (outcome == WriteOutcome::stored || outcome == WriteOutcome::gone))
     return on_claim_change(claims_.tombstone(sent.claim_key, sent.claim_uid), now);
   const auto retry_at = now.mono + settings_.retry_max;
-  if (!sent.removes) {
+  if (!sent.removes) {  // track whether RBAC forbids status writes in this namespace
     const auto error = object.error();
     const bool allowed = object || is_about_object(error);
     const auto ns = namespace_of(sent.claim_key);
-    if (outbox_.forbidden_writes().on_result(ns, allowed ? nullptr : &error, retry_at))
-      primitives_.resync_namespace(ns);
+    const bool is_allowed_again = outbox_.forbidden_writes().on_result(ns, allowed ? nullptr : &error, retry_at);
+    if (is_allowed_again) primitives_.resync_namespace(ns);
   }
   auto* known = claims_.known(sent.claim_key, sent.claim_uid);
   if (known != nullptr) {
@@ -97,12 +100,12 @@ void KindMachine::Impl::on_claim_write(const SentClaimWrite& sent, const Result<
     entry.due.add(*known, now.mono);
   }
   switch (outcome) {
-    case WriteOutcome::stored:
+    case WriteOutcome::stored:  // cache the result at once, before the watch shows it
       if (auto claim = fields_.parse_claim(*object, now.mono)) on_claim_change(claims_.overlay(std::move(*claim)), now);
       event_recorder_.publish(sent.announce, now);
       break;
     case WriteOutcome::gone: on_claim_change(claims_.tombstone(sent.claim_key, sent.claim_uid), now); break;
-    case WriteOutcome::conflict:
+    case WriteOutcome::conflict:  // try again when the watch shows a newer version, or at `retry_at`
       ++journal_.counters.conflicts;
       if (known == nullptr) break;
       known->notes.last_write.conflict_rv = sent.resource_version;
@@ -132,7 +135,7 @@ std::string KindMachine::Impl::missing_permission() const {
 std::set<kube::NamespacedName> KindMachine::Impl::unwritable(kube::MonoTime now) const {
   std::set<kube::NamespacedName> names;
   if (!leading_) return names;
-  // For counted claims `last_write` also records failed lookups, which the condition Ready reports instead.
+  // If a kind only counts its claims, `last_write` also has failed lookups. The condition Ready reports those.
   const auto is_refused = [this](const core::KnownClaim* known) {
     return kind_.mode == core::Mode::granted && known->notes.last_write.fails_persistently();
   };

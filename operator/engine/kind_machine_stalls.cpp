@@ -8,6 +8,7 @@
 
 namespace konductor::engine {
 
+/// Runs the stall timer while claims wait, unless the primitive's phase has already ended their wait.
 void KindMachine::Impl::expect_decision(Entry& entry, kube::Now now) const {
   if (entry.is_live() && !claims_.index(entry.name).waiting().empty() &&
       !is_open_or_failed(kind_, *entry.primitive->object)) {

@@ -101,7 +101,6 @@ void PodChecker::check_liveness(Entry& entry, core::KnownClaim& known, kube::Now
   liveness.in_flight = true;
 }
 
-/// Notes whether the controller of a claim with lifetime UntilReleased still renews it. Silence is only reported.
 void PodChecker::check_controller(Entry& entry, core::KnownClaim& known, kube::Now now) {
   const auto silent_at = known.notes.seen.stamp + core::controller_silence;
   if (now.mono < silent_at) entry.due.add(known, silent_at);
@@ -109,9 +108,7 @@ void PodChecker::check_controller(Entry& entry, core::KnownClaim& known, kube::N
   if (std::exchange(known.notes.liveness.problem, problem) != problem) use_.claims.open(known);
 }
 
-/// If the request fails, the last result stays until the next check, and a new leader still has no result. If RBAC
-/// forbids reading nodes, the Pod's result counts: a lost node usually also leaves a Pod whose deletion is overdue. If
-/// the Pod is gone, the watch of Pods reports that.
+/// A check reads the Pod, then its node if the Pod looks fine. It sets `liveness.problem`; empty means healthy.
 void PodChecker::on_liveness_response(Entry& entry, core::KnownClaim& known, const SentLivenessCheck& sent,
                                       const Result<kube::Response>& response, kube::Now now) {
   auto& liveness = known.notes.liveness;
@@ -120,6 +117,7 @@ void PodChecker::on_liveness_response(Entry& entry, core::KnownClaim& known, con
   const auto object = kube::parse_response(response, "get " + sent.name);
   const bool gone = !object && object.error().code == Errc::not_found;
   const bool forbidden = !object && object.error().code == Errc::forbidden;
+  // A failed request keeps the last result. A Pod that is gone is no problem here: the watch of Pods ends its claim.
   std::string problem = object || gone ? std::string{} : liveness.problem;
   if (object && sent.is_node) {
     if (core::is_unreachable(*object)) problem = "its node is unreachable";
@@ -131,13 +129,15 @@ void PodChecker::on_liveness_response(Entry& entry, core::KnownClaim& known, con
   if (!object) use_.journal.log(Journal::Level::debug, object.error().detail);
   liveness.next_poll = liveness.node_is_next ? now.mono : now.mono + interval;
   entry.due.add(known, *liveness.next_poll);
-  if (liveness.node_is_next || !(object || gone || forbidden)) return;
+  // If RBAC forbids reading nodes, the Pod's result is enough: a lost node usually leaves its deletion overdue.
+  const bool has_result = !liveness.node_is_next && (object || gone || forbidden);
+  if (!has_result) return;
   const bool is_first = !std::exchange(liveness.known, true);
   const bool has_changed = std::exchange(liveness.problem, problem) != problem;
-  if (has_changed) use_.claims.open(known);
+  if (has_changed) use_.claims.open(known);  // show it to the next decision
   // A previous leader's condition HolderUnreachable is cleared only after the first check of each holder.
-  const bool ends_wait = is_first && entry.primitive && core::says_true(*entry.primitive, core::holder_unreachable);
-  if (has_changed || ends_wait) entry.enqueue();
+  const bool may_clear = is_first && entry.primitive && core::says_true(*entry.primitive, core::holder_unreachable);
+  if (has_changed || may_clear) entry.enqueue();
 }
 
 }  // namespace konductor::engine

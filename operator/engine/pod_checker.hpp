@@ -12,8 +12,7 @@ namespace konductor::engine {
 /// holders never expire, so a failed check is only reported, in a condition of the primitive.
 class PodChecker {
  public:
-  /// The collaborators of this class. They must outlive it.
-  struct Uses {
+  struct Uses {  // collaborators, which must outlive this object
     const KindSettings& settings;
     core::ClaimView& claims;
     PodTracker& pods;
@@ -27,6 +26,7 @@ class PodChecker {
   void look_up_pod(Entry& entry, core::KnownClaim& known, kube::Now now);
   /// Periodically reads the Pod, and then the node, of a holder with lifetime Pod.
   void check_liveness(Entry& entry, core::KnownClaim& known, kube::Now now);
+  /// Notes whether the controller of a claim with lifetime UntilReleased still renews it.
   void check_controller(Entry& entry, core::KnownClaim& known, kube::Now now);
 
   void on_lookup_response(const SentPodLookup& sent, const Result<kube::Response>& response, kube::Now now);
