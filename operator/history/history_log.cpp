@@ -11,8 +11,8 @@ namespace {
 
 constexpr auto buffer_time = std::chrono::minutes{1};  // a takeover needs 17 s with the default flags
 constexpr std::size_t max_buffered = 4096;
-constexpr kube::Duration overlap{1};  // a reader joins two recordings only if they overlap
-constexpr auto after_drop = std::chrono::seconds{1};
+constexpr kube::Duration recording_overlap{1};  // a reader joins two recordings only if they overlap
+constexpr auto heartbeat_after_drop = std::chrono::seconds{1};
 
 }  // namespace
 
@@ -24,30 +24,33 @@ void HistoryLog::on_watch_event(bool after_gap, kube::WallTime now) {
 std::string HistoryLog::advance(std::vector<HistoryEntry> entries, State state, kube::Now now) {
   std::string out;
   const auto gap_start = std::exchange(gap_start_, std::nullopt);
-  if (gap_start || !state.watches) {
+  if (gap_start || !state.watches) {  // changes may have been missed
     end_recording(out, core::stop_not_watching, gap_start.value_or(last_event_), now.server);
     buffered_since_.reset();
   }
-  // The recording ends at the last advance(): this process may have been suspended since then, and missed events.
+  // The leadership is lost. This process may have been frozen since the last advance(), so the recording ends there.
   if (!state.leads && !recording_.empty()) {
     end_recording(out, core::stop_not_leading, last_advance_, now.server);
-    buffered_since_ = last_advance_ - overlap;
+    buffered_since_ = last_advance_ - recording_overlap;
   }
   last_advance_ = now.server;
+  // Only a leader without a pending buffer logs at once. During a gap in the watches, its lines get no numbers.
   for (HistoryEntry& entry : entries) {
     if (state.leads && !buffered_since_) {
-      write(out, entry, false, now.server);
+      write(out, entry, /*repeated=*/false, now.server);
     } else {
       buffer(std::move(entry));
     }
   }
-  if (state.watches && recording_.empty() && !buffered_since_) buffered_since_ = now.server - overlap;
-  if (state.leads && state.watches && recording_.empty()) begin_recording(out, now.server);
+  const bool could_record = state.watches && recording_.empty();
+  if (could_record && !buffered_since_) buffered_since_ = now.server - recording_overlap;
+  if (could_record && state.leads) begin_recording(out, now.server);
   if (heartbeat_ && now.mono >= *heartbeat_ && out.empty())
-    write(out, {core::HistoryEvent::alive, now.server, {}}, false, now.server);
-  if (recording_.empty() || (!out.empty() && !state.has_objects)) {
+    write(out, {core::HistoryEvent::alive, now.server, {}}, /*repeated=*/false, now.server);
+  const bool has_logged = !out.empty();  // each line postpones the heartbeat; a kind without objects needs no more
+  if (recording_.empty() || (has_logged && !state.has_objects)) {
     heartbeat_.reset();
-  } else if (!out.empty() || (!heartbeat_ && state.has_objects)) {
+  } else if (has_logged || (!heartbeat_ && state.has_objects)) {
     heartbeat_ = now.mono + core::history_heartbeat;
   }
   return out;
@@ -60,7 +63,7 @@ std::string HistoryLog::stop(kube::WallTime now) {
 }
 
 void HistoryLog::on_dropped(kube::MonoTime now) {
-  if (!recording_.empty()) heartbeat_ = now + after_drop;
+  if (!recording_.empty()) heartbeat_ = now + heartbeat_after_drop;
 }
 
 /// Keeps the minute before the newest entry, however old that entry is. So even after hours without a change, a new
@@ -73,11 +76,12 @@ void HistoryLog::buffer(HistoryEntry entry) {
   }
 }
 
+/// Appends one line to `out`. `repeated`: the previous leader may have logged the entry too.
 void HistoryLog::write(std::string& out, const HistoryEntry& entry, bool repeated, kube::WallTime now) {
   std::string fields;
   core::append_fields(fields, {.kind = kind_});
   fields += entry.fields;
-  const std::int64_t seq = recording_.empty() ? 0 : ++seq_;
+  const std::int64_t seq = recording_.empty() ? 0 : ++seq_;  // 0: the line has no number
   core::append_fields(fields, {.at = entry.at, .recording = recording_, .seq = seq, .repeated = repeated});
   out += core::history_text(entry.event, fields, now);
 }
@@ -85,19 +89,21 @@ void HistoryLog::write(std::string& out, const HistoryEntry& entry, bool repeate
 void HistoryLog::begin_recording(std::string& out, kube::WallTime now) {
   const kube::WallTime since = *std::exchange(buffered_since_, std::nullopt);
   // Entries from before a gap are correct, but other entries may be missing between them. So they get no numbers.
-  for (; !buffer_.empty() && buffer_.front().at < since; buffer_.pop_front()) write(out, buffer_.front(), true, now);
+  for (; !buffer_.empty() && buffer_.front().at < since; buffer_.pop_front())
+    write(out, buffer_.front(), /*repeated=*/true, now);
   recording_ = fmt::format("{}-{}", process_, ++recordings_);
   seq_ = 0;
-  write(out, {core::HistoryEvent::started, since, {}}, false, now);
-  for (const HistoryEntry& entry : std::exchange(buffer_, {})) write(out, entry, true, now);
-  if (now - since > std::chrono::seconds{1}) write(out, {core::HistoryEvent::alive, now, {}}, false, now);
+  write(out, {core::HistoryEvent::started, since, {}}, /*repeated=*/false, now);
+  for (const HistoryEntry& entry : std::exchange(buffer_, {})) write(out, entry, /*repeated=*/true, now);
+  if (now - since > std::chrono::seconds{1})  // show that the backdated recording reaches the present
+    write(out, {core::HistoryEvent::alive, now, {}}, /*repeated=*/false, now);
 }
 
 void HistoryLog::end_recording(std::string& out, const char* reason, kube::WallTime at, kube::WallTime now) {
   if (recording_.empty()) return;
   HistoryEntry last{core::HistoryEvent::stopped, at, {}};
   core::append_fields(last.fields, {.reason = reason});
-  write(out, last, false, now);
+  write(out, last, /*repeated=*/false, now);
   recording_.clear();
 }
 

@@ -12,14 +12,14 @@
 namespace konductor::engine {
 
 /// Turns the history entries of one kind into log lines (docs/history.md). A recording is an unbroken series of
-/// numbered lines of one leader, so a reader can see which lines are missing. A standby buffers its latest entries and
-/// logs them when it takes over, because the previous leader may not have logged them.
+/// numbered lines of one leader, so a reader can see which lines are missing. A heartbeat line shows that an idle
+/// recording continues. A standby buffers its latest entries and logs them at a takeover, in case the leader has not.
 class HistoryLog {
  public:
   struct State {
     bool leads = false;
-    bool watches = false;  // the watches are up to date, so no change of the kind is missed
-    bool has_objects = false;
+    bool watches = false;      // the watches are up to date, so no change of the kind is missed
+    bool has_objects = false;  // without objects, no heartbeats are logged
   };
 
   /// `process` is the prefix of the recordings' names. It must be unique among all processes and kinds.
@@ -44,15 +44,15 @@ class HistoryLog {
 
   const std::string kind_;
   const std::string process_;
-  std::uint64_t recordings_ = 0;
-  std::string recording_;  // empty: none is in progress
-  std::int64_t seq_ = 0;
-  std::optional<kube::MonoTime> heartbeat_;
+  std::uint64_t recordings_ = 0;             // how many have begun
+  std::string recording_;                    // name of the recording in progress; empty: none
+  std::int64_t seq_ = 0;                     // number of its last line
+  std::optional<kube::MonoTime> heartbeat_;  // when the next one is due
   kube::WallTime last_advance_{};
   kube::WallTime last_event_{};
-  std::optional<kube::WallTime> gap_start_;  // time of the last event before a gap; advance() resets it
-  std::deque<HistoryEntry> buffer_;          // complete since `buffered_since_`
-  std::optional<kube::WallTime> buffered_since_;
+  std::optional<kube::WallTime> gap_start_;       // time of the last event before a gap; advance() resets it
+  std::deque<HistoryEntry> buffer_;               // entries that wait for the next recording
+  std::optional<kube::WallTime> buffered_since_;  // `buffer_` lacks no entry since then; unset in a recording or a gap
 };
 
 }  // namespace konductor::engine

@@ -113,17 +113,18 @@ void HistoryRecorder::put_primitive(const nlohmann::json& object, kube::WallTime
   const auto round = has_rounds ? kube::integer_at(object, "status." + kind_.wait.served_round_field).value_or(0) : 0;
   const TrackedPrimitive before = std::exchange(known, {verdict.kind, round});
   if (!primitives_listed_) return;
-  const auto note = [&](HistoryEvent event, const std::string& detail, std::int64_t of_round) {
+  const auto add_entry = [&](HistoryEvent event, const std::string& detail, std::int64_t of_round) {
     const auto name = kube::text_at(object, "metadata.namespace") + "/" + kube::text_at(object, "metadata.name");
     entries_.push_back({event, now, {}});
     core::append_fields(entries_.back().fields, {.object = name, .uid = uid, .detail = detail, .round = of_round});
   };
-  if (round > before.round) note(HistoryEvent::opened, {}, round);
+  if (round > before.round) add_entry(HistoryEvent::opened, {}, round);
   if (verdict.kind == before.verdict) return;
-  if (verdict.kind == Verdict::failed) return note(HistoryEvent::failed, verdict.message, 0);
+  if (verdict.kind == Verdict::failed) return add_entry(HistoryEvent::failed, verdict.message, /*of_round=*/0);
   // If an object has rounds, its phase describes the current round and ends no wait.
-  if (!has_rounds)
-    note(verdict.kind == Verdict::served ? HistoryEvent::opened : HistoryEvent::closed, verdict.message, 0);
+  if (has_rounds) return;
+  const auto change = verdict.kind == Verdict::served ? HistoryEvent::opened : HistoryEvent::closed;
+  add_entry(change, verdict.message, /*of_round=*/0);
 }
 
 }  // namespace konductor::engine

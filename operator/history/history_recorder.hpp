@@ -14,15 +14,15 @@
 
 namespace konductor::engine {
 
-/// A line of the history, before HistoryLog gives it a recording and a number.
+/// An event for `kondctl history`, before HistoryLog numbers and logs it.
 struct HistoryEntry {
   core::HistoryEvent event = core::HistoryEvent::unknown;
   kube::WallTime at{};
   std::string fields;  // as core::append_fields() writes them
 };
 
-/// Derives history entries (grants, ends, openings) from the changes of a kind's claims and primitives. It records what
-/// the API server has stored, regardless of the writer. The initial lists give no entries: they predate this process.
+/// Derives history entries from watch events: a claim is granted or ends, a primitive opens, closes or fails. It
+/// records what is stored, whoever wrote it. The initial lists give no entries: they predate this process.
 class HistoryRecorder {
  public:
   /// `kind` must outlive this object. The recorder does nothing unless `enabled` is true.
@@ -43,7 +43,7 @@ class HistoryRecorder {
   [[nodiscard]] std::vector<HistoryEntry> take() { return std::exchange(entries_, {}); }
 
  private:
-  enum class Stage { waits, holds, consumed, ended };
+  enum class Stage { waits, holds, consumed, ended };  // `consumed`: a one-time grant, which holds nothing
   struct TrackedClaim {
     Stage stage = Stage::waits;
     std::string fields;  // core::identity_line() as text, which needs a third of the memory
@@ -55,7 +55,7 @@ class HistoryRecorder {
   };
   struct TrackedPrimitive {
     core::WaitVerdict::Kind verdict = core::WaitVerdict::Kind::waiting;
-    std::int64_t round = 0;  // the last round that was served
+    std::int64_t round = 0;  // for a primitive that opens once per round: the last one that opened; else 0
     bool is_listed = true;   // false: the list in progress has not shown it yet
   };
 
