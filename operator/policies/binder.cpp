@@ -23,14 +23,15 @@ void Binder::add(const Entry& entry, const core::Claim& claim) {
 bool Binder::bind_claims(Entry& entry, const core::Ledger& ledger, kube::Now now) {
   auto& bindings = states_[entry];
   entry.cool_down(bindings.claims.size(), now.mono);
+  const bool has_granted = ledger.last_token != 0;
   bool all_refused = true;
-  std::erase_if(bindings.claims, [&](const std::string& key) {
+  std::erase_if(bindings.claims, [&](const std::string& key) {  // drops the claims that no decision has to wait for
     auto* known = use_.claims.known(key);
     if (!lacks_binding(known, *entry.primitive, ledger)) return true;
-    // AccessEnforcer binds this claim to core::no_primitive. The first grant waits for that only if the claim may be
-    // older than the primitive. Otherwise a namespace without access could delay the grant by creating claims.
+    // If the claim's namespace is not allowed, AccessEnforcer binds it to core::no_primitive. Only the first grant
+    // waits for that, and not for claims newer than the primitive: anybody could delay it by creating those.
     if (!use_.terms.admits(known->claim, &*entry.primitive))
-      return ledger.last_token != 0 || known->claim.status.bound_uid == core::no_primitive ||
+      return has_granted || known->claim.status.bound_uid == core::no_primitive ||
              is_certainly_newer(known->notes.newer_than, ledger);
     bind(entry, *known, now);
     all_refused = all_refused && known->notes.last_write.refused;
@@ -40,7 +41,7 @@ bool Binder::bind_claims(Entry& entry, const core::Ledger& ledger, kube::Now now
     bindings.since.reset();
     return true;
   }
-  if (!bindings.since && ledger.last_token != 0) bindings.since = now.mono;
+  if (!bindings.since && has_granted) bindings.since = now.mono;
   const auto until = binding_deadline(ledger, all_refused, bindings.since.value_or(now.mono));
   if (now.mono >= until) return true;
   entry.requeue_at(until);
@@ -49,22 +50,20 @@ bool Binder::bind_claims(Entry& entry, const core::Ledger& ledger, kube::Now now
 
 void Binder::bind(Entry& entry, core::KnownClaim& known, kube::Now now) {
   const auto& uid = entry.primitive->uid;
-  if (may_bind(known.claim, use_.reader.confirmed(entry))) {
+  if (may_bind(known.claim, use_.reader.claims_rv_at_last_get(entry))) {
     const auto write = [&]() -> Outbox::ClaimWrite {
       const core::PhaseChange waits = core::waiting_of(nullptr);
       return {core::acknowledge(use_.kind, known.claim, waits.reason, waits.message, uid, now.server)};
     };
     entry.requeue_if_unsent(known, use_.outbox.try_write(known, Priority::grant, write, now.mono));
   } else {
-    use_.reader.get_primitive(entry, Priority::grant, now);
+    use_.reader.get_primitive(entry, Priority::grant, now);  // the claim's UID may be of a newer primitive
   }
 }
 
-/// Before the first grant, one claim that cannot be bound blocks the whole primitive, so users must see the reason. A
-/// refusal of this write, or of all such writes in the namespace, is reported at once. Other failures are reported when
-/// they repeat, for example a 500 because a webhook is down.
+/// Before the first grant, one claim that cannot be bound blocks the whole primitive, so users must see the reason.
 std::optional<NotReadyCause> Binder::why_not_bound(const Entry& entry, const core::Ledger& ledger) const {
-  if (ledger.last_token != 0) return std::nullopt;
+  if (ledger.last_token != 0) return std::nullopt;  // something was granted
   for (const auto& key : states_[entry].claims) {
     const auto* known = use_.claims.known(key);
     if (known == nullptr) continue;

@@ -11,11 +11,11 @@
 
 namespace konductor::engine {
 
-/// Binds waiting claims to their primitive: writes its UID into their status. binding.hpp has the rules and the reason.
+/// Binds waiting claims to their primitive: writes its UID into their status. A frozen leader then cannot give them a
+/// grant of a deleted primitive of the same name. binding.hpp has the rules. `ledger` is the primitive's log of grants.
 class Binder {
  public:
-  /// The collaborators of this class. They must outlive it.
-  struct Uses {
+  struct Uses {  // collaborators, which must outlive this object
     const core::KindDeclaration& kind;
     core::ClaimView& claims;
     const ClaimTerms& terms;

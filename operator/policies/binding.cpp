@@ -5,11 +5,6 @@
 #include <chrono>
 
 namespace konductor::engine {
-namespace {
-
-constexpr auto max_view_lag = std::chrono::seconds{30};  // normally a view lags for less time
-
-}  // namespace
 
 bool belongs_to(const core::Claim& claim, const std::string& primitive_uid, std::int64_t primitive_created) noexcept {
   if (claim.status.bound_uid.empty()) return claim.metadata.created > primitive_created;
@@ -38,12 +33,13 @@ bool may_need_binding(const core::Claim& claim, const core::Primitive& primitive
   return none_granted || !belongs_to(claim, primitive.uid, primitive.created);
 }
 
-bool may_bind(const core::Claim& claim, std::uint64_t confirmed) noexcept {
-  return claim.status.bound_uid.empty() || claim.metadata.rv <= confirmed;
+bool may_bind(const core::Claim& claim, std::uint64_t claims_rv_at_last_get) noexcept {
+  return claim.status.bound_uid.empty() || claim.metadata.rv <= claims_rv_at_last_get;
 }
 
 kube::MonoTime binding_deadline(const core::Ledger& ledger, bool all_refused, kube::MonoTime since) noexcept {
-  if (ledger.last_token == 0) return kube::MonoTime::max();
+  constexpr auto max_view_lag = std::chrono::seconds{30};    // normally a cache lags for less time
+  if (ledger.last_token == 0) return kube::MonoTime::max();  // nothing was granted yet
   return all_refused ? kube::MonoTime::min() : since + max_view_lag;
 }
 

@@ -8,38 +8,34 @@
 #include <cstdint>
 #include <string>
 
-/// The rules for binding a waiting claim: writing the UID of its primitive into `status.primitiveUID`. A primitive can
-/// be deleted and created again while a suspended leader still has recorded grants of the deleted one. A leader
-/// publishes a grant only on a claim that is bound to its primitive, or is unbound and newer than that primitive. So
-/// older claims are bound to the new primitive before its first grant (docs/grant-protocol.md).
+/// The rules for binding a waiting claim: writing the UID of its primitive into `status.primitiveUID`. The race:
+/// 1. A leader records a grant in the primitive's ledger (its log of grants), and freezes before it writes the claim.
+/// 2. The primitive is deleted and created again, with an empty ledger.
+/// 3. The old leader wakes up and writes the grant on the claim. The new primitive has not counted this holder.
+/// So older claims are bound to the new primitive before its first grant, and step 3 fails (docs/grant-protocol.md).
 namespace konductor::engine {
 
 /// Returns whether the primitive may grant this waiting claim: the claim is bound to it, or is unbound and newer.
 [[nodiscard]] bool belongs_to(const core::Claim& claim, const std::string& primitive_uid,
                               std::int64_t primitive_created) noexcept;
 
-/// Returns whether this waiting claim must be bound before the primitive with this UID grants anything. Before the
-/// first grant a newer creation time is not enough: the clocks of two API servers may differ, or a clock may have been
-/// set back. The claim then needs no binding only if its resourceVersion shows that it is newer than the primitive.
+/// Returns whether this waiting claim must be bound before the primitive grants anything. Clocks can differ or be set
+/// back. So before the first grant, the resourceVersion must also show that the claim is newer than the primitive.
 [[nodiscard]] bool needs_binding(const core::Claim& claim, const std::string& primitive_uid,
                                  std::int64_t primitive_created, const core::Ledger& ledger);
 
-/// Returns whether resourceVersions prove that the claim is newer than the primitive of `ledger`. A deleted primitive
-/// of the same name then has no grant for the claim. `newer_than` is ClaimNotes::newer_than.
+/// Returns whether a claim, created after resourceVersion `newer_than` (0: unknown), is newer than the primitive.
 [[nodiscard]] bool is_certainly_newer(std::uint64_t newer_than, const core::Ledger& ledger);
 
 /// Returns false if this claim needs no binding until it changes, whatever happens to the ledger.
 [[nodiscard]] bool may_need_binding(const core::Claim& claim, const core::Primitive& primitive);
 
-/// Returns whether the operator may overwrite the claim's binding. Another UID there may belong to a previous
-/// primitive, or to a successor that this operator has not seen yet. Overwriting a successor's UID would let a leader
-/// publish grants of the previous primitive. Only a GET that was sent after the operator saw the claim tells the cases
-/// apart. `confirmed` is ApiReader::confirmed(): claims up to this resourceVersion are covered by such a GET.
-[[nodiscard]] bool may_bind(const core::Claim& claim, std::uint64_t confirmed) noexcept;
+/// Returns whether the operator may write the claim's binding. If the claim has another UID, that may be of a newer
+/// primitive which the cache lacks. So a GET of the primitive, sent after the claim was seen, must rule this out first.
+[[nodiscard]] bool may_bind(const core::Claim& claim, std::uint64_t claims_rv_at_last_get) noexcept;
 
-/// Returns until when decisions wait for unbound claims; max() before the first grant. After the first grant, an
-/// unbound claim was created in the same second as the primitive, or the view lacks another leader's binding. Decisions
-/// then wait for a limited time after `since`, so that no younger claim is served first. They do not wait if
+/// Returns until when decisions wait for unbound claims. Before the first grant: max(), because the limit is at stake.
+/// Later only the order of the queue is, so they wait for a limited time after `since`. They do not wait (min()) if
 /// `all_refused`: the API server refuses to bind each of these claims.
 [[nodiscard]] kube::MonoTime binding_deadline(const core::Ledger& ledger, bool all_refused,
                                               kube::MonoTime since) noexcept;

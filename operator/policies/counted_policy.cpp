@@ -8,17 +8,12 @@
 #include <utility>
 
 namespace konductor::engine {
-namespace {
-
-/// For this long, the plugin's timeouts wait for the binding of a claim that was created in time.
-constexpr auto max_binding_wait = std::chrono::minutes{1};
-
-}  // namespace
 
 CountedPolicy::CountedPolicy(const Uses& uses)
     : use_(uses),
       finder_({uses.kind, uses.claims, uses.primitives, uses.led_since, uses.outbox, uses.journal, uses.back_off}) {}
 
+/// Waits until nothing blocks a decision, calls the plugin, stores the new status, and then writes the claims.
 void CountedPolicy::serve(Entry& entry, kube::Now now) {
   finder_.drop_resolved(entry);
   std::erase_if(unbound_[entry], [this](const std::string& key) {
@@ -29,19 +24,19 @@ void CountedPolicy::serve(Entry& entry, kube::Now now) {
   if (const auto at = use_.status.next_write(entry); now.mono < at) return entry.requeue_at(at);
   auto& decider = use_.decider;
   if (const auto step = next_step(decider.obstacles_of(entry, now)); step != Step::decide)
-    return decider.handle_obstacle(entry, nullptr, step, now);
+    return decider.handle_obstacle(entry, /*ledger=*/nullptr, step, now);
   const auto role_of = [&entry](const core::Claim& claim) {
     const bool counts = !core::is_terminal(claim.status.phase) && core::may_count(*entry.primitive, claim);
     return counts ? UnknownFields::Role::counts : UnknownFields::Role::none;
   };
-  if (decider.check_fields(entry, nullptr, role_of, now).stop) return;
+  if (decider.check_fields(entry, /*ledger=*/nullptr, role_of, now).stop) return;
   const auto time = decision_time(entry, now);
   const auto decision = decide(entry, time, now);
-  if (!decider.accept(entry, nullptr, decision, now)) return;
+  if (!decider.accept(entry, /*ledger=*/nullptr, decision, now)) return;
   if (must_list(entry, *decision, now)) return list_claims(entry, std::max(time, now.server), now);
   if (!decider.follow_plan(entry, *decision, now)) return;
   auto shown = use_.status.status_of(entry, *decision, why_not_ready(entry, now));
-  const bool state_changes = use_.status.record(entry, nullptr, *decision, std::move(shown), now);
+  const bool state_changes = use_.status.record(entry, /*ledger=*/nullptr, *decision, std::move(shown), now);
   apply_verdicts(entry, *decision, state_changes, now);
 }
 
@@ -54,15 +49,10 @@ void CountedPolicy::forget(const kube::NamespacedName& primitive) {
   unbound_.forget(primitive);
 }
 
-void CountedPolicy::begin_resync(const Entry& entry) {
-  finder_.forget(entry.name);
-}
-
 bool CountedPolicy::prepare(Entry& entry, core::KnownClaim& known, kube::Now now) {
   const core::Claim& claim = known.claim;
   if (claim.crosses_namespaces()) bind(entry, known, now);
-  // The claim may be meant for a deleted primitive of this name. Without an owner reference that cannot be ruled out,
-  // so the claim is never counted.
+  // A claim that is older than its primitive, and has no owner reference, may be meant for a deleted one of this name.
   if (entry.primitive && claim.status.phase == core::Phase::pending && !claim.metadata.deleting &&
       claim.metadata.owner_uid.empty() && !claim.crosses_namespaces() &&
       claim.metadata.created < entry.primitive->created) {
@@ -109,13 +99,14 @@ void CountedPolicy::on_response(const InFlight& context, const Result<kube::Resp
 }
 
 Result<core::Decision> CountedPolicy::decide_at(kube::WallTime time, const Entry& entry, kube::Now now) const {
-  const core::Ledger none;
+  const core::Ledger no_ledger;
   const auto is_eligible = [&entry](const core::Claim& claim) { return core::may_count(*entry.primitive, claim); };
-  return use_.decider.decide_at(time, entry, {none, is_eligible}, now);
+  return use_.decider.decide_at(time, entry, {no_ledger, is_eligible}, now);
 }
 
-/// Returns the time that the plugin sees. It stays before the request of each claim that cannot be counted yet.
+/// Returns the time that the plugin sees: 1 µs before the first claim that cannot be counted yet, so timeouts wait.
 kube::WallTime CountedPolicy::decision_time(const Entry& entry, kube::Now now) const {
+  constexpr auto max_binding_wait = std::chrono::minutes{1};  // then timeouts no longer wait for bind()
   auto time = finder_.decision_time(entry, now);
   for (const auto& key : unbound_[entry]) {
     const auto* known = use_.claims.known(key);
@@ -125,9 +116,8 @@ kube::WallTime CountedPolicy::decision_time(const Entry& entry, kube::Now now) c
   return core::plan_time(*entry.primitive, time);
 }
 
-/// With more than `max_claims` claims, the youngest are left out. The plugin then decides again as if no time had
-/// passed since the last stored state, so no timeout expires while it cannot see all claims. Each claim that the plugin
-/// discards lets another claim in.
+/// With more than `max_claims` claims, the plugin does not see the youngest. No timeout may expire then, so it decides
+/// again at the time of the last stored state. Each claim that it discards lets another one in.
 Result<core::Decision> CountedPolicy::decide(const Entry& entry, kube::WallTime time, kube::Now now) const {
   auto decision = decide_at(time, entry, now);
   if (!decision || decision->left_out == 0) return decision;
@@ -135,10 +125,8 @@ Result<core::Decision> CountedPolicy::decide(const Entry& entry, kube::WallTime 
                    now);
 }
 
-/// Returns whether a timeout of the plugin has expired since the last list of the claims. The claims must then be
-/// listed before the new state is stored: a lagging watch or a suspended process may have missed a claim that came in
-/// time. To find such a timeout, the plugin decides with the current claims at the time of the last list. The
-/// `look_again_at` of that plan is the first timeout after the list.
+/// Returns whether a timeout of the plugin has expired since the last list of the claims. They must then be listed
+/// before the new state is stored, because a lagging watch may lack a claim that came in time.
 bool CountedPolicy::must_list(const Entry& entry, const core::Decision& decision, kube::Now now) const {
   if (use_.kind.mode != core::Mode::counted) return false;  // this kind has no claims
   if (!decision.plan.state || !core::changes_state(*entry.primitive, *decision.plan.state)) return false;
@@ -147,6 +135,7 @@ bool CountedPolicy::must_list(const Entry& entry, const core::Decision& decision
   const auto listed = listed_at <= std::max(decision.now, now.server) ? listed_at : kube::WallTime{};
   const auto since =
       core::plan_time(*entry.primitive, std::max(listed, kube::WallTime{kube::Duration{entry.primitive->created}}));
+  // Ask the plugin as if it were the time of the last list. Its `look_again_at` is then the first timeout after that.
   const auto earlier = decide_at(std::min(since, decision.now), entry, now);
   if (!earlier || !earlier->plan.look_again_at) return false;
   const auto timeout_at = kube::WallTime{kube::Duration{*earlier->plan.look_again_at}};
@@ -157,7 +146,7 @@ void CountedPolicy::list_claims(Entry& entry, kube::WallTime time, kube::Now now
   if (const auto why = use_.reader.why_list_fails(entry); !why.empty()) {
     auto message =
         fmt::format("the timeout is over, but the operator cannot list the claims that arrived in time: {}", why);
-    use_.status.report_not_ready(entry, nullptr, {"ClaimsNotListed", std::move(message)}, now);
+    use_.status.report_not_ready(entry, /*ledger=*/nullptr, {"ClaimsNotListed", std::move(message)}, now);
   }
   use_.reader.list_claims(entry, time);
 }
@@ -197,13 +186,12 @@ void CountedPolicy::apply_verdicts(Entry& entry, const core::Decision& decision,
   }
 }
 
-/// Copies the primitive's result (open or failed) to a claim. The result comes from the stored status, because another
-/// operator could still overrule an unstored decision.
+/// Copies the primitive's stored result (open or failed) to a claim. Another operator could overrule an unstored one.
 void CountedPolicy::publish_verdict(Entry& entry, core::KnownClaim& known, const core::Verdict* decided,
                                     kube::Now now) {
   const bool is_surplus =
       decided != nullptr && decided->kind == core::VerdictKind::wait && decided->reason == core::surplus;
-  // The owners of all other claims read the primitive, so that one write serves them all.
+  // Only surplus, late and cross-namespace claims need a copy. The owners of all other claims read the primitive.
   if (!is_surplus && !known.claim.spec.is_late && !known.claim.crosses_namespaces()) return;
   const auto& wait = use_.kind.wait;
   if (wait.open_phase.empty()) return;

@@ -12,12 +12,11 @@
 
 namespace konductor::engine {
 
-/// Serves kinds that count their claims instead of granting each one. One write of the primitive's status serves all
-/// claims, so there is no ledger. Kinds without claims use this policy too.
+/// Serves kinds that count their claims instead of granting each one: the primitive opens when enough have arrived. One
+/// write of its status serves all claims, so there is no ledger of grants. Kinds without claims use this policy too.
 class CountedPolicy final : public ServingPolicy {
  public:
-  /// The collaborators of this class. They must outlive it.
-  struct Uses {
+  struct Uses {  // collaborators, which must outlive this object
     const core::KindDeclaration& kind;
     const KindSettings& settings;
     core::ClaimView& claims;
@@ -35,7 +34,7 @@ class CountedPolicy final : public ServingPolicy {
   };
   explicit CountedPolicy(const Uses& uses);
 
-  void begin_resync(const Entry& entry) override;
+  void begin_resync(const Entry& entry) override { finder_.forget(entry.name); }
   bool prepare(Entry& entry, core::KnownClaim& known, kube::Now now) override;
   void serve(Entry& entry, kube::Now now) override;
   [[nodiscard]] Result<core::Decision> preview(const Entry& entry, kube::Now now) const override;
@@ -51,15 +50,14 @@ class CountedPolicy final : public ServingPolicy {
   [[nodiscard]] std::optional<core::PlanCondition> why_not_ready(const Entry& entry, kube::Now now) const;
   void apply_verdicts(Entry& entry, const core::Decision& decision, bool state_changes, kube::Now now);
   void bind(Entry& entry, core::KnownClaim& known, kube::Now now);
-  /// Returns the condition Ready=False if a claim of another namespace cannot be bound, and so is not counted.
   [[nodiscard]] std::optional<core::PlanCondition> why_not_bound(const Entry& entry) const;
   void deny_as_too_old(Entry& entry, core::KnownClaim& known, kube::Now now);
   void publish_verdict(Entry& entry, core::KnownClaim& known, const core::Verdict* decided, kube::Now now);
   void discard(Entry& entry, core::KnownClaim& known, kube::Now now);
 
   Uses use_;
-  ParticipantFinder finder_;
-  PerPrimitive<std::set<std::string>> unbound_;  // keys of other namespaces' claims that are not bound yet
+  ParticipantFinder finder_;                     // finds the identity under which a claim is counted
+  PerPrimitive<std::set<std::string>> unbound_;  // keys of other namespaces' claims that still need bind()
 };
 
 }  // namespace konductor::engine

@@ -35,7 +35,7 @@ bool shows_verdict(const core::Claim& claim, const core::Verdict* verdict) {
   return shows_reason(claim, core::reason_of(verdict), verdict == nullptr ? std::string_view{} : verdict->message);
 }
 
-bool reserves(const core::Claim& claim, const core::Verdict* verdict) {
+bool gets_reservation(const core::Claim& claim, const core::Verdict* verdict) {
   return claim.spec.intent == core::Intent::reserve && verdict != nullptr && verdict->reason == core::units_reserved;
 }
 
@@ -54,10 +54,6 @@ GrantedPolicy::GrantedPolicy(const Uses& uses)
       binder_({uses.kind, uses.claims, uses.terms, uses.reader, uses.writer, uses.outbox}),
       terminating_({uses.claims, uses.outbox, uses.back_off}) {}
 
-void GrantedPolicy::begin_resync(const Entry& entry) {
-  binder_.forget(entry.name);
-}
-
 bool GrantedPolicy::prepare(Entry& entry, core::KnownClaim& known, kube::Now /*now*/) {
   binder_.add(entry, known.claim);
   return true;
@@ -73,8 +69,10 @@ void GrantedPolicy::serve(Entry& entry, kube::Now now) {
   if (publish_grants(entry, ledger, now)) return entry.enqueue();
   if (const auto at = use_.status.next_write(entry); now.mono < at) return entry.requeue_at(at);
   const bool is_covered = covers_ledger(entry, ledger);
-  const auto& own = use_.status.own_ledger(entry);
-  if (!terminating_.account(entry, ledger, {own && own == entry.primitive->ledger, is_covered}, now)) return;
+  const auto& last_written = use_.status.own_ledger(entry);
+  const bool is_own = last_written && last_written == entry.primitive->ledger;
+  // Units that another namespace has released are free only after a check that its Pods do not outlive their claims.
+  if (!terminating_.account(entry, ledger, {is_own, is_covered}, now)) return;
   const auto step = next_step(obstacles_of(entry, ledger, is_covered, now));
   switch (step) {
     case Step::cool_down:
@@ -95,8 +93,10 @@ void GrantedPolicy::serve(Entry& entry, kube::Now now) {
   }
   if (step == Step::wait_for_responses || is_reservation_in_flight(entry)) return;
   reserving_.forget(entry.name);
+  // Claims that may be older than the primitive first get its UID ("binding"); binding.hpp says why.
   if (step == Step::bind_claims && (!bind_claims(entry, ledger, now) || is_batch_in_flight(ledger, now))) return;
-  if (handle_unknown_fields(entry, ledger, now)) decide(entry, ledger, now);
+  const bool may_decide = handle_unknown_fields(entry, ledger, now);
+  if (may_decide) decide(entry, ledger, now);
 }
 
 bool GrantedPolicy::may_serve(const core::Primitive& primitive, const core::Claim& claim) const {
@@ -144,8 +144,8 @@ void GrantedPolicy::forget(const kube::NamespacedName& primitive) {
 /// Returns the primitive's ledger without the grants that are published or obsolete, or an initial ledger.
 core::Ledger GrantedPolicy::ledger_of(const Entry& entry) const {
   const auto& primitive = *entry.primitive;
-  return core::resolved(primitive.ledger.value_or(core::Ledger{0, primitive.resource_version, {}}),
-                        use_.reader.ledger_view(entry));
+  const core::Ledger initial{/*last_token=*/0, /*seen=*/primitive.resource_version, {}};
+  return core::resolved(primitive.ledger.value_or(initial), use_.reader.ledger_view(entry));
 }
 
 /// Returns whether the view of the claims is new enough for the stored ledger, or for `ledger` if none is stored.
@@ -184,7 +184,7 @@ bool GrantedPolicy::publish_grants(Entry& entry, const core::Ledger& ledger, kub
     auto* known = use_.claims.known(grant.claim, grant.uid);
     if (known == nullptr) entry.wait_for_newer_view();
     if (known == nullptr || known->claim.status.phase != core::Phase::pending) continue;
-    if (!belongs_to(known->claim, primitive.uid, primitive.created)) continue;
+    if (!belongs_to(known->claim, primitive.uid, primitive.created)) continue;  // see binding.hpp
     const auto write = [&]() -> Outbox::ClaimWrite {
       const auto term = use_.terms.term_of(known->claim, entry.primitive);
       return {core::publish_grant(use_.kind, known->claim, grant, term, primitive.uid, now.server)};
@@ -213,11 +213,11 @@ Obstacles GrantedPolicy::obstacles_of(const Entry& entry, const core::Ledger& le
   return obstacles;
 }
 
-/// Returns whether more grants should wait. Each batch of grants costs a write, so small batches are expensive. If the
-/// ledger is more than half full, the grants that are being published will soon free it for a larger batch.
+/// Returns whether new grants should wait for space in the ledger. Each batch of grants costs a write. So if the ledger
+/// is more than half full and grants are being published, waiting for them allows a larger batch.
 bool GrantedPolicy::is_batch_in_flight(const core::Ledger& ledger, kube::Now now) const {
   const auto space = core::free_slots_in(ledger, use_.settings.batch);
-  if (space == 0) return !use_.withholding.is_active(now.mono);
+  if (space == 0) return !use_.withholding.is_active(now.mono);  // withheld grants would never make space
   if (space >= use_.settings.batch / 2) return false;
   return std::ranges::any_of(ledger.pending, [this](const core::PendingGrant& grant) {
     const auto* known = use_.claims.known(grant.claim, grant.uid);
@@ -271,19 +271,19 @@ void GrantedPolicy::show_holders(const Entry& entry, const core::Ledger& ledger,
   core::show_holders(use_.kind, *entry.primitive, {open.begin(), open.end()}, shown);
 }
 
-/// Writes the plugin's verdicts on the claims, except grants. A claim that stays open in the ClaimView is shown to the
-/// next decision again. A claim whose status is up to date is closed.
+/// Writes the plugin's verdicts on the waiting claims that got no grant; a null verdict means "keep waiting". open()
+/// shows a claim to the next decision again. close() lets decisions skip a claim whose status is up to date.
 void GrantedPolicy::apply_verdicts(Entry& entry, const core::Decision& decision, kube::Now now) {
   const auto& withheld_until = use_.withholding.active_until();
   for (const auto& [known, verdict] : decision.unserved) {
     const core::Claim& claim = known->claim;
     if (verdict != nullptr && verdict->kind == core::VerdictKind::satisfied) {
-      use_.claims.open(*known);
-    } else if (reserves(claim, verdict)) {
+      use_.claims.open(*known);  // its work is already done; end_completed_claims() ends it
+    } else if (gets_reservation(claim, verdict)) {
       publish_reservation(entry, *known, *verdict, now);
-    } else if (core::is_refusal(verdict) || (!claim.spec.wait && decision.complete)) {
+    } else if (core::is_refusal(verdict) || (!claim.spec.wait && decision.complete)) {  // refused, or it cannot wait
       use_.claims.open(*known);
-      // Whether a claim may have the identity field depends on the primitive's spec, which may just have changed.
+      // A refusal may be about the claim's key. The primitive's spec decides about keys, and may just have changed.
       if (core::is_refusal(verdict) && !use_.kind.identity_field.empty() && !confirm_primitive(entry, claim, now))
         continue;
       entry.requeue_if_unsent(*known, use_.writer.deny(entry, *known, core::denial_of(verdict), Priority::end, now));
@@ -292,7 +292,7 @@ void GrantedPolicy::apply_verdicts(Entry& entry, const core::Decision& decision,
                    {core::Phase::pending, core::grants_withheld, core::withheld_message(*withheld_until)},
                    entry.primitive->uid, now);
     } else if (verdict == nullptr && !decision.complete && is_explained_by(claim, *entry.primitive)) {
-      continue;  // the next decision may grant it
+      continue;  // the plugin stopped early; the next decision may grant the claim
     } else if (shows_verdict(claim, verdict)) {
       if (claim.spec.wait && (verdict != nullptr || decision.complete)) use_.claims.close(*known);
     } else {
@@ -300,9 +300,10 @@ void GrantedPolicy::apply_verdicts(Entry& entry, const core::Decision& decision,
     }
   }
   revoke_holders(entry, decision, now);
-  core::park_partitions(decision);
+  core::park_partitions(decision);  // later decisions skip the groups of claims that the plugin has set aside
 }
 
+/// Writes on a claim that its units are set aside, until its owner asks for the grant.
 void GrantedPolicy::publish_reservation(Entry& entry, core::KnownClaim& known, const core::Verdict& verdict,
                                         kube::Now now) {
   const core::Claim& claim = known.claim;
@@ -353,7 +354,7 @@ void GrantedPolicy::end_completed_claims(Entry& entry, const core::Decision& dec
 /// Returns whether a GET has read the primitive after the operator saw the claim, and otherwise sends that GET. The
 /// watch may not show yet what the claim's owner has just changed on the primitive, such as a reset.
 bool GrantedPolicy::confirm_primitive(Entry& entry, const core::Claim& claim, kube::Now now) {
-  if (claim.metadata.rv <= use_.reader.confirmed(entry)) return true;
+  if (claim.metadata.rv <= use_.reader.claims_rv_at_last_get(entry)) return true;
   use_.reader.get_primitive(entry, Priority::end, now);
   return false;
 }
@@ -383,8 +384,8 @@ void GrantedPolicy::request_revocation(Entry& entry, core::KnownClaim& known, co
     const core::Revocation revocation{verdict.reason.empty() ? "Revoking" : verdict.reason, verdict.message,
                                       kube::Duration{verdict.grace}};
     return {core::revoke(use_.kind, claim, revocation, now.server),
-            false,
-            {{subject_of(use_.kind, claim), {true, revocation.reason, revocation.message}}}};
+            /*ending=*/false,
+            {{subject_of(use_.kind, claim), {/*warning=*/true, revocation.reason, revocation.message}}}};
   };
   const auto attempt = use_.outbox.try_write(known, Priority::end, write, now.mono);
   entry.requeue_if_unsent(known, attempt);

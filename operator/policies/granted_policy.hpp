@@ -12,12 +12,12 @@
 
 namespace konductor::engine {
 
-/// Serves kinds that grant claims one by one. A grant is first recorded in the ledger, a part of the primitive's
-/// status. A later reconcile publishes the grant on its claim (docs/grant-protocol.md).
+/// Serves kinds that grant claims one by one (docs/grant-protocol.md). A grant is first *recorded* in the ledger, a log
+/// in the primitive's status. A later reconcile *publishes* it: writes it on the claim. It then leaves the ledger, so a
+/// decision needs a view (cache) of the claims that *covers* the ledger: is new enough to show those grants.
 class GrantedPolicy final : public ServingPolicy {
  public:
-  /// The collaborators of this class. They must outlive it.
-  struct Uses {
+  struct Uses {  // collaborators, which must outlive this object
     const core::KindDeclaration& kind;
     const KindSettings& settings;
     core::ClaimView& claims;
@@ -35,7 +35,7 @@ class GrantedPolicy final : public ServingPolicy {
   };
   explicit GrantedPolicy(const Uses& uses);
 
-  void begin_resync(const Entry& entry) override;
+  void begin_resync(const Entry& entry) override { binder_.forget(entry.name); }
   bool prepare(Entry& entry, core::KnownClaim& known, kube::Now now) override;
   void serve(Entry& entry, kube::Now now) override;
   [[nodiscard]] Result<core::Decision> preview(const Entry& entry, kube::Now now) const override;
@@ -78,7 +78,7 @@ class GrantedPolicy final : public ServingPolicy {
   Binder binder_;
   TerminatingNamespaces terminating_;
   PerPrimitive<std::optional<kube::MonoTime>> blocked_since_;  // since when decisions have waited for a newer view
-  PerPrimitive<std::vector<std::string>> reserving_;           // keys of the claims that the last decision has reserved
+  PerPrimitive<std::vector<std::string>> reserving_;           // keys of the claims given to publish_reservation()
 };
 
 }  // namespace konductor::engine

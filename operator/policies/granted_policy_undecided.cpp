@@ -7,9 +7,8 @@
 
 namespace konductor::engine {
 
-/// Writes on waiting claims that their primitive does not exist, and denies claims with `wait: false`. The view of the
-/// primitives may lag, or RBAC may forbid reading them. So only a GET that was sent after the operator saw the claim
-/// proves that the primitive does not exist.
+/// Writes on waiting claims that their primitive does not exist, and denies claims with `wait: false`. The cache may
+/// lag, so confirm_absence() first requires a GET that was sent after the operator saw the claim.
 void GrantedPolicy::handle_missing_primitive(Entry& entry, kube::Now now) {
   if (now.mono < entry.cooldown_end()) return entry.requeue_at(entry.cooldown_end());
   entry.cool_down(use_.claims.of(entry.name).size(), now.mono);
@@ -18,11 +17,12 @@ void GrantedPolicy::handle_missing_primitive(Entry& entry, kube::Now now) {
                                 "there is no " + names.singular + " " + kube::to_string(entry.name)};
   for (auto* known : use_.claims.of(entry.name)) {
     const core::Claim& claim = known->claim;
+    // A holder has reported an outcome, but no primitive can store it.
     if (claim.awaits_record() && use_.reader.confirm_absence(entry, entry.last_claim_change, now))
       finish(entry, *known, "the outcome is not recorded, because " + waits.message, now);
     const bool is_explained = claim.spec.wait && claim.status.acknowledged && claim.status.reason == waits.reason;
     if (claim.status.phase != core::Phase::pending || claim.metadata.deleting || is_explained ||
-        claim.crosses_namespaces())
+        claim.crosses_namespaces())  // AccessEnforcer handles those
       continue;
     const auto first_seen = known->notes.first_seen;
     if (now.mono < first_seen + explained_after) {
@@ -30,7 +30,7 @@ void GrantedPolicy::handle_missing_primitive(Entry& entry, kube::Now now) {
     } else if (!use_.reader.confirm_absence(entry, first_seen, now)) {
       return;
     } else if (claim.spec.wait) {
-      explain_wait(entry, *known, waits, {}, now);
+      explain_wait(entry, *known, waits, /*primitive_uid=*/{}, now);
     } else {
       const core::PhaseChange denial{core::Phase::denied, waits.reason, waits.message};
       entry.requeue_if_unsent(*known, use_.writer.end(entry, *known, denial, Priority::cleanup, now));
@@ -58,7 +58,8 @@ bool GrantedPolicy::handle_unknown_fields(Entry& entry, const core::Ledger& ledg
   };
   const auto findings = use_.decider.check_fields(entry, &ledger, std::ref(role_of), now);
   for (const auto& [known, message] : findings.waiting) explain_or_deny(*known, message);
-  if (!findings.stop || findings.stop->empty()) return !findings.stop;
+  if (!findings.stop) return true;
+  if (findings.stop->empty()) return false;  // the CRD is being read again, so there is no message yet
   entry.cool_down(use_.claims.of(entry.name).size(), now.mono);
   // Other namespaces must not learn the names of holders.
   const std::string anonymous_message =

@@ -32,7 +32,7 @@ std::optional<core::Ledger> rebased_ledger(const core::Primitive& primitive, std
 }
 
 core::PlanEvent rebase_event(const core::Ledger& stored, const core::Ledger& rebased) {
-  return {true, "LedgerRebased",
+  return {/*warning=*/true, "LedgerRebased",
           fmt::format("this object was copied from another store, so the operator lowered the resourceVersion in "
                       "status.ledger from {} to {}. Fencing tokens continue above {}. A copy from a backup has "
                       "forgotten holders and later tokens, and needs --withhold-grants: see docs/backup.md",

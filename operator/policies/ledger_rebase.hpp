@@ -7,8 +7,8 @@
 #include <cstdint>
 #include <optional>
 
-/// A primitive that is copied to another cluster or store keeps the resourceVersions in its ledger. If the new store
-/// counts from a lower number, no view ever reaches them, so they must be lowered (docs/grant-protocol.md).
+/// A primitive's ledger (its log of grants) has resourceVersions that the cache of claims must reach before a decision.
+/// If it is copied to a cluster that counts from a lower number, they must be lowered (docs/grant-protocol.md).
 namespace konductor::engine {
 
 /// Returns whether the stored ledger has a version above both the primitive's own and `claims_rv`.

@@ -29,6 +29,7 @@ constexpr const char* job_lost = "JobGone";
 
 constexpr auto lookup_timeout = std::chrono::minutes{1};  // for a participant; restarts at a change of leader
 constexpr std::size_t max_cached_jobs = 1000;
+constexpr std::size_t max_example_size = 1000;
 
 /// Any user can create a Pod that names any Job's UID. So a cached result applies only to Pods of the same namespace
 /// that give the same name and UID of the Job.
@@ -73,7 +74,7 @@ std::string existing_job_id(const std::vector<core::KnownClaim*>& of_primitive, 
   for (const auto* other : of_primitive) {
     if (other->claim.metadata.name.ns != ns || other->claim.names_itself || other->claim.participant.empty()) continue;
     auto id = core::identity_shown(job_name, pod_of(other->claim), other->claim.participant);
-    const bool by_controller = id.find('/') != std::string::npos;
+    const bool by_controller = id.find('/') != std::string::npos;  // a UID has no slash
     if (!id.empty() && by_controller == (by == CountedBy::controller)) return id;
   }
   return {};
@@ -92,12 +93,12 @@ std::optional<core::Participant> participant_without_job(const std::vector<core:
   return id.empty() ? std::nullopt : std::optional(core::participant_of(pod_of(claim), job, {id, {}}));
 }
 
-bool is_final(const std::string& reason) {
+bool is_lost_reason(const std::string& reason) {
   return reason == pod_lost || reason == job_lost;
 }
 
 bool is_lost(const core::KnownClaim& known) {
-  return !known.notes.participant.gone.empty() || is_final(known.claim.status.participant_reason);
+  return !known.notes.participant.gone.empty() || is_lost_reason(known.claim.status.participant_reason);
 }
 
 bool is_countable(const core::KnownClaim& known, const core::Primitive& primitive) {
@@ -111,7 +112,7 @@ void ParticipantFinder::find(Entry& entry, core::KnownClaim& known, kube::Now no
   if (!entry.is_live() || !is_countable(known, *entry.primitive)) return;
   auto& search = known.notes.participant;
   const core::Claim& claim = known.claim;
-  if (is_final(claim.status.participant_reason)) return;
+  if (is_lost_reason(claim.status.participant_reason)) return;  // the claim already says that it is never counted
   if (search.job && !search.found) resolve_from_cache(entry, known);
   if (const auto at = known.next_request(); now.mono < at) return entry.due.add(known, at);
   if (search.found) {
@@ -183,23 +184,23 @@ void ParticipantFinder::drop_resolved(const Entry& entry) {
 
 void ParticipantFinder::on_response(const SentParticipantLookup& sent, const Result<kube::Response>& response,
                                     kube::Now now) {
-  const bool job = sent.is_job;
+  const bool is_job = sent.is_job;
   const auto& ns = sent.object.ns;
-  const auto object = object_or_null(response, (job ? "get jobs " : "get pods ") + kube::to_string(sent.object));
+  const auto object = object_or_null(response, (is_job ? "get jobs " : "get pods ") + kube::to_string(sent.object));
   const auto error = object.error();
   // RBAC applies to a whole namespace, so one refusal also pauses the lookups for the other claims there.
-  const bool allowed_again = (job ? forbidden_jobs_ : forbidden_pods_)
+  const bool allowed_again = (is_job ? forbidden_jobs_ : forbidden_pods_)
                                  .on_result(ns, object ? nullptr : &error, now.mono + use_.back_off.max_delay());
   if (allowed_again) use_.primitives.resync_namespace(ns);
   auto* known = use_.claims.known(sent.claim_key, sent.claim_uid);
   // If the claim was forgotten and came back in the meantime, its notes are new and name no Job.
-  if (known == nullptr || (job && !known->notes.participant.job)) return;
+  if (known == nullptr || (is_job && !known->notes.participant.job)) return;
   auto& entry = use_.primitives.entry(sent.primitive);
   known->notes.busy = false;
   if (object) {
     known->notes.last_write.retry = {};
-    if (job) learn_from_job(entry, *known, object->get());
-    if (!job) learn_from_pod(*known, sent.object.name, object->get());
+    if (is_job) learn_from_job(entry, *known, object->get());
+    if (!is_job) learn_from_pod(*known, sent.object.name, object->get());
   } else {
     entry.enqueue();
     if (error.code == Errc::forbidden) {
@@ -281,7 +282,7 @@ std::optional<core::PlanCondition> ParticipantFinder::why_not_counted(const Entr
   for (const auto* known : claims) {
     const auto unwritable = use_.outbox.forbidden_writes().message(known->claim.metadata.name.ns);
     const bool explained = !known->notes.participant.reason.empty() || !known->claim.status.participant_reason.empty();
-    if (!explained && !known->notes.last_write.fails_persistently() && unwritable.empty()) continue;
+    if (!explained && !known->notes.last_write.fails_persistently() && unwritable.empty()) continue;  // no problem
     if (is_lost(*known)) ++gone;
     if (unknown++ == 0)
       example = known->claim.metadata.key + ": " + (unwritable.empty() ? why_unresolved(*known) : unwritable);
@@ -297,7 +298,7 @@ std::optional<core::PlanCondition> ParticipantFinder::why_not_counted(const Entr
   return core::PlanCondition{
       "Ready", core::ConditionStatus::false_, core::participants_unknown,
       fmt::format("{} {} cannot be counted yet, because the operator cannot identify or record the participant: {}{}",
-                  unknown, (unknown == 1 ? names.singular : names.plural), kube::one_line(example, 1000),
+                  unknown, (unknown == 1 ? names.singular : names.plural), kube::one_line(example, max_example_size),
                   permanent_note)};
 }
 
@@ -306,7 +307,7 @@ kube::WallTime ParticipantFinder::decision_time(const Entry& entry, kube::Now no
   for (const auto* known : unresolved(entry)) {
     const auto since = std::max(known->notes.first_seen, use_.led_since);
     if (is_lost(*known) || now.mono >= since + lookup_timeout) continue;
-    time = std::min(time, kube::WallTime{kube::Duration{known->claim.spec.requested_at - 1}});
+    time = std::min(time, kube::WallTime{kube::Duration{known->claim.spec.requested_at - 1}});  // 1 µs earlier
   }
   return core::plan_time(*entry.primitive, time);
 }

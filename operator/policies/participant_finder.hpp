@@ -12,13 +12,12 @@
 
 namespace konductor::engine {
 
-/// A participant is the identity under which a claim is counted (docs/decisions/0015-participants.md). For a claim that
-/// names only a Pod, this class derives the participant from the Pod and its Job, and writes it on the claim. The claim
-/// is not counted before that. If RBAC forbids a lookup, the class does not guess, because a participant is final.
+/// Some kinds count who has arrived. A participant is the identity under which a claim is counted, so that a retried
+/// Pod counts once (docs/decisions/0015-participants.md). For a claim that names only a Pod, this class derives it from
+/// the Pod and its Job, and writes it on the claim. That is final, so the class never guesses if a lookup is forbidden.
 class ParticipantFinder {
  public:
-  /// The collaborators of this class. They must outlive it.
-  struct Uses {
+  struct Uses {  // collaborators, which must outlive this object
     const core::KindDeclaration& kind;
     core::ClaimView& claims;
     PrimitiveView& primitives;

@@ -14,7 +14,7 @@ class ServingPolicy {
  public:
   virtual ~ServingPolicy() = default;
 
-  /// Called before prepare() is called for all claims of the primitive.
+  /// Called before prepare() is called for all claims of the primitive, and not only for those that are due.
   virtual void begin_resync(const Entry& entry) = 0;
   /// Called for each due claim, before serve(). Returns false if the claim needs no further work in this reconcile.
   virtual bool prepare(Entry& entry, core::KnownClaim& known, kube::Now now) = 0;

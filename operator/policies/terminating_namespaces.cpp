@@ -38,8 +38,9 @@ UnitsByNamespace held_elsewhere(const core::ClaimView& claims, const kube::Names
   for (const auto& grant : ledger.pending) {
     const auto ns = grant.claim.substr(0, grant.claim.find('/'));
     const auto* known = claims.known(grant.claim, grant.uid);
-    const bool is_in_view = known != nullptr && (core::holds(known->claim.status.phase) || !known->claim.is_for_pods());
-    if (ns != primitive.ns && grant.units > 0 && !is_in_view) held[ns] += grant.units;
+    // Nothing to add if the claim already shows its grant, or is not for Pods.
+    const bool is_settled = known != nullptr && (core::holds(known->claim.status.phase) || !known->claim.is_for_pods());
+    if (ns != primitive.ns && grant.units > 0 && !is_settled) held[ns] += grant.units;
   }
   return held;
 }
@@ -65,8 +66,8 @@ bool TerminatingNamespaces::account(Entry& entry, core::Ledger& ledger, Stored s
   auto& state = states_[entry];
   auto& checks = state.by_namespace;
   if (held.empty() && ledger.held_elsewhere.empty() && checks.empty()) return true;
+  // The ledger has changed. Add this process's own grants to the checks; after another writer, start from its numbers.
   if (state.last_token != ledger.last_token || state.recorded != ledger.held_elsewhere) {
-    // If another operator has written the ledger, it may have granted more.
     if (!stored.is_own) checks.clear();
     for (auto& [ns, check] : checks) add_grants(check, units_in(ledger.held_elsewhere, ns));
     state.last_token = ledger.last_token;
@@ -76,13 +77,14 @@ bool TerminatingNamespaces::account(Entry& entry, core::Ledger& ledger, Stored s
   for (const auto& [ns, check] : checks)
     if (check.units > 0) held.try_emplace(ns, 0);
   for (const auto& [ns, units] : ledger.held_elsewhere) held.try_emplace(ns, 0);
-  // A stale view may lack a holder. If its namespace were deleted right after the lookup, no view would ever show it.
+  // Race: a stale cache lacks a holder, a lookup frees its units, and then its namespace and its claim are deleted.
   const bool may_look_up = stored.is_covered;
   bool may_decide = true;
   for (const auto& [ns, units] : held) {
     auto& check = checks.try_emplace(ns, Check{.units = units_in(ledger.held_elsewhere, ns)}).first->second;
     check.units = std::max(check.units, units);
-    if (check.units > units && may_look_up && !look_up(entry, ns, units, now)) may_decide = false;
+    const bool has_released_units = check.units > units;
+    if (has_released_units && may_look_up && !look_up(entry, ns, units, now)) may_decide = false;
     ledger.held_elsewhere[ns] = check.units;
   }
   std::erase_if(ledger.held_elsewhere, [](const auto& item) { return item.second == 0; });
@@ -110,11 +112,11 @@ bool TerminatingNamespaces::try_end_wait(Entry& entry, kube::Now now) {
   return true;
 }
 
-/// Sends the next lookup for `ns`, whose claims now hold `held` units. Returns false if the next decision should wait,
-/// because the response will probably free the other units.
+/// Sends the next lookup for `ns`, whose claims now hold `held` units. Returns whether the next decision may proceed.
+/// It should wait unless the namespace is known to be terminating, because the response will probably free units.
 bool TerminatingNamespaces::look_up(Entry& entry, const std::string& ns, std::int64_t held, kube::Now now) {
   auto& check = states_[entry].by_namespace.at(ns);
-  if (check.held_at_lookup) return check.is_terminating;
+  if (check.held_at_lookup) return check.is_terminating;  // a lookup is in flight
   if (now.mono < check.retry.not_before) {
     entry.requeue_at(check.retry.not_before);
     return true;
@@ -131,6 +133,7 @@ bool TerminatingNamespaces::look_up(Entry& entry, const std::string& ns, std::in
   return check.is_terminating;
 }
 
+/// For a terminating namespace the lookups alternate: GET the namespace, LIST its running Pods, pause, and again.
 void TerminatingNamespaces::on_response(Entry& entry, const SentNamespaceLookup& sent,
                                         const Result<kube::Response>& response, kube::Now now) {
   entry.enqueue();
@@ -160,7 +163,7 @@ void TerminatingNamespaces::on_response(Entry& entry, const SentNamespaceLookup&
       object && !check.lists_pods && kube::find_path(*object, "metadata.deletionTimestamp") != nullptr;
   check.retry = {};
   check.is_terminating = check.lists_pods = is_terminating;
-  if (!is_terminating) check.units = held;
+  if (!is_terminating) check.units = held;  // the namespace is active, gone or without running Pods: free the rest
 }
 
 std::optional<core::PlanCondition> TerminatingNamespaces::why_unknown(const Entry& entry) const {

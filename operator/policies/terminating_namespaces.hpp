@@ -13,27 +13,26 @@ namespace konductor::engine {
 
 using UnitsByNamespace = std::map<std::string, std::int64_t>;
 
-/// Returns the units that Pods outside of the primitive's namespace hold. That includes recorded grants which the view
-/// of the claims does not show yet.
+/// Returns the units that Pods outside of the primitive's namespace hold: by their claims, or by grants that are so far
+/// only in the ledger, the log of grants in the primitive's status.
 [[nodiscard]] UnitsByNamespace held_elsewhere(const core::ClaimView& claims, const kube::NamespacedName& primitive,
                                               const core::Ledger& ledger);
 
 /// Returns the units of `ledger.held_elsewhere` that `held` lacks. They count as held although their claims are gone.
 [[nodiscard]] UnitsByNamespace units_without_claim(const core::Ledger& ledger, const UnitsByNamespace& held);
 
-/// Keeps units in use while their holder's namespace is terminating. Kubernetes deletes the claims there at once, but
-/// the Pods may still run. So the units of another namespace's ended claims are freed only after a lookup shows that
-/// the namespace is not terminating, or that none of its Pods is running.
+/// Keeps units in use while their holder's namespace is terminating: Kubernetes deletes its claims at once, but its
+/// Pods may still run. `ledger.held_elsewhere` remembers the units of each other namespace. If its claims hold fewer,
+/// the rest is freed only after a lookup shows that the namespace is not terminating, or that none of its Pods runs.
 class TerminatingNamespaces {
  public:
   /// The caller's knowledge of the stored ledger.
   struct Stored {
     bool is_own = false;      // this process has written it
-    bool is_covered = false;  // the view of the claims is at least as new as the ledger's `seen`
+    bool is_covered = false;  // the cache of claims is new enough to show all its grants
   };
 
-  /// The collaborators of this class. They must outlive it.
-  struct Uses {
+  struct Uses {  // collaborators, which must outlive this object
     const core::ClaimView& claims;
     Outbox& outbox;
     BackOff back_off;
@@ -65,8 +64,8 @@ class TerminatingNamespaces {
 
   /// The checks of one primitive, and the ledger that they match. A grant by another process invalidates them.
   struct State {
-    std::int64_t last_token = 0;
-    std::map<std::string, std::int64_t> recorded;
+    std::int64_t last_token = 0;  // Ledger::last_token at the last account()
+    UnitsByNamespace recorded;    // Ledger::held_elsewhere at the last account()
     std::map<std::string, Check> by_namespace;
     std::optional<kube::MonoTime> waits_since;  // since when the next decision has waited for lookups
   };

@@ -12,7 +12,7 @@ class Withholding {
  public:
   explicit Withholding(kube::Duration time) : time_(time) {}
 
-  void start(kube::MonoTime now) {
+  void start(kube::MonoTime now) {  // only the first call counts
     if (!end_) end_ = now + time_;
   }
   [[nodiscard]] bool is_active(kube::MonoTime now) const { return end_ && now < *end_; }
