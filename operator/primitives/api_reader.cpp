@@ -21,7 +21,7 @@ constexpr const char* repeated_token = "the API server sent the same continue to
 
 bool ApiReader::reread_after_failure(Entry& entry, kube::Now now) {
   const auto& state = states_[entry];
-  if (!state.reread || state.reading) return true;
+  if (!state.must_reread || state.reading) return true;
   if (now.mono >= state.retry.not_before) return get_primitive(entry, Priority::grant, now);
   entry.requeue_at(state.retry.not_before);
   return false;
@@ -64,15 +64,15 @@ void ApiReader::on_response(const SentReread& sent, const Result<kube::Response>
   state.reading = false;
   entry.enqueue();
   if (object) {
-    state.reread = false;
+    state.must_reread = false;
     use_.primitives.put(std::make_shared<const nlohmann::json>(*object));
     if (entry.primitive && entry.primitive->uid == kube::text_at(*object, "metadata.uid")) {
-      state.confirmed = std::max(confirmed(entry), sent.claims_rv);
-      state.confirmed_uid = entry.primitive->uid;
+      state.claims_rv_at_last_get = std::max(claims_rv_at_last_get(entry), sent.claims_rv);
+      state.uid_at_last_get = entry.primitive->uid;
     }
-    if (!entry.primitive) state.retry.not_before = now.mono + use_.back_off.max_delay();
+    if (!entry.primitive) state.retry.not_before = now.mono + use_.back_off.max_delay();  // malformed, or deleted since
   } else if (object.error().code == Errc::not_found) {
-    state.reread = false;
+    state.must_reread = false;
     state.absent_at = state.sent_at;
     if (entry.primitive && entry.primitive->uid == sent.primitive_uid) use_.primitives.mark_gone(entry);
   } else {
@@ -83,7 +83,7 @@ void ApiReader::on_response(const SentReread& sent, const Result<kube::Response>
 void ApiReader::request_page(const Entry& entry, SentPage page) {
   auto& state = states_[entry];
   state.reading = true;
-  if (!page.list.has_more()) {
+  if (!page.list.has_more()) {  // the first page
     state.listed.clear();
     page.everywhere = entry.primitive && core::may_be_held_elsewhere(*entry.primitive);
     page.primitive_rv = entry.primitive ? entry.primitive->rv : 0;
@@ -108,6 +108,7 @@ void ApiReader::on_response(SentPage page, const Result<kube::Response>& respons
   const auto list =
       kube::parse_response(response, "list " + use_.kind.claim.plural + " of " + kube::to_string(entry.name));
   if (!list) {
+    // Some errors only require smaller pages, or a restart of the list.
     const bool can_continue = page.list.reduce_after(list.error()) || page.list.restart_after(list.error());
     return can_continue ? request_page(entry, page) : fail(list.error());
   }
@@ -125,6 +126,7 @@ void ApiReader::on_response(SentPage page, const Result<kube::Response>& respons
   finish_list(entry, page, rv, on_change);
 }
 
+/// Removes the cached claims that the complete list lacks, unless they are newer than the list. Then notes its rv.
 void ApiReader::finish_list(const Entry& entry, const SentPage& page, std::uint64_t rv, const OnChange& on_change) {
   auto& state = states_[entry];
   state.list_error.clear();
@@ -139,31 +141,31 @@ void ApiReader::finish_list(const Entry& entry, const SentPage& page, std::uint6
   for (const auto& [key, uid] : gone) on_change(use_.claims.tombstone(key, uid));
   // The primitive may have begun to serve other namespaces since the list was sent. Then this list is not complete.
   if (!page.everywhere && entry.primitive && core::may_be_held_elsewhere(*entry.primitive)) return;
-  state.local_rv = std::max(state.local_rv, rv);
-  if (page.everywhere) state.everywhere_rv = std::max(state.everywhere_rv, rv);
+  state.list_rv = std::max(state.list_rv, rv);
+  if (page.everywhere) state.cluster_list_rv = std::max(state.cluster_list_rv, rv);
   state.listed_at = page.time;
-  state.listed_for_rv = page.primitive_rv;
+  state.primitive_rv_at_list = page.primitive_rv;
 }
 
 kube::MonoTime ApiReader::next_write(const Entry& entry) const {
   const auto& state = states_[entry];
-  return state.reread || state.reading ? kube::MonoTime::max() : state.retry.not_before;
+  return state.must_reread || state.reading ? kube::MonoTime::max() : state.retry.not_before;
 }
 
 core::LedgerView ApiReader::ledger_view(const Entry& entry) const {
   const auto& state = states_[entry];
-  const auto listed = core::may_be_held_elsewhere(*entry.primitive) ? state.everywhere_rv : state.local_rv;
+  const auto listed = core::may_be_held_elsewhere(*entry.primitive) ? state.cluster_list_rv : state.list_rv;
   return {std::max(use_.claims.rv(), listed), [this](const std::string& key) { return use_.claims.find(key); }};
 }
 
 std::uint64_t ApiReader::list_version(const Entry& entry) const {
   const auto& state = states_[entry];
-  return state.listed_for_rv == entry.primitive->rv ? state.local_rv : 0;
+  return state.primitive_rv_at_list == entry.primitive->rv ? state.list_rv : 0;
 }
 
-std::uint64_t ApiReader::confirmed(const Entry& entry) const {
+std::uint64_t ApiReader::claims_rv_at_last_get(const Entry& entry) const {
   const auto& state = states_[entry];
-  return state.confirmed_uid == entry.primitive->uid ? state.confirmed : 0;
+  return state.uid_at_last_get == entry.primitive->uid ? state.claims_rv_at_last_get : 0;
 }
 
 std::string ApiReader::why_list_fails(const Entry& entry) const {

@@ -15,14 +15,13 @@
 
 namespace konductor::engine {
 
-/// Reads a primitive or its claims directly from the API server, for cases in which the cached views may be stale. At
-/// most one request is in flight for each primitive.
+/// Reads a primitive or its claims directly from the API server, when the watch caches ("views") may be stale, and
+/// remembers what each read has proved. At most one request is in flight for each primitive. "rv" is a resourceVersion.
 class ApiReader {
  public:
   using OnChange = std::function<void(const core::ClaimView::Change&)>;
 
-  /// The collaborators of this class. They must outlive it.
-  struct Uses {
+  struct Uses {  // collaborators, which must outlive this object
     const core::KindDeclaration& kind;
     core::ClaimView& claims;
     PrimitiveView& primitives;
@@ -38,7 +37,7 @@ class ApiReader {
     states_[entry].last_error.clear();
   }
   /// Call this when a write of the primitive has failed or met a conflict. The primitive must then be read again.
-  void on_write_failed(const Entry& entry) { states_[entry].reread = true; }
+  void on_write_failed(const Entry& entry) { states_[entry].must_reread = true; }
   /// Delays the next request about the primitive.
   void back_off(const Entry& entry, const Error& error, kube::Now now) {
     states_[entry].last_error = error.detail;
@@ -63,16 +62,17 @@ class ApiReader {
   /// Returns whether requests about the primitive have failed many times in a row, and are still being repeated.
   [[nodiscard]] bool keeps_failing(const Entry& entry, kube::MonoTime now) const {
     const auto& retry = states_[entry].retry;
-    return retry.failures >= kube::many_failures && now < retry.not_before + 6 * use_.back_off.max_delay();
+    constexpr int idle_pauses = 6;  // a retry that is overdue by this many of the longest pauses was given up
+    return retry.failures >= kube::many_failures && now < retry.not_before + idle_pauses * use_.back_off.max_delay();
   }
   /// Returns when the primitive may be written. max(): a read must complete first.
   [[nodiscard]] kube::MonoTime next_write(const Entry& entry) const;
-  /// Returns the view of the primitive's claims. Its version is that of the watch or of the last list, whichever is
-  /// newer. The primitive must exist.
+  /// Returns the cached claims, and the rv up to which the watch or a list has shown them. The primitive must exist.
   [[nodiscard]] core::LedgerView ledger_view(const Entry& entry) const;
-  /// Returns a resourceVersion. After the operator saw the claims up to it, a GET found the primitive's current UID.
-  [[nodiscard]] std::uint64_t confirmed(const Entry& entry) const;
-  /// Returns the version of the last list if it was sent after the primitive's present version was read. Otherwise 0.
+  /// Returns the rv of the newest claim that was known when the last successful GET of the primitive was sent. So the
+  /// cached primitive is at least as new as each claim up to this rv. 0: no GET has found the current UID.
+  [[nodiscard]] std::uint64_t claims_rv_at_last_get(const Entry& entry) const;
+  /// Returns the rv of the last list of claims, or 0 if the primitive has changed since that list was sent.
   [[nodiscard]] std::uint64_t list_version(const Entry& entry) const;
   /// Returns why the last read or write of the primitive failed. Empty if a list or a write has succeeded since.
   [[nodiscard]] const std::string& last_error(const Entry& entry) const { return states_[entry].last_error; }
@@ -83,17 +83,17 @@ class ApiReader {
 
  private:
   struct State {
-    bool reread = false;   // the primitive must be read again
-    bool reading = false;  // a GET of the primitive, or a list of its claims, is in flight
+    bool must_reread = false;  // the primitive must be read again
+    bool reading = false;      // a GET of the primitive, or a list of its claims, is in flight
     kube::Retry retry;
     std::string last_error;
     std::optional<kube::MonoTime> sent_at;    // when the last GET of the primitive was sent
     std::optional<kube::MonoTime> absent_at;  // when a GET was sent that did not find the primitive
-    std::string confirmed_uid;                // the primitive's UID for which `confirmed` is valid
-    std::uint64_t confirmed = 0;
-    std::uint64_t local_rv = 0;       // resourceVersion of the last list that has the primitive's own namespace
-    std::uint64_t everywhere_rv = 0;  // resourceVersion of the last list that has all namespaces
-    std::uint64_t listed_for_rv = 0;  // resourceVersion of the primitive when the last list was sent
+    std::string uid_at_last_get;              // the UID that the last successful GET found
+    std::uint64_t claims_rv_at_last_get = 0;
+    std::uint64_t list_rv = 0;               // of the last list of claims, in one namespace or in all
+    std::uint64_t cluster_list_rv = 0;       // of the last list of claims in all namespaces
+    std::uint64_t primitive_rv_at_list = 0;  // of the primitive, when the last list was sent
     kube::WallTime listed_at{};
     std::string list_error;        // empty if the last list of the claims succeeded
     std::set<std::string> listed;  // UIDs of the claims on the received pages of a list in progress

@@ -8,11 +8,11 @@ namespace konductor::engine {
 
 core::GrantTerm ClaimTerms::term_of(const core::Claim& claim, const std::optional<core::Primitive>& primitive) const {
   // A waiting claim that is not admitted must not get the primitive's TTL: that would reveal that the primitive exists.
-  const bool is_known = primitive && (claim.status.phase != core::Phase::pending || admits(claim, &*primitive));
-  const bool offered = kind_.offers_lifetime() && is_known;
+  const bool is_visible = primitive && (claim.status.phase != core::Phase::pending || admits(claim, &*primitive));
+  const bool offered = kind_.offers_lifetime() && is_visible;
   const auto lifetime = core::lifetime_of(claim, offered ? primitive->lifetime : core::ClaimLifetime::unspecified);
   if (lifetime != core::ClaimLifetime::ttl) return {lifetime, core::max_ttl};
-  return {lifetime, core::effective_ttl(claim, is_known ? primitive->ttl : 0, default_ttl_)};
+  return {lifetime, core::effective_ttl(claim, is_visible ? primitive->ttl : /*unset*/ 0, default_ttl_)};
 }
 
 bool ClaimTerms::admits(const core::Claim& claim, const core::Primitive* primitive) const {

@@ -19,8 +19,8 @@ class ClaimTerms {
   /// Returns how long this claim holds, or would hold if it were granted now.
   [[nodiscard]] core::GrantTerm term_of(const core::Claim& claim,
                                         const std::optional<core::Primitive>& primitive) const;
-  /// Returns whether the primitive allows the claim's namespace. `primitive` is null if it does not exist. A claim that
-  /// is already counted, or has a recorded grant, stays admitted if spec.allowedNamespaces changes.
+  /// Returns whether the primitive (null: missing) allows the claim's namespace. If spec.allowedNamespaces changes, a
+  /// claim stays admitted once the primitive has counted it, or has a grant for it in its status.
   [[nodiscard]] bool admits(const core::Claim& claim, const core::Primitive* primitive) const;
 
  private:

@@ -13,8 +13,7 @@ namespace konductor::engine {
 /// Ends and deletes claims, through the Outbox.
 class ClaimWriter {
  public:
-  /// The collaborators of this class. They must outlive it.
-  struct Uses {
+  struct Uses {  // collaborators, which must outlive this object
     const core::KindDeclaration& kind;
     const PodTracker& pods;
     Outbox& outbox;

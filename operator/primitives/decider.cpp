@@ -19,8 +19,8 @@ constexpr const char* plugin_unavailable = "PluginUnavailable";  // reason of th
 constexpr const char* namespace_throttled = "NamespaceThrottled";
 constexpr auto requeue_if_throttled = std::chrono::seconds{1};
 constexpr std::size_t input_per_second = std::size_t{5} << 20U;  // bytes; a plugin can read ten times as much
-constexpr auto input_burst = std::chrono::seconds{6};
-constexpr auto takeover_time = std::chrono::seconds{30};  // a leader stores a decision sooner, or loses its lock
+constexpr auto input_burst = std::chrono::seconds{6};            // a namespace may use this much of its rate in advance
+constexpr auto takeover_time = std::chrono::seconds{30};         // a leader stores a decision sooner, or loses its lock
 
 }  // namespace
 
@@ -29,7 +29,7 @@ void Decider::reserve_time(const Entry& entry, kube::MonoTime now) {
   if (bytes <= core::ObservedView::small_input || states_[entry].time_slice) return;
   std::erase_if(reserved_until_, [now](const auto& ns_until) { return ns_until.second <= now; });
   auto& until = reserved_until_.try_emplace(entry.name.ns, now).first->second;
-  const kube::Duration cost{static_cast<std::int64_t>(bytes * 1'000'000 / input_per_second)};
+  const kube::Duration cost{static_cast<std::int64_t>(bytes * 1'000'000 / input_per_second)};  // µs
   states_[entry].time_slice = {until - input_burst, cost};
   until += cost;
 }
@@ -74,7 +74,7 @@ Result<core::Decision> Decider::decide_at(kube::WallTime time, const Entry& entr
   const auto observed = use_.observed.shown_to(entry.name, time);
   const auto max_grants =
       policy_input.withholds_grants ? 0 : core::free_slots_in(policy_input.ledger, use_.settings.batch);
-  const bool is_fair = entry.primitive->takes_turns && use_.kind.offers_fairness();
+  const bool is_fair = entry.primitive->takes_turns && use_.kind.offers_fairness();  // namespaces take turns
   const auto& by_age = use_.claims.of(entry.name);
   const auto by_fairness = is_fair ? core::in_turn(by_age, policy_input.ledger.served) : core::ClaimView::Ordered{};
   const core::DecisionInput input{
@@ -93,7 +93,7 @@ Result<core::Decision> Decider::decide_at(kube::WallTime time, const Entry& entr
             return !known.is_ending() && policy_input.is_eligible(known.claim) && !use_.fields.hides(known.claim);
           },
       .deadline = [&](const core::KnownClaim& known) -> std::int64_t {
-        if (!core::holds(known.claim.status.phase)) return 0;
+        if (!core::holds(known.claim.status.phase)) return 0;  // no deadline; else the end of the TTL, in µs
         const auto remaining = known.notes.seen.stamp + use_.terms.term_of(known.claim, entry.primitive).ttl - now.mono;
         return (now.server + remaining).time_since_epoch().count();
       }};
@@ -168,7 +168,8 @@ bool Decider::watch_dependencies(Entry& entry, const std::vector<core::Dependenc
   entry.requeue_at(observed.retry_evicted(entry.name, now.mono));
   use_.primitives.enqueue_changed(observed.take_moved());
   const auto limit = observed.why_limited(entry.name);
-  if (!std::exchange(states_[entry].is_limited, limit.has_value()) && limit)
+  const bool was_limited = std::exchange(states_[entry].is_limited, limit.has_value());
+  if (limit && !was_limited)
     use_.journal.log(Journal::Level::warning,
                      kube::to_string(entry.name) + ": asks to see more than it may: " + limit->message);
   auto& pending = states_[entry].dependencies;
@@ -203,7 +204,7 @@ void Decider::observe_as_standby(const std::function<Result<core::Decision>(cons
     takeover_ = {observed.moment(), now.mono};
   }
   use_.primitives.queue().run_round(use_.outbox, now.mono, [&](Entry& entry) {
-    if (entry.next_reconcile() != kube::MonoTime::min()) return;
+    if (entry.next_reconcile() != kube::MonoTime::min()) return;  // not enqueued
     if (entry.is_live()) reserve_time(entry, now.mono);
     if ((entry.is_live() && now.mono < cooldown_end(entry)) || !entry.begin_standby_reconcile()) return;
     if (!entry.is_live()) return stop_observing(entry);

@@ -21,8 +21,9 @@
 
 namespace konductor::engine {
 
-/// Calls the plugin for decisions, and does the work around each call that both policies share: rate limits, quarantine
-/// after a crash, watches of observed objects, and requeues. `ledger` is null for kinds that have none.
+/// Calls the plugin for decisions, and does the work around each call: rate limits, quarantine after a crash, watches
+/// of the objects that a decision depends on, and requeues. `ledger` is the primitive's log of grants, or null if the
+/// kind has none. The order is obstacles_of(), check_fields(), decide_at(), accept(), follow_plan().
 class Decider {
  public:
   /// What a ServingPolicy adds to the input of a decision.
@@ -30,7 +31,7 @@ class Decider {
     const core::Ledger& ledger;
     std::function<bool(const core::Claim&)> is_eligible;  // whether the primitive with this UID may serve the claim
     bool withholds_grants = false;
-    std::map<std::string, std::int64_t> held_without_claim = {};  // see DecisionInput
+    std::map<std::string, std::int64_t> held_without_claim = {};  // units of deleted claims whose Pods may still run
   };
   /// The numbers of claims according to the last decision.
   struct Counts {
@@ -38,8 +39,7 @@ class Decider {
     std::size_t waiting = 0;
   };
 
-  /// The collaborators of this class. They must outlive it.
-  struct Uses {
+  struct Uses {  // collaborators, which must outlive this object
     const core::KindDeclaration& kind;
     const KindSettings& settings;
     const core::ClaimView& claims;
@@ -53,8 +53,8 @@ class Decider {
   };
   explicit Decider(const Uses& uses) : use_(uses) {}
 
-  /// Call this at the start of a reconcile. A decision blocks all namespaces, so each namespace has a rate limit for
-  /// decisions with large inputs. This reserves the time slice of the primitive's next decision.
+  /// Call this at the start of a reconcile. A decision blocks the whole operator, so each namespace has a rate limit
+  /// for decisions with large inputs. This books the primitive's next decision against that limit.
   void reserve_time(const Entry& entry, kube::MonoTime now);
   /// Returns the obstacles that apply to all kinds.
   [[nodiscard]] Obstacles obstacles_of(const Entry& entry, kube::Now now) const;
@@ -89,8 +89,8 @@ class Decider {
     std::string message;
   };
   struct TimeSlice {
-    kube::MonoTime from;
-    kube::Duration cost;
+    kube::MonoTime from;  // the decision may be made from then on
+    kube::Duration cost;  // what it takes from its namespace's rate limit
   };
   struct State {
     core::PendingDependencies dependencies;
@@ -99,8 +99,8 @@ class Decider {
     std::optional<TimeSlice> time_slice;
     bool is_limited = false;  // a limit on observed objects was reached and logged
   };
-  /// A standby keeps the last states of deleted objects. It drops the states up to ObservedView's `moment` some time
-  /// after `noted`, because the leader has certainly seen them by then.
+  /// A standby keeps the last states of deleted objects for a takeover. It notes ObservedView's counter of deletions
+  /// (`moment`) at the time `noted`, and drops those objects when the leader has certainly seen them.
   struct Takeover {
     std::uint64_t moment = 0;
     kube::MonoTime noted{};
@@ -114,7 +114,7 @@ class Decider {
   Uses use_;
   PerPrimitive<State> states_;
   Takeover takeover_;
-  std::map<std::string, kube::MonoTime> reserved_until_;  // by namespace
+  std::map<std::string, kube::MonoTime> reserved_until_;  // by namespace: the end of its last TimeSlice
   kube::MonoTime yield_until_{};                          // after a hang, the round makes no further decision
   std::string unavailable_;  // the last logged error of an unavailable plugin; empty after a decision
 };

@@ -17,16 +17,16 @@ void DueQueue::add(core::KnownClaim& known, kube::MonoTime at) {
 
 void DueQueue::defer(core::KnownClaim& known, Priority priority) {
   if (std::exchange(known.notes.deferred, true)) return;
-  // Claims that may free units, or that can now be counted, come before other claims that end.
-  const bool first = core::holds(known.claim.status.phase) || known.notes.over || known.notes.participant.found;
-  (priority == Priority::cleanup ? removals_ : first ? first_ : ends_).push_back(known.claim.metadata.key);
+  const bool is_urgent = core::holds(known.claim.status.phase) || known.notes.over || known.notes.participant.found;
+  auto& keys = priority == Priority::cleanup ? cleanups_ : is_urgent ? urgent_ : ends_;
+  keys.push_back(known.claim.metadata.key);
 }
 
 bool DueQueue::take_all(core::ClaimView& claims) {
   if (!std::exchange(all_, false)) return false;
-  first_.clear();
+  urgent_.clear();
   ends_.clear();
-  removals_.clear();
+  cleanups_.clear();
   for (auto* known : claims.of(primitive_)) {
     known->notes.due = kube::MonoTime::max();
     known->notes.deferred = false;
@@ -48,17 +48,17 @@ core::KnownClaim* DueQueue::take_due(core::ClaimView& claims, kube::MonoTime now
   if (!is_due(now)) return nullptr;
   auto* known = claims.known(deadlines_.top().second);
   deadlines_.pop();
-  known->notes.due = kube::MonoTime::max();
+  known->notes.due = kube::MonoTime::max();  // no deadline
   return known;
 }
 
 std::optional<Priority> DueQueue::next_deferred() const {
-  if (!first_.empty() || !ends_.empty()) return Priority::end;
-  return removals_.empty() ? std::nullopt : std::optional(Priority::cleanup);
+  if (!urgent_.empty() || !ends_.empty()) return Priority::end;
+  return cleanups_.empty() ? std::nullopt : std::optional(Priority::cleanup);
 }
 
 core::KnownClaim* DueQueue::take_deferred(core::ClaimView& claims) {
-  auto& keys = !first_.empty() ? first_ : !ends_.empty() ? ends_ : removals_;
+  auto& keys = !urgent_.empty() ? urgent_ : !ends_.empty() ? ends_ : cleanups_;
   auto* known = claims.known(keys.front());
   keys.pop_front();
   if (known == nullptr || known->claim.spec.primitive != primitive_) return nullptr;

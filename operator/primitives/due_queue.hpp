@@ -55,12 +55,12 @@ class DueQueue {
   using Deadline = std::pair<kube::MonoTime, std::string>;  // time, and key of the claim
 
   kube::NamespacedName primitive_;
-  bool all_ = true;
+  bool all_ = true;  // all claims are due
   std::priority_queue<Deadline, std::vector<Deadline>, std::greater<>> deadlines_;
   // Keys of deferred claims, in the order in which they were deferred.
-  std::deque<std::string> first_;     // claims that may free units, or that can now be counted
+  std::deque<std::string> urgent_;    // claims that may free units, or whose participant can now be written
   std::deque<std::string> ends_;      // other claims that end, or whose Pod must be looked up
-  std::deque<std::string> removals_;  // claims that only need a delete or a message
+  std::deque<std::string> cleanups_;  // claims that only need a delete or a message
 };
 
 }  // namespace konductor::engine

@@ -4,18 +4,12 @@
 
 #include <algorithm>
 #include <chrono>
-#include <utility>
 
 namespace konductor::engine {
-namespace {
-
-constexpr std::size_t few_deadlines = 1000;
-constexpr std::size_t many_claims = 500;
-constexpr auto cooldown_per_claim = std::chrono::nanoseconds{300};
-
-}  // namespace
 
 void Entry::cool_down(std::size_t claims, kube::MonoTime now) {
+  constexpr std::size_t many_claims = 500;
+  constexpr auto cooldown_per_claim = std::chrono::nanoseconds{300};
   if (claims < many_claims) return;
   cooldown_end_ =
       now + std::chrono::duration_cast<kube::Duration>(static_cast<std::int64_t>(claims) * cooldown_per_claim);
@@ -65,15 +59,12 @@ bool Entry::begin_reconcile(const core::ClaimView& claims, const Outbox& outbox,
   const bool can_send = deferred_ && outbox.has_free_slot(*deferred_);
   if (!enqueued_ && now < requeue_at_ && !can_send && !due.is_due(now)) return false;
   // Stale deadlines stay until they have passed, which can take a whole TTL. If there are too many, rebuild the queue.
-  if (due.size() > 2 * claims.of(name).size() + few_deadlines) due.add_all();
+  constexpr std::size_t spare_deadlines = 1000;
+  if (due.size() > 2 * claims.of(name).size() + spare_deadlines) due.add_all();
   enqueued_ = waits_for_view_ = false;
   deferred_.reset();
   requeue_at_ = kube::MonoTime::max();
   return true;
-}
-
-bool Entry::begin_standby_reconcile() noexcept {
-  return std::exchange(enqueued_, false);
 }
 
 kube::MonoTime Entry::next_reconcile() const {

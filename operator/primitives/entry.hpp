@@ -11,6 +11,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 
 namespace konductor::engine {
 
@@ -36,19 +37,18 @@ class Entry {
   void requeue_if_unsent(core::KnownClaim& known, const Attempt& attempt);
   /// Like requeue_if_unsent(), but the claim itself is due again. For requests that no decision repeats.
   void defer_if_unsent(core::KnownClaim& known, const Attempt& attempt);
-  /// Enqueues the primitive at the next on_newer_view(). Call this only during its reconcile.
+  /// Reconciles the primitive again when the cache of claims has advanced. Call this only during its reconcile.
   void wait_for_newer_view() noexcept { waits_for_view_ = true; }
   [[nodiscard]] bool waits_for_newer_view() const noexcept { return waits_for_view_; }
   /// Call this for each event of the watch of claims, whichever primitive it concerns.
   void on_newer_view() noexcept;
-  /// Delays the next decision if the last one read many claims, in proportion to their number. Otherwise n events on n
-  /// claims would cost n² steps.
+  /// Delays the next decision in proportion to the claims that the last one read, so n events do not cost n² steps.
   void cool_down(std::size_t claims, kube::MonoTime now);
 
   /// Returns true if a reconcile is due, and then clears the schedule. The reconcile must requeue the primitive.
   bool begin_reconcile(const core::ClaimView& claims, const Outbox& outbox, kube::MonoTime now);
   /// Like begin_reconcile() for a standby, which has no deadlines.
-  bool begin_standby_reconcile() noexcept;
+  bool begin_standby_reconcile() noexcept { return std::exchange(enqueued_, false); }
   /// Returns when the next reconcile is due without further events. min(): it is enqueued; max(): never.
   [[nodiscard]] kube::MonoTime next_reconcile() const;
   /// Returns the highest priority of the requests that found no free slot in the last reconcile.
@@ -66,7 +66,7 @@ class Entry {
   kube::MonoTime last_claim_change{};
   DueQueue due;                    // deadlines of the primitive's claims
   StallTimer stall;                // KindMachine starts it, and StatusWriter stops it
-  bool had_failing_write = false;  // of a claim; while false, a scrape can skip the claims
+  bool had_failing_write = false;  // a claim's write has kept failing; if false, the metrics skip the claims
 
  private:
   bool enqueued_ = true;

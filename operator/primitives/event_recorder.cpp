@@ -16,8 +16,8 @@ core::Announcement event_for_running_pod(const core::KindDeclaration& kind, cons
       fmt::format("the Pod is still running, but its {} of {} {} has expired: {} was {}", kind.claim.singular,
                   kind.names.singular, name, claim.metadata.name.name, ending.message);
   if (kind.offers_lifetime()) message += ". With lifetime Pod it lasts until the Pod has ended";
-  return {{"Pod", {claim.metadata.name.ns, claim.spec.pod_name}, claim.spec.pod_uid, {}, "v1"},
-          {true, ending.reason, message}};
+  return {{"Pod", {claim.metadata.name.ns, claim.spec.pod_name}, claim.spec.pod_uid, /*resource_version=*/{}, "v1"},
+          {/*warning=*/true, ending.reason, message}};
 }
 
 }  // namespace
@@ -38,11 +38,12 @@ std::vector<core::Announcement> events_for_end(const core::KindDeclaration& kind
       ending.phase == core::Phase::finished || (kind.holders_report && ending.reason == core::done_already);
   if (ending.reason == core::not_now || is_done) return {};
   const bool by_pod = ending.reason == core::pod_ended;
-  std::vector<core::Announcement> events = {{subject_of(kind, claim), {!by_pod, ending.reason, ending.message}}};
+  std::vector<core::Announcement> events = {
+      {subject_of(kind, claim), {/*warning=*/!by_pod, ending.reason, ending.message}}};
   if (!by_pod && core::holds(claim.status.phase) && primitive != nullptr) {
     const std::string holder = claim.spec.holder.empty() ? std::string{} : " of " + claim.spec.holder;
-    events.push_back(
-        {subject_of(kind, *primitive), {true, ending.reason, claim.metadata.key + holder + ": " + ending.message}});
+    events.push_back({subject_of(kind, *primitive),
+                      {/*warning=*/true, ending.reason, claim.metadata.key + holder + ": " + ending.message}});
   }
   if (ending.reason == core::ttl_expired && core::holds(claim.status.phase) && pod == core::PodState::alive)
     events.push_back(event_for_running_pod(kind, claim, ending));
@@ -53,7 +54,8 @@ void EventRecorder::publish(const std::vector<core::Announcement>& events, kube:
   for (const auto& event : events) {
     if (!outbox_.has_free_slot(Priority::best_effort) || total_.next(now.mono) > now.mono) return;
     if (by_namespace_.size() > max_namespaces) by_namespace_.clear();
-    if (!by_namespace_.try_emplace(event.subject.name.ns, 2, 50).first->second.take(now.mono)) continue;
+    auto& pacer = by_namespace_.try_emplace(event.subject.name.ns, /*per_second=*/2, /*burst=*/50).first->second;
+    if (!pacer.take(now.mono)) continue;
     total_.reserve(now.mono);
     outbox_.send(SentEvent{}, core::event_write(event, component_, serial_++, now.server));
   }

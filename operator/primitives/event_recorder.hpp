@@ -45,8 +45,8 @@ class EventRecorder {
   std::string component_;
   Outbox& outbox_;
   std::map<std::string, kube::Pacer> by_namespace_;  // each namespace may use half of the total rate
-  kube::Pacer total_{4, 100};
-  std::uint64_t serial_ = 1;
+  kube::Pacer total_{/*per_second=*/4, /*burst=*/100};
+  std::uint64_t serial_ = 1;  // makes the names of Events unique
 };
 
 }  // namespace konductor::engine

@@ -17,6 +17,7 @@ std::pair<std::string, std::string> name_and_uid_of_pod(const core::Claim& claim
 void ExpiredHolders::update(Entry& entry, const core::Claim& claim, kube::MonoTime now) {
   const std::string& uid = claim.metadata.uid;
   const auto lifetime = entry.primitive ? entry.primitive->lifetime : core::ClaimLifetime::unspecified;
+  // Report only a running Pod that has not acquired again. A client that chose a TTL itself stops its work in time.
   if (!core::has_expired_by_default(claim, use_.kind, lifetime) || !use_.pods.is_in_watch(claim.spec.pod_uid) ||
       replaced_.contains(uid)) {
     drop(uid);
@@ -74,12 +75,12 @@ void ExpiredHolders::drop(const std::string& uid) {
 
 void ExpiredHolders::add_condition(const core::Primitive& primitive, core::ShownStatus& shown) const {
   if (const auto pods = pods_.find(primitive.name); pods != pods_.end()) {
-    std::vector<std::string> first;
-    for (auto pod = pods->second.begin(); pod != pods->second.end() && first.size() < core::max_named_expired_holders;
+    std::vector<std::string> names;
+    for (auto pod = pods->second.begin(); pod != pods->second.end() && names.size() < core::max_named_expired_holders;
          ++pod)
-      first.push_back(pod->first.first);
+      names.push_back(pod->first.first);
     shown.conditions.push_back({core::holder_expired, core::ConditionStatus::true_, "PodStillRunning",
-                                core::about_expired_holders(use_.kind, first, pods->second.size())});
+                                core::about_expired_holders(use_.kind, names, pods->second.size())});
   } else if (core::says_true(primitive, core::holder_expired)) {
     shown.conditions.push_back(
         {core::holder_expired, core::ConditionStatus::false_, "NoSuchPod", "no Pod is known to outlive its claim"});

@@ -18,8 +18,7 @@ namespace konductor::engine {
 /// record of such a Pod, so it is not deleted while the Pod runs.
 class ExpiredHolders {
  public:
-  /// The collaborators of this class. They must outlive it.
-  struct Uses {
+  struct Uses {  // collaborators, which must outlive this object
     const core::KindDeclaration& kind;
     core::ClaimView& claims;
     const PodTracker& pods;

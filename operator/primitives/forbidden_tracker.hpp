@@ -28,7 +28,7 @@ class ForbiddenTracker {
  private:
   struct Refused {
     std::string message;
-    kube::MonoTime until{};
+    kube::MonoTime probe_at{};
     bool is_probing = false;
   };
   std::map<std::string, Refused> refused_;

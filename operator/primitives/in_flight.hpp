@@ -13,6 +13,7 @@
 #include <variant>
 #include <vector>
 
+/// Each Sent* struct is what the operator remembers about one type of request, in order to handle its response.
 namespace konductor::engine {
 
 /// A request that the caller has to send. The caller passes the response to on_response() with the same id.
@@ -25,11 +26,11 @@ struct Outgoing {
 struct SentStatusWrite {
   kube::NamespacedName primitive;
   std::string primitive_uid;
-  std::string resource_version;  // version of the primitive that the write was based on
-  std::optional<core::Ledger> ledger;
-  bool covered = false;           // the decision's view was at least as new as the ledger's `seen`
-  std::uint64_t observed_at = 0;  // ObservedView::moment() when it was decided
-  std::size_t grants = 0;
+  std::string resource_version;              // version of the primitive that the write was based on
+  std::optional<core::Ledger> ledger;        // the primitive's log of grants, if the write has it
+  bool covered = false;                      // the write is from a decision whose cache showed all earlier grants
+  std::uint64_t observed_at = 0;             // the counter ObservedView::moment() at the decision
+  std::size_t grants = 0;                    // number of new grants
   bool with_fields = false;                  // the write has status fields of the plugin
   std::vector<core::PlanEvent> events;       // the plugin's events, published after a successful write
   std::vector<core::Announcement> announce;  // the operator's own Events, published at the same time
@@ -49,11 +50,11 @@ struct SentAccessCheck {
 
 /// A page of a consistent list of one primitive's claims.
 struct SentPage {
-  static constexpr int page_size = 1000;  // page size; a larger response could exceed the size limit
+  static constexpr int page_size = 1000;  // claims; a larger response could exceed the size limit
 
   kube::NamespacedName primitive;
   kube::WallTime time{};  // the list has all claims that were created before this time
-  kube::PagedList list{page_size, page_size};
+  kube::PagedList list{page_size, /*size_after_restart=*/page_size};
   bool everywhere = false;         // the list has the claims of all namespaces
   std::uint64_t primitive_rv = 0;  // version of the primitive when the first page was requested
 };
@@ -82,7 +83,7 @@ struct SentNamespaceLookup {
   std::uint64_t number = 0;  // identifies the lookup, so that outdated responses are ignored
 };
 
-/// A GET of a Pod's metadata or of its Job, to find the participant of its claim.
+/// A GET of a Pod's metadata or of its Job, to find the identity under which the Pod's claim is counted.
 struct SentParticipantLookup {
   kube::NamespacedName primitive;
   std::string claim_key;
@@ -102,7 +103,6 @@ struct SentLivenessCheck {
 /// A write of an Event, which may fail.
 struct SentEvent {};
 
-/// Describes a request in flight, with everything that is needed to handle its response.
 using InFlight = std::variant<SentEvent, SentStatusWrite, SentReread, SentAccessCheck, SentPage, SentClaimWrite,
                               SentPodLookup, SentNamespaceLookup, SentParticipantLookup, SentLivenessCheck>;
 

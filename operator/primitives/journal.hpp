@@ -60,7 +60,7 @@ class BackOff {
     retry.fail(error, pauses_, now.mono);
     journal_.log(Journal::Level::warning, error.detail);
   }
-  [[nodiscard]] kube::Duration first() const noexcept { return pauses_.first; }
+  [[nodiscard]] kube::Duration first() const noexcept { return pauses_.first; }  // the pause after a first failure
   [[nodiscard]] kube::Duration max_delay() const noexcept { return pauses_.max; }
 
  private:

@@ -2,7 +2,8 @@
 
 namespace konductor::engine {
 
-/// Everything that can block the next decision on a primitive. core/model/ledger.hpp describes the ledger.
+/// Everything that can block the next decision on a primitive. The ledger is a log in the primitive's status: a grant
+/// stays there until its claim shows it. Its `seen` is the resourceVersion that the view (cache) of claims must reach.
 struct Obstacles {
   bool cooling_down = false;       // a rate limit delays the next decision
   bool no_free_slot = false;       // the Outbox cannot take another request
@@ -11,10 +12,10 @@ struct Obstacles {
   bool ledger_dropped = false;     // the API server does not store the ledger: the CRD lacks its schema
   bool may_try_store = false;      // it is time to try again to store the ledger
   bool no_tokens = false;          // the next fencing tokens would not fit into 64 bits
-  bool large_version = false;      // see core::is_large_version()
+  bool large_version = false;      // resourceVersions are too large to derive 1000 tokens from each
   bool no_ledger = false;          // the primitive has no ledger yet
   bool stale_view = false;         // the view may lack claims whose grants have left the ledger
-  bool bindings_missing = false;   // some waiting claims may still have to be bound to the primitive's UID
+  bool bindings_missing = false;   // some waiting claims may still need the primitive's UID in their status ("binding")
   bool batch_in_flight = false;    // grants being published will soon free the ledger for a larger batch
 };
 

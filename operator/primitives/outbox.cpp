@@ -24,7 +24,7 @@ Outbox::Outbox(std::uint32_t parallel, core::Mode mode) : parallel_(std::max(1U,
 
 void Outbox::begin_round(kube::MonoTime now, std::optional<kube::MonoTime> ends_first_until) {
   if (paused_until_ && now >= *paused_until_) paused_until_.reset();
-  // Counted claims all wait for one write of their primitive, so requests that end claims never come before it.
+  // Kinds without grants serve all claims by one write of the primitive, so that write always keeps its slots.
   ends_first_until_ = mode_ == core::Mode::granted ? ends_first_until : std::nullopt;
 }
 
@@ -52,16 +52,15 @@ void Outbox::respect_pause(const Result<kube::Response>& response, kube::MonoTim
 }
 
 /// Requests that end claims get three quarters of the slots, so that they cannot block grants. A new leader gives them
-/// all slots at first: it finds all claims that expired without a leader, and these hold until their end is written. If
-/// more than that share is still in flight later, for example in a hanging webhook, the excess takes no slots.
+/// all slots at first, to free the claims that expired without a leader.
 bool Outbox::has_free_slot(Priority priority) const noexcept {
-  const std::size_t share = parallel_ - parallel_ / 4;
-  const std::size_t overdue = ends_first_until_ || ends_ <= share ? 0 : ends_ - share;
-  const std::size_t busy = in_flight_.size() - overdue;
+  const std::size_t end_share = parallel_ - parallel_ / 4;
+  const std::size_t excess_ends = ends_first_until_ || ends_ <= end_share ? 0 : ends_ - end_share;
+  const std::size_t busy = in_flight_.size() - excess_ends;  // the excess may hang in a webhook, so it takes no slots
   const std::size_t half = std::max<std::size_t>(1, parallel_ / 2);
   switch (priority) {
     case Priority::grant: return busy < parallel_;
-    case Priority::end: return busy < parallel_ && ends_ < (ends_first_until_ ? parallel_ : share);
+    case Priority::end: return busy < parallel_ && ends_ < (ends_first_until_ ? parallel_ : end_share);
     case Priority::cleanup: return busy < half;
     case Priority::best_effort: return events_ < max_events_in_flight && in_flight_.size() < half && !paused_until_;
   }
@@ -83,14 +82,14 @@ Attempt Outbox::try_write(core::KnownClaim& known, Priority priority, const std:
     return {Attempt::Result::not_before, priority, forbidden_writes_.next_probe(ns, now)};
   if (!has_free_slot(priority)) return {Attempt::Result::no_free_slot, priority, more_slots_at()};
   forbidden_writes_.begin_attempt(ns);
-  write(known, false, compose());
+  write(known, /*removes=*/false, compose());
   return {};
 }
 
 Attempt Outbox::try_remove(core::KnownClaim& known, const std::function<kube::Request()>& compose, kube::MonoTime now) {
   if (const auto at = known.next_request(); now < at) return {Attempt::Result::not_before, Priority::cleanup, at};
   if (!has_free_slot(Priority::cleanup)) return {Attempt::Result::no_free_slot, Priority::cleanup, more_slots_at()};
-  write(known, true, {compose(), true});
+  write(known, /*removes=*/true, {compose(), /*ending=*/true});
   return {};
 }
 
@@ -98,7 +97,7 @@ void Outbox::write(core::KnownClaim& known, bool removes, ClaimWrite write) {
   const core::Claim& claim = known.claim;
   known.notes.busy = true;
   known.notes.ending = write.ending;
-  // For counted claims, one write of the primitive serves them all. So all writes of claims must leave slots for it.
+  // In a kind without grants, every write of a claim is limited, to leave slots for the write of the primitive.
   const bool ends = !removes && (write.ending || core::holds(claim.status.phase) || mode_ != core::Mode::granted);
   send(SentClaimWrite{.primitive = claim.spec.primitive,
                       .claim_key = claim.metadata.key,

@@ -19,7 +19,7 @@ namespace konductor::engine {
 /// Decides which requests get a slot in the Outbox when few are free, so that no other work delays grants. If a slot is
 /// free for one priority, a slot is also free for the priorities above it.
 enum class Priority {
-  grant,       // status writes of primitives, grants, bindings, and the reads that these wait for
+  grant,       // status writes of primitives, grants, and the requests that these wait for
   end,         // expiries, denials, revocations, and lookups of Pods and participants
   cleanup,     // deletes of ended claims, and messages that say why a claim waits
   best_effort  // Events, which are dropped if no slot is free
@@ -54,7 +54,7 @@ class Outbox {
   /// At most `parallel` requests are in flight.
   Outbox(std::uint32_t parallel, core::Mode mode);
 
-  /// Call this before each round. Until `ends_first_until`, requests that end claims may take all slots.
+  /// Call this before each KindMachine::work(). Until `ends_first_until`, requests that end claims may take all slots.
   void begin_round(kube::MonoTime now, std::optional<kube::MonoTime> ends_first_until);
   /// Returns the requests to send now.
   std::vector<Outgoing> take() { return std::exchange(out_, {}); }

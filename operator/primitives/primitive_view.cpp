@@ -24,7 +24,7 @@ std::shared_ptr<const json> trimmed(const json& object, const core::KindDeclarat
     if (const json* value = kube::find_path(object, path)) kube::set_path(result, path, *value);
   if (core::is_made_for_job(kind, object)) {
     result["metadata"]["ownerReferences"].push_back(*kube::find_path(object, "metadata.ownerReferences[0]"));
-    result["metadata"]["annotations"][std::string(core::api_group) + "/" + kind.for_job.word] = "...";
+    result["metadata"]["annotations"][std::string(core::api_group) + "/" + kind.for_job.word] = "...";  // a flag
   }
   return std::make_shared<const json>(std::move(result));
 }
@@ -49,7 +49,7 @@ void PrimitiveView::on_event(const kube::ViewEvent& event) {
         known.resync();
       }
       break;
-    case kube::ViewEvent::Kind::synced: {
+    case kube::ViewEvent::Kind::synced: {  // a primitive that the list lacks is gone, unless it is newer than the list
       const auto rv = kube::parse_resource_version(event.resource_version).value_or(0);
       for (auto& [name, known] : touch_all()) {
         known.enqueue();
@@ -75,7 +75,8 @@ void PrimitiveView::put(const std::shared_ptr<const nlohmann::json>& object) {
   if (parsed->uid == known.gone_uid) return;
   // After a change of the CRD, the same resourceVersion can have other fields.
   const bool has_other_fields = listing_ && previous && previous->rv == parsed->rv && previous->spec != parsed->spec;
-  if (previous && previous->rv != 0 && previous->rv >= parsed->rv && !has_other_fields) return;
+  const bool is_stale = previous && previous->rv != 0 && previous->rv >= parsed->rv;  // rv 0: not comparable
+  if (is_stale && !has_other_fields) return;
   const bool is_new = !previous || previous->uid != parsed->uid;
   if (is_new || previous->ttl != parsed->ttl || previous->lifetime != parsed->lifetime ||
       previous->allowed != parsed->allowed)

@@ -23,8 +23,7 @@ class PrimitiveView {
  public:
   using Entries = std::map<kube::NamespacedName, Entry>;
 
-  /// The collaborators of this class. They must outlive it.
-  struct Uses {
+  struct Uses {  // collaborators, which must outlive this object
     const core::KindDeclaration& kind;
     core::ClaimView& claims;
     Statistics& statistics;
@@ -34,8 +33,7 @@ class PrimitiveView {
 
   /// Takes an event of the watch of primitives.
   void on_event(const kube::ViewEvent& event);
-  /// Takes a primitive from the watch, or from a response. Does nothing if the view has a newer state, or if the watch
-  /// has already shown that this primitive is gone.
+  /// Takes a primitive from the watch or a response, unless the view has a newer state or knows that it is gone.
   void put(const std::shared_ptr<const nlohmann::json>& object);
   /// Call this when the primitive of this entry no longer exists.
   void mark_gone(Entry& entry);

@@ -67,11 +67,12 @@ Entry* ReconcileQueue::take_waiting(const Outbox& outbox, std::uint64_t last_tic
     Entry* oldest = nullptr;
     auto ticket = last_ticket;
     for (const auto priority : {Priority::grant, Priority::end, Priority::cleanup, Priority::best_effort}) {
-      const auto first = ns->second.lower_bound({priority, 0});
-      if (first == ns->second.end() || first->first.second > ticket || !outbox.has_free_slot(first->first.first))
-        continue;
+      const auto first = ns->second.lower_bound({priority, 0});  // the lowest ticket of this priority
+      if (first == ns->second.end()) continue;
+      const auto [its_priority, its_ticket] = first->first;
+      if (its_ticket > ticket || !outbox.has_free_slot(its_priority)) continue;
       oldest = first->second;
-      ticket = first->first.second;
+      ticket = its_ticket;
     }
     if (oldest == nullptr) continue;
     last_namespace_ = ns->first;

@@ -49,11 +49,11 @@ class ReconcileQueue {
   Entry* take_waiting(const Outbox& outbox, std::uint64_t last_ticket);
 
   std::unordered_map<const Entry*, Position> positions_;
-  Entries touched_;
+  Entries touched_;      // the next round visits them
   Deadlines deadlines_;  // of the entries that are not touched
   Entries awaiting_view_;
-  std::map<std::string, Waiting> waiting_;
-  std::string last_namespace_;  // the namespace that got the last slot
+  std::map<std::string, Waiting> waiting_;  // by namespace
+  std::string last_namespace_;              // the namespace that got the last slot
   std::uint64_t last_ticket_ = 0;
 };
 

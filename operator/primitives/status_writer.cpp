@@ -27,8 +27,8 @@ void set_condition(std::vector<core::PlanCondition>& conditions, core::PlanCondi
   conditions.push_back(std::move(condition));
 }
 
-bool is_final(const core::ShownStatus& shown, const core::WaitDeclaration& wait) {
-  const std::string phase = kube::text_at(json::parse(shown.fields, nullptr, false), "phase");
+bool has_opened_or_failed(const core::ShownStatus& shown, const core::WaitDeclaration& wait) {
+  const std::string phase = kube::text_at(json::parse(shown.fields, nullptr, /*allow_exceptions=*/false), "phase");
   return !phase.empty() && (phase == wait.open_phase || phase == wait.failed_phase);
 }
 
@@ -72,8 +72,9 @@ bool StatusWriter::record(Entry& entry, const core::Ledger* ledger, const core::
   const bool is_required = decision.grants > 0 || content.state;
   // Events normally follow a status write. But a holder that finishes may cause no write, so publish its Events now.
   if (!is_required && std::ranges::count(decision.plan.verdicts, core::VerdictKind::finish, &core::Verdict::kind) > 0)
-    use_.event_recorder.publish_new(states_[entry].events, subject_of(use_.kind, primitive), content.shown.events, now);
-  const auto& refused = states_[entry].refused;
+    use_.event_recorder.publish_new(states_[entry].published_events, subject_of(use_.kind, primitive),
+                                    content.shown.events, now);
+  const auto& refused = states_[entry].refused;  // the server refuses the plugin's fields, so write without them
   if (refused && (is_required || now.mono < refused->try_again)) {
     core::leave_out_fields(content.shown, *refused);
     entry.requeue_at(std::max(refused->try_again, now.mono + min_retry_delay));
@@ -87,7 +88,7 @@ bool StatusWriter::record(Entry& entry, const core::Ledger* ledger, const core::
 }
 
 void StatusWriter::store_ledger(Entry& entry, const core::Ledger& ledger, kube::Now now) {
-  write(entry, &ledger, {}, now);
+  write(entry, &ledger, /*content=*/{}, now);
 }
 
 void StatusWriter::replace_ledger(const Entry& entry, const core::Ledger& ledger, core::PlanEvent event) {
@@ -102,14 +103,14 @@ void StatusWriter::report_not_ready(Entry& entry, const core::Ledger* ledger, co
   Content content;
   content.shown.selector = core::scale_selector(use_.kind, entry.name);
   content.shown.conditions.push_back({"Ready", core::ConditionStatus::false_, why.reason, why.message});
-  core::explain_readiness(content.shown, use_.kind, primitive, nullptr);
+  core::explain_readiness(content.shown, use_.kind, primitive, /*plan=*/nullptr);
   const auto diff = core::difference(primitive, content.shown, now.server);
-  if (!diff.is_important) return entry.stall.stop();
+  if (!diff.is_important) return entry.stall.stop();  // the status already says so
   if (primitive.ledger_error.empty() && !is_ledger_dropped(entry)) return write(entry, ledger, content, now);
   // A ledger that cannot be read or stored is left as it is, because a person has to look at it.
   const auto& quiet_until = states_[entry].quiet_until;
   if (quiet_until && now.mono < *quiet_until) return entry.requeue_at(*quiet_until);
-  send(entry, nullptr, content, diff);
+  send(entry, /*ledger=*/nullptr, content, diff);
 }
 
 core::ShownStatus StatusWriter::status_of(const Entry& entry, const core::Decision& decision,
@@ -119,13 +120,12 @@ core::ShownStatus StatusWriter::status_of(const Entry& entry, const core::Decisi
   shown.selector = core::scale_selector(use_.kind, entry.name);
   shown.conditions = decision.plan.conditions;
   shown.events = decision.plan.events;
-  if (decision.left_out > 0) {
+  if (decision.left_out > 0)
     set_condition(shown.conditions, {"Ready", core::ConditionStatus::false_, "TooManyClaims",
                                      fmt::format("{} claims exceed the limit of {} and wait outside of the queue",
                                                  decision.left_out, use_.settings.max_claims)});
-  }
   // The plugin knows only that it sees nothing, and not which limit is the cause.
-  if (const auto limit = use_.observed.why_limited(entry.name); limit && !is_final(shown, use_.kind.wait)) {
+  if (const auto limit = use_.observed.why_limited(entry.name); limit && !has_opened_or_failed(shown, use_.kind.wait)) {
     set_condition(shown.conditions, *limit);
     set_condition(shown.conditions, {"Stalled", core::ConditionStatus::true_, limit->reason, limit->message});
   }
@@ -149,10 +149,11 @@ void StatusWriter::write(Entry& entry, const core::Ledger* ledger, const Content
   const bool is_required =
       content.grants > 0 || content.state || first_ledger || status.dropped_ledger_uid == primitive.uid;
   if (diff.empty()) status.unwritten_since.reset();
-  if (!is_required && diff.empty()) {
+  if (!is_required && diff.empty()) {  // nothing to write
     status.forbidden.clear();
     status.hot_loop.end();
     auto& observed = use_.observed;
+    // The stored status reflects the deleted objects that this decision saw, so their last states can go.
     if (content.covered && observed.forget_seen(entry.name, observed.moment())) entry.enqueue();
     return;
   }
@@ -167,16 +168,15 @@ void StatusWriter::write(Entry& entry, const core::Ledger* ledger, const Content
   status.unwritten_since.reset();
   if (!is_required && diff.is_important) status.important_pacer.reserve(now.mono);
   if (std::exchange(status.input_changes, entry.input_changes()) != entry.input_changes()) status.hot_loop.end();
-  const bool changes = content.state || !diff.empty();
-  if (changes && content.grants == 0 && status.hot_loop.add(primitive.resource_version, now.mono)) {
+  const bool may_be_hot_loop = (content.state || !diff.empty()) && content.grants == 0;
+  if (may_be_hot_loop && status.hot_loop.add(primitive.resource_version, now.mono))
     use_.journal.log(Journal::Level::warning, hot_loop_message(entry.name, *diff.status, content.state.has_value()));
-  }
   if (content.grants > 0) ++use_.journal.counters.records;
   send(entry, ledger, content, diff);
 }
 
-/// Returns when a minor change may be written: one that affects neither the phase nor a condition. For counted kinds,
-/// the write should follow the last claim of a burst. So counts are written less often while claims keep arriving.
+/// Returns when a minor change may be written: one that affects neither the phase nor a condition. A kind that counts
+/// its claims also waits for a pause between new claims, but for at most `max_intervals`.
 kube::MonoTime StatusWriter::next_minor_write(const Entry& entry) const {
   constexpr int max_intervals = 4;
   const auto interval = use_.settings.status_interval;
@@ -220,9 +220,9 @@ std::shared_ptr<const json> StatusWriter::on_response(Entry& entry, const SentSt
   const auto retry_at = now.mono + use_.settings.retry_max;
   use_.reader.on_stored(entry);
   entry.stall.stop();
-  if (std::exchange(status.uid, sent.primitive_uid) != sent.primitive_uid) {
-    status.own.reset();
-    status.events.clear();
+  if (std::exchange(status.uid, sent.primitive_uid) != sent.primitive_uid) {  // the primitive is new
+    status.own_ledger.reset();
+    status.published_events.clear();
   }
   status.forbidden.clear();
   if (sent.with_fields) status.refused.reset();
@@ -231,7 +231,7 @@ std::shared_ptr<const json> StatusWriter::on_response(Entry& entry, const SentSt
     // The CRD's schema drops the ledger, so limits could be exceeded. Nothing is granted until the schema is fixed.
     status.dropped_ledger_uid = sent.primitive_uid;
     status.store_again = retry_at;
-    status.own.reset();
+    status.own_ledger.reset();
     use_.journal.log(Journal::Level::error, name + ": " + core::ledger_not_stored());
     return std::make_shared<const json>(*object);
   }
@@ -239,11 +239,11 @@ std::shared_ptr<const json> StatusWriter::on_response(Entry& entry, const SentSt
   use_.event_recorder.publish(sent.announce, now);
   if (entry.primitive) {
     const auto subject = subject_of(use_.kind, *entry.primitive);
-    use_.event_recorder.publish_new(status.events, subject, sent.events, now);
+    use_.event_recorder.publish_new(status.published_events, subject, sent.events, now);
   }
   if (sent.ledger) {
     status.dropped_ledger_uid.clear();
-    status.own = sent.covered ? sent.ledger : std::nullopt;
+    status.own_ledger = sent.covered ? sent.ledger : std::nullopt;
     use_.journal.counters.grants += sent.grants;
   }
   const auto version = kube::text_at(*object, "metadata.resourceVersion");
@@ -252,9 +252,9 @@ std::shared_ptr<const json> StatusWriter::on_response(Entry& entry, const SentSt
     // The write changed nothing, although the status differed. The schema of the CRD drops these fields.
     status.quiet_until = retry_at;
     status.hot_loop.end();
-    use_.journal.log(Journal::Level::warning, name +
-                                                  ": the API server stored nothing of its status; check that the "
-                                                  "CustomResourceDefinition is from this release");
+    const std::string warning =
+        ": the API server stored nothing of its status; check that the CustomResourceDefinition is from this release";
+    use_.journal.log(Journal::Level::warning, name + warning);
   }
   return std::make_shared<const json>(*object);
 }
@@ -285,7 +285,7 @@ kube::MonoTime StatusWriter::next_write(const Entry& entry) const {
 const std::optional<core::Ledger>& StatusWriter::own_ledger(const Entry& entry) const {
   static const std::optional<core::Ledger> none;
   const auto& status = states_[entry];
-  return status.uid == entry.primitive->uid ? status.own : none;
+  return status.uid == entry.primitive->uid ? status.own_ledger : none;
 }
 
 }  // namespace konductor::engine

@@ -28,12 +28,11 @@ struct NotReadyCause {
   std::string message;
 };
 
-/// Writes the status of primitives: the ledger, the plugin's state, and the fields and conditions for users
-/// (ShownStatus). Only changes of the last part may be delayed. `ledger` is null for kinds that have none.
+/// Writes the status of primitives. It has three parts: the ledger (the log of grants; null for kinds without grants),
+/// the plugin's state, and the fields and conditions for users (ShownStatus). Only the last part may be delayed.
 class StatusWriter {
  public:
-  /// The collaborators of this class. They must outlive it.
-  struct Uses {
+  struct Uses {  // collaborators, which must outlive this object
     const core::KindDeclaration& kind;
     const KindSettings& settings;
     const core::NamespaceView& namespaces;
@@ -70,7 +69,7 @@ class StatusWriter {
   [[nodiscard]] kube::MonoTime next_write(const Entry& entry) const;
   /// Returns the last ledger that this process stored; the view includes its grants. The primitive must exist.
   [[nodiscard]] const std::optional<core::Ledger>& own_ledger(const Entry& entry) const;
-  /// Returns whether the API server did not store the primitive's ledger, and when to try again.
+  /// Returns whether the API server drops the ledger, because of the CRD's schema. store_again() says when to retry.
   [[nodiscard]] bool is_ledger_dropped(const Entry& entry) const {
     return states_[entry].dropped_ledger_uid == entry.primitive->uid;
   }
@@ -82,16 +81,16 @@ class StatusWriter {
   struct State {
     bool writing = false;  // a write is in flight
     std::optional<kube::MonoTime> last_write;
-    std::optional<kube::MonoTime> unwritten_since;  // since when a change waits to be written
-    kube::Pacer important_pacer{1, 5};              // limits writes whose only cause is an important change
-    std::optional<kube::MonoTime> quiet_until;      // pause after the server ignored a status write
-    std::optional<core::RefusedStatus> refused;     // set while the server refuses the plugin's fields
-    std::string dropped_ledger_uid;                 // UID of the primitive if the server does not store its ledger
-    kube::MonoTime store_again{};                   // when to try to store the ledger again
-    std::string forbidden;
-    std::string uid;  // the primitive's UID for which `own` and `events` are valid
-    std::optional<core::Ledger> own;
-    EventRecorder::Published events;
+    std::optional<kube::MonoTime> unwritten_since;               // since when a change waits to be written
+    kube::Pacer important_pacer{/*per_second=*/1, /*burst=*/5};  // for changes of the phase or a condition
+    std::optional<kube::MonoTime> quiet_until;                   // pause after the server ignored a status write
+    std::optional<core::RefusedStatus> refused;                  // set while the server refuses the plugin's fields
+    std::string dropped_ledger_uid;  // UID of the primitive if the server does not store its ledger
+    kube::MonoTime store_again{};    // when to try to store the ledger again
+    std::string forbidden;           // the server's message while RBAC forbids the write
+    std::string uid;                 // the primitive's UID for which `own_ledger` and `published_events` are valid
+    std::optional<core::Ledger> own_ledger;
+    EventRecorder::Published published_events;
     HotLoopDetector hot_loop;
     std::uint64_t input_changes = 0;  // Entry::input_changes() as `hot_loop` knows it
   };
@@ -100,7 +99,7 @@ class StatusWriter {
     core::ShownStatus shown;
     std::optional<core::NewState> state = {};
     std::size_t grants = 0;
-    bool covered = false;  // the decision's view was at least as new as the ledger's `seen`
+    bool covered = false;  // it is from a decision whose cache of claims showed all earlier grants
   };
 
   void write(Entry& entry, const core::Ledger* ledger, const Content& content, kube::Now now);

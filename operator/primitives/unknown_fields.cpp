@@ -16,9 +16,10 @@ constexpr kube::Duration max_schema_wait = std::chrono::seconds{5};  // then the
 }  // namespace
 
 const core::SpecSchemas& UnknownFields::schemas_for(const Id& id) const {
-  return id.second.empty() ? schemas_.primitive : schemas_.claim;
+  return id.second.empty() ? schemas_.primitive : schemas_.claim;  // no claim UID: the primitive itself
 }
 
+/// Adds, updates or removes the suspect for this object. A state that is older than the known one is ignored.
 void UnknownFields::check(const Id& id, const nlohmann::json& object, Suspect candidate) {
   if (const auto* spec = kube::find_field(object, "spec")) {
     candidate.field = core::first_unknown(*spec, schemas_for(id), core::CrdRead::before_object);
@@ -80,7 +81,7 @@ UnknownFields::Findings UnknownFields::findings_for(Entry& entry,
   const Id primitive_id{entry.name, {}};
   if (auto& checked = checked_specs_[entry]; checked != entry.primitive->spec) {
     checked = entry.primitive->spec;
-    check(primitive_id, *entry.primitive->object, {{}, 0, now});
+    check(primitive_id, *entry.primitive->object, {/*claim_key=*/{}, /*rv=*/0, /*since=*/now});
   }
   Findings findings;
   for (auto item = suspects_.lower_bound(primitive_id); item != suspects_.end() && item->first.first == entry.name;
@@ -97,7 +98,7 @@ UnknownFields::Findings UnknownFields::findings_for(Entry& entry,
       continue;
     }
     const auto subject = id == primitive_id ? "the " + kind_.names.kind : "the claim " + suspect.claim_key;
-    return {is_certain ? subject + " " + uses : std::string{}, {}};
+    return {/*stop=*/is_certain ? subject + " " + uses : std::string{}, /*waiting=*/{}};
   }
   return findings;
 }

@@ -14,8 +14,8 @@
 
 namespace konductor::engine {
 
-/// Tracks the primitives and claims that use a field which the loaded plugin lacks. A new CRD adds its defaults to all
-/// objects, perhaps before the operator has read that CRD. So an object is only a suspect until the CRD is read again.
+/// Tracks the primitives and claims with a spec field that the plugin does not know, and so would ignore. The field may
+/// be a harmless default of a newer CRD. So such an object is only a suspect until the CRD is read again.
 class UnknownFields {
  public:
   struct Findings {
@@ -53,7 +53,7 @@ class UnknownFields {
   struct Suspect {
     std::string claim_key;
     std::uint64_t rv = 0;
-    kube::MonoTime since;
+    kube::MonoTime since;  // when the field was first seen
     std::string field = {};
     std::shared_ptr<const nlohmann::json> spec = {};
   };
@@ -68,7 +68,7 @@ class UnknownFields {
   kube::MonoTime read_begun_{};  // start of the last read, even if it has failed or is in flight
   kube::MonoTime last_suspicion_{};
   std::map<Id, Suspect> suspects_;
-  PerPrimitive<std::string> checked_specs_;
+  PerPrimitive<std::string> checked_specs_;  // the spec that check() saw last
 };
 
 }  // namespace konductor::engine
