@@ -1,3 +1,4 @@
+// run() loads the plugins, and then prints manifests, or runs the operator (App) or the controller of Jobs or Pods.
 #include "operator/program/app.hpp"
 
 #include "core/decision/running_pods.hpp"
@@ -86,12 +87,11 @@ int print_manifests(const Options& options, const core::PluginRegistry& registry
     return fail_startup({Errc::bad_config, "--workloads and --workload-types need --jobs role or --jobs workloads"});
   if (!names_types && options.jobs == jobs::JobManifests::workloads)
     return fail_startup({Errc::bad_config, "--jobs workloads needs --workloads or --workload-types"});
-  // A tool that prunes would delete the CRDs of a plugin that is left out, and with them its objects.
+  // Find a refused plugin that no other file replaces. A tool that prunes would delete its CRDs, and so its objects.
   const auto missing = std::ranges::find(registry.refused, false, &core::RefusedPlugin::is_replaced);
-  if (missing != registry.refused.end()) {
+  if (missing != registry.refused.end())
     return fail_startup({Errc::bad_config, "no manifests are printed, because they would lack the refused plugin " +
                                                missing->file + ": correct or remove this file"});
-  }
   const auto kinds = registry.kinds();
   if (options.pods) return print_result(jobs::pod_manifests(kinds));
   return print_result(options.guards ? guard_manifests(kinds, *options.guards)
@@ -156,13 +156,13 @@ class App final : public core::ControllerProcess {
     // Each watch needs a connection. Half of the process's open files stay free for everything else.
     auto kinds = registry_.kinds();
     const auto count = std::max<std::size_t>(kinds.size(), 1);
-    settings.watches =
-        static_cast<std::uint32_t>(std::clamp<std::size_t>(kube::raise_file_limit() / 2 / count, 8, 1000));
-    // A request reflects the state at the time it was made, so at most a second's worth of requests may wait for the
-    // pacer. With fewer than 4 slots, the Outbox could not keep one free for grants.
+    constexpr std::size_t min_watches = 8, max_watches = 1000, min_parallel = 4;  // for each kind
+    const std::size_t files_per_kind = kube::raise_file_limit() / 2 / count;
+    settings.watches = static_cast<std::uint32_t>(std::clamp(files_per_kind, min_watches, max_watches));
+    // Requests get stale in the rate limiter, so allow only a second's worth. `min_parallel` keeps a slot for grants.
     if (options_.kube_api_qps > 0) {
       const auto share = static_cast<std::size_t>(options_.kube_api_qps) / count;
-      settings.parallel = static_cast<std::uint32_t>(std::clamp<std::size_t>(share, 4, settings.parallel));
+      settings.parallel = static_cast<std::uint32_t>(std::clamp<std::size_t>(share, min_parallel, settings.parallel));
     }
     for (const auto& kind : kinds)
       if (kind.can_be_shared()) settings.shared_types.push_back(kind.primitive_resource());

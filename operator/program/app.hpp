@@ -10,8 +10,7 @@ namespace konductor::engine {
 /// one sentence to stderr and returns 2.
 int run(const Options& options);
 
-/// Writes the result of a command to stdout, and returns the exit code of the process. If that fails, it prints the
-/// reason to stderr and returns 1.
+/// Writes a command's result to stdout, and returns the exit code: 0, or 1 after it has printed the error to stderr.
 int print_result(std::string_view text);
 
 }  // namespace konductor::engine

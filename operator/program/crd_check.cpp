@@ -33,7 +33,7 @@ bool CrdCheck::note_change(const kube::ViewEvent& event) {
     return false;
   const auto& version = kube::text_at(*event.object, "metadata.resourceVersion");
   const auto before = std::exchange(versions_[name], version);
-  return !before.empty() && before != version;
+  return !before.empty() && before != version;  // the first sight of a CRD is no change
 }
 
 boost::asio::awaitable<std::optional<core::KindSchemas>> CrdCheck::run() {
@@ -41,7 +41,7 @@ boost::asio::awaitable<std::optional<core::KindSchemas>> CrdCheck::run() {
   std::string newer;
   core::KindSchemas schemas;
   for (const auto role : {core::ResourceRole::primitive, core::ResourceRole::claim}) {
-    if (role == core::ResourceRole::claim && kind_.mode == core::Mode::observed) continue;
+    if (role == core::ResourceRole::claim && kind_.mode == core::Mode::observed) continue;  // it has no claims
     const auto name = core::crd_name(role == core::ResourceRole::primitive ? kind_.names : kind_.claim, kind_.group);
     const auto request = kube::get(core::crd_resource(), kube::NamespacedName{"", name});
     const auto response = co_await client_.send(request, crd_deadline);
@@ -59,7 +59,7 @@ boost::asio::awaitable<std::optional<core::KindSchemas>> CrdCheck::run() {
   const std::string& line = problem.empty() ? newer : problem;
   if (std::exchange(logged_, line) != line && !line.empty())
     spdlog::log(problem.empty() ? spdlog::level::warn : spdlog::level::err, "{}: {}", kind_.display_name(), line);
-  if (!problem_.empty()) problem_ = problem;
+  if (!problem_.empty()) problem_ = problem;  // once the kind is served, later problems are only logged
   if (!problem.empty()) co_return std::nullopt;
   co_return schemas;
 }

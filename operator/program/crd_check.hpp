@@ -34,7 +34,7 @@ class CrdCheck {
   kube::KubeClient& client_;
   const core::KindDeclaration& kind_;
   std::string problem_ = "not started";
-  std::string logged_;
+  std::string logged_;                           // the last line, so that it is not repeated
   std::map<std::string, std::string> versions_;  // the last resourceVersion of each CRD
 };
 

@@ -24,12 +24,9 @@ constexpr auto check_deadline = std::chrono::seconds{10};
 
 /// Kubernetes keeps the Events of cluster-scoped objects in the namespace default.
 core::Announcement incomplete_plugin(const core::KindDeclaration& kind, const std::string& why) {
-  return {{"CustomResourceDefinition",
-           {"default", core::crd_name(kind.names, kind.group)},
-           "",
-           "",
-           "apiextensions.k8s.io/v1"},
-          {true, "PluginManifestsMissing", why}};
+  const kube::NamespacedName crd{"default", core::crd_name(kind.names, kind.group)};
+  return {{"CustomResourceDefinition", crd, /*uid=*/"", /*resource_version=*/"", "apiextensions.k8s.io/v1"},
+          {/*warning=*/true, "PluginManifestsMissing", why}};
 }
 
 }  // namespace

@@ -36,9 +36,9 @@ class InstallationCheck {
 
   kube::KubeClient& client_;
   kube::Pacer& pacer_;
-  const std::vector<std::vector<core::KindDeclaration>> plugins_;
+  const std::vector<std::vector<core::KindDeclaration>> plugins_;  // the kinds of each plugin
   kube::BootTimer timer_;
-  std::uint64_t events_ = 0;
+  std::uint64_t events_ = 0;  // Events written so far
   bool stopped_ = false;
 };
 

@@ -73,7 +73,8 @@ kube::WatchDriver::Consumer KindRunner::feed(Sink sink, Watched& watched) {
     const kube::Now now = client_.now();
     watched.health.see(event);
     if (event.kind == Kind::begin || event.kind == Kind::synced) watched.is_listing = event.kind == Kind::begin;
-    if (history_) history_->on_watch_event(event.kind == Kind::begin || event.kind == Kind::failed, now.server);
+    const bool after_gap = event.kind == Kind::begin || event.kind == Kind::failed;
+    if (history_) history_->on_watch_event(after_gap, now.server);
     (machine_.*sink)(event, now);
     schedule();
   };
@@ -120,10 +121,10 @@ void KindRunner::on_namespace(const kube::ViewEvent& event) {
 /// After a change of a CRD, the API server serves open watches with the previous schema for a second or more. Their
 /// events lack the new fields, and no later event corrects them. So both watches list again.
 void KindRunner::on_crd(const kube::ViewEvent& event) {
-  constexpr auto schema_is_served = std::chrono::milliseconds{500};
+  constexpr auto relist_delay = std::chrono::milliseconds{500};
   if (!crds_.note_change(event) || !crds_.problem().empty()) return;
-  primitives_.watch.relist(schema_is_served);
-  claims_.watch.relist(schema_is_served);
+  primitives_.watch.relist(relist_delay);
+  claims_.watch.relist(relist_delay);
   kube::run_in_background(executor_, read_crds());
 }
 
@@ -143,16 +144,16 @@ void KindRunner::schedule() {
   // Events that arrive together share one round.
   asio::post(executor_, [this] {
     scheduled_ = false;
-    pump();
+    run_round();
   });
 }
 
 /// Runs one round of the machine, and carries out its requests, watches, log lines and timer.
-void KindRunner::pump() {
+void KindRunner::run_round() {
   if (stopped_) return;
-  if (const bool may = may_lead_(); may != leading_) {
-    leading_ = may;
-    machine_.lead(may, client_.now());
+  if (const bool is_leader = may_lead_(); is_leader != leading_) {
+    leading_ = is_leader;
+    machine_.lead(is_leader, client_.now());
   }
   for (auto& outgoing : machine_.work(client_.now())) kube::run_in_background(executor_, send(std::move(outgoing)));
   if (machine_.begin_schema_read(client_.now().mono)) kube::run_in_background(executor_, read_crds());

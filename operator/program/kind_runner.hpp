@@ -20,12 +20,12 @@
 
 namespace konductor::engine {
 
-/// Does the I/O of a KindMachine: passes it watch events, sends its requests, and runs its timer. It decides nothing.
-/// The client and the executor must outlive this object, which must live until the event loop has ended.
+/// Does the I/O of a KindMachine, the controller of one kind: passes it watch events, sends its requests, runs its
+/// timer. The client and the executor must outlive this object, which must live until the event loop has ended.
 class KindRunner {
  public:
   /// Calls `may_lead` before each round. While that returns false, the machine sends no requests. All runners share the
-  /// pacer, which must outlive them.
+  /// pacer (rate limiter), which must outlive them.
   KindRunner(boost::asio::any_io_executor executor, kube::KubeClient& client, kube::Pacer& pacer,
              core::KindDeclaration kind, const KindSettings& settings, std::function<bool()> may_lead);
 
@@ -56,7 +56,7 @@ class KindRunner {
   boost::asio::awaitable<void> send(Outgoing outgoing);
   boost::asio::awaitable<void> read_crds();
   void schedule();
-  void pump();
+  void run_round();
   void log_history();
   void set_timer();
   core::ObservedWatches::Consumer observe();
@@ -72,7 +72,7 @@ class KindRunner {
   Watched primitives_;
   Watched claims_;
   kube::BootTimer timer_;
-  core::ObservedWatches observed_;
+  core::ObservedWatches observed_;  // watches of the other objects that decisions depend on
   std::map<core::WatchTarget, core::WatchHealth> observed_health_;
   bool leading_ = false;
   bool scheduled_ = false;

@@ -10,6 +10,7 @@
 int main(int argc, char** argv) {
   using namespace konductor::engine;
   try {
+    // The operator starts this program again as a child process, to run plugins in isolation.
     if (const auto code = konductor::core::serve_if_child(argc, argv, konductor::kube::thread_now)) return *code;
     const auto options = parse_options(argc, argv);
     if (!options) {

@@ -1,3 +1,4 @@
+// Guards are admission policies that protect claims. Hints are admission policies that warn of likely mistakes.
 #include "operator/program/manifests.hpp"
 
 #include "core/manifests/crd.hpp"
@@ -31,7 +32,7 @@ std::vector<nlohmann::json> objects_of_kinds(std::span<const core::KindDeclarati
     objects.push_back(core::with_portable_enums(core::primitive_crd(kind)));
     if (kind.mode != core::Mode::observed) objects.push_back(core::with_portable_enums(core::claim_crd(kind)));
   }
-  for (const auto& own : core::by_plugin(kinds)) {
+  for (const auto& own : core::by_plugin(kinds)) {  // `own`: the kinds of one plugin
     core::append_objects(objects, core::plugin_roles(own));
     core::append_objects(objects, core::plugin_policies(own));
     // InstallationCheck does not require this policy: a plugin with the manifests of an earlier release works too.

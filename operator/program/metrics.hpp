@@ -22,7 +22,7 @@ struct KindMetrics {
   bool is_held = true;  // grants are held until their release, and not consumed
 };
 
-/// `label` is the value of the label `kind`. `scraped` is Statistics::serial() at the last scrape.
+/// `label` is the value of the label `kind`. `scraped` is Statistics::serial() at the last scrape, to spot new series.
 [[nodiscard]] KindMetrics metrics_of(const KindMachine& machine, std::string label, kube::Now now,
                                      std::uint64_t scraped);
 

@@ -66,7 +66,7 @@ std::vector<UnservedType> types_without_plugin(const json& types, const std::str
 std::vector<Primitive> primitives_in(const json& page) {
   std::vector<Primitive> found;
   for (const auto& object : list_in(page, "items")) {
-    // The host gives this field to all primitives, and to no claim.
+    // Only the CRDs of primitives have this field, with a default value.
     if (!kube::integer_at(object, observed_generation)) continue;
     if (auto primitive = core::parse_primitive(std::make_shared<const json>(object)))
       found.push_back(std::move(*primitive));
@@ -102,7 +102,7 @@ kube::Request no_plugin_request(const UnservedType& type, const Primitive& objec
   core::KindDeclaration kind;
   kind.names = {type.kind, type.plural, {}, {}};
   kind.group = type.group;
-  return core::record(kind, object, nullptr, nullptr, core::difference(object, shown, server_now));
+  return core::record(kind, object, /*ledger=*/nullptr, /*state=*/nullptr, core::difference(object, shown, server_now));
 }
 
 }  // namespace konductor::engine

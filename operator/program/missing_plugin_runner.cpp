@@ -45,7 +45,7 @@ asio::awaitable<void> MissingPluginRunner::run() {
   while (!stopped_) {
     const bool has_led = std::exchange(leads, may_lead_());
     kube::Duration pause = settling_time;
-    if (has_led && leads) {
+    if (has_led && leads) {  // it has been the leader since before the last pause
       const auto done = co_await scan_all();
       if (!done && done.error().detail != logged_error_) spdlog::warn("{}", done.error().detail);
       logged_error_ = done ? std::string{} : done.error().detail;
@@ -64,7 +64,7 @@ asio::awaitable<void> MissingPluginRunner::run() {
 
 asio::awaitable<Result<void>> MissingPluginRunner::scan_all() {
   const std::string ours = core::api_group;
-  auto result = co_await scan_group(ours, nullptr);
+  auto result = co_await scan_group(ours, /*plurals=*/nullptr);
   const auto request = core::list_our_crds();
   const std::string operation = "list the CRDs of Konductor";
   const auto crds = co_await send(request, operation);

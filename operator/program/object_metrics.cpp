@@ -165,8 +165,10 @@ bool has_series(const IntegerMetric& metric, const Row& row) {
 
 /// Returns about how many bytes the series have. Without this, a growing text of megabytes is copied several times.
 std::size_t size_of(std::span<const Row> rows) {
-  constexpr std::size_t lines = std::size(integers) + 3 + (std::size(histograms) * (Histogram::bounds.size() + 3));
-  constexpr std::size_t name_and_value = 56;
+  constexpr std::size_t other_gauges = 3;                                // utilization, waiting, oldest wait
+  constexpr std::size_t histogram_lines = Histogram::bounds.size() + 3;  // with +Inf, _sum and _count
+  constexpr std::size_t lines = std::size(integers) + other_gauges + (std::size(histograms) * histogram_lines);
+  constexpr std::size_t name_and_value = 56;  // bytes, on average
   std::size_t size = 0;
   for (const auto& row : rows) size += lines * (row.labels.size() + name_and_value);
   return size;

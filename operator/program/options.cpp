@@ -172,8 +172,8 @@ Result<void> parse_flags(const ManifestFlags& flags, Options& options) {
   if (flags.guards == "off" && !flags.plugin) return usage_error("--guards: off needs --plugin");
   options.plugin = flags.plugin;
   options.pods = flags.pods;
-  if (flags.plugin ? flags.guards != "off" : !flags.guards.empty())
-    options.guards = flags.guards == "warn" ? core::GuardLevel::warn : core::GuardLevel::refuse;
+  const bool has_guards = flags.plugin ? flags.guards != "off" : !flags.guards.empty();  // --plugin implies them
+  if (has_guards) options.guards = flags.guards == "warn" ? core::GuardLevel::warn : core::GuardLevel::refuse;
   if (flags.jobs == "role") options.jobs = jobs::JobManifests::role;
   if (flags.jobs == "workloads") options.jobs = jobs::JobManifests::workloads;
   if (flags.jobs == "suspension") options.jobs = jobs::JobManifests::suspension;

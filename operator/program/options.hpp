@@ -29,20 +29,18 @@ struct Options : core::ControllerOptions {
   std::uint32_t metrics_objects = 1000;          // max. objects of each kind with series of their own
   std::string log_level = "info";
   std::string log_format = "text";
-  kube::Duration withhold_grants{0};
+  kube::Duration withhold_grants{0};        // nothing is granted for this long after the start
   std::vector<std::string> cluster_types;   // the cluster-scoped types that decisions may see
   std::vector<std::string> workloads;       // comma-separated lists of built-in types
   std::vector<std::string> workload_files;  // paths of files with more types
-  bool allow_unconfined = false;            // for Task::pods
-  std::vector<std::string> later_gates;     // for Task::pods
-  // For Task::manifests: print these, and not the CRDs and roles.
-  std::optional<core::GuardLevel> guards;
-  std::optional<jobs::JobManifests> jobs;
-  bool pods = false;
-  std::optional<std::string> plugin;  // print all that this plugin needs, with `guards` if there are any
-  // For `konductor stage`.
-  std::string stage_from;
-  std::string stage_to;
+  bool allow_unconfined = false;            // for Task::pods: start without its admission policy
+  std::vector<std::string> later_gates;     // for Task::pods: scheduling gates that are removed after ours
+  std::optional<core::GuardLevel> guards;   // for Task::manifests: print the policies that protect claims instead
+  std::optional<jobs::JobManifests> jobs;   // for Task::manifests: print what `konductor jobs` needs instead
+  bool pods = false;                        // for Task::manifests: print what `konductor pods` needs instead
+  std::optional<std::string> plugin;        // for Task::manifests: print only what this plugin needs
+  std::string stage_from;                   // for `konductor stage`
+  std::string stage_to;                     // for `konductor stage`
 };
 
 /// Parses the operator's command line. If it is wrong, the error is Errc::bad_config with one sentence.

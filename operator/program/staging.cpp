@@ -30,12 +30,11 @@ int note_library(dl_phdr_info* library, std::size_t /*size*/, void* files) {
 Result<void> stage_bundle(const fs::path& directory) {
   const fs::path bundle = core::bundle_directory;
   std::error_code error;
-  if (!fs::exists(core::bundled_program, error)) {
+  if (!fs::exists(core::bundled_program, error))
     return Error{Errc::bad_config,
                  fmt::format("this container has no {}. Use the image \"konductor\", and mount the volume elsewhere "
                              "than at {}, such as at /mnt/konductor",
                              core::bundled_program, bundle.string())};
-  }
   for (fs::recursive_directory_iterator entry(bundle, error), end; !error && entry != end; entry.increment(error)) {
     const auto to = directory / entry->path().lexically_relative(bundle);
     if (entry->is_directory(error)) {
@@ -62,11 +61,10 @@ Result<void> stage_self(const fs::path& directory) {
 
 Result<void> stage_file(const fs::path& from, const fs::path& to) {
   std::error_code error;
-  if (!fs::is_regular_file(from, error)) {
+  if (!fs::is_regular_file(from, error))
     return Error{Errc::bad_config,
                  fmt::format("this image has no file {}: {}. Give the path of the plugin's library in its image",
                              from.string(), error ? error.message() : "it is no regular file")};
-  }
   fs::copy_file(from, to, fs::copy_options::overwrite_existing, error);
   if (!error) fs::permissions(to, staged_mode, error);
   if (error)

@@ -10,7 +10,7 @@
 /// `konductor stage`: init containers bring kondctl or a plugin into a Pod, from images that have no `cp`.
 namespace konductor::engine {
 
-/// Copies the content of this image's bundle into an existing directory. Only this user can change the copy.
+/// Copies this image's /konductor, which has kondctl, into an existing directory. Only this user can change the copy.
 [[nodiscard]] Result<void> stage_bundle(const std::filesystem::path& directory);
 
 /// Copies this program, its libraries and its dynamic loader. In any other image it then runs as
