@@ -14,6 +14,7 @@ using core::HistoryLine;
 constexpr std::size_t max_forgettable = 20'000;
 constexpr std::size_t max_earlier = 2'000'000;
 constexpr std::size_t max_drops = 10'000;
+constexpr std::int64_t max_lines_per_drop = std::int64_t{1} << 40U;  // so that their sum cannot overflow
 constexpr std::size_t max_namesakes = 3;
 constexpr auto max_clock_skew = std::chrono::seconds{2};  // each process knows the API server's time to a second
 constexpr auto log_delay = std::chrono::seconds{5};       // from the operator's write until the kubelet serves the line
@@ -24,7 +25,8 @@ HistoryRow row_of(HistoryLine&& line) {
   return {line.event == HistoryEvent::consumed ? State::consumed : State::unknown, std::move(line)};
 }
 
-/// Returns whether the line should replace the row. If two leaders logged the end, the earlier time is more accurate.
+/// Returns whether the line should replace the row of its claim. A line with the time of the grant beats one without,
+/// and an end beats a grant. If two leaders logged the end, the earlier time is more accurate.
 bool improves(const HistoryLine& line, const HistoryRow& row) {
   if (line.event != HistoryEvent::ended) return !row.line.granted_at;
   if (row.state != HistoryRow::State::ended) return line.granted_at.has_value();
@@ -36,12 +38,13 @@ bool improves(const HistoryLine& line, const HistoryRow& row) {
 std::vector<HistoryLine> without_repetitions(std::vector<HistoryLine> changes) {
   std::ranges::sort(changes, {}, [](const HistoryLine& line) { return std::tie(line.at, line.round, line.event); });
   std::vector<HistoryLine> unique;
-  std::map<std::tuple<std::string, HistoryEvent, std::int64_t>, std::size_t> last;
+  std::map<std::tuple<std::string, HistoryEvent, std::int64_t>, std::size_t> last;  // index in `unique`
   for (HistoryLine& line : changes) {
     const auto [before, is_new] = last.try_emplace({line.uid, line.event, line.round}, unique.size());
     if (!is_new) {
       const HistoryLine& other = unique[before->second];
       const bool is_other_source = line.recording != other.recording || line.recording.empty();
+      // A numbered round opens only once. Without rounds, the same change can happen again later.
       if (is_other_source && (line.round > 0 || *line.at - *other.at < max_clock_skew)) continue;
       before->second = unique.size();
     }
@@ -52,17 +55,18 @@ std::vector<HistoryLine> without_repetitions(std::vector<HistoryLine> changes) {
 
 /// Sets the bounds for the end of a claim whose end was not logged. That end lies in a gap, or after the log.
 void estimate_end(HistoryRow& row, const std::optional<CoveredTime>& covered, const PresentClaims& present) {
-  const kube::WallTime seen = *row.line.at;
-  row.ended_after = seen;
-  if (present.why_unknown.empty()) row.ended_before = present.at;
-  if (!covered || seen < covered->from) return;
-  const auto gap = std::ranges::lower_bound(covered->gaps, seen, {}, &LogGap::to);
-  row.ended_after = std::max(seen, gap == covered->gaps.end() ? covered->to : gap->from);
+  const kube::WallTime last_seen = *row.line.at;
+  row.ended_after = last_seen;
+  if (present.why_unknown.empty()) row.ended_before = present.at;  // the claim no longer exists
+  if (!covered || last_seen < covered->from) return;
+  const auto gap = std::ranges::lower_bound(covered->gaps, last_seen, {}, &LogGap::to);  // the next gap
+  row.ended_after = std::max(last_seen, gap == covered->gaps.end() ? covered->to : gap->from);
   if (row.ended_before && covered->to >= present.at && gap != covered->gaps.end())
-    row.ended_before = covered->gaps.back().to;
+    row.ended_before = covered->gaps.back().to;  // from there to the present, the log would show the end
 }
 
-/// Returns the time that a live log must have reached. If it has not, the operator hangs or its log is blocked.
+/// Returns the time that the newest line of a live log must have reached: that of the last heartbeat or known grant
+/// that had time to arrive. Otherwise the operator hangs, or its log is blocked.
 kube::WallTime expected_activity(const PresentClaims& present) {
   kube::WallTime time = present.at - core::history_heartbeat - log_delay;
   for (const core::Claim& claim : present.claims) {
@@ -74,24 +78,24 @@ kube::WallTime expected_activity(const PresentClaims& present) {
 
 /// Sorts by time. The clocks of two leaders differ, so grants within `max_clock_skew` are sorted by their tokens.
 void sort_rows(std::vector<HistoryRow>& rows) {
-  const auto time_of = [](const HistoryRow& row) { return row.line.granted_at ? row.line.granted_at : row.line.at; };
+  const auto row_time = [](const HistoryRow& row) { return row.line.granted_at ? row.line.granted_at : row.line.at; };
   std::ranges::sort(rows, {},
-                    [&](const HistoryRow& row) { return std::pair(time_of(row), std::string_view(row.line.uid)); });
-  std::vector<std::size_t> close;  // indexes of the current run of such grants
-  const auto order_close = [&] {
+                    [&](const HistoryRow& row) { return std::pair(row_time(row), std::string_view(row.line.uid)); });
+  std::vector<std::size_t> cluster;  // indexes of grants that each follow the previous one within the skew
+  const auto sort_cluster = [&] {
     std::vector<HistoryRow> grants;
-    grants.reserve(close.size());
-    for (const std::size_t index : close) grants.push_back(std::move(rows[index]));
+    grants.reserve(cluster.size());
+    for (const std::size_t index : cluster) grants.push_back(std::move(rows[index]));
     std::ranges::stable_sort(grants, {}, [](const HistoryRow& row) { return row.line.token; });
-    for (std::size_t i = 0; i < close.size(); ++i) rows[close[i]] = std::move(grants[i]);
-    close.clear();
+    for (std::size_t i = 0; i < cluster.size(); ++i) rows[cluster[i]] = std::move(grants[i]);
+    cluster.clear();
   };
   for (std::size_t index = 0; index < rows.size(); ++index) {
-    if (rows[index].line.token == 0) continue;
-    if (!close.empty() && *time_of(rows[index]) - *time_of(rows[close.back()]) > max_clock_skew) order_close();
-    close.push_back(index);
+    if (rows[index].line.token == 0) continue;  // no grant
+    if (!cluster.empty() && *row_time(rows[index]) - *row_time(rows[cluster.back()]) > max_clock_skew) sort_cluster();
+    cluster.push_back(index);
   }
-  order_close();
+  sort_cluster();
 }
 
 }  // namespace
@@ -102,7 +106,7 @@ HistoryCollector::HistoryCollector(HistoryQuery query)
 void HistoryCollector::add(HistoryLine&& line) {
   has_lines_ = true;
   if (line.event == HistoryEvent::dropped && *line.at >= query_.from && dropped_.size() < max_drops)
-    dropped_[*line.at] = std::clamp<std::int64_t>(line.lines, 0, std::int64_t{1} << 40U);
+    dropped_[*line.at] = std::clamp<std::int64_t>(line.lines, 0, max_lines_per_drop);
   if (line.kind != kind_ || is_too_large()) return;
   if (!line.recording.empty()) last_recording_ = line.recording;
   const Coverage::Seen seen = coverage_.add(line);
@@ -154,8 +158,9 @@ void HistoryCollector::add_claim(HistoryLine&& line, bool may_repeat) {
   // Only a held grant has a duration, and two lines. Other claims are a single point in time.
   const bool lasts = line.granted_at && line.event != HistoryEvent::consumed;
   const kube::WallTime first = line.granted_at.value_or(*line.at);
-  if (first >= query_.to || (!lasts && first < query_.from) || (!line.granted_at && query_.is_moment())) return;
-  LinesSeen seen{!is_end, may_repeat};
+  const bool is_out_of_range = first >= query_.to || (!lasts && first < query_.from);
+  if (is_out_of_range || (!line.granted_at && query_.is_moment())) return;  // --at shows only holders
+  LinesSeen seen{/*has_grant=*/!is_end, may_repeat};
   const auto known = claims_.find(line.uid);
   if (known != claims_.end())
     seen = {seen.has_grant || known->second.seen.has_grant, may_repeat || known->second.seen.may_repeat};
@@ -190,6 +195,7 @@ void HistoryCollector::add_change(HistoryLine&& line) {
   }
 }
 
+/// Adds the claims that exist now: the waits of those that wait, and a row for each holder.
 void HistoryCollector::add_present(const PresentClaims& present, HistoryReport& report) {
   for (const core::Claim& claim : present.claims) {
     HistoryLine line = core::identity_line(claim, *query_.kind);

@@ -24,8 +24,9 @@ struct PresentClaims {
   std::string why_unknown;  // not empty: `claims` may lack holders
 };
 
-/// Builds the HistoryReport for one query from log lines, which may come in any order and more than once. It keeps in
-/// memory the claims of the report, and the claims of which it has seen only the grant or only the end.
+/// Builds the report of `kondctl history` from the operator's log lines, which may come in any order and more than
+/// once. A holder has two lines: its grant and its end. Call add() for each line, end_log() after each log, and then
+/// report(). Memory holds the claims of the report, and earlier claims whose other line may still come.
 class HistoryCollector {
  public:
   static constexpr std::size_t max_rows = 200'000;
@@ -63,16 +64,16 @@ class HistoryCollector {
   const HistoryQuery query_;
   const std::string kind_;
   const std::string object_;
-  Coverage coverage_;
-  std::string last_recording_;  // of the log that is being read
-  std::vector<std::string> live_recordings_;
+  Coverage coverage_;                         // which time the lines cover
+  std::string last_recording_;                // the last series of numbered lines in the log that is being read
+  std::vector<std::string> live_recordings_;  // the last series of each log that is still being written
   std::unordered_map<std::string, Collected> claims_;   // by UID
   std::unordered_map<std::string, LinesSeen> earlier_;  // claims that ended before the query's time range
   std::deque<std::string> forgettable_;                 // keys of `earlier_` with a grant, oldest first
-  std::vector<core::HistoryLine> changes_;
-  std::optional<core::HistoryLine> change_before_;  // the last change before the query's time range
-  std::map<kube::WallTime, std::int64_t> dropped_;
-  std::set<std::string> namesakes_;
+  std::vector<core::HistoryLine> changes_;              // the object opened, closed or failed
+  std::optional<core::HistoryLine> change_before_;      // the last change before the query's time range
+  std::map<kube::WallTime, std::int64_t> dropped_;      // how many lines an operator reported as dropped, by time
+  std::set<std::string> namesakes_;                     // objects of the same name in other namespaces
   bool has_lines_ = false;
   bool is_mentioned_ = false;
 };

@@ -6,8 +6,8 @@
 namespace konductor::kondctl {
 namespace {
 
-constexpr std::size_t max_runs = 100'000;  // lines that would need more count as missing
-constexpr std::int64_t max_seq = std::int64_t{1} << 53U;
+constexpr std::size_t max_runs = 100'000;                 // lines that would need more count as missing
+constexpr std::int64_t max_seq = std::int64_t{1} << 53U;  // larger numbers are not exact in all JSON tools
 
 LogGap::Cause cause_after(const core::HistoryLine& line) {
   if (line.event != core::HistoryEvent::stopped) return LogGap::Cause::log_ends;
@@ -70,7 +70,7 @@ std::optional<CoveredTime> Coverage::covered() const {
       LogGap after{reached, reached, run.end};
       if (const auto next = std::next(at); next != runs.end())
         after = {reached, reached, LogGap::Cause::lines_missing, next->first - run.last - 1};
-      spans.push_back({from, first == 1, after});
+      spans.push_back({from, /*is_first=*/first == 1, after});
     }
   }
   if (spans.empty()) return std::nullopt;

@@ -60,7 +60,7 @@ const char* LineScanner::read_string(const char* at, const char* end) {
     abandon();
     return at;
   }
-  if (state_ != State::string) {
+  if (state_ != State::string) {  // the character after a backslash, or the second of two quotes
     is_csv_ = is_csv_ || state_ == State::quote;
     state_ = State::string;
     append_limited(token_, at, at + 1);
@@ -124,7 +124,7 @@ void LineScanner::end_string() {
   // Search for the marker before decoding. A user's text could spell it with escapes, which the operator does not mask.
   const bool has_marker = token_.find(core::history_marker) != std::string::npos;
   if (has_escapes_ && !is_csv_) {
-    auto decoded = nlohmann::json::parse('"' + token_ + '"', nullptr, false);
+    auto decoded = nlohmann::json::parse('"' + token_ + '"', nullptr, /*allow_exceptions=*/false);
     if (!decoded.is_string()) {
       unreadable_ += has_marker ? 1 : 0;
       if (expects(Expects::value)) open_.back().is_malformed = true;
@@ -184,10 +184,6 @@ void LineScanner::close(char delimiter) {
 void LineScanner::abandon() {
   for (const Container& object : open_) unreadable_ += object.has_marker ? 1 : 0;
   open_.clear();
-}
-
-bool LineScanner::expects(Expects what) const {
-  return !open_.empty() && open_.back().expects == what;
 }
 
 }  // namespace konductor::kondctl

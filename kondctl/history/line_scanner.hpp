@@ -46,7 +46,7 @@ class LineScanner {
   void open(Expects first);
   void close(char delimiter);
   void abandon();
-  [[nodiscard]] bool expects(Expects what) const;
+  [[nodiscard]] bool expects(Expects what) const { return !open_.empty() && open_.back().expects == what; }
 
   Sink sink_;
   int nesting_;

@@ -27,10 +27,10 @@ std::string_view unpacker_of(std::string_view start) {
 }
 
 void append_utf8(std::string& text, char32_t code) {
-  const unsigned more = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-  constexpr std::array<char32_t, 4> first{0, 0xc0, 0xe0, 0xf0};
-  text += static_cast<char>(first[more] | (code >> (6 * more)));
-  for (unsigned i = more; i > 0; --i) text += static_cast<char>(0x80U | ((code >> (6 * (i - 1))) & 0x3fU));
+  const unsigned extra_bytes = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
+  constexpr std::array<char32_t, 4> lead_bits{0, 0xc0, 0xe0, 0xf0};
+  text += static_cast<char>(lead_bits[extra_bytes] | (code >> (6 * extra_bytes)));
+  for (unsigned i = extra_bytes; i > 0; --i) text += static_cast<char>(0x80U | ((code >> (6 * (i - 1))) & 0x3fU));
 }
 
 }  // namespace
@@ -86,7 +86,7 @@ std::string LogReader::from_utf16() {
   std::size_t at = 0;
   for (; at + 2 <= undecoded_.size(); at += 2) {
     char32_t code = unit_at(at);
-    if ((code & 0xfc00U) == 0xd800) {
+    if ((code & 0xfc00U) == 0xd800) {  // the first half of a surrogate pair
       if (at + 4 > undecoded_.size()) break;
       if (const char32_t second = unit_at(at + 2); (second & 0xfc00U) == 0xdc00) {
         code = 0x10000 + ((code & 0x3ffU) << 10U) + (second & 0x3ffU);
@@ -121,12 +121,13 @@ void LogReader::read_text(std::string_view text) {
 /// A line of a container runtime's log file begins with "TIME STREAM TAG ". With the tag P the next line continues it.
 void LogReader::read_prefix(char next) {
   prefix_ += next;
-  is_partial_ = false;
-  if (next == ' ' && (prefix_.ends_with(" stderr P ") || prefix_.ends_with(" stdout P "))) {
-    is_partial_ = true;
-  } else if (next != ' ' || !(prefix_.ends_with(" stderr F ") || prefix_.ends_with(" stdout F "))) {
-    if (next != '\n' && next != '{' && kube::is_digit(prefix_.front()) && prefix_.size() < max_prefix_bytes) return;
-    scanner_.feed(prefix_);
+  is_partial_ = next == ' ' && (prefix_.ends_with(" stderr P ") || prefix_.ends_with(" stdout P "));
+  const bool is_full = next == ' ' && (prefix_.ends_with(" stderr F ") || prefix_.ends_with(" stdout F "));
+  if (!is_partial_ && !is_full) {
+    const bool may_become_prefix =
+        next != '\n' && next != '{' && kube::is_digit(prefix_.front()) && prefix_.size() < max_prefix_bytes;
+    if (may_become_prefix) return;
+    scanner_.feed(prefix_);  // it was ordinary text
   }
   prefix_.clear();
   is_in_prefix_ = next == '\n';

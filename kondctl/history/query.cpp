@@ -25,11 +25,11 @@ std::optional<kube::Duration> parse_age(std::string_view text) {
 /// Reads RFC 3339, in which the date, the seconds or the zone may be missing.
 std::optional<kube::WallTime> parse_clock_time(std::string text, kube::WallTime now) {
   if (text.ends_with(" UTC")) text.resize(text.size() - 4);
-  if (text.size() > 1 && text[1] == ':') text.insert(0, "0");
+  if (text.size() > 1 && text[1] == ':') text.insert(0, "0");  // "3:10"
   const bool has_date = text.size() < 3 || text[2] != ':';
   if (!has_date) text.insert(0, kube::to_rfc3339(now).substr(0, date_size + 1));
   if (text.size() == date_size) text += "T00:00";
-  constexpr std::size_t minutes_end = date_size + 6;
+  constexpr std::size_t minutes_end = date_size + 6;  // after "T03:10"
   if (text.size() < minutes_end) return std::nullopt;
   if (text[date_size] == ' ') text[date_size] = 'T';
   if (text.size() == minutes_end || text[minutes_end] != ':') text.insert(minutes_end, ":00");
@@ -46,12 +46,11 @@ Result<kube::WallTime> parse_past(std::string_view flag, std::string_view argume
   if (text == "now") return now;
   if (const auto age = parse_age(text)) return now - *age;
   const auto time = parse_clock_time(text, now);
-  if (!time) {
+  if (!time)
     return Error{Errc::bad_config, fmt::format("--{}: {} is no time: write 2024-01-15T03:10:00Z, or 03:10 for UTC, or "
                                                "24h for so long ago",
                                                flag, kube::quoted(text))};
-  }
-  if (*time <= now + std::chrono::minutes{1}) return *time;
+  if (*time <= now + std::chrono::minutes{1}) return *time;  // clocks may differ
   return Error{Errc::bad_config,
                fmt::format("--{}: {} is in the future; it is {} now. A time without a zone such as +02:00 is UTC", flag,
                            kube::to_rfc3339(*time), kube::to_rfc3339(now))};
@@ -95,7 +94,7 @@ Result<HistoryQuery> parse_history_query(std::string_view object, const HistoryO
   query->from = *time;
   // The table shows whole seconds, and a time that is copied from it must find its row.
   const bool is_whole = *time == std::chrono::floor<std::chrono::seconds>(*time);
-  if (flags.at) query->to = *time + (is_whole ? kube::Duration{std::chrono::seconds{1}} : kube::Duration{1});
+  if (flags.at) query->to = *time + (is_whole ? kube::Duration{std::chrono::seconds{1}} : kube::Duration{1} /*µs*/);
   return query;
 }
 

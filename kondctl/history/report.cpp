@@ -1,3 +1,4 @@
+// Renders a HistoryReport: first as text, then as JSON.
 #include "kondctl/history/report.hpp"
 
 #include "kondctl/commands/suggestion.hpp"
@@ -35,14 +36,14 @@ constexpr std::array<CauseText, 5> cause_texts{
      {"LeaderChanged", "the leader lost its lock, and no available log continues from there"},
      {"NotWatching", "the operator could not watch the API server"}}};
 
-std::string counted(std::size_t count, std::string_view noun) {
+std::string count_of(std::size_t count, std::string_view noun) {
   return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
 }
 
 std::string why_gap(const LogGap& gap) {
   const char* sentence = cause_texts[static_cast<std::size_t>(gap.cause)].sentence;
   if (gap.cause != LogGap::Cause::lines_missing) return sentence;
-  return fmt::format("the log lacks {}: {}", counted(static_cast<std::size_t>(gap.lines), "line"), sentence);
+  return fmt::format("the log lacks {}: {}", count_of(static_cast<std::size_t>(gap.lines), "line"), sentence);
 }
 
 std::optional<kube::Duration> time_waited(const HistoryRow& row) {
@@ -150,17 +151,17 @@ std::string nothing_found(const HistoryReport& report) {
 
 void add_waits(std::vector<std::string>& lines, const HistoryReport& report) {
   const WaitSummary summary(report.rows);
-  if (!summary.waits.empty()) {
+  if (!summary.waits.empty())
     lines.push_back(fmt::format("Waits of {}: median {}, 90th percentile {}, longest {}.",
-                                counted(summary.waits.size(), "grant"), human_duration(summary.percentile(50)),
+                                count_of(summary.waits.size(), "grant"), human_duration(summary.percentile(50)),
                                 human_duration(summary.percentile(90)), human_duration(summary.waits.back())));
-  }
   std::vector<std::string> ends;
   ends.reserve(summary.not_granted.size());
   for (const auto& [end, count] : summary.not_granted) ends.push_back(fmt::format("{} {}", count, end));
   if (!ends.empty()) lines.push_back(fmt::format("Not granted: {}.", joined(ends)));
   if (report.waiting_now.empty()) return;
-  lines.push_back(fmt::format("Waiting now: {}; the oldest has waited {}.", counted(report.waiting_now.size(), "claim"),
+  lines.push_back(fmt::format("Waiting now: {}; the oldest has waited {}.",
+                              count_of(report.waiting_now.size(), "claim"),
                               human_duration(std::ranges::max(report.waiting_now))));
 }
 
@@ -170,18 +171,17 @@ void add_covered(std::vector<std::string>& lines, const HistoryReport& report, c
       report.query.from > covered.from ? "without a gap since the asked time." : "without a gap.";
   lines.push_back(fmt::format("The log covers {} to {}{}, {}", kube::to_rfc3339(covered.from),
                               kube::to_rfc3339(covered.to), reaches_now ? " (now)" : "",
-                              covered.gaps.empty() ? no_gap : "with " + counted(covered.gaps.size(), "gap") + ":"));
+                              covered.gaps.empty() ? no_gap : "with " + count_of(covered.gaps.size(), "gap") + ":"));
   const std::size_t shown = std::min(covered.gaps.size(), max_shown_gaps);
   for (const LogGap& gap : std::span(covered.gaps).first(shown))
     lines.push_back(fmt::format("  {} to {}: {}", kube::to_rfc3339(gap.from), kube::to_rfc3339(gap.to), why_gap(gap)));
   if (shown < covered.gaps.size())
     lines.push_back(fmt::format("  and {} more: see -o json", covered.gaps.size() - shown));
-  if (report.query.from < covered.from) {
+  if (report.query.from < covered.from)
     lines.emplace_back(
         covered.has_first_line
             ? "Earlier holders may be missing: the logs of earlier operator Pods are not in this data."
             : "Earlier holders may be missing: older lines were rotated away, or are not in the export.");
-  }
   if (!reaches_now && report.query.to > covered.to)
     lines.emplace_back("Later holders may be missing: this data has no newer line of a leader.");
 }
@@ -205,7 +205,7 @@ json fields_of(const core::HistoryLine& line) {
   shown.at.reset();
   std::string fields;
   core::append_fields(fields, shown);
-  return fields.empty() ? json::object() : json::parse("{" + fields.substr(1) + "}");
+  return fields.empty() ? json::object() : json::parse("{" + fields.substr(1) + "}");  // skips a leading comma
 }
 
 json json_of_row(const HistoryRow& row) {
@@ -276,15 +276,13 @@ std::string as_text(const HistoryReport& report, bool is_wide) {
   } else {
     lines.emplace_back("The log covers no time: it has no numbered line of this kind.");
   }
-  if (report.dropped > 0) {
+  if (report.dropped > 0)
     lines.push_back(fmt::format("The operator dropped {} of its log, because the reader of the log was too slow.",
-                                counted(static_cast<std::size_t>(report.dropped), "line")));
-  }
+                                count_of(static_cast<std::size_t>(report.dropped), "line")));
   for (const std::string& unread : report.unread) lines.push_back(fmt::format("Not read: {}.", unread));
-  if (!report.why_present_unknown.empty() && report.query.kind->mode == core::Mode::granted) {
+  if (!report.why_present_unknown.empty() && report.query.kind->mode == core::Mode::granted)
     lines.push_back(fmt::format("Present holders are unknown, so one that is older than the log may be missing: {}.",
                                 report.why_present_unknown));
-  }
   for (const std::string& line : lines) text += kube::visible(line) + "\n";
   return text;
 }
