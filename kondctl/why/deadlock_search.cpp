@@ -12,7 +12,6 @@
 #include <utility>
 
 namespace konductor::kondctl {
-
 namespace {
 
 constexpr kube::Duration first_pause = std::chrono::seconds{30};
@@ -26,7 +25,7 @@ bool trace_wait(Graph& graph, const Inventory& inventory, const ClaimRequest& re
   const ObjectQuery query{{request.kind->claim.singular, request.claim.ns, request.claim.name}, request.kind};
   const auto subject = find_subject(graph, query, inventory);
   if (!subject) {
-    if (subject.error().code == Errc::not_found) return false;
+    if (subject.error().code == Errc::not_found) return false;  // the claim is new, or has just ended
     console.note(cannot_search + subject.error().detail);
     return true;
   }

@@ -10,30 +10,28 @@
 
 namespace konductor::kondctl {
 
-/// Warns a call if its claim is in a deadlock, or waits behind one. It is for calls whose caller already holds a claim.
-/// A call is first checked after 30 s, and then at growing intervals. One survey serves all calls of a namespace.
-/// Surveys are at least 30 s apart, because each lists all claims.
+/// Warns a call (a kondctl command that waits while its caller holds another claim) if it is in a deadlock, or waits
+/// behind one. A call is first checked after 30 s, and then at growing intervals. One survey, which lists all objects
+/// of a namespace, serves all calls there. Surveys are costly, so they are at least 30 s apart.
 class DeadlockSearch {
  public:
-  /// Returns the claim for which the call waits at the moment, or null.
-  using Awaited = std::function<const ClaimRequest*()>;
+  using Awaited = std::function<const ClaimRequest*()>;  // the claim for which the call waits at the moment, or null
 
   DeadlockSearch(Session& session, std::span<const core::KindDeclaration> kinds);
 
-  /// The console identifies the call, and receives the warning.
-  void add(Console& console, Awaited awaited);
+  void add(Console& console, Awaited awaited);  // the console identifies the call, and receives the warning
   void remove(Console& console) { waiters_.erase(&console); }
 
  private:
   struct Waiter {
     Awaited awaited;
-    kube::Duration pause;
+    kube::Duration pause;  // between its checks; doubles each time
     kube::MonoTime due;
   };
 
   void search_after(kube::Duration pause);
-  void search();
-  void report(const std::string& ns);
+  void search();                       // starts a survey if a call is due
+  void report(const std::string& ns);  // the survey is complete
   void fail(const std::string& ns, const Error& error);
   /// Returns the due calls that wait in this namespace, and sets the time of their next check.
   std::vector<std::pair<Console*, const ClaimRequest*>> take_due(const std::string& ns);

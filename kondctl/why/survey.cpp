@@ -38,7 +38,7 @@ Survey::Survey(Session& session, Inventory inventory, Mode mode, Hooks hooks)
 }
 
 void Survey::start_readers() {
-  if (readers_.size() == inventory_.listings().size()) return;
+  if (readers_.size() == inventory_.listings().size()) return;  // the inventory has no new source
   for (const auto& entry : inventory_.listings()) {
     const Source& source = entry.first;
     Reader& reader = readers_[source];
@@ -84,7 +84,7 @@ void Survey::tick() {
     if (error || watches_.has_stopped()) return;
     tick();
     const std::optional<Error> problem = current_error();
-    if (!has_notified_) {
+    if (!has_notified_) {  // the first lists are still running
       const kube::Duration timeout = problem ? Session::default_timeout : Session::claim_update_timeout;
       if (kube::mono_now() >= last_progress_ + timeout) fail(problem.value_or(timeout_error(session_)));
       return;
@@ -103,7 +103,7 @@ void Survey::relist_expired_leases() {
     const Inventory::Listing& listing = inventory_.listings().at(source);
     if (source.content != Source::Content::election || listing.objects().empty() || reader.relisting_since) continue;
     const kube::WallTime ends = std::get<Election>(*listing.objects().begin()->second).ends;
-    if (listing.current_at > ends || session_.client->server_now() <= ends) continue;
+    if (listing.current_at > ends || session_.client->server_now() <= ends) continue;  // seen expired, or still valid
     reader.relisting_since = kube::mono_now();
     reader.driver->relist();
   }

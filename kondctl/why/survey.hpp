@@ -12,7 +12,7 @@
 
 namespace konductor::kondctl {
 
-/// Fills an Inventory by lists and watches, on the session's event loop. Mode::once only lists.
+/// Fills an Inventory, the cache of objects behind `kondctl why`, by lists and watches. Mode::once only lists.
 class Survey {
  public:
   enum class Mode { once, live };
@@ -21,8 +21,7 @@ class Survey {
     std::function<void()> changed;
     /// Called if the inventory cannot be completed. The survey has then stopped.
     std::function<void(const Error& error)> failed;
-    /// Called each second after the first `changed`; may be empty.
-    std::function<void()> ticked = {};
+    std::function<void()> ticked = {};  // called each second after the first `changed`; may be empty
   };
 
   /// Starts the lists. The session must outlive the survey.
@@ -31,8 +30,7 @@ class Survey {
   /// Runs the event loop until finish() or a signal, and then closes the session's connections.
   ExitCode run() { return watches_.run(); }
   void finish(ExitCode code) { watches_.finish(code); }
-  /// Ends all lists and watches. No hook is called after this.
-  void stop() { watches_.stop(); }
+  void stop() { watches_.stop(); }  // ends all lists and watches; no hook is called after this
   /// Calls `changed` within a second after this time, even if no object changes.
   void notify_at(kube::WallTime time) { notify_at_ = time; }
 
@@ -49,7 +47,7 @@ class Survey {
   void on_event(const Source& source, const kube::ViewEvent& event);
   void notify_soon();
   void notify();
-  void tick();
+  void tick();  // each second: checks the timeouts, and updates `stale_`
   void relist_expired_leases();
   [[nodiscard]] std::optional<Error> current_error() const;
   void fail(const Error& error);
@@ -62,12 +60,12 @@ class Survey {
   std::map<Source, Reader> readers_;
   kube::BootTimer notify_timer_;
   kube::BootTimer tick_timer_;
-  kube::MonoTime last_progress_;  // the last successful event before the first `changed`
-  kube::MonoTime pause_until_;    // `changed` is not called before this time
-  kube::WallTime notify_at_ = kube::WallTime::max();
+  kube::MonoTime last_progress_;                      // the last successful event before the first `changed`
+  kube::MonoTime pause_until_;                        // `changed` is not called before this time
+  kube::WallTime notify_at_ = kube::WallTime::max();  // max(): never
   bool is_notify_pending_ = false;
-  bool has_notified_ = false;
-  std::optional<Staleness> stale_;
+  bool has_notified_ = false;       // `changed` was called at least once
+  std::optional<Staleness> stale_;  // set while a list or watch fails
 };
 
 }  // namespace konductor::kondctl

@@ -14,7 +14,7 @@ namespace {
 /// Returns the links inside a cycle in the order of a depth-first walk, so that they read as a chain.
 std::vector<LinkId> links_within(const Graph& graph, const std::vector<NodeId>& cycle) {
   const std::set<NodeId> in_cycle(cycle.begin(), cycle.end());
-  const auto rank = [&graph](NodeId id) {
+  const auto rank = [&graph](NodeId id) {  // start at a workload, Pod or process, and at the same one each time
     return std::tuple(!graph.nodes[id].is<WorkerNode>(), graph.nodes[id].is_duplicate(), graph.nodes[id].id);
   };
   std::vector<NodeId> next = {std::ranges::min(cycle, {}, rank)};
@@ -55,7 +55,8 @@ std::optional<Fix> fix_for_double_request(const Graph& graph, const std::vector<
   return std::nullopt;
 }
 
-/// Returns the newest wait of a process, or the newest hold of another worker. Prefers workers that may be ended.
+/// With WaitLink, returns the newest wait of a process outside of Pods. With HoldLink, returns the newest hold of a
+/// workload or Pod. It prefers those that may be ended.
 template <class Type>
 const Link* newest_among(const Graph& graph, const std::vector<LinkId>& links) {
   const auto rank = [&](const Link& link) { return std::pair(graph.may_be_ended(link.worker()), link.since); };
@@ -78,16 +79,15 @@ std::string describe_cycle(const Graph& graph, const std::vector<NodeId>& cycle)
   std::optional<NodeId> last;
   for (std::size_t i = 0; i < std::min(links.size(), max_links); ++i) {
     const Link& link = graph.links[links[i]];
-    const bool continues = std::exchange(last, link.to) == link.from;
-    if (link.is<ChildLink>() && graph.label(link.from) == graph.label(link.to)) {
+    const bool continues = std::exchange(last, link.to) == link.from;              // so "which" fits
+    if (link.is<ChildLink>() && graph.label(link.from) == graph.label(link.to)) {  // two claims of one process
       if (!continues) last.reset();
       continue;
     }
     const char* verb = link.is<HoldLink>() ? "is held by" : link.is<ChildLink>() ? "runs" : "waits for";
     const std::string subject = continues ? ", which" : (text.empty() ? "" : "; ") + graph.subject(link.from);
     text += fmt::format("{} {} {}", subject, verb, graph.subject(link.to));
-    // Processes of one user have the same name.
-    const Node& to = graph.nodes[link.to];
+    const Node& to = graph.nodes[link.to];  // processes of one user have the same name, so add the claim
     if (link.is<HoldLink>() && to.id != id_of(to.ref) && to.ref.type == holder_type)
       text += " (claim " + shell_quoted(link.claim().object.name) + ")";
   }

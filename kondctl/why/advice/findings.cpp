@@ -1,3 +1,5 @@
+// Each answer takes the part of the graph that its subject reaches (a Subgraph), and collects the problems in it. A
+// worker is a workload, a Pod or a process. A program is the operator, `konductor jobs` or `konductor pods`.
 #include "kondctl/why/advice/findings.hpp"
 
 #include "jobs/claims/requirements.hpp"
@@ -101,29 +103,23 @@ Subgraph subgraph_of_home(const Graph& graph) {
   return scope;
 }
 
-Subgraph whole_graph(const Graph& graph) {
-  Subgraph scope{std::vector<NodeId>(graph.nodes.size()), {}, std::vector<bool>(graph.nodes.size(), true)};
-  std::iota(scope.nodes.begin(), scope.nodes.end(), NodeId{0});
-  return scope;
-}
-
 /// Returns the causes of the nodes and links. It skips failed holders, because their claims will soon end.
 std::vector<Finding> causes_in(const Graph& graph, const Subgraph& scope, kube::WallTime now) {
   std::vector<Finding> found;
   std::set<NodeId> seen;
-  const auto take = [&](const std::optional<Cause>& cause, NodeId node) {
+  const auto report = [&](const std::optional<Cause>& cause, NodeId node) {
     if (cause && cause->normal_until <= now) found.push_back({*cause, {node}});
   };
   for (std::size_t i = 0; i < scope.start_count; ++i) {
     seen.insert(scope.nodes[i]);
-    take(graph.nodes[scope.nodes[i]].cause, scope.nodes[i]);
+    report(graph.nodes[scope.nodes[i]].cause, scope.nodes[i]);
   }
   for (const LinkId id : scope.links) {
     const Link& link = graph.links[id];
     const auto& cause = graph.nodes[link.to].cause;
-    take(link.cause, link.worker());
+    report(link.cause, link.worker());
     const bool is_over = link.is<HoldLink>() && cause && cause->reason == failed_reason;
-    if (!is_over && seen.insert(link.to).second) take(cause, link.to);
+    if (!is_over && seen.insert(link.to).second) report(cause, link.to);
   }
   return found;
 }
@@ -234,7 +230,7 @@ std::vector<Finding> problems_in(const Graph& graph, const Subgraph& scope, std:
   std::vector<Finding> found = deadlocks_in(graph, scope, max_deadlocks);
   std::ranges::move(causes, std::back_inserter(found));
   std::ranges::move(throttled_holders(graph, scope.links, now), std::back_inserter(found));
-  const auto is_stored = [&graph](NodeId id) {
+  const auto is_stored = [&graph](NodeId id) {  // a primitive without a name only stands for the flags of a kondctl
     return graph.nodes[id].is<PrimitiveNode>() && !graph.nodes[id].ref.name.empty();
   };
   check_programs(graph, scope, std::ranges::any_of(scope.nodes, is_stored), found);
@@ -302,7 +298,7 @@ std::vector<Finding> root_causes_in(const Graph& graph, kube::WallTime now) {
   std::vector<Finding> found = problems_in(graph, scope, std::numeric_limits<std::size_t>::max(), now);
   std::erase_if(found, [](const Finding& finding) { return is_harmless(finding.cause); });
   fold_similar(graph, found);
-  std::map<NodeId, Finding> idle;
+  std::map<NodeId, Finding> idle;  // a cause that idles a holder also gets the fix that frees its grant
   for (auto& [blamed, holder] : idle_holders_in(graph, scope, now)) idle.emplace(blamed, std::move(holder));
   const Consequences consequences(graph);
   for (Finding& finding : found) {
@@ -317,7 +313,7 @@ std::vector<Finding> root_causes_in(const Graph& graph, kube::WallTime now) {
     if (node.queue().empty() || !waits_for_replicas(graph, graph.links[node.queue().front()])) continue;
     const auto is_deadlocked = [&graph](LinkId link) { return graph.nodes[graph.links[link].from].is_deadlocked; };
     if (std::ranges::any_of(node.queue(), is_deadlocked)) continue;
-    auto by_replicas = explain_normal_wait(graph, node.queue().front(), false, now);
+    auto by_replicas = explain_normal_wait(graph, node.queue().front(), /*is_healthy=*/false, now);
     if (!by_replicas || is_harmless(by_replicas->cause)) continue;
     by_replicas->cause.blocked_workers = consequences.workers_behind({id});
     found.push_back(std::move(*by_replicas));
@@ -330,7 +326,8 @@ std::vector<Finding> root_causes_in(const Graph& graph, kube::WallTime now) {
 }
 
 std::vector<Finding> alerts_of(const Graph& graph, kube::WallTime now) {
-  const Subgraph all = whole_graph(graph);
+  Subgraph all{std::vector<NodeId>(graph.nodes.size()), /*links=*/{}, std::vector<bool>(graph.nodes.size(), true)};
+  std::iota(all.nodes.begin(), all.nodes.end(), NodeId{0});
   std::vector<Finding> found = deadlocks_in(graph, all, max_findings);
   const auto add_unanswered = [&](const std::optional<Cause>& cause, NodeId node) {
     const auto is_same = [&cause](const Finding& finding) { return finding.cause.reason == cause->reason; };
@@ -339,7 +336,7 @@ std::vector<Finding> alerts_of(const Graph& graph, kube::WallTime now) {
   };
   for (const NodeId id : all.nodes) add_unanswered(graph.nodes[id].cause, id);
   for (const Link& link : graph.links) add_unanswered(link.cause, link.from);
-  check_programs(graph, all, true, found);
+  check_programs(graph, all, /*needs_operator=*/true, found);
   append_expired_at_home(graph, found);
   return protect_unfinished_work(graph, std::move(found));
 }

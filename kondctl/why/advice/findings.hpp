@@ -14,7 +14,7 @@ inline constexpr const char* deadlock_reason = "Deadlock";
          cause.reason == priority_class_reason || cause.reason == awaits_rollout_reason;
 }
 
-/// Returns the links with which the chains from the subject begin.
+/// Returns the links with which the chains begin: the paths from the subject through all that it waits for.
 [[nodiscard]] std::vector<LinkId> first_links(const Graph& graph, const Subject& subject);
 
 /// Follows all chains from the subject, and returns the problems on them, the most urgent first. If there is no

@@ -76,16 +76,16 @@ std::optional<Forecast::Outcome> Forecast::decide(const Change& change) const {
   if (!verdicts) return std::nullopt;
   using core::VerdictKind;
   Outcome outcome;
-  bool is_mentioned = false;
+  bool is_past_ours = false;  // the verdicts are in the order of the queue
   for (const auto& [claim, verdict] : *verdicts) {
     const bool is_grant = verdict == VerdictKind::grant || verdict == VerdictKind::grant_consume;
     outcome.moves = outcome.moves || is_grant;
-    is_mentioned = is_mentioned || claim == &ours;
+    is_past_ours = is_past_ours || claim == &ours;
     if (claim == &ours) {
       outcome.is_served = is_grant;
     } else if (verdict == VerdictKind::revoke) {
       outcome.revoked = link_of.at(claim);
-    } else if (verdict == VerdictKind::wait && !is_mentioned) {
+    } else if (verdict == VerdictKind::wait && !is_past_ours) {
       ++outcome.ahead;
     }
   }

@@ -19,7 +19,7 @@ class Forecast {
     std::optional<std::int64_t> limit = {};     // a new value for the field that `kubectl scale` sets
   };
   struct Outcome {
-    bool is_served = false;
+    bool is_served = false;         // the claim is granted
     bool moves = false;             // the claim, or a claim ahead of it, is granted
     std::size_t ahead = 0;          // claims that still wait ahead of it
     std::optional<LinkId> revoked;  // a holder that the plugin preempts
@@ -37,8 +37,7 @@ class Forecast {
   [[nodiscard]] const std::vector<LinkId>& ahead() const { return ahead_; }
   /// Returns the highest priority among the waiting claim and the claims ahead.
   [[nodiscard]] std::int64_t highest_priority() const;
-  /// Returns nothing if the kind has no limit that `kubectl scale` sets.
-  [[nodiscard]] std::optional<std::int64_t> limit() const;
+  [[nodiscard]] std::optional<std::int64_t> limit() const;  // the field that `kubectl scale` sets, if the kind has one
 
  private:
   Forecast(const Graph& graph, LinkId waits, kube::WallTime now);
@@ -46,7 +45,7 @@ class Forecast {
 
   const Graph* graph_;
   const Node* primitive_;
-  LinkId waits_;
+  LinkId waits_;  // the link of the waiting claim
   kube::WallTime now_;
   std::vector<LinkId> ahead_;
   Outcome unchanged_;

@@ -10,7 +10,7 @@
 namespace konductor::kondctl {
 namespace {
 
-/// Returns whether the link ends at a worker that neither waits nor is seen to work.
+/// Returns whether the link ends at a worker (a workload, Pod or process) that neither waits nor is seen to work.
 bool is_unseen(const Graph& graph, const Link& link) {
   const Node& node = graph.nodes[link.to];
   return node.is<WorkerNode>() && !node.as<WorkerNode>().is_seen_working && !graph.waits(link.to);
@@ -32,7 +32,7 @@ std::string about_unseen(const Graph& graph, const std::vector<LinkId>& links) {
 /// Returns the end of a message, which says what must happen before the claim is granted.
 std::string unblocking_event(const Graph& graph, const Link& waits, const std::vector<LinkId>& holders,
                              std::optional<LinkId> in_the_way) {
-  if (in_the_way) {
+  if (in_the_way) {  // capacity is free, but a claim ahead in the queue blocks this one
     const Link& first = graph.links[*in_the_way];
     const std::int64_t units = first.claim().units;
     return fmt::format(". It has room for {}, but {} is ahead in the queue, and {}", graph.label(waits.from),
@@ -44,8 +44,9 @@ std::string unblocking_event(const Graph& graph, const Link& waits, const std::v
       std::ranges::find_if(holders, [&](LinkId id) { return graph.links[id].claim().units >= lacking; });
   if (enough == holders.end()) return fmt::format(", and the queue moves when holders have freed {} units", lacking);
   const Link& held = graph.links[*enough];
-  return held.claim().is_of_gate && graph.nodes[held.to].is_managed() ? ", and the queue moves when a holder is ready"
-                                                                      : ", and the queue moves when a holder ends";
+  const bool holds_until_ready = held.claim().is_of_gate && graph.nodes[held.to].is_managed();
+  return holds_until_ready ? ", and the queue moves when a holder is ready"
+                           : ", and the queue moves when a holder ends";
 }
 
 /// `holders` are the HoldLinks that block `waits` and whose workers do not wait.
@@ -66,7 +67,8 @@ Finding in_use(const Graph& graph, const Link& waits, const std::vector<LinkId>&
   return found;
 }
 
-/// A priority alone does not help, because no capacity is freed. Nor does deleting a replica, which is created again.
+/// For a queue behind replicas, such as a Deployment's Pods. A higher priority helps only with a higher limit, because
+/// no replica ends. Deleting one does not help, because it is created again. So this drops such `fixes`.
 Cause held_by_replicas(const Graph& graph, const Link& held, std::vector<Fix> fixes) {
   const bool has_limit_fix = std::ranges::count(fixes, Fix::Effect::owners_decision, &Fix::effect) > 0;
   std::erase_if(fixes,
@@ -157,7 +159,7 @@ std::optional<Finding> explain_normal_wait(const Graph& graph, LinkId id, bool i
   const Node& node = graph.nodes[link.to];
   const std::vector<LinkId> next = graph.next_links(link);
   const std::vector<LinkId> holders = working_holders(graph, next);
-  if (holders.empty() && !next.empty()) return std::nullopt;
+  if (holders.empty() && !next.empty()) return std::nullopt;  // the chain goes on, and a later link explains it
   // The link waits for a holder's result, not for its capacity. Ending that holder would not help.
   const bool awaits_result = link.is<DependencyLink>() && node.is<PrimitiveNode>() && node.kind()->holders_report;
   if (holders.empty() || awaits_result) return Finding{in_progress(graph, id, is_healthy, now), {link.to}};

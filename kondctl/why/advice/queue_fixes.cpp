@@ -23,42 +23,41 @@ std::optional<std::int64_t> lowest_sufficient(std::int64_t low, std::int64_t hig
   if (low > high || !is_enough(high)) return std::nullopt;
   while (low < high) {
     const std::int64_t middle = low + (high - low) / 2;
-    if (is_enough(middle)) {
+    if (is_enough(middle))
       high = middle;
-    } else {
+    else
       low = middle + 1;
-    }
   }
   return low;
 }
 
-/// Returns a claim ahead in the queue that alone keeps this claim from free capacity.
+/// If capacity is free for this claim, returns a claim ahead that would block it even if all others ahead were gone.
 std::optional<LinkId> waiter_in_the_way(const Graph& graph, const Link& link, const Forecast& forecast) {
   const std::vector<LinkId>& ahead = forecast.ahead();
-  if (forecast.unchanged().is_served || !forecast.after({ahead}).is_served) return std::nullopt;
+  if (forecast.unchanged().is_served || !forecast.after({/*without=*/ahead}).is_served) return std::nullopt;
   std::vector<LinkId> suspects(ahead.begin(),
                                ahead.begin() + static_cast<std::ptrdiff_t>(std::min(ahead.size(), max_tried)));
   if (const auto named = graph.waiter_ahead_of(link)) suspects.insert(suspects.begin(), *named);
   for (const LinkId suspect : suspects) {
     std::vector<LinkId> others = ahead;
     std::erase(others, suspect);
-    if (!forecast.after({std::move(others)}).is_served) return suspect;
+    if (!forecast.after({/*without=*/std::move(others)}).is_served) return suspect;
   }
   return std::nullopt;
 }
 
-/// Returns whether fewer `blockers` must end with this priority. Overtaking claims of other keys gains nothing.
+/// Returns whether the claim is granted sooner with this priority. It finds how many of the holders in `blockers` must
+/// end then, and checks that so few are not enough without it. If no holder blocks, moving up in the queue counts.
 bool serves_sooner(const Forecast& forecast, std::int64_t priority, const std::vector<LinkId>& blockers) {
-  const auto first = [&blockers](std::int64_t count) {
-    return std::vector(blockers.begin(), blockers.begin() + count);
-  };
-  const auto needed = lowest_sufficient(
-      0, std::ssize(blockers), [&](std::int64_t count) { return forecast.after({first(count), priority}).is_served; });
-  if (needed) return !forecast.after({first(*needed)}).is_served;
-  return blockers.empty() && forecast.after({{}, priority}).ahead < forecast.unchanged().ahead;
+  const auto first_n = [&](std::int64_t count) { return std::vector(blockers.begin(), blockers.begin() + count); };
+  const auto needed = lowest_sufficient(0, std::ssize(blockers), [&](std::int64_t count) {
+    return forecast.after({first_n(count), priority}).is_served;
+  });
+  if (needed) return !forecast.after({first_n(*needed)}).is_served;
+  return blockers.empty() && forecast.after({/*without=*/{}, priority}).ahead < forecast.unchanged().ahead;
 }
 
-/// Returns whether time would grant the claim no sooner if it were alone in the queue. The link must have a Forecast.
+/// For a claim that is granted at a known time, as by a rate: would it gain less than a second alone in the queue?
 bool waits_as_long_alone(const Graph& graph, const Link& link, kube::WallTime now) {
   const auto granted_at = link.as<WaitLink>().granted_at;
   if (!granted_at) return false;
@@ -81,7 +80,7 @@ std::optional<std::int64_t> priority_that_helps(const Graph& graph, const Link& 
   return std::nullopt;
 }
 
-/// For a managed claim this annotates the workload, because each new claim gets its priority from that annotation.
+/// For a claim that Konductor creates, this annotates the Job or Pod, because each new claim gets its priority there.
 Fix priority_fix(const Graph& graph, const Link& link, const Forecast& forecast, std::int64_t priority) {
   const Node& waiter = graph.nodes[link.from];
   const bool is_managed = link.claim().is_of_gate || waiter.is_managed_workload();
@@ -91,7 +90,7 @@ Fix priority_fix(const Graph& graph, const Link& link, const Forecast& forecast,
                                                  jobs::priority_annotation, priority)
                                    : fmt::format(R"({} --type=merge -p '{{"spec":{{"priority":{}}}}}')",
                                                  kubectl_command("patch", claim), priority);
-  const Forecast::Outcome outcome = forecast.after({{}, priority});
+  const Forecast::Outcome outcome = forecast.after({/*without=*/{}, priority});
   if (outcome.revoked && !forecast.unchanged().revoked) {
     const NodeId holder = graph.links[*outcome.revoked].to;
     return disruptive_fix(
@@ -107,12 +106,11 @@ std::optional<Fix> limit_fix(const Graph& graph, const Link& link, const Forecas
                              std::optional<std::int64_t> priority) {
   const Node& primitive = graph.nodes[link.to];
   const auto limit = forecast.limit();
-  if (!limit || forecast.after({{}, priority}).is_served) return std::nullopt;
-  std::int64_t all = primitive.as<PrimitiveNode>().used + link.claim().units;
-  for (const LinkId id : forecast.ahead()) all += graph.links[id].claim().units;
-  const auto enough = *limit >= all ? std::nullopt : lowest_sufficient(*limit + 1, all, [&](std::int64_t raised) {
-    return forecast.after({{}, priority, raised}).is_served;
-  });
+  if (!limit || forecast.after({/*without=*/{}, priority}).is_served) return std::nullopt;
+  std::int64_t demand = primitive.as<PrimitiveNode>().used + link.claim().units;  // of it, the holders and all ahead
+  for (const LinkId id : forecast.ahead()) demand += graph.links[id].claim().units;
+  const auto is_enough = [&](std::int64_t raised) { return forecast.after({{}, priority, raised}).is_served; };
+  const auto enough = *limit >= demand ? std::nullopt : lowest_sufficient(*limit + 1, demand, is_enough);
   if (!enough) return std::nullopt;
   return owners_decision(fmt::format("A higher limit protects less. To serve it now, {}raise the limit to {}",
                                      priority ? "also " : "", *enough),
@@ -132,12 +130,13 @@ Fix end_of_a_holder(const Graph& graph, const Link& link, std::vector<LinkId> ho
   std::erase_if(holders, [&](LinkId id) { return graph.links[id].claim().units < lacking; });
   std::ranges::stable_partition(holders, [&graph](LinkId id) { return graph.may_be_ended(graph.links[id].to); });
   holders.resize(std::min(holders.size(), max_tried));
-  const bool is_first_larger = lacking > 0 && link.position() > 1;
+  const bool is_behind_blocked_claim = lacking > 0 && link.position() > 1;  // then it is enough that the queue moves
   for (const LinkId id : holders) {
     std::vector<LinkId> ended = forecast ? forecast->ahead() : std::vector<LinkId>{};
     ended.push_back(id);
-    if (!forecast || (forecast->after({{id}}).moves && (is_first_larger || forecast->after({ended}).is_served)))
-      return how_to_free(graph, graph.links[id]);
+    const bool helps = !forecast || (forecast->after({/*without=*/{id}}).moves &&
+                                     (is_behind_blocked_claim || forecast->after({/*without=*/ended}).is_served));
+    if (helps) return how_to_free(graph, graph.links[id]);
   }
   return hint("It is not enough to end one holder. To see all", status_command(graph.nodes[link.to].ref));
 }
@@ -153,15 +152,15 @@ QueueAdvice advise_on_queue(const Graph& graph, LinkId id, const std::vector<Lin
     const auto priority =
         waits_as_long_alone(graph, link, now) ? std::nullopt : priority_that_helps(graph, link, *forecast);
     if (priority) advice.fixes.push_back(priority_fix(graph, link, *forecast, *priority));
-    const bool is_raised = priority && advice.fixes.back().effect == Fix::Effect::changes;
+    const bool is_raised = priority && advice.fixes.back().effect == Fix::Effect::changes;  // it preempts nobody
     if (auto fix = limit_fix(graph, link, *forecast, is_raised ? priority : std::nullopt))
       advice.fixes.push_back(std::move(*fix));
   }
   if (!advice.in_the_way && !holders.empty()) advice.fixes.push_back(end_of_a_holder(graph, link, holders, forecast));
-  if (advice.in_the_way && forecast && forecast->after({{*advice.in_the_way}}).is_served)
+  if (advice.in_the_way && forecast && forecast->after({/*without=*/{*advice.in_the_way}}).is_served)
     advice.fixes.push_back(end_of_waiter(graph, graph.links[*advice.in_the_way]));
   const auto* waiter = std::get_if<WorkerNode>(&graph.nodes[link.from].role);
-  if (const auto full = waiter != nullptr ? waiter->also_full : std::nullopt) {
+  if (const auto full = waiter != nullptr ? waiter->also_full : std::nullopt) {  // it needs another full primitive
     // The workload would release this grant again. So do not suggest losing work or protection for it.
     std::erase_if(advice.fixes, [](const Fix& fix) { return fix.effect != Fix::Effect::changes; });
     advice.fixes.push_back(
@@ -176,7 +175,7 @@ QueueAdvice advise_on_queue(const Graph& graph, LinkId id, const std::vector<Lin
 }
 
 std::int64_t missing_units(const Graph& graph, const Link& waits) {
-  if (waits.position() == 0 || !waits.as<WaitLink>().is_only_queued) return 0;
+  if (waits.position() == 0 || !waits.as<WaitLink>().is_only_queued) return 0;  // it may not wait for units
   const auto& primitive = graph.nodes[waits.to].as<PrimitiveNode>();
   if (!primitive.capacity) return 0;
   return graph.links[primitive.queue.front()].claim().units + primitive.used -
@@ -189,7 +188,7 @@ Fix how_to_free(const Graph& graph, const Link& held) {
   if (holder.presence == Node::Presence::hidden)
     return hint("If the queue cannot wait, ask the owner of a holder in namespace " +
                 shell_quoted(held.claim().object.ns));
-  if (holder.ref.type == holder_type)
+  if (holder.ref.type == holder_type)  // a process outside of Pods
     return release_of(graph, held,
                       fmt::format("Only if the process {} is gone, release its claim", graph.label(held.to)));
   if (holder.presence == Node::Presence::missing || holder.is_done)

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-/// Fixes for a claim that waits in a healthy queue. A dry run of the kind's plugin checks that each fix works.
+/// Fixes for a claim that waits in a healthy queue. A Forecast, a dry run of the plugin, checks that each works.
 namespace konductor::kondctl {
 
 struct QueueAdvice {

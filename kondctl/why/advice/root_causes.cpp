@@ -37,7 +37,7 @@ Fix deletion_of_failed(const Graph& graph, const std::vector<NodeId>& failed) {
 /// Returns the fixes for these failed nodes, in their order. Consecutive workloads share one delete command.
 std::vector<Fix> steps_for(const Graph& graph, const std::vector<NodeId>& failed) {
   std::vector<Fix> steps;
-  std::vector<NodeId> deleted;  // by the last step
+  std::vector<NodeId> deleted;  // the workloads in the delete command of the last step, which the next may join
   for (const NodeId id : failed) {
     if (steps.size() > max_steps) break;
     const Node& node = graph.nodes[id];
@@ -72,7 +72,7 @@ Consequences::Consequences(const Graph& graph) : graph_(graph), incoming_(graph.
 std::vector<NodeId> Consequences::behind(const std::vector<NodeId>& causes) const {
   std::vector<NodeId> found = causes;
   std::unordered_set<NodeId> seen(causes.begin(), causes.end());
-  std::set<std::pair<NodeId, std::string>> followed;  // pairs of a primitive and a holder's key
+  std::set<std::pair<NodeId, std::string>> followed;  // primitive and key; each pair is followed only once
   const auto add = [&](NodeId id) {
     if (seen.insert(id).second) found.push_back(id);
   };
@@ -80,9 +80,9 @@ std::vector<NodeId> Consequences::behind(const std::vector<NodeId>& causes) cons
     for (const LinkId id : incoming_[found[i]]) {
       const Link& link = graph_.links[id];
       if (!link.is<HoldLink>()) add(link.from);
-      if (!link.is<HoldLink>() || has_failed(graph_.nodes[link.to])) continue;
+      if (!link.is<HoldLink>() || has_failed(graph_.nodes[link.to])) continue;  // a failed holder soon releases
       if (!followed.emplace(link.from, link.claim().key).second) continue;
-      for (const LinkId waits : incoming_[link.from])
+      for (const LinkId waits : incoming_[link.from])  // a holder delays only the claims that it blocks
         if (graph_.is_blocked_by(graph_.links[waits], id)) add(graph_.links[waits].from);
     }
   }
@@ -110,7 +110,8 @@ std::vector<NodeId> Consequences::failed_with(NodeId root) const {
   return found;
 }
 
-/// Workloads that have timed out in a cycle have no root. The second pass lets the first of them stand for all.
+/// The first pass takes the roots: failures that follow from no other. Workloads that have timed out in a cycle have
+/// no root, so the second pass lets the first of them stand for all.
 void fold_failures(const Graph& graph, std::vector<Finding>& found) {
   const auto is_failure = [&graph](const Finding& finding) {
     return finding.cause.reason == failed_reason && has_failed(graph.nodes[finding.nodes.front()]);
@@ -145,7 +146,8 @@ void fold_similar(const Graph& graph, std::vector<Finding>& found) {
     if (link.is<HoldLink>()) parent_of.emplace(link.to, link.from);
   }
   const auto parent = [&parent_of](NodeId id) { return parent_of.contains(id) ? parent_of.at(id) : id; };
-  std::map<std::pair<NodeId, std::string>, std::vector<std::size_t>> groups;  // indexes into `result`
+  // Indexes into `result`, by reason and grandparent: the Pods of all Jobs that hold one primitive form one group.
+  std::map<std::pair<NodeId, std::string>, std::vector<std::size_t>> groups;
   std::vector<Finding> result;
   for (Finding& finding : found) {
     if (finding.nodes.size() == 1 && parent_of.contains(finding.nodes.front()) &&

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-/// One cause often blocks many workers. These functions separate the cause from its consequences.
+/// One cause often blocks many workers (workloads, Pods, processes). This separates the cause from its consequences.
 namespace konductor::kondctl {
 
 /// Follows links backwards, from a cause to the nodes that wait for it. The graph must outlive this object.
@@ -14,7 +14,6 @@ class Consequences {
 
   /// Returns all nodes that cannot continue before these nodes do, the nearest first.
   [[nodiscard]] std::vector<NodeId> behind(const std::vector<NodeId>& causes) const;
-  /// Returns the workers among behind().
   [[nodiscard]] std::vector<NodeId> workers_behind(const std::vector<NodeId>& causes) const;
   /// Returns the nodes that have failed because `root` has failed, the nearest first.
   [[nodiscard]] std::vector<NodeId> failed_with(NodeId root) const;

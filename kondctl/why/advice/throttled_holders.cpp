@@ -1,4 +1,4 @@
-// Finds workers that keep a lock while they wait long for a consumable grant, such as a unit of a rate.
+// Finds throttled holders: work that keeps a lock while it waits long for a consumable grant, such as a unit of a rate.
 #include "jobs/claims/claim_step.hpp"
 #include "kondctl/why/advice/queue_fixes.hpp"
 #include "kondctl/why/advice/wait_analysis.hpp"
@@ -20,7 +20,7 @@ bool is_long_throttled(const Graph& graph, const Link& link, kube::WallTime now)
   const core::KindDeclaration* kind = graph.nodes[link.to].kind();
   if (!link.is<WaitLink>() || !link.has_claim_object() || kind == nullptr || !kind->consumes()) return false;
   const bool has_waited_long = now >= link.since.value_or(now) + 2 * jobs::long_wait;
-  if (releases_by_itself(graph, link) && !has_waited_long) return false;
+  if (releases_by_itself(graph, link) && !has_waited_long) return false;  // it does so after long_wait
   const auto granted_at = link.as<WaitLink>().granted_at;
   return granted_at ? *granted_at >= now + jobs::long_wait : has_waited_long;
 }
@@ -45,13 +45,12 @@ std::vector<Finding> throttled_holders(const Graph& graph, const std::vector<Lin
   for (const LinkId id : links)
     if (is_long_throttled(graph, graph.links[id], now)) throttled.emplace(graph.links[id].from, id);
   if (throttled.empty()) return {};
-  // Each claim of an unnamed process has its own worker, so a parent is throttled if its child is.
-  for (const Link& link : graph.links) {
+  // Nested `kondctl run` calls outside of Pods have a node each. The outer one is throttled if the inner one is.
+  for (const Link& link : graph.links)
     if (link.is<ChildLink>() && graph.nodes[link.from].ref.type == holder_type && throttled.contains(link.to))
       throttled.emplace(link.from, throttled.at(link.to));
-  }
   std::vector<Finding> found;
-  std::set<NodeId> named;
+  std::set<NodeId> named;  // primitives that already have a finding
   for (LinkId id = 0; id < graph.links.size(); ++id) {
     const Link& held = graph.links[id];
     if (!held.is<HoldLink>() || !throttled.contains(held.to) || named.contains(held.from)) continue;

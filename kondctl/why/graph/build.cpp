@@ -9,7 +9,7 @@
 namespace konductor::kondctl {
 namespace {
 
-/// Implements WhatIf.
+/// Runs the plugin on only the claims of `links`. Returns those that would not wait, or all if it cannot tell.
 std::vector<LinkId> resolved_among(const Graph& graph, const Snapshot& cluster, NodeId primitive,
                                    const std::vector<LinkId>& links) {
   const auto* facts = cluster.primitive_at(graph.nodes[primitive]);
@@ -22,17 +22,18 @@ std::vector<LinkId> resolved_among(const Graph& graph, const Snapshot& cluster, 
     link_of.emplace(claims.emplace_back(&record->view.claim), id);
   }
   core::Primitive without_others = facts->primitive;
-  if (without_others.ledger) without_others.ledger->pending.clear();
+  if (without_others.ledger) without_others.ledger->pending.clear();  // grants in progress would count as holders
   const auto verdicts = dry_run(claims, *graph.nodes[primitive].kind(), without_others, cluster.now);
   if (!verdicts) return links;
-  std::vector<LinkId> ended;
+  std::vector<LinkId> resolved;
   for (const auto& [claim, verdict] : *verdicts)
-    if (verdict != core::VerdictKind::wait) ended.push_back(link_of.at(claim));
-  return ended;
+    if (verdict != core::VerdictKind::wait) resolved.push_back(link_of.at(claim));
+  return resolved;
 }
 
 }  // namespace
 
+/// Adds primitives, then claims, waits without a claim, dependencies and owners. Then it looks for deadlocks.
 Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime now) {
   const Snapshot cluster{inventory, now};
   Graph graph;
@@ -47,9 +48,9 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   inventory.each<PrimitiveFacts>(Source::Content::primitives, [&](const Source& source, const auto& name, const auto&) {
     add_primitive(graph, cluster, *source.kind, name);
   });
-  const NodeId primitive_count = graph.nodes.size();
+  const NodeId primitive_count = graph.nodes.size();  // so far the graph has only the primitives that exist
   add_claims(graph, cluster);
-  FirstWaits firsts;
+  FirstWaits firsts;  // workloads with equal requirements form a queue, in which only the first has a claim
   inventory.each<WorkloadFacts>(Source::Content::workloads, [&](const Source&, const auto&, const auto& facts) {
     record_first_wait(graph, facts, firsts);
   });

@@ -9,7 +9,7 @@
 /// The parts of build_graph(). Each step reads the snapshot, and relies on what the steps before it have added.
 namespace konductor::kondctl {
 
-// These return a node, and first add it if the graph lacks it.
+// These return a node, and first add it if the graph lacks it. A worker is a workload, a Pod or a process.
 NodeId add_primitive(Graph& graph, const Snapshot& cluster, const core::KindDeclaration& kind,
                      const kube::NamespacedName& name);
 NodeId add_worker(Graph& graph, const Snapshot& cluster, const Incarnation& incarnation);
@@ -17,7 +17,7 @@ NodeId add_owner_of(Graph& graph, const Snapshot& cluster, const ClaimRecord& re
 
 /// Takes the node of an existing primitive. Replaces the phase in its state by the usage that the plugin reports.
 [[nodiscard]] Node with_usage(const Snapshot& cluster, Node node, const Result<core::Facts>& facts);
-/// Returns whether a primitive of a kind without grants lets waiters pass. `round` is 0 if the waiter names none.
+/// Returns whether a primitive that opens for all, instead of granting, is open. `round`: 0 if the waiter names none.
 [[nodiscard]] bool is_open_for(const Snapshot& cluster, const Node& primitive, std::int64_t round);
 [[nodiscard]] kube::WallTime waiting_since(const jobs::Workload& job);
 
@@ -60,8 +60,7 @@ void add_owners(Graph& graph, const Snapshot& cluster, Workers workers);
 void add_expired_holders(Graph& graph, const Snapshot& cluster);
 /// Sets WorkerNode::is_seen_working and WorkerNode::symptom, and the cause of a running worker that cannot end.
 void evaluate_progress(Graph& graph, const Snapshot& cluster);
-/// Fills Graph::must_finish.
-void find_work_that_must_finish(Graph& graph, const Snapshot& cluster);
+void find_work_that_must_finish(Graph& graph, const Snapshot& cluster);  // fills Graph::must_finish
 /// Adds to the cause of each missing object the commands that correct its name, or create it.
 void advise_on_missing(Graph& graph);
 /// Returns the rolling updates in which new Pods wait for what old Pods hold, while no old Pod ends before a new Pod is
@@ -70,7 +69,6 @@ void advise_on_missing(Graph& graph);
                                                        const WhatIf& what_if);
 /// Groups the gated Pods of an owner that wait in the same way. The first in the queue stands for its group.
 void mark_duplicates(Graph& graph, const Snapshot& cluster);
-/// Sets WorkerNode::remarks of the workers that wait.
-void add_remarks(Graph& graph, const Snapshot& cluster);
+void add_remarks(Graph& graph, const Snapshot& cluster);  // sets WorkerNode::remarks of the workers that wait
 
 }  // namespace konductor::kondctl

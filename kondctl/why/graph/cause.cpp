@@ -3,7 +3,6 @@
 #include "kondctl/why/graph/wording.hpp"
 
 #include <fmt/format.h>
-#include <utility>
 
 namespace konductor::kondctl {
 

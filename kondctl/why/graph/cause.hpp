@@ -28,7 +28,7 @@ struct Fix {
     none,             // the command only reads, or there is no command
     changes,          // it changes an object, but loses no work and no protection
     owners_decision,  // it weakens a protection, as a higher limit does
-    ends_work
+    ends_work         // it ends a workload, a Pod or a process
   };
   Effect effect = Effect::none;
   std::string text;                            // a sentence without its final colon or full stop
@@ -50,13 +50,11 @@ struct Fix {
 [[nodiscard]] inline Fix disruptive_fix(const ObjectRef& worker, std::string text, std::string command) {
   return {Fix::Effect::ends_work, std::move(text), std::move(command), worker};
 }
-/// Returns disruptive_fix() with the command that deletes the worker.
-[[nodiscard]] Fix deletion_fix(const ObjectRef& worker, std::string text);
+[[nodiscard]] Fix deletion_fix(const ObjectRef& worker, std::string text);  // disruptive_fix() with `kubectl delete`
 
-/// Returns "[MARK] TEXT: COMMAND".
+/// Returns "TEXT: COMMAND", after "[ends work]" or "[owner's decision]" if the fix has that effect.
 [[nodiscard]] std::string line_of(const Fix& fix);
-/// Returns the part of line_of() before the command: "[MARK] TEXT:".
-[[nodiscard]] std::string sentence_of(const Fix& fix);
+[[nodiscard]] std::string sentence_of(const Fix& fix);  // line_of() without the command
 
 /// Returns a command that the user can paste. kubectl must know the type of `ref`.
 [[nodiscard]] std::string kubectl_command(std::string_view verb, const ObjectRef& ref);
@@ -68,9 +66,8 @@ struct Cause {
   std::string message;
   std::vector<Fix> fixes = {};    // in the order in which the user should try them
   kube::WallTime normal_until{};  // not reported before this time: a new claim may lack a status for a moment
-  // These are set only in a Finding.
-  std::string advice = {};                   // line_of() the first fix
-  std::vector<NodeId> blocked_workers = {};  // the nearest first
+  std::string advice = {};        // only in a Finding: line_of() the first fix
+  std::vector<NodeId> blocked_workers = {};  // only in a Finding: the work that it blocks, the nearest first
   bool operator==(const Cause&) const = default;
 };
 
@@ -80,8 +77,7 @@ inline constexpr const char* no_pod_reason = "NoPod";
 inline constexpr const char* not_running_reason = "PodNotRunning";
 inline constexpr const char* sidecar_reason = "SidecarRunning";  // the work in a Pod has ended, but a sidecar runs on
 inline constexpr const char* other_gate_reason = "OtherGate";    // a Pod also has another controller's scheduling gate
-// The reasons of WorkerNode::remarks.
-inline constexpr const char* priority_class_reason = "PriorityClassIgnored";
-inline constexpr const char* awaits_rollout_reason = "WaitsForRollout";
+inline constexpr const char* priority_class_reason = "PriorityClassIgnored";  // only in WorkerNode::remarks
+inline constexpr const char* awaits_rollout_reason = "WaitsForRollout";       // only in WorkerNode::remarks
 
 }  // namespace konductor::kondctl

@@ -1,4 +1,5 @@
-// Turns claim objects into links: a HoldLink for each grant, and a WaitLink for each claim in a queue.
+// Turns claim objects into links: a HoldLink for each grant, and a WaitLink for each claim in a queue. A reserved claim
+// has units set aside for it until its owner is ready to start, so it counts as a holder. Begin at add_claims().
 #include "core/decision/description.hpp"
 #include "core/model/unknown_field.hpp"
 #include "kondctl/protocol/create/claim_codec.hpp"
@@ -32,11 +33,6 @@ std::int64_t bounded(std::int64_t units) {
   return std::clamp<std::int64_t>(units, 0, std::numeric_limits<std::int32_t>::max());
 }
 
-std::string key_of(const Claim& claim, const core::KindDeclaration& kind) {
-  const std::string_view value = core::identity_of(claim, kind);
-  return value.empty() ? std::string{} : kind.identity_field + " " + kube::one_line(value);
-}
-
 /// Sorts the waiting claims into the order in which the plugin would grant them.
 void order_as_served(Claims& waiting, const Claims& holding, const core::KindDeclaration& kind,
                      const PrimitiveFacts* facts, kube::WallTime now) {
@@ -68,16 +64,14 @@ std::vector<Fix> fixes_for_refusal(const Graph& graph, const Link& link, const s
 /// Returns a cause if no operator has answered the claim, or if the operator cannot grant it as it is.
 std::optional<Cause> cause_of_wait(const Graph& graph, const Link& link, const ClaimSnapshot& view) {
   const std::string& reason = view.claim.status.reason;
-  if (view.has_status && reason != core::exceeds_limit && reason != core::not_available &&
-      reason != core::unknown_field)
-    return std::nullopt;
+  const bool is_refusal =
+      reason == core::exceeds_limit || reason == core::not_available || reason == core::unknown_field;
+  if (view.has_status && !is_refusal) return std::nullopt;
   const std::string waiter = graph.label(link.from);
   const std::string awaited = graph.subject(link.to);
   if (!view.has_status)
-    return Cause{"NoOperator",
-                 fmt::format("no operator has answered {} for {}", waiter, awaited),
-                 {},
-                 *link.since + reply_grace};
+    return Cause{"NoOperator", fmt::format("no operator has answered {} for {}", waiter, awaited), /*fixes=*/{},
+                 /*normal_until=*/reply_grace + *link.since};
   return Cause{reason, fmt::format("{} cannot get {}{}", waiter, awaited, after_colon(view.why())),
                fixes_for_refusal(graph, link, reason)};
 }
@@ -93,7 +87,10 @@ Cause cause_without_blocker(const Graph& graph, const Link& link, const std::str
 
 LinkClaim link_claim(const ClaimRecord& record, const Node& primitive, std::int64_t units) {
   const Claim& claim = record.view.claim;
-  return {claim.metadata.name, bounded(units), key_of(claim, *primitive.kind()), record.is_of_gate};
+  const core::KindDeclaration& kind = *primitive.kind();
+  const std::string_view value = core::identity_of(claim, kind);
+  const std::string key = value.empty() ? std::string{} : kind.identity_field + " " + kube::one_line(value);
+  return {claim.metadata.name, bounded(units), key, record.is_of_gate};
 }
 
 void add_hold(Graph& graph, const Snapshot& cluster, NodeId primitive, const ClaimRecord& record) {
@@ -174,7 +171,7 @@ void add_hidden_holders(Graph& graph, const Snapshot& cluster, NodeId id) {
 /// Stores what a Forecast needs. The graph outlives the inventory's objects, so it must own or share them.
 void store_for_forecasts(Graph& graph, const Snapshot& cluster, NodeId id, const std::vector<LinkId>& claims) {
   auto primitive = std::make_shared<core::Primitive>(cluster.primitive_at(graph.nodes[id])->primitive);
-  if (primitive->ledger) primitive->ledger->pending.clear();
+  if (primitive->ledger) primitive->ledger->pending.clear();  // grants in progress would count as holders
   graph.nodes[id].as<PrimitiveNode>().stored = std::move(primitive);
   for (const LinkId claim : claims) {
     Link& link = graph.links[claim];
@@ -198,7 +195,7 @@ void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
   for (const ClaimRecord* record : holding) add_hold(graph, cluster, id, *record);
 
   const bool is_shared = facts == nullptr || core::may_be_held_elsewhere(facts->primitive);
-  const std::string ns = is_shared ? std::string{} : graph.nodes[id].ref.ns;
+  const std::string ns = is_shared ? std::string{} : graph.nodes[id].ref.ns;  // empty: all namespaces
   const bool sees_all = cluster.sees_claims(kind, ns);
   if (facts != nullptr && !sees_all) {
     add_hidden_holders(graph, cluster, id);
@@ -210,7 +207,7 @@ void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
   for (const ClaimRecord* record : waiting) {
     Link& link = graph.links[add_wait(graph, cluster, id, *record)];
     link.cause = cause_of_wait(graph, link, record->view);
-    const bool is_skipped = link.cause && record->view.has_status;
+    const bool is_skipped = link.cause && record->view.has_status;  // the operator passes over a refused claim
     if (sees_all && facts != nullptr && !is_skipped)
       link.as<WaitLink>().position = ++graph.nodes[id].as<PrimitiveNode>().positions;
   }
@@ -227,8 +224,8 @@ void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
   if (kind.consumes() && held > 0) node.state.insert(0, fmt::format("{} reserved; ", held));
 }
 
-/// Adds the claims of a primitive whose kind only counts them. A claim does not say whether its owner still waits. So
-/// it counts as waiting until the primitive opens or its Pod ends.
+/// Adds the claims of a kind that grants nothing, but counts claims and opens when it has enough. Such a claim does not
+/// say whether its owner still waits. So it is shown as waiting until the primitive opens or its Pod ends.
 void add_counted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims& claims) {
   const json none;
   const auto* stored = cluster.primitive_at(graph.nodes[id]);
@@ -242,13 +239,12 @@ void add_counted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
         claim.status.served == "True" || is_open.at(round) || (meta && !belongs_to_primitive(claim, *meta));
     const ObjectRef pod{pod_type, claim.metadata.name.ns, claim.spec.pod_name};
     const auto* facts = pod.name.empty() ? nullptr : std::get_if<PodFacts>(cluster.facts_of(pod));
-    const bool is_gone = facts != nullptr ? facts->has_ended() || facts->uid != claim.spec.pod_uid
-                                          : !pod.name.empty() && cluster.listing_for(pod) != nullptr;
-    if (has_passed || is_gone) {
+    const bool pod_is_gone = facts != nullptr ? facts->has_ended() || facts->uid != claim.spec.pod_uid
+                                              : !pod.name.empty() && cluster.listing_for(pod) != nullptr;
+    if (has_passed || pod_is_gone)
       graph.idle_claims.push_back(idle_claim(*graph.nodes[id].kind(), record->view));
-    } else {
+    else
       add_wait(graph, cluster, id, *record);
-    }
   }
 }
 
@@ -281,7 +277,8 @@ void add_claims(Graph& graph, const Snapshot& cluster) {
     if (graph.nodes[id].is<PrimitiveNode>()) by_primitive.try_emplace(id);
   const auto collect = [&](const Source& source, const auto&, const ClaimRecord& record) {
     const Claim& claim = record.view.claim;
-    if (core::is_terminal(claim.status.phase) || claim.is_used_up() || (claim.stands_by() && !claim.status.is_reserved))
+    const bool is_only_announced = claim.stands_by() && !claim.status.is_reserved;
+    if (core::is_terminal(claim.status.phase) || claim.is_used_up() || is_only_announced)
       return graph.idle_claims.push_back(idle_claim(*source.kind, record.view));
     by_primitive[add_primitive(graph, cluster, *source.kind, claim.spec.primitive)].push_back(&record);
   };

@@ -9,8 +9,8 @@
 namespace konductor::kondctl {
 namespace {
 
-/// Deadlock detection by graph reduction. All unmet links begin as blocked. Each sweep clears the links that can end,
-/// until a sweep finds none. The links that stay blocked can never end.
+/// Deadlock detection by graph reduction. A link "A waits for B" or "A is held by B" is blocked until B is shown to
+/// make progress. Sweeps over the nodes repeat until none shows more. Links that stay blocked can never end.
 class Reduction {
  public:
   Reduction(const Graph& graph, const WhatIf& what_if)
@@ -21,20 +21,20 @@ class Reduction {
         unresolved_(graph.nodes.size()) {
     std::iota(unresolved_.begin(), unresolved_.end(), NodeId{0});
     for (NodeId id = 0; id < graph.nodes.size(); ++id) clear_unrelated_waits(id);
-    while (sweep(Effort::cheap) || sweep(Effort::dry_runs)) {
-    }
+    while (sweep(Effort::cheap) || sweep(Effort::dry_runs)) continue;
   }
 
   [[nodiscard]] bool is_blocked(LinkId id) const {
     const Link& link = graph_.links[id];
-    const bool is_in_queue = link.is<WaitLink>() && grants(link.to);
-    return !link.is_met && !link.may_end && !is_clear_[id] && (is_in_queue || !can_progress_[link.to]);
+    const bool is_in_queue = link.is<WaitLink>() && has_grants(link.to);
+    if (link.is_met || link.may_end || is_clear_[id]) return false;
+    return is_in_queue || !can_progress_[link.to];  // a queued claim needs its own grant, not just any progress
   }
 
  private:
-  enum class Effort { cheap, dry_runs };
+  enum class Effort { cheap, dry_runs };  // a dry run asks the plugin, and is tried only when cheap sweeps find nothing
 
-  [[nodiscard]] bool grants(NodeId id) const {
+  [[nodiscard]] bool has_grants(NodeId id) const {
     const auto* kind = graph_.nodes[id].kind();
     return kind != nullptr && kind->mode == core::Mode::granted;
   }
@@ -47,45 +47,47 @@ class Reduction {
 
   /// Clears the waits that no holder causes. A worker that requests more of what it holds may do so in another thread.
   void clear_unrelated_waits(NodeId id) {
-    if (!grants(id)) return;
+    if (!has_grants(id)) return;
     std::vector<NodeId> holders;
     for (const LinkId link : graph_.nodes[id].links) holders.push_back(graph_.links[link].to);
     std::ranges::sort(holders);
     for (const LinkId waits : graph_.nodes[id].queue()) {
       const Link& link = graph_.links[waits];
       const bool asks_for_more = !link.as<WaitLink>().is_nested && std::ranges::binary_search(holders, link.from);
-      const auto& blockers = link.claim().blockers;
-      is_clear_[waits] = link.position() == 0 || (blockers && blockers->empty()) || asks_for_more;
+      const bool has_no_blocker = link.claim().blockers && link.claim().blockers->empty();
+      is_clear_[waits] = link.position() == 0 || has_no_blocker || asks_for_more;  // 0: no known place in the queue
     }
   }
 
-  /// Visits each unresolved node once. Returns whether it has found a node or link that can end.
+  /// Visits each unresolved node, and drops it once nothing is left to learn. Returns whether anything was unblocked.
   bool sweep(Effort effort) {
     bool has_progress = false;
     std::erase_if(unresolved_, [&](NodeId id) {
       const Node& node = graph_.nodes[id];
       const auto is_link_blocked = [this](LinkId link) { return is_blocked(link); };
       const auto is_open = [this](LinkId link) { return !graph_.links[link].is_met; };
-      const auto stuck = std::ranges::count_if(node.links, is_link_blocked);
+      const auto stuck_links = std::ranges::count_if(node.links, is_link_blocked);
       // A worker continues only if none of its links is blocked. A primitive may change as soon as one link ends.
       const bool can_progress =
-          stuck == 0 || (node.is<PrimitiveNode>() && stuck < std::ranges::count_if(node.links, is_open));
+          stuck_links == 0 || (node.is<PrimitiveNode>() && stuck_links < std::ranges::count_if(node.links, is_open));
       if (can_progress && !can_progress_[id]) can_progress_[id] = has_progress = true;
-      if (!grants(id)) return can_progress;
-      if (stuck == 0) has_progress = clear(blocked(node.queue())) || has_progress;
-      if (stuck != 0 && effort == Effort::dry_runs) has_progress = serve_past_stuck_holders(id) || has_progress;
-      return stuck == 0;
+      if (!has_grants(id)) return can_progress;                                           // it has no queue of claims
+      if (stuck_links == 0) has_progress = clear(blocked(node.queue())) || has_progress;  // all holders can end
+      if (stuck_links != 0 && effort == Effort::dry_runs) has_progress = serve_past_stuck_holders(id) || has_progress;
+      return stuck_links == 0;
     });
     std::ranges::reverse(unresolved_);  // so that long chains resolve quickly, whatever the order of their nodes
     return has_progress;
   }
 
-  bool clear(const std::vector<LinkId>& links) {
+  bool clear(const std::vector<LinkId>& links) {  // returns whether there were any
     for (const LinkId id : links) is_clear_[id] = true;
     return !links.empty();
   }
 
-  /// Clears the waits that the plugin would grant beside the stuck holders. Assumes that those claims end, and repeats.
+  /// Asks the plugin which waiting claims it would grant although the stuck holders stay. Clears those, assumes that
+  /// they end, and asks again. After max_rounds it clears all waits, so as to report no false deadlock. True: it
+  /// cleared some.
   bool serve_past_stuck_holders(NodeId id) {
     constexpr int max_rounds = 100;  // each costs a decision on the whole queue
     const Node& node = graph_.nodes[id];
@@ -93,14 +95,15 @@ class Reduction {
       const std::vector<LinkId> waiting = blocked(node.queue());
       std::vector<LinkId> links = blocked(node.links);
       links.insert(links.end(), waiting.begin(), waiting.end());
-      if (waiting.empty() || std::exchange(last_dry_run_size_[id], links.size()) == links.size()) return round > 0;
+      if (waiting.empty()) return round > 0;
+      if (std::exchange(last_dry_run_size_[id], links.size()) == links.size()) return round > 0;  // asked already
       if (!clear(round < max_rounds ? what_if_(id, links) : waiting)) return round > 0;
     }
   }
 
   const Graph& graph_;
   const WhatIf& what_if_;
-  std::vector<bool> is_clear_;                       // by link
+  std::vector<bool> is_clear_;                       // by link: it can end
   std::vector<bool> can_progress_;                   // by node: it can end, or change
   std::vector<NodeId> unresolved_;                   // the nodes that the next sweep visits
   std::map<NodeId, std::size_t> last_dry_run_size_;  // by primitive: how many links its last dry run had
@@ -113,7 +116,7 @@ void visit_post_order(const Neighbours& next, NodeId start, std::vector<bool>& v
   if (visited[start]) return;
   visited[start] = true;
   for (std::vector<std::pair<NodeId, std::size_t>> path = {{start, 0}}; !path.empty();) {
-    auto& [node, done] = path.back();
+    auto& [node, done] = path.back();  // `done` counts the neighbours that were tried
     if (done == next[node].size()) {
       order.push_back(node);
       path.pop_back();

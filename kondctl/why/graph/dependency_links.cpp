@@ -1,4 +1,5 @@
-// Links a primitive to the objects that it observes, such as a Job that must complete.
+// Links a primitive to its dependencies: the objects that it waits for, such as a Job that must complete. A dependency
+// names one object, or selects several. An UnreadNode stands in for objects that kondctl has not read.
 #include "core/manifests/rbac.hpp"
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
@@ -59,7 +60,7 @@ std::vector<NodeId> nodes_for(Graph& graph, const Snapshot& cluster, NodeId prim
   const bool is_there = cluster.facts_of(ref) != nullptr || graph.find(ref);
   const bool is_named = !dependency.type.empty() && !ref.name.empty() && (!dependency.is_selection() || is_there);
   if (const auto node = is_named ? node_for(graph, cluster, ref) : std::nullopt) return {*node};
-  if (dependency.progress != Progress::not_judged || dependency.type.empty()) {
+  if (dependency.progress != Progress::not_judged || dependency.type.empty()) {  // show what the plugin says
     const NodeId id = add_unread_node(graph, primitive, dependency.title.empty() ? graph.label(ref) : dependency.title,
                                       dependency.message);
     if (dependency.progress == Progress::failed) graph.nodes[id].tone = Colour::bad;
@@ -67,7 +68,7 @@ std::vector<NodeId> nodes_for(Graph& graph, const Snapshot& cluster, NodeId prim
   }
   if (is_named) return {add_unread_node(graph, primitive, graph.label(ref), {})};
   const std::string what = ref.type + " " + dependency.label_selector + dependency.owner;
-  const auto labels = required_labels(dependency.label_selector);
+  const auto labels = required_labels(dependency.label_selector);  // no status says what matches, so kondctl selects
   const auto* listing = labels && ref.type != pod_type ? cluster.listing_for(ref) : nullptr;
   if (listing == nullptr) return {add_unread_node(graph, primitive, what, {})};
   std::vector<NodeId> found;
@@ -124,7 +125,7 @@ void offer_permission(Cause& cause, const Catalogue& catalogue,
   std::set<std::string> types;
   for (const core::DependencyStatus& dependency : dependencies) {
     const std::string type_name = type_name_of(dependency.type, dependency.group, catalogue);
-    const bool is_allowed =
+    const bool is_allowed =  // the operator may always read primitives and Jobs
         kind_named(catalogue.kinds, type_name) != nullptr || type_name == jobs::default_types().front().singular;
     if (dependency.progress != Progress::met && !dependency.type.empty() && !is_allowed)
       types.insert(kube::in_lower_case(dependency.type) + (dependency.group.empty() ? "" : "." + dependency.group));

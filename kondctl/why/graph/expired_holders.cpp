@@ -29,13 +29,14 @@ std::map<NodeId, std::set<NodeId>> add_expired_pods(Graph& graph, const Snapshot
   std::map<NodeId, std::set<NodeId>> pods;
   const auto add = [&](const Source& source, const kube::NamespacedName& name, const ClaimRecord& record) {
     const core::Claim& claim = record.view.claim;
+    // A client that has asked for a TTL stops its work in time, so only an expiry by the default lifetime counts.
     if (!core::has_expired_by_default(claim, *source.kind, core::ClaimLifetime::unspecified)) return;
     const ObjectRef ref{pod_type, name.ns, claim.spec.pod_name};
     const auto* pod = std::get_if<PodFacts>(cluster.facts_of(ref));
     if (pod == nullptr || pod->uid != claim.spec.pod_uid || pod->has_ended()) return;
     const auto* listed = cluster.inventory.listing_of(Source::Content::primitives, source.kind->primitive_resource(),
                                                       claim.spec.primitive.ns);
-    if (listed != nullptr && !listed->objects().contains(claim.spec.primitive)) return;
+    if (listed != nullptr && !listed->objects().contains(claim.spec.primitive)) return;  // it was deleted
     const NodeId primitive = add_primitive(graph, cluster, *source.kind, claim.spec.primitive);
     if (!holds_again(graph, cluster, primitive, claim)) pods[primitive].insert(add_worker(graph, cluster, {ref, {}}));
   };
@@ -58,11 +59,11 @@ std::optional<Cause> cause_of_expiry(const Graph& graph, const Snapshot& cluster
     return cause;
   }
   if (pods.empty()) return std::nullopt;
-  std::vector<std::string> first;
-  for (auto pod = pods.begin(); pod != pods.end() && first.size() < core::max_named_expired_holders; ++pod)
-    first.push_back(graph.nodes[*pod].ref.ns + "/" + graph.nodes[*pod].ref.name);
+  std::vector<std::string> names;
+  for (auto pod = pods.begin(); pod != pods.end() && names.size() < core::max_named_expired_holders; ++pod)
+    names.push_back(graph.nodes[*pod].ref.ns + "/" + graph.nodes[*pod].ref.name);
   return Cause{core::holder_expired,
-               graph.subject(id) + after_colon(core::about_expired_holders(*node.kind(), first, pods.size())),
+               graph.subject(id) + after_colon(core::about_expired_holders(*node.kind(), names, pods.size())),
                {hint("To prevent it, acquire with --lifetime pod")}};
 }
 

@@ -29,23 +29,23 @@ std::optional<Incarnation> workload_of(const json& claim, const Catalogue& catal
   const std::string& name = kube::entry_at(claim, "metadata.annotations", jobs::job_name_annotation);
   const std::string& uid = kube::label_at(claim, jobs::job_uid_label);
   if (name.empty() || uid.empty()) return std::nullopt;
-  const std::string& written = kube::entry_at(claim, "metadata.annotations", jobs::job_kind_annotation);
-  const std::size_t dot = written.find('.');
-  const std::string type =
-      written.empty()
-          ? jobs::default_types().front().singular
-          : type_name_of(written.substr(0, dot), dot == std::string::npos ? "" : written.substr(dot + 1), catalogue);
+  const std::string& kind_group = kube::entry_at(claim, "metadata.annotations", jobs::job_kind_annotation);
+  const std::size_t dot = kind_group.find('.');  // "KIND.GROUP"; absent for a batch/v1 Job
+  const std::string group = dot == std::string::npos ? "" : kind_group.substr(dot + 1);
+  const std::string type = kind_group.empty() ? jobs::default_types().front().singular
+                                              : type_name_of(kind_group.substr(0, dot), group, catalogue);
   return Incarnation{{type, text_at(claim, "metadata.namespace"), name}, uid};
 }
 
-/// A message about one primitive begins with the primitive's name.
+/// Splits "REASON: MESSAGE". If the message begins with the name of a required primitive, it is about that primitive.
 WaitingNote parse_waiting_note(std::string_view text, const jobs::Requirements& needs) {
   const std::size_t colon = text.find(':');
   WaitingNote note{std::string(text), std::string(text.substr(0, colon)),
                    std::string(colon == std::string_view::npos ? "" : kube::trimmed(text.substr(colon + 1)))};
   for (std::size_t i = 0; i < needs.all.size() && !note.message.empty() && !note.requirement; ++i) {
     const std::string name = to_string(needs.all[i]);
-    if (!needs.all[i].is_own() && (note.message.starts_with(name + ":") || note.message.starts_with(name + " ")))
+    const bool is_shared = !needs.all[i].is_own();  // "own": Konductor creates the primitive for this workload alone
+    if (is_shared && (note.message.starts_with(name + ":") || note.message.starts_with(name + " ")))
       note.requirement = i;
   }
   return note;
@@ -54,15 +54,22 @@ WaitingNote parse_waiting_note(std::string_view text, const jobs::Requirements& 
 std::string failure_of(const json& workload, const jobs::Workload& job, const WaitingNote& note) {
   // The workload's own controller does not know why Konductor cancelled it.
   if (job.is_cancelled && note.reason == jobs::wait_timed_out) return note.text;
-  const json* failed = kube::condition_of(workload, "Failed");
-  if (failed == nullptr) failed = kube::condition_of(workload, "Succeeded");
-  if (failed == nullptr) return text_at(workload, "status.message");
-  return text_at(*failed, text_at(*failed, "message").empty() ? "reason" : "message");
+  const json* outcome = kube::condition_of(workload, "Failed");
+  if (outcome == nullptr) outcome = kube::condition_of(workload, "Succeeded");  // Tekton fails by Succeeded=False
+  if (outcome == nullptr) return text_at(workload, "status.message");
+  return text_at(*outcome, text_at(*outcome, "message").empty() ? "reason" : "message");
+}
+
+/// Returns whether Kubernetes' own Job controller should have created a Pod for this Job, but has never counted one.
+bool lacks_first_pod(const json& object, const jobs::Workload& job) {
+  const auto counts = {"status.active", "status.succeeded", "status.failed", "status.terminating"};
+  return job.wants_pods && job.manager.empty() &&
+         std::ranges::none_of(counts, [&object](const char* path) { return kube::integer_at(object, path) > 0; });
 }
 
 void read_running_job(const json& job, WorkloadFacts& facts) {
   facts.has_ready_pod = kube::integer_at(job, "status.ready") > 0;
-  facts.is_paused = !facts.job.wants_pods && kube::integer_at(job, "spec.completions") != 0;
+  facts.is_paused = !facts.job.wants_pods && kube::integer_at(job, "spec.completions") != 0;  // then parallelism is 0
   const std::string& account = text_at(job, "spec.template.spec.serviceAccountName");
   facts.service_account = account.empty() ? "default" : account;
   const json* containers = kube::find_path(job, "spec.template.spec.containers");
@@ -143,8 +150,8 @@ DeploymentFacts read_deployment(const json& object) {
   facts.is_changing = (replaces && recreates) || number("status.observedGeneration") < number("metadata.generation");
   facts.replicas = number("spec.replicas");
   facts.max_unavailable = pod_count_at(object, "spec.strategy.rollingUpdate.maxUnavailable", facts.replicas);
-  // Kubernetes rounds maxSurge up. If both are 0, it lets one Pod be unavailable.
-  if (facts.max_unavailable == 0 && pod_count_at(object, "spec.strategy.rollingUpdate.maxSurge", 100) == 0)
+  // If maxSurge is 0 too, Kubernetes lets one Pod be unavailable. It rounds maxSurge up, so only "0%" counts as 0.
+  if (facts.max_unavailable == 0 && pod_count_at(object, "spec.strategy.rollingUpdate.maxSurge", /*all=*/100) == 0)
     facts.max_unavailable = 1;
   const json* failure = kube::condition_of(object, "ReplicaFailure");
   if (failure != nullptr && text_at(*failure, "reason") == "FailedCreate")
@@ -153,19 +160,17 @@ DeploymentFacts read_deployment(const json& object) {
 }
 
 RefusalFacts read_refusal(const json& event) {
-  return {text_at(event, "involvedObject.uid"),
-          text_at(event, "message"),
-          time_at(event, "lastTimestamp"),
-          text_at(event, "involvedObject.resourceVersion"),
-          {kube::in_lower_case(text_at(event, "involvedObject.kind")), text_at(event, "involvedObject.namespace"),
-           text_at(event, "involvedObject.name")}};
+  const ObjectRef workload{kube::in_lower_case(text_at(event, "involvedObject.kind")),
+                           text_at(event, "involvedObject.namespace"), text_at(event, "involvedObject.name")};
+  return {text_at(event, "involvedObject.uid"), text_at(event, "message"), time_at(event, "lastTimestamp"),
+          text_at(event, "involvedObject.resourceVersion"), workload};
 }
 
 std::optional<PrimitiveFacts> read_primitive(std::shared_ptr<const json> object, const core::KindDeclaration& kind) {
   auto primitive = core::parse_primitive(std::move(object));
   if (!primitive) return std::nullopt;
   // If the plugin fails here, it fails again while the graph is built, which then shows the error.
-  auto described = core::describe(kind, *primitive, {});
+  auto described = core::describe(kind, *primitive, /*now=*/{});
   if (!described) return PrimitiveFacts{std::move(*primitive), {}};
   return PrimitiveFacts{std::move(*primitive), std::move(described->dependencies)};
 }
@@ -175,15 +180,15 @@ std::optional<ClaimRecord> read_claim(const json& object, const core::KindDeclar
   auto view = parse_claim_snapshot(object, kind);
   if (!view) return std::nullopt;
   return ClaimRecord{std::move(*view), workload_of(object, catalogue),
-                     parse_enclosing(kube::entry_at(object, "metadata.annotations", enclosing_annotation)),
-                     !kube::label_at(object, jobs::pod_uid_label).empty()};
+                     /*inside=*/parse_enclosing(kube::entry_at(object, "metadata.annotations", enclosing_annotation)),
+                     /*is_of_gate=*/!kube::label_at(object, jobs::pod_uid_label).empty()};
 }
 
 std::optional<WorkloadFacts> read_workload(const json& object, const jobs::WorkloadType& type,
                                            const Catalogue& catalogue) {
   auto job = jobs::parse_workload(object, type);
   if (!job) return std::nullopt;
-  if (type.is_pod()) jobs::hide_later_gates(*job);
+  if (type.is_pod()) jobs::hide_later_gates(*job);  // ignore scheduling gates that open only after Konductor's
   auto needs = jobs::requirements_of(*job, catalogue.kinds);
   // Save memory: other tools keep whole manifests in annotations, and the inventory has every workload.
   std::erase_if(job->annotations, [](const auto& annotation) {
@@ -191,18 +196,15 @@ std::optional<WorkloadFacts> read_workload(const json& object, const jobs::Workl
   });
   WaitingNote note = parse_waiting_note(job->annotation(jobs::waiting_annotation), needs);
   std::string failure = job->finished && !job->succeeded ? failure_of(object, *job, note) : std::string{};
+  WorkloadFacts facts{std::move(*job), std::move(needs), std::move(note), std::move(failure),
+                      controller_of(object, catalogue)};
   const json* failed = kube::condition_of(object, "Failed");
-  const bool is_superseded =
-      note.reason == core::superseded || (failed != nullptr && text_at(*failed, "reason") == core::superseded);
-  const auto counts = {"status.active", "status.succeeded", "status.failed", "status.terminating"};
-  const bool lacks_pod =
-      type.is_batch_job() && job->wants_pods && job->manager.empty() &&
-      std::ranges::none_of(counts, [&object](const char* path) { return kube::integer_at(object, path) > 0; });
-  WorkloadFacts facts{
-      std::move(*job), std::move(needs), std::move(note), std::move(failure), controller_of(object, catalogue),
-      is_superseded};
-  if (lacks_pod) facts.lacks_pod_since = time_at(object, "status.startTime");
-  if (type.is_batch_job() && !facts.job.is_held && !facts.job.finished) read_running_job(object, facts);
+  facts.is_superseded =
+      facts.note.reason == core::superseded || (failed != nullptr && text_at(*failed, "reason") == core::superseded);
+  if (type.is_batch_job() && lacks_first_pod(object, facts.job))
+    facts.lacks_pod_since = time_at(object, "status.startTime");
+  const bool is_running = !facts.job.is_held && !facts.job.finished;  // held: suspended or gated
+  if (type.is_batch_job() && is_running) read_running_job(object, facts);
   if (facts.job.is_waiting()) facts.priority_class = priority_class_in(object);
   return facts;
 }

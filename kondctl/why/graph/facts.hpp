@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-/// Objects of the API server, reduced to what the graph needs. An object is parsed again only when it changes.
+/// Objects of the API server, reduced to what the graph of `kondctl why` needs. Each is parsed once for each change.
 namespace konductor::kondctl {
 
 /// An object, with the UID that tells it from earlier and later objects of the same name.
@@ -31,7 +31,7 @@ struct PrimitiveFacts {
 struct ClaimRecord {
   ClaimSnapshot view;
   std::optional<Incarnation> workload;  // set if `konductor jobs` manages the claim for a workload
-  std::vector<std::string> inside;      // UIDs of the claims of each `kondctl run` that encloses its process
+  std::vector<std::string> inside;      // UIDs of the claims held by each `kondctl run` that started its process
   bool is_of_gate = false;              // `konductor pods` created it for a scheduling gate
 };
 
@@ -40,23 +40,22 @@ struct WaitingNote {
   std::string text;  // the whole annotation; empty: there is none
   std::string reason;
   std::string message;
-  std::optional<std::size_t> requirement = {};  // index of the shared primitive that the message is about
+  std::optional<std::size_t> requirement = {};  // index in WorkloadFacts::needs of the primitive in the message
 };
 
 /// A Job or another workload that Konductor can suspend. A gated Pod is read as a workload too.
 struct WorkloadFacts {
   jobs::Workload job;
-  jobs::Requirements needs;
+  jobs::Requirements needs;  // the primitives that its labels, annotations or gates ask for
   WaitingNote note;
   std::string failure;  // why it has failed; empty if it has not
   std::optional<Incarnation> owner;
   bool is_superseded = false;                          // it has failed because newer work has replaced it
   std::optional<kube::WallTime> lacks_pod_since = {};  // start time of a batch/v1 Job that has never had a Pod
-  // The next four are set only for a running batch/v1 Job.
-  bool has_ready_pod = false;
-  bool is_paused = false;  // it has parallelism: 0, and does not complete at once through completions: 0
-  std::string service_account = {};
-  std::vector<std::string> containers = {};  // the names in its Pod template
+  bool has_ready_pod = false;                          // only for a running batch/v1 Job
+  bool is_paused = false;                    // a running batch/v1 Job with parallelism: 0, but not completions: 0
+  std::string service_account = {};          // only for a running batch/v1 Job
+  std::vector<std::string> containers = {};  // names in the Pod template of a running batch/v1 Job
   std::string priority_class = {};           // of its Pods; only read while it waits
 };
 

@@ -13,9 +13,8 @@
 namespace konductor::kondctl {
 namespace {
 
-// How long a Pod may take after its scheduling gates were removed: until a container runs, and until it is ready.
-constexpr std::chrono::minutes usual_creation{1};
-constexpr std::chrono::minutes usual_start{5};
+constexpr std::chrono::minutes usual_creation{1};  // from the removal of a Pod's gates until a container runs
+constexpr std::chrono::minutes usual_start{5};     // from their removal until the Pod is ready
 
 bool sees_all_claims(const Snapshot& cluster, const std::string& ns) {
   const Catalogue& catalogue = cluster.inventory.catalogue();
@@ -34,7 +33,7 @@ void evaluate_opened_pod(Graph& graph, Link& held, const PodFacts& pod, const Op
                        fmt::format("{} holds {}, but runs no container yet. It may wait for its image or a volume",
                                    graph.label(held.to), graph.subject(held.from)),
                        {hint("Read its Events", kubectl_command("describe", node.ref))},
-                       opened.since + usual_creation};
+                       /*normal_until=*/opened.since + usual_creation};
   held.as<HoldLink>().is_of_replica = !opened.holds_until_ready && pod.is_replica();
   if (!opened.holds_until_ready) return;
   node.as<WorkerNode>().is_managed = true;
@@ -48,10 +47,11 @@ void evaluate_opened_pod(Graph& graph, Link& held, const PodFacts& pod, const Op
             {safe_fix("Give it a deadline, also in its template",
                       fmt::format("{} {}={}m", kubectl_command("annotate", node.ref), jobs::ready_timeout_annotation,
                                   usual_start.count()))},
-            node.cause ? kube::WallTime{} : opened.since + usual_start};
+            /*normal_until=*/node.cause ? kube::WallTime{} : opened.since + usual_start};
 }
 
-/// Returns a string that is equal for Pods that wait for the same things for the same reasons.
+/// Returns a string that is equal for Pods that wait for the same things for the same reasons. An "own" primitive is
+/// created for one Pod alone, so the objects that it lists are compared instead of its name.
 std::string wait_signature(const Graph& graph, NodeId id, const WorkloadFacts& facts) {
   const Node& pod = graph.nodes[id];
   std::string text =
@@ -106,14 +106,14 @@ void evaluate_gate_holders(Graph& graph, const Snapshot& cluster) {
     graph.nodes[id].cause =
         Cause{"NoPodsController",
               fmt::format("{} has all that it needs, but `konductor pods` has not started it", graph.label(id)),
-              {},
-              granted + reply_grace};
+              /*fixes=*/{},
+              /*normal_until=*/granted + reply_grace};
   }
 }
 
 void find_uncounted_pods(Graph& graph, const Snapshot& cluster) {
-  std::map<NodeId, std::ptrdiff_t> held;
-  std::map<NodeId, NodeId> skipped;  // by Pod: a primitive in whose queue the Pod's claim still waits
+  std::map<NodeId, std::ptrdiff_t> held;  // by Pod: how many claims it holds through scheduling gates
+  std::map<NodeId, NodeId> skipped;       // by Pod: a primitive in whose queue the Pod's claim still waits
   for (const Link& link : graph.links) {
     if (link.claim().is_of_gate && link.is<HoldLink>()) ++held[link.to];
     if (link.claim().is_of_gate && link.position() != 0) skipped[link.from] = link.to;
@@ -124,7 +124,8 @@ void find_uncounted_pods(Graph& graph, const Snapshot& cluster) {
     if (pod == nullptr || pod->gated || pod->is_terminating || pod->has_ended()) continue;
     const bool has_lost =
         pod->opened && held[id] < pod->opened->claims_to_hold && sees_all_claims(cluster, node.ref.ns);
-    if (!has_lost && (pod->opened || !skipped.contains(id))) continue;
+    const bool has_skipped_queue = !pod->opened && skipped.contains(id);
+    if (!has_lost && !has_skipped_queue) continue;
     node.cause = Cause{"RunsWithoutClaim",
                        has_lost ? fmt::format("{} lacks a claim that it was started with, so a limit does not count it",
                                               graph.label(id))

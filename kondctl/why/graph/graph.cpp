@@ -24,7 +24,7 @@ std::string label_in(const std::string& home, const ObjectRef& ref) {
   constexpr std::size_t max_length = 330;  // fits a type, a namespace and the longest name
   const bool is_local = ref.ns == home || ref.ns.empty();
   const std::string path = (is_local ? "" : "/" + ref.ns) + (ref.name.empty() ? "" : "/" + ref.name);
-  const bool is_unstored = ref.name.empty() && !ref.ns.empty();
+  const bool is_unstored = ref.name.empty() && !ref.ns.empty();  // stands for the flags of a kondctl in a Pod
   return kube::one_line(ref.type + (is_unstored ? " (not stored)" : path), max_length);
 }
 
@@ -155,7 +155,7 @@ std::optional<std::string> builtin_type(const std::string& type_name) {
       {"cronjob", "cj"},
   }};
   const std::string name = type_name.substr(0, type_name.find('.'));
-  const std::string group = type_name.substr(name.size());
+  const std::string group = type_name.substr(name.size());  // with its dot; may have a version: ".v1.apps"
   if (group.size() > 1 && !group.ends_with(".apps") && !group.ends_with(".batch")) return std::nullopt;
   for (const auto& [singular, short_name] : types)
     if (name == singular || name == short_name || name == std::string(singular) + "s") return std::string(singular);

@@ -35,7 +35,8 @@ struct IdleClaim {
   std::string state;
 };
 
-/// The wait-for graph behind `why`, `status --waiting`, `top` and the dashboard. A chain is a path along unmet links.
+/// The wait-for graph behind `why`, `status --waiting`, `top` and the dashboard. Its nodes are primitives and workers
+/// (workloads, Pods, processes). A link is "met" when its wait is over. A chain is a path along unmet links.
 /// Messages and states in the graph are safe to print on a terminal. ObjectRef and Node::id are not.
 struct Graph {
   std::string home;  // the namespace that the graph is about; empty: all
@@ -58,8 +59,7 @@ struct Graph {
 
   /// Adds the node unless its id is taken, and returns the node of that id. Invalidates references to nodes.
   NodeId add(Node node);
-  /// Adds the link. Invalidates references to links.
-  LinkId connect(Link link);
+  LinkId connect(Link link);  // invalidates references to links
 
   [[nodiscard]] std::optional<NodeId> find(const ObjectRef& ref) const;
   [[nodiscard]] std::string label(const ObjectRef& ref) const { return label_in(home, ref); }
@@ -74,7 +74,7 @@ struct Graph {
     std::erase_if(open, [this](LinkId id) { return !links[id].is<Type>(); });
     return open;
   }
-  /// Returns open_links() without the links to duplicate Pods.
+  /// Returns open_links() without the links to gated Pods that wait exactly as a sibling does.
   [[nodiscard]] std::vector<LinkId> chain_links(NodeId node) const;
   /// Returns the links with which a chain continues after this one. A claim leads only to the holders that block it.
   [[nodiscard]] std::vector<LinkId> next_links(const Link& link) const;
@@ -85,16 +85,12 @@ struct Graph {
   [[nodiscard]] bool may_be_ended(NodeId worker) const { return !must_finish.contains(id_of(nodes[worker].ref)); }
   /// Returns the node that the user edits to change this one: the workload that a primitive was made for, or itself.
   [[nodiscard]] NodeId origin_of(NodeId node) const;
-  /// Returns the `kubectl edit` command for origin_of().
-  [[nodiscard]] std::string edit_command(NodeId node) const;
-  /// Returns whether the worker, or a child of it, waits.
-  [[nodiscard]] bool waits(NodeId node) const { return nodes[node].since.has_value(); }
+  [[nodiscard]] std::string edit_command(NodeId node) const;  // `kubectl edit` for origin_of()
+  [[nodiscard]] bool waits(NodeId node) const { return nodes[node].since.has_value(); }  // itself, or a child of it
   /// Returns whether the primitive, one of its holders or one of its waiters is in the namespace `home`.
   [[nodiscard]] bool concerns_home(NodeId primitive) const;
-  /// Returns "3 of 7", or an empty string if the link has no position.
-  [[nodiscard]] std::string position_text(const Link& link) const;
-  /// Returns in a few words why a WaitLink is unmet.
-  [[nodiscard]] std::string why_unmet(const Link& link) const;
+  [[nodiscard]] std::string position_text(const Link& link) const;  // "3 of 7"; empty without a position
+  [[nodiscard]] std::string why_unmet(const Link& link) const;      // of a WaitLink, in a few words
 };
 
 /// Takes any name that kubectl accepts for Pods or a built-in controller of Pods, except Jobs. Returns the singular.

@@ -31,7 +31,7 @@ Inventory::Inventory(const Catalogue& catalogue, std::string home, const std::ve
 
 bool Inventory::apply(const Source& source, const ViewEvent& event, kube::WallTime now) {
   const bool has_changed = store_event(source, event, now);
-  if (!event.object && is_complete()) read_pods_of_holders();
+  if (!event.object && is_complete()) read_pods_of_holders();  // after a list, not for each object
   return has_changed;
 }
 
@@ -41,7 +41,7 @@ bool Inventory::store_event(const Source& source, const ViewEvent& event, kube::
     const bool is_permanent = is_permanent_failure(event.code, listing.is_synced());
     listing.temporary_error.reset();
     auto& error = is_permanent ? listing.permanent_error : listing.temporary_error;
-    error = Error{event.code, event.message, 0, event.cause};
+    error = Error{event.code, event.message, /*retry_after_s=*/0, event.cause};
     listing.abandon_list();
     return is_permanent;
   }
@@ -53,7 +53,7 @@ bool Inventory::store_event(const Source& source, const ViewEvent& event, kube::
     listing.finish_list();
     has_changed = true;
   }
-  if (listing.is_listing()) return false;
+  if (listing.is_listing()) return false;  // the objects of a list become visible only at its end
   listing.temporary_error.reset();
   listing.current_at = now;
   return source.content == Content::election ? leadership(source.name) != before : has_changed;
@@ -62,10 +62,11 @@ bool Inventory::store_event(const Source& source, const ViewEvent& event, kube::
 bool Inventory::store_object(const Source& source, const ViewEvent& event, Objects& objects) {
   const kube::NamespacedName name = name_of(*event.object);
   auto facts = event.kind == ViewEvent::Kind::apply ? read(source, event) : std::nullopt;
-  if (!facts) return objects.erase(name) > 0;
+  if (!facts) return objects.erase(name) > 0;  // deleted, or cannot be parsed
   const auto previous = objects.find(name);
   const auto* pod = std::get_if<PodFacts>(&*facts);
-  if (pod != nullptr && previous != objects.end() && *pod == std::get<PodFacts>(*previous->second)) return false;
+  const bool is_same_pod = pod != nullptr && previous != objects.end() && *pod == std::get<PodFacts>(*previous->second);
+  if (is_same_pod) return false;
   if (!home_.empty() && name.ns == home_) follow_references(source, *facts);
   // Deployments and Events are only listed once an object needs them.
   const std::string& scope = home_.empty() ? home_ : name.ns;
@@ -73,8 +74,8 @@ bool Inventory::store_object(const Source& source, const ViewEvent& event, Objec
   const auto* workload = std::get_if<WorkloadFacts>(&*facts);
   if (workload != nullptr && workload->lacks_pod_since && !workload->job.is_held && !workload->job.is_over())
     listings_.try_emplace(refusal_source(scope));
-  if ((pod != nullptr && pod->gated) ||
-      (workload != nullptr && workload->job.is_waiting() && !workload->needs.all.empty()))
+  const bool workload_waits = workload != nullptr && workload->job.is_waiting() && !workload->needs.all.empty();
+  if ((pod != nullptr && pod->gated) || workload_waits)
     for (const Content content : {Content::refused_starts, Content::failed_requests})
       listings_.try_emplace(refusal_source(scope, content));
   objects.insert_or_assign(previous, name, std::make_shared<const Facts>(std::move(*facts)));
@@ -123,7 +124,7 @@ void Inventory::read_namespace(const core::KindDeclaration* kind, const std::str
 }
 
 void Inventory::read_all_namespaces() {
-  if (listings_.contains(sources_of(catalogue_.kinds.front(), {}).front())) return;
+  if (listings_.contains(sources_of(catalogue_.kinds.front(), {}).front())) return;  // added already
   for (const auto& kind : catalogue_.kinds)
     for (const Source& source : sources_of(kind, {})) listings_.try_emplace(source);
 }
@@ -133,7 +134,7 @@ void Inventory::read_all_namespaces() {
 void Inventory::read_pods_of_holders() {
   if (home_.empty() || !listings_.contains(pod_source(home_))) return;
   using Primitive = std::pair<const core::KindDeclaration*, kube::NamespacedName>;
-  std::set<Primitive> requested;
+  std::set<Primitive> requested;  // by claims in `home_`
   each<ClaimRecord>(Content::claims, [&](const Source& source, const auto& name, const ClaimRecord& record) {
     if (name.ns == home_) requested.emplace(source.kind, record.view.claim.spec.primitive);
   });
@@ -141,7 +142,7 @@ void Inventory::read_pods_of_holders() {
   std::set<Source> wanted;
   each<ClaimRecord>(Content::claims, [&](const Source& source, const auto& name, const ClaimRecord& record) {
     const core::Claim& claim = record.view.claim;
-    const bool is_work = record.workload || !claim.spec.pod_name.empty();
+    const bool is_work = record.workload || !claim.spec.pod_name.empty();  // not a process outside of Pods
     if (name.ns == home_ || !is_work || !core::holds(claim.status.phase)) return;
     if (claim.spec.primitive.ns != home_ && !requested.contains({source.kind, claim.spec.primitive})) return;
     if (neighbours.size() == max_neighbours && !neighbours.contains(name.ns)) return;
@@ -171,11 +172,10 @@ std::vector<std::string> Inventory::gaps() const {
                              source.content == Content::refused_starts || source.content == Content::failed_requests ||
                              (source.type != nullptr && !source.type->is_batch_job());
     if (!error || error->code == Errc::not_installed || is_optional || source.ns != home_) continue;
-    if (error->code != Errc::forbidden) {
+    if (error->code != Errc::forbidden)
       gaps.push_back(kube::one_line(error->detail));
-    } else {
+    else
       forbidden.insert(sees_no_kind && source.kind != nullptr ? "Konductor's kinds" : source.resource.plural);
-    }
   }
   if (forbidden.empty()) return gaps;
   gaps.push_back(fmt::format("you may not list {} in {}", join_with_and({forbidden.begin(), forbidden.end()}),

@@ -16,8 +16,8 @@
 
 namespace konductor::kondctl {
 
-/// A cache of the objects that the graph is built from, and of the errors for lists that the user cannot read. Watch
-/// events keep it up to date. It adds further sources when an object refers to them.
+/// A cache of the objects that the graph is built from, and of the errors for lists that the user cannot read. A
+/// source is one list-and-watch that keeps it up to date. It adds further sources when an object refers to them.
 class Inventory {
  public:
   using Facts =
@@ -39,8 +39,7 @@ class Inventory {
 
   /// All sources that the caller must watch. apply() may add more.
   [[nodiscard]] const std::map<Source, Listing>& listings() const { return listings_; }
-  /// Returns whether each source is listed, or has a permanent error.
-  [[nodiscard]] bool is_complete() const;
+  [[nodiscard]] bool is_complete() const;  // whether each source is listed, or has a permanent error
   /// Returns sentences about the lists of the home namespace that cannot be read.
   [[nodiscard]] std::vector<std::string> gaps() const;
   /// Returns an error if no primitive or claim of any kind can be listed.
@@ -63,10 +62,10 @@ class Inventory {
   [[nodiscard]] const std::string& home() const { return home_; }
 
  private:
-  bool store_event(const Source& source, const kube::ViewEvent& event, kube::WallTime now);
-  bool store_object(const Source& source, const kube::ViewEvent& event, Objects& objects);
+  bool store_event(const Source& source, const kube::ViewEvent& event, kube::WallTime now);  // true: a change
+  bool store_object(const Source& source, const kube::ViewEvent& event, Objects& objects);   // true: a change
   std::optional<Facts> read(const Source& source, const kube::ViewEvent& event);
-  void follow_references(const Source& source, const Facts& facts);
+  void follow_references(const Source& source, const Facts& facts);  // adds the other namespaces that it names
   void read_namespace(const core::KindDeclaration* kind, const std::string& ns);
   void read_all_namespaces();
   void read_pods_of_holders();

@@ -16,13 +16,12 @@ namespace konductor::kondctl {
 using State = Leadership::State;
 
 Election parse_election(const nlohmann::json& lease) {
-  // The leader and kondctl both know the server's time only to a second.
-  constexpr std::int64_t slack_s = 2;
+  constexpr std::int64_t slack_s = 2;  // the leader and kondctl both know the server's time only to a second
   constexpr std::int64_t max_duration_s = 3600;
   if (!kube::annotation_at(lease, kube::restored_annotation).empty()) return {.is_restored = true};
   const auto renewed = kube::parse_rfc3339(kube::text_at(lease, "spec.renewTime"));
   if (!renewed) return {};
-  if (kube::text_at(lease, "spec.holderIdentity").empty()) return {*renewed};
+  if (kube::text_at(lease, "spec.holderIdentity").empty()) return {*renewed};  // the leader has resigned
   const std::int64_t duration_s = kube::integer_at(lease, "spec.leaseDurationSeconds").value_or(0);
   return {*renewed, *renewed + std::chrono::seconds{std::clamp<std::int64_t>(duration_s, 0, max_duration_s) + slack_s}};
 }

@@ -9,16 +9,15 @@
 /// The edges of the wait-for graph. A link says that `from` cannot continue, or cannot end, before `to` does.
 namespace konductor::kondctl {
 
-/// What a worker asks of a primitive, or holds of it.
+/// What a worker (a workload, a Pod or a process) asks of a primitive, or holds of it.
 struct LinkClaim {
   kube::NamespacedName object = {};  // empty: the worker waits without a claim object
   std::int64_t units = 1;
   std::string key = {};     // the kind's identity_field and its value, as "key eu"; may be empty
   bool is_of_gate = false;  // `konductor pods` created the claim for a Pod's scheduling gate
-  /// The claims that are in the way, according to the plugin. Absent if the plugin does not say: then all holders
-  /// count.
+  /// The claims that are in the way, according to the plugin. Absent if it does not say: then all holders count.
   std::optional<std::vector<LinkId>> blockers = {};
-  std::shared_ptr<const core::Claim> stored = {};  // null unless its primitive has PrimitiveNode::stored
+  std::shared_ptr<const core::Claim> stored = {};  // for dry runs; null unless PrimitiveNode::stored is set
 };
 
 /// From a worker to the primitive that it waits for.
@@ -26,7 +25,7 @@ struct WaitLink {
   LinkClaim claim = {};
   std::size_t position = 0;                       // in the queue, from 1; 0: it has none, or kondctl cannot know it
   bool is_only_queued = false;                    // Link::message says no more than that the claim is in the queue
-  bool is_nested = false;                         // the worker waits under a claim that holds the same primitive
+  bool is_nested = false;                         // the waiter runs inside work that holds the same primitive
   std::optional<kube::WallTime> granted_at = {};  // when the passing of time alone will grant the claim
 };
 
@@ -69,9 +68,8 @@ struct Link {
   [[nodiscard]] const LinkClaim& claim() const;
   [[nodiscard]] bool has_claim_object() const { return !claim().object.name.empty(); }
   [[nodiscard]] std::size_t position() const { return is<WaitLink>() ? as<WaitLink>().position : 0; }
-  // The two ends of a wait or a hold.
-  [[nodiscard]] NodeId worker() const { return is<HoldLink>() ? to : from; }
-  [[nodiscard]] NodeId primitive() const { return is<HoldLink>() ? from : to; }
+  [[nodiscard]] NodeId worker() const { return is<HoldLink>() ? to : from; }     // of a wait or a hold
+  [[nodiscard]] NodeId primitive() const { return is<HoldLink>() ? from : to; }  // of a wait or a hold
 };
 
 }  // namespace konductor::kondctl

@@ -89,20 +89,18 @@ std::vector<NodeId> nodes_named(const Graph& graph, const ObjectRef& wanted) {
   std::vector<NodeId> found;
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     const Node& node = graph.nodes[id];
-    // A holder's name may contain a slash, so parse_object_query() does not split a namespace off it.
+    // A `holder` is a process outside of Pods. Its name may contain a slash, so the parser has left NAMESPACE/ in it.
     const bool has_name = (node.ref.name == wanted.name && node.ref.ns == wanted.ns) ||
                           (wanted.type == holder_type && wanted.name == node.ref.ns + "/" + node.ref.name);
     const bool matches = has_name && (wanted.type.empty() || node.ref.type == wanted.type);
-    if (matches && node.presence != Node::Presence::missing &&
-        (node.presence != Node::Presence::hidden || node.is<WorkerNode>()))
-      found.push_back(id);
+    const bool is_hidden_primitive = node.presence == Node::Presence::hidden && !node.is<WorkerNode>();
+    if (matches && node.presence != Node::Presence::missing && !is_hidden_primitive) found.push_back(id);
   }
   std::ranges::stable_partition(found, [&graph](NodeId id) { return graph.waits(id); });
   return found;
 }
 
-/// Returns why the API server refuses the Pods of an owner, or an empty string. An Event outlasts its cause, so it
-/// counts only while the owner has no Pod.
+/// Returns why the API server refuses an owner's Pods, or "". An Event outlasts its cause, so Pods overrule it.
 std::string pod_refusal_of(const ObjectRef& owner, bool has_pods, const Inventory& inventory) {
   std::string refusal;
   inventory.each<DeploymentFacts>(Source::Content::deployments, [&](const auto&, const auto& name, const auto& facts) {
@@ -129,7 +127,7 @@ void add_refused_owner(Graph& graph, const ObjectRef& owner, const Inventory& in
                                 {how_to_admit_pods(owner, refusal)}};
 }
 
-/// `is_owner`: `ref` is a controller of Pods. kondctl does not list these, so it can only say that no Pod has it.
+/// `is_owner`: `ref` is a controller, such as a Deployment, which kondctl knows only from the owner references of Pods.
 Error not_found_error(const Graph& graph, const ObjectRef& ref, bool is_owner) {
   std::vector<std::string> names;
   for (const Node& node : graph.nodes)
@@ -161,7 +159,7 @@ Error not_found_error(const Graph& graph, const ObjectRef& ref, bool is_owner) {
 Result<ObjectQuery> parse_object_query(std::string_view text, const std::string& ns, const Catalogue& catalogue) {
   ObjectQuery query{{{}, ns, std::string(kube::trimmed(text))}};
   std::string& name = query.ref.name;
-  const auto take_segment = [&name] {
+  const auto take_segment = [&name] {  // removes "FIRST/" from `name`, and returns FIRST
     const std::string first = name.substr(0, name.find('/'));
     name.erase(0, first.size() + 1);
     return kube::in_lower_case(kube::trimmed(first));

@@ -1,4 +1,4 @@
-// Explains nodes whose object does not exist, or may not be listed.
+// Explains the nodes of the wait-for graph whose object does not exist, or which the user may not list.
 #include "jobs/workloads/workload_table.hpp"
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/commands/suggestion.hpp"
@@ -37,7 +37,7 @@ Cause why_missing(const Snapshot& cluster, const Node& node, const Inventory::Li
   for (auto entry = others.objects().lower_bound({ref.ns, {}});
        entry != others.objects().end() && entry->first.ns == ref.ns && names.size() < max_compared; ++entry)
     names.push_back(entry->first.name);
-  std::string similar = suggestion(ref.name, names);
+  std::string similar = suggestion(ref.name, names);  // or else a primitive of another kind with this name
   for (const core::KindDeclaration& kind : cluster.inventory.catalogue().kinds) {
     const auto* listing = cluster.inventory.listing_of(Source::Content::primitives, kind.primitive_resource(), ref.ns);
     if (similar.empty() && listing != nullptr && listing->objects().contains({ref.ns, ref.name}))
@@ -60,7 +60,7 @@ Cause why_missing(const Snapshot& cluster, const Node& node, const Inventory::Li
 }
 
 void advise_on_missing(Graph& graph) {
-  std::set<NodeId> done;
+  std::set<NodeId> done;  // missing nodes that already have their advice
   for (const Link& link : graph.links) {
     Node& missing = graph.nodes[link.to];
     const bool is_absent = missing.presence == Node::Presence::missing || missing.is<UnreadNode>();

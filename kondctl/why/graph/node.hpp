@@ -31,13 +31,13 @@ struct WorkerNode {
 struct PrimitiveNode {
   const core::KindDeclaration* kind = nullptr;  // never null
   std::string shown_phase = {};                 // the phase with which Node::state begins; may be empty
-  std::int64_t used = 0;
-  std::optional<std::int64_t> capacity = {};
-  std::vector<LinkId> queue = {};       // the unmet WaitLinks that end here; those with a position come first
-  std::size_t positions = 0;            // how many of them have a position
-  std::size_t waiting = 0;              // exceeds the size of `queue` if the user may not list all claims
-  std::optional<NodeId> made_for = {};  // the workload from whose annotation Konductor created the primitive
-  std::string failed_run = {};          // a sentence about a workload that requested it and failed; may be empty
+  std::int64_t used = 0;                        // units in use
+  std::optional<std::int64_t> capacity = {};    // in units; absent: no limit, or not known
+  std::vector<LinkId> queue = {};               // the unmet WaitLinks that end here; those with a position come first
+  std::size_t positions = 0;                    // how many of them have a position
+  std::size_t waiting = 0;                      // waiting claims; more than `queue` has if some are hidden
+  std::optional<NodeId> made_for = {};          // the workload from whose annotation Konductor created the primitive
+  std::string failed_run = {};  // a sentence about a workload that requested it and failed; may be empty
   /// A copy for dry runs of the plugin. Null unless claims wait, and the user may list all claims.
   std::shared_ptr<const core::Primitive> stored = {};
 };

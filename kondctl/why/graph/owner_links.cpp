@@ -67,9 +67,9 @@ std::optional<Incarnation> owner_of(const Snapshot& cluster, const Node& node) {
 }  // namespace
 
 void add_owners(Graph& graph, const Snapshot& cluster, Workers workers) {
-  std::set<NodeId> done = add_pods_with_problems(graph, cluster);
+  std::set<NodeId> done = add_pods_with_problems(graph, cluster);  // starts with the obsolete Pods, which get no link
   add_orphans(graph, cluster);
-  std::deque<NodeId> next;
+  std::deque<NodeId> next;  // nodes to link to their owner: those that wait, and failing Pods
   for (NodeId id = 0; id < graph.nodes.size(); ++id)
     if (graph.waits(id) || (graph.nodes[id].cause && graph.nodes[id].ref.type == pod_type)) next.push_back(id);
   for (; !next.empty(); next.pop_front()) {
@@ -80,7 +80,7 @@ void add_owners(Graph& graph, const Snapshot& cluster, Workers workers) {
     graph.connect({.from = owner, .to = child, .type = ChildLink{}, .since = graph.nodes[child].since});
     next.push_back(owner);
   }
-  if (workers != Workers::all) return;
+  if (workers != Workers::all) return;  // the other owners get a node, so that `why` finds them, but no link
   for (NodeId id = 0; id < graph.nodes.size(); ++id)
     if (const auto owner = owner_of(cluster, graph.nodes[id]); owner && !done.contains(id))
       add_worker(graph, cluster, *owner);

@@ -37,7 +37,7 @@ std::optional<std::vector<std::string>> kondctl_arguments(const json& container)
     for (const json& argument : list_at(container, list)) arguments.push_back(text_at(argument, ""));
   const bool has_command = !list_at(container, "command").empty();
   const std::string& path = has_command ? arguments.front() : text_at(container, "image");
-  const std::string file = path.substr(path.rfind('/') + 1);
+  const std::string file = path.substr(path.rfind('/') + 1);  // of the program, or "IMAGE:TAG"
   if (file.substr(0, file.find_first_of(":@")) != "kondctl") return std::nullopt;
   if (has_command) arguments.erase(arguments.begin());
   return arguments;
@@ -79,8 +79,8 @@ Fix read_log_hint(const json& pod, const std::string& container) {
   return hint("Read its log", fmt::format("{} -c {}", kubectl_for_pod(pod, "logs"), shell_quoted(container)));
 }
 
-/// Returns a cause if a kondctl container has failed. With `runs_command`, the exit code may be that of the user's
-/// command. The termination message, which may come from any release of kondctl, then tells the two apart.
+/// Returns a cause if a kondctl container has failed. With `runs_command` (`kondctl KIND run`), the exit code may come
+/// from the user's command. So it means "refused" only if the termination message says "forbidden".
 std::optional<Cause> failure_of_client(const json& pod, const json& status, bool runs_command) {
   const json* end = kube::find_path(status, "state.terminated");
   if (kube::find_path(status, "state.waiting") != nullptr) end = kube::find_path(status, "lastState.terminated");
@@ -118,7 +118,7 @@ Cause still_terminating(const json& pod, kube::WallTime deadline) {
   return {"PodTerminating",
           fmt::format("is still terminating{}, and its grace period has ended at {}",
                       node.empty() ? "" : " on node " + kube::one_line(node), kube::to_rfc3339(deadline)),
-          std::move(fixes), deadline + usual_delay};
+          std::move(fixes), /*normal_until=*/deadline + usual_delay};
 }
 
 /// Records the containers that have ended and that the kubelet will not restart under the Pod's restartPolicy.
@@ -136,21 +136,22 @@ void read_ended_containers(const json& pod, PodFacts& facts) {
 
 void read_scheduling_gates(const json& pod, const Catalogue& catalogue, PodFacts& facts) {
   const bool has_gates = !list_at(pod, "spec.schedulingGates").empty();
-  const std::string opened_at(kube::annotation_at(pod, jobs::opened_annotation));
+  const std::string opened_at(kube::annotation_at(pod, jobs::opened_annotation));  // when its gates were removed
   if (facts.has_ended() || (!has_gates && opened_at.empty())) return;
-  auto read = read_workload(pod, jobs::pod_type(), catalogue);
-  if (!read) return;
-  if (read->job.suspended || (opened_at.empty() && read->needs.event.warning)) {
-    facts.gated = std::make_shared<const WorkloadFacts>(std::move(*read));
+  auto parsed = read_workload(pod, jobs::pod_type(), catalogue);
+  if (!parsed) return;
+  const bool has_invalid_gate = opened_at.empty() && parsed->needs.event.warning;
+  if (parsed->job.suspended || has_invalid_gate) {
+    facts.gated = std::make_shared<const WorkloadFacts>(std::move(*parsed));
   } else if (const auto since = kube::parse_rfc3339(opened_at)) {
-    const jobs::WaitOptions& options = read->needs.options;
-    facts.opened = OpenedPod{*since, options.holds_until_ready, options.ready_timeout.has_value(), read->job.is_ready,
-                             std::ssize(jobs::uids_to_hold(read->job))};
+    const jobs::WaitOptions& options = parsed->needs.options;
+    facts.opened = OpenedPod{*since, options.holds_until_ready, options.ready_timeout.has_value(), parsed->job.is_ready,
+                             /*claims_to_hold=*/std::ssize(jobs::uids_to_hold(parsed->job))};
     if (!has_gates) return;
     facts.problem =
         Cause{not_running_reason,
               fmt::format("has had its turn, and waits until another controller removes the scheduling gate {}",
-                          kube::one_line(jobs::joined(read->job.scheduling_gates, " and "))),
+                          kube::one_line(jobs::joined(parsed->job.scheduling_gates, " and "))),
               {hint("Ask that controller why. The Pod's Events may say it", kubectl_for_pod(pod, "describe pod"))}};
   }
 }
@@ -183,11 +184,10 @@ PodFacts PodReader::read(const json& pod) {
   if (scheduled != nullptr && (!facts.opened || text_at(*scheduled, "reason") != "SchedulingGated"))
     facts.problem = cause_from_state(pod, "be scheduled", *scheduled);
   for (const auto& [containers, statuses] : {std::pair("spec.initContainers", "status.initContainerStatuses"),
-                                             std::pair("spec.containers", "status.containerStatuses")}) {
+                                             std::pair("spec.containers", "status.containerStatuses")})
     for (const json& container : list_at(pod, containers))
       for (const json& status : list_at(pod, statuses))
         if (text_at(status, "name") == text_at(container, "name")) read_container(pod, container, status, facts);
-  }
   return facts;
 }
 

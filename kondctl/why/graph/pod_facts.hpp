@@ -19,19 +19,19 @@ struct RunningClient {
   std::string container;
   std::optional<kube::WallTime> since;
   const core::KindDeclaration* kind = nullptr;
-  kube::NamespacedName primitive;  // no name: its flags list what it waits for
-  std::int64_t round = 0;
+  kube::NamespacedName primitive;                    // no name: its flags list what it waits for
+  std::int64_t round = 0;                            // of a primitive that opens repeatedly; 0: none is named
   std::vector<core::DependencyStatus> dependencies;  // what those flags name
   bool operator==(const RunningClient&) const = default;
 };
 
 /// A Pod whose scheduling gates `konductor pods` has removed.
 struct OpenedPod {
-  kube::WallTime since{};
-  bool holds_until_ready = false;
+  kube::WallTime since{};          // when it removed them
+  bool holds_until_ready = false;  // it releases its claims when it is ready, not when it ends
   bool has_ready_timeout = false;
   bool is_ready = false;
-  std::ptrdiff_t claims_to_hold = 0;
+  std::ptrdiff_t claims_to_hold = 0;  // how many claims it was started with and must keep until it ends
   bool operator==(const OpenedPod&) const = default;
 };
 
@@ -48,17 +48,16 @@ struct PodFacts {
   std::optional<Cause> problem;     // its message lacks the Pod's name: "cannot be scheduled: ..."
   bool kondctl_has_failed = false;  // `problem` is the exit of a kondctl container
   bool runs_container = false;
-  // The next three are set only if a container has ended and will not restart. Init containers are left out.
-  std::vector<std::string> ended_containers;
-  std::vector<std::string> other_containers;
-  std::optional<kube::WallTime> work_ended;  // when the last of `ended_containers` ended
-  /// Null unless the Pod has a scheduling gate of Konductor, or a misspelled one. Each read creates a new pointer.
+  std::vector<std::string> ended_containers;  // those that will not restart; without init containers
+  std::vector<std::string> other_containers;  // the rest; empty if `ended_containers` is
+  std::optional<kube::WallTime> work_ended;   // when the last of `ended_containers` ended
+  /// Null unless the Pod has a scheduling gate of Konductor, or a misspelled one. Compared by address.
   std::shared_ptr<const WorkloadFacts> gated;
   std::optional<OpenedPod> opened;
   bool operator==(const PodFacts&) const = default;
 
   [[nodiscard]] bool is_of_deployment() const { return owner && owner->ref.type == deployment_type; }
-  [[nodiscard]] bool is_replica() const;
+  [[nodiscard]] bool is_replica() const;  // its controller, such as a Deployment, keeps it running
   [[nodiscard]] bool has_ended() const { return phase == "Succeeded" || phase == "Failed"; }
 };
 

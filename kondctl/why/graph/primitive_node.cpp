@@ -25,6 +25,7 @@ using nlohmann::json;
 void show_usage(const core::Usage& usage, const std::string& subject, Node& node) {
   auto& primitive = node.as<PrimitiveNode>();
   const std::string phase = std::exchange(node.state, usage.summary);
+  // A primitive without grants opens for all or fails. Once it has, its phase stays in front of the usage.
   const bool keeps_phase = node.kind()->mode != core::Mode::granted && (node.is_done || node.tone == Colour::bad);
   if (!keeps_phase) primitive.shown_phase.clear();
   primitive.used = usage.used;
@@ -55,12 +56,10 @@ std::optional<Cause> cause_in_status(const Snapshot& cluster, const Node& node, 
                  fmt::format("{} {}{}", subject, verb, after_colon(message)),
                  {hint(advice, status_command(node.ref))}};
   };
-  if (!core::has_status(object)) {
-    return Cause{"NoOperator",
-                 "no operator has looked at " + subject,
-                 {},
-                 time_at(object, "metadata.creationTimestamp").value_or(cluster.now) + reply_grace};
-  }
+  if (!core::has_status(object))
+    return Cause{"NoOperator", "no operator has looked at " + subject,
+                 /*fixes=*/{},
+                 /*normal_until=*/time_at(object, "metadata.creationTimestamp").value_or(cluster.now) + reply_grace};
   if (const auto verdict = core::wait_verdict(object, kind.wait, {}); verdict.kind == Verdict::failed) {
     Cause failure = cause_from_status(failed_reason, "has failed", verdict.message);
     const auto* reset = command_for(kind, core::Action::reset);
@@ -100,7 +99,7 @@ Node primitive_node(const Snapshot& cluster, const KindDeclaration& kind, const 
     node.state = phase.empty() ? "has no status yet" : phase;
     node.tone = phase_colour(object, kind);
     node.cause = cause_in_status(cluster, node, object);
-    node.is_done = kind.mode != core::Mode::granted && is_open_for(cluster, node, 0);
+    node.is_done = kind.mode != core::Mode::granted && is_open_for(cluster, node, /*round=*/0);
   } else if (const auto* others =
                  cluster.inventory.listing_of(Source::Content::primitives, kind.primitive_resource(), ref.ns)) {
     node.presence = Node::Presence::missing;

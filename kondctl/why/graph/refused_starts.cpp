@@ -16,7 +16,8 @@ Fix how_to_admit(const ObjectRef& ref, std::string_view refusal) {
               kubectl_command("describe", ref));
 }
 
-/// No Event marks the end of an outage. After outage_grace it has either ended, or is reported as a refused start.
+/// Returns whether an Event about a failed request, as to a webhook that is down, still applies. No Event reports a
+/// recovery. But after outage_grace the controller has either started the workload, or reported a refused start.
 bool is_current(const RefusalFacts& failure, const jobs::Workload& job, kube::WallTime now) {
   return failure.resource_version == job.resource_version && failure.time > now - jobs::outage_grace - reply_grace;
 }
@@ -39,14 +40,14 @@ void explain_refused_starts(Graph& graph, const Snapshot& cluster) {
     if (facts == nullptr || !facts->job.is_waiting()) continue;
     std::string_view refusal;
     if (facts->note.reason == jobs::start_refused) refusal = facts->note.message;
-    // Admission may refuse the annotation too. So use the Event, unless the workload has changed or is queued again.
+    // The note is an annotation, which admission may refuse too. So prefer the Event, unless it is outdated.
     const auto event = events.find(facts->job.uid);
     const auto is_queued = [&graph](LinkId wait) {
       const Link& link = graph.links[wait];
       return link.has_claim_object() && graph.nodes[link.to].kind()->mode == core::Mode::granted;
     };
-    if (event != events.end() && event->second->resource_version == facts->job.resource_version &&
-        std::ranges::none_of(graph.open_links<WaitLink>(id), is_queued))
+    const bool is_unchanged = event != events.end() && event->second->resource_version == facts->job.resource_version;
+    if (is_unchanged && std::ranges::none_of(graph.open_links<WaitLink>(id), is_queued))
       refusal = event->second->message;
     if (const auto failure = failures.find(facts->job.uid);
         refusal.empty() && failure != failures.end() && is_current(*failure->second, facts->job, cluster.now))

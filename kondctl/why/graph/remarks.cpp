@@ -26,8 +26,8 @@ void remark_on_priority_classes(Graph& graph, const Snapshot& cluster, NodeId pr
     if (name.empty() || !graph.nodes[waiter].is<WorkerNode>()) continue;
     const WorkloadFacts* workload = cluster.workload_at(graph.nodes[waiter]);
     const ClaimRecord* record = cluster.claim_at(graph, id);
-    if (workload != nullptr && workload->needs.options.priority) continue;
-    if (record != nullptr && !record->view.claim.spec.by_default) continue;
+    if (workload != nullptr && workload->needs.options.priority) continue;   // it has chosen a priority
+    if (record != nullptr && !record->view.claim.spec.by_default) continue;  // so has its claim
     const std::string means = workload != nullptr ? fmt::format("the annotation {}", jobs::priority_annotation)
                                                   : "a priority for its claim, as by kondctl's --priority";
     graph.nodes[waiter].as<WorkerNode>().remarks.push_back(
@@ -44,7 +44,7 @@ bool names_only_deployment(const std::string& item, const ObjectRef& ref) {
          builtin_type(kube::in_lower_case(item.substr(0, item.find_first_of("./")))) == ref.type;
 }
 
-/// Warns if a replica waits for a Deployment, and so for each of its rollouts. `primitive` was made for `waiter`.
+/// Warns if a replica waits for a Deployment, and so for each of its rollouts. `primitive` lists what `waiter` awaits.
 void remark_on_rollouts(Graph& graph, const Snapshot& cluster, NodeId primitive, NodeId waiter) {
   const PodFacts* pod = cluster.pod_at(graph.nodes[waiter]);
   if (pod == nullptr || !pod->gated || !pod->owner || !pod->is_replica()) return;

@@ -1,4 +1,5 @@
-// Finds Deployments whose rolling update is deadlocked by a primitive.
+// Finds rolling updates in a deadlock: the new Pods wait behind a scheduling gate for a primitive that the old Pods
+// hold, and Kubernetes ends no old Pod before a new one is ready. what_if() is a dry run of the primitive's plugin.
 #include "jobs/workloads/pod.hpp"
 #include "kondctl/why/graph/build_steps.hpp"
 
@@ -51,8 +52,8 @@ std::vector<LinkId> lasting_holders(const Graph& graph, const Snapshot& cluster,
   std::vector<LinkId> holders = graph.open_links<HoldLink>(primitive);
   std::erase_if(holders, [&](LinkId id) {
     const PodFacts* pod = cluster.pod_at(graph.nodes[graph.links[id].to]);
-    if (!graph.links[id].claim().is_of_gate || pod == nullptr || !pod->opened || pod->opened->holds_until_ready)
-      return true;
+    const bool holds_for_life = pod != nullptr && pod->opened && !pod->opened->holds_until_ready;
+    if (!graph.links[id].claim().is_of_gate || !holds_for_life) return true;
     const auto owner = rollouts.find(owner_id_of(pod));
     return owner == rollouts.end() || owner->second.ends_a_pod();
   });
@@ -67,13 +68,13 @@ Cause cause_of_rollout(const Graph& graph, NodeId id, NodeId primitive, const Ro
       graph.label(id), graph.subject(primitive));
   const ObjectRef& ref = graph.nodes[id].ref;
   const std::string patch = kubectl_command("patch", ref) + " -p ";
-  const bool has_all = rollout.started == deployment.replicas;
+  const bool all_run = rollout.started == deployment.replicas;
   Cause cause{"RolloutDeadlock",
-              has_all ? fact + " maxUnavailable comes to 0"
+              all_run ? fact + " maxUnavailable comes to 0"
                       : fmt::format("{} only {} of {} replicas can run", fact, rollout.started, deployment.replicas)};
   // A rollout replaces its old Pods anyway. So only ending all of them at once counts as lost work.
   cause.fixes.push_back(
-      has_all ? safe_fix("To let one old Pod end first",
+      all_run ? safe_fix("To let one old Pod end first",
                          patch + R"('{"spec":{"strategy":{"rollingUpdate":{"maxUnavailable":1}}}}')")
               : disruptive_fix(ref, "To let all old Pods end first, with a downtime",
                                patch + R"('{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null}}}')"));
@@ -112,7 +113,7 @@ std::vector<Finding> find_stuck_rollouts(const Graph& graph, const Snapshot& clu
     const auto deployment = graph.ids.find(name);
     if (!rollout.deployment.is_rolling || rollout.ends_a_pod() || deployment == graph.ids.end()) continue;
     std::set<NodeId> involved = {deployment->second};
-    std::optional<NodeId> full_primitive;
+    std::optional<NodeId> full_primitive;  // stays set only if old Pods block the new ones at every primitive
     for (const auto& [primitive, waiting] : gate_claims_of(graph, cluster, deployment->second)) {
       std::vector<LinkId> links = lasting_holders(graph, cluster, rollouts, primitive);
       std::vector<NodeId> old_pods;

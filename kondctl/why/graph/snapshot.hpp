@@ -13,7 +13,8 @@ namespace konductor::kondctl {
 /// How long a controller may take to react to a new object before kondctl reports that.
 inline constexpr kube::Duration reply_grace = std::chrono::seconds{10};
 
-/// Look-ups in an inventory at one moment. Each returns null if the object is missing, or the user may not list it.
+/// Look-ups in an inventory, the cache of listed objects. Each returns null if the object is missing, or the user may
+/// not list it. A worker is a workload or a Pod.
 struct Snapshot {
   const Inventory& inventory;
   kube::WallTime now;
@@ -26,7 +27,7 @@ struct Snapshot {
   [[nodiscard]] const ClaimRecord* claim_at(const Graph& graph, LinkId id) const;
   /// Returns the claim of a link, which must have one. The result stays valid when the inventory changes.
   [[nodiscard]] std::shared_ptr<const core::Claim> share_claim(const Graph& graph, LinkId id) const;
-  /// Returns the newest Event of this content for each workload, by the workload's UID.
+  /// Returns the newest Event of this sort for each workload, by the workload's UID.
   [[nodiscard]] std::unordered_map<std::string_view, const RefusalFacts*> newest_refusals(
       Source::Content content) const;
   [[nodiscard]] bool sees_claims(const core::KindDeclaration& kind, const std::string& ns) const {

@@ -12,8 +12,8 @@ namespace konductor::kondctl {
 using Content = Source::Content;
 
 std::vector<Source> sources_of(const core::KindDeclaration& kind, const std::string& ns) {
-  std::vector<Source> sources = {{Content::primitives, kind.primitive_resource(), ns, {}, &kind}};
-  if (!kind.claim.plural.empty()) sources.push_back({Content::claims, kind.claim_resource(), ns, {}, &kind});
+  std::vector<Source> sources = {{Content::primitives, kind.primitive_resource(), ns, /*name=*/{}, &kind}};
+  if (!kind.claim.plural.empty()) sources.push_back({Content::claims, kind.claim_resource(), ns, /*name=*/{}, &kind});
   return sources;
 }
 
@@ -34,7 +34,7 @@ kube::WatchSettings watch_of(const Source& source) {
   watch.resource = source.resource;
   watch.ns = source.ns;
   watch.by_page = true;
-  watch.poll_every = std::chrono::seconds{5};
+  watch.poll_every = std::chrono::seconds{5};  // only if the user may not watch
   watch.object_name = source.name;
   if (!source.name.empty()) watch.field_selector = "metadata.name=" + source.name;
   if (source.content == Content::refusals) watch.field_selector = "reason=FailedCreate";

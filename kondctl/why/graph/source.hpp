@@ -19,7 +19,7 @@ struct Catalogue {
   std::span<const core::KindDeclaration> kinds;
   std::span<const jobs::WorkloadType> types;
   const std::vector<std::string>* plugin_warnings = nullptr;  // grows when a call of a plugin fails
-  MissingKinds missing = {};
+  MissingKinds missing = {};  // kinds of the cluster for which this kondctl has no plugin
 };
 
 /// One list-and-watch that the graph is built from.
@@ -32,7 +32,7 @@ struct Source {
     deployments,      // read only if a Deployment has a gated Pod
     refusals,         // FailedCreate Events; read only if a Job has no Pod
     refused_starts,   // Events about refused starts; read only if a Job or a gated Pod waits
-    failed_requests,  // Events about failed requests, as to an unreachable webhook; read at the same time
+    failed_requests,  // Events about failed requests, as to an unreachable webhook; read with refused_starts
     pods,             // all Pods, with spec and status
     pod_metadata,     // only the metadata of Pods that have not ended
     pending_pods      // with spec and status, because their init containers may wait
@@ -54,7 +54,7 @@ struct Source {
   return {Source::Content::election, kube::lease_resource(), lease.ns, lease.name};
 }
 [[nodiscard]] inline Source workload_source(const jobs::WorkloadType& type, const std::string& ns) {
-  return {Source::Content::workloads, type.resource, ns, {}, nullptr, &type};
+  return {Source::Content::workloads, type.resource, ns, /*name=*/{}, /*kind=*/nullptr, &type};
 }
 [[nodiscard]] inline Source pod_source(const std::string& ns, Source::Content content = Source::Content::pods) {
   return {content, {"", "v1", "pods"}, ns};

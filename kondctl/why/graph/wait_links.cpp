@@ -1,4 +1,6 @@
 // Links for waits without a claim object. They follow from annotations of workloads, and from command lines in Pods.
+// A requirement (`need`) is one primitive that a workload asks for. It is "own" if Konductor creates the primitive for
+// this workload alone. A workload "is held" while it is suspended or gated.
 #include "jobs/claims/claim_step.hpp"
 #include "jobs/claims/demand.hpp"
 #include "kondctl/why/graph/build_steps.hpp"
@@ -34,7 +36,7 @@ void add_past_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& 
     if (need.kind->holders_report && job.finished && !job.succeeded)
       graph.nodes[passed].as<PrimitiveNode>().failed_run =
           graph.label(incarnation_of(job).ref) + " has asked for it, and has failed";
-    if (need.kind->mode == Mode::granted) continue;
+    if (need.kind->mode == Mode::granted) continue;  // add_claims() has linked what it holds
     const NodeId id = add_worker(graph, cluster, incarnation_of(job));
     if (need.is_own()) graph.nodes[passed].as<PrimitiveNode>().made_for = id;
     const bool has_failed_there =
@@ -47,7 +49,8 @@ void add_past_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& 
   }
 }
 
-/// Returns the key in FirstWaits. It names the program, because Jobs and Pods have separate queues.
+/// Returns the key in FirstWaits. Jobs and Pods have separate queues. So have throttled workloads: they have waited
+/// long for a consumable grant, such as a unit of a rate, and reserve that before they ask for anything else.
 std::string queue_key(const WorkloadFacts& facts, bool is_throttled = false) {
   return fmt::format(
       "{} {}", facts.job.type->program(),
@@ -65,7 +68,7 @@ Fix fix_for_refusal(const WorkloadFacts& facts) {
       kubectl_command("edit", ref));
 }
 
-/// Explains a workload that has no claim by its WaitingNote. If it has no note either, its controller has not seen it.
+/// Explains a workload without a claim by its note: the annotation in which its controller says why it waits.
 void apply_waiting_note(Graph& graph, NodeId id, const WorkloadFacts& facts) {
   const jobs::Workload& job = facts.job;
   Node& node = graph.nodes[id];
@@ -73,16 +76,16 @@ void apply_waiting_note(Graph& graph, NodeId id, const WorkloadFacts& facts) {
   const auto waits = graph.open_links<WaitLink>(id);
   const bool has_claim = std::ranges::any_of(waits, [&](LinkId link) { return graph.links[link].has_claim_object(); });
   if (has_claim) return;
-  if (note.text.empty()) {
+  if (note.text.empty()) {  // its controller has not seen it
     node.cause = Cause{job.type->is_pod() ? "NoPodsController" : "NoJobsController",
                        fmt::format("`konductor {}` has not looked at {}", job.type->program(), graph.label(id)),
-                       {},
-                       waiting_since(job) + reply_grace};
-  } else if (note.reason == jobs::waiting_reason) {
+                       /*fixes=*/{},
+                       /*normal_until=*/waiting_since(job) + reply_grace};
+  } else if (note.reason == jobs::waiting_reason) {  // a normal wait
     for (const LinkId link : waits)
       if (!graph.links[link].message.empty()) graph.links[link].message = kube::one_line(note.message);
-  } else if (waits.empty() || !graph.nodes[graph.links[waits.front()].to].cause) {
-    if (note.reason != "Deadlock" && note.reason != "NotFound")
+  } else if (waits.empty() || !graph.nodes[graph.links[waits.front()].to].cause) {  // no primitive shows why
+    if (note.reason != "Deadlock" && note.reason != "NotFound")                     // kondctl finds these two itself
       node.cause = Cause{kube::one_line(note.reason),
                          graph.label(id) + " cannot start" + after_colon(note.text),
                          {fix_for_refusal(facts)}};
@@ -91,7 +94,7 @@ void apply_waiting_note(Graph& graph, NodeId id, const WorkloadFacts& facts) {
   }
 }
 
-/// Copies the WaitLink of the first workload in this workload's queue (see FirstWaits). Returns false if there is none.
+/// Of workloads with equal requirements only the first has a claim. Copies its WaitLink; returns false if it cannot.
 bool follow_first(Graph& graph, NodeId id, const WorkloadFacts& facts, const jobs::Requirement& next,
                   const FirstWaits& firsts) {
   if (firsts.empty() || !is_held_until_released(*next.kind)) return false;
@@ -103,7 +106,7 @@ bool follow_first(Graph& graph, NodeId id, const WorkloadFacts& facts, const job
   link.since = waiting_since(facts.job);
   link.message = "it has not asked yet";
   auto& wait = link.as<WaitLink>();
-  wait = {.claim = wait.claim, .is_nested = wait.is_nested};
+  wait = {.claim = wait.claim, .is_nested = wait.is_nested};  // without its position
   wait.claim.object = {};
   wait.claim.stored.reset();
   graph.connect(std::move(link));
@@ -148,14 +151,14 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
     if (need.is_own()) graph.nodes[primitive].as<PrimitiveNode>().made_for = id;
     met.push_back(is_requirement_met(graph, cluster, id, primitive, need));
   }
-  // Requirements are acquired in order. Only the next one gets a link, and those that are missing or have no grants.
+  // Requirements are acquired in order. Of the primitives that grant, only the next and missing ones get a link.
   const auto stages = jobs::stages_of(met, !graph.open_links<WaitLink>(id).empty());
   for (std::size_t i = 0; i < needs.size(); ++i) {
     const auto [need, primitive] = needs[i];
     const bool grants = need->kind->mode == Mode::granted;
     if (graph.link_between(id, primitive)) continue;
     if (const auto held = grants ? graph.link_between(primitive, id) : std::nullopt) {
-      graph.links[*held].may_end |= stages[i] == jobs::RequirementStage::out_of_order;
+      graph.links[*held].may_end |= stages[i] == jobs::RequirementStage::out_of_order;  // it gives that back
     } else if (stages[i] == jobs::RequirementStage::next && follow_first(graph, id, facts, *need, firsts)) {
       continue;
     } else if (!grants || stages[i] == jobs::RequirementStage::next ||
@@ -164,9 +167,10 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
       link.since = waiting_since(job);
       if (grants) link.message = "it has not asked yet";
       graph.connect(std::move(link));
-    } else if (const auto& later = graph.nodes[primitive].as<PrimitiveNode>();
-               need->is_held() && later.capacity && later.used + need->units > *later.capacity) {
-      if (auto* worker = std::get_if<WorkerNode>(&graph.nodes[id].role)) worker->also_full = primitive;
+    } else if (auto* worker = std::get_if<WorkerNode>(&graph.nodes[id].role)) {  // it will ask for this one later
+      const auto& later = graph.nodes[primitive].as<PrimitiveNode>();
+      const bool is_full = later.capacity && later.used + need->units > *later.capacity;
+      if (is_held_until_released(*need->kind) && is_full) worker->also_full = primitive;
     }
   }
   if (!graph.nodes[id].cause) apply_waiting_note(graph, id, facts);
@@ -175,7 +179,7 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
 void add_waits(Graph& graph, const Snapshot& cluster, const kube::NamespacedName& pod, const PodFacts& facts) {
   const Incarnation pod_ref{{pod_type, pod.ns, pod.name}, {}};
   for (const RunningClient& client : facts.clients) {
-    // This kondctl evaluates its flags itself. A primitive without a name stands for them.
+    // Its flags list the objects that it waits for. A primitive without a name stands for that list.
     if (client.primitive.name.empty()) {
       const NodeId id = add_worker(graph, cluster, pod_ref);
       const ObjectRef ref{client.kind->display_name(), pod.ns, {}};
@@ -188,12 +192,14 @@ void add_waits(Graph& graph, const Snapshot& cluster, const kube::NamespacedName
     }
     const NodeId awaited = add_primitive(graph, cluster, *client.kind, client.primitive);
     const bool is_missing = graph.nodes[awaited].presence == Node::Presence::missing;
-    if (client.kind->mode == Mode::granted ? !is_missing : is_open_for(cluster, graph.nodes[awaited], client.round))
-      continue;
+    const bool has_claim = client.kind->mode == Mode::granted && !is_missing;  // add_claims() has linked it
+    const bool has_passed =
+        client.kind->mode != Mode::granted && is_open_for(cluster, graph.nodes[awaited], client.round);
+    if (has_claim || has_passed) continue;
     if (const NodeId id = add_worker(graph, cluster, pod_ref); !graph.link_between(id, awaited))
       graph.connect({.from = id, .to = awaited, .since = client.since.value_or(cluster.now)});
   }
-  if (!facts.script) return;
+  if (!facts.script) return;  // an init container whose script starts kondctl
   const NodeId id = add_worker(graph, cluster, pod_ref);
   if (Node& node = graph.nodes[id]; !node.cause && !graph.waits(id)) {
     node.cause = facts.script;
@@ -208,9 +214,8 @@ void find_missing_claims(Graph& graph, const Snapshot& cluster, const WorkloadFa
   for (const jobs::Requirement& need : facts.needs.all) {
     if (!is_held_until_released(*need.kind) || !cluster.sees_claims(*need.kind, job.name.ns)) continue;
     const auto primitive = graph.find(primitive_of(need, job));
-    if (graph.nodes[id].is_managed() && primitive &&
-        (facts.needs.all.size() == 1 || graph.link_between(*primitive, id)))
-      continue;
+    const bool has_some_claim = graph.nodes[id].is_managed();  // with a single requirement, it is for this one
+    if (has_some_claim && primitive && (facts.needs.all.size() == 1 || graph.link_between(*primitive, id))) continue;
     graph.nodes[id].cause = Cause{"RunsWithoutClaim",
                                   fmt::format("{} is running without a claim on {}, so the limit does not count it",
                                               graph.label(id), to_string(need)),

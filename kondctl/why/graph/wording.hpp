@@ -13,11 +13,9 @@
 /// Building blocks for messages. after_colon() and shell_quoted() make untrusted text safe for a terminal.
 namespace konductor::kondctl {
 
-/// Returns ": TEXT", or an empty string if `text` is empty.
-[[nodiscard]] std::string after_colon(std::string_view text);
+[[nodiscard]] std::string after_colon(std::string_view text);  // ": TEXT", or an empty string if `text` is empty
 
-/// Returns the text as one shell argument, in quotes if it needs them.
-[[nodiscard]] std::string shell_quoted(std::string_view text);
+[[nodiscard]] std::string shell_quoted(std::string_view text);  // one argument, in quotes if it needs them
 
 /// Returns "a, b and c". If `all` exceeds the size of `first`, it returns "a, b and 7 more".
 [[nodiscard]] std::string join_with_and(std::vector<std::string> first, std::size_t all = 0);

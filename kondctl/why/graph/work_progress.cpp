@@ -1,4 +1,4 @@
-// Decides from its Pods whether a worker is really working.
+// Decides from its Pods whether a worker (a workload or a Pod) really works, and finds work that must not be ended.
 #include "kondctl/why/graph/build_steps.hpp"
 #include "kube/values/api_messages.hpp"
 #include "kube/values/text.hpp"
@@ -51,9 +51,9 @@ std::optional<Cause> sidecar_cause(const Graph& graph, const Snapshot& cluster, 
            (job != nullptr && !job->containers.empty() && std::ranges::count(job->containers, name) == 0);
   };
   const auto work = std::ranges::find_if_not(facts.ended_containers, is_sidecar);
-  if (facts.is_terminating || work == facts.ended_containers.end() || facts.other_containers.empty() ||
-      !std::ranges::all_of(facts.other_containers, is_sidecar))
-    return std::nullopt;
+  const bool only_sidecars_run =
+      !facts.other_containers.empty() && std::ranges::all_of(facts.other_containers, is_sidecar);
+  if (facts.is_terminating || work == facts.ended_containers.end() || !only_sidecars_run) return std::nullopt;
   const std::string where = graph.nodes[worker].ref == pod.ref ? "" : " in " + graph.label(pod.ref);
   return Cause{
       sidecar_reason,
@@ -61,7 +61,7 @@ std::optional<Cause> sidecar_cause(const Graph& graph, const Snapshot& cluster, 
                   graph.label(worker), kube::one_line(*work), where, kube::one_line(facts.other_containers.front())),
       {hint("Stop the sidecar, and the Pod ends. For the next run make it an init container with "
             "restartPolicy: Always")},
-      facts.work_ended ? *facts.work_ended + usual_stop : kube::WallTime{}};
+      /*normal_until=*/facts.work_ended ? *facts.work_ended + usual_stop : kube::WallTime{}};
 }
 
 /// Returns why the Pod may not be working, or an empty string if it works.
@@ -115,14 +115,14 @@ void evaluate_managed_by(Graph& graph, const Snapshot& cluster) {
     if (node.is_running() && facts->job.has_remote_pods) {
       worker.is_seen_working = worker.is_seen_working || facts->has_ready_pod;
       worker.symptom = worker.is_seen_working ? "" : "its controller " + manager + " reports no ready Pod";
-    } else if (node.is_running() || facts->job.has_remote_pods) {
+    } else if (node.is_running() || facts->job.has_remote_pods) {  // started without Pods, or stopped with Pods
       held.cause = Cause{
           "AwaitsController",
           fmt::format("{} keeps {}, and waits until its controller {} reports {}", graph.label(held.to),
                       graph.subject(held.from), manager, node.is_running() ? "a Pod" : "that its Pods have ended"),
           {hint("Check that this controller is running"),
            deletion_fix(node.ref, "Deleting the Job frees its claims at once, also if its Pods still run")},
-          node.is_running() ? held.since.value_or(cluster.now) + usual_dispatch : kube::WallTime{}};
+          /*normal_until=*/node.is_running() ? held.since.value_or(cluster.now) + usual_dispatch : kube::WallTime{}};
     }
   }
 }
@@ -152,7 +152,7 @@ void evaluate_progress(Graph& graph, const Snapshot& cluster) {
   evaluate_managed_by(graph, cluster);
 }
 
-/// Protects each holder that reports its outcome, its owners and its Pods: deleting any of them would end its work.
+/// Some kinds await the outcome of their holder's work. No advice may end such a holder, its owners or its Pods.
 void find_work_that_must_finish(Graph& graph, const Snapshot& cluster) {
   std::unordered_map<std::string, NodeId> holders;  // by id_of(), and by each result of creators_of()
   for (LinkId id = 0; id < graph.links.size(); ++id) {

@@ -14,7 +14,7 @@ namespace {
 std::string plugin_missing_for(const WorkloadFacts& facts, const Catalogue& catalogue) {
   const jobs::Workload& job = facts.job;
   if (catalogue.missing.empty()) return {};
-  std::vector<std::string> names;
+  std::vector<std::string> names;  // of the kinds that its labels, scheduling gates and annotation name
   for (const auto& [key, value] : job.labels)
     if (key.starts_with(jobs::prefix)) names.push_back(key.substr(key.find('/') + 1));
   for (const std::string& gate_name : job.scheduling_gates)
@@ -85,17 +85,18 @@ Cause why_gated(const WorkloadFacts& facts, const ObjectRef& ref, const std::str
   const std::string fact = subject + " cannot start" + after_colon(event.message);
   if (event.warning) return {jobs::invalid_request, fact, {how_to_correct_pod(facts, ref)}};
   const auto& all = facts.job.scheduling_gates;
-  const auto other = std::ranges::find_if(all, [](const auto& gate_name) { return !jobs::parse_gate_name(gate_name); });
-  if (other == all.end() || facts.job.has_annotation(jobs::stop_annotation)) return why_stopped(ref, subject);
+  const auto foreign =
+      std::ranges::find_if(all, [](const auto& gate_name) { return !jobs::parse_gate_name(gate_name); });
+  if (foreign == all.end() || facts.job.has_annotation(jobs::stop_annotation)) return why_stopped(ref, subject);
   // Remove the scheduling gate by name. A patch by index would remove Konductor's if the user ran it twice.
-  const std::string patch = R"({"spec":{"schedulingGates":[{"$patch":"delete","name":")" + *other + R"("}]}})";
+  const std::string patch = R"({"spec":{"schedulingGates":[{"$patch":"delete","name":")" + *foreign + R"("}]}})";
   return {other_gate_reason,
           fact,
           {owners_decision("Ask that controller why. Only if there is none, remove its scheduling gate",
                            fmt::format("{} -p {}", kubectl_command("patch", ref), shell_quoted(patch))),
            hint(fmt::format("If that controller waits for Konductor, start `konductor pods` with --later-gates "
                             "{} (in the chart: pods.laterGates)",
-                            shell_quoted(*other)))}};
+                            shell_quoted(*foreign)))}};
 }
 
 const char* state_of(const PodFacts& pod) {
@@ -105,7 +106,7 @@ const char* state_of(const PodFacts& pod) {
 }
 
 std::vector<Fix> fixes_for_failure(const WorkloadFacts& facts, const ObjectRef& ref) {
-  constexpr std::size_t max_stem_length = 57;  // the name of a Job has at most 63 characters
+  constexpr std::size_t max_stem_length = 57;  // with "-again" that is 63 characters, the most for a Job's name
   if (facts.is_superseded) return {hint("Do not create it again, unless it is to displace the newer work")};
   std::vector<Fix> fixes = {hint("Find out why", kubectl_command("describe", ref))};
   if (!facts.owner || facts.owner->ref.type != "cronjob") return fixes;
@@ -134,12 +135,12 @@ Node workload_node(Node node, const std::string& label, const WorkloadFacts& fac
     return with_state("has failed", Colour::bad);
   }
   if (job.deleting) return with_state("is being deleted", Colour::none);
-  node.as<WorkerNode>().is_running = !job.is_held;
+  node.as<WorkerNode>().is_running = !job.is_held;  // held: suspended
   if (node.is_running() && facts.lacks_pod_since)
     node.cause = Cause{no_pod_reason,
                        label + " has started, but has no Pod. A ResourceQuota may be full, also of gated Pods",
                        {hint("Its Events say why", kubectl_command("describe", node.ref))},
-                       *facts.lacks_pod_since + std::chrono::minutes{1}};
+                       /*normal_until=*/std::chrono::minutes{1} + *facts.lacks_pod_since};
   if (node.is_running() && facts.is_paused)
     node.cause = Cause{no_pod_reason,
                        label + " has started, but runs no Pod, because it has parallelism: 0",
@@ -190,8 +191,8 @@ NodeId add_worker(Graph& graph, const Snapshot& cluster, const Incarnation& inca
   const Inventory::Facts* facts = cluster.facts_of(ref);
   const auto* workload = std::get_if<WorkloadFacts>(facts);
   const auto* pod = std::get_if<PodFacts>(facts);
-  const std::string& present = workload != nullptr ? workload->job.uid : pod != nullptr ? pod->uid : uid;
-  const bool is_replaced = !uid.empty() && uid != present;
+  const std::string& current_uid = workload != nullptr ? workload->job.uid : pod != nullptr ? pod->uid : uid;
+  const bool is_replaced = !uid.empty() && uid != current_uid;
   Node node{WorkerNode{}, ref, id_of(ref) + (is_replaced ? "@" + uid : "")};
   if (const auto known = graph.ids.find(node.id); known != graph.ids.end()) return known->second;
   if (is_replaced || (facts == nullptr && cluster.listing_for(ref) != nullptr)) {

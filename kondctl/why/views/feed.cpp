@@ -19,8 +19,8 @@ using nlohmann::json;
 
 constexpr std::size_t max_holders = 100;
 constexpr std::size_t max_in_queue = 50;
-constexpr std::size_t max_blockers = 10;  // of one claim
-constexpr std::size_t max_removed = 20'000;
+constexpr std::size_t max_blockers = 10;     // of one claim
+constexpr std::size_t max_removed = 20'000;  // remembered; a page that is further behind gets all nodes again
 
 std::string text_of(const json& value) {
   return value.dump(-1, ' ', false, json::error_handler_t::replace);
@@ -105,7 +105,7 @@ void describe_primitive(const Graph& graph, const Snapshot& cluster, NodeId id, 
 json node_of(const Graph& graph, const Snapshot& cluster, NodeId id) {
   const Node& node = graph.nodes[id];
   const bool waits = !graph.open_links<WaitLink>(id).empty();
-  const bool has_cause = node.cause && node.cause->normal_until == kube::WallTime{};
+  const bool has_cause = node.cause && node.cause->normal_until == kube::WallTime{};  // no transient one
   json shown;
   shown["id"] = node.id;
   shown["role"] = name_of_index(node.role.index(), {"worker", "primitive", "other"});
@@ -191,10 +191,9 @@ std::string Feed::changes(std::uint64_t since, const LiveGraph& live) const {
                {"removed", std::move(removed)}});
   text.pop_back();  // the nodes are already serialized, and go before the closing brace
   text += R"(,"nodes":[)";
-  if (is_full || since != version_) {
+  if (is_full || since != version_)
     for (const auto& [id, entry] : entries_)
       if (is_full || entry.changed > since) text.append(entry.json).append(",");
-  }
   if (text.ends_with(',')) text.pop_back();
   return text + "]}";
 }

@@ -14,7 +14,6 @@ namespace konductor::kondctl {
 /// Turns successive graphs into the updates that the dashboard's page polls for: the nodes changed since a version.
 class Feed {
  public:
-  /// The page shows `cluster_name`.
   explicit Feed(std::string cluster_name) : cluster_name_(std::move(cluster_name)) {}
 
   /// Begins a new version. The graph must have been built from `cluster`.
@@ -26,14 +25,14 @@ class Feed {
   struct Entry {
     std::string json;
     std::uint64_t changed = 0;  // the version that last changed the node
-    std::uint64_t seen = 0;
+    std::uint64_t seen = 0;     // the last version that had the node
   };
 
-  std::string cluster_name_;
+  std::string cluster_name_;  // the page shows it
   std::uint64_t version_ = 0;
-  std::uint64_t complete_from_ = 1;  // `removed_` has every removal after this version
-  std::unordered_map<std::string, Entry> entries_;
-  std::deque<std::pair<std::uint64_t, std::string>> removed_;
+  std::uint64_t complete_from_ = 1;                            // `removed_` has every removal after this version
+  std::unordered_map<std::string, Entry> entries_;             // by Node::id
+  std::deque<std::pair<std::uint64_t, std::string>> removed_;  // version and Node::id, the oldest first
 };
 
 }  // namespace konductor::kondctl

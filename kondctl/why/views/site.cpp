@@ -50,8 +50,8 @@ std::string value_in(std::string_view query, const std::string& name) {
   for (std::size_t i = 0; i < query.size(); ++i) {
     unsigned char byte = 0;
     const char* digits = query.data() + i + 1;
-    const bool is_escape =
-        query[i] == '%' && i + 2 < query.size() && std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
+    const bool is_escape = query[i] == '%' && i + 2 < query.size() &&
+                           std::from_chars(digits, digits + 2, byte, /*base=*/16).ptr == digits + 2;
     value += is_escape ? static_cast<char>(byte) : query[i] == '+' ? ' ' : query[i];
     if (is_escape) i += 2;
   }
@@ -85,7 +85,7 @@ SiteResponse site_response(const SiteRequest& request, std::string_view secret, 
   if (name == "why") return why(value_in(request.query, "id"), live);
   if (name != "state") return file(name.empty() ? "index.html" : name);
   const std::string digits = value_in(request.query, "since");
-  std::uint64_t since = 0;
+  std::uint64_t since = 0;  // stays 0, for all nodes, if it is no number
   std::from_chars(digits.data(), digits.data() + digits.size(), since);
   return {200, feed.changes(since, live), json_type};
 }

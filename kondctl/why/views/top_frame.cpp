@@ -16,10 +16,11 @@ using Lines = std::vector<std::string>;
 
 constexpr std::size_t bar_width = 10;
 constexpr std::size_t max_alerts = 3;
-constexpr std::size_t details_without_window = 42;
+constexpr std::size_t details_without_window = 42;  // rows for the selected primitive if there is no terminal
+constexpr std::size_t table_head = 2;               // rows: an empty line and the titles
 constexpr std::size_t unlimited = std::numeric_limits<std::size_t>::max();
 
-bool continues_character(char byte) {
+bool continues_character(char byte) {  // in UTF-8
   return (static_cast<unsigned char>(byte) & 0xC0U) == 0x80U;
 }
 
@@ -32,9 +33,10 @@ void append(Lines& lines, std::string_view text) {
 
 /// Wraps lines at blanks. A long command gets its own lines, with backslashes, so that it can be pasted into a shell.
 void append_wrapped(Lines& all, const std::vector<ReportLine>& lines, std::size_t columns) {
+  constexpr std::size_t indent = 4;  // a cut within it would not shorten the line
   const auto add = [&](std::string_view line, std::string_view continued) {
     const std::size_t width = columns - std::min(columns, continued.size());
-    for (std::size_t cut = line.rfind(' ', width); line.size() > columns && cut > 4 && cut <= width;
+    for (std::size_t cut = line.rfind(' ', width); line.size() > columns && cut > indent && cut <= width;
          cut = line.rfind(' ', width)) {
       all.push_back(std::string(line.substr(0, cut)).append(continued));
       line.remove_prefix(cut);
@@ -74,7 +76,7 @@ class Frame {
         listed_(listed_primitives(graph_, state.filter)),
         selected_(selected_index(state, graph_, listed_)) {}
 
-  [[nodiscard]] std::size_t list_height() const { return listed_.size() + 1; }
+  [[nodiscard]] std::size_t list_height() const { return listed_.size() + 1; }  // with the titles
 
   [[nodiscard]] Lines head() const {
     std::size_t waiting = 0;
@@ -106,7 +108,7 @@ class Frame {
   [[nodiscard]] Lines list(std::size_t height) const {
     if (listed_.empty())
       return {state_.filter.empty() ? "no primitives here; -A is for all namespaces" : "nothing matches the filter"};
-    const std::size_t page = std::max<std::size_t>(height, 2) - 1;
+    const std::size_t page = std::max<std::size_t>(height, 2) - 1;  // one row is for the titles
     const std::size_t first = selected_ / page * page;
     std::vector<Row> rows = {{"  NAME", "USE", "WAITING", "LONGEST", "STATE"}};
     CellColours cell_colours;
@@ -128,7 +130,8 @@ class Frame {
     const Node& node = graph_.nodes[id];
     Lines lines = {""};
     if (state_.shows_why) {
-      append_wrapped(lines, as_lines(why_report(graph_, {id}, live_.known_until()), graph_, false), columns_);
+      append_wrapped(lines, as_lines(why_report(graph_, {id}, live_.known_until()), graph_, /*colours=*/false),
+                     columns_);
       return lines;
     }
     lines.push_back(graph_.subject(id) + after_colon(state_of(node)));
@@ -136,7 +139,8 @@ class Frame {
     const std::vector<LinkId> outgoing = graph_.open_links(id);
     const bool is_held = node.kind()->mode == core::Mode::granted;
     add_table(lines, is_held ? Row{"HELD BY", "UNITS", "AGE", ""} : Row{"WAITS FOR", "", "", ""}, outgoing,
-              outgoing.size(), std::max(free_rows / 2, free_rows - std::min(free_rows, node.queue().size() + 2)),
+              outgoing.size(),
+              std::max(free_rows / 2, free_rows - std::min(free_rows, node.queue().size() + table_head)),
               [&](const Link& link) -> Row {
                 const std::string& text = link.message.empty() && !is_held ? graph_.nodes[link.to].state : link.message;
                 if (!is_held) return {short_label(link.to), text};
@@ -186,8 +190,9 @@ class Frame {
   void add_table(Lines& lines, Row titles, std::span<const LinkId> links, std::size_t all, std::size_t height,
                  const RowOf& row_of) const {
     if (all == 0 || height == 0) return;
-    if (height < std::min<std::size_t>(all + 2, 4)) return lines.push_back(fmt::format("{}: {}", titles.front(), all));
-    const std::size_t shown = std::min(links.size(), all + 2 <= height ? all : height - 3);
+    const bool fits = all + table_head <= height;  // otherwise it needs the head, at least one link, and "and N more"
+    if (!fits && height < table_head + 2) return lines.push_back(fmt::format("{}: {}", titles.front(), all));
+    const std::size_t shown = std::min(links.size(), fits ? all : height - table_head - 1);
     std::vector<Row> rows = {std::move(titles)};
     for (const LinkId id : links.first(shown)) rows.push_back(row_of(graph_.links[id]));
     append(lines, "\n" + render_table(rows));
@@ -206,8 +211,8 @@ class Frame {
 }  // namespace
 
 Lines top_frame(const LiveGraph& live, const TopState& state, const std::optional<Window>& window, bool colours) {
-  constexpr std::size_t wide = 1000;
-  constexpr std::size_t min_rows = 12;
+  constexpr std::size_t wide = 1000;    // columns without a window
+  constexpr std::size_t min_rows = 12;  // with fewer free rows, the list gets a quarter of them instead of half
   const Frame frame(live, state, window ? window->columns : wide, colours);
   Lines lines = frame.head();
   const auto add = [&lines](const Lines& more) { lines.insert(lines.end(), more.begin(), more.end()); };
@@ -216,7 +221,7 @@ Lines top_frame(const LiveGraph& live, const TopState& state, const std::optiona
     add(frame.details(details_without_window));
     return lines;
   }
-  const std::size_t body = std::max<std::size_t>(window->rows, 1) - 1;
+  const std::size_t body = std::max<std::size_t>(window->rows, 1) - 1;  // the last row is the help
   const std::size_t free_rows = body - std::min(body, lines.size());
   add(frame.list(
       std::min(frame.list_height(), state.shows_why || free_rows < min_rows ? free_rows / 4 : free_rows / 2)));
@@ -230,8 +235,8 @@ Lines top_frame(const LiveGraph& live, const TopState& state, const std::optiona
 std::string clipped(std::string_view line, std::size_t columns) {
   std::string result;
   std::size_t width = 0;
-  std::size_t last = 0;  // where the last character that fits begins in `result`
-  std::size_t last_size = 0;
+  std::size_t last = 0;       // where the last character that fits begins in `result`
+  std::size_t last_size = 0;  // in bytes
   for (std::size_t i = 0; i < line.size(); ++i) {
     if (line[i] == '\x1b') {
       const std::size_t end = std::min(line.find('m', i), line.size() - 1);

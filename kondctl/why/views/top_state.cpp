@@ -123,6 +123,7 @@ TopState apply_key(TopState state, Key key, const Graph& graph, std::size_t page
   if (key.byte == 'q') state.quits = true;
   if (key.byte == '/') state.edits_filter = true;
   if (key.byte == 'w' || key.kind == Key::Kind::enter) state.shows_why = !state.shows_why;
+  // Esc leaves the `why` view if that is shown, and otherwise clears the filter.
   if (key.kind == Key::Kind::escape && !std::exchange(state.shows_why, false)) state.filter.clear();
   return state;
 }

@@ -32,7 +32,6 @@ struct TopState {
 /// Returns the primitives that match the filter: those with a problem first, and then those with the longest queues.
 [[nodiscard]] std::vector<NodeId> listed_primitives(const Graph& graph, const std::string& filter);
 
-/// Returns the index of the selected primitive in `listed`.
 [[nodiscard]] std::size_t selected_index(const TopState& state, const Graph& graph, const std::vector<NodeId>& listed);
 
 /// Returns the state after a key press. `page` is the number of rows that Page Down moves by.

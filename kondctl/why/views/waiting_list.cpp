@@ -60,7 +60,7 @@ std::string as_table(const std::vector<Waiting>& all, const Graph& graph, kube::
                     (worker.is_deadlocked ? "deadlock: " : "") + message_of(waiting, graph)});
   }
   if (!graph.home.empty())
-    for (Row& row : rows) row.erase(row.begin());
+    for (Row& row : rows) row.erase(row.begin());  // the column NAMESPACE
   return render_table(rows);
 }
 

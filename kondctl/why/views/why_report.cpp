@@ -20,7 +20,7 @@ constexpr std::size_t max_holders_named = 3;
 constexpr std::size_t max_depth = 40;
 constexpr std::size_t max_lines = 300;
 
-/// Turns the chains from one node into a tree of lines. A node is expanded only once.
+/// Turns all that one node waits for, directly or not, into a tree of lines. A node is expanded only once.
 class ChainBuilder {
  public:
   ChainBuilder(const Graph& graph, kube::WallTime now) : graph_(graph), now_(now) {}
@@ -29,7 +29,7 @@ class ChainBuilder {
     const Node& node = graph_.nodes[subject.node];
     if (subject.claim && graph_.links[*subject.claim].is<HoldLink>())
       return of_held_claim(graph_.links[*subject.claim]);
-    ChainLine root = expand(subject.node, first_links(graph_, subject), {}, 0);
+    ChainLine root = expand(subject.node, first_links(graph_, subject), /*message=*/{}, /*depth=*/0);
     if (node.is<PrimitiveNode>()) add_queue(node.as<PrimitiveNode>(), root);
     if (node.is<WorkerNode>() && root.children.empty() && !node.cause) root.text += holdings_of(subject.node);
     return root;
@@ -41,7 +41,8 @@ class ChainBuilder {
                                graph_.subject(held.from), held.since ? " for " + age_of(held.since, now_) : ""),
                    held.to,
                    {}};
-    if (graph_.waits(held.to)) line.children.push_back(expand(held.to, graph_.chain_links(held.to), {}, 1));
+    if (graph_.waits(held.to))
+      line.children.push_back(expand(held.to, graph_.chain_links(held.to), /*message=*/{}, /*depth=*/1));
     return line;
   }
 
@@ -55,7 +56,7 @@ class ChainBuilder {
     }
     std::ranges::stable_partition(links,
                                   [this](LinkId link) { return has_problem(graph_.nodes[graph_.links[link].to]); });
-    std::size_t rest = links.size();
+    std::size_t rest = links.size();  // children without a line so far; a duplicate is a Pod that waits like a sibling
     for (const LinkId next : links) rest += duplicates_of(next);
     for (const LinkId next : links) {
       if (line.children.size() >= max_children || depth == max_depth || ++lines_ > max_lines) break;
@@ -170,7 +171,7 @@ class ChainBuilder {
   const Graph& graph_;
   kube::WallTime now_;
   std::set<NodeId> seen_;
-  std::size_t lines_ = 0;
+  std::size_t lines_ = 0;  // made so far
 };
 
 void draw(const ChainLine& line, const std::string& indent, std::vector<ReportLine>& lines) {

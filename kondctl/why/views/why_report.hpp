@@ -48,10 +48,9 @@ struct ProblemReport {
 [[nodiscard]] std::string as_text(const ProblemReport& report, const Graph& graph, bool colours);
 [[nodiscard]] nlohmann::json as_json(const ProblemReport& report, const Graph& graph);
 
-/// Returns {reason, message, advice, cures, objects, stops}.
+/// Returns {reason, message, advice, cures (the fixes), objects, stops (the blocked work)}.
 [[nodiscard]] nlohmann::json as_json(const Finding& finding, const Graph& graph);
 
-/// Returns {id, type, namespace, name}.
-[[nodiscard]] nlohmann::json object_of(const Node& node);
+[[nodiscard]] nlohmann::json object_of(const Node& node);  // {id, type, namespace, name}
 
 }  // namespace konductor::kondctl
