@@ -13,7 +13,7 @@ namespace konductor::kondctl {
 [[nodiscard]] CheckLines check_schemas(const Evidence& evidence);
 [[nodiscard]] CheckLines check_plugins(const Evidence& evidence);
 [[nodiscard]] CheckLines check_roles(const Evidence& evidence);
-/// Checks only the admission policies that cannot be turned off. check_guards() checks the optional ones.
+/// Checks the mandatory admission policies. Guards are the optional ones, which protect the claims of others.
 [[nodiscard]] CheckLines check_policies(const Evidence& evidence);
 [[nodiscard]] CheckLines check_guards(const Evidence& evidence);
 

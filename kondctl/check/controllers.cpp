@@ -14,8 +14,8 @@ namespace konductor::kondctl {
 namespace {
 
 struct Controller {
-  const char* name;
-  const char* check;
+  const char* name;         // of its Lease, and its label app.kubernetes.io/name
+  const char* check;        // the name of its line in the report
   const char* consequence;  // what happens if it does not work
 };
 
@@ -26,11 +26,10 @@ constexpr std::array<Controller, 3> controllers{{{core::lock_name, "operator", "
 /// An empty `ns` means any.
 const nlohmann::json* deployment_of(const JsonResponse& deployments, const std::string& ns,
                                     const std::string& controller) {
-  for (const nlohmann::json& deployment : items_of(deployments)) {
+  for (const nlohmann::json& deployment : items_of(deployments))
     if (kube::text_at(deployment, R"(metadata.labels.app\.kubernetes\.io/name)") == controller &&
         (ns.empty() || kube::text_at(deployment, "metadata.namespace") == ns))
       return &deployment;
-  }
   return nullptr;
 }
 
@@ -52,16 +51,17 @@ CheckLine check_leader(const Evidence& evidence, const Controller& controller) {
           "upgrade the older one"};
 }
 
-/// For a vacant or absent Lease. A Lease remains after an uninstall, and a controller can run outside of the cluster.
+/// For a controller without a leader. That is a failure only if it should run: the operator always, the optional ones
+/// if they are installed. A Lease does not prove that, because it remains after an uninstall.
 CheckLine check_vacancy(const Evidence& evidence, const Controller& controller, const std::string& why) {
-  const bool has_led = evidence.elections.at(controller.name).has_value();
+  const bool has_led = evidence.elections.at(controller.name).has_value();  // its Lease exists
   const bool is_operator = std::string_view(controller.name) == core::lock_name;
   if (is_operator && evidence.tried && evidence.tried->is_answered())
     return {controller.check, CheckStatus::not_checked, "an operator has answered --try, but " + why};
   CheckLine line{controller.check, CheckStatus::failed,
                  fmt::format("no replica leads, so {}: {}", controller.consequence, why),
                  inspect_pods_advice(evidence, controller)};
-  if (is_in_use(evidence, controller.name)) return line;
+  if (is_in_use(evidence, controller.name)) return line;  // it has a Deployment
   if (is_operator) {
     if (!has_led)
       line.fix =
@@ -74,7 +74,7 @@ CheckLine check_vacancy(const Evidence& evidence, const Controller& controller, 
     line.status = has_led ? CheckStatus::failed : CheckStatus::warning;
     return line;
   }
-  if (evidence.deployments)
+  if (evidence.deployments)  // they could be listed, and none is of this controller
     return {controller.check, CheckStatus::off, fmt::format("`konductor {}` is not installed", controller.check)};
   if (!has_led)
     return {controller.check, CheckStatus::not_checked,
@@ -117,7 +117,7 @@ CheckLine check_controller(const Evidence& evidence, const Controller& controlle
 kube::Request list_controllers(const std::string& ns) {
   kube::ListOptions options;
   options.label_selector = fmt::format("app.kubernetes.io/name in ({})", fmt::join(controller_names, ","));
-  options.limit = 0;
+  options.limit = 0;  // all in one response
   return kube::list({"apps", "v1", "deployments"}, ns, options);
 }
 

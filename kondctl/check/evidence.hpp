@@ -46,19 +46,19 @@ struct Evidence {
   JsonResponse caller = Error{};  // a SelfSubjectReview
   JsonResponse discovery = Error{};
   JsonResponse crds = Error{};
-  JsonResponse policies = Error{};
-  JsonResponse bindings = Error{};
+  JsonResponse policies = Error{};            // ValidatingAdmissionPolicies
+  JsonResponse bindings = Error{};            // of these policies
   std::map<std::string, JsonResponse> roles;  // each of jobs::checked_roles
 
   JsonResponse deployments = Error{};
   std::string operator_ns;
   bool is_operator_ns_unusual = false;            // other commands expect the operator in another namespace
   kube::WallTime now{};                           // by the API server's clock, before the Leases were read
-  std::map<std::string, JsonResponse> elections;  // each of controller_names
+  std::map<std::string, JsonResponse> elections;  // the Lease of each of controller_names
 
   std::string ns;                                    // the namespace in which permissions are checked
   kube::NamespacedName account;                      // without a name: the caller's permissions are checked
-  JsonResponse subject = Error{};                    // the GET of `account`, or else of the namespace `ns`
+  JsonResponse subject = Error{};                    // the GET of `account` or else of `ns`: does it exist?
   std::map<jobs::Permission, JsonResponse> reviews;  // access reviews; none is sent after the first error
 
   std::string objects_ns;  // empty: all namespaces

@@ -1,4 +1,4 @@
-// Checks the objects that the manifests install: CRDs, plugins, roles, admission policies and guards.
+// Checks what the manifests install: CRDs, plugins, roles, mandatory admission policies, and optional ones ("guards").
 #include "core/manifests/crd.hpp"
 #include "core/manifests/plugin_objects.hpp"
 #include "core/model/apply_manifests.hpp"
@@ -49,7 +49,7 @@ CheckLines ok_if_empty(const CheckLines& problems, const char* check, const std:
 
 std::optional<CheckLine> problem_of_crd(const Evidence& evidence, const KindDeclaration& kind,
                                         core::ResourceRole role) {
-  if (role == core::ResourceRole::claim && kind.mode == core::Mode::observed) return std::nullopt;
+  if (role == core::ResourceRole::claim && kind.mode == core::Mode::observed) return std::nullopt;  // has no claims
   const std::string name = core::crd_name(role == core::ResourceRole::claim ? kind.claim : kind.names, kind.group);
   for (const nlohmann::json& crd : items_of(evidence.crds)) {
     if (kube::text_at(crd, "metadata.name") != name) continue;
@@ -97,7 +97,7 @@ CheckLine check_crds(const Evidence& evidence) {
   if (kinds.empty())
     return {"crds", CheckStatus::failed, "the cluster serves no kind of this kondctl",
             "install Konductor as docs/install.md says, or choose another cluster with --context"};
-  std::set<std::string> missing;
+  std::set<std::string> missing;  // first all CRDs that are needed; then those that are served are erased
   std::vector<std::string> names;
   names.reserve(kinds.size());
   for (const auto& [crd, origin] : plugins_in(evidence, core::lock_name).value_or(core::PluginOrigins{}))

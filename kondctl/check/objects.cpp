@@ -27,8 +27,9 @@ std::map<kube::NamespacedName, ObjectProblem> problems_in(const ObjectLists& lis
   std::map<kube::NamespacedName, ObjectProblem> problems;
   for (const nlohmann::json& primitive : items_of(lists.primitives)) {
     const nlohmann::json* ready = condition_with(primitive, "Ready", "False");
-    if (ready == nullptr || core::wait_verdict(primitive, lists.kind.wait, {}).kind != core::WaitVerdict::Kind::waiting)
-      continue;
+    if (ready == nullptr) continue;
+    const auto verdict = core::wait_verdict(primitive, lists.kind.wait, {});
+    if (verdict.kind != core::WaitVerdict::Kind::waiting) continue;  // it has opened or failed, which is no stall
     const std::string& reason = kube::text_at(*ready, "reason");
     const bool is_stalled = reason == core::decision_stalled || reason == core::grant_not_published;
     problems.insert(

@@ -8,7 +8,7 @@ namespace konductor::kondctl {
 /// A field selector for the claims whose status no operator has written.
 inline constexpr const char* unanswered_claims = "status.phase=";
 
-/// Fails if a primitive is stalled, and warns if one is not ready for another reason. Each reason has one line.
+/// Fails if the operator makes no progress on a primitive. Warns if one is not ready otherwise. One line per reason.
 [[nodiscard]] CheckLines check_objects(const Evidence& evidence);
 
 }  // namespace konductor::kondctl

@@ -14,7 +14,6 @@ namespace konductor::kondctl {
 namespace {
 
 using nlohmann::json;
-
 using VerbsByResource = std::map<std::string, std::vector<std::string>>;
 
 /// Empty if the API server has not named the caller.
@@ -39,9 +38,9 @@ std::string describe_permissions(const VerbsByResource& permissions) {
 std::set<jobs::Permission> needed_permissions(const Evidence& evidence, const CheckOptions& check) {
   if (!check.trial) return jobs::permissions_of(core::user_role(served_kinds(evidence)));
   const ActionOptions& tried = *check.trial;
-  const bool is_local = tried.name_ns.empty() || tried.name_ns == evidence.ns;  // else kondctl does not read it
+  const bool is_local = tried.name_ns.empty() || tried.name_ns == evidence.ns;  // kondctl reads no foreign primitive
   std::set<jobs::Permission> permissions;
-  for (const auto& [group, resource, verb, name] : jobs::permissions_of(core::user_role({tried.kind, 1}))) {
+  for (const auto& [group, resource, verb, name] : jobs::permissions_of(core::user_role({tried.kind, /*count=*/1}))) {
     const bool is_primitive = resource == tried.kind->names.plural;
     if (is_local || !is_primitive)
       permissions.insert(jobs::Permission{group, resource, verb, is_primitive ? tried.name : name});
@@ -76,7 +75,7 @@ CheckLine check_permissions(const Evidence& evidence) {
             "create it, or check the name and -n"};
   }
   VerbsByResource denied;
-  bool can_poll = true;
+  bool can_poll = true;  // only list and watch are denied, so kondctl can use get instead
   for (const auto& [permission, review] : evidence.reviews) {
     if (!review) return line_for_error(check, review.error());
     if (kube::boolean_at(**review, "status.allowed").value_or(false)) continue;
