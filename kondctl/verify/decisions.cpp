@@ -12,17 +12,16 @@
 #include <utility>
 
 namespace konductor::kondctl::verify {
-
 namespace {
 
 using core::Plan;
 using nlohmann::json;
 
-constexpr std::size_t wanted_worlds = 30;
-constexpr std::size_t max_specs = 600;
+constexpr std::size_t wanted_worlds = 30;  // specs to simulate
+constexpr std::size_t max_specs = 600;     // specs to generate at most: the plugin may refuse many
 constexpr int steps_per_world = 6;
 constexpr int max_decisions_to_converge = 100;
-constexpr int idle_decisions = 4;
+constexpr int idle_decisions = 4;            // in so many decisions without input, one must change nothing
 constexpr std::int64_t idle_time = 100'000;  // microseconds, about one write of a status
 constexpr std::size_t many_claims = 10'000;
 constexpr std::uint32_t many_grants = 64;
@@ -31,10 +30,9 @@ constexpr std::uint32_t many_grants = 64;
 std::string text_of(const Plan& plan) {
   std::string text =
       fmt::format("{} {} {}", plan.state.value_or(""), plan.status.value_or(""), plan.look_again_at.value_or(0));
-  for (const auto& verdict : plan.verdicts) {
+  for (const auto& verdict : plan.verdicts)
     text += fmt::format("\n{} {} {} {} {} {} {} {}", verdict.claim, static_cast<int>(verdict.kind), verdict.reason,
                         verdict.message, verdict.grace, verdict.given, verdict.retry_after, verdict.remainder);
-  }
   for (const auto& condition : plan.conditions)
     text += fmt::format("\n{} {} {} {}", condition.type, static_cast<int>(condition.status), condition.reason,
                         condition.message);
@@ -52,7 +50,8 @@ std::string with_wrong_type(json object, const std::string& name) {
   return object.dump();
 }
 
-/// Runs the checks on one kind. After recording a fault, a member function returns false or nothing.
+/// Runs the checks on one kind: for each spec simulate() and check_wrong_types(), and at the end check_many_claims().
+/// `decide` and `describe` are the plugin's functions. After recording a fault, a member returns false or nothing.
 class DecisionChecker {
  public:
   DecisionChecker(const core::KindDeclaration& kind, std::uint64_t seed)
@@ -64,7 +63,7 @@ class DecisionChecker {
 
   DecisionReport run(const std::string& given_spec) {
     constexpr std::array<std::uint32_t, 3> grant_limits{1, 2, many_grants};
-    std::string understood;
+    std::string understood;  // the last spec that the plugin has accepted
     for (std::size_t i = 0; i < max_specs && report_.worlds < wanted_worlds; ++i) {
       World world(kind_, next_spec(given_spec), grant_limits[random_.below(grant_limits.size())]);
       const auto first = decide(world);
@@ -86,8 +85,8 @@ class DecisionChecker {
 
  private:
   std::string next_spec(const std::string& given) {
-    constexpr std::array<std::size_t, 4> optional_percents{0, 20, 50, 90};
-    if (given.empty()) return generate(spec_schema_, random_, optional_percents[random_.below(4)]).dump();
+    constexpr std::array<std::size_t, 4> chances{0, 20, 50, 90};  // in percent, that an optional field is set
+    if (given.empty()) return generate(spec_schema_, random_, chances[random_.below(chances.size())]).dump();
     json spec = json::parse(given, nullptr, false);
     const json properties = spec_schema_.value("properties", json::object());
     for (const auto& [name, field] : properties.items())
@@ -130,7 +129,7 @@ class DecisionChecker {
 
   // Repeats the decision, without advancing the clock, until nothing changes.
   bool converge(World& world) {
-    bool may_grant = true;
+    bool may_grant = true;  // later only if the last decision was cut off at max_grants, or may have freed capacity
     for (int i = 0; i < max_decisions_to_converge; ++i) {
       const auto change = step(world);
       if (!change) return false;
@@ -138,8 +137,8 @@ class DecisionChecker {
         return fail(world,
                     "decide grants more when it sees its own result: it must count holders, and grant all "
                     "that it can at once");
-      if (change->grants == 0 && !change->ends_claim && !change->other && !change->state) return true;
-      may_grant = change->grants == world.max_grants() || change->ends_claim || change->other;
+      if (change->grants == 0 && !change->ends_claim && !change->holder_or_dependency && !change->state) return true;
+      may_grant = change->grants == world.max_grants() || change->ends_claim || change->holder_or_dependency;
     }
     return fail(world, "decide never comes to rest: each decision changes the state or the needs again");
   }
@@ -153,7 +152,8 @@ class DecisionChecker {
     const auto after = world.usage();
     if (!after) return fail(world, after.error().detail);
     report_.has_usage = report_.has_usage || after->is_stated;
-    if (!after->is_over_limit() || world.grants() == grants || (before && after->used <= before->used)) return true;
+    const bool has_added_usage = world.grants() != grants && (!before || after->used > before->used);
+    if (!after->is_over_limit() || !has_added_usage) return true;
     return fail(world, fmt::format("decide grants beyond its limit: its facts say that {} of {} are in use",
                                    after->used, after->limit));
   }
@@ -174,7 +174,7 @@ class DecisionChecker {
   bool check_facts(const World& world) {
     if (!kind_.facts.describe) return true;
     for (const bool with_claims : {false, true}) {
-      const char* value = with_claims || kind_.facts.value_word.empty() ? "" : "rubbish";
+      const char* value = with_claims || kind_.facts.value_word.empty() ? "" : "rubbish";  // an unknown value
       const auto facts = world.describe_primitive(with_claims, value);
       if (!facts) return fail(world, facts.error().detail);
       if (const auto again = world.describe_primitive(with_claims, value); !again || *again != *facts)
@@ -184,10 +184,10 @@ class DecisionChecker {
   }
 
   bool simulate(World& world) {
-    constexpr std::array<std::int64_t, 4> pauses{0, 1'000'000, 20'000'000, 7'200'000'000};
+    constexpr std::array<std::int64_t, 4> pauses{0, 1'000'000, 20'000'000, 7'200'000'000};  // microseconds: 0 s to 2 h
     for (int i = 0; i < steps_per_world; ++i) {
       world.end_some(random_);
-      world.add_claims(random_.below(5), claim_schema_, random_);
+      world.add_claims(/*count=*/random_.below(5), claim_schema_, random_);
       if (!converge_within_limit(world) || !check_stays_idle(world) || !check_facts(world)) return false;
       world.advance(pauses[random_.below(pauses.size())]);
     }

@@ -12,7 +12,7 @@ namespace konductor::kondctl::verify {
 struct DecisionReport {
   std::size_t worlds = 0;  // worlds whose spec the plugin understood; 0: nothing was checked
   std::size_t decisions = 0;
-  bool has_usage = false;  // the kind grants claims, and its facts state the usage
+  bool has_usage = false;  // the kind grants claims, and its plugin says how much of the limit is in use
   std::string fault;       // the first rule that was broken; empty: none was
   std::string input;       // the input of the decision that broke that rule, as text
   std::string refusal;     // the plugin's message for the last spec that it did not understand

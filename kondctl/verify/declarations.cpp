@@ -11,7 +11,6 @@
 #include <fmt/format.h>
 
 namespace konductor::kondctl::verify {
-
 namespace {
 
 using core::Action;
@@ -23,8 +22,7 @@ struct Resource {
   std::string kind;
   json schema;
 
-  /// Checks that `path` is a field of this type; an empty `type` fits any field. Returns a message without a subject,
-  /// or an empty string.
+  /// Returns a message without a subject unless `path` is a field of this type. An empty `type` fits any field.
   [[nodiscard]] std::string field_error(const std::string& path, const std::string& type) const {
     const json* field = schema_of(schema, path);
     if (field == nullptr) return fmt::format("names {}, but the schema of {} has no such field", path, kind);
@@ -40,6 +38,7 @@ std::string schema_type(ValueType type) {
   return type == ValueType::boolean ? "boolean" : "string";
 }
 
+/// A boolean flag may also set a string field with an enum: --read sets it to "Read".
 std::string flag_error(const core::FlagDeclaration& flag, const Resource& resource) {
   const json* field = schema_of(resource.schema, flag.path);
   const json* values = field == nullptr ? nullptr : kube::find_field(*field, "enum");
@@ -66,14 +65,6 @@ std::string type_for_column(const core::ColumnDeclaration& column) {
   return column.type == "date" ? "string" : column.type;
 }
 
-bool sets_primitive(Action action) {
-  return action == Action::create || action == Action::set || action == Action::evaluate;
-}
-
-bool sets_nothing(Action action) {
-  return action == Action::show || action == Action::list || action == Action::delete_;
-}
-
 }  // namespace
 
 std::vector<std::string> check_declarations(const core::KindDeclaration& kind) {
@@ -86,18 +77,18 @@ std::vector<std::string> check_declarations(const core::KindDeclaration& kind) {
   if (is_reserved_word(kind.names.singular))
     note("the name " + kind.names.singular, "is a command of kondctl, so nobody can type the kind's commands");
   for (const core::CommandDeclaration& command : kind.commands) {
-    const bool of_primitive =
-        sets_primitive(command.action) || command.action == Action::reset || kind.mode == core::Mode::observed;
-    const Resource& resource = of_primitive ? primitive : claim;
-    const std::string no_effect = sets_nothing(command.action) ? "has no effect: this action sets no field" : "";
-    for (const core::FlagDeclaration& flag : command.flags) {
+    const Action action = command.action;
+    const bool edits_spec =
+        action == Action::create || action == Action::set || action == Action::evaluate || action == Action::reset;
+    const bool sets_nothing = action == Action::show || action == Action::list || action == Action::delete_;
+    const Resource& resource = edits_spec || kind.mode == core::Mode::observed ? primitive : claim;
+    const std::string no_effect = sets_nothing ? "has no effect: this action sets no field" : "";
+    for (const core::FlagDeclaration& flag : command.flags)
       note(fmt::format("the flag --{} of `{}`", flag.name, command.verb),
            no_effect.empty() ? flag_error(flag, resource) : no_effect);
-    }
-    for (const core::FixedValue& fixed : command.fixed) {
+    for (const core::FixedValue& fixed : command.fixed)
       note(fmt::format("a fixed value of `{}`", command.verb),
            no_effect.empty() ? fixed_value_error(fixed, resource) : no_effect);
-    }
   }
   for (const core::ColumnDeclaration& column : kind.columns) {
     const Resource& resource = column.role == core::ResourceRole::claim ? claim : primitive;

@@ -14,10 +14,11 @@
 #include <utility>
 
 namespace konductor::kondctl::verify {
-
 namespace {
 
 using nlohmann::json;
+
+constexpr std::size_t max_quoted = 60;  // bytes of a name or a value in a message
 
 bool keeps_unknown(const json& schema) {
   return schema.empty() || kube::find_field(schema, "x-kubernetes-preserve-unknown-fields") != nullptr;
@@ -82,7 +83,7 @@ std::string broken_limit(const json& value, const json& schema) {
   if (!value.is_string()) return {};
   const auto& text = value.get_ref<const std::string&>();
   if (kube::text_at(schema, "format") == "date-time" && !kube::parse_rfc3339(text)) return "a time in RFC 3339";
-  const auto begins_character = [](char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; };
+  const auto begins_character = [](char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; };  // UTF-8
   const auto max_length = kube::integer_at(schema, "maxLength");
   if (!max_length || std::ranges::count_if(text, begins_character) <= *max_length) return {};
   return fmt::format("at most {} characters", *max_length);
@@ -91,7 +92,7 @@ std::string broken_limit(const json& value, const json& schema) {
 std::string field_violation(const json& object, const json& schema, const std::string& path) {
   for (const auto& [name, value] : object.items()) {
     if (value.is_null()) continue;
-    const std::string inner = fmt::format("{}.{}", path, kube::one_line(name, 60));
+    const std::string inner = fmt::format("{}.{}", path, kube::one_line(name, max_quoted));
     const json* known = property_schema(schema, name);
     if (known == nullptr) return "the schema has no field " + inner;
     if (auto why = schema_violation(value, *known, inner); !why.empty()) return why;
@@ -103,7 +104,7 @@ json random_integer(const json& schema, RandomSource& random) {
   const auto [lowest, highest] = integer_range(schema);
   if (schema.contains("maximum") && random.percent(10)) return highest;
   if (schema.contains("minimum") && random.percent(10)) return lowest;
-  return std::min(std::max(random.from_to(1, 4), lowest), highest);
+  return std::min(std::max(random.from_to(1, 4), lowest), highest);  // small, so that a few claims reach a limit
 }
 
 json random_string(const json& schema, RandomSource& random) {
@@ -190,7 +191,7 @@ std::string schema_violation(const json& value, const json& schema, const std::s
   const std::string& type = kube::text_at(schema, "type");
   const std::string wanted = has_type(value, type) ? broken_limit(value, schema) : "the type " + type;
   if (!wanted.empty())
-    return fmt::format("{} is {}, but the schema wants {}", path, kube::one_line(value.dump(), 60), wanted);
+    return fmt::format("{} is {}, but the schema wants {}", path, kube::one_line(value.dump(), max_quoted), wanted);
   if (value.is_object()) return field_violation(value, schema, path);
   const json* items = kube::find_field(schema, "items");
   for (std::size_t i = 0; items != nullptr && value.is_array() && i < value.size(); ++i)

@@ -16,8 +16,7 @@ namespace konductor::kondctl::verify {
 class RandomSource {
  public:
   explicit RandomSource(std::uint64_t seed) : state_(seed) {}
-  /// Returns a number from 0 to `count` - 1.
-  std::size_t below(std::size_t count);
+  std::size_t below(std::size_t count);  // from 0 to `count` - 1
   std::int64_t from_to(std::int64_t lowest, std::int64_t highest);
   bool percent(std::size_t chance) { return below(100) < chance; }
 
@@ -25,7 +24,7 @@ class RandomSource {
   std::uint64_t state_;
 };
 
-/// Returns the schema of a whole primitive or claim, with the host's fields. It has no fields if there are no claims.
+/// Returns the schema of a whole primitive or claim, as in its CRD. For a kind without claims, theirs has no fields.
 [[nodiscard]] nlohmann::json object_schema(const core::KindDeclaration& kind, core::ResourceRole place);
 
 /// Returns the schema of a field such as "spec.parts[].weight" or "status.holders[0].holder", or null if there is no
@@ -37,8 +36,7 @@ class RandomSource {
 [[nodiscard]] std::string schema_violation(const nlohmann::json& value, const nlohmann::json& schema,
                                            const std::string& path);
 
-/// Returns a random value that fits the schema, usually a small one. `optional_percent` is the chance that an optional
-/// field is set.
+/// Returns a random value that fits the schema, usually a small one. An optional field is set in `optional_percent` %.
 [[nodiscard]] nlohmann::json generate(const nlohmann::json& schema, RandomSource& random, std::size_t optional_percent);
 
 }  // namespace konductor::kondctl::verify

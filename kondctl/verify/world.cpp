@@ -10,7 +10,6 @@
 #include <utility>
 
 namespace konductor::kondctl::verify {
-
 namespace {
 
 using core::ClaimState;
@@ -23,7 +22,8 @@ constexpr std::int64_t world_created = 1'800'000'000 * one_second;  // in Januar
 core::FieldValue random_field(const core::FieldDeclaration& field, const json& claim_schema, RandomSource& random) {
   const json* schema = schema_of(claim_schema, field.path);
   json value;
-  if (schema != nullptr) value = random.percent(80) ? generate(*schema, random, 0) : schema->value("default", json());
+  if (schema != nullptr)
+    value = random.percent(80) ? generate(*schema, random, /*optional_percent=*/0) : schema->value("default", json());
   core::FieldValue result;
   result.type = field.type;
   if (field.type == core::ValueType::string && value.is_string()) {
@@ -50,17 +50,17 @@ World::World(const core::KindDeclaration& kind, std::string spec, std::uint32_t 
     : kind_(kind), spec_(std::move(spec)), max_grants_(max_grants), now_(world_created) {}
 
 void World::add_claims(std::size_t count, const json& schema, RandomSource& random) {
-  if (kind_.mode == core::Mode::observed) return;
+  if (kind_.mode == core::Mode::observed) return;  // such a kind has no claims
   const bool granted = kind_.mode == core::Mode::granted;
   for (std::size_t i = 0; i < count; ++i) {
     Claim claim;
     claim.name = fmt::format("claim-{:05}", ++claims_made_);
     claim.key = (random.percent(80) || !kind_.offers_namespaces() ? "verify/" : "other/") + claim.name;
-    claim.facts.created = now_ - now_ % one_second;
+    claim.facts.created = now_ - now_ % one_second;  // creationTimestamp has whole seconds
     if (!kind_.units_field.empty() && random.percent(30)) claim.facts.units = random.from_to(2, 3);
     if (granted && random.percent(20)) claim.facts.priority = random.from_to(-1, 2);
     claim.facts.no_wait = granted && random.percent(15);
-    if (!kind_.participant_field.empty()) claim.participant = std::to_string(random.below(count + 4));
+    if (!kind_.participant_field.empty()) claim.participant = std::to_string(random.below(count + 4));  // some repeat
     for (const auto& field : kind_.claim_fields) claim.fields.push_back(random_field(field, schema, random));
     claims_.push_back(std::move(claim));
   }
@@ -100,8 +100,7 @@ core::ClaimFacts World::facts_of(const Claim& claim) {
 
 Result<core::Plan> World::decide(const std::string& spec, const std::string& state) const {
   std::vector<core::ClaimFacts> claims;
-  claims.reserve(claims_.size());
-  for (const Claim& claim : claims_) claims.push_back(facts_of(claim));
+  std::ranges::transform(claims_, std::back_inserter(claims), facts_of);
   std::vector<core::ObservedObject> observed(dependencies_.size());
   for (std::size_t i = 0; i < dependencies_.size(); ++i) {
     observed[i].state =
@@ -127,7 +126,7 @@ Result<core::Facts> World::describe_primitive(bool with_claims, std::string_view
 
 Result<core::Usage> World::usage() const {
   if (kind_.facts.describe) {
-    const auto facts = describe_primitive(true, {});
+    const auto facts = describe_primitive(/*with_claims=*/true, /*value=*/{});
     return facts ? Result<core::Usage>(facts->usage) : facts.error();
   }
   core::Primitive primitive;
@@ -167,7 +166,7 @@ void World::apply_verdict(const core::Verdict& verdict, Change& change) {
       claim.reason.clear();
       break;
     case VerdictKind::revoke:
-      change.other = change.other || claim.facts.state != ClaimState::revoking;
+      change.holder_or_dependency = change.holder_or_dependency || claim.facts.state != ClaimState::revoking;
       claim.facts.state = ClaimState::revoking;
       break;
     case VerdictKind::deny: claim.facts.state = ClaimState::ended; break;
@@ -175,7 +174,7 @@ void World::apply_verdict(const core::Verdict& verdict, Change& change) {
     case VerdictKind::finish:
     case VerdictKind::satisfied:
       change.ends_claim = true;
-      if (!change.state) claim.facts.state = ClaimState::ended;  // the state must be stored first
+      if (!change.state) claim.facts.state = ClaimState::ended;  // only after the new state is stored
       break;
   }
 }
@@ -184,9 +183,9 @@ World::Change World::apply(const core::Plan& plan) {
   Change change;
   if (plan.state) change.state = std::exchange(state_, as_stored(*plan.state)) != as_stored(*plan.state);
   if (plan.status) change.status = std::exchange(status_, as_stored(*plan.status)) != as_stored(*plan.status);
-  change.other = std::exchange(dependencies_, plan.dependencies) != plan.dependencies;
+  change.holder_or_dependency = std::exchange(dependencies_, plan.dependencies) != plan.dependencies;
   for (const core::Verdict& verdict : plan.verdicts) apply_verdict(verdict, change);
-  const bool is_complete = change.grants < max_grants_;
+  const bool is_complete = change.grants < max_grants_;  // the plugin has granted all that it can
   const auto has_ended = [is_complete](const Claim& claim) {
     const bool is_refused = is_complete && claim.facts.no_wait && claim.facts.state == ClaimState::waiting;
     return is_refused || claim.facts.state == ClaimState::ended;

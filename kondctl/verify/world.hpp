@@ -21,18 +21,16 @@ class World {
   struct Change {
     std::size_t grants = 0;
     bool ends_claim = false;
-    bool other = false;  // a holder was revoked, or the dependencies have changed
-    bool state = false;
+    bool holder_or_dependency = false;  // a holder was revoked, or the dependencies have changed
+    bool state = false;                 // the JSON that the plugin keeps between decisions
     bool status = false;
   };
 
-  /// `kind` must outlive this.
-  World(const core::KindDeclaration& kind, std::string spec, std::uint32_t max_grants);
+  World(const core::KindDeclaration& kind, std::string spec, std::uint32_t max_grants);  // `kind` must outlive it
 
   /// `schema` is that of a whole claim.
   void add_claims(std::size_t count, const nlohmann::json& schema, RandomSource& random);
-  /// Deletes some random claims, and lets some holders report an outcome.
-  void end_some(RandomSource& random);
+  void end_some(RandomSource& random);  // deletes some random claims, and lets some holders report an outcome
   void advance(std::int64_t microseconds) { now_ += microseconds; }
 
   /// Calls the plugin's `decide`, without applying the result.
@@ -41,24 +39,23 @@ class World {
   Change apply(const core::Plan& plan);
   /// Calls the plugin's `describe`. The kind must have one.
   [[nodiscard]] Result<core::Facts> describe_primitive(bool with_claims, std::string_view value) const;
-  /// Returns the usage that kondctl would show: as the plugin states it, or else as the host derives it.
+  /// Returns the usage that kondctl would show: as the plugin states it, or else as derived from spec and status.
   [[nodiscard]] Result<core::Usage> usage() const;
 
-  [[nodiscard]] std::int64_t grants() const { return last_token_; }
+  [[nodiscard]] std::int64_t grants() const { return last_token_; }  // all so far
   [[nodiscard]] const std::string& spec() const { return spec_; }
   [[nodiscard]] const std::string& state() const { return state_; }
   [[nodiscard]] std::uint32_t max_grants() const { return max_grants_; }
-  /// Returns the input of the next decision, as text for the report.
-  [[nodiscard]] std::string describe() const;
+  [[nodiscard]] std::string describe() const;  // the input of the next decision, as text for the report
 
  private:
   struct Claim {
     core::ClaimFacts facts;  // its string_views are unset: facts_of() points them at the members below
     std::string name;
-    std::string key;
-    std::string participant;
-    std::string outcome;
-    std::string given;
+    std::string key;          // "NAMESPACE/NAME"
+    std::string participant;  // whom the claim is counted for, if the kind counts claims
+    std::string outcome;      // what its holder has reported; empty: nothing yet
+    std::string given;        // the value that its grant carries
     std::string reason;
     std::vector<core::FieldValue> fields;
   };
@@ -71,8 +68,8 @@ class World {
   std::string spec_;
   std::string state_ = "{}";
   std::string status_;
-  std::uint32_t max_grants_;
-  std::int64_t now_;
+  std::uint32_t max_grants_;  // in one decision
+  std::int64_t now_;          // microseconds since the epoch
   std::int64_t last_token_ = 0;
   std::size_t claims_made_ = 0;
   std::vector<Claim> claims_;  // by priority and age
