@@ -10,7 +10,7 @@ namespace konductor::kondctl {
 
 const nlohmann::json* field_schema(const nlohmann::json& spec_schema, std::string_view path) {
   constexpr std::string_view spec = "spec.";
-  constexpr std::string_view element = "[]";
+  constexpr std::string_view element = "[]";  // after the name of a list: any of its elements
   if (!path.starts_with(spec)) return nullptr;
   path.remove_prefix(spec.size());
   const nlohmann::json* at = &spec_schema;

@@ -13,15 +13,13 @@
 #include <string_view>
 
 namespace konductor::kondctl {
-
 namespace {
 
 using nlohmann::json;
 
 constexpr std::size_t max_value_bytes = 60;  // bytes that are shown
 
-// Returns "size" for "spec.size". For a field in a list's elements it returns only that field: "weight" for
-// "spec.parts[].weight".
+// Returns "size" for "spec.size", and "weight" for "spec.parts[].weight".
 std::string shown_name(const std::string& path) {
   constexpr std::string_view spec = "spec.";
   constexpr std::string_view element = "[].";
@@ -39,8 +37,7 @@ json compose_primitive(const core::KindDeclaration& kind, const std::string& nam
   object["apiVersion"] = kind.group_version();
   object["kind"] = kind.names.kind;
   kube::set_path(object, "metadata.name", name);
-  // All kinds require a spec, even if it is empty.
-  if (!object.contains("spec")) object["spec"] = json::object();
+  if (!object.contains("spec")) object["spec"] = json::object();  // all kinds require a spec, even if it is empty
   return object;
 }
 
@@ -57,8 +54,8 @@ std::string describe_fields(std::span<const core::FixedValue> fields) {
   for (const core::FixedValue& field : fields) {
     const json value = json::parse(field.json, nullptr, false);
     const std::string shown = value.is_string() ? value.get<std::string>() : field.json;
-    const bool is_more = field.path.ends_with("[]") && last_path != nullptr && *last_path == field.path;
-    if (!is_more) text += (text.empty() ? "" : ", ") + shown_name(field.path);
+    const bool continues_list = field.path.ends_with("[]") && last_path != nullptr && *last_path == field.path;
+    if (!continues_list) text += (text.empty() ? "" : ", ") + shown_name(field.path);
     text += " " + kube::one_line(shown, max_value_bytes);
     last_path = &field.path;
   }
@@ -80,8 +77,8 @@ std::optional<MissingFlag> find_missing_flag(const core::KindDeclaration& kind, 
       const std::string path = parent + "." + kube::text_at(name, "");
       const core::FlagDeclaration* flag = command.flag_for(path);
       const json* field_spec = field_schema(schema, path);
-      if (flag != nullptr && field_spec != nullptr && !field_spec->contains("default") &&
-          kube::find_path(change, path) == nullptr)
+      const bool has_no_default = field_spec != nullptr && !field_spec->contains("default");
+      if (flag != nullptr && has_no_default && kube::find_path(change, path) == nullptr)
         return MissingFlag{path, "--" + given->name + " needs --" + flag->name};
     }
   }
@@ -134,7 +131,7 @@ std::string why_change_has_no_effect(const core::KindDeclaration& kind, const st
   if (verdict.kind == Kind::failed)
     return subject + " is " + kind.wait.failed_phase + ", which is final, so this change has no effect" + why +
            ". To try again, delete it and create it again";
-  // With rounds, the change counts for the next one.
+  // A kind that counts claims opens for good, unless it has rounds. Then the change counts for the next round.
   const bool is_final = kind.mode == core::Mode::counted && !core::has_rounds(object, kind.wait);
   if (verdict.kind != Kind::served || !is_final) return {};
   return subject + " is " + kind.wait.open_phase +

@@ -29,7 +29,7 @@ struct MissingFlag {
   std::string path;      // of the field that the schema requires
   std::string sentence;  // "--a needs --b"
 };
-/// Returns a missing flag: a flag that sets a field of a nested object needs the flags of its required fields too.
+/// Returns a missing flag: if --a sets spec.x.a, and spec.x also requires the field b, then --b is needed too.
 [[nodiscard]] std::optional<MissingFlag> find_missing_flag(const core::KindDeclaration& kind,
                                                            const core::CommandDeclaration& command,
                                                            std::span<const core::FixedValue> fields);

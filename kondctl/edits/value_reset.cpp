@@ -18,16 +18,17 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::string_view in_element = "[].";
+constexpr std::string_view in_element = "[].";  // in a flag's path, between a list and a field: "spec.resets[].value"
 
 /// Returns whether the plugin has applied the current spec. The operator also writes status.observedGeneration without
 /// a decision, so the condition Ready must agree.
 bool is_applied(const json& primitive, const core::KindDeclaration& kind) {
   const auto generation = kube::integer_at(primitive, "metadata.generation");
   if (!generation || kube::integer_at(primitive, "status.observedGeneration") != generation) return false;
-  // If status.notReady names a condition, it is about a holder, and the plugin still decides.
+  // status.notReady says why the plugin cannot decide. But if it names a condition, it only warns about a holder.
   const std::string& not_ready = kube::text_at(primitive, std::string("status.") + core::not_ready_field);
-  if (!kind.own_not_ready && !not_ready.empty() && kube::condition_of(primitive, not_ready) == nullptr) return false;
+  const bool cannot_decide = !not_ready.empty() && kube::condition_of(primitive, not_ready) == nullptr;
+  if (cannot_decide && !kind.own_not_ready) return false;  // own_not_ready: the plugin has a field of that name itself
   const json* ready = kube::condition_of(primitive, "Ready");
   return ready == nullptr ||
          (kube::text_at(*ready, "status") == "True" && kube::integer_at(*ready, "observedGeneration") == generation);
@@ -75,7 +76,7 @@ Result<std::string> ValueReset::why_refused(const json& primitive, kube::WallTim
   const json* shown = kube::find_field(primitive, "status");
   const std::string status = shown == nullptr ? "{}" : shown->dump(-1, ' ', false, json::error_handler_t::replace);
   for (const std::string& value : values_) {
-    const auto facts = kind_.facts.describe({core::observation_of(*stored, now), false, status, value});
+    const auto facts = kind_.facts.describe({core::observation_of(*stored, now), /*has_claims=*/false, status, value});
     if (!facts) return facts.error();
     const core::Availability& availability = facts->availability;
     if (availability.answer == Answer::available || availability.answer == Answer::not_stated) continue;
@@ -92,16 +93,16 @@ std::string ValueReset::why_full(const json& primitive) const {
 }
 
 std::string ValueReset::since(const json& primitive, kube::WallTime now) const {
-  for (const json& entry : list_of(primitive)) {
+  for (const json& entry : list_of(primitive))
     if (const auto time = kube::parse_rfc3339(kube::text_at(entry, kind_.since_field)))
-      now = std::max(now, *time + kube::Duration{1});
-  }
+      now = std::max(now, *time + kube::Duration{1});  // one microsecond later
   return kube::to_rfc3339_micro(now);
 }
 
 json ValueReset::patch(const json& primitive, const std::string& since) const {
   json list = is_applied(primitive, kind_) ? json::array() : list_of(primitive);
-  for (const std::string& value : values_) list.push_back(element(value, since));
+  for (const std::string& value : values_)
+    list.push_back(json::object({{value_field_, value}, {kind_.since_field, since}}));
   json change;
   change["metadata"]["resourceVersion"] = kube::text_at(primitive, "metadata.resourceVersion");
   kube::set_path(change, list_path_, list);
@@ -120,13 +121,6 @@ bool ValueReset::is_stored(const json& primitive, const std::string& since) cons
 json ValueReset::list_of(const json& primitive) const {
   const json* list = kube::find_path(primitive, list_path_);
   return list != nullptr && list->is_array() ? *list : json::array();
-}
-
-json ValueReset::element(const std::string& value, const std::string& since) const {
-  json entry;
-  entry[value_field_] = value;
-  entry[kind_.since_field] = since;
-  return entry;
 }
 
 }  // namespace konductor::kondctl

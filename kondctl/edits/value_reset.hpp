@@ -15,16 +15,16 @@ namespace konductor::kondctl {
 [[nodiscard]] const core::FlagDeclaration* reset_flag(const core::CommandDeclaration& command);
 
 /// Builds the patch for `kondctl KIND reset --FLAG VALUE`, which resets single values of a primitive. Each value
-/// becomes an element {value, time} of a list in the spec, which the plugin applies once. See KONDUCTOR_RESET.
+/// becomes an element {value, time} of a list in the spec, which the plugin applies once. Applied ones are then
+/// dropped.
 class ValueReset {
  public:
   /// `kind` must outlive this. `fields` are those of the command line.
   ValueReset(const core::KindDeclaration& kind, const core::CommandDeclaration& command,
              std::span<const core::FixedValue> fields);
 
-  /// Returns whether no value was given. The command then resets the whole primitive.
-  [[nodiscard]] bool empty() const { return values_.empty(); }
-  /// Returns why these values cannot be reset in one command, or an empty text.
+  [[nodiscard]] bool empty() const { return values_.empty(); }  // the command then resets the whole primitive
+  /// Returns why these values cannot be reset in one command, or an empty string.
   [[nodiscard]] std::string why_too_many() const;
   /// Returns the plugin's message for the first value that has nothing to reset, or an empty string.
   [[nodiscard]] Result<std::string> why_refused(const nlohmann::json& primitive, kube::WallTime now) const;
@@ -40,7 +40,6 @@ class ValueReset {
 
  private:
   [[nodiscard]] nlohmann::json list_of(const nlohmann::json& primitive) const;
-  [[nodiscard]] nlohmann::json element(const std::string& value, const std::string& since) const;
 
   const core::KindDeclaration& kind_;
   std::string flag_;
