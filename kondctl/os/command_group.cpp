@@ -16,6 +16,7 @@ namespace konductor::kondctl {
 namespace {
 
 constexpr int signal_base = 128;
+constexpr int not_run_code = 127;  // the child's exit code if it does not reach the command
 
 struct ChildSetup {
   char** argv;
@@ -31,16 +32,12 @@ struct ChildSetup {
   setpgid(0, 0);
   // GroupGuard kills the group if the parent dies. This covers the case that guard and parent are killed together.
   prctl(PR_SET_PDEATHSIG, SIGKILL);
-  if (getppid() != setup.parent) _exit(signal_base - 1);
+  if (getppid() != setup.parent) _exit(not_run_code);
   char go = 0;
-  ssize_t bytes_read = 0;
-  do {
-    bytes_read = read(setup.go, &go, 1);
-  } while (bytes_read < 0 && errno == EINTR);
-  if (bytes_read != 1) _exit(signal_base - 1);
+  if (TEMP_FAILURE_RETRY(read(setup.go, &go, 1)) != 1) _exit(not_run_code);
   const int code = setup.inherited->exec(setup.argv, setup.environment);
   [[maybe_unused]] const auto written = write(setup.exec_error, &code, sizeof code);
-  _exit(signal_base - 1);
+  _exit(not_run_code);
 }
 
 // Returns whether a shell can continue our process group after a suspension. That is not so if the group contains the
@@ -89,26 +86,26 @@ Result<void> CommandGroup::start(std::vector<std::string> argv, const std::vecto
 void CommandGroup::signal(int number, bool only_first) {
   if (only_first && pid_ > 0) kill(pid_, number);
   if (only_first || is_empty_) return;
-  if (number == SIGINT) foreground_.end_sentinel();
+  if (number == SIGINT) foreground_.end_sentinel();  // or our own SIGINT would look like Ctrl-C
   kill(-group_, number);
 }
 
 std::optional<CommandEnd> CommandGroup::on_sigchld() {
   if (is_empty_) return std::nullopt;
   // After the first process has ended, the terminal can still suspend the orphans of the group.
-  const idtype_t children = pid_ > 0 ? P_PID : P_PGID;
-  const auto number = static_cast<id_t>(group_);
+  const idtype_t id_type = pid_ > 0 ? P_PID : P_PGID;
+  const auto id = static_cast<id_t>(group_);  // also the pid of the first process
   int suspended_by = 0;
   siginfo_t seen{};
-  while (waitid(children, number, &seen, WSTOPPED | WNOHANG) == 0 && std::exchange(seen.si_pid, 0) != 0)
+  while (waitid(id_type, id, &seen, WSTOPPED | WNOHANG) == 0 && std::exchange(seen.si_pid, 0) != 0)
     suspended_by = seen.si_status;
   if (suspended_by != 0) suspend(suspended_by);
-  if (pid_ < 0 || waitid(P_PID, number, &seen, WEXITED | WNOHANG) != 0 || seen.si_pid == 0) return std::nullopt;
+  if (pid_ < 0 || waitid(P_PID, id, &seen, WEXITED | WNOHANG) != 0 || seen.si_pid == 0) return std::nullopt;
   pid_ = -1;
   const bool had_terminal = foreground_.is_lent();
   foreground_.take_back();
   foreground_.end_sentinel();
-  if (seen.si_code == CLD_EXITED) return CommandEnd{seen.si_status, 0, had_terminal};
+  if (seen.si_code == CLD_EXITED) return CommandEnd{seen.si_status, /*signal=*/0, had_terminal};
   if (had_terminal) foreground_.restore_modes();
   return CommandEnd{signal_base + seen.si_status, seen.si_status, had_terminal};
 }
@@ -126,7 +123,7 @@ void CommandGroup::suspend(int number) {
   foreground_.take_back();
   const bool wants_terminal = number != SIGTSTP;  // the command used the terminal from the background
   const bool foreground = foreground_.is_ours();
-  if (wants_terminal && foreground) return continue_group(true);
+  if (wants_terminal && foreground) return continue_group(/*with_terminal=*/true);
   // Suspend our whole job, so that the shell that started it takes the terminal back.
   if (has_job_control()) {
     kill(0, SIGTSTP);

@@ -15,9 +15,9 @@ namespace konductor::kondctl {
 
 /// The end of a command's first process.
 struct CommandEnd {
-  int code = 0;    // exit code as a shell gives it: 128+n after signal n
-  int signal = 0;  // the signal that ended it, or 0
-  bool had_terminal = false;
+  int code = 0;               // exit code as a shell gives it: 128+n after signal n
+  int signal = 0;             // the signal that ended it, or 0
+  bool had_terminal = false;  // the command was in the terminal's foreground
 };
 
 /// Runs the user's command and its descendants in a process group of their own. The command inherits our standard
@@ -42,7 +42,7 @@ class CommandGroup {
   std::optional<CommandEnd> on_sigchld();
   /// Call this after SIGCONT. Continues the command, in the foreground if we are there.
   void resume();
-  /// Call this after reaping orphans. Returns whether the group is empty. Its id may then be reused: no signal follows.
+  /// Call this after reaping orphans. Returns whether the group is empty. If so, signal() no longer uses its id.
   bool forget_if_empty();
 
   /// The command's first process. It is -1 before the start, and after the process was reaped.

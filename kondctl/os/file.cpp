@@ -38,9 +38,8 @@ Result<void> MarkerFile::write(std::string_view text) {
   const auto failed = [this] {
     return Error{Errc::bad_config, "write " + path_ + ": " + std::generic_category().message(errno)};
   };
-  if (file_ < 0) {
+  if (file_ < 0)
     if (auto cleared = clear(); !cleared) return cleared;
-  }
   std::string temporary = path_ + ".XXXXXX";
   constexpr int all_may_read = 0644;
   const int file = mkostemp(temporary.data(), O_CLOEXEC);

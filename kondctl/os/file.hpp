@@ -23,14 +23,12 @@ class MarkerFile {
 
   /// Removes a file that was left behind. The error is Errc::bad_config if another process still uses it.
   [[nodiscard]] Result<void> clear() const;
-  /// Replaces the file atomically.
-  [[nodiscard]] Result<void> write(std::string_view text);
-  /// Removes the file if this process wrote it.
-  void remove();
+  [[nodiscard]] Result<void> write(std::string_view text);  // replaces the file atomically
+  void remove();                                            // only if this process wrote the file
 
  private:
   std::string path_;
-  int file_ = -1;
+  int file_ = -1;  // the locked descriptor; -1 until write()
 };
 
 /// Creates or overwrites a file. After an error the file may be partly written.

@@ -22,7 +22,7 @@ sigset_t request_signals() {
   return signals;
 }
 
-// Runs in a child whose signals are all blocked, while the parent may have other threads.
+// The sentinel: sleeps until SIGINT kills it. It starts with all signals blocked, and its parent may have had threads.
 [[noreturn]] void await_interrupt(pid_t parent) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != parent) _exit(0);
@@ -93,7 +93,7 @@ void Foreground::serve_request(int file) {
   // If the signal has suspended a script that runs us, its shell may have taken the foreground already.
   if (tcgetpgrp(terminal_) != borrower_) borrower_ = -1;
   take_back();
-  if (is_ours()) kill(0, SIGCONT);
+  if (is_ours()) kill(0, SIGCONT);  // continues the process of our group that the terminal has suspended
 }
 
 bool Foreground::poll_interrupt() {

@@ -43,8 +43,8 @@ class Foreground {
  private:
   void reap_sentinel(int flags);
 
-  int terminal_ = -1;  // -1: this process has no terminal
-  pid_t borrower_ = -1;
+  int terminal_ = -1;             // -1: this process has no terminal
+  pid_t borrower_ = -1;           // the group that has the foreground from us; -1: none
   std::optional<termios> modes_;  // from before the first lend()
   bool is_shared_ = false;        // another process of our group has used the terminal
   pid_t sentinel_ = -1;

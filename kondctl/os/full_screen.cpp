@@ -71,7 +71,7 @@ void FullScreen::show(std::vector<std::string> lines) {
   std::string text;
   for (std::size_t row = 0; row < lines.size(); ++row)
     if (row >= shown_.size() || lines[row] != shown_[row])
-      text += fmt::format("\x1b[{};1H\x1b[2K{}", row + 1, lines[row]);
+      text += fmt::format("\x1b[{};1H\x1b[2K{}", row + 1, lines[row]);  // go to the row, erase it, write it
   write_all(text);
   shown_ = std::move(lines);
 }

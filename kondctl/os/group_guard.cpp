@@ -28,11 +28,16 @@
 namespace konductor::kondctl {
 namespace {
 
-/// The message from kondctl to the guard process. Each message replaces the previous one.
+// The values of Orders::target. As for kill(2), above 0 is one process, and below -1 is a negated process group.
+// With a group, the guard also kills the Descendants.
+constexpr pid_t no_target = 0;
+constexpr pid_t only_descendants = -1;  // the group itself is empty by now
+
+/// The message from kondctl to the guard process, over a socket. Each message replaces the previous one.
 struct Orders {
   std::int64_t kill_at_ns = 0;  // by CLOCK_BOOTTIME; 0: never
-  std::int32_t target = 0;      // as for kill(2): a group is negative. 0: there is none
-  std::int32_t signal = 0;      // 0: the guard is not needed any more
+  std::int32_t target = no_target;
+  std::int32_t signal = 0;  // 0: the guard is not needed any more
 };
 
 /// How the guard recognizes the processes of the command outside of the watched group.
@@ -42,8 +47,7 @@ struct Descendants {
   pid_t spared_group = 0;  // the group of kondctl itself
 };
 
-constexpr int inbox = 3;                // the guard's descriptor for the socket to kondctl
-constexpr pid_t only_descendants = -1;  // a target for which kill(2) is never called
+constexpr int inbox = 3;  // the guard's descriptor for the socket to kondctl
 constexpr std::int64_t ns_per_second = 1'000'000'000;
 
 std::int64_t ns_since_boot() {
@@ -124,12 +128,12 @@ bool kill_groups_of(const Descendants& descendants) {
   return is_found;
 }
 
-// `process` is a pidfd of the target, or negative. A pidfd keeps the signal from hitting a reused pid.
-[[noreturn]] void kill_and_end(const Orders& orders, int process, const Descendants& descendants) {
+// `pidfd` refers to a target that is one process, or is negative. It keeps the signal from hitting a reused pid.
+[[noreturn]] void kill_and_end(const Orders& orders, int pidfd, const Descendants& descendants) {
   const bool is_sent =
-      process >= 0 && (syscall(SYS_pidfd_send_signal, process, orders.signal, nullptr, 0) == 0 || errno == ESRCH);
-  if (!is_sent && orders.target != 0 && orders.target != only_descendants) kill(orders.target, orders.signal);
-  if (orders.target >= 0) _exit(0);
+      pidfd >= 0 && (syscall(SYS_pidfd_send_signal, pidfd, orders.signal, nullptr, 0) == 0 || errno == ESRCH);
+  if (!is_sent && orders.target != no_target && orders.target != only_descendants) kill(orders.target, orders.signal);
+  if (orders.target >= 0) _exit(0);  // no group, so no descendants to look for
   // One scan can miss a group that is made meanwhile, and a process in exec() shows no environment.
   constexpr int max_scans = 100;
   constexpr int pause_ms = 10;
@@ -137,8 +141,8 @@ bool kill_groups_of(const Descendants& descendants) {
   _exit(0);
 }
 
-// Returns the timeout of poll() for a guard without a timer. It is short, because poll() does not count the time
-// during which the machine is suspended.
+// Returns the timeout of poll() for a guard without a timerfd. It is at most 100 ms, because poll() does not count the
+// time during which the machine is suspended.
 int poll_timeout_ms(const Orders& orders) {
   if (orders.kill_at_ns == 0) return -1;
   return static_cast<int>(std::clamp<std::int64_t>((orders.kill_at_ns - ns_since_boot()) / 1'000'000 + 1, 0, 100));
@@ -156,7 +160,7 @@ bool has_deadline_passed(const pollfd& timer, const Orders& orders) {
   detach(socket);
   const int timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
   Orders orders;
-  int process = -1;
+  int pidfd = -1;
   std::array<pollfd, 2> files{{{inbox, POLLIN, 0}, {timer, POLLIN, 0}}};
   while (true) {
     if (poll(files.data(), files.size(), timer < 0 ? poll_timeout_ms(orders) : -1) < 0 && errno != EINTR) break;
@@ -164,17 +168,17 @@ bool has_deadline_passed(const pollfd& timer, const Orders& orders) {
       const ssize_t received = recv(inbox, &orders, sizeof orders, 0);
       if (received != static_cast<ssize_t>(sizeof orders)) {
         if (received < 0 && errno == EINTR) continue;
-        break;
+        break;  // kondctl has ended
       }
       if (orders.signal == 0) _exit(0);
-      if (orders.target > 0 && process < 0) process = static_cast<int>(syscall(SYS_pidfd_open, orders.target, 0));
+      if (orders.target > 0 && pidfd < 0) pidfd = static_cast<int>(syscall(SYS_pidfd_open, orders.target, 0));
       const itimerspec at{{0, 0}, {orders.kill_at_ns / ns_per_second, orders.kill_at_ns % ns_per_second}};
       timerfd_settime(timer, TFD_TIMER_ABSTIME, &at, nullptr);
       continue;  // read newer orders before an old timer counts
     }
     if (has_deadline_passed(files[1], orders)) break;
   }
-  kill_and_end(orders, process, descendants);
+  kill_and_end(orders, pidfd, descendants);
 }
 
 }  // namespace
@@ -189,7 +193,7 @@ Result<std::unique_ptr<GroupGuard>> GroupGuard::start() {
 GroupGuard::~GroupGuard() {
   if (socket_ >= 0) close(socket_);
   // Reap an idle guard. It would stay a zombie if process 1 does not reap orphans.
-  const bool is_idle = target_ == 0 && pid_ > 0;
+  const bool is_idle = target_ == no_target && pid_ > 0;
   if (is_idle) kill(pid_, SIGKILL);
   reap(is_idle ? 0 : WNOHANG);
 }
@@ -221,7 +225,7 @@ void GroupGuard::watch(pid_t group) {
 }
 
 void GroupGuard::forget_group() {
-  if (target_ < only_descendants) watch_process(only_descendants, SIGKILL);
+  if (target_ < only_descendants) watch_process(only_descendants, SIGKILL);  // if it is a group
 }
 
 void GroupGuard::watch_process(pid_t process, int signal) {
@@ -232,21 +236,20 @@ void GroupGuard::watch_process(pid_t process, int signal) {
 
 void GroupGuard::kill_at(kube::MonoTime time) {
   kill_at_ = time;
-  if (pid_ < 0 && target_ < 0) on_sigchld();
+  if (pid_ < 0 && target_ < 0) ensure_running();  // a group is watched, but the guard has ended
   send_orders();
 }
 
 void GroupGuard::done() {
-  target_ = 0;
+  target_ = no_target;
   done_ = true;
   const Orders over;
   send(socket_, &over, sizeof over, MSG_NOSIGNAL | MSG_DONTWAIT);
 }
 
 void GroupGuard::send_orders() const {
-  if (target_ == 0) return;
-  // The guard takes 0 for "never".
-  std::int64_t at = 0;
+  if (target_ == no_target) return;
+  std::int64_t at = 0;  // never
   if (kill_at_) {
     const auto since_boot = std::chrono::duration_cast<std::chrono::nanoseconds>(kill_at_->time_since_epoch());
     at = std::max<std::int64_t>(1, since_boot.count());
@@ -256,7 +259,7 @@ void GroupGuard::send_orders() const {
   if (send(socket_, &orders, sizeof orders, MSG_NOSIGNAL | MSG_DONTWAIT) < 0 && pid_ > 0) kill(pid_, SIGKILL);
 }
 
-bool GroupGuard::on_sigchld() {
+bool GroupGuard::ensure_running() {
   reap(WNOHANG);
   // Past the deadline a new guard would end at once, again and again. kondctl then kills the group itself.
   const bool is_past_deadline = target_ < 0 && kill_at_ && *kill_at_ <= kube::mono_now();
@@ -270,7 +273,7 @@ void GroupGuard::reap(int flags) {
   int status = 0;
   if (pid_ <= 0 || waitpid(pid_, &status, flags | WUNTRACED) == 0) return;
   if (WIFSTOPPED(status)) {
-    kill(pid_, SIGKILL);
+    kill(pid_, SIGKILL);  // a suspended guard is useless; the next SIGCHLD replaces it
   } else {
     pid_ = -1;
   }

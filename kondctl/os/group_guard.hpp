@@ -19,8 +19,7 @@ inline constexpr const char* guard_name = "run-guard";
 class GroupGuard {
  public:
   static Result<std::unique_ptr<GroupGuard>> start();
-  /// Lets the guard kill the group, unless done() was called.
-  ~GroupGuard();
+  ~GroupGuard();  // lets the guard kill the group, unless done() was called
   GroupGuard(const GroupGuard&) = delete;
   GroupGuard& operator=(const GroupGuard&) = delete;
 
@@ -34,24 +33,25 @@ class GroupGuard {
   [[nodiscard]] const std::string& variable() const { return variable_; }
   /// Tells the guard to send `signal` to one living process, instead of killing a group.
   void watch_process(pid_t process, int signal);
-  /// Sets or replaces the deadline, in CLOCK_BOOTTIME.
+  /// Sets or replaces the deadline, in CLOCK_BOOTTIME. Also restarts a guard that ended at an earlier deadline.
   void kill_at(kube::MonoTime time);
   /// Tells the guard to end, because the last process of the work has ended.
   void done();
   /// Replaces a guard that was killed or suspended. Returns false if no new guard could be started.
-  bool on_sigchld();
+  bool on_sigchld() { return ensure_running(); }
   [[nodiscard]] pid_t pid() const { return pid_; }
 
  private:
   GroupGuard() = default;
   Result<void> spawn();
   void send_orders() const;
+  bool ensure_running();
   void reap(int flags);
 
   std::string variable_;
-  pid_t pid_ = -1;
+  pid_t pid_ = -1;  // of the guard; -1: none runs
   int socket_ = -1;
-  pid_t target_ = 0;  // as for kill(2): a group is negative. 0: there is none
+  pid_t target_ = 0;  // what to kill: see Orders::target in group_guard.cpp
   int signal_ = 0;
   bool done_ = false;
   std::optional<kube::MonoTime> kill_at_;  // absent: only when this process is gone

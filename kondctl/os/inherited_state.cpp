@@ -47,7 +47,7 @@ int InheritedState::exec(char** argv, char** environment) const {
   for (int number = 1; number <= last_signal; ++number)
     std::signal(number, ignored_[static_cast<std::size_t>(number)] ? SIG_IGN : SIG_DFL);
   pthread_sigmask(SIG_SETMASK, &blocked_, nullptr);
-  unsigned from = STDERR_FILENO + 1;
+  unsigned from = STDERR_FILENO + 1;  // mark the gaps between the inherited descriptors close-on-exec
   for (const int inherited : files_) {
     const auto file = static_cast<unsigned>(inherited);
     if (file > from) syscall(SYS_close_range, from, file - 1, close_on_exec);
@@ -70,7 +70,7 @@ pid_t fork_with_signals_blocked() {
 
 void close_files_from(int first) {
   if (syscall(SYS_close_range, first, ~0U, 0) == 0) return;
-  rlimit limit{};
+  rlimit limit{};  // close_range needs Linux 5.9; without it, close one by one
   const rlim_t end = getrlimit(RLIMIT_NOFILE, &limit) == 0 && limit.rlim_cur < 65536 ? limit.rlim_cur : 65536;
   for (int file = first; file < static_cast<int>(end); ++file) close(file);
 }

@@ -13,8 +13,7 @@ inline constexpr int last_signal = 64;
 /// these, and none of ours.
 class InheritedState {
  public:
-  /// Construct it before you open files or catch signals.
-  InheritedState();
+  InheritedState();  // construct it before you open files or catch signals
 
   /// Replaces this process with a command, or returns errno. It may be called between fork() and exec().
   [[nodiscard]] int exec(char** argv, char** environment) const;

@@ -12,18 +12,18 @@ namespace konductor::kondctl {
 
 Result<void> read_in_pieces(const std::string& path, const std::function<bool(std::string_view)>& take) {
   const int file = path == "-" ? STDIN_FILENO : ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  int failure = file < 0 ? errno : 0;
+  int error_number = file < 0 ? errno : 0;
   std::vector<char> piece(std::size_t{1} << 16U);
-  while (failure == 0) {
-    const auto got = ::read(file, piece.data(), piece.size());
-    if (got == 0 || (got > 0 && !take({piece.data(), static_cast<std::size_t>(got)}))) break;
-    if (got > 0 || errno == EINTR) continue;
-    pollfd more{file, POLLIN, 0};
-    if (errno != EAGAIN || ::poll(&more, 1, -1) < 0) failure = errno;
+  while (error_number == 0) {
+    const auto size = ::read(file, piece.data(), piece.size());
+    if (size == 0 || (size > 0 && !take({piece.data(), static_cast<std::size_t>(size)}))) break;
+    if (size > 0 || errno == EINTR) continue;
+    pollfd more{file, POLLIN, 0};  // standard input may be non-blocking: after EAGAIN, wait for data
+    if (errno != EAGAIN || ::poll(&more, 1, -1) < 0) error_number = errno;
   }
   if (file > STDIN_FILENO) ::close(file);
-  if (failure == 0) return {};
-  return Error{Errc::bad_config, "cannot be read: " + std::generic_category().message(failure)};
+  if (error_number == 0) return {};
+  return Error{Errc::bad_config, "cannot be read: " + std::generic_category().message(error_number)};
 }
 
 }  // namespace konductor::kondctl

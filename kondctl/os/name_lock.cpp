@@ -18,15 +18,15 @@ Result<bool> NameLock::take(const std::string& name) {
   if (name.size() + 1 > sizeof address.sun_path) return Error{Errc::bad_config, "the name is too long: " + name};
   std::memcpy(&address.sun_path[1], name.data(), name.size());  // a leading zero makes it an abstract name, and no file
   const auto length = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + 1 + name.size());
-  const int made = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  if (made >= 0 && bind(made, reinterpret_cast<const sockaddr*>(&address), length) == 0) {
+  const int new_socket = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (new_socket >= 0 && bind(new_socket, reinterpret_cast<const sockaddr*>(&address), length) == 0) {
     if (socket_ >= 0) close(socket_);
-    socket_ = made;
+    socket_ = new_socket;
     name_ = name;
     return true;
   }
   const int why = errno;
-  if (made >= 0) close(made);
+  if (new_socket >= 0) close(new_socket);
   if (why == EADDRINUSE) return false;
   return Error{Errc::unavailable, "bind @" + name + ": " + std::generic_category().message(why)};
 }

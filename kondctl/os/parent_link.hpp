@@ -19,8 +19,8 @@ class ParentLink {
  public:
   struct Hooks {
     std::function<void(std::string_view bytes)> read;  // no bytes: standard input has ended
-    std::function<void()> orphaned;
-    std::function<std::string()> next;  // returns the next text to write; empty: there is none
+    std::function<void()> orphaned;                    // the parent has died
+    std::function<std::string()> next;                 // returns the next text to write; empty: there is none
   };
 
   /// `parent` is 0 if that is outside of our PID namespace, as after `kubectl exec`. Its death is then not noticed.
@@ -42,12 +42,11 @@ class ParentLink {
  private:
   void read();
   void await_orphaning();
-  /// Returns whether something is left to write.
-  bool write_some();
+  bool write_some();  // returns whether something is left to write
 
   Hooks hooks_;
   pid_t parent_;
-  int input_flags_;
+  int input_flags_;  // of fcntl(2), for the destructor to restore
   int output_flags_;
   boost::asio::posix::stream_descriptor input_;
   boost::asio::posix::stream_descriptor output_;

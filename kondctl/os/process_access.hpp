@@ -9,8 +9,7 @@ namespace konductor::kondctl {
 /// that user while it lives. It does nothing unless we are root, and is safe after fork().
 class ProcessAccess {
  public:
-  /// `directory` is /proc/PID, opened.
-  explicit ProcessAccess(int directory) noexcept;
+  explicit ProcessAccess(int directory) noexcept;  // `directory` is /proc/PID, opened
   ~ProcessAccess();
   ProcessAccess(const ProcessAccess&) = delete;
   ProcessAccess& operator=(const ProcessAccess&) = delete;

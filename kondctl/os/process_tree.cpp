@@ -63,7 +63,8 @@ std::uint64_t pipe_behind(const fs::path& link, mode_t mode) {
   return stat(link.c_str(), &status) == 0 && S_ISFIFO(status.st_mode) ? status.st_ino : 0;
 }
 
-/// An unnamed pipe counts only as standard input: servers read such pipes from themselves and from their children.
+/// Returns the inode of a pipe that the process reads, or 0. kondctl's own pipes (`inherited`) do not count. Nor does
+/// an unnamed pipe, except as standard input, because servers use such pipes internally.
 std::uint64_t input_of(const std::string& directory, const std::set<std::uint64_t>& inherited) {
   for (const fs::path& link : entries_of(directory + "/fd")) {
     std::error_code error;
@@ -90,8 +91,9 @@ void inspect(WorkProcess& process, const std::set<std::uint64_t>& inherited) {
   process.output = pipe_behind(directory + "/fd/1", S_IWUSR);
 }
 
-/// Returns whether a child with a session of its own is no daemon, but the work of `su -c`, `sudo` or `setsid -w`: it
-/// has another user than its parent, or the same output without being a script's background job.
+/// Tells the work of `su -c`, `sudo` or `setsid -w` from a daemon, though both have a session of their own. It is work
+/// if we may not inspect it, or if it has another user than its parent. It is also work if it shares its parent's
+/// stdout or stderr, unless it is a script's background job, which ignores SIGINT.
 bool works_for_parent(const WorkProcess& child) {
   const auto compare = [&child](const char* file, auto is_match) {
     struct stat own{};
@@ -140,7 +142,7 @@ ProcessTree::Listing ProcessTree::list(pid_t command_group, const std::vector<pi
   while (true) {
     Listing listing = walk(*children, command_group, own);
     if (!listing.work.empty()) return listing;
-    // The children of a process that has ended during the walk are ours by now.
+    // A process that ended during the walk has passed its children to us. So walk again if our children have changed.
     const auto walked = std::exchange(children, own_children());
     if (!children || children == walked) return listing;
   }
@@ -170,9 +172,9 @@ ProcessTree::Listing ProcessTree::walk(std::vector<pid_t> children, pid_t comman
     process.is_in_command_group = process.group == command_group;
     process.may_signal = kill(pid, 0) == 0 || errno != EPERM;
     inspect(process, inherited);
-    const bool is_known = sessions_.contains(session);
-    if (process.is_zombie || process.group == getpgrp() || (!is_known && is_kondctl(process))) continue;
-    if (is_known || (work.contains(parent) && works_for_parent(process))) {
+    const bool is_in_work_session = sessions_.contains(session);
+    if (process.is_zombie || process.group == getpgrp() || (!is_in_work_session && is_kondctl(process))) continue;
+    if (is_in_work_session || (work.contains(parent) && works_for_parent(process))) {
       sessions_.insert(session);
       work.insert(pid);
       listing.work.push_back(std::move(process));

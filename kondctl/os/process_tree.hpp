@@ -13,7 +13,7 @@ namespace konductor::kondctl {
 class ProcessTree {
  public:
   struct Listing {
-    WorkProcesses work;
+    WorkProcesses work;     // the command's processes, which must end before the claim is released
     WorkProcesses daemons;  // orphans in sessions that are not the work's
   };
 
@@ -28,8 +28,8 @@ class ProcessTree {
  private:
   [[nodiscard]] Listing walk(std::vector<pid_t> children, pid_t command_group, const std::vector<pid_t>& own);
 
-  std::set<pid_t> older_groups_;
-  std::set<pid_t> sessions_;  // of the work: ours, and those that `su -c` and the like have made
+  std::set<pid_t> older_groups_;  // process groups that existed before the command
+  std::set<pid_t> sessions_;      // of the work: ours, and those that `su -c` and the like have made
 };
 
 /// Reaps orphaned processes that have ended, as a subreaper and process 1 of a container must.

@@ -17,8 +17,8 @@ namespace {
 /// Returns the errno with which exec() would refuse the file, or 0.
 int exec_errno(const std::filesystem::path& file) {
   if (access(file.c_str(), X_OK) != 0) return errno;
-  std::error_code unread;
-  return std::filesystem::is_regular_file(file, unread) ? 0 : EACCES;
+  std::error_code ignored;
+  return std::filesystem::is_regular_file(file, ignored) ? 0 : EACCES;
 }
 
 int exec_errno_on_path(const std::string& name) {

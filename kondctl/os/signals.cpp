@@ -22,9 +22,8 @@ sigset_t not_ignored(std::span<const int> numbers) {
 
 void catch_signals(boost::asio::signal_set& signals, std::span<const int> numbers) {
   const sigset_t handled = not_ignored(numbers);
-  for (const int number : numbers) {
+  for (const int number : numbers)
     if (sigismember(&handled, number) == 1) signals.add(number);
-  }
   pthread_sigmask(SIG_UNBLOCK, &handled, nullptr);
 }
 

@@ -32,7 +32,7 @@ class PendingSignals {
 
  private:
   sigset_t handled_;
-  sigset_t before_{};
+  sigset_t before_{};                           // the signal mask to restore
   boost::asio::posix::stream_descriptor file_;  // wakes the event loop when a signal is pending
 };
 
