@@ -22,14 +22,14 @@ struct ClaimContext : MachineState<ClaimStep, ClaimSettings> {
   std::string not_ready;            // why the primitive's Ready condition was False when last read
   std::optional<Error> last_error;  // why the last request failed; absent if it succeeded
   std::string other_host_message;   // set while another host uses the claim with the requested name
-  bool noted_retry = false;
-  Occupancy occupancy;  // what HolderLookup has found
+  bool noted_retry = false;         // the user was told about a retry
+  Occupancy occupancy;              // who holds the primitive, for messages
   MonoTime occupancy_read_at;
 
   /// Returns whether `occupancy` is recent enough to be quoted in a message.
   [[nodiscard]] bool is_occupancy_fresh() const { return now.mono - occupancy_read_at <= std::chrono::seconds{10}; }
 
-  /// Call this in place of reading a primitive in another namespace.
+  /// Call this in place of reading a primitive in another namespace, where the user may have no permissions.
   void assume_primitive();
   /// Call this if a claim on such a primitive has expired because it was renewed too rarely.
   void assume_shorter_ttl();

@@ -100,6 +100,7 @@ class ClaimMachine::Impl {
     withdrawing,  // until the claim is gone
     finished
   };
+  // recheck: read the primitive again. silence: no operator has replied. create_untraceable: see `untraceable_at_`.
   enum class Due { withdrawal_over, absence_over, timeout, recheck, silence, create_untraceable };
 
   void on_signal(Signal signal);
@@ -118,7 +119,6 @@ class ClaimMachine::Impl {
   void give_up(ClaimOutcome outcome);
   void fail(const Error& error);
   void finish(ClaimOutcome outcome);
-  /// Returns the claim that waits, or null.
   [[nodiscard]] const ClaimSnapshot* view() const { return stage_ == Stage::waiting ? &grant_wait_.view() : nullptr; }
 
   ClaimContext context_;
@@ -126,11 +126,11 @@ class ClaimMachine::Impl {
   RequestSlot slot_;      // for all stages but `waiting`, which has its own
   AbsenceTimer absence_;  // runs while the primitive does not exist
   ClaimCreator creator_;
-  Standby standby_;
+  Standby standby_;  // waits while another host uses the claim
   GrantWait grant_wait_;
   Withdrawal withdrawal_;
-  // Only with counts_once, after a create without a response. From then on the operator may have granted and deleted
-  // the claim, so another create could count the units twice.
+  // Only for a claim that reports spent units (counts_once). If its create gets no response, the operator may still
+  // count the claim, and delete it at about this time. A later retry would count the units twice.
   std::optional<MonoTime> untraceable_at_;
   std::optional<ClaimOutcome> too_long_denial_;  // the denial that led to the retry with spec.truncate
   bool noted_silence_ = false;
@@ -259,7 +259,7 @@ void ClaimMachine::Impl::on_claim(const RequestSlot::Sent& sent, const Result<js
     if (request.wait) return standby_.on_claim(*response);
     return finish(not_available_now(request, ": " + describe_other_host(*response, request)));
   }
-  const bool finds_own_claim = sent.op == Operation::get_existing && context_.other_host_message.empty();
+  const bool is_our_earlier_claim = sent.op == Operation::get_existing && context_.other_host_message.empty();
   if (response || response.error().code == Errc::not_found) standby_.end();
   const auto evaluate = [&request](const json& object, const ClaimSnapshot& view) {
     return evaluate_existing(object, view, request);
@@ -269,12 +269,12 @@ void ClaimMachine::Impl::on_claim(const RequestSlot::Sent& sent, const Result<js
     stage_ = Stage::waiting;
     untraceable_at_.reset();
     // If the claim is created again, its work must keep its age, and not overtake work that arrived meanwhile.
-    if (request.work.created == 0) request.work.created = claim->view.claim.spec.requested_at;
+    if (request.work.created == 0) request.work.created = claim->view.claim.spec.requested_at;  // 0: not set yet
     return advance(grant_wait_.begin(*claim, sent.at));
   }
   if (const auto* follow_up = std::get_if<NextOperation>(&next)) {
     if (follow_up->op == Operation::delete_existing) context_.step.claim = creator_.replaced().metadata.uid;
-    if (follow_up->op == Operation::delete_existing && finds_own_claim && was_lost(creator_.replaced()))
+    if (follow_up->op == Operation::delete_existing && is_our_earlier_claim && was_lost(creator_.replaced()))
       context_.note("this holder has lost its earlier claim on " + subject_of(request) +
                     ", so others may have held it since; asking again");
     return context_.plan(slot_, *follow_up);
@@ -362,7 +362,7 @@ kube::Request ClaimMachine::Impl::compose_request(Operation op) {
   const kube::Resource claims = request.kind->claim_resource();
   if (op == Operation::get_primitive) return kube::get(request.kind->primitive_resource(), request.primitive);
   if (op == Operation::create) {
-    const kube::WallTime requested_at = creator_.timestamp(context_.now.server);
+    const kube::WallTime requested_at = creator_.requested_at(context_.now.server);
     return kube::strict(kube::create(claims, request.claim.ns, compose_claim(request, requested_at)));
   }
   if (op == Operation::withdraw) return kube::delete_object(claims, request.claim, {withdrawal_.uid(), {}});
@@ -383,10 +383,9 @@ void ClaimMachine::Impl::on_signal(Signal signal) {
     return;
   }
   // After SIGTERM the container may be restarted in the same Pod. So the claim stays, and keeps its queue position.
-  if (terminate && request.pod && context_.settings.stays_queued && !request.kind->consumes()) {
+  if (terminate && request.pod && context_.settings.stays_queued && !request.kind->consumes())
     return finish(
         {code, fmt::format("{}; the claim {} stays until its Pod ends", message, kube::to_string(request.claim))});
-  }
   give_up({code, message + " while waiting for " + subject_of(request)});
 }
 
@@ -432,7 +431,7 @@ void ClaimMachine::Impl::give_up(ClaimOutcome outcome) {
 void ClaimMachine::Impl::finish(ClaimOutcome outcome) {
   stage_ = Stage::finished;
   add_cause(outcome);
-  if (too_long_denial_ && !was_signalled_) {
+  if (too_long_denial_ && !was_signalled_) {  // the command still fails with the first denial
     too_long_denial_->message += outcome.grant
                                      ? "; the longest allowed time was accepted instead"
                                      : "; the request for the longest allowed time failed too: " + outcome.message;

@@ -49,8 +49,8 @@ struct ClaimOutcome {
     MonoTime lost_at;                     // the claim is lost then, unless it is renewed
     bool adopted = false;                 // an earlier process of this holder had created it
     std::uint64_t watch = 0;              // id of the watch that still runs on the claim; 0: none does
-    std::string claim = {};               // the claim's name, which may be the reserved name
-    std::string given = {};               // a value that comes with the grant
+    std::string claim = {};               // the claim's name, which may differ from the requested one
+    std::string given = {};               // what the primitive has assigned, such as a device's name
     bool is_used_up = false;              // the units were consumed: nothing is left to renew or release
     MonoTime start_by = MonoTime::max();  // no work may start after this time
     std::int64_t remainder = 0;           // reported units that were not counted
@@ -67,14 +67,14 @@ struct AcquireState {
   bool is_queued = false;     // the operator has seen the claim, and it waits
   bool is_withdrawn = false;  // the machine has given up, and deletes the claim
   core::ReservationState reservation = core::ReservationState::waiting;
-  core::WorkAge work;    // known once the claim exists
+  core::WorkAge work;    // when the work was created; known once the claim exists
   std::string uid = {};  // known once the claim exists
 };
 
 struct ClaimStep : MachineStep {
   std::optional<ClaimOutcome> finish;  // set once, when the machine has ended
   std::optional<std::string> claim;    // UID of the claim that this process uses or deletes from now on
-  std::string claim_name;              // may be the reserved name
+  std::string claim_name;              // differs from the requested name if another owner has that
   std::string waiting;                 // the note of this step that says why there is no grant yet, if any
 };
 
@@ -91,8 +91,8 @@ class ClaimMachine {
   ClaimMachine& operator=(ClaimMachine&&) noexcept;
 
   [[nodiscard]] ClaimStep resume(const MachineEvent& event, Now now);
-  /// Makes an announced or reserved claim (core::Intent) request its grant in the next resume(). `enclosing` replaces
-  /// ClaimRequest::enclosing.
+  /// Makes a claim that was only announced or reserved (core::Intent) request its grant in the next resume().
+  /// `enclosing` has the UIDs of the claims that stay held while it waits.
   void confirm(std::vector<std::string> enclosing);
   [[nodiscard]] AcquireState state() const;
 

@@ -114,22 +114,19 @@ ClaimOutcome outcome_of_refusal(const ClaimRequest& request, const ClaimSnapshot
   const core::Claim& claim = view.claim;
   const std::string subject = subject_of(request);
   const std::string why = view.because();
-  if (claim.status.phase != Phase::denied) {
+  if (claim.status.phase != Phase::denied)
     return {ExitCode::refused, "the claim " + claim.metadata.name.name + " became " +
                                    std::string(to_string(claim.status.phase)) + " while waiting for " + subject + why};
-  }
   if (core::is_done_already(claim, *request.kind))
-    return {ExitCode::refused, "nothing to do for " + subject + why, std::nullopt, true};
+    return {ExitCode::refused, "nothing to do for " + subject + why, /*grant=*/std::nullopt, /*is_done_already=*/true};
   if (claim.status.reason == request.kind->names.kind + core::not_found_suffix)
     return {ExitCode::no_such_object, fmt::format("{}; create it, or check the name and the namespace", view.why())};
-  if (claim.status.reason == core::not_available) {
+  if (claim.status.reason == core::not_available)  // in another namespace: missing, or not shared with ours
     return {ExitCode::no_such_object,
             fmt::format("{}; check the name, or ask the owner of namespace {}", view.why(), request.primitive.ns)};
-  }
-  if (!request.wait && claim.status.reason == core::not_now) {
+  if (!request.wait && claim.status.reason == core::not_now)
     return not_available_now(
         request, holders.empty() ? why : fmt::format("{}; its {} is {}", why, request.kind->identity_field, holders));
-  }
   const std::string advice = claim.status.reason == core::exceeds_limit ? "; " + over_limit_advice(*request.kind) : "";
   return {ExitCode::refused, subject + " refused the claim" + why + advice};
 }
@@ -148,19 +145,21 @@ ClaimOutcome claim_was_deleted(const ClaimRequest& request) {
 }
 
 ClaimOutcome no_reply_in_time(const ClaimContext& context, const ClaimSnapshot* view) {
-  const std::string span = kube::to_string(context.settings.reply_timeout);
+  const std::string timeout = kube::to_string(context.settings.reply_timeout);
   const std::string subject = subject_of(context.request);
-  if (view != nullptr && view->claim.status.phase == Phase::granted)
-    return {ExitCode::unreachable, "no answer within " + span + ": " + why_not_yet(context, view, false)};
-  if (view != nullptr && view->has_status && !awaits_readiness(context, *view))
-    return {ExitCode::not_available, subject + " is not available now: " + why_not_yet(context, view, false)};
+  if (view != nullptr && view->claim.status.phase == Phase::granted)  // but its renewal got no response
+    return {ExitCode::unreachable,
+            "no answer within " + timeout + ": " + why_not_yet(context, view, /*in_flight=*/false)};
+  if (view != nullptr && view->has_status && !awaits_readiness(context, *view))  // the operator has queued the claim
+    return {ExitCode::not_available,
+            subject + " is not available now: " + why_not_yet(context, view, /*in_flight=*/false)};
   if (context.last_error)
-    return {ExitCode::unreachable, "no answer within " + span + ": " + context.last_error->detail};
+    return {ExitCode::unreachable, "no answer within " + timeout + ": " + context.last_error->detail};
   if (view == nullptr)
-    return {ExitCode::unreachable, "no answer from " + context.settings.server_description + " within " + span};
+    return {ExitCode::unreachable, "no answer from " + context.settings.server_description + " within " + timeout};
   const std::string why =
       context.not_ready.empty() ? "is `konductor` running?" : subject + " is not ready: " + context.not_ready;
-  return {ExitCode::unreachable, "no operator answered within " + span + ": " + why};
+  return {ExitCode::unreachable, "no operator answered within " + timeout + ": " + why};
 }
 
 ClaimOutcome timed_out(const ClaimContext& context, const ClaimSnapshot* view, bool in_flight) {

@@ -24,16 +24,15 @@ namespace konductor::kondctl {
 /// Warns that the claim was granted to an earlier process of this holder, which may still rely on it.
 [[nodiscard]] std::string shared_claim_warning(const ClaimRequest& request);
 
-/// Names the command that releases the claim.
-[[nodiscard]] std::string how_to_release(const ClaimRequest& request);
+[[nodiscard]] std::string how_to_release(const ClaimRequest& request);  // names the command for that
 
 /// Says that an adopted claim is left unchanged, in which phase it is, and how to release it.
 [[nodiscard]] std::string what_stays(const ClaimRequest& request, const ClaimSnapshot& view);
 
-// The functions below return how a ClaimMachine ends, each for one reason.
+// Each function below returns the outcome for one way in which a ClaimMachine fails.
 
 [[nodiscard]] ClaimOutcome failure(const Error& error);
-/// The claim has ended without a grant. `holders` is held_by() for the claim's identity.
+/// The claim has ended without a grant. `holders` is "held by ...", for holders with the claim's key or the like.
 [[nodiscard]] ClaimOutcome outcome_of_refusal(const ClaimRequest& request, const ClaimSnapshot& view,
                                               const std::string& holders = {});
 /// `because` is empty, or begins with a colon.

@@ -14,10 +14,9 @@ using core::KindDeclaration;
 /// Returns a clause such as "`kondctl widget run` and `kondctl widget hold` renew it", or "" without such commands.
 std::string renewing_commands(const KindDeclaration& kind) {
   std::vector<std::string> commands;
-  for (const auto& command : kind.commands) {
+  for (const auto& command : kind.commands)
     if (command.action == Action::run || command.action == Action::hold)
       commands.push_back("`kondctl " + kind.display_name() + " " + command.verb + "`");
-  }
   std::string text;
   for (const auto& command : commands) text += (text.empty() ? "" : " and ") + command;
   return text.empty() ? text : text + (commands.size() == 1 ? " renews it" : " renew it");
@@ -41,9 +40,9 @@ std::string expiry_warning(const KindDeclaration& kind, const std::string& primi
       requested == ClaimLifetime::pod ? why_lifetime_ttl(kind, primitive, grant.primitive_lifetime) : std::string{};
   text += "the claim ends at " + kube::to_rfc3339(ends) + " (ttl " + kube::to_string(grant.ttl) +
           "), even if this Pod still works";
-  const bool can_last =
+  const bool offers_pod_lifetime =
       kind.offers_lifetime() && requested != ClaimLifetime::pod && grant.primitive_lifetime != ClaimLifetime::ttl;
-  if (can_last) text += "; --lifetime pod keeps it until the Pod has ended";
+  if (offers_pod_lifetime) text += "; --lifetime pod keeps it until the Pod has ended";
   const std::string renewing = renewing_commands(kind);
   return renewing.empty() ? text : text + "; " + renewing;
 }

@@ -149,7 +149,7 @@ GrantWait::Next GrantWait::on_waiting_renewal(const Result<json>& response, Mono
   }
   const Error& error = response.error();
   if (error.code == Errc::not_found) return on_gone();
-  if (error.code == Errc::conflict || error.code == Errc::invalid) {
+  if (error.code == Errc::conflict || error.code == Errc::invalid) {  // it may be another claim now: GET it
     watch_.set_poll_at(context_.now.mono);
     watch_.drop();
     renewal_.plan(Operation::renew, context_.now.mono + pause);
@@ -172,8 +172,8 @@ GrantWait::Next GrantWait::observe(const ClaimSnapshot& view, std::optional<Mono
   const core::Claim& claim = view.claim;
   const ClaimRequest& request = context_.request;
   if (claim.metadata.uid != claim_.view.claim.metadata.uid) return claim_was_deleted(request);
-  // A renewal's response may be older than the watch, which delivers a reservation only once. Between two watches every
-  // resourceVersion counts, because the cluster may have moved to an etcd with lower versions.
+  // Skip a response that is older than what the watch has shown: it would hide a reservation, which the watch does not
+  // repeat. Without a watch nothing is skipped, because the cluster may have moved to an etcd with lower versions.
   if (request.intent == core::Intent::reserve && watch_.is_running() &&
       claim.metadata.rv < claim_.view.claim.metadata.rv)
     return {};
@@ -205,18 +205,17 @@ GrantWait::Next GrantWait::on_pending(std::optional<MonoTime> sent) {
   const core::Claim& claim = view.claim;
   const ClaimRequest& request = context_.request;
   if (sent) claim_.not_granted_at = sent;
-  if (claim.status.reason == core::exceeds_limit) {
+  if (claim.status.reason == core::exceeds_limit)
     return GiveUp{{ExitCode::refused, subject_of(request) + " can't grant this: " + why_waiting(context_, view) + "; " +
                                           over_limit_advice(*request.kind)}};
-  }
   // The claim has lost its reservation. It would now consume its units even if the command's other claims fail.
   const bool wants_grant = claim_.is_confirmed || claim.spec.intent == core::Intent::acquire;
   if (request.intent == core::Intent::reserve && wants_grant && view.has_status && !claim.status.is_reserved)
     return Recreate{};
-  if (!request.wait || !view.has_status || claim.stands_by()) return {};
+  if (!request.wait || !view.has_status || claim.stands_by()) return {};  // stands_by(): it waits for confirm()
   // Open a spare connection now: at a timeout, little time is left to withdraw the claim.
   context_.step.prepare = true;
-  // Claims of dead processes may be in the way. If the primitive may be free, report_progress() deletes them later.
+  // Orphans, the claims of dead processes, may block us. If that is not certain yet, report_progress() deletes them.
   if (!view.may_be_undecided() && !claim.status.reason.ends_with(core::not_found_suffix)) delete_orphans();
   // Look up the holders for each new reason, but not again for a claim that only moves up in the queue.
   if (!holders_.has_begun_for(claim) && (!noted_holders_ || !core::is_only_queued(claim))) {
@@ -237,7 +236,7 @@ std::optional<GrantWait::Next> GrantWait::reconsider_denial() {
   const Orphans orphans = delete_orphans();
   if (orphans == Orphans::none) return std::nullopt;
   if (orphans == Orphans::deleted) return Next{Recreate{}};
-  slot_.plan(Operation::refresh, context_.now.mono + conflict_delay_.next());
+  slot_.plan(Operation::refresh, context_.now.mono + conflict_delay_.next());  // the search still runs: look again
   return Next{};
 }
 
@@ -246,7 +245,7 @@ Orphans GrantWait::delete_orphans() {
   return request.mark.socket.empty() ? Orphans::none : context_.settings.delete_orphans(request, claim_.created_after);
 }
 
-/// The claim has ended without a grant. If a holder of the same identity may be the cause, first looks up its name.
+/// The claim has ended without a grant. If its identity, such as a key, is taken, first looks up that holder's name.
 GrantWait::Next GrantWait::on_refusal() {
   const core::Claim& claim = view().claim;
   const ClaimRequest& request = context_.request;
@@ -261,8 +260,8 @@ GrantWait::Next GrantWait::on_refusal() {
   return outcome;
 }
 
-/// The claim was revoked before this process could use it. Unless an earlier process may use it, this process deletes
-/// it at once. Otherwise the next holder would have to wait for the TTL.
+/// The claim was revoked before this process could use it. It is deleted at once, so that the next holder need not wait
+/// for the TTL. An adopted claim is left to end by itself, because the earlier process may still use it.
 GrantWait::Next GrantWait::on_revocation() {
   if (claim_.replace_when_over) return {};
   const std::string message =
@@ -305,19 +304,19 @@ GrantWait::Next GrantWait::consume_grant() {
   return outcome;
 }
 
-/// An earlier process has reported its outcome on this claim. The operator must record that before a new claim.
-GrantWait::Next GrantWait::wait_for_record() {
+/// An earlier process has written spec.outcome on this claim. Replaces the claim once the operator has recorded that.
+GrantWait::Next GrantWait::await_recorded_outcome() {
   claim_.replace_when_over = true;
   return {};
 }
 
-/// The claim is granted. Its TTL is counted from the last API request that was sent before the grant. If that was long
-/// ago, or is unknown, the claim is renewed first. So kondctl never reports success for a claim that may expire soon.
+/// The claim is granted, but we do not know since when. So its TTL counts from the last request that showed no grant.
+/// If that is unknown or long ago, the claim is renewed first: kondctl never reports a grant that may expire soon.
 GrantWait::Next GrantWait::accept_grant() {
   const MonoTime now = context_.now.mono;
-  if (view().claim.awaits_record()) return wait_for_record();
+  if (view().claim.awaits_record()) return await_recorded_outcome();
   if (context_.request.kind->consumes()) return consume_grant();
-  if (slot_.is_for(Operation::renew)) return {};
+  if (slot_.is_for(Operation::renew)) return {};  // on_grant_renewal() will continue
   if (lasts_with_pod()) return granted_until(now + ttl());
   if (claim_.not_granted_at && now - *claim_.not_granted_at <= ttl() / 3)
     return granted_until(*claim_.not_granted_at + ttl());
@@ -326,19 +325,18 @@ GrantWait::Next GrantWait::accept_grant() {
   return {};
 }
 
-/// A renewal sent at `sent` has returned the grant. After a slow response the claim may expire soon, and `run` starts
-/// no command in the last third of a TTL (stop_times). So the claim is renewed again. After a second slow response the
-/// machine gives up. Otherwise it would forever renew a claim that it never uses, and that others need.
+/// A renewal sent at `sent` has returned the grant. If that took over half a TTL, too little is left to start work, so
+/// the claim is renewed again. If that is slow too, the machine gives up, and frees the claim for others.
 GrantWait::Next GrantWait::on_renewed_grant(MonoTime sent) {
   const MonoTime now = context_.now.mono;
-  if (view().claim.awaits_record()) return wait_for_record();
+  if (view().claim.awaits_record()) return await_recorded_outcome();
   if (context_.request.kind->consumes()) return consume_grant();
   if (now - sent <= ttl() / 2) return granted_until(sent + ttl());
   const std::string slow = fmt::format("the API server answers too slowly for a TTL of {}", kube::to_string(ttl()));
-  if (slow_at_ && sent >= *slow_at_)
+  if (first_slow_renewal_at_ && sent >= *first_slow_renewal_at_)
     return GiveUp{{ExitCode::unreachable, fmt::format("{}; use a longer --ttl", slow)}};
-  if (!slow_at_) {
-    slow_at_ = now;
+  if (!first_slow_renewal_at_) {
+    first_slow_renewal_at_ = now;
     context_.note(fmt::format("{}: {} was granted, but the claim may have expired already; asking again", slow,
                               subject_of(context_.request)),
                   Topic::retry);
@@ -350,7 +348,7 @@ GrantWait::Next GrantWait::on_renewed_grant(MonoTime sent) {
 ClaimOutcome GrantWait::granted_until(MonoTime lost_at) const {
   using core::ClaimLifetime;
   const core::Claim& claim = view().claim;
-  // The primitive was not read. But only its spec.lifetime can refuse the lifetime Pod to a Pod's claim.
+  // A primitive in another namespace was not read. If the lifetime Pod was refused, its spec.lifetime must be TTL.
   const bool refuses_pod =
       context_.request.crosses_namespaces() && context_.request.lifetime == ClaimLifetime::pod && !lasts_with_pod();
   ClaimOutcome outcome{ExitCode::done, {}, ClaimOutcome::Grant{}};
@@ -387,9 +385,9 @@ bool GrantWait::lasts_with_pod() const {
 
 std::optional<MonoTime> GrantWait::recheck_at(MonoTime first) const {
   if (context_.request.crosses_namespaces() || slot_.in_flight()) return std::nullopt;
-  if (view().has_status && !view().may_be_undecided()) return std::nullopt;
-  if (!view().has_status || !context_.request.wait) return rechecked_at_ ? std::nullopt : std::optional(first);
-  // The claim may be far back in the queue, where it does not change when the primitive becomes ready.
+  if (view().has_status && !view().may_be_undecided()) return std::nullopt;  // the operator has decided
+  if (!view().has_status || !context_.request.wait) return rechecked_at_ ? std::nullopt : std::optional(first);  // once
+  // Keep polling a primitive that is not ready: a claim far back in the queue does not change when it becomes ready.
   if (context_.not_ready.empty()) return std::nullopt;
   return rechecked_at_ ? *rechecked_at_ + recheck_interval : first;
 }
@@ -433,7 +431,7 @@ void GrantWait::report_progress() {
                 progress_message(context_, view(), why_waiting(context_, view()), position_.message()));
   auto message = progress_.take_due(context_.now.mono);
   if (!message) return;
-  // Only the first message names these holders, because they go stale. The queue position names the current holders.
+  // Only the first message names the holders from `holders_`, which go stale. The queue position names current ones.
   if (!std::exchange(noted_holders_, true) && position_.message().empty())
     message = progress_message(context_, view(), why_waiting_now(context_, view()), {});
   context_.note_waiting(std::move(*message));

@@ -15,8 +15,11 @@
 
 namespace konductor::kondctl {
 
-/// The stage of ClaimMachine in which the claim exists. Watches and renews the claim until it is granted or has ended,
-/// and makes sure that enough of the grant's TTL is left.
+/// The stage of ClaimMachine in which the claim exists. Watches and renews the claim until it is granted or has ended.
+/// Each new state goes to observe(). A grant goes on to accept_grant(), which renews it if too little TTL may be left.
+///
+/// A claim with an intent (core::Intent) only reserves or announces its units, and requests no grant until confirm().
+/// A claim is adopted if an earlier process of this holder created it. A consumed grant is used up, and not held.
 class GrantWait {
  public:
   /// The claim is of no use. ClaimMachine deletes it, and creates a new claim.
@@ -28,24 +31,20 @@ class GrantWait {
   /// The result of an event. std::monostate: the claim still waits. ClaimOutcome: the machine ends.
   using Next = std::variant<std::monostate, Recreate, GiveUp, ClaimOutcome>;
 
-  /// `context` must outlive this object.
-  explicit GrantWait(ClaimContext& context);
+  explicit GrantWait(ClaimContext& context);  // `context` must outlive this object
 
   /// `sent` is the send time of the API request that returned the claim.
   [[nodiscard]] Next begin(const OwnClaim& claim, MonoTime sent);
   [[nodiscard]] Next resume(const MachineEvent& event);
-  /// Ends the wait. Late responses about the claim are ignored.
-  void end();
-  /// Removes the claim's intent annotation (core::Intent), so that the claim requests its grant.
-  void confirm();
+  void end();      // later responses about the claim are ignored
+  void confirm();  // removes the claim's intent with the next renewal
   [[nodiscard]] bool is_confirmed() const { return claim_.is_confirmed; }
 
   void send_due();
   void report_progress();
   [[nodiscard]] std::optional<MonoTime> wake_at() const;
 
-  /// Returns the claim as it was last seen. Call begin() first.
-  [[nodiscard]] const ClaimSnapshot& view() const { return claim_.view; }
+  [[nodiscard]] const ClaimSnapshot& view() const { return claim_.view; }  // as last seen; call begin() first
   /// Returns whether the claim was already granted when this process adopted it.
   [[nodiscard]] bool was_found_holding() const { return claim_.found_holding; }
   /// Returns when to call recheck_primitive(). `first` is the time for the first call.
@@ -67,7 +66,7 @@ class GrantWait {
   Next on_revocation();
   Next on_gone();
   Next consume_grant();
-  Next wait_for_record();
+  Next await_recorded_outcome();
   Next accept_grant();
   Next on_renewed_grant(MonoTime sent);
   [[nodiscard]] ClaimOutcome granted_until(MonoTime lost_at) const;
@@ -81,15 +80,15 @@ class GrantWait {
 
   ClaimContext& context_;
   WaitingClaim claim_;
-  RequestSlot slot_;
-  RequestSlot renewal_;  // for a claim that waits outside of a Pod, or has an intent
-  PositionLookup position_;
-  HolderLookup holders_;
+  RequestSlot slot_;         // for GETs, and for the renewal of a granted claim
+  RequestSlot renewal_;      // keeps a waiting claim alive if it has no Pod or reserves; also removes an intent
+  PositionLookup position_;  // the queue position, for messages
+  HolderLookup holders_;     // the names of the holders, for messages
   WatchTracker watch_;
   // The back-off for renewals that meet a conflict. The GETs between them succeed, and would reset context_.delay.
   RetryDelay conflict_delay_;
-  kube::WallTime renew_time_;        // renewTime of the last renewal
-  std::optional<MonoTime> slow_at_;  // when the first response to a renewal came too late to rely on
+  kube::WallTime renew_time_;                      // renewTime of the last renewal
+  std::optional<MonoTime> first_slow_renewal_at_;  // when the first response to a renewal came too late to rely on
   std::optional<MonoTime> rechecked_at_;
   bool noted_no_renewal_ = false;
   bool noted_holders_ = false;

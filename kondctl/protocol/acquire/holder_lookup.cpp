@@ -23,14 +23,14 @@ constexpr Duration max_denial_delay = std::chrono::seconds{3};
 void HolderLookup::start(ClaimContext& context, const core::Claim& claim) {
   const core::KindDeclaration& kind = *context.request.kind;
   const MonoTime now = context.now.mono;
-  const bool is_undecided = claim.status.reason == core::queued;
+  const bool is_undecided = claim.status.reason == core::queued;  // the operator may be about to grant it
   slot_.clear();
   reason_ = claim.status.reason;
   identity_ = core::is_only_queued(claim) ? std::string_view{} : core::identity_of(claim, kind);
   pending_until_ = is_undecided ? now + max_progress_delay : now;
   context.occupancy = {};
   if (context.request.crosses_namespaces() || kind.consumes() || claim.status.reason.ends_with(core::not_found_suffix))
-    return;
+    return;  // the primitive may be unreadable, has no holders, or does not exist
   // On a busy server, the primitive that was read at the start may show a holder that has left.
   if (is_undecided) return slot_.plan(Operation::get_primitive, now + reread_after);
 
@@ -39,8 +39,9 @@ void HolderLookup::start(ClaimContext& context, const core::Claim& claim) {
     context.occupancy = occupancy_of(context.primitive->object, kind, claim, context.now.server);
   const bool has_names = !context.occupancy.holders.empty();
   if (!identity_.empty() && !has_names) {
-    slot_.plan(Operation::list, now);
+    slot_.plan(Operation::list, now);  // the primitive's status lists only some of its holders
   } else if (core::is_only_queued(claim) && (!has_names || context.occupancy.capacity == Occupancy::Capacity::enough)) {
+    // The claim waits, but the primitive as read at the start does not show why.
     slot_.plan(Operation::get_primitive, std::max(now, context.primitive_read_at + reread_after));
   } else {
     return;
@@ -69,7 +70,7 @@ void HolderLookup::on_response(const ResponseReceived& event, ClaimContext& cont
   if (is_blocked) {
     pending_until_ = context.now.mono;
   } else {
-    found = {};
+    found = {};  // the grant may be on its way, so the message stays delayed
   }
 }
 

@@ -25,8 +25,8 @@ class HolderLookup {
  private:
   RequestSlot slot_;
   std::optional<std::string> reason_;  // the claim's status reason when the lookup began
-  std::string identity_;               // only holders with this identity count; empty: all do
-  MonoTime pending_until_;
+  std::string identity_;               // only holders with this key or other identity count; empty: all do
+  MonoTime pending_until_;             // the message is delayed until then
 };
 
 }  // namespace konductor::kondctl

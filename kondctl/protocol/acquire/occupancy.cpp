@@ -32,21 +32,21 @@ std::string held_by(std::span<const std::string> holders, bool complete) {
 Occupancy occupancy_of(const std::shared_ptr<const nlohmann::json>& primitive, const core::KindDeclaration& kind,
                        const core::Claim& claim, kube::WallTime now) {
   Occupancy found;
-  const nlohmann::json* lines = kube::find_path(*primitive, "status.holders");
-  if (lines == nullptr || !lines->is_array() || lines->empty()) return found;
+  const nlohmann::json* entries = kube::find_path(*primitive, "status.holders");
+  if (entries == nullptr || !entries->is_array() || entries->empty()) return found;
   const std::string_view identity = core::is_only_queued(claim) ? "" : core::identity_of(claim, kind);
   std::vector<std::string> holders;
-  for (const nlohmann::json& line : *lines) {
-    found.is_granted = kube::text_at(line, "name") == claim.metadata.key;
+  for (const nlohmann::json& entry : *entries) {
+    found.is_granted = kube::text_at(entry, "name") == claim.metadata.key;
     if (found.is_granted) return found;
-    if (!identity.empty() && kube::text_at(line, "identity") != identity) continue;
-    const std::string& holder = kube::text_at(line, "holder");
-    const std::string& key = kube::text_at(line, "name");
+    if (!identity.empty() && kube::text_at(entry, "identity") != identity) continue;
+    const std::string& holder = kube::text_at(entry, "holder");
+    const std::string& key = kube::text_at(entry, "name");  // NAME or NAMESPACE/NAME of the holder's claim
     const std::string ns_prefix = key.substr(0, key.find('/') + 1);
     const bool is_of_other_ns = ns_prefix != claim.spec.primitive.ns + "/";
     holders.push_back(holder.empty() ? key : is_of_other_ns ? ns_prefix + holder : holder);
   }
-  found.holders = held_by(holders, lines->size() < core::max_holder_lines);
+  found.holders = held_by(holders, /*complete=*/entries->size() < core::max_holder_lines);
   found.usage = "in use";
   const auto facts = core::describe(kind, primitive, now);
   if (!facts || !facts->usage.has_limit()) return found;
@@ -67,7 +67,7 @@ kube::Request list_holders(const core::KindDeclaration& kind, const kube::Namesp
   kube::ListOptions options;
   options.field_selector = fmt::format("spec.{}={},spec.{}={},status.phase!=Pending,status.phase!=Denied",
                                        kind.primitive_field, primitive.name, kind.identity_field, escaped);
-  options.limit = 0;
+  options.limit = 0;  // no paging
   options.resource_version = "0";
   return kube::list(kind.claim_resource(), primitive.ns, options);
 }
@@ -82,7 +82,7 @@ std::string held_by_claims(const nlohmann::json& list, const core::KindDeclarati
     if (claim && claim->spec.primitive == primitive && core::holds(claim->status.phase))
       holders.push_back(claim->spec.holder.empty() ? claim->metadata.name.name : claim->spec.holder);
   }
-  return held_by(holders, true);
+  return held_by(holders, /*complete=*/true);
 }
 
 }  // namespace konductor::kondctl

@@ -22,7 +22,7 @@ struct Occupancy {
   Capacity capacity = Capacity::unknown;  // whether the claim's units are free
   bool is_granted = false;                // the claim itself is a holder; the other fields are then empty
   std::string usage;                      // "2 of 2 in use"; empty: nothing is in use
-  std::string holders;  // from held_by(); only of the claim's identity, unless the claim is merely queued
+  std::string holders;  // from held_by(); if the claim waits for its key or other identity, only holders of that
 };
 
 [[nodiscard]] Occupancy occupancy_of(const std::shared_ptr<const nlohmann::json>& primitive,

@@ -47,7 +47,7 @@ void PositionLookup::send_due(ClaimContext& context) {
     const ClaimRequest& request = context.request;
     kube::ListOptions all;
     all.field_selector = "spec." + request.kind->primitive_field + "=" + request.primitive.name;
-    all.limit = 0;
+    all.limit = 0;  // no paging
     return kube::list(request.kind->claim_resource(), request.claim.ns, all);
   });
 }

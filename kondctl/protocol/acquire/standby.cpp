@@ -26,7 +26,7 @@ void Standby::on_claim(const nlohmann::json& claim) {
 void Standby::on_watch_event(const MachineEvent& event) {
   const auto update = context_.on_watch_event(watch_, event);
   if (!update || (update->object && is_used_on_other_host(*update->object, context_.request))) return;
-  watch_.drop();
+  watch_.drop();  // the other host is done with the claim: GET it at once
   watch_.set_poll_at(context_.now.mono);
 }
 

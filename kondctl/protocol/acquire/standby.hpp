@@ -14,14 +14,12 @@ namespace konductor::kondctl {
 /// deletes that claim: its holder releases it, or the operator expires it.
 class Standby {
  public:
-  /// `context` must outlive this object.
-  explicit Standby(ClaimContext& context);
+  explicit Standby(ClaimContext& context);  // `context` must outlive this object
 
   /// Starts or continues the wait, after a GET has returned such a claim.
   void on_claim(const nlohmann::json& claim);
   void on_watch_event(const MachineEvent& event);
-  /// Call this when the claim is gone or has ended.
-  void end();
+  void end();  // call this when the claim is gone or has ended
 
   /// Returns when to GET the claim again. Empty while the watch runs, and if this stage is not active.
   [[nodiscard]] std::optional<MonoTime> poll_at() const;

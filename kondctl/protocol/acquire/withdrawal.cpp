@@ -24,7 +24,7 @@ std::optional<NextOperation> Withdrawal::on_response(Operation op, const Result<
     return creator.may_have_created() ? NextOperation{Operation::get_existing, {}} : end(ClaimState::never_created);
   }
   if (is_retryable(error.code)) return NextOperation{op, error};
-  const bool gone = error.code == Errc::not_found || error.code == Errc::conflict;
+  const bool gone = error.code == Errc::not_found || error.code == Errc::conflict;  // conflict: another UID
   refused_ = !gone && op == Operation::withdraw;
   return end(gone ? ClaimState::gone : ClaimState::may_exist);
 }

@@ -19,7 +19,8 @@ class Withdrawal {
   Withdrawal(ClaimOutcome outcome, std::string uid, MonoTime until)
       : outcome_(std::move(outcome)), uid_(std::move(uid)), until_(until) {}
 
-  /// `op` is create, get_existing or withdraw. Returns the next operation, or nothing if the withdrawal is over.
+  /// `op` is withdraw, or create or get_existing while it is unknown whether the claim exists. Returns the next
+  /// operation, or nothing if the withdrawal is over.
   [[nodiscard]] std::optional<NextOperation> on_response(Operation op, const Result<nlohmann::json>& response,
                                                          const ClaimRequest& request, ClaimCreator& creator);
   void end_with(ExitCode code) { outcome_.code = code; }

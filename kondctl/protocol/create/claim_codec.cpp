@@ -34,7 +34,7 @@ std::string primitive_namespace(const json& claim) {
 json requested_fields(const ClaimRequest& request) {
   json object = json::object();
   for (const core::FixedValue& field : request.fields) {
-    const json value = json::parse(field.json, nullptr, false);
+    const json value = json::parse(field.json, nullptr, /*allow_exceptions=*/false);
     if (!value.is_discarded()) kube::set_path(object, field.path, value);
   }
   json& spec = object["spec"];
@@ -68,7 +68,8 @@ void set_requester(const ClaimRequest& request, kube::WallTime requested_at, jso
 }
 
 core::WorkAge work_age_of(const ClaimRequest& request) {
-  return request.work_created ? core::WorkAge{request.work_created->time_since_epoch().count(), 0} : request.work;
+  return request.work_created ? core::WorkAge{request.work_created->time_since_epoch().count(), /*sequence=*/0}
+                              : request.work;
 }
 
 bool is_owned_by_pod(const ClaimRequest& request) {
@@ -142,9 +143,8 @@ Result<ClaimSnapshot> parse_claim_snapshot(const json& object, const core::KindD
   view.requested_at = text_at(object, "spec.requestedAt");
   const json* granted = kube::condition_of(object, "Granted");
   view.has_status = view.claim.status.acknowledged || granted != nullptr;
-  if (granted != nullptr) {
+  if (granted != nullptr)
     if (const auto time = kube::parse_rfc3339(text_at(*granted, "lastTransitionTime"))) view.condition_time = *time;
-  }
   // A claim that is Revoking still holds. So its condition Granted is True, but the message says why it is revoked.
   const bool explains =
       granted != nullptr && (text_at(*granted, "status") != "True" || view.claim.status.phase == core::Phase::revoking);
@@ -181,12 +181,11 @@ std::string other_container(const json& object, const std::string& container) {
 std::string difference(const json& object, const ClaimRequest& request) {
   const json wanted = identifying_spec(request);
   const std::string& units = request.kind->units_field;
-  const std::array<std::string, 2> ignored{"wait", units};
+  const std::array<std::string, 2> ignored{"wait", units};  // compared below, because they have defaults
   if (std::string other = first_difference(object, request, wanted, ignored); !other.empty()) return other;
   if (!units.empty() &&
-      integer_at(object, "spec." + units).value_or(1) != integer_at(wanted, "spec." + units).value_or(1)) {
+      integer_at(object, "spec." + units).value_or(1) != integer_at(wanted, "spec." + units).value_or(1))
     return "spec." + units;
-  }
   if (request.lifetime == core::ClaimLifetime::pod && !may_last_with_pod(object)) return "spec.lifetime";
   if (request.work_created &&
       core::parse_work_age(annotation_of(object, core::work_annotation)) != work_age_of(request))
@@ -212,6 +211,8 @@ json compose_succession(const std::string& uid, const std::string& successor) {
 kube::WallTime renewal_time(const std::string& stored, kube::WallTime last, kube::WallTime now) {
   const auto existing = kube::parse_rfc3339(stored);
   kube::WallTime time = now;
+  // Step past a used value, unless it is 1 ms or more ahead. Then the clock was set back, and two processes that both
+  // counted up from `stored` would write the same values.
   for (const kube::WallTime used : {last, existing ? *existing : last})
     if (used < now + std::chrono::milliseconds{1}) time = std::max(time, used + std::chrono::microseconds{1});
   return time;

@@ -24,7 +24,8 @@ inline constexpr const char* container_annotation = "sync.konductor.io/container
 inline constexpr const char* network_label = "sync.konductor.io/network";
 inline constexpr const char* socket_label = "sync.konductor.io/socket";
 
-/// The values of network_label and socket_label. With them another process can prove that the claim's process is dead.
+/// The values of network_label and socket_label. The process that creates the claim keeps an abstract unix socket
+/// bound. So another process that can bind the same socket knows that the creator is dead.
 struct ProcessMark {
   std::string network;  // "BOOT_ID-INODE" of the network namespace
   std::string socket;   // the process binds @konductor/process/SOCKET there; empty: the claim has no mark
@@ -35,9 +36,8 @@ struct PodReference {
   std::string uid;
 };
 
-/// The claim that the user wants. A claim is the custom resource that requests a share of a primitive, such as a lock.
-/// After the first API request only `claim`, `user`, `intent` and `work` can change, and `fields` can get
-/// spec.truncate.
+/// The claim that the user wants. To adopt a claim is to use one that an earlier process of the same holder created.
+/// Fixed after the first API request, except for `claim`, `user`, `intent`, `work`, and spec.truncate in `fields`.
 struct ClaimRequest {
   const core::KindDeclaration* kind = nullptr;  // must outlive this request
   kube::NamespacedName primitive;
@@ -63,9 +63,9 @@ struct ClaimRequest {
   bool may_truncate = false;       // if denied for too long a duration, retry with spec.truncate
   // Further fields of the claim, from the command's flags and fixed values. Paths start at the claim's root.
   std::vector<core::FixedValue> fields;
-  std::vector<std::string> enclosing;  // UIDs of the claims that stay held while this claim waits
-  std::vector<std::string> callers;    // the claim names from callers_variable
-  core::Intent intent = core::Intent::acquire;
+  std::vector<std::string> enclosing;               // UIDs of the claims that stay held while this claim waits
+  std::vector<std::string> callers;                 // names of the claims that the callers of this process hold
+  core::Intent intent = core::Intent::acquire;      // request the grant now, or only reserve or announce it
   core::WorkAge work;                               // when the work was created; 0: together with this claim
   ProcessMark mark = {};                            // only for a Pod's claim that no other process can adopt
   std::optional<kube::WallTime> work_created = {};  // from the command line; overrides `work`
@@ -76,9 +76,8 @@ struct ClaimRequest {
 
 /// Returns a new claim for a kind that grants claims.
 [[nodiscard]] nlohmann::json compose_claim(const ClaimRequest& request, kube::WallTime requested_at);
-/// Returns a new claim for a kind that only counts claims. Its owner is its Pod if the kind ends claims with their
-/// Pods, and otherwise its primitive. A primitive in another namespace cannot own it: the garbage collector would
-/// delete it.
+/// Returns a new counted claim: it is never granted, and only tells its primitive that a participant has arrived. Its
+/// ownerReference is its Pod if the kind says so. Otherwise it is its primitive, unless that is in another namespace.
 [[nodiscard]] nlohmann::json compose_counted_claim(const ClaimRequest& request, const std::string& primitive_uid,
                                                    kube::WallTime requested_at);
 [[nodiscard]] Result<ClaimSnapshot> parse_claim_snapshot(const nlohmann::json& object,
@@ -101,9 +100,8 @@ struct ClaimRequest {
 [[nodiscard]] nlohmann::json compose_renewal(const std::string& uid, kube::WallTime now);
 /// Returns the patch that hands a grant over to the claim named `successor`, or with "*" to the next waiting claim.
 [[nodiscard]] nlohmann::json compose_succession(const std::string& uid, const std::string& successor);
-/// Returns the next spec.renewTime. The operator ignores a repeated value, so it differs from `stored`, the claim's
-/// value, and from `last`, the value sent last. After the clock was set back the result is `now`: two processes that
-/// both counted up from `stored` would write the same values.
+/// Returns the next spec.renewTime: `now`, or slightly later. The operator ignores a repeated value, so the result
+/// differs from `stored`, the claim's value, and from `last`, the value sent last.
 [[nodiscard]] kube::WallTime renewal_time(const std::string& stored, kube::WallTime last, kube::WallTime now);
 
 }  // namespace konductor::kondctl

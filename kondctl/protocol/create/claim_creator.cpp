@@ -14,7 +14,7 @@ namespace {
 using nlohmann::json;
 
 // A process that finds an existing claim more often than this backs off between attempts.
-constexpr int max_rounds_without_pause = 4;
+constexpr int max_finds_without_pause = 4;
 
 }  // namespace
 
@@ -31,7 +31,7 @@ kube::Request ClaimCreator::request_for(Operation op, const ClaimRequest& reques
 
 ClaimCreator::Next ClaimCreator::on_response(Operation op, const Result<json>& response, ClaimRequest& request,
                                              const Evaluate& evaluate) {
-  if (op == Operation::get_reserved) return on_search(response, request, evaluate);
+  if (op == Operation::get_reserved) return on_reserved_claim(response, request, evaluate);
   if (op == Operation::identify) {
     if (!response && is_retryable(response.error().code)) return Failed{op, response.error()};
     // Without a user name, all users with the same --holder share the claim.
@@ -44,23 +44,23 @@ ClaimCreator::Next ClaimCreator::on_response(Operation op, const Result<json>& r
     if (op == Operation::create) return OwnClaim{*view, OwnClaim::Origin::created};
     return on_existing(*response, *view, request, evaluate);
   }
-  if (response) return NextOperation{Operation::create, {}};
+  if (response) return NextOperation{Operation::create, {}};  // the existing claim is deleted
   const Error& error = response.error();
   if (op == Operation::create) {
     if (error.code == Errc::already_exists) return NextOperation{Operation::get_existing, {}};
     note_failed_create(error);
     return Failed{Operation::create, error};
   }
+  // get_existing or delete_existing has failed: the existing claim may have gone or changed meanwhile.
   if (error.code == Errc::not_found) return NextOperation{Operation::create, {}};
   if (op == Operation::delete_existing && error.code == Errc::conflict)
     return NextOperation{Operation::get_existing, {}};
   return Failed{Operation::get_existing, error};
 }
 
-/// The Pod continues with a live claim under its reserved name. Otherwise it takes the usual name, under which earlier
-/// releases of kondctl find the claim too.
-ClaimCreator::Next ClaimCreator::on_search(const Result<json>& response, ClaimRequest& request,
-                                           const Evaluate& evaluate) {
+/// Continues with a live claim under the fallback name. Otherwise takes the usual name, which older kondctls know too.
+ClaimCreator::Next ClaimCreator::on_reserved_claim(const Result<json>& response, ClaimRequest& request,
+                                                   const Evaluate& evaluate) {
   if (!response && is_retryable(response.error().code)) return Failed{Operation::get_reserved, response.error()};
   const Result<ClaimSnapshot> view = response ? parse_claim_snapshot(*response, *request.kind) : response.error();
   const bool is_usable = view && foreign_owner(*response, request).empty() && !view->claim.metadata.deleting &&
@@ -75,7 +75,8 @@ ClaimCreator::Next ClaimCreator::on_search(const Result<json>& response, ClaimRe
 ClaimCreator::Next ClaimCreator::on_existing(const json& object, const ClaimSnapshot& view, ClaimRequest& request,
                                              const Evaluate& evaluate) {
   const core::Claim& claim = view.claim;
-  const std::optional<Error> pause = ++rounds_ > max_rounds_without_pause ? std::optional(Error{}) : std::nullopt;
+  // An empty Error in a NextOperation only asks for a back-off.
+  const std::optional<Error> pause = ++times_found_ > max_finds_without_pause ? std::optional(Error{}) : std::nullopt;
   const std::string owner = foreign_owner(object, request);
   if (!owner.empty() && !request.reserved_name.empty() && request.claim.name != request.reserved_name) {
     request.claim.name = request.reserved_name;
@@ -99,7 +100,7 @@ ClaimCreator::Next ClaimCreator::on_existing(const json& object, const ClaimSnap
   return NextOperation{Operation::get_primitive, pause};
 }
 
-kube::WallTime ClaimCreator::timestamp(kube::WallTime now) {
+kube::WallTime ClaimCreator::requested_at(kube::WallTime now) {
   if (!requested_at_) requested_at_ = now;
   return *requested_at_;
 }

@@ -38,9 +38,12 @@ struct OwnClaim {
   Origin origin = Origin::created;
 };
 
-/// Creates a claim, or adopts or replaces the claim that already has its name. If that claim has another owner,
-/// switches request.claim to the reserved name. The calling state machine sends the API requests, and passes on the
-/// responses.
+/// Gets this holder its claim. The calling state machine sends each API request, and passes the response to
+/// on_response(). That returns the next request (NextOperation) or the result. The steps, by Operation:
+/// 1. identify, outside of Pods: learn our user name, to tell our claim from that of another user.
+///    get_reserved, in a Pod: look for a live claim under the Pod's fallback name, ClaimRequest::reserved_name.
+/// 2. create. If the name is taken, get_existing. Then adopt that claim, refuse, or delete_existing and create again.
+///    If the claim is another Pod's or user's, request.claim becomes the fallback name.
 class ClaimCreator {
  public:
   struct Refused {
@@ -55,20 +58,18 @@ class ClaimCreator {
   using Next = std::variant<NextOperation, OwnClaim, Refused, Failed>;
   using Evaluate = std::function<ExistingClaim(const nlohmann::json& object, const ClaimSnapshot& view)>;
 
-  /// The reserved name is read before a claim with the usual name is created. Otherwise a Pod could get two claims, and
-  /// wait for itself.
+  /// A Pod looks under its fallback name first. Otherwise it could get a claim under each name, and wait for itself.
   [[nodiscard]] static Operation first_operation(const ClaimRequest& request);
   /// Returns the API request for `op`. Not for Operation::create, whose body depends on the kind.
   [[nodiscard]] kube::Request request_for(Operation op, const ClaimRequest& request) const;
-  /// `op` is identify, get_reserved, create, get_existing or delete_existing.
   [[nodiscard]] Next on_response(Operation op, const Result<nlohmann::json>& response, ClaimRequest& request,
                                  const Evaluate& evaluate);
   /// Returns spec.requestedAt. Retries keep the first value, which identifies the claim after a lost response.
-  kube::WallTime timestamp(kube::WallTime now);
-  void note_failed_create(const Error& error);
+  kube::WallTime requested_at(kube::WallTime now);
+  void note_failed_create(const Error& error);  // updates may_have_created()
   /// Remembers `claim` as the claim to replace. Returns the operation that deletes it.
   Operation replace(core::Claim claim);
-  /// Call this after reading the primitive. `usable`: the unclear claim belongs to it. Returns the next operation.
+  /// Call this after reading the primitive. `usable`: the claim unclear() belongs to it. Returns the next operation.
   Operation resolve(bool usable);
 
   /// Returns whether a create got no response, and may have been executed.
@@ -77,18 +78,18 @@ class ClaimCreator {
   [[nodiscard]] bool may_have_created(const nlohmann::json& object, const ClaimSnapshot& view,
                                       const ClaimRequest& request) const;
   [[nodiscard]] const core::Claim& replaced() const { return existing_; }
-  /// Returns the claim that waits for resolve(), or null.
+  /// Returns the existing claim that was judged Use::unclear, until resolve() is called. Otherwise returns null.
   [[nodiscard]] const core::Claim* unclear() const { return is_unclear_ ? &existing_ : nullptr; }
 
  private:
-  Next on_search(const Result<nlohmann::json>& response, ClaimRequest& request, const Evaluate& evaluate);
+  Next on_reserved_claim(const Result<nlohmann::json>& response, ClaimRequest& request, const Evaluate& evaluate);
   Next on_existing(const nlohmann::json& object, const ClaimSnapshot& view, ClaimRequest& request,
                    const Evaluate& evaluate);
 
   std::optional<kube::WallTime> requested_at_;
   bool may_have_created_ = false;
-  int rounds_ = 0;  // how often a claim with this name was found
-  core::Claim existing_;
+  int times_found_ = 0;   // how often a claim with this name was found
+  core::Claim existing_;  // the claim to replace, or the unclear claim
   bool is_unclear_ = false;
 };
 

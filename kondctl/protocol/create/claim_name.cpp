@@ -9,7 +9,7 @@ namespace {
 __extension__ using Wide = unsigned __int128;
 
 constexpr std::size_t label_limit = 63;  // limit for a DNS label (RFC 1123)
-constexpr std::size_t hash_digits = 20;
+constexpr std::size_t hash_digits = 20;  // hexadecimal, so 80 bits
 
 std::string hex(Wide value, std::size_t digits) {
   constexpr std::string_view alphabet = "0123456789abcdef";
@@ -28,15 +28,15 @@ class Fnv {
     for (const char c : text) byte(static_cast<unsigned char>(c));
   }
 
-  [[nodiscard]] Wide folded() const { return (state_ >> 80U) ^ (state_ & ((Wide{1} << 80U) - 1U)); }
+  [[nodiscard]] Wide folded_to_80_bits() const { return (state_ >> 80U) ^ (state_ & ((Wide{1} << 80U) - 1U)); }
 
  private:
   void byte(unsigned char value) {
     state_ ^= value;
-    state_ *= (Wide{1} << 88U) + 0x13bU;
+    state_ *= (Wide{1} << 88U) + 0x13bU;  // the FNV prime
   }
 
-  Wide state_ = (Wide{0x6c62272e07bb0142U} << 64U) + 0x62b821756295c58dU;
+  Wide state_ = (Wide{0x6c62272e07bb0142U} << 64U) + 0x62b821756295c58dU;  // the FNV offset basis
 };
 
 }  // namespace
@@ -44,11 +44,10 @@ class Fnv {
 std::string claim_name(const ClaimKey& key) {
   Fnv hash;
   for (const std::string_view part :
-       std::array<std::string_view, 4>{key.holder, key.primitive.ns, key.primitive.name, key.slot}) {
+       std::array<std::string_view, 4>{key.holder, key.primitive.ns, key.primitive.name, key.slot})
     hash.add(part);
-  }
   if (!key.identity.empty()) hash.add(key.identity);
-  return claim_name_prefix(key.primitive.name) + hex(hash.folded(), hash_digits);
+  return claim_name_prefix(key.primitive.name) + hex(hash.folded_to_80_bits(), hash_digits);
 }
 
 std::string claim_name_prefix(const std::string& primitive) {

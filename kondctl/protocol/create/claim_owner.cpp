@@ -12,11 +12,11 @@ using nlohmann::json;
 
 std::string foreign_owner(const json& claim, const ClaimRequest& request) {
   if (!request.own_only) return {};
-  const std::string& pod = text_at(claim, "spec.pod.uid");
+  const std::string& pod_uid = text_at(claim, "spec.pod.uid");
   const std::string user = user_of(claim);
-  if (request.pod && pod == request.pod->uid) return {};
-  if (!pod.empty()) return "Pod " + text_at(claim, "spec.pod.name") + " (UID " + pod + ")";
-  if (request.pod) return user.empty() ? "no Pod" : "user " + user;
+  if (request.pod && pod_uid == request.pod->uid) return {};
+  if (!pod_uid.empty()) return "Pod " + text_at(claim, "spec.pod.name") + " (UID " + pod_uid + ")";
+  if (request.pod) return user.empty() ? "no Pod" : "user " + user;  // a Pod uses only claims that name it
   return user.empty() || request.user.empty() || user == request.user ? std::string{} : "user " + user;
 }
 

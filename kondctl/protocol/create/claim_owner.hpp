@@ -14,8 +14,7 @@ namespace konductor::kondctl {
 
 /// Describes the owner of an existing claim, such as "user ann". Returns "" if the request may use the claim.
 [[nodiscard]] std::string foreign_owner(const nlohmann::json& claim, const ClaimRequest& request);
-/// Returns the user that the claim's annotation names, or "".
-[[nodiscard]] std::string user_of(const nlohmann::json& claim);
+[[nodiscard]] std::string user_of(const nlohmann::json& claim);  // from its annotation; "" if it has none
 /// Returns the error for a claim whose name is taken. `owner` is from foreign_owner().
 [[nodiscard]] std::string name_taken_message(const std::string& owner, const ClaimRequest& request);
 

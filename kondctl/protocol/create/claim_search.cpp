@@ -47,11 +47,9 @@ void ClaimSearch::evaluate(std::shared_ptr<const json> claim) {
   }
   if (const std::string owner = foreign_owner(*claim, request_); !owner.empty()) {
     const std::string& name = view->claim.metadata.name.name;
-    if (found_) return;
-    found_ = Error{Errc::not_found,
-                   "the claim " + kube::to_string(view->claim.metadata.name) + " belongs to " + owner +
-                       "; if you mean it, use --claim " + name,
-                   0};
+    if (found_) return;  // keep our own ended claim, which was found under the other name
+    found_ = Error{Errc::not_found, "the claim " + kube::to_string(view->claim.metadata.name) + " belongs to " + owner +
+                                        "; if you mean it, use --claim " + name};
     return;
   }
   // An ended claim does not end the search, because the Pod may have a newer claim under its other name.

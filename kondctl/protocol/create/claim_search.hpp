@@ -11,8 +11,9 @@
 
 namespace konductor::kondctl {
 
-/// Finds the claim that an earlier command created for this Pod or user, under its usual or its reserved name. Claims
-/// of other owners are skipped. Send compose_read_request() for next() and call on_response(), until next() is empty.
+/// Finds the claim that an earlier command created for this Pod or user. It tries the Pod's fallback name
+/// (ClaimRequest::reserved_name), then the usual name, and skips claims of other Pods or users.
+/// Send compose_read_request() for next() and call on_response(), until next() is empty.
 class ClaimSearch {
  public:
   struct Found {
@@ -27,8 +28,7 @@ class ClaimSearch {
 
   /// Returns the claim, or an error: Errc::not_found if there is no such claim.
   [[nodiscard]] const Result<Found>& found() const { return found_; }
-  /// After Operation::identify, its `user` is set.
-  [[nodiscard]] const ClaimRequest& request() const { return request_; }
+  [[nodiscard]] const ClaimRequest& request() const { return request_; }  // Operation::identify sets its `user`
 
  private:
   void evaluate(std::shared_ptr<const nlohmann::json> claim);

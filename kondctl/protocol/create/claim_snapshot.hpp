@@ -19,7 +19,7 @@ struct ClaimSnapshot {
   std::optional<kube::WallTime> condition_time;  // lastTransitionTime of Granted, in whole seconds
   std::string requested_at;                      // spec.requestedAt as text, only compared for equality
   std::string message;  // message of the condition Granted if that is not True, or if the claim is Revoking
-  std::string verdict;  // message of the condition Served; empty: its primitive has not decided
+  std::string verdict;  // message of the condition Served: why the primitive opened or failed; empty: undecided
 
   /// Returns the claim's name, with its namespace if the primitive is in another one.
   [[nodiscard]] std::string shown_name() const {
@@ -29,7 +29,7 @@ struct ClaimSnapshot {
   [[nodiscard]] const std::string& why() const { return message.empty() ? claim.status.reason : message; }
   /// Returns why() as the end of a sentence: ": WHY". Empty if there is no reason.
   [[nodiscard]] std::string because() const { return why().empty() ? std::string{} : ": " + why(); }
-  /// Returns the same as a value, for code that gives advice.
+  /// Returns the reason in machine-readable form, for code that gives advice.
   [[nodiscard]] ErrorCause cause() const {
     const std::string& reason = claim.status.reason;
     if (reason == core::pod_ended) return {ErrorReason::pod_not_found};

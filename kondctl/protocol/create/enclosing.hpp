@@ -8,7 +8,7 @@
 /// earlier claims of `run --with`. `kondctl why` needs them to find deadlocks between processes.
 namespace konductor::kondctl {
 
-/// Both hold comma-separated UIDs. `run` sets the environment variable for its command.
+/// An environment variable, which `run` sets for its command, and an annotation. Each lists UIDs, separated by commas.
 inline constexpr const char* enclosing_variable = "KONDUCTOR_HELD";
 inline constexpr const char* enclosing_annotation = "sync.konductor.io/inside";
 

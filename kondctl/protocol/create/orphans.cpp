@@ -13,7 +13,7 @@
 namespace konductor::kondctl {
 namespace {
 
-// The deletion of a claim with an outcome would lose that outcome.
+// False for a claim that lasts as long as its Pod, and for one with spec.outcome, which its deletion would lose.
 bool ends_with_its_process(const core::Claim& claim) {
   return !core::is_terminal(claim.status.phase) && claim.spec.outcome.empty() &&
          claim.status.granted_lifetime != core::ClaimLifetime::pod;
@@ -25,7 +25,7 @@ kube::Request list_marked_claims(const ClaimRequest& request) {
   kube::ListOptions options;
   options.label_selector =
       fmt::format("{}={},{}!={}", network_label, request.mark.network, socket_label, request.mark.socket);
-  options.limit = 0;
+  options.limit = 0;  // no paging
   return kube::list(request.kind->claim_resource(), request.claim.ns, options);
 }
 
@@ -34,7 +34,7 @@ std::vector<core::Claim> orphans_in(const nlohmann::json& list, const ClaimReque
   std::vector<core::Claim> orphans;
   const nlohmann::json* items = kube::find_field(list, "items");
   if (items == nullptr || !request.pod) return orphans;
-  std::map<std::string, bool> is_free;
+  std::map<std::string, bool> is_free;  // by socket name: the result of can_bind
   for (const nlohmann::json& object : *items) {
     auto claim = core::parse_claim(object, *request.kind);
     if (!claim || claim->spec.pod_uid != request.pod->uid || !ends_with_its_process(*claim)) continue;

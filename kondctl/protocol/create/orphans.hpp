@@ -13,7 +13,8 @@
 /// container cannot adopt it (docs/decisions/0046-orphaned-claims.md).
 namespace konductor::kondctl {
 
-/// Returns the LIST of the claims whose ProcessMark has our network namespace, but the socket of another process.
+/// A process labels its claims with its network namespace, and with an abstract socket that it keeps bound
+/// (ProcessMark). Returns the LIST of the claims with our network namespace, but the socket of another process.
 [[nodiscard]] kube::Request list_marked_claims(const ClaimRequest& request);
 
 /// Returns the orphans of our container in that list. `can_bind` is called once for each socket: true means that its

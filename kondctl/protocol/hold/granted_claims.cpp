@@ -53,6 +53,7 @@ nlohmann::json grant_to_json(const GrantedClaim& claim) {
 
 CombinedExpiry combined_expiry(std::span<const GrantedClaim> claims) {
   CombinedExpiry expiry{Duration::max(), MonoTime::max()};
+  // The kill margin will be derived from the shortest TTL. So shift each expiry, to keep the claim's own kill time.
   for (const auto& [request, grant] : claims) expiry.ttl = std::min(expiry.ttl, grant.ttl);
   for (const auto& [request, grant] : claims)
     expiry.lost_at = std::min(expiry.lost_at, grant.lost_at - kill_margin(grant.ttl) + kill_margin(expiry.ttl));
@@ -67,20 +68,21 @@ std::vector<std::string> grant_variables(std::span<const GrantedClaim> claims, c
                                                {"CLAIM_NAMESPACE", main_request.claim.ns},
                                                {"PRIMITIVE", main_request.primitive.name},
                                                {"NAMESPACE", main_request.primitive.ns}};
+  // `given` is what the primitive has assigned, such as a device. The kind's own word for it names a second variable.
   if (const std::string& given = main.grant.given; !given.empty())
     values["GIVEN"] = values[to_variable_name(main_request.kind->given_word)] = given;
   std::vector<std::string> held = claims.front().request.enclosing;
   std::vector<std::string> callers = main_request.callers;
   for (const auto& [request, grant] : claims) {
-    const std::string name = "_" + request.kind->display_name() + "_" +
-                             (request.primitive.ns == ns ? "" : request.primitive.ns + "__") + request.primitive.name;
-    values.emplace("TOKEN" + name, std::to_string(grant.token));
+    const std::string suffix = "_" + request.kind->display_name() + "_" +
+                               (request.primitive.ns == ns ? "" : request.primitive.ns + "__") + request.primitive.name;
+    values.emplace("TOKEN" + suffix, std::to_string(grant.token));
     if (!grant.is_used_up) {
       held.push_back(grant.uid);
       callers.push_back(request.claim.name);
     }
     if (grant.given.empty()) continue;
-    values.emplace("GIVEN" + name, grant.given);
+    values.emplace("GIVEN" + suffix, grant.given);
     values.emplace(to_variable_name(request.kind->given_word), grant.given);
   }
   std::vector<std::string> variables = {std::string(enclosing_variable) + "=" + enclosing_list(held),

@@ -14,14 +14,14 @@ struct GrantedClaim {
   ClaimOutcome::Grant grant;  // its lost_at follows the renewals
 };
 
-/// One TTL and expiry that stand for several claims. Its StopTimes::kill is no later than that of any claim.
+/// One TTL and expiry that stand for several claims. Work that is killed in time for it is killed in time for each.
 struct CombinedExpiry {
   Duration ttl{0};
   MonoTime lost_at;
 };
 [[nodiscard]] CombinedExpiry combined_expiry(std::span<const GrantedClaim> claims);
 
-/// Returns the command's environment variables as "NAME=VALUE", enclosing_variable first. Unqualified variables such as
+/// Returns the command's environment variables as "NAME=VALUE", KONDUCTOR_HELD first. Unqualified variables such as
 /// KONDUCTOR_TOKEN describe `main`. The others have a primitive in their name, with its namespace unless that is `ns`.
 [[nodiscard]] std::vector<std::string> grant_variables(std::span<const GrantedClaim> claims, const GrantedClaim& main,
                                                        const std::string& ns);

@@ -26,9 +26,8 @@ bool waits(const ClaimSnapshot& view) {
 template <class Predicate>
 Claims claims_where(std::span<const ClaimSnapshot> claims, Predicate matches) {
   Claims found;
-  for (const ClaimSnapshot& view : claims) {
+  for (const ClaimSnapshot& view : claims)
     if (matches(view)) found.push_back(&view);
-  }
   return found;
 }
 
@@ -101,10 +100,9 @@ Result<const ClaimSnapshot*> find_holder(std::span<const ClaimSnapshot> claims, 
   if (holding.size() == 1) return holding.front();
   if (!holding.empty())
     return usage_error("several claims hold " + subject + ": say which one with --claim: " + list_claims(holding));
-  if (const Claims others = claims_where(claims, has_name); !others.empty()) {
+  if (const Claims others = claims_where(claims, has_name); !others.empty())
     return not_found_error("nothing to hand over: the claim " + who.claim + " on " + subject + " is " +
                            state_of(*others.front()));
-  }
   if (any_holder) return not_found_error("nothing to hand over: nobody holds " + subject);
   return not_found_error("nothing to hand over: " + (who.holder.empty()
                                                          ? "there is no claim " + who.claim + " on " + subject
@@ -119,27 +117,26 @@ Result<const ClaimSnapshot*> find_successor(std::span<const ClaimSnapshot> claim
       claims, [&to](const ClaimSnapshot& view) { return waits(view) && has_claim_name(view, to); },
       [&to](const ClaimSnapshot& view) { return waits(view) && has_holder(view, to); });
   if (found.size() == 1 && may_follow(*found.front())) return found.front();
-  if (found.size() > 1) {
+  if (found.size() > 1)
     return usage_error("several waiting claims match " + kube::quoted(to) +
                        ": name one of them: " + list_claims(found));
-  }
+  // There is no successor. The rest finds the most helpful error.
   const Claims waiting = claims_where(claims, may_follow);
   const bool only_elsewhere = waiting.empty() && std::ranges::any_of(claims, waits);
   const std::string nobody = only_elsewhere ? "; nobody waits in namespace " + ns : "; nobody waits for it";
-  const std::string who = waiting.empty() ? nobody : "; waiting claims: " + list_claims(waiting);
+  const std::string alternatives = waiting.empty() ? nobody : "; waiting claims: " + list_claims(waiting);
   if (!found.empty()) {
     return not_found_error(
         fmt::format("the claim {} cannot be the successor: it must be in namespace {}, like the holder's claim{}",
-                    kube::to_string(found.front()->claim.metadata.name), ns, who));
+                    kube::to_string(found.front()->claim.metadata.name), ns, alternatives));
   }
   const Claims named = claims_where(claims, [&to](const ClaimSnapshot& view) { return has_claim_name(view, to); });
   if (has_claim_name(holder, to) || (named.empty() && has_holder(holder, to)))
     return usage_error(kube::quoted(to) + " holds " + subject + " itself: name a waiting claim as the successor");
-  if (!named.empty()) {
+  if (!named.empty())
     return not_found_error("the claim " + to + " does not wait for " + subject + ": it is " + state_of(*named.front()) +
-                           who);
-  }
-  return not_found_error("no claim or holder " + kube::quoted(to) + " waits for " + subject + who);
+                           alternatives);
+  return not_found_error("no claim or holder " + kube::quoted(to) + " waits for " + subject + alternatives);
 }
 
 }  // namespace konductor::kondctl

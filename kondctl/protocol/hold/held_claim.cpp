@@ -10,19 +10,19 @@ std::optional<ClaimLoss> loss_shown_by(const ClaimSnapshot& seen, const HeldClai
   const core::Claim& claim = seen.claim;
   const std::string name = "the claim " + kube::to_string(held.claim);
   if (claim.metadata.uid != held.grant.uid)
-    return ClaimLoss{fmt::format("{} was deleted, and a new claim has its name", name), now, true};
-  if (claim.metadata.deleting) return ClaimLoss{name + " is being deleted", now, true};
-  if (core::is_terminal(claim.status.phase)) {
-    return ClaimLoss{name + " became " + std::string(to_string(claim.status.phase)) + seen.because(), now, true, false,
-                     seen.cause()};
-  }
+    return ClaimLoss{fmt::format("{} was deleted, and a new claim has its name", name), now, /*is_over=*/true};
+  if (claim.metadata.deleting) return ClaimLoss{name + " is being deleted", now, /*is_over=*/true};
+  if (core::is_terminal(claim.status.phase))
+    return ClaimLoss{name + " became " + std::string(to_string(claim.status.phase)) + seen.because(), now,
+                     /*is_over=*/true, /*is_planned=*/false, seen.cause()};
   if (claim.status.phase == core::Phase::revoking) {
-    // The grace period frees nothing: the operator grants the units again only after the release, or after `lost_at`.
+    // Stop by the end of the grace period or the TTL. Others get the units only after the release, or after `lost_at`.
     return ClaimLoss{.why = fmt::format("{} {} asks this holder to leave{}", held.kind->names.singular,
                                         kube::to_string(held.primitive), seen.because()),
                      .stop_by = std::min(lost_at, now + seen.grace()),
                      .is_planned = true};
   }
+  // Phase::unknown is a phase that this kondctl does not know, which proves no loss.
   const bool is_held = seen.is_granted(held.grant.uid, held.grant.token) || claim.status.phase == core::Phase::unknown;
   return is_held ? std::nullopt : std::optional(ClaimLoss{name + " no longer shows this grant", now});
 }

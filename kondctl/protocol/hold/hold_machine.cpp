@@ -80,7 +80,7 @@ void HoldMachine::begin_release(MonoTime until, const char* outcome) {
   renewals_.slot().clear();
   refresh_.clear();
   release_.until = until;
-  release_.slot.plan(release_.outcome.empty() ? Operation::withdraw : Operation::refresh, MonoTime{});
+  release_.slot.plan(release_.outcome.empty() ? Operation::withdraw : Operation::refresh, MonoTime{});  // at once
   release_.problem = renewals_.last_error() ? renewals_.last_error()->detail : "no answer in time";
 }
 
@@ -145,14 +145,14 @@ void HoldMachine::on_report(Operation op, const Result<json>& response) {
   const core::Claim& claim = seen->claim;
   const MonoTime now = state_.now.mono;
   if (claim.metadata.uid != held_.grant.uid) return on_report_failed({Errc::not_found, "somebody deleted it"});
-  if (claim.spec.outcome.empty()) {
+  if (claim.spec.outcome.empty()) {  // not written yet
     if (op == Operation::report) return on_report_failed({Errc::invalid, "the API server dropped spec.outcome"});
     if (!core::holds(claim.status.phase))
       return on_report_failed({Errc::invalid, "it is " + std::string(to_string(claim.status.phase))});
     release_.claim = claim;
     return release_.slot.plan(Operation::report, now);
   }
-  if (!std::exchange(release_.is_reported, true)) {
+  if (!std::exchange(release_.is_reported, true)) {  // written: now the operator gets its own time to record it
     release_.until = now + state_.settings.reply_timeout;
     state_.delay.reset();
   }
@@ -198,10 +198,10 @@ void HoldMachine::on_update(const WatchTracker::Update& update) {
   const auto seen = parse_claim_snapshot(*update.object, *held_.kind);
   if (!seen) return;
   const core::Claim& claim = seen->claim;
-  const bool holds_ours = core::holds(claim.status.phase) && claim.status.token == held_.grant.token;
-  const bool is_ours = claim.metadata.uid == held_.grant.uid;
+  const bool shows_our_grant = core::holds(claim.status.phase) && claim.status.token == held_.grant.token;
+  const bool is_our_claim = claim.metadata.uid == held_.grant.uid;
   // The watch may be behind the last renewal. If it does not show our grant, a GET finds out whether the grant is gone.
-  if (is_ours && !holds_ours && !core::is_terminal(claim.status.phase)) return refresh_now();
+  if (is_our_claim && !shows_our_grant && !core::is_terminal(claim.status.phase)) return refresh_now();
   observe(*seen);
 }
 
@@ -223,7 +223,8 @@ void HoldMachine::on_due(Due due) {
   const auto& problem = renewal_error();
   lose({fmt::format("no renewal was answered within the TTL of {}{}", kube::to_string(held_.grant.ttl),
                     (problem ? ": " + problem->detail : "")),
-        renewals_.lost_at(), false, false, problem ? problem->cause : ErrorCause{}, problem.has_value()});
+        renewals_.lost_at(), /*is_over=*/false, /*is_planned=*/false, problem ? problem->cause : ErrorCause{},
+        /*names_renewal_error=*/problem.has_value()});
 }
 
 // ---- what to send
@@ -246,7 +247,7 @@ kube::Request HoldMachine::compose_request(Operation op) {
   if (op == Operation::withdraw) return kube::delete_object(claims, held_.claim, {uid, {}});
   if (op == Operation::refresh) return kube::get(claims, held_.claim);
   if (op == Operation::report) return core::report_outcome(*held_.kind, release_.claim, release_.outcome);
-  return kube::merge_patch(claims, held_.claim, compose_renewal(uid, renewals_.timestamp(state_.now.server)));
+  return kube::merge_patch(claims, held_.claim, compose_renewal(uid, renewals_.next_renew_time(state_.now.server)));
 }
 
 std::string HoldMachine::describe_operation(Operation op) const {
@@ -268,7 +269,7 @@ void HoldMachine::lose(ClaimLoss loss) {
 }
 
 void HoldMachine::lose_deleted(std::string why) {
-  lose({std::move(why), state_.now.mono, true, false, {ErrorReason::claim_deleted}});
+  lose({std::move(why), state_.now.mono, /*is_over=*/true, /*is_planned=*/false, {ErrorReason::claim_deleted}});
 }
 
 void HoldMachine::finish(const std::string& problem) {

@@ -18,11 +18,10 @@ class HoldMachine {
   HoldMachine(HeldClaim held, const MachineSettings& settings, MonoTime now);
 
   [[nodiscard]] HoldStep resume(const MachineEvent& event, Now now);
-  /// Starts the release in the next resume(), and retries until `until`. For a kind with holders_report, it first
-  /// writes whether the work has `succeeded`, and waits until the operator has recorded that. A success is retried for
-  /// as long as the claim lasts.
+  /// Starts the release in the next resume(), and retries until `until`. If the kind wants to know whether the work has
+  /// `succeeded`, that is first written to spec.outcome. A success is retried for as long as the claim lasts.
   void release(MonoTime until, bool succeeded = false);
-  /// Like release(), if no work has begun. Reports no failure, but "unused" to a kind with reports_unused_grants.
+  /// Like release(), if no work has begun. Reports no failure, but "unused" if the kind wants to know that.
   void give_back(MonoTime until);
   [[nodiscard]] MonoTime lost_at() const { return renewals_.lost_at(); }
   /// Returns the error of the last renewal, if that has failed.

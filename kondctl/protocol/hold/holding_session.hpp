@@ -21,15 +21,14 @@ class HoldingSession {
       : claims_(std::move(required), started), settings_(settings) {}
 
   [[nodiscard]] HoldingSessionStep resume(const MachineEvent& event, Now now);
-  /// Releases the granted claims in the next resume().
-  void release(WorkEnded end) { end_ = end; }
+  void release(WorkEnded end) { end_ = end; }  // takes effect in the next resume()
   [[nodiscard]] const MultiClaimMachine& claims() const { return claims_; }
 
  private:
   MultiClaimMachine claims_;
   StopSettings settings_;
-  std::optional<StopMachine> stop_;  // set once all claims are granted
-  std::optional<WorkEnded> end_;
+  std::optional<StopMachine> stop_;   // set once all claims are granted
+  std::optional<WorkEnded> end_;      // set by release()
   bool names_renewal_error_ = false;  // the last loss already includes the renewal error in its message
 };
 

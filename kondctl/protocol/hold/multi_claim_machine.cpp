@@ -67,7 +67,7 @@ void MultiClaimMachine::release(MonoTime until, bool has_begun, bool succeeded) 
     } else {
       attempt.holding->give_back(until);
     }
-    attempt.wake_at = MonoTime{};
+    attempt.wake_at = MonoTime{};  // at once
   }
 }
 
@@ -96,7 +96,7 @@ void MultiClaimMachine::resume_part(std::size_t index, const MachineEvent& event
   ClaimStep next = attempt.acquiring->resume(event, now_);
   if (required.inspect) required.inspect(next);
   const AcquireState state = attempt.acquiring->state();
-  if (work_.created == 0) work_ = state.work;
+  if (work_.created == 0) work_ = state.work;  // 0: no claim exists yet
   attempt.queued_since = state.is_queued ? earlier(attempt.queued_since, now_.mono) : std::nullopt;
   const auto outcome = std::move(next.finish);
   merge_step(index, std::move(next));
@@ -115,7 +115,7 @@ void MultiClaimMachine::on_outcome(std::size_t index, const ClaimOutcome& outcom
   auto& [required, attempt] = parts_[index];
   ClaimRequest& request = required.request;
   if (!outcome.grant) {
-    const bool is_dropped = std::exchange(attempt, {}).is_leaving;
+    const bool is_dropped = std::exchange(attempt, {}).is_leaving;  // this machine has withdrawn the claim itself
     if (!is_dropped && !failure_) failure_ = outcome.is_done_already ? ExitCode::done : outcome.code;
     if ((is_dropped && !outcome.leaves_claim) || outcome.message.empty()) return;
     if (outcome.is_done_already) return step_.notes.push_back({outcome.message});
@@ -130,7 +130,7 @@ void MultiClaimMachine::on_outcome(std::size_t index, const ClaimOutcome& outcom
       required.settings, now_.mono);
   // An older operator ignores the intent, and grants an announced claim out of order. Give that grant back.
   if (attempt.is_announced && !attempt.grant.adopted) return drop(index);
-  if (request.intent == core::Intent::reserve)
+  if (request.intent == core::Intent::reserve)  // granted without confirm()
     step_.notes.push_back(
         {subject_of(request) +
              " was used up at once, also if the command does not start: upgrade the operator, which cannot reserve",
@@ -168,7 +168,7 @@ void MultiClaimMachine::on_signal(Signal signal) {
   const ClaimRequest* request = awaited();
   for (std::size_t i = 0; i < parts_.size(); ++i)
     if (&parts_[i].required.request == request) resume_part(i, Signalled{signal});
-  // Ctrl-C does not wait for the releases.
+  // If the machine has already failed and only cleans up, Ctrl-C ends it at once.
   is_finished_ = request == nullptr && failure_ && signal == Signal::interrupt;
   if (is_finished_) step_.finish = failure_;
   if (!failure_) failure_ = signal == Signal::interrupt ? ExitCode::interrupted : ExitCode::terminated;
@@ -199,8 +199,8 @@ bool MultiClaimMachine::advance() {
   return index < reserved_from_ ? acquire_in_order(index) : acquire_reserved();
 }
 
-/// `index` is the first part without a grant. If it has to wait, later parts get announced claims, which displace older
-/// work now but request no grant yet.
+/// `index` is the first part without a grant. While it waits in the queue, later parts are announced: their claims
+/// request no grant yet, but already displace the claims of older work with the same identity.
 bool MultiClaimMachine::acquire_in_order(std::size_t index) {
   const Attempt& attempt = parts_[index].attempt;
   if (attempt.is_idle()) {
@@ -231,7 +231,7 @@ bool MultiClaimMachine::acquire_in_order(std::size_t index) {
 bool MultiClaimMachine::acquire_reserved() {
   using Kind = core::ReservationStep::Kind;
   std::vector<core::ReservationState> states;
-  std::optional<Duration> waited;
+  std::optional<Duration> waited;  // how long the first waiting claim has been queued
   for (std::size_t i = reserved_from_; i < parts_.size(); ++i) {
     const Attempt& attempt = parts_[i].attempt;
     if (attempt.is_leaving) return false;
@@ -266,11 +266,13 @@ bool MultiClaimMachine::acquire_reserved() {
 
 /// Gives up all claims after a failure. Waiting claims go first, so that no claim is held without the earlier claims.
 bool MultiClaimMachine::abandon_all() {
-  const bool is_acquiring =
+  const bool is_any_acquiring =
       std::ranges::any_of(parts_, [](const Part& part) { return part.attempt.acquiring.has_value(); });
   for (std::size_t i = 0; i < parts_.size(); ++i) {
     const Attempt& attempt = parts_[i].attempt;
-    if (attempt.acquiring ? attempt.acquiring->state().is_withdrawn : is_acquiring || !attempt.has_grant()) continue;
+    const bool still_waits = attempt.acquiring && !attempt.acquiring->state().is_withdrawn;
+    const bool may_release = !is_any_acquiring && attempt.has_grant();
+    if (!still_waits && !may_release) continue;
     drop(i);
     return true;
   }
@@ -282,7 +284,7 @@ bool MultiClaimMachine::abandon_all() {
 
 void MultiClaimMachine::start_attempt(std::size_t index, core::Intent intent) {
   auto& [required, attempt] = parts_[index];
-  const MonoTime begins = work_.created == 0 ? started_ : now_.mono;
+  const MonoTime begins = work_.created == 0 ? started_ : now_.mono;  // the first claim counts from the start
   required.settings.waited = begins - started_;
   required.settings.ids_after += ids_per_attempt;
   required.request.intent = intent;

@@ -17,7 +17,7 @@ namespace konductor::kondctl {
 struct RequiredClaim {
   ClaimRequest request;
   ClaimSettings settings;
-  bool has_identity = false;  // the claim has a value in its kind's identity_field
+  bool has_identity = false;  // the claim is for one key, or another value of its kind's identity_field
   /// An optional hook that sees each step before the grant, and may turn it into a failure.
   std::function<void(ClaimStep& step)> inspect = {};
 };
@@ -33,10 +33,10 @@ struct MultiClaimStep : MachineStep {
   std::optional<std::string> released;  // the release is over; says why claims may be left, or is empty
 };
 
-/// The state machine that acquires, holds and releases all claims of a command. It acquires them in a fixed order, and
-/// holds the earlier claims meanwhile. If one claim fails, it releases the others.
-/// Several consumed grants expire too soon for that, so they are reserved first and then confirmed together.
-/// docs/decisions/0035-several-needs.md has the rules.
+/// The state machine that acquires, holds and releases all claims of a command (docs/decisions/0035-several-needs.md).
+/// 1. It acquires the claims in a fixed order, and holds the earlier ones meanwhile. If one fails, it releases all.
+/// 2. Consumed grants, such as units of a rate, come last. They cannot be held, and expire soon. So if there are
+///    several, it first reserves each, and then confirms them together, which turns the reservations into grants.
 class MultiClaimMachine {
  public:
   /// The claims must be sorted by core::acquisition_rank().
@@ -46,8 +46,7 @@ class MultiClaimMachine {
   /// Releases all claims in the next resume(), as HoldMachine does. `has_begun`: the work was started.
   void release(MonoTime until, bool has_begun, bool succeeded);
 
-  /// Empty until all are granted.
-  [[nodiscard]] const std::vector<GrantedClaim>& granted() const { return granted_; }
+  [[nodiscard]] const std::vector<GrantedClaim>& granted() const { return granted_; }  // empty until all are granted
   /// Returns the claim that the work waits for at the moment, or null.
   [[nodiscard]] const ClaimRequest* awaited() const;
   [[nodiscard]] std::vector<Error> renewal_errors() const;
@@ -58,9 +57,9 @@ class MultiClaimMachine {
     std::optional<ClaimMachine> acquiring;
     std::optional<HoldMachine> holding;
     ClaimOutcome::Grant grant;
-    bool is_announced = false;  // the claim has core::Intent::announce, and requests no grant yet
-    bool is_leaving = false;    // the claim is being withdrawn or released
-    std::optional<MonoTime> queued_since;
+    bool is_announced = false;             // the claim has core::Intent::announce, and requests no grant yet
+    bool is_leaving = false;               // the claim is being withdrawn or released
+    std::optional<MonoTime> queued_since;  // absent unless the claim waits in the queue
     std::optional<MonoTime> wake_at;
 
     [[nodiscard]] bool is_idle() const { return !acquiring && !holding; }
@@ -79,7 +78,7 @@ class MultiClaimMachine {
   void on_signal(Signal signal);
   void on_timeout();
 
-  // Each returns whether it has changed something.
+  // Each of these takes one step, and returns false if there is nothing to do now.
   bool advance();
   bool acquire_in_order(std::size_t index);
   bool acquire_reserved();
@@ -95,7 +94,7 @@ class MultiClaimMachine {
   std::size_t reserved_from_ = 0;  // the parts from here on are reserved, and then confirmed together
   MonoTime started_;
   core::WorkAge work_;  // the age of the work, taken from the first claim
-  int yields_ = 0;      // reservations given back so far, for next_reservation_step()
+  int yields_ = 0;      // how often a reservation was given back because it blocked others for too long
   std::vector<GrantedClaim> granted_;
   std::optional<ExitCode> failure_;  // set once it is certain that the work will not start
   std::string release_errors_;

@@ -18,7 +18,7 @@ Renewals::Renewals(const ClaimOutcome::Grant& grant, RetryDelay& delay) : ttl_(g
   plan_after(lost_at_ - ttl_, delay);
 }
 
-kube::WallTime Renewals::timestamp(kube::WallTime now) {
+kube::WallTime Renewals::next_renew_time(kube::WallTime now) {
   sent_renew_time_ = renewal_time(stored_renew_time_, sent_renew_time_, now);
   return sent_renew_time_;
 }
@@ -49,8 +49,8 @@ void Renewals::on_failure(const Error& error, HoldState& state) {
   last_error_ = error;
   const Duration max_pause = std::max<Duration>((lost_at_ - now) / 4, std::chrono::milliseconds{10});
   Duration pause = std::min(state.delay.next(error), max_pause);
-  // Cap Retry-After, so that many attempts fit in before the work must stop. The jitter keeps holders that were refused
-  // together from colliding again.
+  // Cap Retry-After at 1 to 5 % of the TTL, so that many attempts fit in before the work must stop. The jitter keeps
+  // holders that were refused together from colliding again.
   if (error.retry_after_s > 0)
     pause = std::min(pause, std::chrono::duration_cast<Duration>(ttl_ * (0.01 + 0.04 * state.delay.jitter())));
   slot_.plan(Operation::renew, now + pause);

@@ -17,18 +17,15 @@ class Renewals {
  public:
   Renewals(const ClaimOutcome::Grant& grant, RetryDelay& delay);
 
-  /// Holds the renewal in flight, and the next one.
-  [[nodiscard]] RequestSlot& slot() { return slot_; }
+  [[nodiscard]] RequestSlot& slot() { return slot_; }  // the renewal in flight, and the next one
   [[nodiscard]] const RequestSlot& slot() const { return slot_; }
   /// Returns when the claim is lost, unless a renewal succeeds before.
   [[nodiscard]] MonoTime lost_at() const { return lost_at_; }
   /// Returns the error of the last renewal, if that has failed.
   [[nodiscard]] const std::optional<Error>& last_error() const { return last_error_; }
 
-  /// Returns the renewTime for a renewal that is sent now.
-  [[nodiscard]] kube::WallTime timestamp(kube::WallTime now);
-  /// Plans the renewal that follows the one sent at `sent`.
-  void plan_after(MonoTime sent, RetryDelay& delay);
+  [[nodiscard]] kube::WallTime next_renew_time(kube::WallTime now);
+  void plan_after(MonoTime sent, RetryDelay& delay);  // plans the renewal after the one sent at `sent`
   /// Call this if the response to the renewal sent at `sent` shows the same grant.
   void on_success(const core::Claim& claim, MonoTime sent, HoldState& state);
   void on_failure(const Error& error, HoldState& state);
@@ -37,7 +34,7 @@ class Renewals {
   Duration ttl_;
   MonoTime lost_at_;
   RequestSlot slot_;
-  std::string stored_renew_time_;
+  std::string stored_renew_time_;  // spec.renewTime in the last response
   kube::WallTime sent_renew_time_;
   std::optional<Error> last_error_;
 };

@@ -19,7 +19,7 @@ constexpr Duration second_sigint_grace = std::chrono::seconds{2};
 // timeout(1) signals its child and then the child's group. Such an echo is no second SIGINT.
 constexpr Duration echo_window = std::chrono::milliseconds{15};
 constexpr Duration time_to_die = std::chrono::seconds{1};  // after SIGKILL
-constexpr Duration note_after = std::chrono::seconds{10};
+constexpr Duration note_after = std::chrono::seconds{10};  // then the user is told which leftovers are awaited
 // Leftovers are polled: no signal reports that a process has become a daemon, or that a grandchild has ended.
 constexpr Duration min_poll = std::chrono::milliseconds{5};
 constexpr Duration max_poll = std::chrono::milliseconds{500};
@@ -56,7 +56,8 @@ RunStep RunMachine::resume(const RunEvent& event, MonoTime now) {
 /// Starts the command at the first notice, and sends SIGTERM at the first notice that forbids work.
 void RunMachine::on(const HoldNotice& notice) {
   claims_end_at_ = notice.ends_at;
-  if (stage_ == Stage::releasing || (killed_at_ && stage_ == Stage::stopping && !notice.allows_work())) return;
+  const bool is_already_killed = killed_at_ && stage_ == Stage::stopping;
+  if (stage_ == Stage::releasing || (is_already_killed && !notice.allows_work())) return;
   if (stage_ == Stage::waiting && now_ >= notice.times.terminate)
     return on(CommandNotStarted{lost_code, "the command was not started: the claim is lost: its TTL is almost over"});
   guard_at_ = std::max(notice.times.guard, now_);
@@ -69,8 +70,8 @@ void RunMachine::on(const HoldNotice& notice) {
   kill_at_ = earlier(kill_at_, notice.times.kill);
   if (std::exchange(stage_, Stage::stopping) == Stage::stopping) return;
   step_.errors.push_back("stopping the command: " + notice.message);
-  if (now_ >= kill_at_) return;
-  if (first_end_) {
+  if (now_ >= kill_at_) return;  // too late for SIGTERM: resume() sends SIGKILL
+  if (first_end_) {              // only leftovers remain, which are stopped after the next listing
     list_at_ = now_;
     return;
   }
@@ -90,15 +91,15 @@ void RunMachine::on(const CommandNotStarted& event) {
 void RunMachine::on(const CommandEnded& event) {
   if (!is_working()) return;
   first_end_ = {event.code, now_};
-  if (event.leftovers.empty()) return finish(event.signal == SIGKILL);
+  if (event.leftovers.empty()) return finish(/*may_be_killed_by_guard=*/event.signal == SIGKILL);
   if (!signalled_.empty()) step_.actions.emplace_back(SignalCommand{SIGCONT});  // a suspended leftover could never end
   on(ProcessesListed{event.leftovers});
 }
 
 void RunMachine::on(const ProcessesListed& event) {
   if (!is_working() || !(first_end_ || killed_at_)) return;
-  if (first_end_ && event.processes.empty()) return finish(true);
-  const MonoTime since = killed_at_ ? *killed_at_ : first_end_->time;
+  if (first_end_ && event.processes.empty()) return finish(/*may_be_killed_by_guard=*/true);
+  const MonoTime since = killed_at_ ? *killed_at_ : first_end_->time;  // the pause between listings grows with this age
   list_at_ = now_ + std::clamp(std::chrono::duration_cast<Duration>(now_ - since) / 4, min_poll, max_poll);
   if (killed_at_) return kill_all(event.processes);
   leftovers_ = event.processes;
@@ -128,16 +129,15 @@ void RunMachine::pass_to_command(const SignalReceived& event) {
     report_denied(event.processes);
     if (settings_.single_child) return;
   }
-  for (const WorkProcess& process : event.processes) {
+  for (const WorkProcess& process : event.processes)
     if (process.is_in_command_group) remember_signal(process, event.number);
-  }
 }
 
 void RunMachine::pass_to_leftovers(const SignalReceived& event) {
   WorkProcesses recipients = signal_recipients(event.processes);
   if (event.number == SIGTERM)
     std::erase_if(recipients, [this](const WorkProcess& process) { return terminated_.contains(process.pid); });
-  if (!event.is_from_terminal) send(recipients, event.number, {});
+  if (!event.is_from_terminal) send_signal(recipients, event.number, /*message_format=*/{});
   for (const WorkProcess& process : recipients) remember_signal(process, event.number);
   const WorkProcesses readers = filter(recipients, [this](const WorkProcess& process) {
     return process.may_signal && (process.input != 0 || readers_.contains(process.pid));
@@ -161,14 +161,14 @@ WorkProcesses RunMachine::await_leftovers(const WorkProcesses& leftovers) {
   for (const WorkProcess& process : leftovers) {
     if (process.input != 0) readers_.insert(process.pid);
     const auto parent = awaited.find(process.parent);
-    // In `while read ...; done < <(tail -f log)`, the reader ends only after its child.
-    const bool serves_parent =
+    // A child that feeds its parent is not awaited: in `while read ...; done < <(tail -f log)`, neither would ever end.
+    const bool is_awaited_with_parent =
         parent != awaited.end() && (process.output == 0 || process.output != parent->second->input);
     if (signalled_.contains(process.pid) || (is_group_stopping_ && process.is_in_command_group && process.may_signal)) {
       signalled.push_back(process);
     } else if (readers_.contains(process.pid) && stage_ == Stage::running && !terminated_.contains(process.pid)) {
       readers.push_back(process);
-    } else if (!serves_parent) {
+    } else if (!is_awaited_with_parent) {
       strays.push_back(process);
       continue;
     }
@@ -203,13 +203,14 @@ void RunMachine::stop_strays(const WorkProcesses& strays) {
     return false;
   });
   const WorkProcesses recipients = signal_recipients(not_yet_signalled);
-  send(recipients, SIGTERM,
-       stage_ == Stage::running ? "stopping {}, which outlived the command; wait for background work in the command, "
-                                  "or raise --leftover-grace"
-                                : "stopping {} of the command");
+  send_signal(recipients, SIGTERM,
+              stage_ == Stage::running
+                  ? "stopping {}, which outlived the command; wait for background work in the command, "
+                    "or raise --leftover-grace"
+                  : "stopping {} of the command");
   for (const WorkProcess& process : recipients) {
     if (process.may_signal) terminated_.insert(process.pid);
-    was_told_to_end_ = was_told_to_end_ || process.pid < 0;  // without /proc, a reader may be among them
+    was_told_to_end_ = was_told_to_end_ || process.pid < 0;  // a whole group, which may contain a reader
   }
   if (std::ranges::none_of(strays, &WorkProcess::may_signal)) return;
   if (!kill_strays_at_) kill_strays_at_ = now_ + settings_.stop_grace;
@@ -217,18 +218,18 @@ void RunMachine::stop_strays(const WorkProcesses& strays) {
     list_at_ = earlier(list_at_, kill_strays_at_);
     return;
   }
-  send(filter(strays, [this](const WorkProcess& process) { return killed_.insert(process.pid).second; }), SIGKILL,
-       "killing {}: --stop-grace has passed since SIGTERM");
+  send_signal(filter(strays, [this](const WorkProcess& process) { return killed_.insert(process.pid).second; }),
+              SIGKILL, "killing {}: --stop-grace has passed since SIGTERM");
 }
 
 void RunMachine::kill_all(const WorkProcesses& processes) {
   // Kill whole groups, so that no process escapes by a fork.
   std::set<int> groups;
-  for (const WorkProcess& process : processes) {
+  for (const WorkProcess& process : processes)
     if (process.may_signal && groups.insert(process.group).second)
       step_.actions.emplace_back(SignalProcess{-process.group, SIGKILL});
-  }
   report_killed(filter(processes, std::not_fn(&WorkProcess::is_in_command_group)));
+  // Wait for the survivors while the claims last. After that, exit and leave them to the user.
   if (stage_ == Stage::running || now_ < claims_end_at_) return report_denied(processes);
   if (processes.empty() || now_ < *killed_at_ + time_to_die) return;
   const bool is_denied = !std::ranges::all_of(processes, &WorkProcess::may_signal);
@@ -240,7 +241,7 @@ void RunMachine::kill_all(const WorkProcesses& processes) {
 }
 
 // `message_format` is a message in which {} stands for the processes, or is empty.
-void RunMachine::send(const WorkProcesses& processes, int number, std::string_view message_format) {
+void RunMachine::send_signal(const WorkProcesses& processes, int number, std::string_view message_format) {
   const WorkProcesses permitted = filter(processes, std::mem_fn(&WorkProcess::may_signal));
   for (const WorkProcess& process : permitted) {
     step_.actions.emplace_back(SignalProcess{process.pid, number});
@@ -260,7 +261,7 @@ void RunMachine::report_killed(const WorkProcesses& processes) {
 
 void RunMachine::report_denied(const WorkProcesses& processes) {
   const WorkProcesses denied = filter(processes, [this](const WorkProcess& process) {
-    return !process.may_signal && denied_.insert(process.pid).second;
+    return !process.may_signal && reported_denied_.insert(process.pid).second;
   });
   if (denied.empty()) return;
   step_.errors.push_back(

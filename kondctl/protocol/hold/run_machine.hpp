@@ -12,8 +12,8 @@
 namespace konductor::kondctl {
 
 struct RunSettings {
-  Duration stop_grace = StopSettings{}.stop_grace;    // from SIGTERM to SIGKILL for leftovers
-  Duration leftover_grace = std::chrono::seconds{2};  // until SIGTERM for leftovers
+  Duration stop_grace = StopSettings{}.stop_grace;    // from SIGTERM to SIGKILL for strays (see RunMachine)
+  Duration leftover_grace = std::chrono::seconds{2};  // how long strays may run before SIGTERM
   bool single_child = false;                          // while the first process lives, only it gets signals
 };
 
@@ -70,11 +70,13 @@ struct RunStep {
   std::optional<MonoTime> wake_at;
 };
 
-/// The state machine of `kondctl run` that supervises the command. From HoldNotices and the user's signals it decides
-/// when to start, terminate and kill the command's processes. The claims are released when the last process has ended.
+/// The state machine of `kondctl run` that supervises the command. A HoldNotice says whether the claims are still held.
+/// From these notices and the user's signals the machine decides when to start, terminate and kill the command's
+/// processes. The claims are released when the last process has ended.
 ///
-/// A leftover is a process that outlives the command's first process. The machine waits for a leftover that reads the
-/// work's output, that was signalled to end, or whose parent is awaited. Other leftovers are strays, and are stopped.
+/// A leftover is a process that outlives the command's first process. A reader is a leftover that reads a pipe of the
+/// work, as in `cmd > >(gzip)`. The machine waits for readers, for leftovers that were signalled to end, and for the
+/// children of both. Other leftovers are strays, and are stopped.
 class RunMachine {
  public:
   explicit RunMachine(RunSettings settings = {}) : settings_(settings) {}
@@ -105,7 +107,7 @@ class RunMachine {
   [[nodiscard]] WorkProcesses await_leftovers(const WorkProcesses& leftovers);
   void stop_strays(const WorkProcesses& strays);
   void kill_all(const WorkProcesses& processes);
-  void send(const WorkProcesses& processes, int number, std::string_view message_format);
+  void send_signal(const WorkProcesses& processes, int number, std::string_view message_format);
   void report_killed(const WorkProcesses& processes);
   void report_denied(const WorkProcesses& processes);
   void finish(bool may_be_killed_by_guard);
@@ -119,7 +121,7 @@ class RunMachine {
   int exit_code_ = 0;
 
   MonoTime claims_end_at_;
-  MonoTime guard_at_;
+  MonoTime guard_at_;                  // the deadline of the watchdog process
   std::optional<MonoTime> kill_at_;    // when to send SIGKILL to work that was told to end
   std::optional<MonoTime> killed_at_;  // when SIGKILL was sent
   bool was_told_to_end_ = false;       // the command or a reader of its output got a termination signal
@@ -128,9 +130,9 @@ class RunMachine {
   int interrupts_ = 0;                 // the number of SIGINTs so far
   MonoTime interrupted_at_;
 
-  std::optional<FirstEnd> first_end_;
-  WorkProcesses leftovers_;  // as last listed
-  std::optional<MonoTime> list_at_;
+  std::optional<FirstEnd> first_end_;            // how and when the command's first process has ended
+  WorkProcesses leftovers_;                      // as last listed
+  std::optional<MonoTime> list_at_;              // when to list the processes again
   std::optional<MonoTime> terminate_strays_at_;  // absent while there are none
   std::optional<MonoTime> kill_strays_at_;       // absent until they have got SIGTERM
   bool has_noted_wait_ = false;
@@ -140,7 +142,7 @@ class RunMachine {
   std::set<int> signalled_;   // they got a SIGTERM or SIGINT that kondctl has passed on
   std::set<int> terminated_;  // they got SIGTERM as strays
   std::set<int> killed_;
-  std::set<int> denied_;  // reported to the user: kondctl may not signal them
+  std::set<int> reported_denied_;  // kondctl may not signal them, and has told the user
 };
 
 }  // namespace konductor::kondctl

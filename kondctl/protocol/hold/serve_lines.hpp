@@ -21,8 +21,8 @@ struct BeginCall {
   CallId id = 0;
   std::vector<std::string> args;                    // a command line without the program's name
   std::vector<std::vector<std::string>> with = {};  // the command lines of further claims
-  std::vector<std::string> callers = {};            // as in the callers_variable
-  std::vector<std::string> inside = {};             // as in the enclosing_variable
+  std::vector<std::string> callers = {};            // names of the claims that the calling code holds
+  std::vector<std::string> inside = {};             // UIDs of the claims that stay held while this call waits
 };
 struct EndCall {
   CallId id = 0;

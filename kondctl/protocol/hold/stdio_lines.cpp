@@ -71,14 +71,14 @@ std::optional<WorkEnded> parse_stdio_line(std::string_view line) {
   if (line.starts_with(byte_order_mark)) line.remove_prefix(byte_order_mark.size());
   const std::string command = kube::in_lower_case(kube::trimmed(line));
   if (command != "release" && command != "succeeded") return std::nullopt;
-  return WorkEnded{command == "succeeded"};
+  return WorkEnded{/*succeeded=*/command == "succeeded"};
 }
 
 void StdioBacklog::add(nlohmann::json fields, MonoTime now) {
   fields["version"] = stdio_version;
   fields["now"] = seconds_since_boot(now);
   Line line{fields.at("event").get<std::string>(),
-            fields.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace) + "\n"};
+            fields.dump(/*indent=*/-1, ' ', /*ensure_ascii=*/true, nlohmann::json::error_handler_t::replace) + "\n"};
   constexpr std::size_t max_notes = 8;
   const std::size_t capacity = line.event == "note" ? max_notes : 1;
   if (lines_.size() >= capacity && lines_.back().event == line.event) lines_.pop_back();

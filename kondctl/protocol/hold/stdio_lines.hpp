@@ -16,16 +16,16 @@ namespace konductor::kondctl {
 /// How a command has ended: the content of the last line, "ended".
 struct CallOutcome {
   ExitCode code = ExitCode::done;
-  std::string how_interrupted = {};
-  std::string errors = {};  // one on each line
+  std::string how_interrupted = {};  // the message if `code` is `interrupted`
+  std::string errors = {};           // one on each line
   std::string warning = {};
   std::int64_t retry_after_s = 0;  // 0: unknown
 
-  /// The parent ends a wait by an interrupt, but that is no Ctrl-C. So it is reported as `terminated`.
+  /// The parent's request to end a wait arrives as an interrupt. It is no Ctrl-C, so it is reported as `terminated`.
   [[nodiscard]] ExitCode exit_code() const { return code == ExitCode::interrupted ? ExitCode::terminated : code; }
 };
 
-/// Each returns the fields of a line.
+/// Each returns the JSON object of one output line.
 [[nodiscard]] nlohmann::json line_fields(const HoldNotice& notice);
 [[nodiscard]] nlohmann::json line_fields(const Note& note);
 [[nodiscard]] nlohmann::json line_fields(const CallOutcome& outcome);
@@ -37,8 +37,7 @@ struct CallOutcome {
 /// have the same event. Notes are replaced only when the backlog has several lines.
 class StdioBacklog {
  public:
-  /// `fields` must contain "event".
-  void add(nlohmann::json fields, MonoTime now);
+  void add(nlohmann::json fields, MonoTime now);  // `fields` must contain "event"
   /// Removes the first line, and returns it with its line break. Empty if there is none.
   [[nodiscard]] std::string take();
   [[nodiscard]] bool is_empty() const { return lines_.empty(); }

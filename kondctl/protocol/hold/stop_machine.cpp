@@ -42,9 +42,10 @@ void StopMachine::on(const ClaimRenewed& event) {
 void StopMachine::on(const ClaimLoss& loss) {
   const MonoTime end = std::min(loss.stop_by, last_.ends_at);
   const MonoTime kill = std::min(times_before(end).kill, now_ + settings_.stop_grace);
+  // A further loss matters only if the work must now end earlier.
   if (last_.state == State::overdue || (!is_renewable() && kill >= last_.times.kill)) return;
   last_.ends_at = end;
-  last_.times = {now_, kill, kill + (last_.times.guard - last_.times.kill)};
+  last_.times = {/*terminate=*/now_, kill, /*guard=*/kill + (last_.times.guard - last_.times.kill)};
   announce(loss.is_planned && is_renewable() ? State::revoking : State::lost,
            loss.is_planned ? loss.why : "the claim is lost: " + loss.why);
 }

@@ -14,7 +14,7 @@ inline constexpr Duration release_timeout = std::chrono::seconds{10};
 
 struct StopSettings {
   Duration stop_grace = std::chrono::seconds{10};  // from SIGTERM to SIGKILL, if the TTL is long enough
-  // Whether a renewal until StopTimes::kill lets the work continue. Must be false if the work watches the clock itself.
+  // Whether a late renewal, before StopTimes::kill, lets the work continue. False if the work stops by its own clock.
   bool recovers = false;
 };
 
@@ -85,7 +85,7 @@ class StopMachine {
 
   StopSettings settings_;
   Duration ttl_;
-  HoldNotice last_;
+  HoldNotice last_;  // the latest notice, with the current state and times
   bool has_ended_ = false;
   StopStep step_;
   MonoTime now_;

@@ -18,7 +18,7 @@ void parse_process_stat(std::string_view stat, WorkProcess& process) {
   process.name = stat.substr(open + 1, close - open - 1);
   std::istringstream rest{std::string(stat.substr(close + 1))};
   const std::vector<std::string> fields{std::istream_iterator<std::string>(rest), {}};
-  // proc_pid_stat(5) calls them fields 3, 20 and 33.
+  // Indexes in `fields`. proc_pid_stat(5) calls them state (3), num_threads (20) and sigignore (33).
   constexpr std::size_t state = 0;
   constexpr std::size_t threads = 17;
   constexpr std::size_t ignored = 30;

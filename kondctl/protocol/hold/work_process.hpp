@@ -18,7 +18,7 @@ struct WorkProcess {
   bool may_signal = true;            // false: kill(2) fails with EPERM
   bool is_zombie = false;
   bool ignores_interrupt = false;  // as the background jobs of a shell script do
-  // Inodes of pipes, or 0. A pipe that kondctl has inherited does not count: the work does not write into it.
+  // Inodes of the pipes that it reads and writes, or 0. Pipes that kondctl inherited are no input from the work.
   std::uint64_t input = 0;   // on standard input, or a named pipe that the process has opened for reading
   std::uint64_t output = 0;  // on standard output
 };

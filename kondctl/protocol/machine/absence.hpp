@@ -29,15 +29,14 @@ class AbsenceTimer {
   [[nodiscard]] Duration pause(RetryDelay& delay) const;
 
   // Call the functions below only while is_absent() is true.
-  /// Returns "does not exist" or "is being deleted".
-  [[nodiscard]] std::string state() const;
+  [[nodiscard]] std::string state() const;  // "does not exist" or "is being deleted"
   /// Return the messages for the start of the wait and for its timeout. `subject` names the object.
   [[nodiscard]] std::string waiting_message(const std::string& subject) const;
   [[nodiscard]] std::string timeout_message(const std::string& subject) const;
 
  private:
-  std::optional<MonoTime> deadline_;
-  std::optional<MonoTime> since_;
+  std::optional<MonoTime> deadline_;  // --timeout
+  std::optional<MonoTime> since_;     // start of the present absence
   Kind kind_ = Kind::missing;
 };
 

@@ -9,10 +9,9 @@ std::string message_with_advice(const Error& error) {
   std::string text = error.detail.empty() ? std::string(to_string(error.code)) : error.detail;
   if (error.code == Errc::not_installed)
     text += std::string(": to install the CRDs of Konductor run ") + core::apply_manifests;
-  if (kube::has_unknown_field(error)) {
+  if (kube::has_unknown_field(error))
     text += std::string(": the installed CRDs are older than the plugins of this kondctl; to update them run ") +
             core::apply_manifests;
-  }
   return text;
 }
 

@@ -68,12 +68,12 @@ struct MachineStep {
     kube::Request request;
     Duration time{0};  // the request's timeout
     Operation op = Operation::get_primitive;
-    bool keeps_grant = false;  // the request renews a held claim
+    bool keeps_grant = false;  // the request renews a held claim, so it is urgent
   };
   struct StartWatch {
     std::uint64_t id = 0;
     kube::Request request;
-    std::size_t lane = 0;  // the index of the claim; each lane has one watch at a time
+    std::size_t lane = 0;  // which of the command's claims is watched; each lane has one watch at a time
     // The parts of `request`, for a driver that multiplexes watches (SharedWatch).
     kube::Resource resource = {};
     kube::NamespacedName object = {};

@@ -29,7 +29,8 @@ void FairQueue::push_call(const FlowKey& flow_key, Task begin) {
 FairQueue::Task FairQueue::pop() {
   if (left_in_round_ == 0) {
     left_in_round_ = flows_.size();
-    if (Task begin = pop_call(flows_); begin || flows_.empty()) return begin;
+    // A round starts with a new call, but not one whose flow still has queued requests.
+    if (Task begin = pop_call(/*skipped=*/flows_); begin || flows_.empty()) return begin;
   }
   --left_in_round_;
   Flow& flow = flows_.front();

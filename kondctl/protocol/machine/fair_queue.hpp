@@ -27,8 +27,7 @@ class FairQueue {
   /// A request with priority is sent before the other requests of its flow.
   void push_request(const FlowKey& flow_key, bool has_priority, Task send);
   void push_call(const FlowKey& flow_key, Task begin);
-  /// Returns an empty Task if nothing waits.
-  [[nodiscard]] Task pop();
+  [[nodiscard]] Task pop();  // empty if nothing waits
   /// Returns a new call even if its flow has queued requests. Returns an empty Task if no call waits.
   [[nodiscard]] Task pop_any_call() { return pop_call({}); }
 

@@ -44,8 +44,9 @@ struct MachineState {
   }
   void note(std::string text, Topic topic = Topic::none) { step.notes.push_back({std::move(text), topic}); }
 
+  /// Schedules `next` in `slot`: at once, or after a back-off if it is a retry.
   void plan(RequestSlot& slot, NextOperation next) {
-    // Retry-After can be up to 32 s. By then the claim may have expired, or the time to delete it is over.
+    // Cap Retry-After at 1 s. It can be 32 s, and by then the claim may have expired, or the time to delete it is over.
     if (next.after && (next.op == Operation::renew || next.op == Operation::withdraw))
       next.after->retry_after_s = std::min(next.after->retry_after_s, 1);
     slot.plan(next.op, next.after ? now.mono + delay.next(*next.after) : now.mono);
@@ -59,7 +60,7 @@ struct MachineState {
                                      .label_selector = {},
                                      .resource_version = resource_version,
                                      .timeout_s = timeout_s};
-    step.watch = {last_id, kube::watch(resource, object.ns, options), 0, resource, object, resource_version};
+    step.watch = {last_id, kube::watch(resource, object.ns, options), /*lane=*/0, resource, object, resource_version};
   }
   [[nodiscard]] std::optional<WatchTracker::Update> on_watch_event(WatchTracker& tracker, const MachineEvent& event) {
     return tracker.on_event(event, now.mono, delay);

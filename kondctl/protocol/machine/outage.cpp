@@ -27,7 +27,7 @@ std::optional<MonoTime> OutageTracker::next() const {
 }
 
 bool is_permanent_failure(Errc code, bool was_read) {
-  return !was_read && !is_retryable(code) && code != Errc::expired;
+  return !was_read && !is_retryable(code) && code != Errc::expired;  // expired: 410 Gone, a new list helps
 }
 
 }  // namespace konductor::kondctl

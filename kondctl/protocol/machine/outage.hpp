@@ -16,8 +16,7 @@ class OutageTracker {
   /// Records a failed request. The outage counts from the first failure since end().
   void begin(MonoTime now, std::string why);
   void end();
-  /// Returns the message of the last failure. Empty if there is no outage.
-  [[nodiscard]] const std::string& why() const { return why_; }
+  [[nodiscard]] const std::string& why() const { return why_; }  // the last failure; empty: there is no outage
 
   /// Returns the message for the user if it is due, and marks it as reported.
   [[nodiscard]] std::optional<std::string> take_due(MonoTime now);

@@ -9,18 +9,19 @@ namespace konductor::kondctl {
 std::optional<std::string> ProgressReporter::take_due(MonoTime now) {
   const auto due = next();
   if (!due || now < *due) return std::nullopt;
-  const bool same = message_ == printed_;
+  const bool is_unchanged = message_ == printed_;
   printed_reason_ = reason_;
   printed_ = message_;
   printed_at_ = now;
-  if (!same) return message_;
+  if (!is_unchanged) return message_;
   const auto waited = std::chrono::duration_cast<std::chrono::seconds>(now - started_);
   return message_ + " (for " + kube::to_string(waited) + " so far)";
 }
 
 std::optional<MonoTime> ProgressReporter::next() const {
   if (message_.empty() || (message_ == printed_ && !repeats_)) return std::nullopt;
-  return printed_at_ && (reason_ == printed_reason_ || message_ == printed_) ? *printed_at_ + every_ : started_;
+  const bool is_repetition = printed_at_ && (reason_ == printed_reason_ || message_ == printed_);
+  return is_repetition ? *printed_at_ + every_ : started_;  // started_ has passed, so it means "at once"
 }
 
 }  // namespace konductor::kondctl

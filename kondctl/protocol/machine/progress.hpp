@@ -31,8 +31,8 @@ class ProgressReporter {
   Duration every_;
   bool repeats_;
   MonoTime started_;
-  std::string reason_, message_;
-  std::string printed_reason_, printed_;
+  std::string reason_, message_;          // from the last set()
+  std::string printed_reason_, printed_;  // the same, when a message was last printed
   std::optional<MonoTime> printed_at_;
 };
 

@@ -12,7 +12,7 @@ enum class Operation {
   get_primitive,      // GET the primitive, or LIST it by its name
   recheck_primitive,  // GET the primitive again: its status may say why no operator replies
   identify,           // POST a SelfSubjectReview, to learn our user name
-  get_reserved,       // GET the claim with ClaimRequest::reserved_name
+  get_reserved,       // GET the claim under its fallback name, ClaimRequest::reserved_name
   create,             // POST the claim
   get_existing,       // GET the claim that already has the requested name
   delete_existing,    // DELETE that existing claim, to replace it
@@ -52,9 +52,9 @@ class RequestSlot {
   std::optional<Sent> take(std::uint64_t id);
 
  private:
-  std::optional<Sent> next_;
-  std::uint64_t id_ = 0;  // 0: nothing is in flight
-  Sent sent_;
+  std::optional<Sent> next_;  // the planned request, and when it is due
+  std::uint64_t id_ = 0;      // 0: nothing is in flight
+  Sent sent_;                 // the request in flight, and when it was sent
 };
 
 }  // namespace konductor::kondctl

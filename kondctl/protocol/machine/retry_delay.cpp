@@ -20,7 +20,7 @@ std::uint64_t next_random(std::uint64_t& state) {
 }  // namespace
 
 double Jitter::next() {
-  constexpr double steps = 9007199254740992.0;  // 2^53: a double can represent each smaller integer
+  constexpr double steps = 9007199254740992.0;  // 2^53: a double has 53 bits, so 11 of the 64 are dropped
   return static_cast<double>(next_random(random_) >> 11U) / steps;
 }
 

@@ -13,8 +13,7 @@ class Jitter {
  public:
   explicit Jitter(std::uint64_t seed) : random_(seed) {}
 
-  /// Returns a number in [0, 1).
-  [[nodiscard]] double next();
+  [[nodiscard]] double next();  // in [0, 1)
 
  private:
   std::uint64_t random_;
@@ -28,8 +27,7 @@ class RetryDelay {
   [[nodiscard]] kube::Duration next(const Error& error);
   [[nodiscard]] kube::Duration next() { return next(Error{}); }
   void reset() { backoff_.reset(); }
-  /// Returns a new number in [0, 1) each time.
-  [[nodiscard]] double jitter() { return jitter_.next(); }
+  [[nodiscard]] double jitter() { return jitter_.next(); }  // a new number in [0, 1) each time
 
  private:
   kube::Backoff backoff_;

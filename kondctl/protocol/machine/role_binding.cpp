@@ -12,12 +12,12 @@ bool is_anonymous(const kube::MissingPermission& permission) {
 std::string binding_command(const kube::MissingPermission& permission, const std::string& option,
                             const std::string& role) {
   const std::string& user = permission.user;
-  const auto is_plain = [](char c) {
+  const auto is_shell_safe = [](char c) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
            std::string_view("@.:_-").find(c) != std::string_view::npos;
   };
-  if (is_anonymous(permission) || !std::ranges::all_of(user, is_plain)) return {};
-  // Each user needs another name, because `kubectl create` refuses a second binding of the same name.
+  if (is_anonymous(permission) || !std::ranges::all_of(user, is_shell_safe)) return {};
+  // The binding is named after the user too, because `kubectl create` refuses a second binding of the same name.
   const std::string name = user.ends_with(":default") ? role : role + "-" + user.substr(user.rfind(':') + 1);
   const std::string subject = user.starts_with(service_account_prefix)
                                   ? "--serviceaccount=" + user.substr(service_account_prefix.size())

@@ -9,8 +9,7 @@ namespace konductor::kondctl {
 
 inline constexpr std::string_view service_account_prefix = "system:serviceaccount:";
 
-/// Returns whether the API server saw no credentials.
-[[nodiscard]] bool is_anonymous(const kube::MissingPermission& permission);
+[[nodiscard]] bool is_anonymous(const kube::MissingPermission& permission);  // the API server saw no credentials
 
 /// Returns the kubectl command that binds `role` to the user who lacks the permission. `option` is "--role" or
 /// "--clusterrole". The result is empty if the user is anonymous, or if a shell could misread the user's name.

@@ -60,7 +60,7 @@ SharedWatch::Step SharedWatch::on_time(MonoTime now) {
     if (subscriber.deliver_by && now >= *subscriber.deliver_by)
       step.events.emplace_back(key, WatchEnded{subscriber.watch, std::nullopt});
   for (const auto& [key, event] : step.events) unsubscribe(key, now);
-  // The stream is silent, so its connection may be dead. New claims must not wait until TCP notices that.
+  // A delivery is overdue and the stream is silent, so its connection may be dead. Do not wait until TCP notices that.
   if (!step.events.empty() && now - last_event_at_ >= delivery_timeout) step.open = reopen(now).open;
   return step;
 }

@@ -32,12 +32,10 @@ class SharedWatch {
   static constexpr Duration idle_timeout = std::chrono::minutes{1};
 
   [[nodiscard]] Step subscribe(Key key, const MachineStep::StartWatch& watch, MonoTime now);
-  /// Does nothing if the subscriber's watch has already ended.
-  void unsubscribe(Key key, MonoTime now);
+  void unsubscribe(Key key, MonoTime now);  // does nothing if the subscriber's watch has already ended
   [[nodiscard]] Step on_event(const kube::WatchEvent& event, MonoTime now);
   [[nodiscard]] Step on_end(const std::optional<Error>& error, MonoTime now);
-  /// Call this about once a second.
-  [[nodiscard]] Step on_time(MonoTime now);
+  [[nodiscard]] Step on_time(MonoTime now);  // call this about once a second
   /// Returns whether the driver should close the stream and destroy this SharedWatch.
   [[nodiscard]] bool is_unused(MonoTime now) const { return subscribers_.empty() && now >= idle_since_ + idle_timeout; }
 
@@ -61,8 +59,8 @@ class SharedWatch {
   std::map<Key, Subscriber> subscribers_;
   std::map<std::string, Object> objects_;  // by name; each has a subscriber or a state
   std::optional<MonoTime> opened_at_;      // absent: there is no stream
-  MonoTime last_event_at_;                 // or the start of the stream
-  MonoTime idle_since_;
+  MonoTime last_event_at_;                 // before the first event: the start of the stream
+  MonoTime idle_since_;                    // when a subscriber last left
 };
 
 }  // namespace konductor::kondctl

@@ -38,8 +38,9 @@ void WatchTracker::end(const std::optional<Error>& error, MonoTime now, RetryDel
     return;
   }
   // After a normal end or an expired resourceVersion, GET at once. Back off if the watch was very short.
-  const bool expected = !error || error->code == Errc::expired;
-  poll_at_ = now + (expected && now - since_ >= min_healthy_watch ? Duration{0} : delay.next(error.value_or(Error{})));
+  const bool is_routine = !error || error->code == Errc::expired;
+  poll_at_ =
+      now + (is_routine && now - since_ >= min_healthy_watch ? Duration{0} : delay.next(error.value_or(Error{})));
 }
 
 void WatchTracker::plan_poll(MonoTime now) {

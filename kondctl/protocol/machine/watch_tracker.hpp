@@ -28,20 +28,17 @@ class WatchTracker {
 
   [[nodiscard]] bool is_running() const { return id_ != 0; }
   [[nodiscard]] bool is_allowed() const { return !polling_; }
-  /// Returns 0 while no watch runs.
-  [[nodiscard]] std::uint64_t id() const { return id_; }
+  [[nodiscard]] std::uint64_t id() const { return id_; }  // 0 while no watch runs
   /// Returns when to send the next GET while no watch runs.
   [[nodiscard]] MonoTime poll_at() const { return poll_at_; }
 
   /// Begins a watch, and returns its timeoutSeconds. The value is random, so that the watches of many clients that
   /// started together do not end together.
   [[nodiscard]] int begin(std::uint64_t id, MonoTime now);
-  /// Takes over a running watch from another machine.
-  void adopt(std::uint64_t id, MonoTime now);
-  /// Ignores all further events of the watch.
-  void drop() { id_ = 0; }
+  void adopt(std::uint64_t id, MonoTime now);  // takes over a running watch from another machine
+  void drop() { id_ = 0; }                     // ignores all further events of the watch
   void set_poll_at(MonoTime time) { poll_at_ = time; }
-  void forbid() { polling_ = true; }
+  void forbid() { polling_ = true; }  // never watch again, only poll
   /// Returns the update if the event belongs to this watch and carries one. If the watch has ended, schedules a GET.
   [[nodiscard]] std::optional<Update> on_event(const MachineEvent& event, MonoTime now, RetryDelay& delay);
   /// Schedules the next GET. The pause doubles with each call.
@@ -53,7 +50,7 @@ class WatchTracker {
 
   std::uint64_t id_ = 0;
   bool polling_ = false;
-  MonoTime since_;
+  MonoTime since_;  // start of the latest watch
   MonoTime poll_at_;
   Duration poll_delay_;
   Duration max_poll_delay_;

@@ -10,7 +10,7 @@ Result<void> AwaitedPrimitive::update(std::shared_ptr<const nlohmann::json> obje
   object_ = std::move(object);
   meta_ = std::move(*meta);
   verdict_ = wait_verdict(*object_, request.kind->wait, request.round);
-  // The object was already being deleted when the wait began. So its failure does not count: kondctl awaits a new one.
+  // An object that was already being deleted when the wait began cannot fail the wait: kondctl awaits a new one.
   const bool is_skipped = meta_.deleting && !is_bound();
   if (is_skipped && has_failed()) verdict_.kind = core::WaitVerdict::Kind::waiting;
   return {};

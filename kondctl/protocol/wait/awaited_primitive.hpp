@@ -17,10 +17,10 @@ class AwaitedPrimitive {
  public:
   /// Stores a new state of the primitive. Fails if its metadata is invalid.
   [[nodiscard]] Result<void> update(std::shared_ptr<const nlohmann::json> object, const WaitRequest& request);
-  /// Call this if the primitive does not exist.
-  void forget() { object_.reset(); }
+  void forget() { object_.reset(); }  // call this if the primitive does not exist
 
   [[nodiscard]] bool exists() const { return object_ != nullptr; }
+  /// Returns whether the primitive lets its waiters pass.
   [[nodiscard]] bool is_served() const { return exists() && verdict_.kind == core::WaitVerdict::Kind::served; }
   [[nodiscard]] bool has_failed() const { return exists() && verdict_.kind == core::WaitVerdict::Kind::failed; }
   // Call the functions below only while exists() is true.

@@ -20,7 +20,7 @@ namespace {
 using core::ObservedState;
 using nlohmann::json;
 
-constexpr int max_decisions = 8;  // after one event
+constexpr int max_decisions = 8;  // limit for the plugin's decisions after one event
 constexpr Duration min_requeue_delay = std::chrono::milliseconds{5};
 constexpr Duration plugin_retry = std::chrono::seconds{1};  // if the plugin's process cannot run now
 constexpr Duration max_requeue_delay = std::chrono::hours{24};
@@ -39,7 +39,7 @@ std::optional<ExitCode> permanent_failure(const core::ObservedObject& object,
   if (object.state == ObservedState::malformed) return ExitCode::usage;
   if (object.state == ObservedState::forbidden) return ExitCode::refused;
   if (object.state != ObservedState::not_installed) return std::nullopt;
-  // A type that the user named with its group may be installed later. Without a group it is a typing mistake.
+  // A type that the user named with its group may be installed later. Without a group it is probably a typing mistake.
   const auto dependency = std::ranges::find(dependencies, object.dependency_id, &core::Dependency::id);
   const bool may_be_installed = dependency != dependencies.end() && !dependency->kind.empty() &&
                                 (!dependency->group.empty() || dependency->kind.find('.') != std::string::npos);
@@ -51,8 +51,8 @@ std::optional<ExitCode> permanent_failure(const core::ObservedObject& object,
 core::ObservedView::Settings view_settings(const core::KindDeclaration& kind,
                                            std::span<const core::KindDeclaration> kinds) {
   core::ObservedView::Settings settings;
-  settings.scope.cluster_types.reset();
-  settings.scope.secrets = kind.min_host_minor >= 3;
+  settings.scope.cluster_types.reset();               // no limit on cluster-scoped types
+  settings.scope.secrets = kind.min_host_minor >= 3;  // only plugins for ABI minor version 3 or later see Secrets
   settings.merges = false;
   settings.kinds = core::awaitable_kinds(kinds);
   return settings;
@@ -74,8 +74,7 @@ class UnstoredPrimitive {
   void store(const core::Plan& plan);
 
   [[nodiscard]] const kube::NamespacedName& name() const { return name_; }
-  /// Returns the object as the API server would show it.
-  [[nodiscard]] const json& object() const { return object_; }
+  [[nodiscard]] const json& object() const { return object_; }  // as the API server would show it
   [[nodiscard]] core::WaitVerdict verdict() const { return wait_verdict(object_, kind_.wait, std::nullopt); }
 
  private:
@@ -104,7 +103,7 @@ Result<core::Plan> UnstoredPrimitive::decide(std::span<const core::ObservedObjec
 void UnstoredPrimitive::store(const core::Plan& plan) {
   if (plan.state) state_ = *plan.state;
   json& status = object_["status"];
-  if (plan.status) status.merge_patch(json::parse(*plan.status, nullptr, false));
+  if (plan.status) status.merge_patch(json::parse(*plan.status, nullptr, /*allow_exceptions=*/false));
   status["conditions"] = json::array();
   for (const core::PlanCondition& condition : plan.conditions) status["conditions"].push_back(as_json(condition));
 }
@@ -154,11 +153,11 @@ class EvaluationMachine::Impl {
   std::string refusal_;                // why the API server last refused a watch
   ErrorCause refusal_cause_;
   std::map<core::WatchTarget, kube::MissingPermission> missing_permissions_;
-  bool polls_ = false;            // the user was told that a watch is forbidden
+  bool noted_polling_ = false;    // the user was told that a watch is forbidden
   std::set<std::string> warned_;  // the reasons of the decision's warnings that the user has seen
   OutageTracker outage_;          // lasts from a failure of any watch, or of discovery, to the next good event
   ProgressReporter progress_;
-  NamespaceCheck namespaces_;
+  NamespaceCheck namespaces_;            // warns about misspelled namespaces
   std::set<core::WatchTarget> targets_;  // of `view_` and `namespaces_`
   std::optional<MonoTime> end_at_;       // set once the wait is over: the deadline for `namespaces_`
   WaitOutcome outcome_;
@@ -189,7 +188,7 @@ void EvaluationMachine::Impl::on(const ObjectObserved& event) {
   if (event.event.kind != kube::ViewEvent::Kind::failed) {
     outage_.end();
     missing_permissions_.erase(event.target);
-    if (!event.event.message.empty() && !std::exchange(polls_, true))
+    if (!event.event.message.empty() && !std::exchange(noted_polling_, true))
       state_.note("you may not watch " + kube::to_string(event.target.resource) + ", so kondctl polls");
   } else if (is_retryable(event.event.code)) {
     outage_.begin(state_.now.mono, event.event.message);
@@ -236,8 +235,7 @@ void EvaluationMachine::Impl::decide() {
     if (next == Next::wait) return;
     if (next == Next::decide_again) continue;
     carry_out(*plan);
-    // The decision's state is kept, so objects that are gone need not be shown again. If this decision saw some, decide
-    // again without them.
+    // The plugin sees a deleted object for one decision. If this decision saw any, decide again without them.
     if (finished_ || end_at_ || !view_.forget_seen(primitive_.name(), view_.moment())) return;
   }
 }
@@ -258,8 +256,8 @@ void EvaluationMachine::Impl::carry_out(const core::Plan& plan) {
   for (const core::PlanEvent& event : plan.events)
     if (event.warning && warned_.insert(event.reason).second) state_.note("warning: " + event.message, Topic::setup);
   if (plan.look_again_at) {
-    const Duration in{*plan.look_again_at - state_.now.server.time_since_epoch().count()};
-    decide_at_ = state_.now.mono + std::clamp(in, min_requeue_delay, max_requeue_delay);
+    const Duration delay{*plan.look_again_at - state_.now.server.time_since_epoch().count()};
+    decide_at_ = state_.now.mono + std::clamp(delay, min_requeue_delay, max_requeue_delay);
   }
   evaluate(plan.dependencies);
 }
@@ -270,16 +268,15 @@ void EvaluationMachine::Impl::evaluate(const std::vector<core::Dependency>& depe
   outcome_.phase_message = verdict.message;
   outcome_.served = verdict.kind == core::WaitVerdict::Kind::served;
   namespaces_.look_up();
-  if (outcome_.served) {
+  if (outcome_.served) {  // the conditions are met; only the namespace check may delay the end
     end_at_ = earlier(state_.settings.deadline, state_.now.mono + namespace_check_timeout);
     return progress_.clear();
   }
   if (verdict.kind == core::WaitVerdict::Kind::failed)
     return finish(ExitCode::not_met, outcome_.phase + (verdict.message.empty() ? "" : ": " + verdict.message));
-  for (const core::ObservedObject& object : view_.shown_to(primitive_.name(), state_.now.server)) {
+  for (const core::ObservedObject& object : view_.shown_to(primitive_.name(), state_.now.server))
     if (const auto code = permanent_failure(object, dependencies))
       return finish(*code, object.message.empty() ? refusal_ : object.message, refusal_cause_);
-  }
   if (verdict.message.empty()) return progress_.clear();
   progress_.set("waiting", "waiting: " + verdict.message);
 }

@@ -57,8 +57,7 @@ class EvaluationMachine {
   [[nodiscard]] bool seeks_types() const;
   /// Returns the namespaces that seemed empty, and whose existence could not be checked.
   [[nodiscard]] std::vector<std::string> unchecked_namespaces() const;
-  /// Returns the status that the operator would write.
-  [[nodiscard]] const nlohmann::json& status() const;
+  [[nodiscard]] const nlohmann::json& status() const;  // as the operator would write it
   /// Returns the missing permission for each watch that RBAC currently refuses.
   [[nodiscard]] const std::map<core::WatchTarget, kube::MissingPermission>& missing_permissions() const;
 

@@ -10,8 +10,8 @@
 namespace konductor::kondctl {
 namespace {
 
-constexpr Duration first_poll = std::chrono::seconds{1};
-constexpr Duration first_participant_poll = std::chrono::milliseconds{50};
+constexpr Duration first_pause_if_waiting = std::chrono::seconds{1};
+constexpr Duration first_pause_if_only_joining = std::chrono::milliseconds{50};
 constexpr Duration max_pause = std::chrono::minutes{5};
 
 }  // namespace
@@ -29,7 +29,7 @@ ExistingClaim evaluate_participant(const nlohmann::json& object, const ClaimSnap
                       subject_of(request), view.claim.metadata.name.name, differs)};
 }
 
-JoinedClaim::JoinedClaim(bool waits) : pause_(waits ? first_poll : first_participant_poll) {}
+JoinedClaim::JoinedClaim(bool waits) : pause_(waits ? first_pause_if_waiting : first_pause_if_only_joining) {}
 
 JoinedClaim::Next JoinedClaim::on_poll(const Result<nlohmann::json>& response, const WaitRequest& request, bool served,
                                        MonoTime now) {
@@ -39,18 +39,17 @@ JoinedClaim::Next JoinedClaim::on_poll(const Result<nlohmann::json>& response, c
   if (!view) {
     if (view.error().code == Errc::not_found) return Gone{};
     if (view.error().code != Errc::forbidden) return {};
-    poll_at_.reset();
+    poll_at_.reset();  // RBAC forbids the GET, so assume that the claim counts
     return request.wait ? Next{} : End{};
   }
   if (core::is_terminal(view->claim.status.phase))
     return End{ExitCode::refused, why_refused(request, *view), view->cause()};
   if (!request.wait && is_certain_to_count(*view, request, served)) return End{};
-  if (!view->claim.participant.empty()) return {};
+  if (!view->claim.participant.empty()) return {};  // the operator knows which participant this is
   std::string why = why_unresolved(*response);
-  if (!request.wait && !why.empty()) {
+  if (!request.wait && !why.empty())
     return End{
         ExitCode::refused, subject_of(request) + " does not count this Pod: " + why, {ErrorReason::pod_not_found}};
-  }
   if (why.empty() || why == last_note_) return {};
   last_note_ = why;
   return why;

@@ -14,12 +14,13 @@
 
 namespace konductor::kondctl {
 
-/// Decides whether an existing claim can be adopted to join this primitive. Ignores `primitive` in another namespace.
+/// To join a primitive is to create a claim that is never granted: the primitive only counts it as a participant.
+/// Decides whether an existing claim can be used for that. `primitive` is ignored if it is in another namespace.
 [[nodiscard]] ExistingClaim evaluate_participant(const nlohmann::json& object, const ClaimSnapshot& view,
                                                  const WaitRequest& request, const kube::ObjectMeta& primitive);
 
-/// Polls a claim that has joined a primitive, as one of the participants that the primitive counts. The claim may still
-/// be denied or deleted. The operator denies a claim at once or never, so the pauses between polls grow.
+/// Polls a claim that has joined, because it may still be denied or deleted. The pauses between polls grow, because
+/// the operator denies a claim at once or never.
 class JoinedClaim {
  public:
   /// The claim does not exist any more.
@@ -33,8 +34,7 @@ class JoinedClaim {
   /// std::monostate: nothing is new. std::string: a message for the user.
   using Next = std::variant<std::monostate, std::string, Gone, End>;
 
-  /// `waits` says whether the machine waits for the primitive. If not, it ends as soon as the claim is certain to
-  /// count.
+  /// `waits`: the machine also waits for the primitive to open. If not, it ends once the claim is certain to count.
   explicit JoinedClaim(bool waits);
 
   void begin(MonoTime now) { poll_at_ = now + pause_; }
@@ -50,8 +50,8 @@ class JoinedClaim {
   std::string last_note_;
 };
 
-/// Returns whether the claim counts even if its Pod ends now. That is uncertain until the operator has resolved the
-/// participant that the claim stands for.
+/// Returns whether the claim counts even if its Pod ends now. With some kinds the operator must first read the Pod, to
+/// learn which participant it is. `served`: the primitive has opened, so that no longer matters.
 [[nodiscard]] bool is_certain_to_count(const ClaimSnapshot& view, const WaitRequest& request, bool served);
 
 }  // namespace konductor::kondctl

@@ -5,7 +5,7 @@
 namespace konductor::kondctl {
 namespace {
 
-/// The target's edition is 0, so it differs from every target of an ObservedView.
+/// Returns the watch of one Namespace object. It never equals a watch of the wait itself, whose `serial` is not 0.
 core::WatchTarget watch_of_namespace(const std::string& ns) {
   return {{"", "v1", "namespaces"}, {}, ns, {}};
 }
@@ -14,18 +14,18 @@ core::WatchTarget watch_of_namespace(const std::string& ns) {
 
 bool NamespaceCheck::on_event(const core::WatchTarget& target, const kube::ViewEvent& event) {
   using Kind = kube::ViewEvent::Kind;
-  const bool is_own = target == watch_of_namespace(target.object_name);
-  const std::string& ns = is_own ? target.object_name : target.ns;
+  const bool is_lookup = target == watch_of_namespace(target.object_name);
+  const std::string& ns = is_lookup ? target.object_name : target.ns;
   if (ns.empty()) return false;
   if (event.kind == Kind::apply) {
     namespaces_[ns] = State::exists;
-  } else if (!is_own && event.kind == Kind::synced) {
+  } else if (!is_lookup && event.kind == Kind::synced) {
     namespaces_.try_emplace(ns, State::empty);
-  } else if (const auto known = namespaces_.find(ns); is_own && known != namespaces_.end()) {
+  } else if (const auto known = namespaces_.find(ns); is_lookup && known != namespaces_.end()) {
     if (known->second == State::checking && event.kind == Kind::synced) known->second = State::missing;
     if (known->second == State::checking && event.kind == Kind::failed) known->second = State::unchecked;
   }
-  return is_own;
+  return is_lookup;
 }
 
 void NamespaceCheck::look_up() {

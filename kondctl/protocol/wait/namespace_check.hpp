@@ -16,10 +16,8 @@ class NamespaceCheck {
  public:
   /// Handles an event of any watch. Returns true if the watch is one of targets().
   bool on_event(const core::WatchTarget& target, const kube::ViewEvent& event);
-  /// Begins to look up the namespaces that have been empty so far.
-  void look_up();
-  /// Marks the outstanding look-ups as unchecked.
-  void give_up();
+  void look_up();  // begins to look up the namespaces that have been empty so far
+  void give_up();  // marks the outstanding look-ups as unchecked
 
   /// Returns the watches of the Namespace objects that are being looked up.
   [[nodiscard]] std::set<core::WatchTarget> targets() const;

@@ -13,7 +13,7 @@ namespace konductor::kondctl {
 /// Lists a primitive by its name, and then watches it. Falls back to polling with GET if the user may not list.
 class PrimitiveWatch {
  public:
-  /// `by_get`: send a GET instead of a list. That is enough if nobody watches afterwards.
+  /// `by_get`: send a GET instead of a list. That is enough if no watch will follow.
   PrimitiveWatch(const MachineSettings& settings, MonoTime started, bool by_get)
       : tracker_(settings, started), by_get_(by_get) {}
 
@@ -26,8 +26,7 @@ class PrimitiveWatch {
   [[nodiscard]] std::string describe_operation(const WaitRequest& request) const;
   /// Returns the primitive as a pointer into `response`, or null if it does not exist.
   const nlohmann::json* on_response(const nlohmann::json& response);
-  /// Forgets the last LIST, so that needs_poll() is true.
-  void forget() { version_.clear(); }
+  void forget() { version_.clear(); }  // forgets the last LIST, so that needs_poll() is true
   [[nodiscard]] bool may_list() const { return !by_get_; }
   void forbid_list();
 

@@ -65,14 +65,14 @@ void RemoteJoinMachine::on_response(const ResponseReceived& event) {
 
 void RemoteJoinMachine::on_claim(Operation op, const Result<json>& response) {
   const auto evaluate = [this](const json& object, const ClaimSnapshot& view) {
-    return evaluate_participant(object, view, request_, {});
+    return evaluate_participant(object, view, request_, /*primitive=*/{});
   };
   ClaimCreator::Next next = creator_.on_response(op, response, *request_.join, evaluate);
   if (const auto* claim = std::get_if<OwnClaim>(&next)) {
     const bool adopted = claim->origin == OwnClaim::Origin::adopted;
     outcome_.joined =
         WaitOutcome::Joined{claim->view.claim.metadata.uid, adopted, claim->view.claim.metadata.name.name};
-    return observe(claim->view, {});
+    return observe(claim->view, /*unresolved=*/{});
   }
   if (const auto* follow_up = std::get_if<NextOperation>(&next)) return state_.plan(slot_, *follow_up);
   if (const auto* refused = std::get_if<ClaimCreator::Refused>(&next)) return finish(refused->code, refused->message);
@@ -86,7 +86,7 @@ void RemoteJoinMachine::on_poll(const Result<json>& response) {
   if (view) return observe(*view, why_unresolved(*response));
   if (is_retryable(view.error().code)) return state_.plan(slot_, {Operation::refresh, view.error()});
   if (view.error().code != Errc::not_found) return fail(view.error());
-  // The operator deletes a claim that an earlier primitive of this name has counted.
+  // The claim is gone. If we adopted it, it may have joined an earlier primitive of this name, so join again.
   const bool was_adopted = outcome_.joined->adopted;
   outcome_.joined.reset();
   watch_.drop();
@@ -97,26 +97,25 @@ void RemoteJoinMachine::on_poll(const Result<json>& response) {
                                        request_.kind->names.singular);
 }
 
-/// Ends the machine or awaits the verdict if the claim is counted or refused. Otherwise schedules the next GET.
+/// Handles a new state of the claim. `unresolved` says why the operator cannot tell which participant it stands for.
 void RemoteJoinMachine::observe(const ClaimSnapshot& view, const std::string& unresolved) {
   if (core::is_terminal(view.claim.status.phase)) {
     const ClaimOutcome refused = outcome_of_refusal(*request_.join, view);
     outcome_.joined.reset();
     return finish(refused.code, refused.message, view.cause());
   }
-  // The operator binds the claim to the primitive's UID before the primitive counts it.
+  // The operator writes the primitive's UID into the claim's status before the primitive counts the claim.
   const bool is_bound = !view.claim.status.bound_uid.empty();
   if (std::string warning = warning_about(request_, view.claim);
       !warning.empty() && warning != warned_ && !outcome_.joined->adopted) {
     warned_ = warning;
     state_.note(std::move(warning), Topic::setup);
   }
-  if (is_bound && is_certain_to_count(view, request_, false))
+  if (is_bound && is_certain_to_count(view, request_, /*served=*/false))
     return request_.wait ? await_verdict(view) : finish(ExitCode::done, {});
-  if (is_bound && !unresolved.empty()) {
+  if (is_bound && !unresolved.empty())
     return finish(ExitCode::refused, subject_of(request_) + " does not count this Pod: " + unresolved,
                   {ErrorReason::pod_not_found});
-  }
   slot_.plan(Operation::refresh, state_.now.mono + pause_);
   pause_ = std::min(pause_ * 2, max_poll_pause);
 }
@@ -145,7 +144,7 @@ void RemoteJoinMachine::watch_or_poll() {
 
 // ---- time
 
-/// If the primitive is not available, the operator refuses the claim only after AbsenceTimer::longest.
+/// The default allows for a missing primitive: the operator refuses the claim only after AbsenceTimer::max_wait.
 std::optional<MonoTime> RemoteJoinMachine::deadline() const {
   const MachineSettings& settings = state_.settings;
   if (settings.deadline || is_counted_) return settings.deadline;
@@ -153,10 +152,10 @@ std::optional<MonoTime> RemoteJoinMachine::deadline() const {
 }
 
 void RemoteJoinMachine::give_up() {
-  const std::string silent = is_counted_       ? "it is not " + request_.kind->wait.open_phase + " yet"
-                             : outcome_.joined ? "no operator has counted the claim yet: is `konductor` running?"
-                                               : "no answer from " + state_.settings.server_description;
-  const std::string why = ": " + (last_error_.empty() ? silent : last_error_) + what_stays_now();
+  const std::string without_error = is_counted_       ? "it is not " + request_.kind->wait.open_phase + " yet"
+                                    : outcome_.joined ? "no operator has counted the claim yet: is `konductor` running?"
+                                                      : "no answer from " + state_.settings.server_description;
+  const std::string why = ": " + (last_error_.empty() ? without_error : last_error_) + what_stays_now();
   const std::string time = kube::to_string(deadline().value_or(state_.now.mono) - state_.started);
   if (state_.settings.deadline)
     return finish(ExitCode::timed_out, "timed out after " + time + " " + while_waiting(request_) + why);
@@ -166,9 +165,9 @@ void RemoteJoinMachine::give_up() {
 kube::Request RemoteJoinMachine::compose_request(Operation op) {
   const ClaimRequest& claim = *request_.join;
   if (op != Operation::create) return creator_.request_for(op, claim);
-  const kube::WallTime requested_at = creator_.timestamp(state_.now.server);
-  return kube::strict(
-      kube::create(request_.kind->claim_resource(), claim.claim.ns, compose_counted_claim(claim, {}, requested_at)));
+  const kube::WallTime requested_at = creator_.requested_at(state_.now.server);
+  return kube::strict(kube::create(request_.kind->claim_resource(), claim.claim.ns,
+                                   compose_counted_claim(claim, /*primitive_uid=*/{}, requested_at)));
 }
 
 // ---- the end
@@ -181,9 +180,9 @@ std::string RemoteJoinMachine::what_stays_now() const {
 void RemoteJoinMachine::fail(const Error& error) {
   // A create has no resourceVersion to conflict with. So the conflict has another source, such as a ResourceQuota.
   const ExitCode code = error.code == Errc::conflict ? ExitCode::refused : exit_code_for(error);
-  const bool known = creator_.may_have_created() || outcome_.joined;
+  const bool may_have_claim = creator_.may_have_created() || outcome_.joined;
   const std::string why = message_with_advice(error, *request_.kind, request_.join->claim.ns);
-  finish(code, why + (known ? what_stays_now() : std::string{}), error.cause);
+  finish(code, why + (may_have_claim ? what_stays_now() : std::string{}), error.cause);
 }
 
 void RemoteJoinMachine::finish(ExitCode code, std::string message, ErrorCause cause) {

@@ -11,9 +11,9 @@
 
 namespace konductor::kondctl {
 
-/// The state machine that joins a primitive in another namespace. The user may have no permissions there, so it reads
-/// only the claim. It ends when the operator counts or refuses the claim. With request.wait it continues until the
-/// claim's status has the primitive's verdict. It never withdraws the claim.
+/// The state machine that joins a primitive in another namespace: it creates a claim that the primitive counts as a
+/// participant, and never deletes it. The user may have no permissions there, so it reads only the claim. It ends when
+/// the operator counts or refuses the claim. With request.wait it continues until the primitive has opened or failed.
 class RemoteJoinMachine {
  public:
   using Outcome = WaitOutcome;
@@ -46,7 +46,7 @@ class RemoteJoinMachine {
   Duration pause_;           // before the next GET of the claim
   WatchTracker watch_;       // the watch of the claim, while the primitive has not decided
   std::string version_;      // the claim's resourceVersion to watch from; empty: GET first
-  bool is_counted_ = false;  // the primitive counts the claim; its verdict is outstanding
+  bool is_counted_ = false;  // the primitive counts the claim, but has not opened or failed yet
   std::string last_error_;   // empty if the last request succeeded
   std::string warned_;       // the last warning about the claim
   WaitOutcome outcome_;

@@ -36,7 +36,7 @@ class WaitMachine::Impl {
   Impl(WaitRequest request, const MachineSettings& settings, MonoTime started)
       : request_(std::move(request)),
         state_(settings, started),
-        watch_(settings, started, !request_.wait),
+        watch_(settings, started, /*by_get=*/!request_.wait),
         absence_(settings),
         joined_(request_.wait),
         progress_(settings, started) {
@@ -46,6 +46,7 @@ class WaitMachine::Impl {
   WaitStep resume(const MachineEvent& event, Now now);
 
  private:
+  // no_reply: give up, if only joining. silence: tell the user that no operator replies. no_warning: see succeed().
   enum class Due { absence_over, timeout, no_reply, outage, silence, poll_claim, no_warning };
   /// Since when no operator has written a status, and whether the user was told.
   struct Silence {
@@ -89,7 +90,7 @@ class WaitMachine::Impl {
   AwaitedPrimitive primitive_;
   ClaimCreator creator_;
   JoinedClaim joined_;
-  bool claim_gone_ = false;
+  bool claim_gone_ = false;                // a poll found the claim deleted
   bool may_be_warned_ = false;             // the operator may still put a warning on the claim
   std::optional<MonoTime> warning_until_;  // after success: until when to wait for that warning
   OutageTracker outage_;
@@ -127,7 +128,7 @@ WaitStep WaitMachine::Impl::resume(const MachineEvent& event, Now now) {
 void WaitMachine::Impl::on_event(const MachineEvent& event) {
   if (const auto* received = std::get_if<ResponseReceived>(&event)) return on_response(*received);
   if (const auto update = state_.on_watch_event(watch_.tracker(), event)) {
-    if (warning_until_) return;
+    if (warning_until_) return;  // the wait has already succeeded
     if (!update->object) return on_absence(AbsenceTimer::Kind::missing);
     state_.delay.reset();
     return on_object(update->object);
@@ -183,10 +184,9 @@ void WaitMachine::Impl::on_primitive(const Result<json>& response) {
 
 void WaitMachine::Impl::on_object(std::shared_ptr<const json> object) {
   if (const auto seen = primitive_.update(std::move(object), request_); !seen) return fail(seen.error());
-  if (primitive_.is_replaced()) {
+  if (primitive_.is_replaced())
     return finish(ExitCode::no_such_object,
                   subject_of(request_) + " was deleted and created again " + while_waiting(request_));
-  }
   if (!primitive_.meta().deleting) {
     if (absence_.is_absent()) state_.reply_timer_start = state_.now.mono;
     absence_.end();
@@ -202,7 +202,7 @@ void WaitMachine::Impl::on_object(std::shared_ptr<const json> object) {
 
 void WaitMachine::Impl::on_absence(AbsenceTimer::Kind kind) {
   const std::string subject = subject_of(request_);
-  if (primitive_.is_bound()) {
+  if (primitive_.is_bound()) {  // the wait or join has begun on this object, so a new one would not do
     const bool gone = kind == AbsenceTimer::Kind::missing;
     return finish(ExitCode::no_such_object,
                   gone ? subject + " was deleted " + while_waiting(request_) : subject + " is being deleted");
@@ -241,11 +241,11 @@ void WaitMachine::Impl::join() {
   if (primitive_.has_failed())
     return finish(ExitCode::refused, why_failed(request_, primitive_.verdict()) + "; nothing was created");
   const std::string& failed_phase = request_.kind->wait.failed_phase;
-  const bool over_for_others = !failed_phase.empty() && outcome_.phase == failed_phase;
-  if (over_for_others) return evaluate();
+  const bool is_in_failed_phase = !failed_phase.empty() && outcome_.phase == failed_phase;
+  if (is_in_failed_phase) return evaluate();  // only a later round has failed, so there is nothing to join
   if (primitive_.meta().deleting) return on_absence(AbsenceTimer::Kind::being_deleted);
   const core::Claim* unclear = creator_.unclear();
-  // The primitive was read after the unclear claim, so it shows whether that claim belongs to it.
+  // An existing claim is unclear if it may have joined an earlier primitive of this name. The fresh primitive tells.
   const Operation next = unclear == nullptr ? ClaimCreator::first_operation(*request_.join)
                                             : creator_.resolve(belongs_to_primitive(*unclear, primitive_.meta()));
   slot_.plan(next, state_.now.mono);
@@ -262,7 +262,7 @@ void WaitMachine::Impl::on_claim(Operation op, const Result<json>& response) {
   if (const auto* claim = std::get_if<OwnClaim>(&next))
     return finish_join(claim->view, claim->origin == OwnClaim::Origin::adopted);
   if (const auto* follow_up = std::get_if<NextOperation>(&next)) {
-    if (follow_up->op == Operation::get_primitive) {
+    if (follow_up->op == Operation::get_primitive) {  // the primitive may have been replaced since we read it
       primitive_.unbind();
       watch_.forget();
     }
@@ -279,6 +279,7 @@ void WaitMachine::Impl::finish_join(const ClaimSnapshot& view, bool adopted) {
   if (core::is_terminal(view.claim.status.phase))
     return finish(ExitCode::refused, why_refused(request_, view), view.cause());
   outcome_.joined = WaitOutcome::Joined{view.claim.metadata.uid, adopted, view.claim.metadata.name.name};
+  // An open primitive warns only about a new, late claim. A closed one may also warn about an adopted claim that waits.
   may_be_warned_ = primitive_.is_served() ? !adopted && view.claim.spec.is_late : !adopted || request_.wait;
   note_warning(view);
   if (!request_.wait && is_certain_to_count(view, request_, primitive_.is_served())) return succeed();
@@ -286,10 +287,10 @@ void WaitMachine::Impl::finish_join(const ClaimSnapshot& view, bool adopted) {
   if (request_.wait) evaluate();
 }
 
-/// Prints the operator's warning once. It is known when the participant is resolved, or a late claim has a verdict.
+/// Prints the operator's warning once, when it has evaluated the claim. A late claim joined after the primitive opened.
 void WaitMachine::Impl::note_warning(const ClaimSnapshot& view) {
-  const bool is_evaluated =
-      view.claim.spec.is_late ? !view.claim.status.served.empty() : is_certain_to_count(view, request_, false);
+  const bool is_evaluated = view.claim.spec.is_late ? !view.claim.status.served.empty()
+                                                    : is_certain_to_count(view, request_, /*served=*/false);
   if (!is_evaluated || !std::exchange(may_be_warned_, false)) return;
   if (std::string warning = warning_about(request_, view.claim); !warning.empty())
     state_.note(std::move(warning), Topic::setup);
@@ -377,9 +378,9 @@ kube::Request WaitMachine::Impl::compose_request(Operation op) {
   const ClaimRequest& claim = *request_.join;
   if (op == Operation::create) {
     primitive_.bind();
-    const kube::WallTime requested_at = creator_.timestamp(state_.now.server);
+    const kube::WallTime requested_at = creator_.requested_at(state_.now.server);
     json object = compose_counted_claim(claim, primitive_.meta().uid, requested_at);
-    // Mark a claim that joins an open primitive as late. Not with rounds: a restarted participant may repeat one.
+    // Mark a claim that joins an open primitive as late. Not with rounds: a restarted participant may repeat a round.
     if (request_.awaits_warning && primitive_.is_served() && !request_.round)
       object["metadata"]["annotations"][core::late_annotation] = "true";
     return kube::strict(kube::create(claims, claim.claim.ns, object));
@@ -417,9 +418,9 @@ void WaitMachine::Impl::succeed() {
 }
 
 void WaitMachine::Impl::fail(const Error& error) {
-  const bool known = creator_.may_have_created() || outcome_.joined;
+  const bool may_have_claim = creator_.may_have_created() || outcome_.joined;
   const std::string why = message_with_advice(error, *request_.kind, request_.primitive.ns);
-  finish(exit_code_for(error), why + (known ? what_stays_now() : std::string{}), error.cause);
+  finish(exit_code_for(error), why + (may_have_claim ? what_stays_now() : std::string{}), error.cause);
 }
 
 void WaitMachine::Impl::finish(ExitCode code, std::string message, ErrorCause cause) {

@@ -15,7 +15,7 @@ namespace konductor::kondctl {
 struct WaitRequest {
   const core::KindDeclaration* kind = nullptr;  // must outlive this request
   kube::NamespacedName primitive;
-  core::Round round;
+  core::Round round;                     // which use of a reusable primitive; absent if it has no rounds
   std::string round_flag;                // the flag that names a round: "--round"
   std::optional<ClaimRequest> join;      // the claim to create first; it is never withdrawn
   bool wait = true;                      // false: only create the claim
@@ -34,7 +34,7 @@ struct WaitOutcome {
   struct Joined {
     std::string uid;
     bool adopted = false;  // an earlier process of this participant had created it
-    std::string claim;     // the claim's name, which may be the reserved name
+    std::string claim;     // the claim's name, which may differ from the requested one
   };
   std::optional<Joined> joined;  // absent: no claim has joined
   bool served = false;           // the primitive has let its waiters pass
@@ -47,9 +47,10 @@ struct WaitStep : MachineStep {
   std::optional<WaitOutcome> finish;  // set once, when the machine has ended
 };
 
-/// The state machine for waits that hold nothing. It joins a primitive, waits until the primitive's status ends the
-/// wait, or does both. To join is to create or adopt a claim that is counted, not granted. Such a claim is never
-/// withdrawn.
+/// The state machine for waits that hold nothing. To join is to create a claim that is never granted or withdrawn: the
+/// primitive only counts it as a participant. The steps:
+/// 1. Read the primitive, and wait for it to exist.  2. Join it, if request.join is set.
+/// 3. With request.wait, watch it until it lets its waiters pass ("served") or has failed.
 class WaitMachine {
  public:
   using Outcome = WaitOutcome;

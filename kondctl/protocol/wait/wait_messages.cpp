@@ -31,10 +31,9 @@ std::string why_not_round(const WaitRequest& request, const nlohmann::json& prim
   const core::WaitDeclaration& wait = request.kind->wait;
   const bool rounds = has_rounds(primitive, wait);
   if (rounds == request.round.has_value()) return {};
-  if (rounds) {
+  if (rounds)
     return fmt::format("{} has rounds (its spec.{} is true): name the round, such as {} 1 for the first",
                        subject_of(request), wait.rounds_field, request.round_flag);
-  }
   return subject_of(request) + " has no rounds" +
          (wait.rounds_field.empty() ? "" : " (its spec." + wait.rounds_field + " is not true)") + ": leave out " +
          request.round_flag;
@@ -58,7 +57,7 @@ std::vector<std::string> early_open_warnings(const WaitRequest& request, const n
 }
 
 std::string warning_about(const WaitRequest& request, const core::Claim& claim) {
-  // Once the primitive is open, it does not matter whether a retry would count again.
+  // A late claim joined after the primitive opened. The only warning that still matters is that it was not needed.
   if (claim.spec.is_late && claim.status.participant_reason != core::surplus) return {};
   const std::string warning = core::participant_warning(claim);
   return warning.empty() ? warning : fmt::format("warning: {}: {}", subject_of(request), warning);

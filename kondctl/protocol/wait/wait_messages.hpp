@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-/// The messages that WaitMachine and RemoteJoinMachine print.
+/// The messages of a wait for a primitive to open. To join a primitive is to create a claim that it counts as arrived.
 namespace konductor::kondctl {
 
 /// Returns the end of a message, such as "while waiting for widget team/q".
@@ -20,7 +20,8 @@ struct WhyWaiting {
 };
 [[nodiscard]] WhyWaiting why_waiting(const WaitRequest& request, const nlohmann::json& primitive,
                                      const core::WaitVerdict& verdict);
-/// Returns an error if the user named a round and the primitive has no rounds, or vice versa. Otherwise returns "".
+/// A reusable primitive opens once in each round. Returns an error if the user named a round and the primitive has
+/// none, or vice versa. Otherwise returns "".
 [[nodiscard]] std::string why_not_round(const WaitRequest& request, const nlohmann::json& primitive);
 [[nodiscard]] std::string why_failed(const WaitRequest& request, const core::WaitVerdict& verdict);
 /// Returns a warning for each condition which says that the primitive may have opened too early.
