@@ -46,7 +46,7 @@ struct WaitingNote {
 /// A Job or another workload that Konductor can suspend. A gated Pod is read as a workload too.
 struct WorkloadFacts {
   jobs::Workload job;
-  jobs::Requirements needs;  // the primitives that its labels, annotations or gates ask for
+  jobs::Requirements needs;  // the primitives that its labels, annotations or scheduling gates ask for
   WaitingNote note;
   std::string failure;  // why it has failed; empty if it has not
   std::optional<Incarnation> owner;

@@ -13,7 +13,7 @@
 namespace konductor::kondctl {
 namespace {
 
-constexpr std::chrono::minutes usual_creation{1};  // from the removal of a Pod's gates until a container runs
+constexpr std::chrono::minutes usual_creation{1};  // from the removal of scheduling gates until a container runs
 constexpr std::chrono::minutes usual_start{5};     // from their removal until the Pod is ready
 
 bool sees_all_claims(const Snapshot& cluster, const std::string& ns) {

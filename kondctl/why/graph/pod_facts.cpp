@@ -136,7 +136,7 @@ void read_ended_containers(const json& pod, PodFacts& facts) {
 
 void read_scheduling_gates(const json& pod, const Catalogue& catalogue, PodFacts& facts) {
   const bool has_gates = !list_at(pod, "spec.schedulingGates").empty();
-  const std::string opened_at(kube::annotation_at(pod, jobs::opened_annotation));  // when its gates were removed
+  const std::string opened_at(kube::annotation_at(pod, jobs::opened_annotation));  // when Konductor let it start
   if (facts.has_ended() || (!has_gates && opened_at.empty())) return;
   auto parsed = read_workload(pod, jobs::pod_type(), catalogue);
   if (!parsed) return;
