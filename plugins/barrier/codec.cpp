@@ -79,12 +79,13 @@ std::optional<State> parse_state(std::string_view json) {
   state.round = object->integer("round").value_or(0);
   state.opened = object->integer("opened").value_or(-1);
   if (state.round < 1 || state.round > max_round) return std::nullopt;
-  const bool times = read_time(*object, "first", state.first) && read_time(*object, "inTime", state.in_time) &&
-                     read_time(*object, "since", state.since);
-  if (!times || !read_verdict(*object, state)) return std::nullopt;
+  const bool has_valid_times = read_time(*object, "first", state.first) &&
+                               read_time(*object, "inTime", state.in_time) && read_time(*object, "since", state.since);
+  if (!has_valid_times || !read_verdict(*object, state)) return std::nullopt;
   const bool failed = object->boolean("failed").value_or(false);
   const bool open = state.verdict && !failed;
-  if (open ? state.opened != state.round : state.opened < 0 || state.opened >= state.round) return std::nullopt;
+  const bool is_opened_valid = open ? state.opened == state.round : state.opened >= 0 && state.opened < state.round;
+  if (!is_opened_valid) return std::nullopt;
   if (failed && !state.verdict) return std::nullopt;
   return state;
 }

@@ -30,9 +30,8 @@ bool is_for(const Spec& spec, const Arrival& arrival, std::int64_t round) {
 std::optional<std::int64_t> first_arrival_time(const Spec& spec, std::span<const Arrival> arrivals,
                                                std::int64_t round) {
   std::optional<std::int64_t> first;
-  for (const Arrival& arrival : arrivals) {
+  for (const Arrival& arrival : arrivals)
     if (is_for(spec, arrival, round)) first = std::min(first.value_or(arrival.created), arrival.created);
-  }
   return first;
 }
 
@@ -70,9 +69,8 @@ Participants participants_of(const Spec& spec, const State& state, std::span<con
   const std::int64_t until = std::max(deadline_of(spec, state).value_or(max_time), state.in_time.value_or(0));
   Participants participants;
   participants.reserve(arrivals.size());
-  for (const Arrival& arrival : arrivals) {
+  for (const Arrival& arrival : arrivals)
     if (is_for(spec, arrival, state.round) && arrival.created <= until) participants.push_back(arrival.participant);
-  }
   std::ranges::sort(participants);
   const auto repeated = std::ranges::unique(participants);
   participants.erase(repeated.begin(), repeated.end());
@@ -162,7 +160,8 @@ Decision decide(const Spec& spec, const State& before, std::span<const Arrival> 
   }
   decision.summary.message += gap_before(spec, state, arrivals);
   decision.deadline = deadline_of(spec, state);
-  // While the host holds `now` back, a shortened timeout has not been applied to any arrival yet. So keep `in_time`.
+  // Arrivals up to `in_time` count, even if the timeout is shortened later. While the host holds `now` back, it must
+  // not fall, because the shortened timeout has not been applied to any arrival yet.
   const std::int64_t earliest = decided_at > now ? state.in_time.value_or(0) : 0;
   if (state.first && !state.verdict)
     state.in_time = std::clamp(decision.deadline.value_or(max_time), earliest, max_time);

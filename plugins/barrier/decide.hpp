@@ -31,13 +31,14 @@ struct Decision {
   std::vector<std::size_t> discards;  // arrivals for rounds that have opened
 };
 
+/// A participant is a workload that arrives; its claim is an Arrival. A reusable Barrier opens once in each round.
 /// Counts each participant once a round. Rounds open in order, at most one in each decision. Rounds before
 /// spec.first_round are skipped, and no round follows a failed round. An opened or failed round never changes, whatever
 /// is deleted, edited or arrives later. Only arrivals before the deadline count, even if the decision comes later. An
 /// edit of the spec cannot make a punctual arrival late.
 Decision decide(const Spec& spec, const State& state, std::span<const Arrival> arrivals, std::int64_t now);
 
-/// A larger roster is not stored, because every waiting client receives the whole state.
+/// The roster lists the participants that passed. A larger one is not stored: each waiting client gets the whole state.
 inline constexpr std::size_t max_roster_size = 250;
 
 struct Attendance {

@@ -6,25 +6,27 @@
 
 #include <vector>
 
+// The plugin's entry point. It declares the kind's CRDs, its kondctl commands, and the functions that the host calls.
 namespace konductor::barrier {
 namespace {
 
 using namespace konductor::plugin;
 
+constexpr std::int32_t wide = 1;  // the priority of a column that only -o wide shows
 constexpr konductor_column columns[] = {
     column(KONDUCTOR_OF_PRIMITIVE, "ARRIVED", "string", ".status.progress",
            "Participants that have arrived, and that are expected"),
     column(KONDUCTOR_OF_PRIMITIVE, "PHASE", "string", ".status.phase", "Waiting, Open or Failed"),
     column(KONDUCTOR_OF_PRIMITIVE, "DEADLINE", "string", ".status.deadline", "When the timeout is over"),
-    column(KONDUCTOR_OF_PRIMITIVE, "ROUND", "integer", ".status.round", "The round that is counted", 1),
+    column(KONDUCTOR_OF_PRIMITIVE, "ROUND", "integer", ".status.round", "The round that is counted", wide),
     column(KONDUCTOR_OF_PRIMITIVE, "MISSING", "string", ".status.missing",
-           "Participants that have not arrived, if they are known", 1),
+           "Participants that have not arrived, if they are known", wide),
     column(KONDUCTOR_OF_CLAIM, "BARRIER", "string", ".spec.barrier", "Name of the Barrier"),
     column(KONDUCTOR_OF_CLAIM, "PARTICIPANT", "string", ".spec.participant", "Participant that the Arrival names"),
     column(KONDUCTOR_OF_CLAIM, "ROUND", "integer", ".spec.round", "Round of the Arrival"),
-    column(KONDUCTOR_OF_CLAIM, "POD", "string", ".spec.pod.name", "The Pod that arrived", 1),
+    column(KONDUCTOR_OF_CLAIM, "POD", "string", ".spec.pod.name", "The Pod that arrived", wide),
     column(KONDUCTOR_OF_CLAIM, "FOUND", "string", ".status.participant",
-           "Participant that the operator found for the Pod", 1),
+           "Participant that the operator found for the Pod", wide),
 };
 
 constexpr konductor_flag round_flag = integer_flag(
@@ -110,8 +112,7 @@ constexpr konductor_rule rules[] = {
          "firstRound needs reusable: true, because other Barriers have only one round"),
     rule(KONDUCTOR_OF_PRIMITIVE,
          "(has(self.spec.reusable) && self.spec.reusable) == (has(oldSelf.spec.reusable) && oldSelf.spec.reusable)",
-         "reusable cannot be changed: delete this Barrier and create it again"),
-};
+         "reusable cannot be changed: delete this Barrier and create it again")};
 
 constexpr konductor_field claim_fields[] = {field("spec.round", KONDUCTOR_INTEGER)};
 constexpr std::size_t round_field = 0;
@@ -156,7 +157,7 @@ Answer decide_barrier(const Input& input, const Sink& sink) {
   const Attendance attendance = attendance_of(*spec, decision.state, stored, arrivals);
   for (const std::size_t arrival : attendance.surplus) sink.wait(arrival, "Surplus", surplus_message);
   if (!attendance.surplus.empty()) sink.event(KONDUCTOR_EVENT_WARNING, "Surplus", surplus_message);
-  // Start a roster only when the Barrier opens. A later start could record the second run instead of the first.
+  // The roster lists the participants that passed. Start it only at the opening: later it could record a second run.
   const bool keeps_roster =
       (!decision.opened.empty() || !stored.empty()) && attendance.roster.size() <= max_roster_size;
   const Roster& roster = keeps_roster ? attendance.roster : stored;
@@ -208,4 +209,4 @@ constexpr konductor_kind barrier =
 }  // namespace
 }  // namespace konductor::barrier
 
-KONDUCTOR_PLUGIN("barrier", "0.5.1", 4, &konductor::barrier::barrier);
+KONDUCTOR_PLUGIN("barrier", "0.5.1", 4, &konductor::barrier::barrier);  // 4: the oldest ABI minor it runs on

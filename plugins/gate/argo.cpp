@@ -46,7 +46,7 @@ void push_fields(const SpecPair& maps, std::vector<SpecPair>& pending) {
 /// Compares a part of the spec with Argo CD's copy of it. Go may add or omit false, 0, "" and [], except in Helm's
 /// valuesObject, where they override the chart. Has no recursion, because objects can be nested 10,000 deep.
 bool is_same_spec(const nlohmann::json& original, const nlohmann::json& copy) {
-  std::vector<SpecPair> pending{{&original, &copy, false}};
+  std::vector<SpecPair> pending{{&original, &copy, /*is_verbatim=*/false}};
   const auto is_map = [](const nlohmann::json* value) { return value->is_object() || value->is_null(); };
   while (!pending.empty()) {
     const auto [lhs, rhs, is_verbatim] = pending.back();
@@ -56,7 +56,7 @@ bool is_same_spec(const nlohmann::json& original, const nlohmann::json& copy) {
     } else if (lhs->is_array() && rhs->is_array() && lhs->size() == rhs->size()) {
       for (std::size_t i = 0; i < lhs->size(); ++i) pending.push_back({&(*lhs)[i], &(*rhs)[i], is_verbatim});
     } else if ((lhs->is_array() || *lhs != *rhs) && (is_verbatim || !is_zero_value(*lhs) || !is_zero_value(*rhs))) {
-      return false;
+      return false;  // they differ in value, type or length, and not only by an omitted zero value
     }
   }
   return true;

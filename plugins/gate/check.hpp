@@ -39,13 +39,11 @@ struct Check {
   [[nodiscard]] bool may_mean_success() const;
   /// Returns whether the check names a terminal state, such as Complete, Terminating or DisruptionTarget.
   [[nodiscard]] bool awaits_terminal_state() const;
-  /// Returns whether the check is a negation: Ready=False, replicas=0, != or <.
-  [[nodiscard]] bool is_negative() const;
+  [[nodiscard]] bool is_negative() const;  // returns whether the check is a negation: Ready=False, replicas=0, != or <
 };
 
 [[nodiscard]] bool equals_ignore_case(std::string_view lhs, std::string_view rhs);
 
-/// Returns `text` without leading and trailing white space.
 [[nodiscard]] std::string_view trimmed(std::string_view text);
 
 /// Returns a path in braces. Like kubectl, takes "status.phase", ".status.phase" and "{status.phase}" too.

@@ -16,7 +16,7 @@ namespace konductor::gate {
 using nlohmann::json;
 using plugin::one_of;
 
-inline void to_json(json& to, const Finding& finding) {
+inline void to_json(json& to, const Finding& finding) {  // stored states have these keys, so they must not change
   to = {{"standing", finding.outcome}, {"why", finding.why}, {"since", finding.since}, {"uid", finding.uid}};
   if (!finding.object.empty()) to["object"] = finding.object;
 }
@@ -173,7 +173,7 @@ std::string to_json(const State& state) {
 }
 
 std::string shown_text(const Condition& condition) {
-  return plugin::one_line(condition.text, 120);
+  return plugin::one_line(condition.text, /*max_bytes=*/120);
 }
 
 std::string status_json(const Spec& spec, const Decision& decision) {

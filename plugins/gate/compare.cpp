@@ -15,8 +15,7 @@
 namespace konductor::gate {
 namespace {
 
-/// Removes the leading digits from `text`, and returns them.
-std::string_view take_digits(std::string_view& text) {
+std::string_view take_digits(std::string_view& text) {  // removes them from the start of `text`
   const std::string_view digits = text.substr(0, text.find_first_not_of("0123456789"));
   text.remove_prefix(digits.size());
   return digits;
@@ -69,8 +68,7 @@ bool apply_suffix(std::string_view suffix, Quantity& number) {
   return error == std::errc{} && end == suffix.data() + suffix.size();
 }
 
-/// `text` has no blanks at its ends.
-std::optional<Quantity> parse_quantity(std::string_view text) {
+std::optional<Quantity> parse_quantity(std::string_view text) {  // `text` is already trimmed
   Quantity number;
   number.sign = take('-', text) ? -1 : 1;
   if (number.sign > 0) take('+', text);

@@ -15,10 +15,10 @@ namespace {
 constexpr std::size_t max_uids = 1000;  // remembered by one Gate; they take 13 KB of its state
 /// For this long after a spec change, a Gate does not fail because another Gate has failed. One `kubectl apply` may
 /// retry chained Gates in any order.
-constexpr std::int64_t retry_grace = 5'000'000;
+constexpr std::int64_t retry_grace = 5'000'000;  // microseconds
 /// For this long after its creation, the Gate of a single Job ignores Jobs that had already ended. The same `kubectl
 /// apply`, or another CronJob with the same schedule, may be about to create a newer Job.
-constexpr std::int64_t newer_job_grace = 10'000'000;
+constexpr std::int64_t newer_job_grace = 10'000'000;  // microseconds
 
 /// Returns the state after a spec change. It keeps the results of Jobs whose condition was met and is still in the
 /// spec. After a reset, which changes spec.since, it keeps nothing.
@@ -37,7 +37,8 @@ State state_for_new_spec(const Spec& spec, const State& before, const plugin::In
 /// A Gate that is restored from a backup begins with generation 1 again, and the objects around it have new UIDs.
 State adapted_to_restore(const Spec& spec, State state, const plugin::Input& input) {
   const std::int64_t generation = input.raw().generation;
-  if (generation >= state.generation && (state.created == 0 || state.created == input.created())) return state;
+  const bool is_recreated = state.created != 0 && state.created != input.created();
+  if (generation >= state.generation && !is_recreated) return state;
   if (generation == 1) state.generation = 1;  // otherwise the restored Gate has been edited
   state.changed = 0;
   for (const Condition& condition : spec.conditions)
@@ -67,7 +68,7 @@ Finding evaluate_with_state(const Condition& condition, const std::string& id, c
   return finding;
 }
 
-/// The id contains the generation, so that objects observed for a previous spec are not used for the new spec.
+/// Names a condition's request to observe objects. The generation keeps out the objects of a previous spec.
 std::string need_id(const State& state, std::size_t index) {
   return std::to_string(state.generation) + "." + std::to_string(index);
 }
@@ -108,7 +109,8 @@ Verdict gate_verdict(const Spec& spec, const Verdict& before, const std::vector<
   const std::string progress = std::to_string(met) + " of " + std::to_string(findings.size()) + " conditions ";
   Verdict waits{Phase::waiting, "Waiting", std::ranges::min_element(findings, {}, display_rank)->why};
   if (met >= spec.needed) return {Phase::open, "ConditionsMet", progress + "are met"};
-  if (met + unknown >= spec.needed) return before.phase == Phase::open ? before : waits;
+  if (met + unknown >= spec.needed) return before.phase == Phase::open ? before : waits;  // too early to tell
+  // The Gate cannot open. Without failFast it fails only if it latches, and all conditions have a result.
   if (possible < spec.needed && (spec.fail_fast || (spec.latch && possible == met))) {
     const bool is_cycle = possible + count(&Finding::error, cycle_reason) >= spec.needed;
     return {Phase::failed, is_cycle ? std::string(cycle_reason) : "CannotBeMet", waits.message};
@@ -138,7 +140,7 @@ std::string guesses_in(const std::vector<Finding>& findings) {
   std::string all;
   for (const Finding& finding : findings)
     if (finding.is_guess && finding.outcome == Outcome::met) all += (all.empty() ? "" : ". ") + finding.why;
-  return plugin::one_line(std::move(all), 1000);
+  return plugin::one_line(std::move(all), /*max_bytes=*/1000);
 }
 
 /// Derives the Gate's verdict from the findings, and stores the verdict unless the Gate waits or may recover.
@@ -172,8 +174,8 @@ void check_remembered_jobs(const Spec& spec, const plugin::Input& input, Decisio
   }
 }
 
+/// Cuts the finding's strings to byte limits for the status. An error gets more, because its message includes the fix.
 void shorten(Finding& finding) {
-  // The message of an error includes the fix, which must not be cut off.
   finding.why = plugin::one_line(std::move(finding.why), finding.error.empty() ? 200 : 600);
   finding.why += prefixed(". ", plugin::one_line(finding.advice, 400));
   finding.since = plugin::one_line(std::move(finding.since), 32);
@@ -187,6 +189,7 @@ Decision evaluate_conditions(const Spec& spec, const State& before, const plugin
   decision.verdict = state.verdict;
   if (state.verdict.phase == Phase::failed || (state.verdict.phase == Phase::open && spec.latch)) return decision;
 
+  // The timeout starts with the Gate's creation, or with its last edit. A deadline of 0 means none.
   const std::int64_t begun = state.changed == 0 ? input.created() : state.changed;
   const std::int64_t deadline = spec.timeout == 0 || begun == 0 || state.opened ? 0 : begun + spec.timeout;
   const bool timed_out = deadline != 0 && input.now() >= deadline;

@@ -48,8 +48,9 @@ std::vector<PathPrefix> wildcard_prefixes(std::string_view path) {
     const std::size_t end = path[at] == '[' ? after_bracket(path, at) : at + 2;
     // Directly after ".." the step is a recursive search, and most values that it visits are not meant to match.
     if (path[at - 1] != '.' && matches_several(path.substr(at, end - at))) {
-      if (!prefixes.empty()) prefixes.push_back({std::string(path.substr(0, at)) + "}", true});
-      if (trimmed(path.substr(end)).size() > 1) prefixes.push_back({std::string(path.substr(0, end)) + "}", false});
+      if (!prefixes.empty()) prefixes.push_back({std::string(path.substr(0, at)) + "}", /*is_list=*/true});
+      if (trimmed(path.substr(end)).size() > 1)
+        prefixes.push_back({std::string(path.substr(0, end)) + "}", /*is_list=*/false});
     }
     at = end - 1;
   }
@@ -58,7 +59,7 @@ std::vector<PathPrefix> wildcard_prefixes(std::string_view path) {
 
 bool has_incomplete_element(const std::string& path, const Object& object) {
   const auto is_empty = [](const nlohmann::json& list) { return list.empty(); };
-  std::size_t previous_count = 0;
+  std::size_t previous_count = 0;  // each step must match at least as many values as the step before it
   for (const PathPrefix& prefix : wildcard_prefixes(path)) {
     const nlohmann::json& found = object.list(prefix.path);
     if (found.size() < previous_count || (prefix.is_list && std::any_of(found.begin(), found.end(), is_empty)))

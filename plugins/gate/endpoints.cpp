@@ -37,18 +37,18 @@ bool Endpoints::are_needed(const Condition& wanted, const std::string& id, const
   if (!wanted.check.may_mean_ready()) return false;
   return std::ranges::any_of(observed_entries(id, input), [&](const konductor_observed* seen) {
     return seen->type_group.size == 0 && plugin::view(seen->type_kind) == "Service" &&
-           !is_external_name(Object(*seen, wanted, false));
+           !is_external_name(Object(*seen, wanted, /*shows_values=*/false));
   });
 }
 
 void Endpoints::request_observation(const Condition& wanted, const std::string& id, const plugin::Sink& sink) {
   using plugin::str;
   constexpr konductor_str fields[] = {str(service_name_path), str(service_uid_path), str(endpoint_conditions_path)};
-  const std::string own_id = endpoints_id(id);
+  const std::string slices_id = endpoints_id(id);
   // A slice need not have the labels of its Service. So a selection observes all slices of the namespace.
   const std::string selector = std::string(service_label) + prefixed("=", wanted.name);
   konductor_need need{};
-  need.id = str(own_id);
+  need.id = str(slices_id);
   need.group = str("discovery.k8s.io");
   need.version = str("v1");
   need.plural = str("endpointslices");
@@ -69,7 +69,7 @@ Endpoints::Endpoints(const Condition& wanted, const std::string& id, const plugi
     }
     if_not_ready_ = {Outcome::unmet, " has no ready endpoint"};
     if (seen->state != KONDUCTOR_PRESENT) continue;
-    const Object slice(*seen, wanted, false);
+    const Object slice(*seen, wanted, /*shows_values=*/false);
     if (std::ranges::none_of(slice.list(endpoint_conditions_path), is_ready_endpoint)) continue;
     const auto owners = slice.texts(service_uid_path);
     for (const std::string& name : slice.texts(service_name_path))

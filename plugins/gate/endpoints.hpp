@@ -13,16 +13,15 @@ namespace konductor::gate {
 /// Knows which Services of one condition have a ready endpoint, from their EndpointSlices.
 class Endpoints {
  public:
-  /// Returns whether the condition waits for Services that need endpoints. `id` is the id of the condition's need. The
-  /// condition's type is known only after the host has first observed its objects.
+  /// Returns whether the condition waits for Services that need endpoints. `id` names the condition's request to
+  /// observe objects. Their type is known only after the host has first observed them.
   [[nodiscard]] static bool are_needed(const Condition& wanted, const std::string& id, const plugin::Input& input);
   static void request_observation(const Condition& wanted, const std::string& id, const plugin::Sink& sink);
 
   /// Reads the EndpointSlices that request_observation() has requested, if any.
   Endpoints(const Condition& wanted, const std::string& id, const plugin::Input& input);
 
-  /// Returns `met` if the Service has a ready endpoint.
-  [[nodiscard]] Finding evaluate(const Object& service) const;
+  [[nodiscard]] Finding evaluate(const Object& service) const;  // returns `met` if the Service has a ready endpoint
 
  private:
   // The name and UID of each ready Service. The UID is empty for a slice that no Service owns.

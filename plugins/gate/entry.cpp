@@ -9,6 +9,7 @@
 
 #include <algorithm>
 
+// The plugin's entry point. It declares the kind's CRDs, its kondctl commands, and the functions that the host calls.
 namespace konductor::gate {
 namespace {
 
@@ -19,6 +20,8 @@ constexpr konductor_column columns[] = {
     column(KONDUCTOR_OF_PRIMITIVE, "PHASE", "string", ".status.phase", "Waiting, Open or Failed"),
     column(KONDUCTOR_OF_PRIMITIVE, "MESSAGE", "string", ".status.message", "Reason why the Gate is not open"),
 };
+constexpr std::int64_t one_second = 1'000'000;  // microseconds
+constexpr std::int64_t one_year = one_second * 3600 * 8760;
 constexpr konductor_flag flags[] = {
     string_flag(
         "for", "CONDITION",
@@ -33,9 +36,10 @@ constexpr konductor_flag flags[] = {
     string_flag("policy", "POLICY", "How many conditions must be met: All (default), Any or AtLeast", "spec.policy"),
     integer_flag("at-least", "N", "Number of conditions that must be met, with --policy AtLeast", "spec.atLeast", 1,
                  64),
-    duration_flag("timeout", "DURATION", "Fail the gate if it is not open after this time", "spec.timeout", 1'000'000,
-                  8760LL * 3600 * 1'000'000)};
+    duration_flag("timeout", "DURATION", "Fail the gate if it is not open after this time", "spec.timeout", one_second,
+                  one_year)};
 constexpr konductor_flag create_flags[] = {required(flags[0]), flags[1], flags[2], flags[3], flags[4], flags[5]};
+// All flags but --timeout, which kondctl itself adds to a wait.
 constexpr konductor_flag wait_flags[] = {required(flags[0]), flags[1], flags[2], flags[3], flags[4]};
 constexpr konductor_short_flag short_flags[] = {short_flag("selector", "l")};
 constexpr konductor_command commands[] = {
@@ -92,6 +96,7 @@ void publish_warnings(const Decision& decision, const Sink& sink) {
   sink.event(KONDUCTOR_EVENT_WARNING, reason, message);
 }
 
+/// A guess: an object counts as ready only by a heuristic, for example because it has no condition Ready.
 void publish_guesses(const Decision& decision, const Sink& sink) {
   const std::string& guesses = decision.state.guesses;
   if (guesses.empty()) return sink.condition("Guessed", KONDUCTOR_FALSE, "NoGuess", "the Gate knows of no guess");
@@ -168,4 +173,4 @@ constexpr konductor_kind gate = Kind(KONDUCTOR_MODE_OBSERVED)
 }  // namespace
 }  // namespace konductor::gate
 
-KONDUCTOR_PLUGIN("gate", "0.6.0", 4, &konductor::gate::gate);
+KONDUCTOR_PLUGIN("gate", "0.6.0", 4, &konductor::gate::gate);  // 4: the oldest ABI minor it runs on

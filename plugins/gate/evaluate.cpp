@@ -12,28 +12,29 @@
 #include <optional>
 #include <vector>
 
+// evaluate(), at the end, picks a named object or a selection (by labels). ObjectEvaluator tests each object.
+// A "row" holds the rules of a well-known custom type. A "run" is such an object that ends, as a Workflow does.
 namespace konductor::gate {
 namespace {
 
 using ObservedEntries = std::vector<const konductor_observed*>;
 
-/// Returns the last ten characters of the UID. They tell the Jobs of a selection apart, and 1000 fit into the state.
+/// Returns the last 10 characters of the UID. They tell the Jobs of a selection apart, and 1000 fit into the state.
 std::string short_uid(const konductor_observed& seen) {
   const std::string_view uid = plugin::view(seen.object_uid);
   return std::string(uid.substr(uid.size() - std::min<std::size_t>(uid.size(), 10)));
 }
 
-/// Evaluates one condition on one object at a time.
+/// Evaluates one condition on one object at a time. The constructor's arguments must outlive it.
 class ObjectEvaluator {
  public:
-  /// All arguments must outlive it.
   ObjectEvaluator(const Condition& wanted, const std::string& id, const plugin::Input& input)
       : wanted_(wanted), input_(input), endpoints_(wanted, id, input) {}
 
   /// Only a Gate on a command line, which has no name, may quote values: its user has permission to read them.
   [[nodiscard]] Object read(const konductor_observed& seen) const { return {seen, wanted_, input_.name().empty()}; }
 
-  [[nodiscard]] bool counts(const Object& object) const { return !is_from_previous_run(wanted_, object, input_); }
+  [[nodiscard]] bool is_current(const Object& object) const { return !is_from_previous_run(wanted_, object, input_); }
 
   /// Returns the start of a message about a Job from a previous run, or an empty string if that Job is gone.
   [[nodiscard]] std::string why_left_out(const Object& job) const {
@@ -54,7 +55,7 @@ class ObjectEvaluator {
         return {Outcome::unmet, name_of(object.seen()) + old->why};
     }
     Finding finding = evaluate_check(wanted_.check, object);
-    note_missing_availability(wanted_.check, object, !input_.name().empty(), finding);
+    note_missing_availability(wanted_.check, object, /*is_stored=*/!input_.name().empty(), finding);
     if (finding.outcome == Outcome::unmet && finding.error.empty()) fail_if_finished(object, finding);
     if (auto failure = find_failure(object)) finding = std::move(*failure);
     finding.why = name_of(object.seen()) + finding.why;
@@ -76,9 +77,9 @@ class ObjectEvaluator {
       if (object.is("", "Service")) return object.is_deleting() ? being_deleted() : endpoints_.evaluate(object);
       return with_advice(evaluate_readiness(object), object);
     }
-    if (check.target == Check::Target::phase && object.row() != nullptr &&
-        equals_ignore_case(check.value, object.row()->recovered))
-      return evaluate_by_row(*object.row(), object, /*may_fail=*/false);
+    const bool awaits_recovery = check.target == Check::Target::phase && object.row() != nullptr &&
+                                 equals_ignore_case(check.value, object.row()->recovered);
+    if (awaits_recovery) return evaluate_by_row(*object.row(), object, /*may_fail=*/false);
     if (is_job && check.may_mean_job_end()) return evaluate_job(check.type, object);
     switch (check.target) {
       case Check::Target::state:
@@ -136,12 +137,11 @@ class ObjectEvaluator {
   void fail_ended_run(const Object& run, Finding& finding) const {
     const Check& check = wanted_.check;
     const Finding end = evaluate_by_row(*run.row(), run);
-    const bool may_follow =
+    const bool may_still_change =
         check.is_negative() || (end.outcome == Outcome::met && check.target == Check::Target::field);
-    if (may_follow && !check.awaits_terminal_state()) return;
-    finding = {Outcome::never, end.why + (end.outcome == Outcome::met
-                                              ? ", but" + finding.why.substr(finding.why.starts_with(':') ? 1 : 0)
-                                              : "")};
+    if (may_still_change && !check.awaits_terminal_state()) return;
+    const std::string unmet_part = finding.why.substr(finding.why.starts_with(':') ? 1 : 0);
+    finding = {Outcome::never, end.why + (end.outcome == Outcome::met ? ", but" + unmet_part : "")};
   }
 
   const Condition& wanted_;
@@ -155,7 +155,7 @@ Finding evaluate_absence(const Condition& wanted, const ObservedEntries& entries
   const auto absent = std::ranges::find(entries, KONDUCTOR_ABSENT, &konductor_observed::state);
   const std::string_view message = absent == entries.end() ? "" : plugin::view((*absent)->message);
   std::string why = message.empty() ? "there is no " + what : what + prefixed(": ", message);
-  if (wanted.check.target == Check::Target::deletion) return {met_if(message.empty()), why};
+  if (wanted.check.target == Check::Target::deletion) return {met_if(message.empty()), why};  // hidden is not deleted
   if (equals_ignore_case(wanted.check.type, "Deleted") || equals_ignore_case(wanted.check.value, "delete"))
     why += "; to wait until it is gone, write =Deleted";
   if (wanted.missing == "Pass") return {Outcome::met, why + ", which is enough"};
@@ -174,12 +174,12 @@ Finding evaluate_named(const Condition& wanted, const ObservedEntries& entries, 
         return {Outcome::met, evaluator.name_of(*seen) + " was deleted, and a new one has its name"};
     }
     const Object object = evaluator.read(*seen);
-    if (!evaluator.counts(object)) {
+    if (!evaluator.is_current(object)) {
       ignored_run = evaluator.why_left_out(object);
       continue;
     }
     Finding finding = evaluator(object);
-    // The end of a Job, a run or a Pod counts, even if it was deleted at once.
+    // The end of a Job, a run or a Pod counts, even if it was deleted at once. Only a Job's final result has a `uid`.
     const bool is_final =
         !finding.uid.empty() || (wanted.check.reads_status() && is_ended_run(object)) ||
         (object.is_finished_pod() && wanted.check.reads_status() && wanted.check.awaits_terminal_state());
@@ -209,19 +209,19 @@ struct Tally {
 Tally tally_of(const Condition& wanted, const ObservedEntries& entries, const ObjectEvaluator& evaluator,
                Uids& remembered) {
   Tally tally;
-  Uids deleted = remembered;
-  Uids visited;  // an object that lost its labels and regained them is listed twice
+  Uids deleted = remembered;  // the loop removes those that are still listed
+  Uids visited;               // an object that lost its labels and regained them is listed twice
   for (auto seen = entries.rbegin(); seen != entries.rend(); ++seen) {
     if ((*seen)->state == KONDUCTOR_ABSENT || !visited.insert(short_uid(**seen)).second) continue;
     const bool is_present = (*seen)->state == KONDUCTOR_PRESENT;
     const Object object = evaluator.read(**seen);
-    if (!evaluator.counts(object)) continue;
+    if (!evaluator.is_current(object)) continue;
     if (!counts_in_selection(wanted.check, object)) {
       tally.left_out += is_present ? 1 : 0;
       continue;
     }
     Finding finding = evaluator(object);
-    if (!is_present && finding.uid.empty()) continue;
+    if (!is_present && finding.uid.empty()) continue;  // of deleted objects, only Jobs with a final result count
     deleted.erase(short_uid(**seen));
     tally.may_grow = tally.may_grow || !object.texts(controller_kind_path).empty();
     const bool met = finding.outcome == Outcome::met;
@@ -241,7 +241,7 @@ Finding evaluate_selection(const Condition& wanted, const ObservedEntries& entri
   if (all == 0 && tally.left_out == 0) return evaluate_absence(wanted, entries, what);
   if (all == 0) return {Outcome::unmet, "each " + what + " has finished or is terminating"};
 
-  const std::size_t needed = wanted.count == 0 ? all : wanted.count;
+  const std::size_t needed = wanted.count == 0 ? all : wanted.count;  // 0: the spec has no count
   const std::string progress =
       what + ": " + std::to_string(met) + " of " + std::to_string(needed) + " meet the condition";
   if (met >= needed) {
@@ -263,7 +263,7 @@ Finding evaluate_selection(const Condition& wanted, const ObservedEntries& entri
   if (wanted.count == 0) return finding;
   const auto failed = static_cast<std::size_t>(std::ranges::count(tally.others, Outcome::never, &Finding::outcome));
   const bool is_out_of_reach = all >= needed && all - failed < needed && !tally.may_grow;
-  if (finding.outcome == Outcome::never && !is_out_of_reach)
+  if (finding.outcome == Outcome::never && !is_out_of_reach)  // other objects may still reach the count
     finding = {.outcome = Outcome::unmet, .why = finding.why, .object = finding.object};
   finding.why = progress + "; " + finding.why;
   return finding;

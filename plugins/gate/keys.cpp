@@ -37,11 +37,11 @@ void join_dotted_keys(Condition& condition) {
   const bool is_secret = is_of_a_secret(condition);
   const bool has_data = is_secret || is_of_core_type(condition, "configmap configmaps cm");
   const auto join = [&](std::string& path) {
-    join_key("metadata.labels", false, path);
-    join_key("metadata.annotations", false, path);
+    join_key("metadata.labels", /*may_begin_with_dot=*/false, path);
+    join_key("metadata.annotations", /*may_begin_with_dot=*/false, path);
     if (!has_data) return;
-    join_key("data", is_secret, path);  // .dockerconfigjson
-    join_key("binaryData", false, path);
+    join_key("data", is_secret, path);  // a Secret's key may begin with a dot: .dockerconfigjson
+    join_key("binaryData", /*may_begin_with_dot=*/false, path);
   };
   join(condition.check.path);
   for (Check& failure : condition.fail_on) join(failure.path);
@@ -49,7 +49,7 @@ void join_dotted_keys(Condition& condition) {
 
 void refuse_secret_values(Condition& condition) {
   if (!is_of_a_secret(condition)) return;
-  std::string path;
+  std::string path;  // for the new `text`, which must not quote a compared value
   const auto refuse = [&](const Check& check) {
     if (check.target != Check::Target::field) return;
     const std::string plain = check.plain_path() + ".";

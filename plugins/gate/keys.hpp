@@ -9,8 +9,7 @@ namespace konductor::gate {
 /// strings, so the dot must be part of the key.
 void join_dotted_keys(Condition& condition);
 
-/// Sets `error` if the condition compares a value of a Secret, and removes that value from `text`. The host shows only
-/// which keys of a Secret are filled.
+/// The host never shows a Secret's values. If the condition compares one, sets `error` and drops the value from `text`.
 void refuse_secret_values(Condition& condition);
 
 }  // namespace konductor::gate

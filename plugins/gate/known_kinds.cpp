@@ -85,7 +85,7 @@ Finding evaluate_barrier_or_gate(const Condition& wanted, const Object& object, 
 }
 
 /// Returns whether the object is a primitive whose plugin the host has not loaded. Outside of Konductor's API group, a
-/// primitive is recognized by its ledger.
+/// primitive is recognized by status.ledger, in which the operator records grants.
 bool lacks_plugin(const Object& object) {
   return object.seen().availability == KONDUCTOR_NOT_ASKED && object.number("status.observedGeneration") &&
          (object.group() == own_group || object.number(ledger_path));
@@ -147,13 +147,13 @@ std::optional<Finding> evaluate_by_plugin(const Check& check, const Object& obje
 }
 
 void note_missing_availability(const Check& check, const Object& object, bool is_stored, Finding& finding) {
-  const bool is_missing = check.asks_plugin && lacks_plugin(object) && !object.is(own_group, "Barrier Gate");
-  if (!check.asks_plugin || (object.seen().availability != KONDUCTOR_NOT_STATED && !is_missing)) return;
+  const bool is_plugin_missing = check.asks_plugin && lacks_plugin(object) && !object.is(own_group, "Barrier Gate");
+  if (!check.asks_plugin || (object.seen().availability != KONDUCTOR_NOT_STATED && !is_plugin_missing)) return;
   const char* lack = is_stored ? "the operator lacks its plugin" : "this kondctl lacks its plugin";
-  const std::string cause = is_missing ? lack : "its plugin does not say when a wait ends";
+  const std::string cause = is_plugin_missing ? lack : "its plugin does not say when a wait ends";
   if (check.target == Check::Target::phase) {
     if (finding.outcome == Outcome::unmet) finding.why = " takes only a phase, because " + cause + finding.why;
-  } else if (is_missing) {
+  } else if (is_plugin_missing) {
     finding = {Outcome::unmet, ": " + cause + ". Install it, or name a phase or a field", {}, "PluginMissing"};
   } else if (finding.outcome == Outcome::met) {
     finding.why = " counts as available only because it is ready: " + cause + ". Name a phase or a field";

@@ -18,8 +18,8 @@ Finding evaluate_job(std::string_view wanted, const Object& job);
 /// Evaluates a Semaphore, Lease, Barrier or Gate. A Barrier or Gate meets the condition when it is open.
 Finding evaluate_primitive(const Condition& wanted, const Object& object, const plugin::Input& input);
 
-/// Uses the availability that the plugin of the object's kind states. Returns nothing if the plugin states none, or if
-/// the check names one of the kind's phases.
+/// Uses the object's availability: whether its own plugin says that a wait for it is over. Returns nothing if the
+/// plugin does not say, or if the check names one of the kind's phases.
 std::optional<Finding> evaluate_by_plugin(const Check& check, const Object& object);
 
 /// Marks `finding` as a guess if the object's plugin states no availability, and as `unmet` if the plugin is missing.

@@ -36,12 +36,13 @@ bool is_below(std::optional<std::int64_t> observed, std::optional<std::int64_t> 
 }  // namespace
 
 Object::Object(const konductor_observed& seen, const Condition& wanted, bool shows_values)
-    : seen_(seen),
+    : seen_(seen),  // if the condition has no plural, the host has looked up the type
       group_(wanted.plural.empty() ? plugin::view(seen.type_group) : wanted.group),
       kind_(wanted.plural.empty() ? plugin::view(seen.type_kind) : wanted.kind),
       row_(row_of(group_, kind_)),
       shows_values_(shows_values && !is("", "Secret")),
-      fields_(std::make_unique<const nlohmann::json>(nlohmann::json::parse(plugin::view(seen.json), nullptr, false))) {}
+      fields_(std::make_unique<const nlohmann::json>(
+          nlohmann::json::parse(plugin::view(seen.json), nullptr, /*allow_exceptions=*/false))) {}
 
 Object::~Object() = default;
 

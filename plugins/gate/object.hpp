@@ -26,7 +26,7 @@ struct StatusCondition {
   std::string status;
   std::string reason;
   std::string message;
-  std::string since;
+  std::string since;        // lastTransitionTime
   bool is_stale = false;    // its own observedGeneration is below the object's generation
   bool is_current = false;  // its own observedGeneration is present, and is up to date
 
@@ -51,13 +51,12 @@ class Object {
   [[nodiscard]] bool is(std::string_view group, std::string_view kinds) const;
   /// Returns the readiness rules of a well-known custom type, or null for any other type.
   [[nodiscard]] const TypeRow* row() const { return row_; }
-  [[nodiscard]] bool is_run() const { return row_ != nullptr && row_->is_run; }
+  [[nodiscard]] bool runs_to_completion() const { return row_ != nullptr && row_->is_run; }
 
-  [[nodiscard]] bool has(std::string_view field) const;
+  [[nodiscard]] bool has(std::string_view field) const;  // whether the host has passed this field
   /// Returns a field, or the first value that a JSONPath matches. It is null if there is none.
   [[nodiscard]] const nlohmann::json& value(std::string_view field) const;
-  /// `field` is a dotted path.
-  [[nodiscard]] std::string text(std::string_view field) const;
+  [[nodiscard]] std::string text(std::string_view field) const;  // `field` is a dotted path
   [[nodiscard]] std::optional<std::int64_t> number(std::string_view field) const;
   [[nodiscard]] bool is_true(std::string_view field) const;
   /// Returns a field that is a list, or the values that a JSONPath matches. It is empty if there is none.
@@ -67,13 +66,11 @@ class Object {
   [[nodiscard]] std::vector<StatusCondition> conditions() const;
   /// Parses a list of conditions that is nested deeper in the status.
   [[nodiscard]] std::vector<StatusCondition> conditions_in(const nlohmann::json& entries) const;
-  /// Finds a condition by its type, in any letter case.
-  [[nodiscard]] StatusCondition condition(std::string_view type) const;
+  [[nodiscard]] StatusCondition condition(std::string_view type) const;  // ignores the letter case of `type`
   [[nodiscard]] bool is_deleting() const { return !text("metadata.deletionTimestamp").empty(); }
   /// Returns whether status.observedGeneration is below the object's generation.
   [[nodiscard]] bool is_stale() const;
-  /// Returns whether this is a Pod whose phase is final.
-  [[nodiscard]] bool is_finished_pod() const;
+  [[nodiscard]] bool is_finished_pod() const;  // a Pod whose phase is Succeeded or Failed
 
   /// Returns "; its conditions are A, B" for a message, which helps the user to find a typo.
   [[nodiscard]] std::string listed_conditions() const;

@@ -35,7 +35,7 @@ class Fields {
 };
 
 /// Adds the fields that a check reads. The object's type is unknown until it is first observed, so these are at first
-/// the fields of any type. Once there is a `row`, its fields replace those for readiness: a need has at most 64.
+/// the fields of any type. A well-known type's `row` then replaces the readiness fields: a need has at most 64.
 void add_fields(const Check& check, const Condition& condition, const TypeRow* row, Fields& fields) {
   const bool is_job = names_type(condition.kind, "job jobs", "batch");
   if (check.may_mean_ready() || check.may_mean_job_end() || (is_job && check.reads_status()))
@@ -90,7 +90,7 @@ void request_observation(const Condition& condition, const std::string& id, cons
     add_fields(failure, condition, row, fields);
   }
   if (row != nullptr && condition.reads_status()) add_row_fields(*row, fields);
-  const bool known = !condition.plural.empty();
+  const bool known = !condition.plural.empty();  // otherwise the host looks the type up by `kind`
   konductor_need need{};
   need.id = str(id);
   need.group = str(condition.group);

@@ -27,7 +27,7 @@ constexpr std::string_view dotted_groups =
 struct Stage {
   std::string_view field;
   std::int64_t wanted;
-  std::string_view adjective;  // "3 of 5 Pods are WORD"
+  std::string_view adjective;  // for the message "not all Pods are ADJECTIVE"
 };
 
 std::optional<Finding> first_unfinished(const Object& workload, std::initializer_list<Stage> stages) {
@@ -172,12 +172,11 @@ Finding evaluate_without_ready(const Object& object) {
   if (auto finding = why_not_ready(object)) return std::move(*finding);
   if (is_built_in(object)) return {Outcome::met, " is ready"};
   Finding finding{Outcome::met, " counts as ready only because it exists: write =Exists, or name what you mean"};
-  if (has_status) {
+  if (has_status)
     finding.why =
         " counts as ready only because it has a status and no condition Ready: name the condition or field "
         "that you mean" +
         object.listed_conditions();
-  }
   finding.is_guess = true;
   return finding;
 }
@@ -206,7 +205,8 @@ std::optional<Finding> evaluate_generic_rules(const Object& object) {
 
 bool means_readiness(const Check& check, const Object& object) {
   if (check.target == Check::Target::readiness) return true;
-  if (object.is_run() && !check.is_fail_on) {
+  if (object.runs_to_completion() && !check.is_fail_on) {
+    // Argo Workflows sets the condition Completed after a failure too, so that does not mean success.
     const bool means_any_end = !check.type.empty() && equals_ignore_case(check.type, object.row()->any_end);
     return check.may_mean_ready() || (check.may_mean_success() && !means_any_end);
   }

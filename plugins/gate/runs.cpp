@@ -11,7 +11,7 @@
 namespace konductor::gate {
 namespace {
 
-constexpr std::int64_t long_ago = 3'600'000'000;  // a Job that ended an hour before the wait gets a warning
+constexpr std::int64_t one_hour = 3'600'000'000;  // microseconds
 
 /// Returns whether `text` looks like `pattern`, in which 0 stands for any digit.
 bool has_form(std::string_view text, std::string_view pattern) {
@@ -28,7 +28,7 @@ std::int64_t creation_of(const Object& job) {
   return parse_time(job.text("metadata.creationTimestamp")).value_or(0);
 }
 
-std::int64_t time_of(const Object& job) {
+std::int64_t scheduled_or_created(const Object& job) {
   const auto scheduled = job.texts(scheduled_path);
   return parse_time(scheduled.empty() ? "" : scheduled.front()).value_or(creation_of(job));
 }
@@ -55,15 +55,16 @@ std::optional<std::int64_t> parse_time(std::string_view text) {
 }
 
 std::int64_t wait_start(const Condition& wanted, const plugin::Input& input) {
-  return wanted.since != 0 ? wanted.since : input.created();
+  return wanted.since != 0 ? wanted.since : input.created();  // 0: spec.since is not set
 }
 
 bool is_from_previous_run(const Condition& wanted, const Object& object, const plugin::Input& input) {
-  const bool is_run = object.is("batch", "Job") || (object.is_run() && wanted.check.reads_status());
-  if (!is_run || wanted.check.target == Check::Target::deletion) return false;
-  const std::int64_t origin = wait_start(wanted, input);
+  const bool is_job_like = object.is("batch", "Job") || (object.runs_to_completion() && wanted.check.reads_status());
+  if (!is_job_like || wanted.check.target == Check::Target::deletion) return false;
+  const std::int64_t start = wait_start(wanted, input);
   const auto deleted = parse_time(object.text("metadata.deletionTimestamp"));
-  return (deleted && *deleted <= origin) || (wanted.within != 0 && time_of(object) < origin - wanted.within);
+  if (deleted && *deleted <= start) return true;
+  return wanted.within != 0 && scheduled_or_created(object) < start - wanted.within;
 }
 
 const konductor_observed* newest_job(const Condition& wanted, const std::vector<const konductor_observed*>& entries,
@@ -72,10 +73,10 @@ const konductor_observed* newest_job(const Condition& wanted, const std::vector<
   std::tuple<std::int64_t, std::int64_t, std::string_view> newest_rank;
   for (const konductor_observed* seen : entries) {
     if (seen->state != KONDUCTOR_PRESENT && seen->state != KONDUCTOR_DELETED) continue;
-    const Object job(*seen, wanted, false);
+    const Object job(*seen, wanted, /*shows_values=*/false);
     if (is_from_previous_run(wanted, job, input)) continue;
     if (seen->state == KONDUCTOR_DELETED && evaluate_job("Finished", job).outcome != Outcome::met) continue;
-    const std::tuple rank(time_of(job), creation_of(job), plugin::view(seen->object_name));
+    const std::tuple rank(scheduled_or_created(job), creation_of(job), plugin::view(seen->object_name));
     if (newest != nullptr && rank < newest_rank) continue;
     newest = seen;
     newest_rank = rank;
@@ -91,15 +92,16 @@ std::string wanted_run(const Condition& wanted, const plugin::Input& input) {
 OutdatedWarning check_remembered_result(const Condition& wanted, const Finding& reached,
                                         const std::vector<const konductor_observed*>& entries,
                                         const plugin::Input& input) {
-  if (reached.since.empty()) return {};  // the Job only had to exist
-  const konductor_observed* now = newest_job(wanted, entries, input);
-  if (now != nullptr && now->state == KONDUCTOR_PRESENT && plugin::view(now->object_uid) != reached.uid)
-    return {job_replaced, "the Gate remembers a Job that ended at " + reached.since + ", but a newer Job " +
-                              std::string(plugin::view(now->object_name)) +
+  const std::string& ended_at = reached.since;
+  if (ended_at.empty()) return {};  // the Job only had to exist
+  const konductor_observed* newest = newest_job(wanted, entries, input);
+  if (newest != nullptr && newest->state == KONDUCTOR_PRESENT && plugin::view(newest->object_uid) != reached.uid)
+    return {job_replaced, "the Gate remembers a Job that ended at " + ended_at + ", but a newer Job " +
+                              std::string(plugin::view(newest->object_name)) +
                               " exists. To judge that one, type: kondctl gate reset " + std::string(input.name())};
-  const auto ended = parse_time(reached.since);
-  if (wanted.within != 0 || !ended || *ended >= wait_start(wanted, input) - long_ago) return {};
-  return {"JobEndedLongAgo", "Job " + wanted.name + " ended at " + reached.since +
+  const auto ended = parse_time(ended_at);
+  if (wanted.within != 0 || !ended || *ended >= wait_start(wanted, input) - one_hour) return {};
+  return {"JobEndedLongAgo", "Job " + wanted.name + " ended at " + ended_at +
                                  ", over an hour before the wait began. To leave out previous runs, write job/" +
                                  wanted.name + "@1h"};
 }

@@ -10,10 +10,11 @@
 #include <string_view>
 #include <vector>
 
-/// Distinguishes the Jobs of a pipeline's current run from the Jobs of previous runs.
+/// A pipeline may run again with the same Job names. This tells the Jobs of its current run from those of previous
+/// runs. A condition such as job/load@2h accepts only Jobs from at most `Condition::within` before the wait began.
 namespace konductor::gate {
 
-/// The time for which a CronJob has scheduled a Job.
+/// The annotation with the time for which a CronJob has scheduled a Job.
 inline constexpr std::string_view scheduled_path =
     "{.metadata.annotations['batch.kubernetes.io/cronjob-scheduled-timestamp']}";
 
@@ -40,11 +41,11 @@ struct OutdatedWarning {
   std::string message;
 };
 
-/// `reached` is the result that the Gate remembers for this condition. `entries` has the Jobs that exist now.
+/// Warns if the Job of the remembered result `reached` was replaced, or ended long ago. `entries` has the current Jobs.
 [[nodiscard]] OutdatedWarning check_remembered_result(const Condition& wanted, const Finding& reached,
                                                       const std::vector<const konductor_observed*>& entries,
                                                       const plugin::Input& input);
 
-inline constexpr std::string_view job_replaced = "JobReplaced";
+inline constexpr std::string_view job_replaced = "JobReplaced";  // a reason of OutdatedWarning
 
 }  // namespace konductor::gate

@@ -16,7 +16,7 @@ constexpr std::string_view cron_job_names = "cronjob cronjobs cj";
 /// The separator is "+" because a shell leaves it alone. After an unquoted "|" or ";", a shell would take "failOn=X"
 /// for an assignment, and exit with 0.
 constexpr std::string_view fail_on_mark = "+failOn";
-constexpr std::size_t max_failures = 8;  // each takes up to two of the 64 fields of a need
+constexpr std::size_t max_failures = 8;  // each reads up to 2 fields, and the host observes at most 64
 constexpr const char* several_conditions =
     "this is more than one condition: add an entry to conditions for each (kondctl: repeat --for)";
 
@@ -90,7 +90,7 @@ std::string read_check(std::string_view text, Check& check) {
   }
   if (equals_ignore_case(wanted, "Deleted")) {
     check.target = Check::Target::deletion;
-  } else if (!equals_ignore_case(wanted, "Exists")) {
+  } else if (!equals_ignore_case(wanted, "Exists")) {  // existence is the default target
     check = {.target = Check::Target::phase, .path = "{.status.phase}", .op = "=", .value = std::string(wanted)};
     check.asks_plugin = !check.may_mean_ready();
   }
@@ -99,11 +99,12 @@ std::string read_check(std::string_view text, Check& check) {
 
 /// Returns the state in the spelling of its type, or an empty text if the type does not have it.
 std::string_view state_of(const KnownType& type, std::string_view wanted) {
-  const bool counts = type.states.empty();
-  if (wanted.empty()) return counts ? "1" : type.states.substr(0, type.states.find(' '));
-  const bool is_count =
-      wanted.size() < 10 && wanted.find_first_not_of("0123456789") == npos && wanted.find_first_not_of('0') != npos;
-  return !counts ? one_of(type.states, wanted) : is_count ? wanted : "";
+  const bool takes_number = type.states.empty();
+  if (wanted.empty()) return takes_number ? "1" : type.states.substr(0, type.states.find(' '));
+  if (!takes_number) return one_of(type.states, wanted);
+  constexpr std::size_t max_digits = 9;  // fits an int
+  const bool is_number = wanted.size() <= max_digits && wanted.find_first_not_of("0123456789") == npos;
+  return is_number && wanted.find_first_not_of('0') != npos ? wanted : "";
 }
 
 /// Reinterprets the text after the name for a KnownType. read_check() has already stored its generic meaning.
@@ -111,7 +112,7 @@ void read_known(const KnownType& type, std::string_view text, Condition& conditi
   const std::string_view wanted = trimmed(text.substr(std::min<std::size_t>(text.size(), 1)));
   const std::string_view state = state_of(type, wanted);
   const Check::Target target = condition.check.target;
-  // Only a type that is named with its version takes any condition, and any phase. A Job has no phase.
+  // A type written with its version, such as job.v1.batch, keeps a generic condition. Konductor's kinds keep any check.
   const bool has_version = condition.kind.find(".v1.") != npos;
   const bool takes_any_check = has_version && (target == Check::Target::condition || type.group == own_group);
   if (state.empty() && takes_any_check) return;
@@ -119,19 +120,20 @@ void read_known(const KnownType& type, std::string_view text, Condition& conditi
   condition.version = "v1";
   condition.plural = type.plural;
   condition.kind = type.kind;
-  if (state.empty() && target != Check::Target::condition && target != Check::Target::phase) return;
+  const bool names_a_state = target == Check::Target::condition || target == Check::Target::phase;
+  if (state.empty() && !names_a_state) return;  // such as a JSONPath or =Deleted, which keep their generic meaning
   condition.check = {.target = Check::Target::state, .value = std::string(state)};
   condition.text = type.names.substr(0, type.names.find(' '));
   condition.text += prefixed("/", condition.full_name()) + "=" + std::string(state.empty() ? wanted : state);
   condition.error.clear();
-  if (!state.empty()) return;
+  if (!state.empty()) return;  // otherwise the type lacks the wanted state
   condition.error =
       "for a " + condition.kind + " write " + (type.states.empty() ? "how many permits must be free" : "one of ");
   for (const char c : type.states) condition.error += c == ' ' ? ", " : std::string(1, c);
 }
 
 /// Returns why `text` is not a short form at all, or an empty string. `head` is the part before ":" or "=".
-std::string why_no_form(std::string_view text, std::string_view head, const Condition& condition) {
+std::string why_not_short_form(std::string_view text, std::string_view head, const Condition& condition) {
   if (text.substr(0, text.find(":{")).find(',') != npos) return several_conditions;
   if (!one_of("condition jsonpath delete create", head).empty())
     return "this is kubectl's form: write KIND/NAME:CONDITION, KIND/NAME:{PATH}=VALUE, KIND/NAME=Deleted or =Exists";
@@ -157,7 +159,7 @@ std::string take_within(Condition& condition) {
 }
 
 /// Adds the duration to the condition's text, which identifies the condition.
-void note_within(const std::string& duration, std::string_view check, Condition& condition) {
+void add_duration_to_text(const std::string& duration, std::string_view check, Condition& condition) {
   const bool has_state = condition.check.target == Check::Target::state;
   condition.text = (condition.of_cron_job ? "cronjob/" : "job/") + condition.full_name() + "@" + duration +
                    (has_state ? "=" + condition.check.value : std::string(check));
@@ -196,10 +198,11 @@ std::string read_failures(std::string_view text, Condition& condition) {
 
 bool names_type(std::string_view type_name, std::string_view names, std::string_view group) {
   if (one_of(names, take_until('.', type_name)).empty()) return false;
-  if (type_name.starts_with("v1.")) type_name.remove_prefix(3);
+  if (type_name.starts_with("v1.")) type_name.remove_prefix(std::string_view("v1.").size());
   return type_name.empty() || equals_ignore_case(type_name, group);
 }
 
+// The form is KIND[/[NAMESPACE/]NAME[@DURATION]][CHECK][+failOn CHECK]..., where a CHECK begins with ":" or "=".
 Condition parse_condition(std::string_view text, std::string_view selector) {
   text = trimmed(text);
   Condition condition;
@@ -209,11 +212,11 @@ Condition parse_condition(std::string_view text, std::string_view selector) {
   const std::string_view head = text.substr(0, text.find_first_of(":="));
   std::string_view name = head;
   condition.kind = take_until('/', name);
-  if (condition.kind == head) condition.selector = selector;
+  if (condition.kind == head) condition.selector = selector;  // there is no /NAME
   if (const auto slash = name.find('/'); slash != npos && slash > 0) condition.ns = take_until('/', name);
   condition.name = name;
   const std::string within = take_within(condition);
-  if (condition.error.empty()) condition.error = why_no_form(text, head, condition);
+  if (condition.error.empty()) condition.error = why_not_short_form(text, head, condition);
   if (!condition.error.empty()) return condition;
 
   text.remove_prefix(head.size());
@@ -221,7 +224,7 @@ Condition parse_condition(std::string_view text, std::string_view selector) {
   const auto* known = std::ranges::find_if(
       known_types, [&](const KnownType& type) { return names_type(condition.kind, type.names, type.group); });
   if (known != std::end(known_types)) read_known(*known, text, condition);
-  if (!within.empty()) note_within(within, text, condition);
+  if (!within.empty()) add_duration_to_text(within, text, condition);
   const Check& check = condition.check;
   const bool means_its_job = check.may_mean_ready() || check.may_mean_job_end() || check.target == Check::Target::phase;
   if (means_its_job && names_type(condition.kind, cron_job_names, "batch")) condition.error = cron_job_never_ends;

@@ -134,7 +134,7 @@ Finding evaluate_status_condition(const Check& check, const Object& object) {
 }
 
 Finding evaluate_phase(const Check& check, const Object& object) {
-  const auto conditions = [&] {
+  const auto conditions = [&] {  // a hint, in case the user meant a status condition
     const auto is_meant = [&](const std::string& type) { return equals_ignore_case(type, check.value); };
     return std::ranges::any_of(object.texts(condition_types_path), is_meant)
                ? "; for the condition write :" + check.value

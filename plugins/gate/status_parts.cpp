@@ -50,8 +50,7 @@ struct ParentEntry {
   [[nodiscard]] bool lacks_target() const { return condition_in(part, "Accepted").reason == "TargetNotFound"; }
 };
 
-/// `noun` is "parent" or "ancestor".
-std::vector<ParentEntry> entries_of(const std::string& noun, const Object& object) {
+std::vector<ParentEntry> entries_of(const std::string& noun, const Object& object) {  // "parent" or "ancestor"
   const std::string list = "status." + noun + "s";
   const std::string key = noun + "Ref";
   std::vector<ParentEntry> entries;

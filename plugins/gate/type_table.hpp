@@ -12,7 +12,7 @@ class Object;
 struct MatchRule {
   enum class Type {
     condition,  // the status condition `subject` has the status `values`
-    part,       // the same, for any parent, ancestor or listener: see status_parts.hpp
+    part,       // like `condition`, for any parent, ancestor or listener of a Gateway API object
     reason,     // the status condition `subject` has one of the reasons `values`
     value       // the field is one of `values`
   };
@@ -29,10 +29,10 @@ using CustomRule = std::string (*)(const Object&);
 struct TypeRow {
   std::string_view group;
   std::string_view kinds;                     // space-separated
-  bool is_run = false;                        // a run: it runs to completion, and `ready` means success
+  bool is_run = false;                        // it runs to completion, and `ready` means success
   CustomRule why_old = nullptr;               // the status is of a previous spec, whatever its observedGeneration says
   CustomRule why_busy = nullptr;              // the object is neither ready nor failed
-  std::vector<MatchRule> busy = {};           // the same, if any of these matches
+  std::vector<MatchRule> busy = {};           // neither ready nor failed, if any of these matches
   std::vector<MatchRule> ready = {};          // all of these must match
   std::vector<MatchRule> failed = {};         // any of these must match
   bool failure_wins = false;                  // `failed` applies before `ready`
@@ -43,7 +43,6 @@ struct TypeRow {
   std::vector<std::string_view> fields = {};  // the fields that `why_old` and `why_busy` read
 };
 
-/// Returns the row of a type, or null.
-[[nodiscard]] const TypeRow* row_of(std::string_view group, std::string_view kind);
+[[nodiscard]] const TypeRow* row_of(std::string_view group, std::string_view kind);  // null: the type has no row
 
 }  // namespace konductor::gate

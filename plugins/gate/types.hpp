@@ -16,9 +16,7 @@
 namespace konductor::gate {
 
 inline constexpr std::string_view own_group = "sync.konductor.io";
-/// The reason for a condition that the user must correct.
-inline constexpr std::string_view invalid_condition = "InvalidCondition";
-/// The reason for Gates that wait for each other.
+inline constexpr std::string_view invalid_condition = "InvalidCondition";  // reason: the user must correct it
 inline constexpr std::string_view cycle_reason = "GatesWaitForEachOther";
 
 /// An entry of spec.conditions, in whichever form it was written.

@@ -78,7 +78,8 @@ Finding evaluate_by_row(const TypeRow& row, const Object& object, bool may_fail)
   const Finding not_ready = first_with_outcome(row.ready, Outcome::unmet, object);
   const Finding failure = first_with_outcome(row.failed, Outcome::met, object);
   const bool has_failed = may_fail && failure.outcome == Outcome::met;
-  if (not_ready.outcome == Outcome::unknown && !(has_failed && row.failure_wins))
+  const bool is_ready = not_ready.outcome == Outcome::unknown;  // no `ready` rule is unmet
+  if (is_ready && !(has_failed && row.failure_wins))
     return {Outcome::met, row.is_run ? " has succeeded" : " is ready",
             row.ready.empty() ? "" : evaluate_rule(row.ready.back(), object).since};
   if (has_failed) return {Outcome::never, " has failed" + failure.why + message, failure.since};
@@ -86,7 +87,7 @@ Finding evaluate_by_row(const TypeRow& row, const Object& object, bool may_fail)
 }
 
 bool is_ended_run(const Object& object) {
-  return object.is_run() && evaluate_by_row(*object.row(), object).outcome != Outcome::unmet;
+  return object.runs_to_completion() && evaluate_by_row(*object.row(), object).outcome != Outcome::unmet;
 }
 
 }  // namespace konductor::gate

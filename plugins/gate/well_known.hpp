@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-/// Evaluates objects of well-known custom types by their TypeRow.
+/// Evaluates objects of well-known custom types by their row of rules in type_table.hpp. `never` means failed for good.
 namespace konductor::gate {
 
 /// Returns the fields that the functions below read, beside conditions and generations.
@@ -19,7 +19,7 @@ namespace konductor::gate {
 [[nodiscard]] std::optional<Finding> why_status_is_old(const TypeRow& row, const Object& object);
 /// Returns `met` if the object is ready, and `never` if it has failed and `may_fail` is set.
 [[nodiscard]] Finding evaluate_by_row(const TypeRow& row, const Object& object, bool may_fail = true);
-/// Returns whether the object is a run that has succeeded or failed.
+/// Returns whether the object runs to completion, as a Workflow does, and has succeeded or failed.
 [[nodiscard]] bool is_ended_run(const Object& object);
 
 }  // namespace konductor::gate

@@ -19,7 +19,8 @@ bool keeps_waiting(const ClaimIn& claim) {
   return !claim.request.holds && !claim.request.no_wait;
 }
 
-/// Records the holder's hand-over, if it has one. Drops hand-overs whose claims are all gone.
+/// In a hand-over the holder lets a named claim, or all claims that wait now, pass before its own next claim. This
+/// records the holder's hand-over, and drops those whose passing claims are all gone.
 void note_hand_over(std::vector<HandOver>& known, std::span<const ClaimIn> claims, const ClaimIn* holder) {
   if (holder != nullptr && !holder->successor.empty()) {
     const auto is_same = [&](const HandOver& hand_over) { return hand_over.is_from(*holder); };
@@ -55,7 +56,7 @@ Queue queue_order(const Spec& spec, std::span<const HandOver> hand_overs, std::s
     if (!requests[line[position]].holds) queue.push_back(line[position]);
   for (const HandOver& hand_over : hand_overs) {
     const auto passes = [&](std::size_t i) { return hand_over.lets_pass(claims[i]); };
-    if (hand_over.to == anybody) {
+    if (hand_over.to == anybody) {  // the previous holder's claims go behind the last claim that it let pass
       const auto last = std::find_if(queue.rbegin(), queue.rend(), passes).base();
       std::stable_partition(queue.begin(), last, [&](std::size_t i) { return !hand_over.is_from(claims[i]); });
     } else {
@@ -72,8 +73,8 @@ bool preempts(const Spec& spec, std::span<const HandOver> hand_overs, const Clai
   if (order::requested_priority(spec.order, claim.request) <= order::requested_priority(spec.order, holder.request))
     return false;
   return std::ranges::none_of(hand_overs, [&](const HandOver& hand_over) {
-    const bool was_there = hand_over.is_from(claim) || claim.request.created <= hand_over.until;
-    return was_there && hand_over.lets_pass(holder) && !hand_over.lets_pass(claim);
+    const bool was_affected = hand_over.is_from(claim) || claim.request.created <= hand_over.until;
+    return was_affected && hand_over.lets_pass(holder) && !hand_over.lets_pass(claim);
   });
 }
 
@@ -136,7 +137,7 @@ Decision decide(const Spec& spec, const State& before, std::span<const ClaimIn> 
 
   if (holder != nullptr) {
     decision.revocation = revocation_of(spec, state.hand_overs, claims, *holder);
-    // The holder may release as soon as it is asked, so its successor must be stored first.
+    // The holder may release as soon as it is asked. So revoke only once its hand-over is stored: `state` is unchanged.
     if (decision.revocation && !holder->revoking && state == before) decision.revoke = held - claims.begin();
     status.phase = decision.revocation ? Phase::revoking : Phase::held;
     status.acquired = holder->granted_at;

@@ -10,40 +10,39 @@
 #include <utility>
 #include <vector>
 
+// The plugin's entry point. It declares the kind's CRDs, its kondctl commands, and the functions that the host calls.
 namespace konductor::lease {
 namespace {
 
 using namespace konductor::plugin;
 
+constexpr std::int32_t wide = 1;  // the priority of a column that only -o wide shows
 constexpr konductor_column columns[] = {
     column(KONDUCTOR_OF_PRIMITIVE, "HOLDER", "string", ".status.holder", "Name of the holder"),
     column(KONDUCTOR_OF_PRIMITIVE, "PHASE", "string", ".status.phase", "Available, Held or Revoking"),
     column(KONDUCTOR_OF_PRIMITIVE, "SINCE", "date", ".status.acquired", "How long the holder has held the Lease"),
     column(KONDUCTOR_OF_PRIMITIVE, "WAITING", "integer", ".status.waiting", "Claims that wait"),
-    column(KONDUCTOR_OF_PRIMITIVE, "TOKEN", "integer", ".status.token", "Fencing token of its holder", 1),
-    column(KONDUCTOR_OF_PRIMITIVE, "TRANSITIONS", "integer", ".status.transitions", "How often the holder changed", 1),
+    column(KONDUCTOR_OF_PRIMITIVE, "TOKEN", "integer", ".status.token", "Fencing token of its holder", wide),
+    column(KONDUCTOR_OF_PRIMITIVE, "TRANSITIONS", "integer", ".status.transitions", "How often the holder changed",
+           wide),
     column(KONDUCTOR_OF_PRIMITIVE, "PREEMPTION", "string", ".spec.preemptionPolicy",
-           "Whether a higher priority takes the Lease from its holder", 1),
+           "Whether a higher priority takes the Lease from its holder", wide),
     column(KONDUCTOR_OF_CLAIM, "LEASE", "string", ".spec.lease", "Name of the Lease"),
     column(KONDUCTOR_OF_CLAIM, "PHASE", "string", ".status.phase", "Pending, Granted, Revoking, or how it ended"),
     column(KONDUCTOR_OF_CLAIM, "HOLDER", "string", ".spec.holder", "Name of the holder"),
     column(KONDUCTOR_OF_CLAIM, "PRIORITY", "integer", ".spec.priority", "Higher is served first"),
-    column(KONDUCTOR_OF_CLAIM, "TOKEN", "integer", ".status.token", "Fencing token", 1),
+    column(KONDUCTOR_OF_CLAIM, "TOKEN", "integer", ".status.token", "Fencing token", wide),
 };
 
-constexpr konductor_flag claim_flags[] = {
-    boolean_flag("preemptible",
-                 "Whether a claim with a higher priority may take the lease from this holder (default true)",
-                 "spec.preemptible"),
-};
+constexpr konductor_flag claim_flags[] = {boolean_flag(
+    "preemptible", "Whether a claim with a higher priority may take the lease from this holder (default true)",
+    "spec.preemptible")};
 constexpr konductor_flag lease_flags[] = {
     string_flag("preemption-policy", "POLICY", "Whether a claim with a higher priority takes the lease from its holder",
                 "spec.preemptionPolicy"),
     duration_flag("grace-period", "DURATION", "How long a holder may keep working after it is asked to leave",
                   "spec.gracePeriod", 0, max_grace),
-    order::aging_flag,
-    order::max_priority_flag,
-};
+    order::aging_flag, order::max_priority_flag};
 
 constexpr konductor_command commands[] = {
     command(KONDUCTOR_ACQUIRE, "acquire", "Take a lease, and keep it until it is released", claim_flags),
@@ -177,4 +176,4 @@ constexpr konductor_kind lease =
 }  // namespace
 }  // namespace konductor::lease
 
-KONDUCTOR_PLUGIN("lease", "0.4.2", 4, &konductor::lease::lease);
+KONDUCTOR_PLUGIN("lease", "0.4.2", 4, &konductor::lease::lease);  // 4: the oldest ABI minor it runs on

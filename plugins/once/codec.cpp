@@ -20,14 +20,13 @@ std::optional<std::string> since_of(const JsonObject& object) {
   return object.raw("since").empty() ? std::string() : object.string("since");
 }
 
-constexpr std::size_t digest_digits = 24;
+constexpr std::size_t digest_digits = 24;  // hexadecimal digits of an OlderSuccess
 constexpr std::size_t time_digits = 8;
 
-/// An absent list is empty.
 template <class Value>
 bool read_list(const JsonObject& object, std::string_view name,
                std::optional<std::vector<Value>> (JsonObject::*read)(std::string_view) const, std::vector<Value>& to) {
-  if (object.raw(name).empty()) return true;
+  if (object.raw(name).empty()) return true;  // an absent list is empty
   auto values = (object.*read)(name);
   if (values) to = std::move(*values);
   return values.has_value();
@@ -52,7 +51,7 @@ bool read_older(const JsonObject& object, std::vector<OlderSuccess>& older) {
 
 std::string digest_of(std::string_view key) {
   __extension__ using Wide = unsigned __int128;
-  constexpr Wide prime = (Wide{1} << 88U) + 0x13BU;
+  constexpr Wide prime = (Wide{1} << 88U) + 0x13BU;  // FNV's prime, and below its offset basis
   Wide hash = (Wide{0x6C62272E07BB0142U} << 64U) + 0x62B821756295C58DU;
   for (const char byte : key) hash = (hash ^ static_cast<unsigned char>(byte)) * prime;
   std::string text;

@@ -53,16 +53,13 @@ struct State {
 /// It need not resist forgery, because a user who may claim can report a success for any key.
 std::string digest_of(std::string_view key);
 
-/// Returns the last 96 bits of a digest.
-std::string_view short_digest(std::string_view digest);
+std::string_view short_digest(std::string_view digest);  // returns the last 96 bits of a digest
 
 OlderSuccess without_key(const Success& success);
 
-/// Returns the key for messages: on one line, and shortened.
-std::string shown_key(std::string_view key);
+std::string shown_key(std::string_view key);  // returns the key for messages: on one line, and shortened
 
-/// Returns nothing if the JSON is not a valid spec.
-std::optional<Spec> parse_spec(std::string_view json);
+std::optional<Spec> parse_spec(std::string_view json);  // nothing if the spec is invalid
 
 /// Returns nothing if the JSON is not a valid state. A damaged state must not count as "nothing is done".
 std::optional<State> parse_state(std::string_view json);

@@ -37,8 +37,8 @@ bool finish_holders(const Input& input, State& state, const Sink& sink) {
   for (const Claim claim : input)
     if (claim.holds()) tokens.push_back(claim.raw().token);
   bool has_changed = false;
-  std::optional<Claim> failed;
-  std::optional<std::string> forgotten;
+  std::optional<Claim> failed;           // the first holder that reports a failure
+  std::optional<std::string> forgotten;  // the time of a success that was dropped from the full state
   for (const Claim claim : input) {
     if (!claim.holds() || claim.outcome().empty()) continue;
     sink.finish(claim.index());
@@ -50,18 +50,16 @@ bool finish_holders(const Input& input, State& state, const Sink& sink) {
       has_changed = true;
     }
   }
-  if (failed) {
+  if (failed)
     sink.event(
         KONDUCTOR_EVENT_WARNING, "RunFailed",
         run_of(key_of(*failed)) + " has failed in " + std::string(failed->key()) + "; the next claim tries again");
-  }
-  if (forgotten) {
+  if (forgotten)
     sink.event(KONDUCTOR_EVENT_WARNING, "KeyForgotten",
                "the Once remembers at most " + std::to_string(max_successes + max_older) +
                    " keys, and has forgotten the one that succeeded at " + *forgotten +
                    "; it runs again if a claim asks for it. If such keys are still in use, spread them over several "
                    "Onces");
-  }
   return has_changed;
 }
 
@@ -76,7 +74,7 @@ Served serve(const Input& input, const Spec& spec, const State& state, const Sin
   Served served;
   std::int64_t free = spec.parallel;
   std::unordered_set<std::string_view> taken;  // keys of holders, and of earlier claims that wait
-  bool has_unknown = false;                    // a holder that may have any key
+  bool has_unknown = false;                    // the host lacks a holder's claim, so it may have any key
   for (const Claim claim : input) {
     if (!claim.holds()) continue;
     --free;
@@ -161,10 +159,9 @@ plugin::Answer decide(const Input& input, const Sink& sink) {
   if (!spec || !state) return plugin::Answer::not_understood;
 
   const Resets resets = apply_resets(*state, *spec);
-  if (!resets.unknown_keys.empty()) {
+  if (!resets.unknown_keys.empty())
     sink.event(KONDUCTOR_EVENT_WARNING, "NothingToReset",
                "spec.resets names " + run_of(resets.unknown_keys.front()) + ", which has not succeeded");
-  }
   const bool has_recorded = finish_holders(input, *state, sink);
   if (resets.has_forgotten || !resets.unknown_keys.empty() || has_recorded) sink.state(to_json(*state));
   publish_status(*spec, *state, serve(input, *spec, *state, sink), sink);

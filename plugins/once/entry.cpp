@@ -6,38 +6,35 @@
 
 #include <string_view>
 
+// The plugin's entry point. It declares the kind's CRDs, its kondctl commands, and the functions that the host calls.
 namespace konductor::once {
 namespace {
 
 using namespace konductor::plugin;
 
+constexpr std::int32_t wide = 1;  // the priority of a column that only -o wide shows
 constexpr konductor_column columns[] = {
     column(KONDUCTOR_OF_PRIMITIVE, "PHASE", "string", ".status.phase", "Idle, Running or Done"),
     column(KONDUCTOR_OF_PRIMITIVE, "LAST-KEY", "string", ".status.lastKey", "Key of the last success"),
     column(KONDUCTOR_OF_PRIMITIVE, "LAST-SUCCESS", "date", ".status.lastSuccess", "Time since the last success"),
     column(KONDUCTOR_OF_PRIMITIVE, "WAITING", "integer", ".status.waiting", "Claims that wait"),
-    column(KONDUCTOR_OF_PRIMITIVE, "SUCCESSES", "integer", ".status.successes", "Keys that are remembered", 1),
-    column(KONDUCTOR_OF_PRIMITIVE, "HELD-BY", "string", ".status.holders[0].holder", "Name of the holder", 1),
-    column(KONDUCTOR_OF_PRIMITIVE, "PARALLEL", "integer", ".spec.parallel", "Keys that may run at a time", 1),
+    column(KONDUCTOR_OF_PRIMITIVE, "SUCCESSES", "integer", ".status.successes", "Keys that are remembered", wide),
+    column(KONDUCTOR_OF_PRIMITIVE, "HELD-BY", "string", ".status.holders[0].holder", "Name of the holder", wide),
+    column(KONDUCTOR_OF_PRIMITIVE, "PARALLEL", "integer", ".spec.parallel", "Keys that may run at a time", wide),
     column(KONDUCTOR_OF_CLAIM, "ONCE", "string", ".spec.once", "Name of the Once"),
     column(KONDUCTOR_OF_CLAIM, "KEY", "string", ".spec.key", "The work that it asks to do"),
     column(KONDUCTOR_OF_CLAIM, "PHASE", "string", ".status.phase", "Pending, Granted, or how it ended"),
     column(KONDUCTOR_OF_CLAIM, "HOLDER", "string", ".spec.holder", "Name of the holder"),
-    column(KONDUCTOR_OF_CLAIM, "TOKEN", "integer", ".status.token", "Fencing token", 1),
-    column(KONDUCTOR_OF_CLAIM, "PRIORITY", "integer", ".spec.priority", "Higher is served first", 1),
+    column(KONDUCTOR_OF_CLAIM, "TOKEN", "integer", ".status.token", "Fencing token", wide),
+    column(KONDUCTOR_OF_CLAIM, "PRIORITY", "integer", ".spec.priority", "Higher is served first", wide),
 };
 
-constexpr konductor_flag claim_flags[] = {
-    string_flag("key", "KEY", "Name of the work, such as a release; each key is done once (default: no key)",
-                "spec.key"),
-};
+constexpr konductor_flag claim_flags[] = {string_flag(
+    "key", "KEY", "Name of the work, such as a release; each key is done once (default: no key)", "spec.key")};
 constexpr konductor_flag reset_flags[] = {
-    string_flag("key", "KEY", "Forget only the success of this key", "spec.resets[].key"),
-};
-constexpr konductor_flag spec_flags[] = {
-    integer_flag("parallel", "N", "Number of different keys that may run at a time (default 1)", "spec.parallel", 1,
-                 max_parallel),
-};
+    string_flag("key", "KEY", "Forget only the success of this key", "spec.resets[].key")};
+constexpr konductor_flag spec_flags[] = {integer_flag(
+    "parallel", "N", "Number of different keys that may run at a time (default 1)", "spec.parallel", 1, max_parallel)};
 
 constexpr konductor_command commands[] = {
     command(KONDUCTOR_RUN, "run", "Run a command, unless it has succeeded already; always waits", claim_flags),
@@ -109,4 +106,4 @@ constexpr konductor_kind once =
 }  // namespace
 }  // namespace konductor::once
 
-KONDUCTOR_PLUGIN("once", "0.5.2", 4, &konductor::once::once);
+KONDUCTOR_PLUGIN("once", "0.5.2", 4, &konductor::once::once);  // 4: the oldest ABI minor it runs on

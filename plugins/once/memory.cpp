@@ -29,7 +29,7 @@ bool erase_digest(Successes& successes, std::string_view digest) {
   return true;
 }
 
-std::string time_of(const OlderSuccess& success) {
+std::string success_time(const OlderSuccess& success) {
   return plugin::time_text(success.at * second);
 }
 
@@ -39,21 +39,21 @@ std::optional<std::string> time_of_success(const State& state, std::string_view 
   const std::string digest = digest_of(key);
   if (const auto found = find_digest(state.successes, digest); found != state.successes.end()) return found->at;
   const auto older = find_digest(state.older, short_digest(digest));
-  return older == state.older.end() ? std::nullopt : std::optional(time_of(*older));
+  return older == state.older.end() ? std::nullopt : std::optional(success_time(*older));
 }
 
 std::optional<Success> last_success(const State& state) {
   if (!state.successes.empty()) return state.successes.back();
   if (state.older.empty()) return std::nullopt;
-  return Success{state.older.back().digest, {}, time_of(state.older.back())};
+  return Success{state.older.back().digest, {}, success_time(state.older.back())};
 }
 
 Resets apply_resets(State& state, const Spec& spec) {
   Resets resets;
-  std::vector<std::string> done;
+  std::vector<std::string> applied;
   for (const Reset& reset : spec.resets) {
-    done.emplace_back(short_digest(digest_of(reset.since + ' ' + reset.key)));
-    if (contains(state.resets, done.back())) continue;
+    applied.emplace_back(short_digest(digest_of(reset.since + ' ' + reset.key)));
+    if (contains(state.resets, applied.back())) continue;
     const std::string digest = digest_of(reset.key);
     if (erase_digest(state.successes, digest) || erase_digest(state.older, short_digest(digest))) {
       resets.has_forgotten = true;
@@ -61,7 +61,7 @@ Resets apply_resets(State& state, const Spec& spec) {
       resets.unknown_keys.emplace_back(reset.key);
     }
   }
-  state.resets = std::move(done);
+  state.resets = std::move(applied);
   if (spec.since.empty() || spec.since == state.since) return resets;
   if (last_success(state)) resets.has_forgotten = true;
   state.since = spec.since;
@@ -95,7 +95,7 @@ std::optional<std::string> remember(State& state, std::string_view key, std::int
   }
   if (state.successes.size() + state.older.size() <= max_successes + max_older || state.older.empty())
     return std::nullopt;
-  std::string forgotten = time_of(state.older.front());
+  std::string forgotten = success_time(state.older.front());
   state.older.erase(state.older.begin());
   return forgotten;
 }

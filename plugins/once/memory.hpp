@@ -29,7 +29,7 @@ Resets apply_resets(State& state, const Spec& spec);
 /// until the holder has ended, and longer if the watch lags. The key cannot tell, because a reset may have removed it.
 bool is_new_report(const State& state, std::int64_t token);
 
-/// Notes that the holder with `token` has reported. `holders` has the tokens of all holders.
+/// Makes is_new_report() false for `token`, and keeps it true for the other unreported tokens of `holders`.
 void note_report(State& state, std::int64_t token, const std::vector<std::int64_t>& holders);
 
 /// Adds a success. If the state is full, drops the oldest success and returns its time.

@@ -29,12 +29,12 @@ std::int64_t bounded(std::int64_t now) {
 // If B fits into what is free but A does not, next_to_fit() returns 33 at time 28.
 
 /// How the effective priority of a claim grows. Time runs in periods of priorityAging. In period n the effective
-/// priority is n + base - 1 before `phase`, and n + base from then on. So the order of the same claims repeats itself
-/// in each period.
+/// priority is n + base - 1 before `phase`, and n + base from then on. So the claims' order repeats in each period.
 struct Growth {
   std::int64_t base = 0;
   std::int64_t phase = 0;
 
+  /// Returns the effective priority minus n. All claims share n, so levels compare like effective priorities.
   [[nodiscard]] std::int64_t level(std::int64_t at_phase) const { return at_phase < phase ? base - 1 : base; }
 };
 
@@ -42,8 +42,8 @@ Growth growth_of(const Rules& rules, const Claim& claim, std::int64_t now) {
   const std::int64_t priority = requested_priority(rules, claim);
   if (rules.priority_aging <= 0) return {priority, 0};
   // `now` can be earlier than `created`, because they may come from the clocks of two API servers.
-  const std::int64_t since = std::clamp<std::int64_t>(claim.created, 0, bounded(now));
-  return {priority - since / rules.priority_aging, since % rules.priority_aging};
+  const std::int64_t created = std::clamp<std::int64_t>(claim.created, 0, bounded(now));
+  return {priority - created / rules.priority_aging, created % rules.priority_aging};
 }
 
 std::int64_t phase_of(const Rules& rules, std::int64_t now) {
@@ -58,7 +58,7 @@ struct Entry {
   // Set by apply_round_robin():
   std::size_t round = 0;         // how many claims of its queue come before this claim
   std::int64_t last_served = 0;  // of its queue
-  std::size_t first = 0;         // the previous position of its queue's first claim
+  std::size_t queue_start = 0;   // the position of its queue's first claim before the reordering
 };
 
 /// Selects what a queue is: all claims of one namespace, or all claims of one key.
@@ -72,8 +72,8 @@ struct QueueFields {
 void apply_round_robin(std::vector<Entry>& entries, std::span<const Claim> claims, QueueFields by,
                        std::int64_t max_units) {
   struct Queue {
-    std::size_t first = 0;
-    std::size_t turns = 0;
+    std::size_t queue_start = 0;
+    std::size_t turns = 0;  // its claims so far
   };
   std::unordered_map<std::string_view, Queue> queues;  // of one level
   for (std::size_t i = 0; i < entries.size(); ++i) {
@@ -82,16 +82,17 @@ void apply_round_robin(std::vector<Entry>& entries, std::span<const Claim> claim
     const Claim& claim = claims[entry.index];
     entry.round = 0;
     entry.last_served = claim.*by.last_served;
-    entry.first = i;
+    entry.queue_start = i;
     // Skip a claim that cannot be granted. It would always be first in its queue, and starve the claims behind it.
     if (units_of(claim) > max_units || claim.is_ungrantable) continue;
     Queue& queue = queues.try_emplace(claim.*by.name, Queue{i, 0}).first->second;
-    entry.first = queue.first;
+    entry.queue_start = queue.queue_start;
     entry.round = queue.turns++;
   }
   std::sort(entries.begin(), entries.end(), [](const Entry& lhs, const Entry& rhs) {
-    return std::tie(rhs.level, lhs.round, lhs.last_served, lhs.first) <
-           std::tie(lhs.level, rhs.round, rhs.last_served, rhs.first);
+    // The levels are swapped, so that the highest comes first.
+    return std::tie(rhs.level, lhs.round, lhs.last_served, lhs.queue_start) <
+           std::tie(lhs.level, rhs.round, rhs.last_served, rhs.queue_start);
   });
 }
 
@@ -102,8 +103,8 @@ struct Candidate {
   std::int64_t key_last_served = 0;  // the same of its key
   std::int64_t created = 0;
   std::size_t index = 0;
-  bool highest = false;  // its base is the highest one; otherwise it is 1 less
-  bool fits = false;
+  bool has_top_base = false;  // false: its base is 1 below the highest base
+  bool fits = false;          // into the free units
 
   /// Compares claims of one level. With round robin, this order is valid only for finding the head.
   [[nodiscard]] bool is_before(const Candidate& other) const {
@@ -123,19 +124,19 @@ std::vector<Candidate> candidates(const Rules& rules, std::span<const Claim> cla
   std::vector<Growth> growths;
   growths.reserve(in_line.size());
   for (const std::size_t index : in_line) growths.push_back(growth_of(rules, claims[index], now));
-  std::int64_t highest = growths.front().base;
-  for (const Growth& growth : growths) highest = std::max(highest, growth.base);
+  std::int64_t top_base = growths.front().base;
+  for (const Growth& growth : growths) top_base = std::max(top_base, growth.base);
 
   std::vector<Candidate> found;
   for (std::size_t i = 0; i < in_line.size(); ++i) {
-    if (growths[i].base < highest - 1) continue;
+    if (growths[i].base < top_base - 1) continue;
     const Claim& claim = claims[in_line[i]];
     found.push_back({.phase = growths[i].phase,
                      .last_served = rules.takes_turns ? claim.last_served : 0,
                      .key_last_served = rules.keys_take_turns ? claim.key_last_served : 0,
                      .created = claim.created,
                      .index = in_line[i],
-                     .highest = growths[i].base == highest,
+                     .has_top_base = growths[i].base == top_base,
                      .fits = units_of(claim) <= free});
   }
   std::sort(found.begin(), found.end(), [](const auto& lhs, const auto& rhs) { return lhs.phase < rhs.phase; });
@@ -176,20 +177,22 @@ std::optional<std::int64_t> next_to_fit(const Rules& rules, std::span<const Clai
   const std::int64_t phase = phase_of(rules, now);
   const std::int64_t period_start = bounded(now) - phase;  // when the current period began
 
-  // A period begins with the claims of the highest base 1 below it. The other candidates rise to that same level at
-  // their phase. So the first claim on this level is the head, until a claim of the highest base rises.
+  // Replay one period in the order of the phases, and track the head of the line. Let T be the highest base.
+  // 1. At first the claims with base T are on level T - 1, and the first of them is the head.
+  // 2. Each other candidate joins that level at its phase, and may become the head.
+  // 3. Once a claim with base T rises to level T, only the claims on that level compete.
   const Candidate* head = nullptr;
   for (const Candidate& candidate : all)
-    if (candidate.highest) head = first_of(head, candidate);
-  bool risen = false;
-  std::optional<std::int64_t> in_next_period;
+    if (candidate.has_top_base) head = first_of(head, candidate);
+  bool top_has_risen = false;
+  std::optional<std::int64_t> in_next_period;  // the first fitting phase that has already passed in this period
   for (auto next = all.begin(); next != all.end();) {
     const std::int64_t at = next->phase;
     for (; next != all.end() && next->phase == at; ++next) {
-      if (next->highest && !risen) {
-        risen = true;
+      if (next->has_top_base && !top_has_risen) {
+        top_has_risen = true;
         head = &*next;
-      } else if (next->highest || !risen) {
+      } else if (next->has_top_base || !top_has_risen) {
         head = first_of(head, *next);
       }
     }

@@ -15,8 +15,8 @@ namespace konductor::order {
 std::int64_t requested_priority(const Rules& rules, const Claim& claim);
 
 /// The queue of a Semaphore or Lease. The highest effective priority comes first, then the oldest claim, then the order
-/// of the input. The effective priority is min(priority, maxPriority) + floor(waited / priorityAging). Round robin by
-/// namespace or key applies among claims of equal effective priority. If the spec has none of these fields, the order
+/// of the input. The effective priority is min(priority, maxPriority) + floor(waited / priorityAging). Among claims of
+/// equal effective priority, namespaces or keys may take turns. If the spec has none of these fields, the order
 /// is that of the input, and nothing is copied or sorted.
 class Line {
  public:

@@ -16,7 +16,7 @@ struct Rules {
   std::int64_t priority_aging = 0;  // microseconds of waiting that raise a priority by 1; 0: waiting raises none
   std::optional<std::int32_t> max_priority = std::nullopt;  // claims with a higher priority count as having this one
   bool takes_turns = false;      // spec.fairness is Namespace: round robin among claims of equal priority
-  bool keys_take_turns = false;  // round robin by key; with the above, within each namespace
+  bool keys_take_turns = false;  // round robin by key; with `takes_turns`, within each namespace
 };
 
 /// The fields of a claim that decide its position in the queue.
@@ -27,7 +27,7 @@ struct Claim {
   std::int64_t priority = 0;
   std::int64_t created = 0;      // microseconds since the Unix epoch
   std::string_view ns = {};      // the claim's namespace
-  std::int64_t last_served = 0;  // for round robin: the namespace's newest token; the lowest is served next
+  std::int64_t last_served = 0;  // for round robin: the namespace's last fencing token; the lowest is next
   // Only for round robin by key:
   std::string_view key = {};
   std::int64_t key_last_served = 0;  // higher: the key was served more recently

@@ -27,7 +27,6 @@ struct Spec {
   bool rotates = false;
 };
 
-/// Returns nothing if the JSON is not a valid spec.
 std::optional<Spec> parse_spec(std::string_view json) {
   const auto spec = plugin::JsonObject::parse(json);
   if (!spec) return std::nullopt;
@@ -61,7 +60,7 @@ struct Stock {
   std::int64_t in_use = 0;             // includes held items that were removed from the spec
   bool has_removed = false;            // a holder has an item that was removed
   std::string_view last_given;         // by this decision
-  std::optional<Claim> unknown;        // a holder whose items are unknown; it blocks all grants
+  std::optional<Claim> unknown;        // a holder whose claim is gone, so its items are unknown; blocks all grants
 
   [[nodiscard]] std::int64_t available() const { return unknown ? 0 : static_cast<std::int64_t>(free.size()); }
 };
@@ -74,9 +73,8 @@ Stock stock_of(const std::vector<std::string>& items, const Input& input) {
     if (claim.given().empty()) stock.unknown = claim;
     for (std::string_view rest = claim.given(); !rest.empty();) held.insert(plugin::take_until(',', rest));
   }
-  for (auto item = items.rbegin(); item != items.rend(); ++item) {
+  for (auto item = items.rbegin(); item != items.rend(); ++item)
     if (held.count(*item) == 0) stock.free.emplace_back(*item);
-  }
   stock.size = static_cast<std::int64_t>(items.size());
   stock.in_use = static_cast<std::int64_t>(held.size());
   stock.has_removed = held.size() + stock.free.size() > items.size();

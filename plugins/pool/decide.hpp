@@ -9,8 +9,8 @@
 namespace konductor::pool {
 
 inline constexpr std::size_t max_items = 1000;
-inline constexpr std::size_t max_item_bytes = 127;  // bytes
-inline constexpr std::int64_t max_count = 16;       // items of one claim
+inline constexpr std::size_t max_item_bytes = 127;
+inline constexpr std::int64_t max_count = 16;  // items of one claim
 static_assert(static_cast<std::size_t>(max_count) * (max_item_bytes + 1) - 1 <= KONDUCTOR_LONGEST_GIVEN);
 
 /// Gives the first free items to claims, strictly in queue order. A grant carries its items, joined by commas. So the

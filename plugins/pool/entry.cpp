@@ -5,11 +5,13 @@
 
 #include <string_view>
 
+// The plugin's entry point. It declares the kind's CRDs, its kondctl commands, and the functions that the host calls.
 namespace konductor::pool {
 namespace {
 
 using namespace konductor::plugin;
 
+constexpr std::int32_t wide = 1;  // the priority of a column that only -o wide shows
 constexpr konductor_column columns[] = {
     column(KONDUCTOR_OF_PRIMITIVE, "ITEMS", "integer", ".status.size", "Number of items"),
     column(KONDUCTOR_OF_PRIMITIVE, "IN-USE", "integer", ".status.inUse", "Items that are held"),
@@ -21,24 +23,19 @@ constexpr konductor_column columns[] = {
     column(KONDUCTOR_OF_CLAIM, "ITEM", "string", ".status.given", "The items that it got"),
     column(KONDUCTOR_OF_CLAIM, "PHASE", "string", ".status.phase", "Pending, Granted, or how it ended"),
     column(KONDUCTOR_OF_CLAIM, "HOLDER", "string", ".spec.holder", "Name of the holder"),
-    column(KONDUCTOR_OF_CLAIM, "TOKEN", "integer", ".status.token", "Fencing token", 1),
-    column(KONDUCTOR_OF_CLAIM, "PRIORITY", "integer", ".spec.priority", "Higher is served first", 1),
+    column(KONDUCTOR_OF_CLAIM, "TOKEN", "integer", ".status.token", "Fencing token", wide),
+    column(KONDUCTOR_OF_CLAIM, "PRIORITY", "integer", ".spec.priority", "Higher is served first", wide),
 };
 
 constexpr konductor_flag claim_flags[] = {
-    integer_flag("count", "N", "Number of items to take, at most 16 (default 1)", "spec.count", 1, max_count),
-};
+    integer_flag("count", "N", "Number of items to take, at most 16 (default 1)", "spec.count", 1, max_count)};
 constexpr konductor_flag order_flag =
     string_flag("order", "ORDER",
                 "First (default): give the first free item. Rotate: the next one after the last granted", "spec.order");
 constexpr konductor_flag create_flags[] = {
-    required(string_flag("item", "ITEM", "An item, such as gpu-0", "spec.items[]")),
-    order_flag,
-};
+    required(string_flag("item", "ITEM", "An item, such as gpu-0", "spec.items[]")), order_flag};
 constexpr konductor_flag set_flags[] = {
-    string_flag("item", "ITEM", "An item of the new list, which replaces all items", "spec.items[]"),
-    order_flag,
-};
+    string_flag("item", "ITEM", "An item of the new list, which replaces all items", "spec.items[]"), order_flag};
 
 constexpr konductor_command commands[] = {
     command(KONDUCTOR_ACQUIRE, "acquire", "Take an item, and keep it until it is released", claim_flags),
@@ -98,4 +95,4 @@ constexpr konductor_kind pool =
 }  // namespace
 }  // namespace konductor::pool
 
-KONDUCTOR_PLUGIN("pool", "0.5.1", 4, &konductor::pool::pool);
+KONDUCTOR_PLUGIN("pool", "0.5.1", 4, &konductor::pool::pool);  // 4: the oldest ABI minor it runs on

@@ -7,7 +7,7 @@
 /// A token bucket in exact integer arithmetic. Times and durations are in microseconds.
 namespace konductor::ratelimit {
 
-__extension__ using Wide = __int128;  // holds the product of any two values of 64 bits
+__extension__ using Wide = __int128;  // for counts of parts (see Rate), which are products of two 64-bit values
 
 inline constexpr std::int64_t second = 1'000'000;
 
@@ -29,12 +29,12 @@ struct Rate {
   [[nodiscard]] constexpr Wide parts(std::int64_t units) const { return Wide{units} * per; }
 };
 
-/// The stored part of a bucket.
+/// What the state stores of a bucket. It counts what is used, so a Level of 0 is a full bucket.
 struct Level {
   Wide used = 0;                  // parts that are not refilled yet; those beyond the burst are the debt
   std::int64_t paused_until = 0;  // 0: not paused
 
-  /// In units, rounded up.
+  /// Returns the debt in units, rounded up.
   [[nodiscard]] constexpr std::int64_t debt(const Rate& rate) const {
     return static_cast<std::int64_t>(divided_up(std::max<Wide>(used - rate.parts(rate.burst), 0), rate.per));
   }
@@ -44,22 +44,22 @@ struct Level {
 class Bucket {
  public:
   Bucket(const Rate& rate, const Level& level, std::int64_t at) : rate_(rate), at_(at), used_(level.used) {
-    if (level.paused_until > 0)
+    if (level.paused_until > 0)  // count as used all but one unit, plus the refill until the pause ends
       used_ = std::max(used_, rate.parts(rate.burst - 1) + (Wide{level.paused_until} - at) * rate.limit);
   }
 
-  [[nodiscard]] bool has(std::int64_t count) const { return missing(count) <= 0; }
+  [[nodiscard]] bool has(std::int64_t count) const { return deficit(count) <= 0; }
   [[nodiscard]] bool is_full() const { return used_ == 0; }
-  [[nodiscard]] std::int64_t left() const { return has(1) ? static_cast<std::int64_t>(-missing(0) / rate_.per) : 0; }
+  [[nodiscard]] std::int64_t left() const { return has(1) ? static_cast<std::int64_t>(-deficit(0) / rate_.per) : 0; }
   [[nodiscard]] Wide used() const { return used_; }
   void take(std::int64_t count) { used_ += rate_.parts(count); }
   /// Returns the first time at which has(count) is true. The limit must not be 0.
-  [[nodiscard]] std::int64_t time_of(std::int64_t count) const {
-    return bounded_time(at_ + divided_up(std::max<Wide>(missing(count), 0), rate_.limit));
+  [[nodiscard]] std::int64_t time_when_has(std::int64_t count) const {
+    return bounded_time(at_ + divided_up(std::max<Wide>(deficit(count), 0), rate_.limit));
   }
 
  private:
-  [[nodiscard]] Wide missing(std::int64_t count) const { return used_ + rate_.parts(count) - rate_.parts(rate_.burst); }
+  [[nodiscard]] Wide deficit(std::int64_t count) const { return used_ + rate_.parts(count) - rate_.parts(rate_.burst); }
 
   Rate rate_;
   std::int64_t at_;

@@ -6,7 +6,7 @@
 namespace konductor::ratelimit {
 namespace {
 
-/// Returns the highest level that a bucket may reach. No version of this plugin reads a level above max_units.
+/// Returns how many parts a bucket may have used. No version of this plugin reads a state with more than max_units.
 Wide max_used(const Rate& rate, std::int64_t max_debt) {
   return rate.parts(std::min(rate.burst + max_debt, max_units));
 }
@@ -20,12 +20,14 @@ Buckets::Buckets(const Spec& spec, const State& stored, std::int64_t now)
   state_.max_debt = spec.max_debt.value_or(0);
   // A lowered maxDebt cuts the current debts. Store that, so that the rest is paid from now on.
   if (state_.max_debt < stored.max_debt) has_changed_ = true;
-  const auto has_recovered = [this](const Rate& rate, std::int64_t pause_end) {
-    return pause_end <= state_.at && Bucket(rate, {0, pause_end}, state_.at).is_full();
+  // A pause leaves a bucket nearly empty. So its end stays stored until the bucket has had time to refill.
+  const auto has_recovered = [this](const Rate& rate, std::int64_t paused_until) {
+    return paused_until <= state_.at && Bucket(rate, {/*used=*/0, paused_until}, state_.at).is_full();
   };
   const auto refilled = [&](const Rate& rate, const Level& level) {
-    const Wide used = std::min(divided_up(level.used * rate.per, stored.per), max_used(rate, stored.max_debt));
-    const Wide refill = Wide{state_.at - stored.at} * rate.limit;
+    const Wide rescaled = divided_up(level.used * rate.per, stored.per);  // an edit of spec.per resizes the parts
+    const Wide used = std::min(rescaled, max_used(rate, stored.max_debt));
+    const Wide refill = Wide{state_.at - stored.at} * rate.limit;  // each microsecond refills `limit` parts
     // Removing maxPause ends all pauses. Store that, or they would return when maxPause is set again.
     if (spec.max_pause == 0 && level.paused_until > state_.at) has_changed_ = true;
     return Level{std::clamp<Wide>(used - refill, 0, max_used(rate, state_.max_debt)),
@@ -33,8 +35,8 @@ Buckets::Buckets(const Spec& spec, const State& stored, std::int64_t now)
   };
 
   state_.total = refilled(total_rate_, stored.total);
-  std::int64_t& pause_end = state_.total.paused_until;
-  if (has_recovered(total_rate_, pause_end) && has_recovered(key_rate_, pause_end)) pause_end = 0;
+  std::int64_t& total_pause_end = state_.total.paused_until;  // 0: no pause
+  if (has_recovered(total_rate_, total_pause_end) && has_recovered(key_rate_, total_pause_end)) total_pause_end = 0;
   if (!spec.per_key) return;
   for (const auto& [key, before] : stored.keys) {
     Level level = refilled(key_rate_, before);
@@ -45,8 +47,9 @@ Buckets::Buckets(const Spec& spec, const State& stored, std::int64_t now)
 
 Bucket Buckets::of(KeyDigest key) const {
   const auto found = state_.keys.find(key);
-  const Level own = found == state_.keys.end() ? Level() : found->second;
-  return {key_rate_, {own.used, std::max(own.paused_until, pause_end() ? 0 : state_.total.paused_until)}, state_.at};
+  const Level level = found == state_.keys.end() ? Level() : found->second;
+  const std::int64_t past_total_pause = pause_end() ? 0 : state_.total.paused_until;
+  return {key_rate_, {level.used, std::max(level.paused_until, past_total_pause)}, state_.at};
 }
 
 std::optional<std::int64_t> Buckets::pause_end(std::optional<KeyDigest> key) const {
@@ -65,7 +68,7 @@ std::int64_t Buckets::debt(std::optional<KeyDigest> key) const {
 Buckets::Eviction Buckets::next_eviction() const {
   Eviction first{0, std::numeric_limits<std::int64_t>::max()};
   for (const auto& [key, level] : state_.keys) {
-    const std::int64_t time = Bucket(key_rate_, level, state_.at).time_of(key_rate_.burst);
+    const std::int64_t time = Bucket(key_rate_, level, state_.at).time_when_has(key_rate_.burst);
     if (time < first.time) first = {key, time};
   }
   return first;
@@ -83,7 +86,7 @@ void Buckets::take(std::optional<KeyDigest> key, std::int64_t count) {
 std::int64_t Buckets::charge(std::optional<KeyDigest> key, std::int64_t count) {
   const Rate& rate = key ? key_rate_ : total_rate_;
   Wide& used = (key ? state_.keys[*key] : state_.total).used;
-  // A running pause does not count against maxDebt. The pause and the debt run out in parallel.
+  // Bucket::used() counts a pause as use. Leave a running pause out: it runs out in parallel with the debt.
   if (!pause_end(key)) used = (key ? of(*key) : total()).used();
   const auto capacity = static_cast<std::int64_t>((max_used(rate, state_.max_debt) - used) / rate.per);
   const std::int64_t charged = std::min(count, capacity);

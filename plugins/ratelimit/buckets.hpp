@@ -7,10 +7,12 @@
 
 namespace konductor::ratelimit {
 
-/// The current buckets of a RateLimit: the total, and one for each key. Passing a key requires spec.perKey.
+/// The token buckets of a RateLimit: the total, and one for each key. Passing a key requires spec.perKey.
+/// Callers count in units. A bucket's Level counts the used parts of units: one unit is `Rate::per` parts.
+/// Debt is use beyond the burst. Times are microseconds since the Unix epoch.
 class Buckets {
  public:
-  /// If the clock has stepped back, nothing is refilled until it has passed the time of the last grant.
+  /// Refills the `stored` buckets up to `now`. If the clock has stepped back, the stored time counts as the present.
   Buckets(const Spec& spec, const State& stored, std::int64_t now);
 
   [[nodiscard]] Bucket total() const { return {total_rate_, state_.total, state_.at}; }
@@ -32,10 +34,12 @@ class Buckets {
   /// Returns the key whose bucket refills first, and when. A full bucket leaves the state. The state must have a key.
   [[nodiscard]] Eviction next_eviction() const;
 
+  /// Takes the units of a grant from both the total and the key. The caller has checked that both have them.
   void take(std::optional<KeyDigest> key, std::int64_t count);
-  /// Charges one bucket: that of the key, or without a key the total. Returns the units that are beyond maxDebt.
+  /// Books units that are already spent, also as debt, on one bucket: the key's, or without a key the total.
+  /// Returns how many units were not booked, because they exceed maxDebt.
   [[nodiscard]] std::int64_t charge(std::optional<KeyDigest> key, std::int64_t count);
-  /// Never shortens a pause.
+  /// Stops grants to the key, or without a key all grants, for `duration`. Never shortens a pause.
   void pause(std::optional<KeyDigest> key, std::int64_t duration);
 
   [[nodiscard]] const State& state() const { return state_; }

@@ -58,7 +58,7 @@ std::string keys_text(const State& state) {
 std::optional<KeyDigest> key_of(const plugin::Claim& claim, const Spec& spec) {
   const auto key = claim.string(key_field);
   if (!key || !spec.per_key) return std::nullopt;
-  return plugin::digest(*key) >> (64 - 4 * digest_digits);
+  return plugin::digest(*key) >> (64 - 4 * digest_digits);  // keep the top 4 bits for each hexadecimal digit
 }
 
 std::optional<Spec> parse_spec(std::string_view json) {
@@ -67,11 +67,11 @@ std::optional<Spec> parse_spec(std::string_view json) {
   Spec spec;
   if (!object->raw("per").empty()) spec.per_text = object->string("per").value_or("");
   const std::int64_t per = plugin::parse_duration(spec.per_text).value_or(invalid);
-  const auto total = parse_rate(*object, per, 0);
+  const auto total = parse_rate(*object, per, /*min_limit=*/0);
   if (!total || !is_within(per, second, max_period)) return std::nullopt;
   spec.total = *total;
   if (!object->raw("perKey").empty()) {
-    spec.per_key = parse_rate(object->object("perKey").value_or(JsonObject()), per, 1);
+    spec.per_key = parse_rate(object->object("perKey").value_or(JsonObject()), per, /*min_limit=*/1);
     if (!spec.per_key) return std::nullopt;
   }
   if (!object->raw("maxPause").empty()) {
@@ -90,12 +90,12 @@ std::optional<State> parse_state(std::string_view json) {
   const auto object = JsonObject::parse(json);
   if (!object) return std::nullopt;
   State state;
-  if (object->names().empty()) return state;
+  if (object->names().empty()) return state;  // no grant was stored yet
   const auto required = [&object](std::string_view name) { return integer_or(*object, name, invalid); };
   state.at = required("at");
   state.per = required("per");
-  const std::int64_t used = required("used");
-  const std::int64_t part = required("part");
+  const std::int64_t used = required("used");  // whole units of the total
+  const std::int64_t part = required("part");  // the fraction of one more unit, in 1/per
   if (state.at < 0 || !is_within(used, 0, max_units)) return std::nullopt;
   if (!is_within(state.per, second, max_period) || !is_within(part, 0, state.per - 1)) return std::nullopt;
   state.total = {Wide{used} * state.per + part, integer_or(*object, "pausedUntil", 0)};

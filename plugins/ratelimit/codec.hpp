@@ -15,8 +15,8 @@
 /// The spec, the state and the claims of a RateLimit, and their JSON. Times and durations are in microseconds.
 namespace konductor::ratelimit {
 
-inline constexpr std::int64_t max_units = 1'000'000'000;  // of a limit, a charge, and a burst with its debt
-inline constexpr std::int64_t max_period = second * 3600 * 744;
+inline constexpr std::int64_t max_units = 1'000'000'000;         // of a limit, a charge, and a burst with its debt
+inline constexpr std::int64_t max_period = second * 3600 * 744;  // 31 days
 inline constexpr std::int64_t min_pause_duration = 1000;
 inline constexpr std::int64_t max_pause_duration = max_period;
 inline constexpr std::size_t max_keys = 1400;  // each takes at most 46 of the state's 65,536 bytes
@@ -27,7 +27,7 @@ struct Spec {
   std::int64_t max_pause = 0;   // 0: no claim may pause it
   std::string per_text = "1s";  // as the user wrote it
   std::string max_pause_text;
-  std::optional<std::int64_t> max_debt;  // of the total, and of each key; absent: no claim may charge it
+  std::optional<std::int64_t> max_debt;  // units that a bucket may owe beyond its burst; absent: no charges
 };
 
 /// 48 bits of a key's digest. Two keys that collide share one bucket, so neither exceeds its rate.
@@ -36,7 +36,7 @@ using KeyDigest = std::uint64_t;
 /// The buckets at the time `at` of the last grant.
 struct State {
   std::int64_t at = 0;
-  std::int64_t per = second;        // how many parts a unit has in the levels below
+  std::int64_t per = second;        // the scale of Level::used, which counts in 1/per of a unit
   Level total;                      // its pause applies to each key too
   std::map<KeyDigest, Level> keys;  // only those whose bucket is not full
   std::int64_t max_debt = 0;        // spec.maxDebt at the time `at`
@@ -60,8 +60,7 @@ inline std::int64_t count_of(const plugin::Claim& claim) {
 /// Returns nothing if the claim has no key, or if the spec has no perKey.
 std::optional<KeyDigest> key_of(const plugin::Claim& claim, const Spec& spec);
 
-/// Returns nothing if the JSON is not a valid spec.
-std::optional<Spec> parse_spec(std::string_view json);
+std::optional<Spec> parse_spec(std::string_view json);  // nothing if the spec is invalid
 
 /// Returns nothing if the JSON is not a valid state. A damaged state must not count as a full burst.
 std::optional<State> parse_state(std::string_view json);

@@ -75,7 +75,7 @@ std::string too_many_keys() {
   return std::to_string(max_keys) + " keys have used a part of their burst, and more cannot be remembered";
 }
 
-/// Gives the waiting claims their verdicts, in queue order. The public fields say what has happened.
+/// One pass over the queue: serve() grants, denies or delays each claim. The public fields say what has happened.
 class Pass {
  public:
   Pass(const Input& input, const Spec& spec, Buckets& buckets, const Sink& sink)
@@ -84,10 +84,10 @@ class Pass {
   std::size_t grants = 0;
   std::size_t denials = 0;
   bool is_blocked = false;    // a claim waits for the total; none overtakes it, or large claims would starve
-  bool is_cut_short = false;  // by max_grants
+  bool is_cut_short = false;  // this decision has reached max_grants
   std::optional<Buckets::Eviction> eviction;  // set if a new key waits for this key to leave the state
-  bool has_remainder = false;
-  bool has_uncharged_key = false;
+  bool has_remainder = false;                 // maxDebt has cut a charge
+  bool has_uncharged_key = false;             // the state was too full to record a key's charge
 
   void serve(const Claim& claim) {
     if (is_cut_short) return;
@@ -107,6 +107,7 @@ class Pass {
     }
     if (wait_if_ungrantable(claim, spec_, sink_) || (key && !(admit_key(claim, *key) && admit_units(claim, *key))))
       return;
+    // The host may omit claims from a long queue. A claim behind omitted ones may be told to wait, but not granted.
     if (is_blocked || claim.index() < input_.left_out_from()) serve_from_total(claim, key);
   }
 
@@ -117,10 +118,10 @@ class Pass {
     if (!is_blocked && total.has(count)) {
       if (grant(claim)) buckets_.take(key, count);
     } else if (!is_blocked && claim.no_wait()) {
-      reject_no_wait(claim, "Throttled", std::nullopt, total.time_of(count));
+      reject_no_wait(claim, "Throttled", std::nullopt, total.time_when_has(count));
     } else {
       sink_.wait(claim.index(), "Throttled", "the rate does not allow it yet");
-      if (!is_blocked) sink_.look_again_at(total.time_of(count));
+      if (!is_blocked) sink_.look_again_at(total.time_when_has(count));
       if (key && !claim.no_wait()) queued_units_[*key] += count;
       is_blocked = true;
     }
@@ -146,8 +147,8 @@ class Pass {
     has_remainder = has_remainder || rest > 0;
   }
 
-  /// Returns whether the state can hold the key, and otherwise lets the claim wait. A busy key would never leave the
-  /// state, so the claims of the key that leaves next also wait.
+  /// Returns whether the state can hold the key. If not, the claim waits until another key's bucket has refilled and
+  /// leaves the state. Claims that take units of that other key wait too, or its bucket would never refill.
   bool admit_key(const Claim& claim, KeyDigest key) {
     if (buckets_.can_track(key) && (!eviction || eviction->key != key || !takes_units(claim))) return true;
     if (!eviction && !claim.no_wait()) {
@@ -168,13 +169,14 @@ class Pass {
     const bool is_paused = buckets_.pause_end(key).has_value();
     const char* reason = is_paused ? "KeyPaused" : "KeyThrottled";
     if (claim.no_wait()) {
-      reject_no_wait(claim, reason, key, std::max(bucket.time_of(wanted), buckets_.total().time_of(count_of(claim))));
+      reject_no_wait(claim, reason, key,
+                     std::max(bucket.time_when_has(wanted), buckets_.total().time_when_has(count_of(claim))));
       return false;
     }
     sink_.wait(claim.index(), reason,
                is_paused ? "a claim has paused its key" : "the rate of its key does not allow it yet");
     if (is_paused) sink_.look_again_at(*buckets_.pause_end(key));
-    if (before == 0) sink_.look_again_at(bucket.time_of(wanted));
+    if (before == 0) sink_.look_again_at(bucket.time_when_has(wanted));
     before = wanted;
     return false;
   }
@@ -251,11 +253,10 @@ plugin::Answer decide(const Input& input, const Sink& sink) {
     if (claim.index() >= input.left_out_from()) return plugin::Answer::show_all;
     pass.serve(claim);
   }
-  for (const Claim claim : input) {
+  for (const Claim claim : input)
     if (claim.waits() && takes_units(claim)) pass.serve(claim);
-  }
-  if (!pass.is_blocked && !pass.is_cut_short && spec->total.limit > 0 && input.left_out_waiting() > 0)
-    return plugin::Answer::show_more;
+  const bool could_grant_more = !pass.is_blocked && !pass.is_cut_short && spec->total.limit > 0;
+  if (could_grant_more && input.left_out_waiting() > 0) return plugin::Answer::show_more;
 
   if (buckets.has_changed()) sink.state(to_json(buckets.state()));
   const auto pending = std::count_if(input.begin(), input.end(), [](const Claim& claim) { return claim.waits(); });

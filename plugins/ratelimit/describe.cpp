@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+// Implements describe(), which reports a RateLimit's usage and wait times to kondctl and to Gates.
 namespace konductor::ratelimit {
 namespace {
 
@@ -38,10 +39,9 @@ void report_remarks(const Spec& spec, const Facts& facts) {
   };
   explain_burst(spec.total, "it grants", "--burst");
   if (spec.per_key) explain_burst(*spec.per_key, "a key gets", "--per-key-burst");
-  if (const std::int64_t debt = spec.max_debt.value_or(0); debt > 0) {
+  if (const std::int64_t debt = spec.max_debt.value_or(0); debt > 0)
     facts.remark("a debt of " + std::to_string(debt) + " stops all callers for " + time_to_pay(debt, spec.total) +
                  (spec.per_key ? ", and those of its key for " + time_to_pay(debt, *spec.per_key) : ""));
-  }
   if (const std::string excess = per_key_warning(spec); !excess.empty()) facts.remark(excess);
 }
 
@@ -51,7 +51,7 @@ void report_usage(const Question& question, const Spec& spec, const Buckets& buc
   const std::int64_t left = buckets.total().left();
   std::string summary = std::to_string(left) + " of " + std::to_string(burst) + " left";
   if (left < burst) {
-    const std::int64_t next = buckets.total().time_of(left + 1);
+    const std::int64_t next = buckets.total().time_when_has(left + 1);
     if (buckets.pause_end()) summary = "paused";
     if (buckets.debt() > 0) summary += ", " + debt_text(buckets.debt());
     summary += ", next in " + seconds_until(next, now);
@@ -80,7 +80,7 @@ void report_availability(const Question& question, const Spec& spec, const Bucke
   const Bucket bucket = buckets.total();
   if (bucket.has(*wanted)) return facts.available_if(true, "enough units are left");
   facts.available_if(false, buckets.pause_end() ? "a claim has paused it" : "too few units are left");
-  facts.changes_at(buckets.pause_end().value_or(bucket.time_of(*wanted)));
+  facts.changes_at(buckets.pause_end().value_or(bucket.time_when_has(*wanted)));
 }
 
 /// Estimates when each waiting claim is served. A claim joins the queue of the total when its key's bucket allows it.
@@ -88,7 +88,7 @@ void report_wait_times(const plugin::Input& input, const Spec& spec, const Bucke
   std::vector<std::pair<std::int64_t, std::size_t>> line;  // when each claim joins, and its index
   std::unordered_map<KeyDigest, Bucket> keys;
   const std::int64_t now = buckets.state().at;
-  const std::int64_t capacity_at = buckets.state().keys.size() < max_keys ? now : buckets.next_eviction().time;
+  const std::int64_t new_key_fits_at = buckets.state().keys.size() < max_keys ? now : buckets.next_eviction().time;
   for (const plugin::Claim claim : input) {
     const auto key = key_of(claim, spec);
     const std::int64_t count = count_of(claim);
@@ -97,14 +97,14 @@ void report_wait_times(const plugin::Input& input, const Spec& spec, const Bucke
     line.emplace_back(now, claim.index());
     if (!key) continue;
     Bucket& bucket = keys.try_emplace(*key, buckets.of(*key)).first->second;
-    line.back().first = std::max(bucket.time_of(count), buckets.can_track(*key) ? now : capacity_at);
+    line.back().first = std::max(bucket.time_when_has(count), buckets.can_track(*key) ? now : new_key_fits_at);
     bucket.take(count);
   }
   std::sort(line.begin(), line.end());
   Bucket total = buckets.total();
   for (const auto& [joins, index] : line) {
     const std::int64_t count = count_of(input[index]);
-    if (const auto time = std::max(joins, total.time_of(count)); time > now) facts.until(index, time);
+    if (const auto time = std::max(joins, total.time_when_has(count)); time > now) facts.until(index, time);
     total.take(count);
   }
 }

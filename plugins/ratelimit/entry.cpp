@@ -6,46 +6,46 @@
 
 #include <string_view>
 
+// The plugin's entry point. It declares the kind's CRDs, its kondctl commands, and the functions that the host calls.
 namespace konductor::ratelimit {
 namespace {
 
 using namespace konductor::plugin;
 
+constexpr std::int32_t wide = 1;  // the priority of a column that only -o wide shows
 constexpr konductor_column columns[] = {
     column(KONDUCTOR_OF_PRIMITIVE, "LIMIT", "integer", ".spec.limit", "Units that are granted in each period"),
     column(KONDUCTOR_OF_PRIMITIVE, "PER", "string", ".spec.per", "The period"),
     column(KONDUCTOR_OF_PRIMITIVE, "BURST", "integer", ".spec.burst", "Units that may be granted at once"),
     column(KONDUCTOR_OF_PRIMITIVE, "WAITING", "integer", ".status.waiting", "Claims that wait"),
     column(KONDUCTOR_OF_PRIMITIVE, "PHASE", "string", ".status.phase", "Ready or Paused"),
-    column(KONDUCTOR_OF_PRIMITIVE, "PER-KEY", "integer", ".spec.perKey.limit", "The limit for each key", 1),
+    column(KONDUCTOR_OF_PRIMITIVE, "PER-KEY", "integer", ".spec.perKey.limit", "The limit for each key", wide),
     column(KONDUCTOR_OF_CLAIM, "RATELIMIT", "string", ".spec.rateLimit", "Name of the RateLimit"),
     column(KONDUCTOR_OF_CLAIM, "COUNT", "integer", ".spec.count", "How many units it asks for"),
     column(KONDUCTOR_OF_CLAIM, "PHASE", "string", ".status.phase", "Pending, Granted, or how it ended"),
     column(KONDUCTOR_OF_CLAIM, "HOLDER", "string", ".spec.holder", "Name of the holder"),
-    column(KONDUCTOR_OF_CLAIM, "TOKEN", "integer", ".status.token", "Fencing token", 1),
-    column(KONDUCTOR_OF_CLAIM, "PRIORITY", "integer", ".spec.priority", "Higher is served first", 1),
-    column(KONDUCTOR_OF_CLAIM, "KEY", "string", ".spec.key", "The key that it counts against", 1),
-    column(KONDUCTOR_OF_CLAIM, "PAUSE", "string", ".spec.pause", "The pause that it asks for", 1),
-    column(KONDUCTOR_OF_CLAIM, "CHARGE", "integer", ".spec.charge", "The units that it charges", 1),
+    column(KONDUCTOR_OF_CLAIM, "TOKEN", "integer", ".status.token", "Fencing token", wide),
+    column(KONDUCTOR_OF_CLAIM, "PRIORITY", "integer", ".spec.priority", "Higher is served first", wide),
+    column(KONDUCTOR_OF_CLAIM, "KEY", "string", ".spec.key", "The key that it counts against", wide),
+    column(KONDUCTOR_OF_CLAIM, "PAUSE", "string", ".spec.pause", "The pause that it asks for", wide),
+    column(KONDUCTOR_OF_CLAIM, "CHARGE", "integer", ".spec.charge", "The units that it charges", wide),
 };
 
 constexpr konductor_flag claim_flags[] = {
     integer_flag("count", "N", "Number of units to take, at most the burst (default 1)", "spec.count", 1, max_units),
-    string_flag("key", "KEY", "Key of the claim, such as a customer; only for a rate limit with --per-key", "spec.key"),
-};
+    string_flag("key", "KEY", "Key of the claim, such as a customer; only for a rate limit with --per-key",
+                "spec.key")};
 constexpr konductor_flag pause_flags[] = {
     required(duration_flag("for", "DURATION", "Length of the pause, at most the rate limit's --max-pause", "spec.pause",
                            min_pause_duration, max_pause_duration)),
     duration_flag("retry-after", "VALUE",
                   "Instead of --for: the value of a Retry-After header; 0 or a past date does nothing", "spec.pause",
                   min_pause_duration, max_pause_duration),
-    string_flag("key", "KEY", "Pause only this key (default: all)", "spec.key"),
-};
+    string_flag("key", "KEY", "Pause only this key (default: all)", "spec.key")};
 constexpr konductor_flag charge_flags[] = {
     required(integer_flag("count", "N", "Number of units that the work has used; 0 does nothing", "spec.charge", 0,
                           max_units)),
-    string_flag("key", "KEY", "Key to charge beside the total; required for a rate limit with --per-key", "spec.key"),
-};
+    string_flag("key", "KEY", "Key to charge beside the total; required for a rate limit with --per-key", "spec.key")};
 constexpr konductor_flag limit_flag = integer_flag(
     "limit", "N", "Number of units to grant in each period; 0 pauses the rate limit", "spec.limit", 0, max_units);
 constexpr konductor_flag per_flag =
@@ -123,8 +123,7 @@ constexpr konductor_rule rules[] = {
          "self.spec.perKey.burst <= oldSelf.value().spec.perKey.burst)",
          "perKey.burst is above burst, which is the total of all keys and 1 by default; raise burst"),
     rule(KONDUCTOR_OF_PRIMITIVE, "!has(self.spec.maxDebt) || self.spec.burst + self.spec.maxDebt <= 1000000000",
-         "burst and maxDebt together are above 1000000000; lower maxDebt"),
-};
+         "burst and maxDebt together are above 1000000000; lower maxDebt")};
 
 constexpr std::string_view claim_schema = R"json({
   "properties": {
@@ -179,4 +178,4 @@ constexpr konductor_kind ratelimit =
 }  // namespace
 }  // namespace konductor::ratelimit
 
-KONDUCTOR_PLUGIN("ratelimit", "0.7.0", 4, &konductor::ratelimit::ratelimit);
+KONDUCTOR_PLUGIN("ratelimit", "0.7.0", 4, &konductor::ratelimit::ratelimit);  // 4: the oldest ABI minor it runs on

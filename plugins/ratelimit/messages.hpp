@@ -16,9 +16,8 @@ inline std::string debt_text(std::int64_t debt) {
   return std::to_string(debt) + " in debt after charges";
 }
 
-/// Rounds up.
 inline std::string seconds_until(std::int64_t time, std::int64_t now) {
-  return std::to_string(static_cast<std::int64_t>(divided_up(Wide{time} - now, second))) + "s";
+  return std::to_string(static_cast<std::int64_t>(divided_up(Wide{time} - now, second))) + "s";  // rounded up
 }
 
 inline std::string summary_of(const Spec& spec) {

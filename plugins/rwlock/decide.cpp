@@ -30,9 +30,8 @@ struct Lock {
 /// Counts the holders that the host passes only as sums, by mode. All that are not known to read count as writers.
 Lock left_out_holders(const plugin::Input& input) {
   Lock lock;
-  for (std::size_t i = 0; i < input.partition_count(); ++i) {
+  for (std::size_t i = 0; i < input.partition_count(); ++i)
     if (plugin::view(input.partition(i).value) == "Read") lock.readers = input.partition(i).units;
-  }
   lock.writers = input.left_out_units() - lock.readers;
   return lock;
 }
@@ -49,7 +48,7 @@ const char* wait_message(const Claim& claim, const Lock& lock) {
 
 plugin::Answer decide(const plugin::Input& input, const plugin::Sink& sink) {
   if (!plugin::JsonObject::parse(input.spec())) return plugin::Answer::not_understood;
-  if (!input.has_all() && !input.is_partitioned()) return plugin::Answer::show_partitions;
+  if (!input.has_all() && !input.is_partitioned()) return plugin::Answer::show_partitions;  // sums by mode
   Lock lock = left_out_holders(input);
   std::int64_t waiting = 0;
   for (const Claim claim : input) {
@@ -87,7 +86,7 @@ plugin::Answer describe(const plugin::Question& question, const plugin::Facts& f
   const std::int64_t holders = question.held_units(question.count("readers") + question.count("writers"));
   facts.usage(KONDUCTOR_NO_LIMIT, holders, holders > 0 ? "in use" : "free");
   facts.available_if(holders == 0, holders == 0 ? "nobody holds it" : "it is held");
-  std::optional<std::size_t> writer;
+  std::optional<std::size_t> writer;  // the last writer so far that holds or will keep waiting
   for (const Claim claim : question.input()) {
     if (!reads(claim) && (claim.holds() || !claim.no_wait())) writer = claim.index();
     if (reads(claim) && claim.waits() && writer) facts.behind(claim.index(), {*writer});

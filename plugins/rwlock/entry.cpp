@@ -5,29 +5,29 @@
 
 #include <string_view>
 
+// The plugin's entry point. It declares the kind's CRDs, its kondctl commands, and the functions that the host calls.
 namespace konductor::rwlock {
 namespace {
 
 using namespace konductor::plugin;
 
+constexpr std::int32_t wide = 1;  // the priority of a column that only -o wide shows
 constexpr konductor_column columns[] = {
     column(KONDUCTOR_OF_PRIMITIVE, "READERS", "integer", ".status.readers", "Readers that hold the lock"),
     column(KONDUCTOR_OF_PRIMITIVE, "WRITERS", "integer", ".status.writers", "Writers that hold the lock"),
     column(KONDUCTOR_OF_PRIMITIVE, "WAITING", "integer", ".status.waiting", "Claims that wait"),
     column(KONDUCTOR_OF_PRIMITIVE, "PHASE", "string", ".status.phase", "Free, Reading or Writing"),
-    column(KONDUCTOR_OF_PRIMITIVE, "HELD-BY", "string", ".status.holders[0].holder", "Name of the oldest holder", 1),
+    column(KONDUCTOR_OF_PRIMITIVE, "HELD-BY", "string", ".status.holders[0].holder", "Name of the oldest holder", wide),
     column(KONDUCTOR_OF_CLAIM, "RWLOCK", "string", ".spec.rwLock", "Name of the RWLock"),
     column(KONDUCTOR_OF_CLAIM, "MODE", "string", ".spec.mode", "Read or Write"),
     column(KONDUCTOR_OF_CLAIM, "PHASE", "string", ".status.phase", "Pending, Granted, or how it ended"),
     column(KONDUCTOR_OF_CLAIM, "HOLDER", "string", ".spec.holder", "Name of the holder"),
-    column(KONDUCTOR_OF_CLAIM, "TOKEN", "integer", ".status.token", "Fencing token", 1),
-    column(KONDUCTOR_OF_CLAIM, "PRIORITY", "integer", ".spec.priority", "Higher is served first", 1),
+    column(KONDUCTOR_OF_CLAIM, "TOKEN", "integer", ".status.token", "Fencing token", wide),
+    column(KONDUCTOR_OF_CLAIM, "PRIORITY", "integer", ".spec.priority", "Higher is served first", wide),
 };
 
-constexpr konductor_flag mode_flags[] = {
-    boolean_flag("read", "Share the lock with other readers", "spec.mode"),
-    boolean_flag("write", "Hold the lock alone (default)", "spec.mode"),
-};
+constexpr konductor_flag mode_flags[] = {boolean_flag("read", "Share the lock with other readers", "spec.mode"),
+                                         boolean_flag("write", "Hold the lock alone (default)", "spec.mode")};
 // kondctl reuses an existing claim if the fields that it sets match. So set the mode, or a writer could adopt a reader.
 constexpr konductor_fixed to_write[] = {fixed("spec.mode", R"("Write")")};
 
@@ -85,4 +85,4 @@ constexpr konductor_kind rwlock = Kind(KONDUCTOR_MODE_GRANTED)
 }  // namespace
 }  // namespace konductor::rwlock
 
-KONDUCTOR_PLUGIN("rwlock", "0.5.1", 4, &konductor::rwlock::rwlock);
+KONDUCTOR_PLUGIN("rwlock", "0.5.1", 4, &konductor::rwlock::rwlock);  // 4: the oldest ABI minor it runs on

@@ -27,10 +27,9 @@ Served serve(std::int64_t limit, std::span<const ClaimIn> claims, const order::L
              const LeftOut& left_out, Keys& keys) {
   Served served;
   served.in_use = left_out.units;
-  for (const ClaimIn& claim : claims) {
+  for (const ClaimIn& claim : claims)
     if (claim.holds) served.in_use = saturating_add(served.in_use, units_of(claim));
-  }
-  // No claim behind the first one that was left out can be granted.
+  // The host may leave out waiting claims. No claim behind the first of those can be granted.
   const std::size_t end = left_out.waiting == 0 ? line.size() : std::min(line.size(), left_out.from);
   std::size_t position = 0;
   for (; position < end && served.in_use < limit; ++position) {
@@ -94,19 +93,18 @@ std::optional<Wait> wait_for_key(std::size_t index, const ClaimIn& claim, const 
   const bool fits_key = keys.line_up(index);
   if (units_of(claim) > spec.permits) return std::nullopt;
   if (keys.is_paused(index))
-    return Wait{index, key_paused, "its key is paused: perKey.overrides gives it 0 permits", true};
+    return Wait{index, key_paused, "its key is paused: perKey.overrides gives it 0 permits", /*parks=*/true};
   if (keys.exceeds(index)) {
     const char* whose = spec.per_key->overrides.empty() ? " for each key" : " for its key";
     return Wait{index, exceeds_limit, exceeding_message(units_of(claim), keys.limit_of(index)) + whose};
   }
-  if (keys.is_tied(index)) {
+  if (keys.is_tied(index))
     return Wait{index, order_unknown,
                 "other work for its key was created in the same second, and it is not known which is newer. Neither "
                 "displaces the other, so check which one runs last"};
-  }
   if (keys.is_announced(index)) return Wait{index, announced, "its work waits for another need first"};
   if (fits_key) return std::nullopt;
-  // By aging, a claim that fits can overtake the larger one before it.
+  // Do not park if the wait may end otherwise: a holder of unknown key leaves, or aging moves a fitting claim ahead.
   const bool parks = !keys.has_unknown_holders() && (spec.order.priority_aging <= 0 || !keys.fits(index));
   return Wait{index, key_busy, "other claims of its key come first", parks};
 }
@@ -122,10 +120,9 @@ std::optional<std::int64_t> next_grant_by_aging(const Spec& spec, std::span<cons
                                                 const Decision& decision, const Keys& keys, std::int64_t now) {
   if (spec.order.priority_aging <= 0 || decision.status.available == 0) return std::nullopt;
   std::vector<std::size_t> in_line;
-  for (const Wait& wait : decision.waits) {
+  for (const Wait& wait : decision.waits)
     if (blocks(claims[wait.claim], spec.permits) && keys.fits(wait.claim) && !keys.is_announced(wait.claim))
       in_line.push_back(wait.claim);
-  }
   return order::next_to_fit(spec.order, claims, in_line, decision.status.available, now);
 }
 
@@ -178,8 +175,7 @@ void set_ready_condition(const Spec& spec, Decision& decision) {
   }
 }
 
-/// Returns whether a `no_wait` claim comes after left-out claims. Its denial says how many claims are ahead, so the
-/// decision must see those too.
+/// The denial of a `no_wait` claim says how many claims are ahead. So the decision needs any left-out claims before it.
 bool has_no_wait_claim_behind(std::span<const ClaimIn> claims, const LeftOut& left_out) {
   const auto behind = claims.subspan(std::min(left_out.from, claims.size()));
   return std::any_of(behind.begin(), behind.end(), [](const ClaimIn& claim) { return !claim.holds && claim.no_wait; });
@@ -189,10 +185,9 @@ bool has_no_wait_claim_behind(std::span<const ClaimIn> claims, const LeftOut& le
 
 std::string override_warning(const Spec& spec) {
   if (!spec.per_key || spec.permits == 0) return {};
-  for (const auto& [key, count] : spec.per_key->overrides) {
+  for (const auto& [key, count] : spec.per_key->overrides)
     if (count > spec.permits)
       return "the override of the key " + key + " is above the total, so it never gets that much";
-  }
   return {};
 }
 
@@ -205,8 +200,9 @@ Decision decide(const Spec& spec, std::span<const ClaimIn> claims, const Limits&
   const auto holding = std::count_if(claims.begin(), claims.end(), [](const ClaimIn& claim) { return claim.holds; });
 
   Decision decision;
-  if (left_out.waiting > 0 && !left_out.is_by_key &&
-      (served.reached_end || !line.is_input_order() || has_no_wait_claim_behind(claims, left_out))) {
+  const bool is_queue_cut = left_out.waiting > 0 && !left_out.is_by_key;
+  // A left-out claim matters if it could get a free permit, or if the spec's order could move it forward.
+  if (is_queue_cut && (served.reached_end || !line.is_input_order() || has_no_wait_claim_behind(claims, left_out))) {
     decision.needs_more = true;
     return decision;
   }

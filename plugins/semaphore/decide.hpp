@@ -22,18 +22,18 @@ struct Limits {
 
 /// To keep a decision cheap, the host passes only the first waiting claims. These are the sums of the other claims.
 struct LeftOut {
-  std::int64_t units = 0;    // permits that left-out claims hold
-  std::int64_t waiting = 0;  // number of left-out claims that wait
-  std::size_t from = 0;      // if `waiting` is not 0: number of given claims before the first left-out one
-  bool is_by_key = false;    // left-out claims are parked, or hold other keys, or are summed in `keys`
-  std::span<const KeySum> keys = {};
+  std::int64_t units = 0;             // permits that left-out claims hold
+  std::int64_t waiting = 0;           // number of left-out claims that wait
+  std::size_t from = 0;               // if `waiting` is not 0: number of given claims before the first left-out one
+  bool is_by_key = false;             // the host left claims out by key, so none of them can be granted now
+  std::span<const KeySum> keys = {};  // permits of left-out holders, for keys that have many
 };
 
 struct Wait {
   std::size_t claim = 0;
   std::string_view reason;  // points to a string literal
   std::string message;      // may be empty
-  bool parks = false;       // KONDUCTOR_PARK: only a change of the spec or of its key's claims ends the wait
+  bool parks = false;       // the host may omit the claim until the spec or a claim of its key changes
 };
 
 struct Decision {

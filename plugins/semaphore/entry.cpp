@@ -13,38 +13,40 @@
 #include <unordered_map>
 #include <vector>
 
+// The plugin's entry point. It declares the kind's CRDs, its kondctl commands, and the functions that the host calls.
 namespace konductor::semaphore {
 namespace {
 
 using namespace konductor::plugin;
 
+constexpr std::int32_t wide = 1;  // the priority of a column that only -o wide shows
 constexpr konductor_column columns[] = {
     column(KONDUCTOR_OF_PRIMITIVE, "PERMITS", "integer", ".spec.permits", "The limit"),
     column(KONDUCTOR_OF_PRIMITIVE, "IN-USE", "integer", ".status.inUse", "Permits that are held"),
     column(KONDUCTOR_OF_PRIMITIVE, "AVAILABLE", "integer", ".status.available", "Permits that are free"),
     column(KONDUCTOR_OF_PRIMITIVE, "WAITING", "integer", ".status.waiting", "Claims that wait"),
     column(KONDUCTOR_OF_PRIMITIVE, "PHASE", "string", ".status.phase", "Ready, Paused or Draining"),
-    column(KONDUCTOR_OF_PRIMITIVE, "HELD-BY", "string", ".status.holders[0].holder", "Name of the oldest holder", 1),
+    column(KONDUCTOR_OF_PRIMITIVE, "HELD-BY", "string", ".status.holders[0].holder", "Name of the oldest holder", wide),
     column(KONDUCTOR_OF_PRIMITIVE, "AGING", "string", ".spec.priorityAging",
-           "Time of waiting that raises a priority by 1", 1),
-    column(KONDUCTOR_OF_PRIMITIVE, "MAX-PRIORITY", "integer", ".spec.maxPriority", "Highest priority that counts", 1),
-    column(KONDUCTOR_OF_PRIMITIVE, "PER-KEY", "integer", ".spec.perKey.permits", "The limit for each key", 1),
+           "Time of waiting that raises a priority by 1", wide),
+    column(KONDUCTOR_OF_PRIMITIVE, "MAX-PRIORITY", "integer", ".spec.maxPriority", "Highest priority that counts",
+           wide),
+    column(KONDUCTOR_OF_PRIMITIVE, "PER-KEY", "integer", ".spec.perKey.permits", "The limit for each key", wide),
     column(KONDUCTOR_OF_CLAIM, "SEMAPHORE", "string", ".spec.semaphore", "Name of the Semaphore"),
     column(KONDUCTOR_OF_CLAIM, "PERMITS", "integer", ".spec.permits", "How many permits it asks for"),
     column(KONDUCTOR_OF_CLAIM, "PHASE", "string", ".status.phase", "Pending, Granted, or how it ended"),
     column(KONDUCTOR_OF_CLAIM, "HOLDER", "string", ".spec.holder", "Name of the holder"),
-    column(KONDUCTOR_OF_CLAIM, "TOKEN", "integer", ".status.token", "Fencing token", 1),
-    column(KONDUCTOR_OF_CLAIM, "PRIORITY", "integer", ".spec.priority", "Higher is served first", 1),
-    column(KONDUCTOR_OF_CLAIM, "KEY", "string", ".spec.key", "The key that it counts against", 1),
+    column(KONDUCTOR_OF_CLAIM, "TOKEN", "integer", ".status.token", "Fencing token", wide),
+    column(KONDUCTOR_OF_CLAIM, "PRIORITY", "integer", ".spec.priority", "Higher is served first", wide),
+    column(KONDUCTOR_OF_CLAIM, "KEY", "string", ".spec.key", "The key that it counts against", wide),
 };
 
+constexpr std::int64_t max_int32 = 2'147'483'647;
 constexpr konductor_flag key_flag =
     string_flag("key", "KEY", "Key of the claim, such as a customer; only for a semaphore with --per-key", "spec.key");
 constexpr konductor_flag key_flags[] = {key_flag};
 constexpr konductor_flag claim_flags[] = {
-    integer_flag("permits", "N", "Number of permits to take (default 1)", "spec.permits", 1, 2147483647),
-    key_flag,
-};
+    integer_flag("permits", "N", "Number of permits to take (default 1)", "spec.permits", 1, max_int32), key_flag};
 constexpr std::string_view limit_help = "Number of permits that may be held at once; 0 pauses the semaphore";
 constexpr konductor_flag limit_flag = integer_flag("permits", "N", limit_help, "spec.permits", 0, max_permits);
 constexpr konductor_flag per_key_flag =
@@ -114,8 +116,7 @@ constexpr std::string_view override_too_high =
     "an override in perKey.overrides is above permits, which is the total of all keys; raise permits, or lower it";
 constexpr konductor_rule rules[] = {
     rule(KONDUCTOR_OF_PRIMITIVE, order::joined<overrides_fit, is_edit>, override_too_high),
-    rule(KONDUCTOR_OF_PRIMITIVE, order::joined<overrides_fit, raises_none>, override_too_high),
-};
+    rule(KONDUCTOR_OF_PRIMITIVE, order::joined<overrides_fit, raises_none>, override_too_high)};
 
 constexpr std::string_view status_schema = R"({
   "properties": {
@@ -132,9 +133,9 @@ constexpr std::string_view claim_schema = R"({
 
 constexpr konductor_field claim_fields[] = {field("spec.key", KONDUCTOR_STRING)};
 constexpr std::size_t key_field = 0;
-constexpr std::int64_t replace_grace = 30'000'000;  // microseconds
+constexpr std::int64_t replace_grace = 30'000'000;  // microseconds that a replaced holder may keep working
 
-/// `kondctl check --try` marks its claim with the earliest work time, so that its grant supersedes no real work.
+/// `kondctl check --try` marks its claim with the work time 1 microsecond, so that its grant supersedes no real work.
 bool is_trial(const Claim& claim) {
   return claim.no_wait() && claim.work_created() == 1;
 }
@@ -150,7 +151,7 @@ std::vector<KeyIn> keys_of(const Spec& spec, const Input& input, const NewestWor
     const std::string_view key = claim.string(key_field).value_or(std::string_view());
     const WorkAge work{claim.waits() && is_trial(claim) ? claim.created() : claim.work_created(),
                        claim.work_sequence()};
-    const bool may_be_old = claim.waits() && (work.is_workload() || work.created < claim.created());
+    const bool may_be_outdated = claim.waits() && (work.is_workload() || work.created < claim.created());
     keyed.push_back({.key = key,
                      .is_known = claim.is_known(),
                      .is_revoking = claim.revoking(),
@@ -159,7 +160,7 @@ std::vector<KeyIn> keys_of(const Spec& spec, const Input& input, const NewestWor
                                      reason == order_unknown,
                      .is_announced = claim.is_announced(),
                      .is_overtaken = claim.is_overtaken() ||
-                                     (may_be_old && newest.has_newer_work(claim.namespace_name(), key, work)),
+                                     (may_be_outdated && newest.has_newer_work(claim.namespace_name(), key, work)),
                      .is_irrevocable = claim.is_irrevocable(),
                      .work = work});
   }
@@ -167,7 +168,7 @@ std::vector<KeyIn> keys_of(const Spec& spec, const Input& input, const NewestWor
 }
 
 std::vector<ClaimIn> claims_of(const Spec& spec, const Input& input, std::span<const KeyIn> keyed,
-                               const ServedKeys& served) {
+                               const ServedKeys& served_keys) {
   std::vector<ClaimIn> claims;
   claims.reserve(input.size());
   for (const Claim claim : input) {
@@ -176,7 +177,7 @@ std::vector<ClaimIn> claims_of(const Spec& spec, const Input& input, std::span<c
     if (!spec.per_key || !spec.order.keys_take_turns || claim.holds()) continue;
     ClaimIn& waiter = claims.back();
     waiter.key = keyed[claim.index()].key;
-    waiter.key_last_served = served.last_served(waiter.key);
+    waiter.key_last_served = served_keys.last_served(waiter.key);
     waiter.is_ungrantable = claim.is_announced() || claim.units() > spec.per_key->limit_of(waiter.key);
   }
   return claims;
@@ -200,7 +201,8 @@ void report(const Decision& decision, const Input& input, const Sink& sink) {
 Answer decide_semaphore(const Input& input, const Sink& sink) {
   const auto spec = parse_spec(input.spec());
   if (!spec) return Answer::not_understood;
-  if (spec->per_key && !input.has_all() && !input.is_partitioned()) return Answer::show_partitions;
+  if (spec->per_key && !input.has_all() && !input.is_partitioned()) return Answer::show_partitions;  // by key
+  // KeepNewest and Replace let newer work displace older work of its key. Only they, and Turns, need a stored state.
   const bool displaces = spec->per_key && spec->per_key->when_busy != WhenBusy::queue;
   if (displaces && input.partition_count() > 0) return Answer::show_all;  // a sum does not tell whose work is older
   const bool takes_turns = spec->order.keys_take_turns;
@@ -208,14 +210,14 @@ Answer decide_semaphore(const Input& input, const Sink& sink) {
   if (!state) return Answer::not_understood;
   auto newest = displaces ? NewestWork::parse(*state) : NewestWork();
   if (!newest) return Answer::not_understood;
-  ServedKeys served = takes_turns ? ServedKeys(*state) : ServedKeys();
+  ServedKeys served_keys = takes_turns ? ServedKeys(*state) : ServedKeys();
 
   std::vector<KeySum> sums(input.partition_count());
   for (std::size_t i = 0; i < sums.size(); ++i) sums[i] = {view(input.partition(i).value), input.partition(i).units};
   const LeftOut left_out{input.left_out_units(), input.left_out_waiting(), input.left_out_from(),
                          input.is_partitioned(), sums};
   const std::vector<KeyIn> keyed = keys_of(*spec, input, *newest);
-  const std::vector<ClaimIn> claims = claims_of(*spec, input, keyed, served);
+  const std::vector<ClaimIn> claims = claims_of(*spec, input, keyed, served_keys);
   const Decision decision = decide(*spec, claims, {.max_grants = input.max_grants()}, input.now(), left_out, keyed);
   if (decision.needs_more) return Answer::show_more;
   bool has_new_work = false;
@@ -223,12 +225,12 @@ Answer decide_semaphore(const Input& input, const Sink& sink) {
     sink.grant(claim);
     if (displaces && !is_trial(input[claim]) && newest->note(claims[claim].ns, keyed[claim].key, keyed[claim].work))
       has_new_work = true;
-    if (takes_turns) served.note(keyed[claim].key);
+    if (takes_turns) served_keys.note(keyed[claim].key);
   }
   if (has_new_work || (takes_turns && !decision.grants.empty())) {
     JsonWriter next;
     newest->write(next);
-    served.write(next);
+    served_keys.write(next);
     sink.state(next.text());
   }
   report(decision, input, sink);
@@ -297,4 +299,4 @@ constexpr konductor_kind semaphore =
 }  // namespace
 }  // namespace konductor::semaphore
 
-KONDUCTOR_PLUGIN("semaphore", "0.6.1", 4, &konductor::semaphore::semaphore);
+KONDUCTOR_PLUGIN("semaphore", "0.6.1", 4, &konductor::semaphore::semaphore);  // 4: the oldest ABI minor it runs on

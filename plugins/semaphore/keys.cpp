@@ -33,11 +33,10 @@ Keys::Keys(const Spec& spec, std::span<const ClaimIn> claims, std::span<const Ke
 /// A claim that already waited when perKey was set or removed keeps waiting, and counts only against spec.permits.
 void Keys::deny_if_invalid(std::size_t claim) {
   if (claims_[claim].holds) return;
-  if (keyed_[claim].is_irrevocable && spec_.per_key && spec_.per_key->when_busy != WhenBusy::queue) {
+  if (keyed_[claim].is_irrevocable && spec_.per_key && spec_.per_key->when_busy != WhenBusy::queue)
     return deny(claim, "CannotBeDisplaced",
                 "KeepNewest and Replace end older work, and Konductor cannot end a Pod. Let a suspended Job wait "
                 "instead, or set perKey.whenBusy to Queue");
-  }
   if (keyed_[claim].was_accepted) return;
   const bool has_key = !keyed_[claim].key.empty();
   if (spec_.per_key && !has_key) {
@@ -50,6 +49,7 @@ void Keys::deny_if_invalid(std::size_t claim) {
   }
 }
 
+/// Creates a Key for each key that a claim waits for, and adds up the permits that its holders have.
 void Keys::count_holders(std::span<const KeySum> sums) {
   std::unordered_map<std::string_view, std::size_t> indices;
   for (std::size_t i = 0; i < keyed_.size(); ++i) {
@@ -58,9 +58,8 @@ void Keys::count_holders(std::span<const KeySum> sums) {
   }
   keys_.resize(indices.size());
   for (const auto& [key, index] : indices) keys_[index].limit = spec_.per_key->limit_of(key);
-  for (const KeySum& sum : sums) {
+  for (const KeySum& sum : sums)
     if (const auto found = indices.find(sum.key); found != indices.end()) keys_[found->second].in_use = sum.units;
-  }
   for (std::size_t i = 0; i < keyed_.size(); ++i) {
     if (!claims_[i].holds) continue;
     if (!keyed_[i].is_known) {
@@ -74,9 +73,9 @@ void Keys::count_holders(std::span<const KeySum> sums) {
 
 void Keys::find_rivals() {
   std::vector<std::size_t> all;
-  for (std::size_t i = 0; i < states_.size(); ++i) {
+  for (std::size_t i = 0; i < states_.size(); ++i)
     if (states_[i].key != none) all.push_back(i);
-  }
+  // By namespace, and within it the newest work first.
   std::sort(all.begin(), all.end(), [this](std::size_t lhs, std::size_t rhs) {
     return std::tuple(claims_[lhs].ns, age_of(rhs).rank(), rhs) < std::tuple(claims_[rhs].ns, age_of(lhs).rank(), lhs);
   });
@@ -91,13 +90,14 @@ WorkAge Keys::age_of(std::size_t claim) const {
   return keyed_[claim].work.created == 0 ? WorkAge{claims_[claim].created} : keyed_[claim].work;
 }
 
+/// Marks neighbouring rivals whose order is unknown, such as a Job and a command from the same second.
 void Keys::find_ties(std::span<const std::size_t> rivals) {
-  std::size_t before = none;
+  std::size_t previous = none;
   for (const std::size_t claim : rivals) {
     if (is_denied(claim)) continue;
-    if (before != none && !age_of(before).is_ordered_with(age_of(claim)))
-      states_[before].is_tied = states_[claim].is_tied = true;
-    before = claim;
+    if (previous != none && !age_of(previous).is_ordered_with(age_of(claim)))
+      states_[previous].is_tied = states_[claim].is_tied = true;
+    previous = claim;
   }
 }
 
@@ -109,20 +109,21 @@ void Keys::supersede(const Key& key) {
 }
 
 void Keys::supersede(std::span<const std::size_t> rivals, std::int64_t max_waiting) {
-  // Walks from the newest work to the oldest. An Ahead sums up rivals that were already visited.
+  // Walk from the newest work to the oldest. Within one second the order of two rivals may be unknown, so a visited
+  // rival is not always newer. An Ahead sums up a set of visited rivals.
   struct Ahead {
-    std::size_t holder = none;  // the newest
-    std::int64_t waiting = 0;
+    std::size_t holder = none;  // the holder with the newest work
+    std::int64_t waiting = 0;   // the number of waiting claims that stay
   };
-  Ahead all;
-  Ahead of_later_seconds;
-  Ahead newer;  // only the rivals that are known to be newer than the current claim
-  WorkAge before;
+  Ahead all;               // every visited rival
+  Ahead of_later_seconds;  // those from a later second than the current claim
+  Ahead newer;             // only the rivals that are known to be newer than the current claim
+  WorkAge previous;
   for (const std::size_t claim : rivals) {
     const WorkAge age = age_of(claim);
-    if (age.second() != before.second()) newer = of_later_seconds = all;
-    if (!age.is_ordered_with(before)) newer = of_later_seconds;
-    before = age;
+    if (age.second() != previous.second()) newer = of_later_seconds = all;
+    if (!age.is_ordered_with(previous)) newer = of_later_seconds;
+    previous = age;
     if (is_denied(claim)) continue;
     if (holds(claim)) {
       if (all.holder == none) all.holder = claim;
@@ -201,8 +202,9 @@ std::vector<std::size_t> Keys::replaced() const {
 
 /// Adds the oldest holders of one key and namespace to `holders`, until their permits cover the waiting claims.
 void Keys::replace(const Key& key, std::span<const std::size_t> rivals, std::vector<std::size_t>& holders) const {
-  std::int64_t missing = key.in_use - key.limit;
-  std::vector<WorkAge> newest;  // of the waiting claims, the newest one on each scale
+  std::int64_t missing = key.in_use - key.limit;  // permits that must be freed; negative: there are spare ones
+  // Within a second, ages compare only on one scale (exact time, or sequence number). Keep the newest waiter of each.
+  std::vector<WorkAge> newest;
   for (const std::size_t claim : rivals) {
     if (keyed_[claim].is_revoking) missing -= bounded_units(claims_[claim]);
     if (holds(claim) || is_denied(claim) || !displaces(claim)) continue;

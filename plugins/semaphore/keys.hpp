@@ -20,7 +20,7 @@ struct KeyIn {
   bool is_announced = false;    // its workload first waits for another primitive, so it must not be granted
   bool is_overtaken = false;    // newer work for its key has started
   bool is_irrevocable = false;  // its work cannot be stopped
-  WorkAge work = {};            // created at 0: as old as the claim
+  WorkAge work = {};            // when its Job or command was created; 0: with the claim
 };
 
 /// The permits of one key's holders, if the host passes only their sum.
@@ -40,18 +40,18 @@ struct Denial {
 inline constexpr std::string_view superseded = "Superseded";
 
 /// Applies spec.perKey during one decision: counts the permits of each key, and denies the claims that whenBusy
-/// supersedes. Claims are named by their input index. A claim without a key passes every check, unless it is denied.
+/// supersedes. Rivals are the claims of one key and namespace. Unless whenBusy is Queue, a rival with newer work
+/// displaces an older one. A `claim` is an input index. A claim without a key passes every check, unless it is denied.
 class Keys {
  public:
-  /// `keyed` has an element for each claim. It may be empty if the spec has no perKey and no claim has a key. All
-  /// three must outlive this object.
+  /// `keyed` has an element for each claim. It may be empty if the spec has no perKey and no claim has a key.
+  /// `spec`, `claims` and `keyed` must outlive this object.
   Keys(const Spec& spec, std::span<const ClaimIn> claims, std::span<const KeyIn> keyed, std::span<const KeySum> sums);
 
   /// Returns whether the claim's key lets it take permits now. Call it in queue order: once a waiting claim does not
   /// fit its key, later claims of that key are not admitted.
   bool admit(std::size_t claim);
-  /// Counts a grant against the claim's key.
-  void take(std::size_t claim);
+  void take(std::size_t claim);  // counts a grant against the claim's key
   /// Returns whether the claim fits its key together with the key's holders and earlier claims. Counting the earlier
   /// claims keeps most reasons stable across a handoff. Call it after all grants, for waiting claims in queue order.
   bool line_up(std::size_t claim);
@@ -80,8 +80,8 @@ class Keys {
   struct Key {
     std::int64_t limit = 0;
     std::int64_t in_use = 0;    // by holders that are known
-    std::int64_t lined_up = 0;  // see line_up()
-    bool is_blocked = false;    // see admit()
+    std::int64_t lined_up = 0;  // permits of the waiting claims that line_up() has seen
+    bool is_blocked = false;    // admit() has refused a claim that later ones must not overtake
     /// Unless whenBusy is Queue: the key's holders and waiting claims, one list for each namespace, newest work first.
     std::vector<std::vector<std::size_t>> rivals;
   };

@@ -21,41 +21,41 @@ std::optional<NewestWork> NewestWork::parse(const plugin::JsonObject& state) {
   const auto digests = state.integers("commandKeys");
   const auto times = state.integers("commandTimes");
   if (!digests || !times || digests->size() != times->size()) return std::nullopt;
-  for (std::size_t i = 0; i < digests->size(); ++i) newest.commands_.push_back({(*digests)[i], (*times)[i]});
+  for (std::size_t i = 0; i < digests->size(); ++i) newest.entries_.push_back({(*digests)[i], (*times)[i]});
   return newest;
 }
 
 void NewestWork::write(plugin::JsonWriter& state) const {
-  if (commands_.empty()) return;
+  if (entries_.empty()) return;
   using plugin::JsonWriter;
   std::vector<std::string> digests;
   std::vector<std::string> times;
-  for (const Command& command : commands_) {
-    digests.push_back(std::to_string(command.digest));
-    times.push_back(std::to_string(command.created));
+  for (const GrantedWork& entry : entries_) {
+    digests.push_back(std::to_string(entry.digest));
+    times.push_back(std::to_string(entry.created));
   }
   state.json("commandKeys", JsonWriter::list(digests)).json("commandTimes", JsonWriter::list(times));
 }
 
 bool NewestWork::note(std::string_view ns, std::string_view key, WorkAge work) {
   if (key.empty()) return false;
-  const Command granted{digest_of(ns, key, work.is_workload()), work.second()};
-  const auto known = std::ranges::find(commands_, granted.digest, &Command::digest);
-  if (known != commands_.end()) {
+  const GrantedWork granted{digest_of(ns, key, work.is_workload()), work.second()};
+  const auto known = std::ranges::find(entries_, granted.digest, &GrantedWork::digest);
+  if (known != entries_.end()) {
     if (known->created >= granted.created) return false;
-    commands_.erase(known);
+    entries_.erase(known);
   }
-  if (commands_.size() >= max_keys) commands_.erase(commands_.begin());
-  commands_.push_back(granted);
+  if (entries_.size() >= max_keys) entries_.erase(entries_.begin());
+  entries_.push_back(granted);
   return true;
 }
 
 bool NewestWork::has_newer_work(std::string_view ns, std::string_view key, WorkAge work) const {
   const auto has_newer = [&](bool of_workload) {
-    const auto known = std::ranges::find(commands_, digest_of(ns, key, of_workload), &Command::digest);
-    return known != commands_.end() && known->created > work.second();
+    const auto known = std::ranges::find(entries_, digest_of(ns, key, of_workload), &GrantedWork::digest);
+    return known != entries_.end() && known->created > work.second();
   };
-  return has_newer(false) || (!work.is_workload() && has_newer(true));
+  return has_newer(/*of_workload=*/false) || (!work.is_workload() && has_newer(/*of_workload=*/true));
 }
 
 }  // namespace konductor::semaphore

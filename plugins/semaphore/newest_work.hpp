@@ -12,9 +12,10 @@
 
 namespace konductor::semaphore {
 
-/// The stored state for whenBusy: KeepNewest and Replace. It remembers when the newest granted work of each key was
-/// created, because a finished command leaves no object, and older work may arrive after it. Workloads have separate
-/// entries that apply only to commands, because `konductor jobs` orders workloads itself.
+/// The stored state for whenBusy: KeepNewest and Replace. Work is a kondctl command, or a workload such as a Job.
+/// A finished command leaves no object, and older work may arrive after it. So this remembers when the newest granted
+/// work of each key was created. A command's entry supersedes any older work. A workload's entry supersedes only
+/// commands, because `konductor jobs` orders workloads itself.
 class NewestWork {
  public:
   /// Each grant writes the whole state. Beyond this number, the key with the oldest grant is forgotten.
@@ -30,11 +31,11 @@ class NewestWork {
   [[nodiscard]] bool has_newer_work(std::string_view ns, std::string_view key, WorkAge work) const;
 
  private:
-  struct Command {
+  struct GrantedWork {
     std::int64_t digest = 0;   // of namespace and key
     std::int64_t created = 0;  // seconds since 1970
   };
-  std::vector<Command> commands_;  // in the order of their grants
+  std::vector<GrantedWork> entries_;  // in the order of their grants
 };
 
 }  // namespace konductor::semaphore

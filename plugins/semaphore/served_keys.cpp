@@ -9,7 +9,7 @@
 namespace konductor::semaphore {
 namespace {
 
-constexpr std::size_t served_digits = 8;
+constexpr std::size_t served_digits = 8;  // the state is one string of hexadecimal digests, the oldest first
 
 std::uint32_t served_digest(std::string_view key) {
   return static_cast<std::uint32_t>(plugin::digest(key));

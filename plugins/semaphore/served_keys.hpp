@@ -23,11 +23,11 @@ class ServedKeys {
 
   /// Returns a higher number for a key that was served more recently, and 0 for one that was not.
   [[nodiscard]] std::int64_t last_served(std::string_view key) const;
-  void note(std::string_view key);
+  void note(std::string_view key);  // records a grant to the key
 
  private:
-  std::unordered_map<std::uint32_t, std::int64_t> numbers_;  // by digest; keys that collide share a number
-  std::int64_t last_ = 0;
+  std::unordered_map<std::uint32_t, std::int64_t> numbers_;  // last_served() by digest; colliding keys share one
+  std::int64_t last_ = 0;                                    // the highest number in `numbers_`
 };
 
 }  // namespace konductor::semaphore

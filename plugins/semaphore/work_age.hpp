@@ -6,9 +6,9 @@
 
 namespace konductor::semaphore {
 
-/// When the work behind a claim was created. With whenBusy, newer work displaces older work of the same key. A command
-/// has an exact time. A workload, such as a Job, has a whole second and a sequence number within that second. So within
-/// one second, some pairs have no known order.
+/// When the work behind a claim was created. With whenBusy, newer work displaces older work of the same key.
+/// A kondctl command has an exact time. A workload, such as a Job, has a whole second and a sequence number within it.
+/// So within one second, some pairs have no known order.
 struct WorkAge {
   std::int64_t created = 0;   // microseconds since the Unix epoch
   std::int64_t sequence = 0;  // 0: a command; above 0: a workload, higher is newer; -1: a workload of unknown order
