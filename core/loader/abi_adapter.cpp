@@ -2,7 +2,6 @@
 
 #include "core/loader/sink.hpp"
 
-#include <algorithm>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -150,7 +149,7 @@ class CInput {
   void fill_values(std::span<const FieldValue> fields, std::size_t first) {
     for (std::size_t f = 0; f < types_.size(); ++f) {
       auto& value = values_[first + f];
-      value = {types_[f], 0, 0, {nullptr, 0}};
+      value = {types_[f], /*present=*/0, /*integer=*/0, /*string=*/{nullptr, 0}};
       if (f >= fields.size() || !fields[f].present || c_type(fields[f].type) != types_[f]) continue;
       value.present = 1;
       value.integer = fields[f].integer;
@@ -196,7 +195,7 @@ class CInput {
 };
 
 std::string seconds(kube::Duration duration) {
-  const auto tenths = (duration.count() + 50'000) / 100'000;
+  const auto tenths = (duration.count() + 50'000) / 100'000;  // microseconds, rounded to tenths of a second
   return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + " s";
 }
 

@@ -16,7 +16,7 @@ namespace konductor::core {
 /// Times a plugin call. Pass the thread's CPU time: a stopped or starved process is not the plugin's fault.
 using MonoClock = std::function<kube::MonoTime()>;
 
-/// A decision that takes longer quarantines its primitive.
+/// After a decision that takes longer, the operator quarantines the primitive: it stops deciding on it.
 inline constexpr kube::Duration decide_limit = std::chrono::seconds{1};
 
 /// Wraps a plugin's C function `decide`. The wrapper converts the Observation to the ABI's structs, collects the

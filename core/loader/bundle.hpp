@@ -7,8 +7,7 @@ namespace konductor::core {
 inline constexpr const char* bundle_directory = "/konductor";
 inline constexpr const char* bundled_program = "/konductor/libexec/kondctl";
 
-/// Returns whether this process is the bundle's kondctl.
-bool runs_from_bundle();
+bool runs_from_bundle();  // returns whether this process is the bundle's kondctl
 
 /// Makes glibc ignore /etc/nsswitch.conf, whose modules are built for the image's own libc. Hosts, users and groups
 /// then come from /etc and DNS. Call it before any thread starts.

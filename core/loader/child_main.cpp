@@ -22,6 +22,7 @@
 #include <unistd.h>
 #include <vector>
 
+// The child process that runs one plugin: it loads the library, and then answers the host's calls on a socket.
 namespace konductor::core {
 namespace {
 

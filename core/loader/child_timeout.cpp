@@ -9,9 +9,8 @@
 namespace konductor::core {
 
 ProcessSample parse_process_stat(std::string_view stat, std::int64_t ticks_per_second) {
-  constexpr int fields_between = 10;  // from the state to utime: see proc(5)
-  // The process name is in parentheses, and may itself contain some.
-  const auto name_end = stat.rfind(')');
+  constexpr int fields_between = 10;      // from the state to utime: see proc(5)
+  const auto name_end = stat.rfind(')');  // the process name is in parentheses, and may itself contain some
   if (name_end == std::string_view::npos || ticks_per_second <= 0) return {};
   std::istringstream fields{std::string(stat.substr(name_end + 1))};
   char state = '?';
@@ -25,7 +24,7 @@ ProcessSample parse_process_stat(std::string_view stat, std::int64_t ticks_per_s
 }
 
 ChildTimeout::Finding ChildTimeout::after_slice(const ProcessSample& sample) {
-  if (sample.state == 'Z') return Finding::ended;
+  if (sample.state == 'Z') return Finding::ended;  // Z: zombie; S: sleeping; T, t: stopped; ?: unknown
   waited_ += slice;
   if (sample.state == 'S') slept_ += slice;
   if (sample.state == 'T' || sample.state == 't') stopped_ += slice;

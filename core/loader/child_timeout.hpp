@@ -36,8 +36,7 @@ class ChildTimeout {
     stalled  // the child cannot run, which is not the plugin's fault
   };
 
-  /// Call this after each slice in which nothing has happened.
-  Finding after_slice(const ProcessSample& sample);
+  Finding after_slice(const ProcessSample& sample);  // call this after each slice in which nothing has happened
 
  private:
   std::optional<kube::Duration> used_before_;  // CPU time at the first sample; most calls end without any sample

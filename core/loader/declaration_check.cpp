@@ -23,10 +23,9 @@ std::string item_prefix(const char* list, std::size_t index, const char* member)
 
 std::string names_error(const Names& names, const std::string& member) {
   if (!kube::is_kind_name(names.kind)) return member + ".kind: \"" + names.kind + "\" is not a CamelCase word";
-  for (const auto& [which, word] : {std::pair{"plural", names.plural}, std::pair{"singular", names.singular}}) {
+  for (const auto& [which, word] : {std::pair{"plural", names.plural}, std::pair{"singular", names.singular}})
     if (!kube::is_resource_name(word))
       return member + "." + which + ": \"" + word + "\" is not a lower-case DNS label that starts with a letter";
-  }
   if (!names.short_name.empty() && !kube::is_resource_name(names.short_name))
     return member + ".short_name: \"" + names.short_name + "\" is not a lower-case DNS label that starts with a letter";
   return {};
@@ -108,7 +107,7 @@ std::string columns_error(const KindDeclaration& kind) {
   return {};
 }
 
-/// Returns whether the action needs claims that are granted, as opposed to only counted.
+/// Returns whether the action needs claims that are granted. Other kinds only count their claims, or have none.
 bool is_about_grants(Action action) {
   switch (action) {
     case Action::acquire:
@@ -152,7 +151,7 @@ bool is_flag_path(std::string path) {
 }
 
 std::string letters_error(const CommandDeclaration& command) {
-  std::string unused_letters = "abcdefgijklmprstuxyzBCDEFGHIJKLMNOPQRSTUVWXYZ";
+  std::string unused_letters = "abcdefgijklmprstuxyzBCDEFGHIJKLMNOPQRSTUVWXYZ";  // without kondctl's own
   for (const auto& flag : command.flags) {
     if (flag.letter.empty()) continue;
     const auto at = flag.letter.size() == 1 ? unused_letters.find(flag.letter) : std::string::npos;
@@ -181,7 +180,7 @@ std::string flags_error(const CommandDeclaration& command) {
     const auto& fixed = command.fixed[i];
     if (!kube::is_dotted_path(fixed.path))
       return item_prefix("fixed", i, "path") + "\"" + fixed.path + "\" is not a dotted path";
-    if (!kube::parse_object("{\"value\":" + fixed.json + "}", 4096))
+    if (!kube::parse_object("{\"value\":" + fixed.json + "}", /*max_bytes=*/4096))
       return item_prefix("fixed", i, "json") + "is not a JSON value";
   }
   return {};
@@ -263,10 +262,9 @@ std::vector<const Names*> resources(const KindDeclaration& kind) {
 // Returns a name that both resources use, or an empty string. Within an API group, plurals, singulars and short names
 // must all differ, and so must kinds and list kinds.
 std::string shared_name(const Names& a, const Names& b) {
-  for (const auto* lhs : {&a.plural, &a.singular, &a.short_name}) {
+  for (const auto* lhs : {&a.plural, &a.singular, &a.short_name})
     for (const auto* rhs : {&b.plural, &b.singular, &b.short_name})
       if (!lhs->empty() && *lhs == *rhs) return *lhs;
-  }
   if (a.kind == b.kind || a.kind == b.kind + "List") return a.kind;
   return a.kind + "List" == b.kind ? b.kind : std::string{};
 }

@@ -16,12 +16,12 @@ namespace {
 
 constexpr std::size_t max_kinds = 64;
 constexpr std::size_t max_items = 256;
-constexpr std::size_t max_text = std::size_t{256} << 10U;
+constexpr std::size_t max_text = std::size_t{256} << 10U;  // 256 KiB
 
 /// Copies strings and lists out of the ABI's structs, and remembers the first error. `member` names the struct member.
 class Reader {
  public:
-  /// `strict` is false for plugins of ABI major 1001, whose headers did not require unused members to be zero.
+  /// `strict` is false for plugins of the draft ABI (major 1001), which did not require unused members to be zero.
   explicit Reader(bool strict) : strict_(strict) {}
 
   [[nodiscard]] const std::string& failure() const { return failure_; }
@@ -92,6 +92,7 @@ class Reader {
   std::string failure_;
 };
 
+/// Names a member for an error message: "flags[2].name".
 std::string at(const char* list, std::size_t index, const char* member) {
   return std::string(list) + "[" + std::to_string(index) + "]." + member;
 }
@@ -122,7 +123,7 @@ ClaimOwner lifetime_of(const konductor_kind& from, Reader& reader) {
   }
 }
 
-void read_sight(const konductor_kind& from, KindDeclaration& kind, Reader& reader) {
+void read_claim_visibility(const konductor_kind& from, KindDeclaration& kind, Reader& reader) {
   kind.sees_first = from.sight == KONDUCTOR_SEES_FIRST;
   if (!kind.sees_first && from.sight != KONDUCTOR_SEES_ALL)
     reader.fail("sight: this host does not know " + std::to_string(from.sight));
@@ -147,7 +148,7 @@ FlagDeclaration flag_of(const konductor_flag& from, std::size_t i, Reader& reade
 }
 
 /// Returns the ABI minor that introduced an action, or nothing if this host lacks the action.
-std::optional<std::uint32_t> known_since(konductor_action action) {
+std::optional<std::uint32_t> minor_of_action(konductor_action action) {
   switch (action) {
     case KONDUCTOR_ACQUIRE:
     case KONDUCTOR_RUN:
@@ -189,10 +190,9 @@ CommandDeclaration command_of(const konductor_command& from, std::size_t i, Read
   for (std::size_t f = 0; f < flags; ++f) command.flags.push_back(flag_of(from.flags[f], f, reader));
   read_short_flags(from, i, command, reader);
   const auto fixed = reader.count(from.fixed, from.fixed_count, at("commands", i, "fixed"));
-  for (std::size_t f = 0; f < fixed; ++f) {
+  for (std::size_t f = 0; f < fixed; ++f)
     command.fixed.push_back({reader.text(from.fixed[f].path, at("fixed", f, "path")),
                              reader.text(from.fixed[f].json, at("fixed", f, "json"))});
-  }
   return command;
 }
 
@@ -203,7 +203,7 @@ void read_command(const konductor_command* given, std::size_t i, KindDeclaration
   if (!member_present(from.struct_size, offsetof(konductor_command, fixed_count), sizeof(from.fixed_count)))
     return reader.fail(at("commands", i, "struct_size") + ": " + std::to_string(from.struct_size) + " is too small");
   reader.reject_if_set(has_unknown_tail(given), "commands[" + std::to_string(i) + "]");
-  const auto since = known_since(from.action);
+  const auto since = minor_of_action(from.action);
   if (since && *since <= kind.min_host_minor) {
     kind.commands.push_back(command_of(from, i, reader));
   } else if (kind.min_host_minor == 0) {
@@ -216,7 +216,7 @@ void read_command(const konductor_command* given, std::size_t i, KindDeclaration
 void read_basics(const konductor_kind& from, KindDeclaration& kind, Reader& reader) {
   kind.mode = mode_of(from.mode, reader);
   kind.claim_owner = lifetime_of(from, reader);
-  read_sight(from, kind, reader);
+  read_claim_visibility(from, kind, reader);
   kind.description = reader.text(from.description, "description");
   kind.claim_description = reader.text(from.claim_description, "claim_description");
   kind.names = reader.names(from.names, "names");
@@ -297,10 +297,9 @@ void read_lists(const konductor_kind& from, KindDeclaration& kind, Reader& reade
                             reader.text(column.description, at("columns", i, "description"))});
   }
   const auto types = reader.count(from.observes, from.observe_count, "observes");
-  for (std::size_t i = 0; i < types; ++i) {
+  for (std::size_t i = 0; i < types; ++i)
     kind.observes.push_back({reader.text(from.observes[i].group, at("observes", i, "group")),
                              reader.text(from.observes[i].plural, at("observes", i, "plural"))});
-  }
   const auto commands = reader.count(static_cast<const void*>(from.commands), from.command_count, "commands");
   for (std::size_t i = 0; i < commands; ++i) read_command(from.commands[i], i, kind, reader);
 }

@@ -6,8 +6,7 @@
 
 namespace konductor::core {
 
-/// Validates a plugin's request to observe objects. Returns a message for the user who wrote the values, or an empty
-/// string if the request is valid.
-std::string why_malformed(const Dependency& need);
+/// Validates a plugin's request to observe objects. Returns a message for the user, or an empty string if it is valid.
+std::string why_malformed(const Dependency& dependency);
 
 }  // namespace konductor::core

@@ -82,11 +82,11 @@ Result<PluginNote> read_descriptor(Bytes descriptor) {
     return refused("has a Konductor note whose plugin name is not a lower-case DNS label");
   if (!kube::is_semantic_version(*version))
     return refused("has a Konductor note whose plugin version is not of the form 1.2.3");
-  return PluginNote{note->abi_major, note->min_host_minor, *name, *version, false};
+  return PluginNote{note->abi_major, note->min_host_minor, *name, *version, /*has_constructors=*/false};
 }
 
 std::uint64_t padded(std::uint64_t size) {
-  return (size + 3) & ~std::uint64_t{3};
+  return (size + 3) & ~std::uint64_t{3};  // the parts of a note are aligned to 4 bytes
 }
 
 /// Returns nothing if this segment has only other notes.
@@ -166,7 +166,7 @@ Result<PluginNote> read_note(Bytes file) {
   const auto sections = std::uint64_t{header->e_shnum} * header->e_shentsize;
   if (header->e_shoff != 0 && !slice(file, header->e_shoff, sections))
     return refused("is truncated: it has " + std::to_string(file.size()) + " bytes and says that it has more");
-  std::optional<Result<PluginNote>> found;
+  std::optional<Result<PluginNote>> found;  // absent: no note so far; an Error: a malformed note
   Bytes dynamic;
   std::vector<Elf64_Phdr> loaded;
   for (std::uint64_t i = 0; i < header->e_phnum; ++i) {

@@ -14,8 +14,7 @@ namespace konductor::core {
 /// failures, the plugin is the likely cause, and each failure also pauses all namespaces.
 class FailureBackoff {
  public:
-  static constexpr std::chrono::minutes forget_after{
-      10};  // after this long without a failure, a namespace is clean again
+  static constexpr std::chrono::minutes forget_after{10};  // a namespace's last failure counts for this long
   static constexpr std::size_t several_namespaces = 3;
 
   enum class Pause { none, of_namespace, of_plugin };

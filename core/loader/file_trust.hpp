@@ -17,7 +17,6 @@ struct PathInfo {
   std::uint32_t group = 0;
 };
 
-/// The user who loads plugins.
 struct LoadingUser {
   std::uint32_t user = 0;                      // effective user id
   std::optional<std::uint32_t> private_group;  // the user's own group, if it has no other member

@@ -26,6 +26,7 @@ void send_output_to(int file) {
 }  // namespace
 
 ForeignCode::ForeignCode() : output_(::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1)) {
+  // The static registers both handlers only once.
   [[maybe_unused]] static const int once = std::atexit(refuse_foreign_exit) + std::at_quick_exit(refuse_foreign_exit);
   if (output_ >= 0) divert_output();
   is_in_foreign_code = true;

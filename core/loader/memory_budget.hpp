@@ -26,8 +26,7 @@ class MemoryBudget {
     return is_larger;
   }
 
-  /// An allocation beyond this size fails.
-  [[nodiscard]] std::size_t limit() const { return base() + during_call; }
+  [[nodiscard]] std::size_t limit() const { return base() + during_call; }  // an allocation beyond it fails
   /// Returns whether a child that has this size between two calls must be replaced.
   [[nodiscard]] bool is_outgrown_by(std::size_t size) const { return size > base() + between_calls; }
 
@@ -35,7 +34,7 @@ class MemoryBudget {
   // Only one child is in a call at a time. So eight leaking plugins take 7 * 32 + 128 MiB of the Pod's 512 MiB.
   static constexpr std::size_t during_call = 128 * mebibyte;
   static constexpr std::size_t between_calls = 32 * mebibyte;
-  static constexpr std::size_t per_input_byte = 12;  // the worst case, 64 blockers for each claim, takes 11
+  static constexpr std::size_t per_input_byte = 12;  // the largest output (64 blockers a claim) takes 11
 
   explicit MemoryBudget(std::size_t at_start) : at_start_(at_start) {}
   [[nodiscard]] std::size_t base() const { return at_start_ + per_input_byte * largest_input_; }

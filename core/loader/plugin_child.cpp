@@ -26,7 +26,7 @@
 namespace konductor::core {
 namespace {
 
-constexpr MessageSize max_response_bytes = MessageSize{64} << 20U;
+constexpr MessageSize max_response_bytes = MessageSize{64} * mebibyte;
 
 Error cannot_start(const std::string& why) {
   return Error{Errc::unavailable, "its process cannot be started: " + why};
@@ -214,9 +214,9 @@ Result<void> PluginChild::start(std::optional<int> output) {
   const auto greeting = receive(timeout);
   if (!greeting) return cannot_start("the start " + greeting.error().detail);
   memory_ = MemoryBudget::for_child(memory_of(pid_));
-  if (greeting->empty()) return {};
+  if (greeting->empty()) return {};  // otherwise it is the child's error message
   end();
-  return cannot_start(kube::one_line(*greeting, 500));
+  return cannot_start(kube::one_line(*greeting, /*limit=*/500));
 }
 
 Result<std::string_view> PluginChild::call(std::string_view request) {
@@ -263,7 +263,8 @@ Result<std::string_view> PluginChild::receive(ChildTimeout& timeout) {
   std::memcpy(&size, head.data(), sizeof(size));
   if (size > max_response_bytes) {
     end();
-    return Error{Errc::plugin_incompatible, fmt::format("gave more than {} MiB of output", max_response_bytes >> 20U)};
+    return Error{Errc::plugin_incompatible,
+                 fmt::format("gave more than {} MiB of output", max_response_bytes / mebibyte)};
   }
   if (response_.size() < size) response_.resize(size);
   if (const auto got = receive_bytes(response_.data(), size, timeout); !got) return got.error();
@@ -293,9 +294,8 @@ Result<void> PluginChild::wait_for(short event, ChildTimeout& timeout) {
   // This process may have been suspended since the poll, and the child may have answered meanwhile.
   if (finding == ChildTimeout::Finding::none || ::poll(&ready, 1, 0) > 0) return {};
   if (finding == ChildTimeout::Finding::stalled) {
-    // Do not wait for the child: a process that is blocked on a disk cannot even die.
     ::kill(pid_, SIGKILL);
-    unreaped_.push_back(pid_);
+    unreaped_.push_back(pid_);  // do not wait: a process that is blocked on a disk cannot even die
     close_socket();
     return Error{Errc::unavailable, "was given up, because its process was suspended or got no processor time"};
   }

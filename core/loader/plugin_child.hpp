@@ -34,8 +34,7 @@ class PluginChild {
   PluginChild(const PluginChild&) = delete;
   PluginChild& operator=(const PluginChild&) = delete;
 
-  /// Returns false before the first start(), and after the child has ended.
-  bool check_alive();
+  bool check_alive();  // returns false before the first start(), and after the child has ended
   /// Starts the child, and waits until it has loaded the plugin. The Error is Errc::unavailable. The child's stdout and
   /// stderr go to the descriptor `output`, or else to /dev/null.
   Result<void> start(std::optional<int> output);

@@ -28,7 +28,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t max_file = std::size_t{256} << 20U;
+constexpr std::size_t max_file = std::size_t{256} << 20U;  // 256 MiB
 constexpr std::chrono::milliseconds constructor_limit{5000};
 
 Error refused_file(const fs::path& file, const std::string& reason) {
@@ -60,7 +60,7 @@ Result<std::vector<char>> read_file(const fs::path& path) {
 }
 
 std::string abi(std::uint32_t major) {
-  constexpr std::uint32_t drafts = 1000;
+  constexpr std::uint32_t drafts = 1000;  // draft N of the ABI has the major 1000 + N
   return major < drafts ? std::to_string(major) : "draft " + std::to_string(major - drafts);
 }
 

@@ -8,8 +8,7 @@
 
 namespace konductor::core {
 
-/// The one symbol that a plugin exports.
-inline constexpr const char* plugin_symbol = "konductor_plugin_v1";
+inline constexpr const char* plugin_symbol = "konductor_plugin_v1";  // the one symbol that a plugin exports
 
 struct PluginDirectory {
   std::filesystem::path path;

@@ -168,11 +168,12 @@ class RemotePlugin {
   RestartBudget budget_;
   bool start_failed_ = false;  // whether the child's last start has failed
   WireWriter request_;
-  std::map<std::tuple<ChildTask, std::string, std::string>, Failure> failures_;
-  std::map<std::pair<ChildTask, std::size_t>, Error> hung_;  // by kind; only in kondctl
-  FailureBackoff hangs_{1min, 10s};
-  FailureBackoff crashes_{1s, 0s};  // a crash takes two starts, so one namespace gets half of the budget
-  FailureBackoff descriptions_{1min, 10s};
+  std::map<std::tuple<ChildTask, std::string, std::string>, Failure> failures_;  // by Call::key()
+  std::map<std::pair<ChildTask, std::size_t>, Error> hung_;                      // by kind; only in kondctl
+  FailureBackoff hangs_{/*namespace_pause=*/1min, /*plugin_pause=*/10s};
+  // A crash takes two starts of the child, so one namespace gets half of `budget_`.
+  FailureBackoff crashes_{/*namespace_pause=*/1s, /*plugin_pause=*/0s};
+  FailureBackoff descriptions_{/*namespace_pause=*/1min, /*plugin_pause=*/10s};
 };
 
 /// Wraps `in_child`, and logs its failures, because many callers ignore them. Falls back to `in_process`, the same
@@ -185,7 +186,7 @@ Function supervised(Function in_child, Function in_process, const std::shared_pt
     if (!remote->must_call_in_process()) {
       auto result = in_child(argument);
       if (result || result.error().code == Errc::invalid) return result;
-      if (!remote->must_call_in_process()) {
+      if (!remote->must_call_in_process()) {  // again, because this call may have failed to start the child
         if (warned->insert(result.error().code).second) warn(result.error().detail);
         return result;
       }

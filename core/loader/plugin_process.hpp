@@ -17,9 +17,8 @@ struct ChildSettings {
   /// True in kondctl, which does not call a kind again after a hang, because a user is waiting. It also runs in any
   /// environment, so it calls the plugin in its own process if no child can be started.
   bool is_client = false;
-  /// Drops what children print. Otherwise it goes to `output`.
-  bool is_muted = false;
-  int output = 2;  // a descriptor that stays open; 2 is standard error
+  bool is_muted = false;  // drop what children print; otherwise it goes to `output`
+  int output = 2;         // a descriptor that stays open; 2 is standard error
 };
 
 /// Isolates the plugins: makes each kind's `decide` and `describe` run in a child process. Each plugin has one child,

@@ -43,12 +43,10 @@ bool is_replaced_by(std::span<const LoadedPlugin> earlier, const PluginDeclarati
 
 /// Assigns the singular names that are not `taken` yet, first to Konductor's own group. Other kinds get `yields_name`.
 void assign_singular_names(std::span<LoadedPlugin> plugins, std::set<std::string>& taken) {
-  for (const bool of_our_group : {true, false}) {
-    for (auto& plugin : plugins) {
+  for (const bool of_our_group : {true, false})
+    for (auto& plugin : plugins)
       for (auto& kind : plugin.declaration.kinds)
         if ((kind.group == api_group) == of_our_group) kind.yields_name = !taken.insert(kind.names.singular).second;
-    }
-  }
 }
 
 std::string conflict_error(const PluginRegistry& registry, const PluginDeclaration& added) {
@@ -56,10 +54,9 @@ std::string conflict_error(const PluginRegistry& registry, const PluginDeclarati
   for (const auto& plugin : registry.loaded) {
     if (plugin.declaration.name == added.name && any_pair_in_same_group(plugin.declaration, added, any_kinds))
       return "the plugin " + added.name + " is already loaded from " + plugin.file;
-    for (const auto& kind : added.kinds) {
+    for (const auto& kind : added.kinds)
       if (auto why = why_names_collide(plugin.declaration.kinds, kind); !why.empty())
         return why + ", from " + plugin.file;
-    }
   }
   return {};
 }
@@ -134,7 +131,7 @@ std::vector<PluginDirectory> plugin_directories(std::span<const std::string> fla
     };
     const auto known = std::ranges::find_if(directories, same);
     if (known == directories.end()) {
-      directories.push_back({path, true});
+      directories.push_back({path, /*trusted=*/true});
     } else {
       known->trusted = true;
     }

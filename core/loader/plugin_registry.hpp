@@ -18,7 +18,6 @@ struct RefusedPlugin {
   bool is_replaced = false;  // an earlier directory has the same kind, which is how users override a plugin
 };
 
-/// The plugins of all plugin directories, loaded or refused.
 struct PluginRegistry {
   std::vector<LoadedPlugin> loaded;    // in the order of directories, and then of file names
   std::vector<RefusedPlugin> refused;  // all other plugins still work

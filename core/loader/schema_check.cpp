@@ -14,7 +14,7 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::size_t max_schema = std::size_t{256} << 10U;
+constexpr std::size_t max_schema = std::size_t{256} << 10U;  // 256 KiB
 constexpr std::array schema_types = {"array", "boolean", "integer", "number", "object", "string"};
 
 // Each *_error function returns a message, or an empty string if all is valid.
@@ -37,8 +37,8 @@ std::string property_error(const std::string& path, const json& schema) {
   };
   const auto flag = [&](const char* key) { return schema.contains(key) && schema[key] == true; };
   const auto type = text_of("type");
-  const bool open = flag("x-kubernetes-preserve-unknown-fields") || flag("x-kubernetes-int-or-string");
-  if (type.empty() && !open) return path + ": the type is missing";
+  const bool is_untyped = flag("x-kubernetes-preserve-unknown-fields") || flag("x-kubernetes-int-or-string");
+  if (type.empty() && !is_untyped) return path + ": the type is missing";
   if (!type.empty() && std::ranges::find(schema_types, type) == schema_types.end())
     return path + ": the type \"" + type + "\" is none of array, boolean, integer, number, object, string";
   if (text_of("description").empty()) return path + ": the description is missing";
@@ -47,7 +47,7 @@ std::string property_error(const std::string& path, const json& schema) {
     return property_error(path + "[]", schema["items"]);
   }
   if (schema.contains("additionalProperties")) return property_error(path + ".*", schema["additionalProperties"]);
-  if (type == "object" && !open && !schema.contains("properties")) return path + ": an object needs properties";
+  if (type == "object" && !is_untyped && !schema.contains("properties")) return path + ": an object needs properties";
   return schema.contains("properties") ? properties_error(path, schema["properties"]) : std::string{};
 }
 
@@ -67,10 +67,9 @@ std::string merge_fragment(const std::string& key, const std::string& text, json
   if (text.empty()) return {};
   const auto fragment = kube::parse_object(text, max_schema);
   if (!fragment) return key + " " + fragment.error().detail;
-  for (const auto& [name, unused] : fragment->items()) {
+  for (const auto& [name, unused] : fragment->items())
     if (name != "properties" && name != "required")
       return key + ": has the field \"" + name + "\"; only properties and required are allowed";
-  }
   if (auto why = required_error(key, *fragment); !why.empty()) return why;
   if (!fragment->contains("properties")) return {};
   if (auto why = properties_error(key, (*fragment)["properties"]); !why.empty()) return why;

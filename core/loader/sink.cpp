@@ -16,12 +16,12 @@
 namespace konductor::core {
 namespace {
 
-constexpr std::size_t max_object = std::size_t{64} << 10U;
-constexpr std::size_t max_entries = 64;  // conditions, events, and the fields of a need
-constexpr std::size_t max_needs = 128;
+constexpr std::size_t max_object = std::size_t{64} << 10U;  // 64 KiB, of a state or a status
+constexpr std::size_t max_entries = 64;                     // conditions, events, and the fields of a need
+constexpr std::size_t max_needs = 128;                      // a need is a plugin's request to observe objects
 constexpr std::size_t max_message = 1024;
 constexpr std::size_t max_reason_bytes = 128;
-constexpr std::int64_t max_delay = 366LL * 24 * 3600 * 1'000'000;  // microseconds
+constexpr std::int64_t max_delay = 366LL * 24 * 3600 * 1'000'000;  // a year in microseconds
 
 std::optional<VerdictKind> verdict_kind(konductor_verdict_kind kind) {
   switch (kind) {
@@ -129,7 +129,7 @@ std::string Sink::take_message(konductor_str text, std::string_view what) {
   const auto is_control = [](char c) { return static_cast<unsigned char>(c) < ' '; };
   // Each waiting claim has such a message, and nearly all are plain. So this must be fast.
   if (kube::is_text(cut) && std::ranges::none_of(cut, is_control)) return cut;
-  constexpr std::size_t cut_mark = 3;
+  constexpr std::size_t cut_mark = 3;  // bytes of the ellipsis that one_line() appends
   return kube::one_line(cut, max_message - cut_mark);
 }
 
@@ -182,7 +182,7 @@ std::string Sink::check_transition(std::size_t index, VerdictKind kind) const {
   const auto& claim = observation_->claims[index];
   const bool waiting = claim.state == ClaimState::waiting;
   std::string error;
-  const bool grants = mode_ == Mode::granted;
+  const bool grants = mode_ == Mode::granted;  // otherwise the kind only counts its claims, and none holds anything
   if (kind == VerdictKind::finish || kind == VerdictKind::satisfied) {
     error = check_report(claim, kind);
   } else if (kind == VerdictKind::grant && consumes_) {
@@ -224,7 +224,7 @@ void Sink::verdict(std::size_t index, const konductor_verdict* given) {
   if (copy.grace < 0 || copy.grace > max_delay)
     return fail("gives a grace of " + std::to_string(copy.grace) + " microseconds; it must be from 0 to one year");
   if (plan_.verdicts.empty()) plan_.verdicts.reserve(has_verdict_.size());
-  plan_.verdicts.push_back({index, *kind, take_reason(copy.reason, false, "the reason of a verdict"),
+  plan_.verdicts.push_back({index, *kind, take_reason(copy.reason, /*required=*/false, "the reason of a verdict"),
                             take_message(copy.message, "the message of a verdict"), copy.grace,
                             take_given(copy.given, *kind), copy.kind == KONDUCTOR_PARK});
 }
@@ -236,6 +236,7 @@ Verdict* Sink::take_amount(std::int64_t amount, VerdictKind kind, std::string_vi
     error = consumes_ ? ", although its claim_status_schema has retryAfterSeconds or remainder"
                       : ", but its kind does not declare use_within";
   } else if (std::exchange(verdicts_at_amount_, verdicts) == verdicts || plan_.verdicts.back().kind != kind) {
+    // There was no verdict since the previous amount, or the latest verdict is of the wrong kind.
     error = kind == VerdictKind::wait ? " that follows no KONDUCTOR_WAIT" : " that follows no KONDUCTOR_GRANT_CONSUME";
   } else if (amount < 0) {
     error = " that is negative";
@@ -268,13 +269,13 @@ void Sink::condition(konductor_str type, konductor_condition_status status, kond
   if (plan_.conditions.size() >= max_entries)
     return fail("gives more than " + std::to_string(max_entries) + " conditions");
   PlanCondition condition;
-  condition.type = take_reason(type, true, "the type of a condition");
+  condition.type = take_reason(type, /*required=*/true, "the type of a condition");
   condition.status = status == KONDUCTOR_TRUE    ? ConditionStatus::true_
                      : status == KONDUCTOR_FALSE ? ConditionStatus::false_
                                                  : ConditionStatus::unknown;
   if (status < KONDUCTOR_FALSE || status > KONDUCTOR_UNKNOWN)
     fail("gives the condition " + condition.type + " the unknown status " + std::to_string(status));
-  condition.reason = take_reason(reason, true, "the reason of condition " + condition.type);
+  condition.reason = take_reason(reason, /*required=*/true, "the reason of condition " + condition.type);
   condition.message = take_message(message, "the message of condition " + condition.type);
   const auto same = [&](const auto& other) { return other.type == condition.type; };
   if (std::ranges::any_of(plan_.conditions, same)) fail("gives the condition " + condition.type + " twice");
@@ -334,7 +335,8 @@ void Sink::event(konductor_event_type type, konductor_str reason, konductor_str 
   if (plan_.events.size() >= max_entries) return fail("gives more than " + std::to_string(max_entries) + " events");
   if (type != KONDUCTOR_EVENT_NORMAL && type != KONDUCTOR_EVENT_WARNING)
     fail("gives an event of the unknown type " + std::to_string(type));
-  plan_.events.push_back({type == KONDUCTOR_EVENT_WARNING, take_reason(reason, true, "the reason of an event"),
+  plan_.events.push_back({type == KONDUCTOR_EVENT_WARNING,
+                          take_reason(reason, /*required=*/true, "the reason of an event"),
                           take_message(message, "the message of an event")});
 }
 

@@ -29,8 +29,7 @@ class Sink {
   Sink(const Sink&) = delete;  // the C struct points to its Sink
   Sink& operator=(const Sink&) = delete;
 
-  /// Starts a decision. `observation` must outlive that decision.
-  void begin(const Observation& observation);
+  void begin(const Observation& observation);  // starts a decision, which `observation` must outlive
   [[nodiscard]] const konductor_sink& c_sink() const { return c_sink_; }
 
   /// Returns how the plugin broke the contract, as a message without a subject, or an empty string.
@@ -51,7 +50,7 @@ class Sink {
   void remainder(std::int64_t units);
 
  private:
-  /// Returns the latest verdict if it may get this amount. Returns null after a breach.
+  /// An amount (retry_after or remainder) belongs to the latest verdict. Returns that verdict, or null after a breach.
   Verdict* take_amount(std::int64_t amount, VerdictKind kind, std::string_view what);
   void fail(const std::string& what);
   /// A null pointer with a length is a breach. In all take_ functions, `what` names the string in the breach.
@@ -69,11 +68,11 @@ class Sink {
   std::string take_dependency_text(konductor_str from, std::string_view what, std::string& malformed);
 
   Mode mode_;
-  bool gives_ = false;     // grants carry a value
-  bool consumes_ = false;  // grants are used up, not held
-  bool holders_report_ = false;
-  bool has_outcomes_ = false;
-  bool offers_amounts_ = false;
+  bool gives_ = false;           // grants carry a value
+  bool consumes_ = false;        // grants are used up, not held
+  bool holders_report_ = false;  // holders report whether their work has succeeded
+  bool has_outcomes_ = false;    // holders report that, or that a grant was not used
+  bool offers_amounts_ = false;  // retry_after() and remainder() are allowed
   konductor_sink c_sink_;
   const Observation* observation_ = nullptr;
   Plan plan_;

@@ -96,7 +96,7 @@ std::string signal_text(int signal) {
 std::optional<OpenFailure> open_in_child(const std::string& file, std::chrono::milliseconds limit) {
   std::array<int, 2> ends{};
   if (::pipe2(ends.data(), O_CLOEXEC) != 0)
-    return OpenFailure{"cannot be tried: pipe: " + std::generic_category().message(errno), false};
+    return OpenFailure{"cannot be tried: pipe: " + std::generic_category().message(errno), /*is_in_constructor=*/false};
   const pid_t child = ::fork();
   if (child == 0) {
     ::close(ends[0]);
@@ -105,7 +105,7 @@ std::optional<OpenFailure> open_in_child(const std::string& file, std::chrono::m
   ::close(ends[1]);
   if (child < 0) {
     ::close(ends[0]);
-    return OpenFailure{"cannot be tried: fork: " + std::generic_category().message(errno), false};
+    return OpenFailure{"cannot be tried: fork: " + std::generic_category().message(errno), /*is_in_constructor=*/false};
   }
   auto text = read_report(ends[0], limit);
   ::close(ends[0]);
@@ -115,7 +115,8 @@ std::optional<OpenFailure> open_in_child(const std::string& file, std::chrono::m
   }
   ::kill(child, SIGKILL);
   const int status = wait_for(child);
-  if (text.starts_with(dlerror_mark)) return OpenFailure{"cannot be opened: " + text.substr(1), false};
+  if (text.starts_with(dlerror_mark))
+    return OpenFailure{"cannot be opened: " + text.substr(1), /*is_in_constructor=*/false};
   if (!text.empty()) return OpenFailure{std::move(text)};
   if (WIFSIGNALED(status) && WTERMSIG(status) != SIGKILL)
     return OpenFailure{"has a static constructor that crashes (" + signal_text(WTERMSIG(status)) + ")"};

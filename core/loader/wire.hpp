@@ -14,8 +14,7 @@ namespace konductor::core {
 
 class WireWriter {
  public:
-  /// Discards the bytes, and keeps the capacity.
-  void clear() noexcept { size_ = 0; }
+  void clear() noexcept { size_ = 0; }  // keeps the capacity
   [[nodiscard]] std::string_view bytes() const noexcept { return {buffer_.data(), size_}; }
 
   /// Writes a varint: seven bits in each byte, the lowest first. A negative number takes ten bytes.

@@ -21,7 +21,7 @@ struct FactsReader : WireReader {
     text(found);
     if (found.data != nullptr) value.assign(found.data, found.size);
   }
-  void count(auto& list) { list.resize(take_count(1)); }
+  void count(auto& list) { list.resize(take_count(/*bytes_each=*/1)); }
 };
 
 /// Writes or reads all members, depending on the type of `wire`.

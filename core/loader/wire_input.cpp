@@ -120,7 +120,7 @@ void write_input(WireWriter& to, const konductor_input& input) {
     const bool is_repeated = first <= i && input.observed[first - 1]->json.size == object.json.size;
     if (is_repeated) object.json = {};
     transfer_observed(to, object);
-    to.number(is_repeated ? first : 0);
+    to.number(is_repeated ? first : 0);  // the entry that has this JSON, counted from 1; 0: this entry itself
   }
   to.number(input.partition_count);
   for (const auto& partition : std::span(input.partitions, input.partition_count)) transfer_partition(to, partition);

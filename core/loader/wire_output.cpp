@@ -28,9 +28,9 @@ enum class SinkCall : std::uint8_t {
 /// What a plugin passed for a struct pointer. `longer`: the struct has non-zero members that this host does not know.
 enum class Shape : std::uint8_t { null, known, longer };
 
-constexpr std::size_t recorded_text = KONDUCTOR_LONGEST_GIVEN + 8;
-constexpr std::size_t recorded_object = std::size_t{1} << 20U;
-constexpr std::size_t recorded_objects = 3;   // state and status; a third call is always a breach
+constexpr std::size_t recorded_text = KONDUCTOR_LONGEST_GIVEN + 8;  // bytes; more than a Sink accepts in any string
+constexpr std::size_t recorded_object = std::size_t{1} << 20U;      // bytes of a state or a status
+constexpr std::size_t recorded_objects = 3;                         // state and status; a third call is always a breach
 constexpr std::size_t recorded_others = 300;  // more than all conditions, needs and events that are allowed
 constexpr std::size_t recorded_fields = 65;   // of a need; one more than is allowed
 
@@ -211,7 +211,7 @@ SinkRecorder::SinkRecorder() {
 
 void SinkRecorder::begin(std::size_t claim_count) {
   record_.bytes.clear();
-  record_.verdicts_left = claim_count + 1;
+  record_.verdicts_left = claim_count + 1;  // one too many, so that the Sink sees the breach
   record_.amounts_left = claim_count + 1;
   record_.objects_left = recorded_objects;
   record_.others_left = recorded_others;

@@ -22,8 +22,7 @@ class SinkRecorder {
 
   void begin(std::size_t claim_count);
   [[nodiscard]] const konductor_sink& c_sink() const { return c_sink_; }
-  /// Returns the record, which is valid until the next begin().
-  std::string_view finish(const DecideReturn& returned);
+  std::string_view finish(const DecideReturn& returned);  // returns the record, valid until the next begin()
 
   /// The context of the C struct's functions. Each `*_left` is how many more such calls are recorded.
   struct Record {
