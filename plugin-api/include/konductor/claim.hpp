@@ -41,8 +41,7 @@ class Claim {
   [[nodiscard]] std::int64_t created() const noexcept { return claim_->created; }
   /// False for a holder whose object the host lacks. Its fields are absent, so it may have asked for anything.
   [[nodiscard]] bool is_known() const noexcept { return claim_->created != 0; }
-  /// "Succeeded" or "Failed" once the holder has reported, for kinds with KONDUCTOR_HOLDERS_REPORT. "Unused" for
-  /// kinds with KONDUCTOR_HEARS_UNUSED.
+  /// The holder's report: "Succeeded" or "Failed" with KONDUCTOR_HOLDERS_REPORT, "Unused" with KONDUCTOR_HEARS_UNUSED.
   [[nodiscard]] std::string_view outcome() const noexcept { return view(claim_->outcome); }
   /// Identifies the claim's participant. Two claims with the same participant are a retry. Empty if the kind has no
   /// participant field, or if the host is too old.
@@ -79,7 +78,7 @@ class Claim {
     return claim_->struct_size < end ? std::string_view() : view(claim_->reason);
   }
 
-  // For kinds with KONDUCTOR_ORDERS_WORK. konductor_claim explains them.
+  // The age and state of the work behind the claim, for kinds with KONDUCTOR_ORDERS_WORK: see abi/input.h.
   [[nodiscard]] std::int64_t work_created() const noexcept {
     return has_work() && claim_->work_created != 0 ? claim_->work_created : created();
   }

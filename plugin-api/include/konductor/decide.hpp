@@ -192,8 +192,7 @@ inline void show_exception(const Sink& sink, const char* what) noexcept {
   sink.condition("Exception", KONDUCTOR_TRUE, "Exception", message);
 }
 
-/// Makes `Answer Decide(const Input&, const Sink&)` a konductor_decide. An exception (bad_alloc, say) counts as not
-/// understood, and its text is shown.
+/// Makes `Answer Decide(const Input&, const Sink&)` a konductor_decide. An exception is shown, and is `not_understood`.
 template <auto Decide>
 std::int32_t guarded(const konductor_input* input, const konductor_sink* sink) noexcept {
   try {

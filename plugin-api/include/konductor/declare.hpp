@@ -54,8 +54,7 @@ constexpr konductor_wait in_rounds(konductor_wait wait, std::string_view rounds_
   return wait;
 }
 
-/// A Job's annotation `word` lists items. Each becomes `item_field` of an element of `list_field` in a primitive's
-/// spec.
+/// A Job's annotation `word` lists items. Each becomes `item_field` of an element of the spec's `list_field`.
 constexpr konductor_for_job for_job(std::string_view word, std::string_view list_field, std::string_view item_field,
                                     std::string_view job_field) noexcept {
   return {sizeof(konductor_for_job), 0, str(word), str(list_field), str(item_field), str(job_field)};
@@ -121,7 +120,7 @@ class Kind {
     kind_.command_count = Count;
     return *this;
   }
-  /// `kubectl scale` and autoscalers set the first and read the second, both integers: "spec.size", "status.size".
+  /// `kubectl scale` and autoscalers set `spec_path` and read `status_path`, integers: "spec.size", "status.size".
   constexpr Kind& scale(std::string_view spec_path, std::string_view status_path) noexcept {
     set(kind_.scale_spec_path, spec_path);
     return set(kind_.scale_status_path, status_path);

@@ -6,8 +6,7 @@
 #include <string>
 #include <string_view>
 
-/// A state has at most 64 KiB. So a kind that remembers many keys stores their digests, and numbers as hexadecimal
-/// text.
+/// A state has at most 64 KiB. So a kind that remembers many keys stores their digests, and numbers in hexadecimal.
 namespace konductor::plugin {
 
 /// FNV-1a, mixed so that any of its bits can stand for the text. It does not resist forgery. Stored states have these

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-/// The C++17 side of abi/facts.h. It needs minor version 4.
+/// C++17 wrappers for describe(), which reports a primitive's usage and availability (abi/facts.h). Needs ABI minor 4.
 ///     constexpr konductor_facts facts = described_by<describe>("Open Closed");
 ///     constexpr konductor_extension extensions[] = {extension(facts)};
 ///     Kind(...).extensions(extensions)

@@ -38,7 +38,7 @@ enum {
   /* A waiting counted claim is no longer needed. The host deletes it once this decision's state is stored, and the
    * claim has existed for as long as ended claims are kept. */
   KONDUCTOR_DISCARD = 6,
-  /* The next two need KONDUCTOR_HOLDERS_REPORT; FINISH also works with KONDUCTOR_HEARS_UNUSED. The host applies them
+  /* FINISH and SATISFIED need KONDUCTOR_HOLDERS_REPORT; FINISH also works with KONDUCTOR_HEARS_UNUSED. They apply
    * only once the state is stored, so decide must repeat the verdict when it sees that state. Since minor 3. */
   KONDUCTOR_FINISH = 7,    /* ends a holder that has an outcome, in the phase Finished */
   KONDUCTOR_SATISFIED = 8, /* ends a waiting claim whose work is done already: Denied, with the reason DoneAlready.
@@ -48,8 +48,8 @@ enum {
   KONDUCTOR_PARK = 9
 };
 
-/* Reasons that `konductor jobs` acts on, since minor 4. KONDUCTOR_WAIT with the first: it is unknown which of two
- * claims has the newer work, and both Jobs get a Warning. KONDUCTOR_DENY with the second: this primitive takes no
+/* Reasons that `konductor jobs` acts on, since minor 4. A wait with ORDER_UNKNOWN: it is unknown which of two
+ * claims has the newer work, and both Jobs get a Warning. A denial with KEY_UNEXPECTED: this primitive takes no
  * `identity_field`, so a Job whose value is meant for another primitive retries without it. */
 #define KONDUCTOR_ORDER_UNKNOWN "OrderUnknown"
 #define KONDUCTOR_KEY_UNEXPECTED "KeyUnexpected"
