@@ -10,17 +10,19 @@
 namespace konductor::core {
 
 /// Returns the sort key for work that holds several grants at once (Jobs, `kondctl run --with`). All clients acquire in
-/// this order, so they cannot deadlock. Kinds that record finished work come early, because finished work needs no
-/// other grant. Consumed grants expire soon, so they come last. The result refers to the arguments.
+/// this order, so they cannot deadlock. The result refers to the arguments.
 [[nodiscard]] inline auto acquisition_rank(const KindDeclaration& kind, const std::string& ns,
                                            const std::string& name) {
-  const int stage = kind.mode != Mode::granted ? 0 : kind.holders_report ? 1 : kind.consumes() ? 3 : 2;
+  int stage = 2;                              // ordinary grants, which are held
+  if (kind.consumes()) stage = 3;             // grants that use units up, as with a rate, expire soon
+  if (kind.holders_report) stage = 1;         // the kind may say that the work is done, which then needs no other grant
+  if (kind.mode != Mode::granted) stage = 0;  // waits, which hold nothing
   return std::pair(stage, std::tie(kind.names.singular, kind.group, ns, name));
 }
 
-/// Among the consumed requirements at the end of a list sorted by acquisition_rank(), moves those with an identity (a
-/// key) to the front. Work that waits for its own key then reserves nothing that other keys need. `describe` returns a
-/// pair: a pointer to the requirement's kind, and whether the requirement has an identity.
+/// `requirements` is sorted by acquisition_rank(), so those that consume units are last. Among these, moves those with
+/// an identity (a key) to the front. Work that waits for its own key then reserves nothing that other keys need.
+/// `describe` returns a pair: a pointer to the requirement's kind, and whether the requirement has an identity.
 void put_identities_first(auto& requirements, auto describe) {
   const auto is_consumed = [&](const auto& item) { return describe(item).first->consumes(); };
   const auto has_identity = [&](const auto& item) { return describe(item).second; };

@@ -36,11 +36,11 @@ Phase phase_of(const std::string& text) {
 
 /// Returns the primitive's namespace; `own` is the claim's. It goes into URLs, so an invalid name is an Error.
 Result<std::string> primitive_namespace(const json& object, const KindDeclaration& kind, const std::string& own) {
-  const auto& given = kube::text_at(object, "spec.namespace");
-  if (!kind.offers_namespaces() || given.empty()) return own;
-  if (const auto why = kube::why_not_dns_label(given); !why.empty())
+  const auto& named = kube::text_at(object, "spec.namespace");
+  if (!kind.offers_namespaces() || named.empty()) return own;
+  if (const auto why = kube::why_not_dns_label(named); !why.empty())
     return Error{Errc::invalid, "spec.namespace: " + why, 0};
-  return given;
+  return named;
 }
 
 std::int64_t duration_at(const json& object, std::string_view path) {
@@ -101,7 +101,7 @@ void read_spec(const json& object, const KindDeclaration& kind, Claim& claim) {
   claim.spec.ttl = duration_at(object, "spec.ttl");
   claim.spec.renew_time = kube::text_at(object, "spec.renewTime");
   if (kind.offers_lifetime()) claim.spec.lifetime = parse_claim_lifetime(kube::text_at(object, "spec.lifetime"));
-  if (!kind.own_successor) claim.spec.successor = kube::text_at(object, "spec.successor");
+  if (!kind.own_successor) claim.spec.successor = kube::text_at(object, "spec.successor");  // else the plugin's field
   if (kind.has_outcomes()) claim.spec.outcome = kube::text_at(object, "spec.outcome");
 }
 
@@ -111,7 +111,8 @@ void read_work(const json& object, const KindDeclaration& kind, Claim& claim) {
   claim.spec.is_irrevocable = annotation(irrevocable_annotation) == "true";
   if (!kind.consumes() && !kind.orders_work) return;
   const Intent intent = parse_intent(annotation(intent_annotation));
-  if (intent == (kind.consumes() ? Intent::reserve : Intent::announce)) claim.spec.intent = intent;
+  const Intent supported = kind.consumes() ? Intent::reserve : Intent::announce;
+  if (intent == supported) claim.spec.intent = intent;  // one for each kind
   if (!kind.orders_work) return;
   claim.spec.is_overtaken = !annotation(overtaken_annotation).empty();
   if (annotation(work_annotation).empty()) return;
@@ -135,7 +136,7 @@ void read_participant(const json& object, const KindDeclaration& kind, Claim& cl
     claim.status.participant_reason = kube::text_at(*condition, "reason");
 }
 
-/// Reads the fields that only claims of Mode::counted have.
+/// Reads the fields of kinds that only count their claims, and open when there are enough.
 void read_counted(const json& object, const KindDeclaration& kind, Claim& claim) {
   if (!kind.wait.round_field.empty())
     claim.spec.round = kube::integer_at(object, "spec." + kind.wait.round_field).value_or(0);
@@ -251,6 +252,7 @@ bool is_superseded(const Claim& claim) noexcept {
 }
 
 bool served_before(const Claim& lhs, const Claim& rhs) noexcept {
+  // `lhs` and `rhs` are swapped for the fields in which the higher value comes first.
   return std::tie(rhs.status.is_reserved, rhs.spec.priority, lhs.spec.requested_at, lhs.metadata.key) <
          std::tie(lhs.status.is_reserved, lhs.spec.priority, rhs.spec.requested_at, rhs.metadata.key);
 }

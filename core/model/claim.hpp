@@ -24,8 +24,9 @@ inline constexpr const char* work_succeeded = "Succeeded";
 inline constexpr const char* work_failed = "Failed";
 inline constexpr const char* grant_unused = "Unused";
 
-/// The status.primitiveUID of a claim that no primitive may grant. It matches no UID, so an operator that resumes after
-/// a pause cannot publish a deleted primitive's grant on this claim.
+/// A claim's status.primitiveUID *binds* it: only the primitive with that UID may grant it. This value matches no UID.
+/// Example: an operator records a grant and is paused, and the primitive is deleted. Another operator writes this
+/// value. When the first one resumes, it can no longer publish the stale grant.
 inline constexpr const char* no_primitive = "none";
 
 std::string_view to_string(Phase phase) noexcept;
@@ -57,16 +58,16 @@ struct Claim {
     std::string pod_name;
     std::string pod_uid;
     std::string holder;
-    std::string renew_time;  // spec.renewTime as text, only compared with earlier values
-    std::string successor;   // spec.successor: the claim that the holder hands over to
-    std::string outcome;     // spec.outcome: how the holder's work has ended; empty: it has not reported
-    std::int64_t round = 0;  // the round in which the claim is counted; 0: none
-    std::vector<FieldValue> fields;
-    // The remaining fields come from annotations: see intent.hpp and late_annotation.
+    std::string renew_time;          // spec.renewTime as text, only compared with earlier values
+    std::string successor;           // spec.successor: the claim that the holder hands over to
+    std::string outcome;             // spec.outcome: how the holder's work has ended; empty: it has not reported
+    std::int64_t round = 0;          // the round in which the claim is counted; 0: none
+    std::vector<FieldValue> fields;  // the values of KindDeclaration::claim_fields
+    // From annotations:
     Intent intent = Intent::acquire;
-    bool is_overtaken = false;
-    bool is_irrevocable = false;
-    bool is_late = false;
+    bool is_overtaken = false;    // newer work with the same key has started
+    bool is_irrevocable = false;  // its work cannot be stopped
+    bool is_late = false;         // it was created after its primitive opened
     WorkAge work;
   };
   struct Status {
@@ -77,8 +78,8 @@ struct Claim {
     std::int64_t granted_ttl = 0;                                 // status.ttl; 0: not given
     ClaimLifetime granted_lifetime = ClaimLifetime::unspecified;  // status.lifetime, fixed at the grant
     std::optional<std::int64_t> grace;  // status.grace: how long the work may go on after a revocation
-    std::int64_t token = 0;
-    std::string bound_uid;  // status.primitiveUID
+    std::int64_t token = 0;             // fencing token of the grant; 0: never granted
+    std::string bound_uid;              // status.primitiveUID
     std::string granted_at;
     std::int64_t granted_time = 0;   // granted_at, parsed; 0 if the claim does not hold
     std::string reason;              // reason of its condition Granted
@@ -86,7 +87,7 @@ struct Claim {
     std::string excess;              // message of its condition Granted; only set for the reason exceeds_limit
     std::string participant_reason;  // reason of its condition Participant; empty: it has no such condition
     std::string conditions;          // only in Mode::counted: status.conditions as JSON, or empty
-    std::string served;              // status of its condition Served; empty: it has no such condition
+    std::string served;              // status of its condition Served (the wait is over); empty: absent
     std::int64_t retry_after_s = 0;  // status.retryAfterSeconds; 0: not given
     std::int64_t remainder = 0;      // status.remainder: reported units that the grant has not counted
   };
@@ -94,7 +95,7 @@ struct Claim {
   Metadata metadata;
   Spec spec;
   Status status;
-  std::string participant;    // the identity under which the claim is counted; empty: not known yet, or not used
+  std::string participant;    // whom the claim counts for, so that retries count once; empty: unknown or unused
   bool names_itself = false;  // `participant` is from the spec, and was not derived from the Pod
 
   /// Returns whether the claim has a consumed grant: it used up units, and holds none.

@@ -37,8 +37,8 @@ struct GrantTerm {
 /// The TTL if neither the claim nor its primitive has one. The operator and kondctl must agree on it.
 inline constexpr kube::Duration default_claim_ttl = std::chrono::minutes{10};
 
-/// The status.ttl of a grant that never expires: the maximum that the CRD allows. An older operator that does not know
-/// the value of status.lifetime then leaves the claim alone.
+/// The status.ttl of a grant that never expires: the maximum that the CRD allows (one year). An older operator may not
+/// know status.lifetime and go by the TTL, so the TTL must not run out.
 inline constexpr kube::Duration max_ttl = std::chrono::hours{8760};
 
 }  // namespace konductor::core

@@ -30,11 +30,12 @@ ListedOption listed_option(const std::string& item, const KindDeclaration& kind)
     // A boolean flag on an enum field selects the value of the same name: --left means side=Left.
     const auto field = std::ranges::find(kind.claim_fields, flag.path, &FieldDeclaration::path);
     const bool chooses = flag.type == ValueType::boolean && field != kind.claim_fields.end() && !field->choices.empty();
-    if (!is_field && flag.name == written.name && (!chooses || value.value_or("true") == "true"))
+    const bool is_written_as_flag = flag.name == written.name && (!chooses || value.value_or("true") == "true");
+    if (!is_field && is_written_as_flag)
       option.field = {field_name(flag.path), chooses ? std::optional(flag.name) : value};
-    if (!is_flag && field_name(flag.path) == written.name &&
-        (!chooses || kube::is_same_name(flag.name, value.value_or(""))))
-      option.flag = {flag.name, chooses ? std::nullopt : value};
+    const bool is_written_as_field =
+        field_name(flag.path) == written.name && (!chooses || kube::is_same_name(flag.name, value.value_or("")));
+    if (!is_flag && is_written_as_field) option.flag = {flag.name, chooses ? std::nullopt : value};
   }
   return option;
 }
@@ -46,7 +47,7 @@ std::vector<ListedClaim> parse_claim_list(std::span<const std::string> items, st
   for (const std::string& item : items) {
     const auto [head, units] = split_once(item, '=');
     const auto [kind, path] = split_once(head, '/');
-    if (path || claims.empty()) {
+    if (path || claims.empty()) {  // an item without a slash is an option of the claim before it
       claims.push_back(
           {item, path ? kind_named(kinds, kube::in_lower_case(kind)) : nullptr, path.value_or(""), units, {}});
     } else if (claims.back().kind != nullptr) {
@@ -61,6 +62,7 @@ const KindDeclaration* kind_named(std::span<const KindDeclaration> kinds, std::s
     if (name == kind.display_name() || name == kind.full_name()) return &kind;
   const std::string_view bare = name.substr(0, name.find('.'));  // without the API group
   for (const KindDeclaration& kind : kinds) {
+    // A name without a group never means a kind that has yielded its name to a kind of another group.
     const bool is_in_group = bare == name ? !kind.yields_name : name.substr(bare.size() + 1) == kind.group;
     if (is_in_group && !bare.empty() && (bare == kind.names.plural || bare == kind.names.short_name)) return &kind;
   }

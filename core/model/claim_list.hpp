@@ -32,7 +32,7 @@ struct ListedClaim {
   std::vector<ListedOption> options;
 };
 
-/// The caller validates names and values. It also splits the list, as a blank ends a value only in an annotation.
+/// `items` is the list, already split: its separators differ between flag and annotation. The caller validates values.
 [[nodiscard]] std::vector<ListedClaim> parse_claim_list(std::span<const std::string> items,
                                                         std::span<const KindDeclaration> kinds);
 

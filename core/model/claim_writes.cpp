@@ -42,9 +42,9 @@ json conditions_without(const Claim& claim, const std::string& type) {
   return others;
 }
 
-json conditions_with(const Claim& claim, json own) {
-  auto all = conditions_without(claim, own["type"].get<std::string>());
-  all.push_back(std::move(own));
+json conditions_with(const Claim& claim, json updated) {
+  auto all = conditions_without(claim, updated["type"].get<std::string>());
+  all.push_back(std::move(updated));
   return all;
 }
 
@@ -93,9 +93,9 @@ kube::Request record_primitive(const KindDeclaration& kind, const Claim& claim, 
 kube::Request publish_verdict(const KindDeclaration& kind, const Claim& claim, const WaitVerdict& verdict,
                               kube::WallTime server_now) {
   const bool served = verdict.kind == WaitVerdict::Kind::served;
-  auto own = condition(served_condition, served ? "True" : "False",
-                       served ? kind.wait.open_phase : kind.wait.failed_phase, verdict.message, server_now);
-  json all = conditions_with(claim, std::move(own));
+  auto updated = condition(served_condition, served ? "True" : "False",
+                           served ? kind.wait.open_phase : kind.wait.failed_phase, verdict.message, server_now);
+  json all = conditions_with(claim, std::move(updated));
   if (!verdict.warning.empty()) {
     std::erase_if(all.get_ref<json::array_t&>(),
                   [](const json& entry) { return kube::text_at(entry, "type") == participant_condition; });
@@ -136,8 +136,8 @@ kube::Request resolve_participant(const KindDeclaration& kind, const Claim& clai
 
 kube::Request explain_unresolved(const KindDeclaration& kind, const Claim& claim, const std::string& reason,
                                  const std::string& message, kube::WallTime server_now) {
-  auto own = condition(participant_condition, "Unknown", reason, message, server_now);
-  return status_patch(kind, claim, {{"conditions", conditions_with(claim, std::move(own))}});
+  auto updated = condition(participant_condition, "Unknown", reason, message, server_now);
+  return status_patch(kind, claim, {{"conditions", conditions_with(claim, std::move(updated))}});
 }
 
 kube::Request report_outcome(const KindDeclaration& kind, const Claim& claim, const std::string& outcome) {

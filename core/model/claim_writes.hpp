@@ -19,7 +19,7 @@ namespace konductor::core {
 kube::Request publish_grant(const KindDeclaration& kind, const Claim& claim, const PendingGrant& grant,
                             const GrantTerm& term, const std::string& primitive_uid, kube::WallTime server_now);
 
-/// Writes phase Pending with the reason, and binds the claim to `primitive_uid` unless that is empty.
+/// Writes phase Pending with the reason. A non-empty `primitive_uid` *binds* the claim: no other UID may grant it.
 kube::Request acknowledge(const KindDeclaration& kind, const Claim& claim, const std::string& reason,
                           const std::string& message, const std::string& primitive_uid, kube::WallTime server_now);
 
@@ -27,10 +27,10 @@ kube::Request acknowledge(const KindDeclaration& kind, const Claim& claim, const
 /// operators from publishing a grant, and takes no grant back.
 kube::Request bind_to_none(const KindDeclaration& kind, const Claim& claim);
 
-/// For Mode::counted: stores on the claim the UID of its primitive in another namespace.
+/// For kinds that count claims: stores on the claim the UID of its primitive in another namespace.
 kube::Request record_primitive(const KindDeclaration& kind, const Claim& claim, const std::string& primitive_uid);
 
-/// For Mode::counted: sets the claim's condition Served. The verdict must be `served` or `failed`.
+/// For kinds that count claims: sets the condition Served, which ends the wait. `verdict` is `served` or `failed`.
 kube::Request publish_verdict(const KindDeclaration& kind, const Claim& claim, const WaitVerdict& verdict,
                               kube::WallTime server_now);
 
@@ -49,7 +49,7 @@ kube::Request revoke(const KindDeclaration& kind, const Claim& claim, const Revo
 kube::Request end_claim(const KindDeclaration& kind, const Claim& claim, const PhaseChange& ending,
                         kube::WallTime server_now);
 
-/// Writes status.participant, which is final. Adds a warning condition if a retried Pod would count again.
+/// Writes status.participant (whom the claim counts for), which is final. Warns if a retried Pod would count again.
 kube::Request resolve_participant(const KindDeclaration& kind, const Claim& claim, const Participant& participant,
                                   kube::WallTime server_now);
 
@@ -61,7 +61,6 @@ kube::Request explain_unresolved(const KindDeclaration& kind, const Claim& claim
 /// until the outcome is recorded. The resourceVersion keeps a late report from ending a restarted holder's work.
 kube::Request report_outcome(const KindDeclaration& kind, const Claim& claim, const std::string& outcome);
 
-/// Deletes the claim, unless it has changed.
 kube::Request remove_claim(const KindDeclaration& kind, const Claim& claim);
 
 }  // namespace konductor::core

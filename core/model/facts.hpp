@@ -6,7 +6,7 @@
 #include <vector>
 
 /// Facts are a plugin's description of one primitive, for kondctl, metrics and waiting clients. They grant nothing.
-/// konductor/abi/facts.h has the contract.
+/// Times are microseconds since the Unix epoch. konductor/abi/facts.h has the contract.
 namespace konductor::core {
 
 /// How much of a primitive's limit is in use. `is_stated` is false if the plugin does not say.
@@ -34,9 +34,9 @@ struct Availability {
 /// The claims that block one waiting claim. All numbers of claims are indexes into Observation::claims.
 struct Blockers {
   std::size_t claim = 0;
-  std::vector<std::size_t> behind = {};
-  bool is_cut = false;     // `behind` is truncated
-  std::int64_t until = 0;  // when the claim will be granted if nothing else happens; 0: unknown
+  std::vector<std::size_t> behind = {};  // the claims that it waits for
+  bool is_cut = false;                   // `behind` is truncated
+  std::int64_t until = 0;                // when the claim will be granted if nothing else happens; 0: unknown
   bool operator==(const Blockers&) const = default;
 };
 

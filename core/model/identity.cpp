@@ -15,9 +15,9 @@ std::string_view unexpanded_variable(std::string_view text) {
   constexpr std::string_view name_characters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
   constexpr auto none = std::string_view::npos;
   for (auto at = text.find('$'); at != none && at + 1 < text.size(); at = text.find('$', at + 1)) {
-    const char first = text[at + 1];
+    const char first = text[at + 1];  // a bracket, or the first letter of the name
     const auto end = std::min(text.find_first_not_of(name_characters, at + 2), text.size());
-    if (end == at + 2) continue;
+    if (end == at + 2) continue;  // no name follows, or one of a single letter after "$"
     const char next = end < text.size() ? text[end] : ' ';
     if ((first == '(' && next == ')') || (first == '{' && next == '}')) return text.substr(at, end - at + 1);
     // "$50" is a price, and "$XMLParser" is the name of an inner class.

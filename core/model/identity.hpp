@@ -5,7 +5,7 @@
 
 namespace konductor::core {
 
-/// A key, holder or participant with this prefix is literal, even if it looks like a variable. The prefix is dropped.
+/// Users put this prefix before a name in a claim (a key, a holder) that only looks like an unexpanded variable.
 inline constexpr std::string_view verbatim_prefix = "verbatim:";
 
 /// Returns the name as a claim stores it, without verbatim_prefix.

@@ -13,7 +13,7 @@ namespace konductor::core {
 
 inline constexpr const char* intent_annotation = "sync.konductor.io/intent";
 inline constexpr const char* work_annotation = "sync.konductor.io/work-created";
-inline constexpr const char* overtaken_annotation = "sync.konductor.io/overtaken";
+inline constexpr const char* overtaken_annotation = "sync.konductor.io/overtaken";  // by newer work with its key
 /// Says that the claim's work cannot be stopped. docs/decisions/0038 has the reasons.
 inline constexpr const char* irrevocable_annotation = "sync.konductor.io/irrevocable";
 
@@ -23,11 +23,11 @@ enum class Intent {
   announce  // the claim asks for nothing yet, but displaces the claims of older work
 };
 
-/// When a claim's work was created, in microseconds. `sequence` orders work of the same second: see konductor_claim.
+/// When a claim's work, such as a Job, was created, in microseconds. `sequence` orders work of the same second.
 struct WorkAge {
-  static constexpr std::int64_t no_sequence = -1;
+  static constexpr std::int64_t no_sequence = -1;  // the order within the second is unknown
   std::int64_t created = 0;
-  std::int64_t sequence = 0;
+  std::int64_t sequence = 0;  // higher is newer; 0: `created` is exact
   auto operator<=>(const WorkAge&) const = default;
 };
 

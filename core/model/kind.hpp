@@ -12,12 +12,10 @@
 
 namespace konductor::core {
 
-/// The API group of kinds that declare none.
-inline constexpr const char* api_group = "sync.konductor.io";
+inline constexpr const char* api_group = "sync.konductor.io";  // of kinds that declare none
 inline constexpr const char* api_version = "v1";
 
-/// The maximum length of a value in a claim's identity_field.
-inline constexpr std::size_t max_identity_bytes = 253;
+inline constexpr std::size_t max_identity_bytes = 253;  // of a value in a claim's identity_field
 
 struct Names {
   std::string kind;
@@ -32,10 +30,8 @@ enum class Mode {
   counted,  // only counts them, and opens when there are enough
   observed  // has none: the primitive observes other objects
 };
-/// The object that a claim ends with.
-enum class ClaimOwner { pod, primitive };
-/// Selects one of a kind's two CRDs.
-enum class ResourceRole { primitive, claim };
+enum class ClaimOwner { pod, primitive };      // the object that a claim ends with
+enum class ResourceRole { primitive, claim };  // selects one of a kind's two CRDs
 
 struct FieldDeclaration {
   std::string path;
@@ -57,7 +53,7 @@ struct RuleDeclaration {
 
 struct ColumnDeclaration {
   ResourceRole role = ResourceRole::primitive;
-  int priority = 0;
+  int priority = 0;  // above 0: only shown with `-o wide`
   std::string name;
   std::string type;
   std::string json_path;
@@ -74,7 +70,7 @@ struct ScalePaths {
 struct WaitDeclaration {
   std::string open_phase;  // empty: clients cannot wait for this kind
   std::string failed_phase;
-  std::string rounds_field;        // in the primitive's spec; empty: the kind has no rounds
+  std::string rounds_field;        // in the primitive's spec: whether it opens repeatedly; empty: never
   std::string round_field;         // in a claim's spec
   std::string served_round_field;  // in the primitive's status
   bool follows_spec = false;       // the phase is stale after a change of the spec
@@ -108,35 +104,35 @@ struct KindDeclaration {
   std::string claim_description;
   Names names;
   Names claim;              // all empty if mode is observed
-  std::string spec_schema;  // the four schemas are the plugin's part of the CRDs, as JSON
+  std::string spec_schema;  // each *_schema is the plugin's part of a CRD, as JSON
   std::string status_schema;
   std::string claim_spec_schema;
   std::string claim_status_schema;
-  std::string primitive_field;  // in a claim's spec: the name of its primitive
-  std::string units_field;      // empty: each claim is one unit
-  std::vector<FieldDeclaration> claim_fields;
+  std::string primitive_field;                 // in a claim's spec: the name of its primitive
+  std::string units_field;                     // empty: each claim is one unit
+  std::vector<FieldDeclaration> claim_fields;  // the fields of claims that decide() reads
   std::vector<RuleDeclaration> rules;
   std::vector<ColumnDeclaration> columns;
   std::vector<CommandDeclaration> commands;
   std::vector<std::string> left_out;  // verbs of commands whose Action this release lacks
   std::vector<ObservedType> observes;
   ScalePaths scale;
-  std::string participant_field;  // in a claim's spec; empty: each claim is a participant
+  std::string participant_field;  // in a claim's spec: whom it counts for; empty: each claim counts by itself
   WaitDeclaration wait;
   std::string since_field;  // in the primitive's spec: the time from which it counts; may be empty
   ForJobDeclaration for_job;
   std::string group = api_group;
-  bool yields_name = false;     // a kind of another group took this singular first
-  std::string identity_field;   // in a claim's spec: a key that tells a holder's claims apart; may be empty
-  std::string given_word;       // the noun for the value that a grant carries; empty: grants carry none
-  std::int64_t use_within = 0;  // microseconds until a consumed grant expires; 0: grants are held
-  bool holders_report = false;  // holders report how their work has ended
-  bool always_waits = false;
+  bool yields_name = false;            // a kind of another group took this singular first
+  std::string identity_field;          // in a claim's spec: a key that tells a holder's claims apart; may be empty
+  std::string given_word;              // the noun for the value that a grant carries; empty: grants carry none
+  std::int64_t use_within = 0;         // microseconds until a consumed grant expires; 0: grants are held
+  bool holders_report = false;         // holders report how their work has ended
+  bool always_waits = false;           // kondctl waits for the grant even without --wait
   bool reports_unused_grants = false;  // holders report a grant that they release before any work began
   bool orders_work = false;            // claims with an identity say how old their work is, and can be announced
   bool limits_starts = false;          // a Pod may release its grant once it is ready
-  /// The host adds the following fields to CRDs since ABI minor 1. A flag is true if the plugin declares that field
-  /// itself; the host then ignores the field.
+  /// The host adds some fields to all CRDs. An own_* flag is true if the plugin declares a field of that name itself.
+  /// The field is then the plugin's, and the host ignores it.
   bool own_priority = false;    // spec.priority of the primitive
   bool own_successor = false;   // spec.successor of a claim
   bool own_lifetime = false;    // spec.lifetime of either, or status.lifetime of a claim

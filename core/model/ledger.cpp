@@ -135,7 +135,7 @@ Ledger resolved(const Ledger& ledger, const LedgerView& view) {
 
 bool covers(std::uint64_t view_rv, const Ledger& ledger, const std::optional<Ledger>& own) {
   const auto seen = number_of(ledger.seen);
-  if (seen != 0 && view_rv >= seen) return true;
+  if (seen != 0 && view_rv >= seen) return true;  // 0: not a number
   return own && *own == ledger;
 }
 

@@ -56,8 +56,8 @@ struct LedgerView {
 /// provably deleted or replaced. Raises `seen` to the newest resourceVersion of the claims that show such a grant.
 Ledger resolved(const Ledger& ledger, const LedgerView& view);
 
-/// Returns whether a cache of claims that is complete up to `view_rv` is new enough to decide with. `own` is the ledger
-/// that this process last wrote, if any; its cache already has those grants.
+/// Returns whether a cache of claims that is complete up to `view_rv` is new enough to decide with: it has reached
+/// `seen`, or this process wrote the ledger and so has cached its grants. `own` is the ledger that it last wrote.
 [[nodiscard]] bool covers(std::uint64_t view_rv, const Ledger& ledger, const std::optional<Ledger>& own);
 
 /// Returns how many more grants may be recorded, if at most `batch` may be pending.

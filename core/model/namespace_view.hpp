@@ -13,7 +13,8 @@ namespace konductor::core {
 /// A cache of the labels of all namespaces, fed by a watch.
 class NamespaceView {
  public:
-  /// Applies a watch event. Returns the added, deleted or relabelled namespaces; those of a list only at its end.
+  /// Applies a watch event. Returns the names of the namespaces that it has added, deleted or relabelled. While a list
+  /// is in progress it returns nothing; the event that ends the list returns all differences from the previous cache.
   std::set<std::string> on_event(const kube::ViewEvent& event);
   /// Returns null if the namespace is not in the cache. The cache may lag, so the namespace may still exist.
   [[nodiscard]] const kube::Labels* labels_of(const std::string& name) const;

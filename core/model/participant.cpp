@@ -18,9 +18,9 @@ using nlohmann::json;
 constexpr std::string_view index_key = "batch.kubernetes.io/job-completion-index";
 constexpr std::size_t max_index_digits = 10;
 constexpr std::size_t max_uid_length = 64;
-constexpr std::size_t max_job_name_length = 63;  // Kubernetes creates no Pods for a Job with a longer name
-constexpr std::size_t max_pod_prefix_length = 58;
-constexpr std::size_t random_end = 5;  // random characters at the end of a Pod's name
+constexpr std::size_t max_job_name_length = 63;    // Kubernetes creates no Pods for a Job with a longer name
+constexpr std::size_t max_pod_prefix_length = 58;  // Kubernetes cuts generateName to this length
+constexpr std::size_t random_end = 5;              // random characters at the end of a Pod's name
 
 bool is_index(const std::string& text) {
   const bool digits = std::ranges::all_of(text, [](char c) { return c >= '0' && c <= '9'; });
@@ -136,10 +136,9 @@ std::string identity_shown(const std::string& job_name, const NamedPod& pod, con
 
 std::string participant_warning(const Claim& claim) {
   if (claim.status.participant_reason.empty()) return {};
-  for (const json& entry : json::parse(claim.status.conditions, nullptr, false)) {
+  for (const json& entry : json::parse(claim.status.conditions, nullptr, false))
     if (kube::text_at(entry, "type") == participant_condition && kube::text_at(entry, "status") == "False")
       return kube::text_at(entry, "message");
-  }
   return {};
 }
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <variant>
 
-/// Some kinds count participants instead of claims, so that a retried Pod counts only once. If a claim's spec names no
-/// participant, these functions derive it from the claim's Pod and Job. ParticipantFinder does the I/O.
+/// A *participant* is whom a claim counts for, such as a Job. Some kinds count these instead of claims, so that a
+/// retried Pod counts once. If a claim names none, these functions derive it from the claim's Pod and Job, without I/O.
 namespace konductor::core {
 
 struct Participant {

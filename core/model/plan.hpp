@@ -43,19 +43,19 @@ struct ClaimFacts {
   PodState pod = PodState::none;
   std::string_view controller_kind;
   std::string_view controller_uid;
-  std::int64_t completion_index = -1;
+  std::int64_t completion_index = -1;  // -1: none
   std::string_view outcome;
   std::span<const FieldValue> fields;
   std::string_view participant;  // empty if the kind has no participant field
   std::int64_t granted_at = 0;
-  std::string_view successor;
+  std::string_view successor;       // the claim that this holder hands over to
   std::int64_t last_served = 0;     // newest token of the claim's namespace; 0: none recently
   std::string_view given;           // the value that its grant carries
   std::string_view reason;          // why it waits, as its status says
   Intent intent = Intent::acquire;  // of a claim that waits
   WorkAge work = {};
-  bool is_overtaken = false;
-  bool is_irrevocable = false;
+  bool is_overtaken = false;    // newer work with the same key has started
+  bool is_irrevocable = false;  // its work cannot be stopped
 };
 
 enum class ObservedState { present, absent, unsynced, forbidden, not_installed, too_many, malformed, deleted };
@@ -78,15 +78,15 @@ struct ObservedObject {
   std::string message = {};  // why there is no object, or which list of values was truncated
   FoundType type = {};
   bool has_status = false;  // the object has a status that is not empty
-  // The next three fields come from the object's own plugin, if Dependency::awaited is set.
+  // The answer of the object's own plugin, if the object is a primitive and Dependency::awaited is set:
   Availability availability = {};
-  std::string phases = {};
-  std::int64_t changes_at = 0;
+  std::string phases = {};                             // all phases of its kind, separated by blanks
+  std::int64_t changes_at = 0;                         // when `availability` changes by itself; 0: never
   std::shared_ptr<const std::string> json_owner = {};  // owns `json`; shared by dependencies with the same fields
 };
 
-/// A partition is all claims with one value in the kind's first claim field. Above this number, a decision sees a
-/// partition's holders only as a sum, and no longer sees the partitions without waiting claims.
+/// A partition is all claims with one value in the kind's first claim field. A partition with more holders than this is
+/// shown as a sum. If there are more partitions than this, those without waiting claims are left out.
 inline constexpr std::size_t few_in_partitions = 16;
 
 /// The units that the holders of one partition have together.
@@ -125,7 +125,7 @@ struct FactsInput {
   Observation primitive;
   bool has_claims = false;
   std::string_view status = "{}";  // JSON object
-  std::string_view value = {};
+  std::string_view value = {};     // what a client waits for, such as a key; may be empty
 };
 
 enum class VerdictKind { wait, grant, grant_consume, deny, revoke, discard, finish, satisfied };
@@ -137,7 +137,7 @@ struct Verdict {
   std::string reason;
   std::string message;
   std::int64_t grace = 0;        // only for revoke
-  std::string given = {};        // only for grants
+  std::string given = {};        // only for grants: the value that the grant carries
   bool parks = false;            // only for wait: valid until the spec or a claim of its partition changes
   std::int64_t retry_after = 0;  // only for wait: microseconds until it could be granted; 0: unknown
   std::int64_t remainder = 0;    // only for grant_consume: reported units that were not counted
@@ -177,9 +177,9 @@ struct PlanEvent {
 
 /// The output of one decision. The plugin writes nothing: the host carries the plan out (docs/grant-protocol.md).
 struct Plan {
-  std::vector<Verdict> verdicts;  // at most one for each claim; the ABI adapter has checked the indexes
-  std::optional<std::string> state;
-  std::optional<std::string> status;
+  std::vector<Verdict> verdicts;      // at most one for each claim; the ABI adapter has checked the indexes
+  std::optional<std::string> state;   // JSON that the plugin keeps for its next decision
+  std::optional<std::string> status;  // JSON: the plugin's fields of the primitive's status
   std::vector<PlanCondition> conditions;
   std::vector<Dependency> dependencies;
   std::optional<std::int64_t> look_again_at;

@@ -37,7 +37,7 @@ kube::Resource crd_resource() {
 kube::Request list_our_crds() {
   kube::ListOptions options;
   options.label_selector = our_crds;
-  options.limit = 0;
+  options.limit = 0;               // no paging
   options.resource_version = "0";  // from the API server's cache, because the CRDs of a cluster are large
   options.metadata_only = true;
   return kube::list(crd_resource(), "", options);

@@ -29,16 +29,14 @@ struct PluginOrigin {
 /// The key is the name of the primitives' CRD, such as "widgets.example.com".
 using PluginOrigins = std::map<std::string, PluginOrigin>;
 
-/// Needs only the metadata of the CRD.
-[[nodiscard]] PluginOrigin origin_of(const nlohmann::json& crd);
+[[nodiscard]] PluginOrigin origin_of(const nlohmann::json& crd);  // needs only the metadata of the CRD
 [[nodiscard]] PluginOrigins origins_of(std::span<const KindDeclaration> kinds);
 
 [[nodiscard]] kube::Resource crd_resource();
 /// The label selector for the CRDs of all plugins.
 inline constexpr const char* our_crds = "app.kubernetes.io/part-of=konductor";
-/// Lists the metadata of the CRDs of all plugins.
-[[nodiscard]] kube::Request list_our_crds();
-/// Parses the response to list_our_crds(). Skips the CRDs that have the claims_of_annotation.
+[[nodiscard]] kube::Request list_our_crds();  // lists the metadata of the CRDs of all plugins
+/// Parses the response to list_our_crds(). Skips the CRDs of claims.
 [[nodiscard]] PluginOrigins origins_in(const nlohmann::json& crds);
 
 /// The form in which a leader publishes its plugins: one line of JSON.

@@ -71,11 +71,10 @@ Result<Primitive> parse_primitive(std::shared_ptr<const json> object) {
   const auto state_time = kube::parse_rfc3339(kube::text_at(*object, "status.stateTime"));
   primitive.state_time = state_time ? state_time->time_since_epoch().count() : 0;
   auto ledger = parse_ledger(*object);
-  if (ledger) {
+  if (ledger)
     primitive.ledger = std::move(*ledger);
-  } else {
+  else
     primitive.ledger_error = ledger.error().detail;
-  }
   primitive.object = std::move(object);
   return primitive;
 }

@@ -22,7 +22,7 @@ struct Primitive {
   kube::NamespacedName name;
   std::string uid;
   std::string resource_version;
-  std::uint64_t rv = 0;
+  std::uint64_t rv = 0;  // resource_version as a number; 0 if it is not one
   std::int64_t generation = 0;
   std::int64_t created = 0;                             // whole seconds, in microseconds
   std::int64_t ttl = 0;                                 // spec.ttl in microseconds; 0: not given
@@ -31,11 +31,11 @@ struct Primitive {
   AllowedNamespaces allowed;                            // ignored if the kind does not offer it
   bool takes_turns = false;  // spec.fairness is Namespace; ignored if the kind does not offer it
   bool deleting = false;
-  std::string spec;             // JSON text
-  std::string state;            // status.state, the plugin's own memory, as JSON text; "{}" at first
-  std::int64_t state_time = 0;  // microseconds by the server's clock when `state` was decided; 0: never
-  std::optional<Ledger> ledger;
-  std::string ledger_error;  // why status.ledger cannot be read; empty: it can, or there is none
+  std::string spec;              // JSON text
+  std::string state;             // status.state, the plugin's own memory, as JSON text; "{}" at first
+  std::int64_t state_time = 0;   // microseconds by the server's clock when `state` was decided; 0: never
+  std::optional<Ledger> ledger;  // status.ledger, the write-ahead log of grants
+  std::string ledger_error;      // why status.ledger cannot be read; empty: it can, or there is none
   std::shared_ptr<const nlohmann::json> object;
 };
 
@@ -48,7 +48,7 @@ struct Primitive {
 /// Returns the primitive as a plugin sees it, without claims. The result refers to `primitive`.
 [[nodiscard]] Observation observation_of(const Primitive& primitive, kube::WallTime server_now);
 
-/// For Mode::counted: returns whether the claim is for this primitive, and not for a deleted one of the same name.
+/// For kinds that count claims: returns whether the claim is for this primitive, not for a deleted one of this name.
 [[nodiscard]] bool is_made_for(const Claim& claim, const Primitive& primitive) noexcept;
 
 /// Like is_made_for(), but also for a claim of another namespace. Such a claim cannot have an owner reference, because
@@ -57,8 +57,7 @@ struct Primitive {
 
 /// Returns whether claims of other namespaces may hold this primitive: it allows them, or has ever granted one.
 [[nodiscard]] bool may_be_held_elsewhere(const Primitive& primitive) noexcept;
-/// The same for an unparsed API object.
-[[nodiscard]] bool may_be_held_elsewhere(const nlohmann::json& primitive);
+[[nodiscard]] bool may_be_held_elsewhere(const nlohmann::json& primitive);  // the same for an unparsed API object
 
 Result<Primitive> parse_primitive(std::shared_ptr<const nlohmann::json> object);
 

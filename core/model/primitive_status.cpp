@@ -46,7 +46,7 @@ std::vector<PlanEvent> ready_events(const json& current, const std::vector<PlanC
     const bool became_false = condition.status == ConditionStatus::false_ &&
                               (before != "False" || kube::text_at(old, "reason") != condition.reason);
     const bool became_true = condition.status == ConditionStatus::true_ && before == "False";
-    if (became_false || became_true) events.push_back({became_false, condition.reason, condition.message});
+    if (became_false || became_true) events.push_back({/*warning=*/became_false, condition.reason, condition.message});
   }
   return events;
 }
@@ -80,14 +80,14 @@ json merged_conditions(const json& current, const ShownStatus& wanted, std::int6
 /// Returns `since` for a line of status.holders. The stored value is when the grant was recorded. The claim's grantedAt
 /// is slightly later, which is not worth another write.
 std::string since_of(const HolderLine& line, const json& current, kube::WallTime now) {
-  constexpr auto moment = std::chrono::seconds{5};
+  constexpr auto tolerance = std::chrono::seconds{5};
   std::string shown;
   for (const auto& other : current)
     if (kube::text_at(other, "name") == line.claim) shown = kube::text_at(other, "since");
   if (line.since.empty()) return shown.empty() ? kube::to_rfc3339_micro(now) : shown;
   const auto before = kube::parse_rfc3339(shown);
   const auto since = kube::parse_rfc3339(line.since);
-  return before && since && *before <= *since && *since - *before < moment ? shown : line.since;
+  return before && since && *before <= *since && *since - *before < tolerance ? shown : line.since;
 }
 
 /// An older release stores holders without `identity`, and an older CRD prunes it. Neither is a reason to write again.
@@ -179,8 +179,9 @@ StatusDifference difference(const Primitive& primitive, const ShownStatus& wante
   if (wanted.not_ready) desired[not_ready_field] = wanted.not_ready->empty() ? json() : json(*wanted.not_ready);
   if (wanted.with_holders) desired["holders"] = lines_of(wanted.holders, list_or_empty(current, "holders"), server_now);
   for (const auto& [key, value] : desired.items()) {
-    const auto shown = current.find(key);
-    if (value.is_null() ? shown == current.end() : shown != current.end() && !changes(*shown, value)) continue;
+    const auto stored = current.find(key);
+    const bool is_stored = stored != current.end();
+    if (value.is_null() ? !is_stored : is_stored && !changes(*stored, value)) continue;  // null removes a field
     if (key == "phase" || key == not_ready_field || key == "observedGeneration") result.is_important = true;
     (*result.status)[key] = value;
   }

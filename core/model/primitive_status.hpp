@@ -25,12 +25,12 @@ struct HolderLine {
   std::string identity = {};  // the value of the kind's identity_field
 };
 
-/// The desired status of a primitive, without the ledger and the state. difference() turns it into a patch.
+/// The desired status of a primitive, without the ledger (the log of grants) and the plugin's stored state.
 struct ShownStatus {
   std::string fields = "{}";  // the plugin's own status fields, as a JSON object
   std::vector<PlanCondition> conditions;
   std::vector<HolderLine> holders;
-  bool with_holders = false;
+  bool with_holders = false;             // otherwise status.holders stays unchanged
   std::string selector;                  // for the scale subresource; empty: none
   std::optional<std::string> not_ready;  // status.notReady; empty: remove it; nullopt: leave it unchanged
   std::vector<PlanEvent> events;         // events of the plan, written after the change that they report
@@ -63,8 +63,7 @@ struct StatusDifference {
   [[nodiscard]] bool empty() const;
 };
 
-/// Returns whether `state` differs from the stored one.
-[[nodiscard]] bool changes_state(const Primitive& primitive, const std::string& state);
+[[nodiscard]] bool changes_state(const Primitive& primitive, const std::string& state);  // from the stored state
 
 StatusDifference difference(const Primitive& primitive, const ShownStatus& wanted, kube::WallTime server_now);
 

@@ -31,8 +31,8 @@ bool is_false(const PlanCondition* condition) {
 /// Returns the phase that the status will have after `shown` is written.
 std::string phase_of(const ShownStatus& shown, const Primitive& primitive) {
   const json fields = json::parse(shown.fields, nullptr, false);
-  const bool given = fields.is_object() && fields.contains("phase");
-  return given ? kube::text_at(fields, "phase") : kube::text_at(*primitive.object, "status.phase");
+  const bool sets_phase = fields.is_object() && fields.contains("phase");
+  return sets_phase ? kube::text_at(fields, "phase") : kube::text_at(*primitive.object, "status.phase");
 }
 
 bool needs_a_person(const std::string& reason) {
@@ -40,14 +40,13 @@ bool needs_a_person(const std::string& reason) {
          reason == unknown_field || reason == tokens_exhausted;
 }
 
-/// Returns whether the plugin's phase explains Ready=False, so that `notReady` is not needed. It does not if the host
-/// found the problem, or if the spec needs a correction. An open or failed phase is all that waiting clients need.
+/// Returns whether the plugin's phase explains Ready=False, so that `notReady` is not needed.
 bool phase_suffices(const std::string& phase, const WaitDeclaration& wait, const Plan* plan) {
-  if (plan == nullptr || phase.empty() || phase == ready_type) return false;
-  if (phase == wait.open_phase || phase == wait.failed_phase) return true;
+  if (plan == nullptr || phase.empty() || phase == ready_type) return false;  // stale, absent or misleading
+  if (phase == wait.open_phase || phase == wait.failed_phase) return true;    // all that waiting clients need
   const PlanCondition* stalled = find(plan->conditions, stalled_type);
   const bool needs_correction = stalled != nullptr && stalled->status == ConditionStatus::true_;
-  return is_false(find(plan->conditions, ready_type)) && !needs_correction;
+  return is_false(find(plan->conditions, ready_type)) && !needs_correction;  // the plugin itself said Ready=False
 }
 
 }  // namespace
@@ -101,8 +100,7 @@ void explain_readiness(ShownStatus& shown, const KindDeclaration& kind, const Pr
   }
   const bool is_stored = kube::find_path(*primitive.object, std::string("status.") + not_ready_field) != nullptr;
   if ((!not_ready.empty() || is_stored) && !kind.own_not_ready) shown.not_ready = std::move(not_ready);
-  // The plugin's own condition Stalled has priority.
-  if (find(shown.conditions, stalled_type) != nullptr) return;
+  if (find(shown.conditions, stalled_type) != nullptr) return;  // the plugin's own condition Stalled has priority
   if (stalled.status == ConditionStatus::true_ || says_true(primitive, stalled_type))
     shown.conditions.push_back(std::move(stalled));
 }

@@ -10,8 +10,8 @@
 #include <optional>
 #include <string>
 
-/// The status fields by which the host reports that a primitive is not ready. Without them, the column PHASE and
-/// kstatus could show a healthy object while nothing is granted.
+/// The status fields by which the operator (the plugins' *host*) reports that a primitive is not ready. Without them,
+/// the column PHASE and kstatus could show a healthy object while nothing is granted.
 namespace konductor::core {
 
 // Reasons of the condition Ready that last until a person changes something.
@@ -30,8 +30,7 @@ inline constexpr const char* participants_unknown = "ParticipantsUnknown";
 /// Returns the stored condition Ready if its status is False for this reason.
 [[nodiscard]] std::optional<PlanCondition> stored_refusal(const Primitive& primitive, const char* reason);
 
-/// Returns the message for the reason ledger_dropped.
-[[nodiscard]] std::string ledger_not_stored();
+[[nodiscard]] std::string ledger_not_stored();  // the message for the reason ledger_dropped
 
 /// A reason of the condition Ready: the operator cannot read the state of another namespace.
 inline constexpr const char* namespace_unknown = "NamespaceUnknown";

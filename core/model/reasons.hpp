@@ -1,6 +1,6 @@
 #pragma once
 
-/// The reasons and conditions of claims that the host knows.
+/// The reasons and conditions of claims that the operator and kondctl know. Plugins may use further ones.
 namespace konductor::core {
 
 /// Reason of a waiting claim: it asks for more than the primitive's current spec can ever grant. A claim with `wait:
@@ -21,17 +21,17 @@ inline constexpr const char* identity_unexpected = "KeyUnexpected";
 /// Reason of a denial, for kinds with `holders_report`: another holder has already done this work.
 inline constexpr const char* done_already = "DoneAlready";
 
-/// The default reason of a waiting claim. The operator also sets it when it binds a new claim to its primitive.
+/// The default reason of a waiting claim. The operator also sets it when it writes a new claim's status.primitiveUID.
 inline constexpr const char* queued = "Queued";
 /// Reason of a claim whose primitive in another namespace does not exist, or does not allow the claim's namespace. Both
 /// cases share one reason, so that it does not reveal the objects of another namespace.
 inline constexpr const char* not_available = "NotAvailable";
-/// A claim's condition that says how certain its participant is. It is absent if the participant is certain.
+/// A claim's condition: it is uncertain whom the claim counts for (its participant, such as a Job). Normally absent.
 inline constexpr const char* participant_condition = "Participant";
-/// Reason of the condition Participant, and of a verdict in Mode::counted: the primitive opened without this claim.
+/// Reason of that condition, for kinds that open after enough claims: the primitive opened without this claim.
 inline constexpr const char* surplus = "Surplus";
-/// Marks a claim that was created after its primitive opened. The owner waits for the condition Served, so that it also
-/// gets a warning if there is one.
+/// Marks a claim that was created after its primitive opened. Its client then waits for the condition Served, so that
+/// it does not miss a warning that the claim was surplus.
 inline constexpr const char* late_annotation = "sync.konductor.io/late";
 /// A claim's condition: True once its primitive in another namespace has opened, False once it has failed, and absent
 /// before. So the claim's owner needs no permission in that namespace.

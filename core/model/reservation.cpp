@@ -14,8 +14,9 @@ ReservationStep next_reservation_step(std::span<const ReservationState> states, 
   if (const auto lost = first(ReservationState::lost); lost != none) return {Kind::drop, lost};
   const std::size_t reserved = first(ReservationState::reserved);
   if (const auto awaited = first(ReservationState::waiting); awaited != none) {
-    // While one claim waits, the reservations block other clients. A later reservation could cause a deadlock, so it is
-    // dropped soon. An earlier one is yielded after 30 s; this time doubles, so the work starts eventually.
+    // While one claim waits, the reservations block other clients. One that comes later in the order of acquisition
+    // could cause a deadlock, so it is dropped soon. An earlier one is given up (yielded) after 30 s. That time doubles
+    // with each yield, so the work starts eventually.
     if (reserved == none) return {};
     const std::size_t later = first(ReservationState::reserved, awaited);
     constexpr int max_doublings = 20;

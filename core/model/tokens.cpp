@@ -9,18 +9,21 @@
 namespace konductor::core {
 namespace {
 
-constexpr std::uint64_t largest_batch = 1000;  // the schema allows no more pending grants
+constexpr std::uint64_t largest_batch = 1000;  // most grants that one write of the ledger can record
 constexpr std::uint64_t largest_token = std::numeric_limits<std::int64_t>::max();
-/// Tokens of large resourceVersions start here, above all tokens of small versions and of releases up to 0.4.0.
+/// A small resourceVersion V stands for the tokens from V * largest_batch on. A large one stands for the single token
+/// large_offset + V, which is above all tokens of small versions and of releases up to 0.4.0.
 constexpr std::uint64_t large_offset = std::uint64_t{1} << 62U;
 constexpr std::uint64_t largest_version = largest_token - large_offset - largest_batch;
 
+/// Returns a number that is at least each token of a deleted primitive of this name.
 std::uint64_t token_floor(const Ledger& ledger, std::uint64_t rv) noexcept {
   if (!is_large_version(rv)) return rv * largest_batch;
-  // One write records up to a batch of grants. The floor stays a batch behind the resourceVersion, so that tokens never
-  // overtake it. Otherwise a recreated primitive could repeat tokens.
+  // No token may exceed that of the version that records it, or a recreated primitive could repeat it. One write
+  // records up to a batch of grants, so start a batch behind the current version.
   std::uint64_t version = rv - largest_batch;
-  // Until the first grant, `seen` is the primitive's first version. Each claim is created or bound by a later write.
+  // That may be below the tokens of a deleted primitive, so the first grant starts at this primitive's first version,
+  // which is in `seen`. Tokens still cannot overtake versions: each granted claim has had a write since then.
   if (ledger.last_token == 0) version = std::clamp(kube::parse_resource_version(ledger.seen).value_or(rv), version, rv);
   return large_offset + std::min(version, largest_version);
 }
@@ -36,7 +39,7 @@ std::int64_t token_base(const Ledger& ledger, std::uint64_t primitive_rv) noexce
 }
 
 std::string why_no_tokens(const Ledger& ledger, const Primitive& primitive) {
-  // `rv` is 0 if the version has more than 64 bits.
+  // `primitive.rv` is 0 if the version has more than 64 bits, so check the length of its text too.
   if (primitive.rv > largest_version ||
       primitive.resource_version.size() > std::numeric_limits<std::uint64_t>::digits10)
     return fmt::format(

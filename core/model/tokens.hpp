@@ -6,8 +6,9 @@
 #include <cstdint>
 #include <string>
 
-/// Each grant has a fencing token, a number that grows with every grant. Tokens are derived from the primitive's
-/// resourceVersion, so they also grow across a deletion. docs/decisions/0041-large-versions.md has the proof.
+/// Each grant has a fencing token, a number that grows with every grant. The ledger (status.ledger of the primitive)
+/// stores the last one, but is lost if the primitive is deleted and created again. So tokens also have a floor that
+/// grows with the primitive's resourceVersion. docs/decisions/0041-large-versions.md has the proof.
 namespace konductor::core {
 
 /// The reason of the condition Ready if why_no_tokens() has a message.
@@ -16,8 +17,7 @@ inline constexpr const char* tokens_exhausted = "TokensExhausted";
 /// Returns whether `rv` is too large to be multiplied by 1000, as on GKE. Each version then yields one token, not 1000.
 [[nodiscard]] bool is_large_version(std::uint64_t rv) noexcept;
 
-/// Returns the number from which the next grants count up. It is at least last_token, and at least each token of a
-/// deleted primitive of the same name. Check why_no_tokens() before you add to the result.
+/// Returns the number from which the next grants count up: the last token, or the floor. Check why_no_tokens() first.
 [[nodiscard]] std::int64_t token_base(const Ledger& ledger, std::uint64_t primitive_rv) noexcept;
 
 /// Returns an error message if the tokens of another batch of grants would overflow 64 bits, or else an empty string.

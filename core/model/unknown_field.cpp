@@ -33,10 +33,9 @@ json with_defaults(json value, const json* schema) {
   if (value.is_array())
     for (json& element : value) element = with_defaults(element, keyword_of(schema, "items"));
   if (!value.is_object()) return value;
-  if (const json* properties = keyword_of(schema, "properties")) {
+  if (const json* properties = keyword_of(schema, "properties"))
     for (const auto& [name, property] : properties->items())
       if (const json* default_value = kube::find_field(property, "default")) value.emplace(name, *default_value);
-  }
   for (const auto& [name, child] : value.items()) child = with_defaults(child, schema_of_field(schema, name));
   return value;
 }
@@ -82,7 +81,7 @@ std::string first_unknown(const json& spec, const SpecSchemas& schemas, CrdRead 
 }
 
 std::string uses_unknown(const std::string& field, const KindDeclaration& kind, const PluginOrigin& crd) {
-  // If the plugin versions are equal, the field must come from a newer host.
+  // If the plugin versions are equal, a newer operator must have added the field to the CRD.
   const bool is_of_host = crd.version == kind.plugin_version;
   return fmt::format(
       "uses {}, which the operator with plugin {} {} does not know; the CRD is of {}. Upgrade {}, or do without it",

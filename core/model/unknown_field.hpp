@@ -26,8 +26,8 @@ struct KindSchemas {
   SpecSchemas claim;
 };
 
-/// Whether the CRD was read before or after the object. This matters if the CRD lacks a field of the object: an earlier
-/// CRD may be out of date, but with a later CRD the API server prunes that field.
+/// Matters if an object has a field that the CRD lacks. A CRD read before the object may be out of date, so the field
+/// counts. A CRD read after the object is current, so the API server prunes the field and it does not count.
 enum class CrdRead { before_object, after_object };
 
 /// Returns the first part of `spec` that the known schema lacks: a field ("spec.a.b") or a value of an enum

@@ -56,9 +56,8 @@ bool was_granted_since(const std::string& earlier_stamp, const Claim& claim) {
 }
 
 bool restarts_clock(const std::string& earlier_stamp, const Claim& claim, bool seen_revoking) {
-  if (claim.status.phase == Phase::revoking && seen_revoking &&
-      earlier_stamp.starts_with(std::to_string(claim.status.token) + "/"))
-    return false;
+  const bool was_revoking = claim.status.phase == Phase::revoking && seen_revoking;
+  if (was_revoking && earlier_stamp.starts_with(std::to_string(claim.status.token) + "/")) return false;  // same grant
   return earlier_stamp != clock_stamp(claim);
 }
 

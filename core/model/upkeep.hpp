@@ -9,7 +9,7 @@
 
 namespace konductor::core {
 
-/// Reasons of an Ending.
+/// Reasons of a PhaseChange that ends a claim.
 inline constexpr const char* ttl_expired = "TTLExpired";
 inline constexpr const char* pod_ended = "PodEnded";
 
@@ -42,8 +42,8 @@ struct Upkeep {
 /// Returns whether the claim was waiting when clock_stamp() returned `earlier_stamp`, and holds now.
 [[nodiscard]] bool was_granted_since(const std::string& earlier_stamp, const Claim& claim);
 
-/// Returns whether the TTL restarts, given the claim's earlier clock_stamp(). Renewals do not extend a claim that is
-/// Revoking. The exception is the first time that the operator sees this phase: the renewal may precede the revocation.
+/// Returns whether the TTL restarts: normally if clock_stamp() differs from `earlier_stamp`. Renewals do not extend a
+/// Revoking claim. But if the operator sees that phase for the first time, the renewal may be older, and still counts.
 [[nodiscard]] bool restarts_clock(const std::string& earlier_stamp, const Claim& claim, bool seen_revoking);
 
 /// What this operator process has seen of one claim.
@@ -52,8 +52,8 @@ struct Sightings {
   bool revoking = false;   // the claim was in the phase Revoking
 };
 
-/// Decides whether a claim expires or is deleted now. `ttl` is nullopt if the claim needs no renewals. A Revoking claim
-/// holds until it is released, its Pod ends, or its TTL runs out; its grace period does not matter here.
+/// Decides whether a claim expires now, or is deleted because it ended `keep_terminal` ago. `ttl` is nullopt if it
+/// needs no renewals. A Revoking claim holds until its release, its Pod's end or its TTL, whatever its grace period.
 [[nodiscard]] Upkeep upkeep(const Claim& claim, const Sightings& seen, std::optional<kube::Duration> ttl, PodState pod,
                             kube::Duration keep_terminal, kube::MonoTime now);
 

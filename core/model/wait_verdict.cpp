@@ -23,23 +23,23 @@ WaitVerdict wait_verdict(const json& primitive, const WaitDeclaration& wait, Rou
   using Kind = WaitVerdict::Kind;
   if (has_stale_phase(primitive, wait)) return {Kind::waiting, "no operator has seen its last change yet"};
   const std::string& phase = kube::text_at(primitive, "status.phase");
-  const std::string open = condition_message(primitive, wait.open_phase);
+  const std::string open_message = condition_message(primitive, wait.open_phase);
   if (round) {
     const auto served = kube::integer_at(primitive, "status." + wait.served_round_field);
     if (served.value_or(0) >= *round) return {Kind::served, {}};
   } else if (!phase.empty() && phase == wait.open_phase) {
-    return {Kind::served, open};
+    return {Kind::served, open_message};
   }
   if (!phase.empty() && phase == wait.failed_phase)
     return {Kind::failed, condition_message(primitive, wait.failed_phase)};
-  return {Kind::waiting, open};
+  return {Kind::waiting, open_message};
 }
 
 bool has_stale_phase(const json& primitive, const WaitDeclaration& wait) {
   if (!wait.follows_spec || kube::text_at(primitive, "status.phase").empty()) return false;
-  const auto changed = kube::integer_at(primitive, "metadata.generation");
+  const auto generation = kube::integer_at(primitive, "metadata.generation");
   const auto seen = kube::integer_at(primitive, "status.observedGeneration");
-  return changed && seen && *seen != *changed;  // a restored object begins with generation 1 again
+  return generation && seen && *seen != *generation;  // not `<`: a restored object begins with generation 1 again
 }
 
 bool has_rounds(const json& primitive, const WaitDeclaration& wait) {
