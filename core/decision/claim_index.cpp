@@ -14,7 +14,7 @@ std::int64_t units_of(const Claim& claim) noexcept {
   return std::clamp<std::int64_t>(claim.status.held_units, 1, max_claim_units);
 }
 
-bool has_same_position(const Claim& lhs, const Claim& rhs) noexcept {
+bool has_same_queue_position(const Claim& lhs, const Claim& rhs) noexcept {
   return std::tie(lhs.status.is_reserved, lhs.spec.priority, lhs.spec.requested_at) ==
          std::tie(rhs.status.is_reserved, rhs.spec.priority, rhs.spec.requested_at);
 }
@@ -42,7 +42,7 @@ bool ClaimIndex::GrantedFirst::operator()(const KnownClaim* lhs, const KnownClai
 
 void ClaimIndex::add(KnownClaim& known) {
   sort();
-  if (known.claim.spec.by_default) known.claim.spec.priority = default_priority_;
+  if (known.claim.spec.by_default) known.claim.spec.priority = default_priority_;  // the spec has no priority
   insert(all_, known);
   if (known.claim.status.phase == Phase::pending) insert(waiting_, known);
   enter(known);
@@ -72,7 +72,7 @@ void ClaimIndex::remove(KnownClaim& known) {
 void ClaimIndex::change(KnownClaim& known, Claim claim) {
   sort();
   if (claim.spec.by_default) claim.spec.priority = default_priority_;
-  const bool keeps_position = has_same_position(known.claim, claim);
+  const bool keeps_position = has_same_queue_position(known.claim, claim);
   const bool stays_in_waiting =
       keeps_position && known.claim.status.phase == Phase::pending && claim.status.phase == Phase::pending;
   leave(known);
@@ -87,7 +87,7 @@ void ClaimIndex::change(KnownClaim& known, Claim claim) {
 void ClaimIndex::set_default_priority(std::int64_t priority) {
   if (default_priority_ == priority) return;
   default_priority_ = priority;
-  open_.clear();
+  open_.clear();  // it is ordered by priority, so it is rebuilt below
   for (auto* known : all_)
     if (known->claim.spec.by_default) known->claim.spec.priority = priority;
   sorted_ = false;

@@ -13,13 +13,13 @@
 
 namespace konductor::core {
 
-/// The waiting and holding claims of one primitive that share a value in their kind's first claim field.
+/// The waiting and holding claims of one primitive with the same value (such as a key) in their first claim field.
 struct Partition {
-  std::string_view value;
+  std::string_view value;  // refers to its key in ClaimIndex::partitions()
   std::set<KnownClaim*> holders;
   std::int64_t held_units = 0;
   std::size_t waiting = 0;
-  bool is_parked = false;  // decisions can skip this partition: see ClaimIndex::park()
+  bool is_parked = false;  // its waiting claims stay blocked until one of its claims changes, so decisions skip it
 };
 
 /// The claims of one primitive in queue order, with running sums, so that a decision need not read every claim. Each
@@ -47,8 +47,7 @@ class ClaimIndex {
   void remove(KnownClaim& known);
   /// Replaces the object of a claim in this index. The new object has the same UID and primitive.
   void change(KnownClaim& known, Claim claim);
-  /// Sets the priority of claims whose spec has none.
-  void set_default_priority(std::int64_t priority);
+  void set_default_priority(std::int64_t priority);  // sets the priority of claims whose spec has none
 
   void open(KnownClaim& known);
   /// Call this once a waiting claim's status is up to date. The next decision can then skip the claim.
@@ -75,10 +74,10 @@ class ClaimIndex {
 
  private:
   void enter(KnownClaim& known);  // adds the claim to everything except `all_` and `waiting_`
-  void leave(KnownClaim& known);
+  void leave(KnownClaim& known);  // undoes enter()
   void enter_partition(KnownClaim& known);
   void leave_partition(KnownClaim& known);
-  void add_elsewhere(const Claim& claim, std::int64_t units);
+  void add_elsewhere(const Claim& claim, std::int64_t units);  // updates `held_elsewhere_`; `units` may be negative
 
   Ordered all_;
   Ordered waiting_;

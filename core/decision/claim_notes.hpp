@@ -26,7 +26,7 @@ struct LastWrite {
   }
 };
 
-/// The progress of ParticipantFinder's search for the participant of a claim.
+/// The search for a claim's participant: the identity, such as a Job, under which retried Pods count only once.
 struct ParticipantSearch {
   std::optional<OwningJob> job;      // the Job that owns the claim's Pod; it must be read to find the participant
   std::optional<Participant> found;  // the participant, which must still be written on the claim
@@ -37,12 +37,12 @@ struct ParticipantSearch {
 
 /// The operator's in-memory state for one claim. It consists of caches and timers, so a restart loses nothing.
 struct ClaimNotes {
-  std::string stamp;  // clock_stamp() of the claim when its TTL last started again
-  Sightings seen;     // when that was, and whether the operator saw the claim Revoking
+  std::string stamp;  // clock_stamp() of the claim when its TTL last restarted
+  Sightings seen;     // the time of that restart, and whether the claim was seen Revoking
   kube::MonoTime first_seen{};
-  // The claim was created after this resourceVersion, because the cache lacked it until then. 0: unknown.
+  // The last resourceVersion at which the cache lacked the claim, which was therefore created later. 0: unknown.
   std::uint64_t newer_than = 0;
-  kube::MonoTime due = kube::MonoTime::max();  // when to check the claim again: its deadline in a DueQueue
+  kube::MonoTime due = kube::MonoTime::max();  // when to check the claim again; max(): never
   bool deferred = false;                       // the claim is due, but too many requests were in flight
   PodState pod = PodState::unknown;            // last known state of the claim's Pod
   bool names_no_pod = false;                   // the server has no Pod with the name and UID that the claim gives
@@ -67,12 +67,12 @@ struct KnownClaim {
 
   /// Returns whether the claim is over, or will be when the write in flight is stored.
   [[nodiscard]] bool is_ending() const { return claim.metadata.deleting || notes.ending || notes.over; }
-  /// Returns the earliest time for the next request about this claim, or max() while a request is in flight.
+  /// Returns the earliest time for the next request about this claim. min(): at once; max(): a request is in flight.
   [[nodiscard]] kube::MonoTime next_request() const {
     if (notes.busy) return kube::MonoTime::max();
     const auto& rv = notes.last_write.conflict_rv;
-    const bool changed = !rv.empty() && rv != claim.metadata.resource_version;
-    return changed ? kube::MonoTime::min() : notes.last_write.retry.not_before;
+    const bool is_conflict_over = !rv.empty() && rv != claim.metadata.resource_version;
+    return is_conflict_over ? kube::MonoTime::min() : notes.last_write.retry.not_before;
   }
 };
 

@@ -1,7 +1,6 @@
 #include "core/decision/claim_view.hpp"
 
 #include <algorithm>
-#include <utility>
 
 namespace konductor::core {
 
@@ -13,16 +12,15 @@ ClaimView::Change ClaimView::begin() {
 
 ClaimView::Change ClaimView::apply(Claim claim) {
   // Watch events come in the order of their resourceVersions, so the cache was complete up to just before this one.
-  const std::uint64_t complete = listing_ ? rv_ : std::max<std::uint64_t>(claim.metadata.rv, 1) - 1;
-  if (listing_) {
+  const std::uint64_t complete_up_to = listing_ ? rv_ : std::max<std::uint64_t>(claim.metadata.rv, 1) - 1;
+  if (listing_)
     listed_.insert(claim.metadata.key);
-  } else {
+  else
     rv_ = std::max(rv_, claim.metadata.rv);
-  }
   if (tombstones_.contains(claim.metadata.uid)) return {};
   const bool is_first = known(claim.metadata.key, claim.metadata.uid) == nullptr;
   Change change = put(std::move(claim));
-  if (is_first && change.applied != nullptr) change.applied->notes.newer_than = complete;
+  if (is_first && change.applied != nullptr) change.applied->notes.newer_than = complete_up_to;
   return change;
 }
 
@@ -39,6 +37,7 @@ ClaimView::Change ClaimView::remove(const Claim& claim) {
 ClaimView::Change ClaimView::finish_list(std::uint64_t rv) {
   Change change;
   std::vector<std::string> gone;
+  // A claim that the list lacks was deleted, unless it came from a write that is newer than the list.
   for (const auto& [key, known] : claims_)
     if (!listed_.contains(key) && known.claim.metadata.rv <= rv) gone.push_back(key);
   for (const auto& key : gone) take_out(key, change);
@@ -133,8 +132,10 @@ ClaimView::Change ClaimView::put(Claim claim) {
     if (known.claim.metadata.rv >= claim.metadata.rv) return change;
     change.primitives.push_back(known.claim.spec.primitive);
   }
-  if (!is_new && known.claim.metadata.uid == claim.metadata.uid && known.claim.spec.primitive == primitive &&
-      known.claim.spec.pod_uid == claim.spec.pod_uid) {
+  const bool stays_in_same_indexes = !is_new && known.claim.metadata.uid == claim.metadata.uid &&
+                                     known.claim.spec.primitive == primitive &&
+                                     known.claim.spec.pod_uid == claim.spec.pod_uid;
+  if (stays_in_same_indexes) {
     by_primitive_.at(primitive).change(known, std::move(claim));
   } else {
     if (!is_new) leave(known);

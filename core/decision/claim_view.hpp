@@ -22,26 +22,25 @@ class ClaimView {
 
   /// What a call has changed in the cache.
   struct Change {
-    std::vector<kube::NamespacedName> primitives;
-    std::vector<std::string> gone;  // UIDs of claims that no longer exist
-    KnownClaim* applied = nullptr;  // the claim that is new or changed; null: none
+    std::vector<kube::NamespacedName> primitives;  // those whose claims have changed
+    std::vector<std::string> gone;                 // UIDs of claims that no longer exist
+    KnownClaim* applied = nullptr;                 // the claim that is new or changed; null: none
   };
 
-  /// Handlers of the watch: a list begins, a claim is added or modified, a claim is deleted, the list ends, a bookmark.
-  Change begin();
-  Change apply(Claim claim);
-  Change remove(const Claim& claim);
-  Change finish_list(std::uint64_t rv);
-  void progress(std::uint64_t rv) noexcept;
+  Change begin();                            // watch event: a list begins
+  Change apply(Claim claim);                 // watch event: a claim is listed, added or modified
+  Change remove(const Claim& claim);         // watch event: a claim is deleted
+  Change finish_list(std::uint64_t rv);      // watch event: the list ends
+  void progress(std::uint64_t rv) noexcept;  // watch event: a bookmark
   /// Call this instead of apply() for a listed claim if the cache already has this version or a newer one.
   void keep(std::string key) { listed_.insert(std::move(key)); }
 
   /// Stores a claim from the response to a write or a list. Does nothing if the cached claim is newer, or was deleted.
   Change overlay(Claim claim);
-  /// Sets the priority of this primitive's claims whose spec has none. Call it before each use of their order, because
-  /// it is forgotten with the last claim.
+  /// Sets the priority of this primitive's claims whose spec has none. Call it before each use of their order: the
+  /// cache forgets the value when the primitive's last claim is gone.
   void set_default_priority(const kube::NamespacedName& primitive, std::int64_t priority);
-  /// These three forward to the ClaimIndex of the claim's primitive.
+  /// An *open* claim is one that the next decision must see. These functions forward to the primitive's ClaimIndex.
   void open(KnownClaim& known);
   void close(KnownClaim& known);
   void open_waiting(const kube::NamespacedName& primitive);
@@ -67,13 +66,13 @@ class ClaimView {
  private:
   Change put(Claim claim);
   void take_out(const std::string& key, Change& change);
-  void enter(KnownClaim& known);
-  void leave(KnownClaim& known);
+  void enter(KnownClaim& known);  // adds the claim to `by_primitive_`, `by_pod_` and `crossing_`
+  void leave(KnownClaim& known);  // undoes enter()
 
   std::map<std::string, KnownClaim> claims_;  // by key; the addresses of elements are stable
   std::map<kube::NamespacedName, ClaimIndex> by_primitive_;
   std::unordered_multimap<std::string, KnownClaim*> by_pod_;
-  std::map<std::string, std::set<KnownClaim*>> crossing_;  // by the claims' own namespace
+  std::map<std::string, std::set<KnownClaim*>> crossing_;  // claims on primitives of other namespaces, by their own
   std::unordered_set<std::string> tombstones_;             // UIDs of claims whose end the watch has yet to show
   std::set<std::string> listed_;                           // keys of the claims in a list that is in progress
   std::uint64_t rv_ = 0;

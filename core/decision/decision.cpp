@@ -7,9 +7,7 @@
 #include "kube/values/resource_version.hpp"
 
 #include <algorithm>
-#include <map>
 #include <unordered_set>
-#include <utility>
 
 namespace konductor::core {
 namespace {
@@ -42,21 +40,21 @@ class DecisionBuilder {
   void add(KnownClaim& known) {
     ++decision_.looked_at;
     const Claim& claim = known.claim;
-    // The participant must be written on the claim before the claim counts: after a restart its Pod may be gone.
+    // Wait until the claim states its participant (whom it counts for): after a restart its Pod may be gone.
     if (!input_.kind.participant_field.empty() && claim.participant.empty()) return;
     ClaimFacts facts = facts_of(known, input_);
     if (const auto* entry = take_pending(claim.metadata.uid)) {
       hold(facts, *entry);
     } else if (facts.state == ClaimState::ended) {
-      if (input_.kind.mode != Mode::counted || !input_.may_be_served(known) ||
-          ++discarded_or_ended_ > input_.max_claims)
-        return;
+      // Only kinds that count claims, instead of granting them, see the ended ones.
+      if (input_.kind.mode != Mode::counted || !input_.may_be_served(known)) return;
+      if (++discarded_or_ended_ > input_.max_claims) return;
     } else if (facts.state != ClaimState::waiting) {
       // A holder is always shown.
     } else if (!input_.may_be_served(known)) {
       return;
     } else if (known.notes.discarded) {
-      // Discarded claims are older than those that must still be counted. A separate limit avoids displacing those.
+      // The plugin no longer needs this claim. Such claims come first, so a shared limit would displace newer ones.
       if (++discarded_or_ended_ > input_.max_claims) return;
     } else if (decision_.waiting >= input_.max_claims) {
       ++decision_.left_out;
@@ -75,7 +73,7 @@ class DecisionBuilder {
     const auto& waiting = claims.waiting();
     std::size_t next = 0;
     while (next < waiting.size() && decision_.waiting < count) add(*waiting[next++]);
-    left_out_.from = facts_.size();
+    left_out_.from = facts_.size();  // the position of the first claim that is left out
     if (next == waiting.size()) return;
     std::size_t hidden = waiting.size() - next;
     for (auto open = claims.open_claims().lower_bound(waiting[next]); open != claims.open_claims().end(); ++open) {
@@ -87,7 +85,7 @@ class DecisionBuilder {
   }
 
   /// Shows the waiting claims outside of parked partitions, and the holders of their partitions. A partition with many
-  /// holders is shown as a sum. KONDUCTOR_SHOW_PARTITIONS has the contract.
+  /// holders is shown as a sum. If there are few partitions, all holders are shown (see KONDUCTOR_SHOW_PARTITIONS).
   void add_partitions(const ClaimIndex& claims, const ClaimView& view) {
     ClaimIndex::Ordered shown;
     std::unordered_set<const Partition*> partitions;
@@ -96,7 +94,7 @@ class DecisionBuilder {
       shown.push_back(known);
       if (known->partition != nullptr) partitions.insert(known->partition);
     }
-    const auto waiting = shown.size();
+    const auto shown_waiting = shown.size();
     if (claims.partitions().size() <= few_in_partitions)
       for (const auto& [value, partition] : claims.partitions()) partitions.insert(&partition);
     left_out_.held_units = claims.held_units();
@@ -109,18 +107,18 @@ class DecisionBuilder {
         left_out_.held_units -= partition->held_units;
       }
     }
-    const auto holders = shown.begin() + static_cast<std::ptrdiff_t>(waiting);
+    const auto holders = shown.begin() + static_cast<std::ptrdiff_t>(shown_waiting);
     std::ranges::sort(holders, shown.end(), ClaimIndex::ServedFirst{});
     std::ranges::inplace_merge(shown, holders, ClaimIndex::ServedFirst{});
     std::ranges::sort(sums_, {}, &PartitionSum::value);
 
     facts_.reserve(shown.size());
     for (auto* known : shown) add(*known);
-    decision_.holding += claims.holding() - (shown.size() - waiting);
+    decision_.holding += claims.holding() - (shown.size() - shown_waiting);  // add() has counted the shown holders
     left_out_.from = facts_.size();
     left_out_.is_partitioned = true;
     left_out_.partitions = sums_;
-    leave_out_waiting(claims.waiting().size() - waiting, view);
+    leave_out_waiting(claims.waiting().size() - shown_waiting, view);
   }
 
   Result<Decision> finish() {
@@ -155,7 +153,7 @@ class DecisionBuilder {
     return facts;
   }
 
-  /// Counts the `hidden` Pending claims that the plugin does not see as waiting, except those with a pending grant.
+  /// Counts the `hidden` claims, which the plugin does not see, as waiting. Those with a pending grant do not wait.
   void leave_out_waiting(std::size_t hidden, const ClaimView& view) {
     if (hidden == 0) return;
     for (const auto& [uid, entry] : pending_) {
@@ -198,16 +196,16 @@ class DecisionBuilder {
   }
 
   const DecisionInput& input_;
-  std::map<std::string_view, const PendingGrant*> pending_;
+  std::map<std::string_view, const PendingGrant*> pending_;  // by UID: the grants whose claims add() has not seen yet
   std::vector<ClaimFacts> facts_;
-  std::size_t discarded_or_ended_ = 0;  // claims that are discarded or have ended
+  std::size_t discarded_or_ended_ = 0;
   std::vector<PartitionSum> sums_;
-  LeftOut left_out_;
+  LeftOut left_out_;  // sums of the claims that the plugin does not see
   Decision decision_;
 };
 
 Result<Decision> decide_on_partitions(const DecisionInput& input, const ClaimIndex& claims, const ClaimView& view) {
-  DecisionBuilder builder(input, 0);
+  DecisionBuilder builder(input, /*claims=*/0);
   builder.add_partitions(claims, view);
   return builder.finish();
 }
@@ -233,26 +231,27 @@ PhaseChange waiting_of(const Verdict* verdict) {
 }
 
 PhaseChange denial_of(const Verdict* verdict) {
-  const bool never = verdict != nullptr && verdict->reason == exceeds_limit;
-  constexpr std::int64_t second = 1'000'000;
-  const std::int64_t delay = verdict == nullptr ? 0 : verdict->retry_after;
-  return {Phase::denied, is_refusal(verdict) || never ? verdict->reason : not_now, waiting_of(verdict).message,
-          delay > 0 ? ((delay - 1) / second) + 1 : 0};
+  const bool can_never_fit = verdict != nullptr && verdict->reason == exceeds_limit;
+  constexpr std::int64_t us_per_second = 1'000'000;
+  const std::int64_t delay_us = verdict == nullptr ? 0 : verdict->retry_after;
+  return {Phase::denied, is_refusal(verdict) || can_never_fit ? verdict->reason : not_now, waiting_of(verdict).message,
+          delay_us > 0 ? ((delay_us - 1) / us_per_second) + 1 : 0};  // rounded up
 }
 
 Ledger with_grants(Ledger ledger, const Decision& decision, std::uint64_t primitive_rv,
                    const ClaimView::Ordered& claims) {
-  if (ledger.last_token == 0 && decision.grants > 0) {
+  // Holders that exist before the first grant are from a deleted primitive of this name, so this ledger never listed
+  // them. Raise `seen`, the oldest cache that may decide, so that no later decision overlooks them.
+  if (ledger.last_token == 0 && decision.grants > 0)
     for (const auto* known : claims)
       if (holds(known->claim.status.phase) &&
           known->claim.metadata.rv > kube::parse_resource_version(ledger.seen).value_or(0))
         ledger.seen = known->claim.metadata.resource_version;
-  }
   auto token = token_base(ledger, primitive_rv);
   for (const auto& verdict : decision.plan.verdicts) {
     if (!is_grant(verdict) || decision.claims[verdict.claim] == nullptr) continue;
     const Claim& claim = decision.claims[verdict.claim]->claim;
-    const bool consumed = verdict.kind == VerdictKind::grant_consume;
+    const bool consumed = verdict.kind == VerdictKind::grant_consume;  // its units are used up, not held
     ledger.pending.push_back({claim.metadata.key, claim.metadata.uid, consumed ? 0 : claim.spec.units, ++token,
                               claim.metadata.resource_version, verdict.given,
                               decision.dates_grants ? kube::to_rfc3339_micro(decision.now) : std::string{},
@@ -273,7 +272,7 @@ Result<Decision> decide(const DecisionInput& input) {
 }
 
 Result<Decision> decide_on_first(const DecisionInput& input, const ClaimView& view) {
-  constexpr std::size_t growth = 16;
+  constexpr std::size_t growth = 16;  // each further attempt shows this many times more waiting claims
   const auto& claims = view.index(input.primitive.name);
   const auto waiting = claims.waiting().size();
   if (waiting > input.max_claims) return decide(input);  // only this finds the claims over the limit
@@ -315,7 +314,7 @@ ClaimFacts stored_facts(const Claim& claim) {
           .pod = claim.spec.pod_uid.empty() ? PodState::none : PodState::unknown,
           .controller_kind = {},
           .controller_uid = {},
-          .completion_index = -1,
+          .completion_index = -1,  // none
           .outcome = claim.spec.outcome,
           .fields = claim.spec.fields,
           .participant = claim.participant,

@@ -17,20 +17,22 @@
 #include <utility>
 #include <vector>
 
+/// A *decision* is one call of a plugin's decide(): it sees a primitive and its claims, and returns a verdict for each.
+/// The operator records each grant in the primitive's *ledger* (status.ledger), and then publishes it on the claim. In
+/// between, the grant is *pending*.
 namespace konductor::core {
 
-/// What the operator needs for one call of a plugin's decide().
 struct DecisionInput {
   const KindDeclaration& kind;
   const Primitive& primitive;
   const ClaimView::Ordered& claims;
-  const Ledger& ledger;  // after resolved(); a pending grant counts as held, whatever its claim shows
+  const Ledger& ledger;  // a pending grant counts as held, whatever its claim shows
   std::uint32_t max_grants = 0;
-  std::uint32_t max_claims = 0;    // limit on waiting claims shown; also, separately, on ended or discarded ones
+  std::uint32_t max_claims = 0;    // the plugin sees at most this many waiting claims, and as many ended ones
   std::uint32_t first_claims = 0;  // number of waiting claims in the first attempt of decide_on_first()
   kube::WallTime now;
   std::span<const ObservedObject> observed;
-  std::map<std::string, std::int64_t> held_without_claim = {};  // units by "namespace/description"
+  std::map<std::string, std::int64_t> held_without_claim = {};  // units of deleted claims, by "NAMESPACE/deleted"
   std::function<bool(const KnownClaim&)> may_be_served;         // not ending, and not meant for a deleted primitive
   std::function<std::int64_t(const KnownClaim&)> deadline;      // microseconds by the server's clock; 0: none
 };
@@ -57,24 +59,22 @@ struct Decision {
 
 [[nodiscard]] bool is_grant(const Verdict& verdict) noexcept;
 
-/// In the next four functions, `verdict` is null if the plugin said nothing about the claim.
+/// Wherever `verdict` is a pointer, null means that the plugin said nothing about the claim.
 [[nodiscard]] bool is_refusal(const Verdict* verdict) noexcept;
 [[nodiscard]] std::string_view reason_of(const Verdict* verdict) noexcept;
-/// waiting_of() returns the status to write on a waiting claim, and denial_of() the status for a denied claim.
-[[nodiscard]] PhaseChange waiting_of(const Verdict* verdict);
-[[nodiscard]] PhaseChange denial_of(const Verdict* verdict);
+[[nodiscard]] PhaseChange waiting_of(const Verdict* verdict);  // the status to write on a waiting claim
+[[nodiscard]] PhaseChange denial_of(const Verdict* verdict);   // the status to write on a denied claim
 
 /// Calls the plugin with all claims of the primitive.
 Result<Decision> decide(const DecisionInput& input);
-/// Calls the plugin with the head of the queue, the open claims, and sums of all others, so the cost does not grow with
-/// the number of claims. Only for kinds with `sees_first`. `view` must have the claims of `input`.
+/// Like decide(), but the cost does not grow with the number of claims. The plugin sees the head of the queue, the
+/// claims marked as open (dirty), and sums of all others. Only for kinds with `sees_first`. `view` has `input.claims`.
 Result<Decision> decide_on_first(const DecisionInput& input, const ClaimView& view);
-/// Lets later decisions skip the partitions that this one has parked. Call it after its verdicts were written.
+/// A partition is all claims with one key. Lets later decisions skip the partitions that the plugin has parked, that
+/// is, found blocked until one of their claims changes. Call this after the verdicts were written.
 void park_partitions(const Decision& decision);
 
-/// Returns the ledger with the grants of this decision added. `claims` are all claims of the primitive. The first grant
-/// also raises `seen` to the newest existing holder. Such a holder was granted by a deleted primitive of this name, so
-/// this ledger never listed it, and later decisions need a cache that shows it.
+/// Returns the ledger with the grants of this decision added as pending. `claims` are all claims of the primitive.
 [[nodiscard]] Ledger with_grants(Ledger ledger, const Decision& decision, std::uint64_t primitive_rv,
                                  const ClaimView::Ordered& claims);
 

@@ -28,18 +28,20 @@ Usage progress_in_columns(const KindDeclaration& kind, const json& object) {
     const auto [slash, no_number] = std::from_chars(text.data(), end, done);
     if (no_number != std::errc{} || slash == end || *slash != '/') continue;
     if (std::from_chars(slash + 1, end, all) == std::from_chars_result{end, {}})
-      return {true, all, done, fmt::format("{} of {} {}", done, all, kube::in_lower_case(column.name))};
+      return {/*is_stated=*/true, all, done, fmt::format("{} of {} {}", done, all, kube::in_lower_case(column.name))};
   }
   return {};
 }
 
 /// Reads the usage from status.inUse. A sum of the holders would miss units that previous holders have spent.
 Usage usage_in_status(const KindDeclaration& kind, const json& object) {
-  const std::int64_t used = kube::integer_at(object, "status.inUse").value_or(-1);
-  std::int64_t limit = kube::integer_at(object, kind.scales() ? kind.scale.spec : "status.available").value_or(-1);
-  if (used < 0 && limit == 0 && kind.scales()) return {true, 0, 0, "paused"};
+  constexpr std::int64_t absent = -1;
+  const std::int64_t used = kube::integer_at(object, "status.inUse").value_or(absent);
+  // Without a scale subresource, the limit is the available units plus the used ones.
+  std::int64_t limit = kube::integer_at(object, kind.scales() ? kind.scale.spec : "status.available").value_or(absent);
+  if (used < 0 && limit == 0 && kind.scales()) return {/*is_stated=*/true, /*limit=*/0, /*used=*/0, "paused"};
   if (used < 0 || limit < 0 || (!kind.scales() && __builtin_add_overflow(used, limit, &limit))) return {};
-  return {true, limit, used};
+  return {/*is_stated=*/true, limit, used};
 }
 
 /// Returns the objects that the plugin would ask for if the primitive were new. This includes satisfied dependencies.
@@ -53,7 +55,7 @@ std::vector<DependencyStatus> dependencies_in_plan(const KindDeclaration& kind, 
     for (const Dependency& dependency : plan->dependencies)
       all.push_back({{},
                      dependency.group,
-                     dependency.plural + dependency.kind,
+                     dependency.plural + dependency.kind,  // only one of them is set
                      dependency.ns,
                      dependency.object_name,
                      dependency.label_selector,
@@ -66,8 +68,8 @@ std::vector<DependencyStatus> dependencies_in_plan(const KindDeclaration& kind, 
 /// exactly one of `requested`, the result refers to that object.
 DependencyStatus dependency_in_result(const json& result, const std::vector<DependencyStatus>& requested) {
   const std::string& condition = kube::text_at(result, "condition");
-  const auto matches = [path =
-                            condition.substr(0, condition.find_first_of("=:@ "))](const DependencyStatus& candidate) {
+  const std::string path = condition.substr(0, condition.find_first_of("=:@ "));
+  const auto matches = [&path](const DependencyStatus& candidate) {
     return !candidate.name.empty() && path.ends_with("/" + candidate.name);
   };
   DependencyStatus found =
@@ -79,7 +81,7 @@ DependencyStatus dependency_in_result(const json& result, const std::vector<Depe
   return found;
 }
 
-/// A waiting claim with a plugin-specific reason is taken to be blocked by the holders that have its identity.
+/// Guesses the blockers of each claim that waits for a special reason: the holders with the same identity (key).
 std::vector<Blockers> blockers_by_identity(const KindDeclaration& kind, AllClaims claims) {
   constexpr std::size_t max_blockers = 64;
   std::map<std::string_view, Blockers> holders;
@@ -107,11 +109,10 @@ Facts derive_facts(const KindDeclaration& kind, const Primitive& primitive) {
   facts.usage = kind.mode == Mode::granted ? usage_in_status(kind, object) : progress_in_columns(kind, object);
   if (kind.mode != Mode::observed || !kind.decide) return facts;
   auto requested = dependencies_in_plan(kind, primitive);
-  if (const json* results = kube::find_path(object, "status.results"); results != nullptr && results->is_array()) {
+  if (const json* results = kube::find_path(object, "status.results"); results != nullptr && results->is_array())
     for (const json& result : *results)
       if (kube::boolean_at(result, "met").has_value())
         facts.dependencies.push_back(dependency_in_result(result, requested));
-  }
   if (facts.dependencies.empty()) facts.dependencies = std::move(requested);
   return facts;
 }

@@ -12,7 +12,7 @@ namespace konductor::core {
 /// All claims of a primitive: the holders, and then those that wait, in the order in which they are served.
 using AllClaims = std::span<const Claim* const>;
 
-/// Asks the kind's plugin for the Facts of a primitive. Falls back to derive_facts() if the plugin states none.
+/// Asks the plugin for a primitive's Facts (usage, blockers, dependencies), or else falls back to derive_facts().
 [[nodiscard]] Result<Facts> describe(const KindDeclaration& kind, const Primitive& primitive, kube::WallTime now,
                                      std::optional<AllClaims> claims = std::nullopt);
 

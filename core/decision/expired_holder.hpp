@@ -9,7 +9,7 @@
 /// Detects Pods that still run after their claim's TTL has expired. The limit no longer counts them (decision 0048).
 namespace konductor::core {
 
-/// Condition of a primitive: such a Pod exists. The primitive still grants, so this is not in problem_conditions.
+/// Condition of a primitive: such a Pod exists. It is only a warning, because the primitive still grants.
 inline constexpr const char* holder_expired = "HolderExpired";
 inline constexpr std::size_t max_named_expired_holders = 5;
 
@@ -17,8 +17,8 @@ inline constexpr std::size_t max_named_expired_holders = 5;
 /// Clients that renew their claim and stop their work in time set that lifetime explicitly.
 [[nodiscard]] bool has_expired_by_default(const Claim& claim, const KindDeclaration& kind, ClaimLifetime of_primitive);
 
-/// Returns whether `held` replaces `expired`, a claim of the same Pod on the same primitive. A claim that was requested
-/// before `expired` could expire is for other work.
+/// Both claims are of one Pod on one primitive. Returns whether `held` replaces `expired`. That needs a request at
+/// least one TTL after the grant of `expired`: an earlier request is for other work.
 [[nodiscard]] bool is_acquired_again(const Claim& expired, const Claim& held, const KindDeclaration& kind);
 
 /// Returns the message of the condition. `all` is the number of Pods; `first` names some of them as "namespace/name".

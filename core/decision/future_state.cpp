@@ -18,7 +18,7 @@ std::optional<kube::WallTime> future_state_ends(const Primitive& primitive, kube
 
 void explain_future_state(Plan& plan, const KindDeclaration& kind, const Primitive& primitive,
                           kube::WallTime server_now) {
-  // Consumed units refill over time, even while no claim waits for them.
+  // A kind that consumes units, as a rate does, always needs time: its units refill even while no claim waits.
   const bool needs_time = plan.look_again_at.has_value() || kind.consumes();
   auto& conditions = plan.conditions;
   if (!needs_time || !future_state_ends(primitive, server_now)) {

@@ -7,8 +7,8 @@
 
 #include <optional>
 
-/// A plugin never sees a time before status.stateTime. If a clock was ahead when the state was stored, the plugin's
-/// time stands still until the real time has caught up. These functions report that in conditions.
+/// The operator stores a plugin's state with its time (status.stateTime), and never shows the plugin an earlier time.
+/// If a clock was ahead then, the plugin's time is frozen until the real time has caught up. These functions report it.
 namespace konductor::core {
 
 /// The type of a condition, and the reason of the condition Ready.

@@ -3,20 +3,18 @@
 #include "kube/values/text.hpp"
 
 #include <algorithm>
-#include <cstddef>
 #include <string>
 #include <tuple>
 
 namespace konductor::core {
 namespace {
 
-/// A holder, from its claim (`published`) or from a pending grant in the ledger.
 struct Held {
   std::int64_t token;
   std::int64_t units;
   const Claim* claim;
-  bool published;
-  const std::string* given;
+  bool published;            // the claim shows the grant; otherwise only the ledger has it
+  const std::string* given;  // the value that the grant carries
 };
 
 bool is_earlier(const Held& lhs, const Held& rhs) {
@@ -30,13 +28,13 @@ std::vector<HolderLine> first_holders(const KindDeclaration& kind, const ClaimIn
   std::vector<Held> all;
   for (auto known = holders.begin(); known != holders.end() && all.size() < max_holder_lines; ++known) {
     const Claim& claim = (*known)->claim;
-    all.push_back({claim.status.token, claim.status.held_units, &claim, true, &claim.status.given});
+    all.push_back({claim.status.token, claim.status.held_units, &claim, /*published=*/true, &claim.status.given});
   }
   for (const auto& grant : ledger.pending) {
     const Claim* claim = view.find(grant.claim);
-    const bool there = claim != nullptr && claim->metadata.uid == grant.uid;
-    if (there && grant.units > 0 && !holds(claim->status.phase))
-      all.push_back({grant.token, grant.units, claim, false, &grant.given});
+    const bool claim_exists = claim != nullptr && claim->metadata.uid == grant.uid;
+    if (claim_exists && grant.units > 0 && !holds(claim->status.phase))
+      all.push_back({grant.token, grant.units, claim, /*published=*/false, &grant.given});
   }
   const auto end = all.begin() + static_cast<std::ptrdiff_t>(std::min(all.size(), max_holder_lines));
   std::partial_sort(all.begin(), end, all.end(), is_earlier);

@@ -11,8 +11,8 @@ namespace konductor::core {
 
 inline constexpr std::size_t max_holder_lines = 10;
 
-/// Returns the entries of status.holders: the holders with the lowest tokens, including pending grants. With this
-/// order, neither a later holder nor the publication of a grant changes a full list.
+/// Returns status.holders: the oldest grants (lowest tokens), including those that only status.ledger has so far. So a
+/// full list needs no write when a later claim is granted, or when a grant is published on its claim.
 [[nodiscard]] std::vector<HolderLine> first_holders(const KindDeclaration& kind, const ClaimIndex::Holders& holders,
                                                     const Ledger& ledger, const LedgerView& view);
 

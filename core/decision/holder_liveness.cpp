@@ -49,8 +49,8 @@ std::string lost_message(const KindDeclaration& kind, const Holders& lost) {
          "`), or set the taint: `kubectl taint nodes " + liveness.node + " " + out_of_service + "`";
 }
 
-/// A new leader knows the Pod's node only after it has read the Pod. Until then, it keeps a stored message that also
-/// names the node, because the message is the only place that stores it.
+/// A new leader learns the Pod's node only when it has read the Pod. Until then, keep a stored message that differs
+/// only by naming the node: nothing else stores that name.
 std::string asked_back_message(const KindDeclaration& kind, const Primitive& primitive, const Holders& asked) {
   const std::string pod = asked.pod();
   const std::string finding = " was asked to release " + kind.claim.singular + " " + asked.first->claim.metadata.key +
@@ -68,7 +68,7 @@ void show_silence(const KindDeclaration& kind, const Primitive& primitive, const
         silent.first->notes.liveness.problem + " for " + kube::to_string(controller_silence) +
         ". The claim is held until it is deleted. Start the controller again, for example konductor jobs";
     shown.conditions.push_back({controller_silent, ConditionStatus::true_, "NotRenewed", message});
-    shown.events.push_back({true, controller_silent, message});
+    shown.events.push_back({/*warning=*/true, controller_silent, message});
   } else if (says_true(primitive, controller_silent)) {
     shown.conditions.push_back({controller_silent, ConditionStatus::false_, "Renewed", "controllers renew all claims"});
   }
@@ -116,11 +116,11 @@ void show_holders(const KindDeclaration& kind, const Primitive& primitive, const
   }
   show_silence(kind, primitive, silent, shown);
   const bool is_stored = says_true(primitive, holder_unreachable);
-  const bool may_change = all_known || !is_stored;
+  const bool may_change = all_known || !is_stored;  // a new leader checks all holders before it changes the condition
   if (may_change && lost.count > 0) {
     const std::string message = lost_message(kind, lost);
     shown.conditions.push_back({holder_unreachable, ConditionStatus::true_, "PodMayBeLost", message});
-    shown.events.push_back({true, holder_unreachable, message});
+    shown.events.push_back({/*warning=*/true, holder_unreachable, message});
   } else if (may_change && is_stored) {
     shown.conditions.push_back({holder_unreachable, ConditionStatus::false_, "Reachable", "no holder is unreachable"});
   }

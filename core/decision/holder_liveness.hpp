@@ -49,8 +49,7 @@ inline constexpr const char* holder_asked_back = "HolderAskedBack";
 inline constexpr const char* controller_silent = "ControllerSilent";
 inline constexpr kube::Duration controller_silence = std::chrono::minutes{10};
 
-/// Adds each of these three conditions to `shown` if it is true now, or was true in the stored status. A stored
-/// HolderUnreachable stays unchanged until this leader has checked all holders.
+/// Adds the conditions above to `shown`, the status to write, if they are true now or were true in the stored status.
 void show_holders(const KindDeclaration& kind, const Primitive& primitive, const std::vector<KnownClaim*>& claims,
                   ShownStatus& shown);
 

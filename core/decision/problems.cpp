@@ -41,7 +41,7 @@ std::string label_instead_of(std::string_view phase, const std::vector<Problem>&
                              const KindDeclaration& kind) {
   if (problems.empty()) return {};
   if (phase.empty() || phase == ready_name) return problems.front().label;
-  if (phase == kind.wait.open_phase || phase == kind.wait.failed_phase) return {};
+  if (phase == kind.wait.open_phase || phase == kind.wait.failed_phase) return {};  // these end a wait
   // The plugin's phase already explains its Ready=False, so skip that. explain_readiness() handles the exceptions.
   const auto unnamed =
       std::ranges::find_if(problems, [](const Problem& problem) { return problem.type != ready_name; });
@@ -56,7 +56,7 @@ std::vector<Problem> problems_of(const json& primitive) {
 
 std::string phase_column(const json& primitive, const KindDeclaration& kind) {
   std::string shown = shown_phase(primitive, kind);
-  if (shown != kube::text_at(primitive, "status.phase")) return shown;
+  if (shown != kube::text_at(primitive, "status.phase")) return shown;  // notReady is set
   const std::string label = label_instead_of(shown, problems_of(primitive), kind);
   return label.empty() ? shown : label;
 }
@@ -66,7 +66,7 @@ void show_problem(ShownStatus& shown, const KindDeclaration& kind, const Primiti
   const auto problems = problems_after(*primitive.object, shown.conditions);
   if (problems.empty()) return;
   json fields = {{"phase", kube::text_at(*primitive.object, "status.phase")}};
-  if (const json given = json::parse(shown.fields, nullptr, false); given.is_object()) fields.merge_patch(given);
+  if (const json patch = json::parse(shown.fields, nullptr, false); patch.is_object()) fields.merge_patch(patch);
   std::string label = label_instead_of(kube::text_at(fields, "phase"), problems, kind);
   if (!label.empty()) shown.not_ready = std::move(label);
 }

@@ -9,8 +9,7 @@
 #include <string_view>
 #include <vector>
 
-/// Defines which conditions mean that a primitive has a problem, for the column PHASE and for the metrics. This applies
-/// to every kind: the host writes these conditions, or the ABI defines their meaning.
+/// Defines which conditions mean that a primitive of any kind has a problem, for the column PHASE and for the metrics.
 namespace konductor::core {
 
 struct ProblemCondition {
@@ -41,8 +40,8 @@ struct Problem {
 /// Returns the column PHASE of kondctl's tables. It also shows problems that an older operator omits from `notReady`.
 [[nodiscard]] std::string phase_column(const nlohmann::json& primitive, const KindDeclaration& kind);
 
-/// Sets `shown.not_ready` if the primitive has a problem that neither this field nor the phase shows yet. Call it after
-/// explain_readiness(), when `shown` has all its conditions.
+/// `shown` is the status to write. Sets its field notReady, which replaces the phase in the column PHASE, to a problem
+/// that neither field shows yet. Call it after explain_readiness(), when `shown` has all its conditions.
 void show_problem(ShownStatus& shown, const KindDeclaration& kind, const Primitive& primitive);
 
 }  // namespace konductor::core

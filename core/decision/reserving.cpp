@@ -37,12 +37,13 @@ Result<Plan> decide_with_reservations(const KindDeclaration& kind, const Observa
       kind.consumes() ? std::ranges::count(observation.claims, Intent::reserve, &ClaimFacts::intent) : 0;
   if (reserving == 0 || observation.max_grants == 0) return kind.decide(observation);
 
-  // First a trial run with all claims. Reservations are not recorded in the ledger, so `max_grants` is raised for them.
+  // Step 1: a trial run with all claims. `max_grants` limits real grants only, so raise it for the reservations.
   Observation trial = observation;
   trial.max_grants = static_cast<std::uint32_t>(
       std::min<std::int64_t>(observation.max_grants + reserving, std::numeric_limits<std::uint32_t>::max()));
   auto plan = kind.decide(trial);
   if (!plan || plan->asks_for_claims()) return plan;
+  // Step 2: turn each grant of a reserving claim into a wait.
   std::vector<bool> chosen(observation.claims.size());  // the claims that really get their grant
   bool has_reserved = false;
   for (Verdict& verdict : plan->verdicts) {
@@ -58,14 +59,14 @@ Result<Plan> decide_with_reservations(const KindDeclaration& kind, const Observa
   }
   if (!has_reserved && std::ranges::count(chosen, true) <= observation.max_grants) return plan;
 
-  // The trial's state counts the reserved units as consumed. Take grants, state and events from a run without them.
-  auto stored = decide_on_chosen(kind, observation, chosen);
-  if (!stored || stored->asks_for_claims()) return stored;
+  // Step 3: the trial's state counts reserved units as consumed. Take grants, state and events from a run without them.
+  auto real_plan = decide_on_chosen(kind, observation, chosen);
+  if (!real_plan || real_plan->asks_for_claims()) return real_plan;
   std::erase_if(plan->verdicts, is_grant);
-  std::erase_if(stored->verdicts, [&chosen](const Verdict& verdict) { return !chosen[verdict.claim]; });
-  plan->verdicts.insert(plan->verdicts.begin(), stored->verdicts.begin(), stored->verdicts.end());
-  plan->state = std::move(stored->state);
-  plan->events = std::move(stored->events);
+  std::erase_if(real_plan->verdicts, [&chosen](const Verdict& verdict) { return !chosen[verdict.claim]; });
+  plan->verdicts.insert(plan->verdicts.begin(), real_plan->verdicts.begin(), real_plan->verdicts.end());
+  plan->state = std::move(real_plan->state);
+  plan->events = std::move(real_plan->events);
   const std::int64_t check_at = observation.now + reservations_checked_after;
   plan->look_again_at = std::min(plan->look_again_at.value_or(check_at), check_at);
   return plan;

@@ -18,7 +18,7 @@ namespace konductor::core {
 [[nodiscard]] ClaimIndex::Ordered in_turn(const ClaimIndex::Ordered& claims,
                                           const std::map<std::string, std::int64_t>& served);
 
-/// Records the grants newer than `last_token` in `ledger.served`. Only the 100 namespaces served last are remembered.
+/// Records the grants newer than `last_token` in `ledger.served`. Only the 100 most recently served namespaces stay.
 void note_turns(Ledger& ledger, std::int64_t last_token);
 
 }  // namespace konductor::core
