@@ -35,8 +35,8 @@ Result<Facts> ask_kind(const AwaitableKind& kind, const kube::NamespacedName& na
     kube::set_path(whole, field, json::parse(cached_text(object, field), nullptr, false));
   const auto primitive = parse_primitive(std::make_shared<const json>(std::move(whole)));
   if (!primitive) return primitive.error();
-  auto facts =
-      kind.facts.describe({observation_of(*primitive, kube::WallTime{kube::Duration{now}}), false, status, value});
+  auto facts = kind.facts.describe(
+      {observation_of(*primitive, kube::WallTime{kube::Duration{now}}), /*has_claims=*/false, status, value});
   // The status of a primitive that is not ready may be stale, so such a primitive never counts as available.
   const json* ready = kube::condition_of(*primitive->object, "Ready");
   if (!facts || ready == nullptr || kube::text_at(*ready, "status") != "False") return facts;
@@ -57,7 +57,7 @@ std::vector<AwaitableKind> awaitable_kinds(std::span<const KindDeclaration> kind
 void add_availability(ObservedObject& shown, const AwaitableKind& kind, const std::string& ns,
                       const CachedObject& object, const std::string& value, std::int64_t now) {
   using Answer = Availability::Answer;
-  constexpr std::int64_t retry_after = 1'000'000;
+  constexpr std::int64_t retry_after_us = 1'000'000;
   shown.phases = kind.facts.phases;
   if (!kind.facts.describe) {
     shown.availability = {Answer::not_stated};
@@ -69,7 +69,7 @@ void add_availability(ObservedObject& shown, const AwaitableKind& kind, const st
     shown.changes_at = facts->changes_at;
   } else {
     shown.availability = {Answer::no_answer, facts.error().detail};
-    if (facts.error().code == Errc::unavailable) shown.changes_at = now + retry_after;
+    if (facts.error().code == Errc::unavailable) shown.changes_at = now + retry_after_us;
   }
 }
 

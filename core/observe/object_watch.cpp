@@ -6,15 +6,14 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <utility>
 
 namespace konductor::core {
 namespace {
 
 using nlohmann::json;
 
-constexpr std::size_t object_overhead = 384;
-constexpr std::size_t small_value = 1024;
+constexpr std::size_t object_overhead = 384;  // estimated bytes of a cached object without fields
+constexpr std::size_t small_value = 1024;     // bytes; reduce() never evicts a field for a value this small
 
 std::size_t value_bytes(const std::pair<const std::string, std::string>& value) {
   constexpr std::size_t overhead = 96;
@@ -104,7 +103,7 @@ std::pair<std::string, std::size_t> ObjectWatch::largest() {
 }
 
 void ObjectWatch::evict(const std::string& field) {
-  if (field.empty()) {
+  if (field.empty()) {  // even the objects without fields are too large: give the watch up
     store_ = {};
     has_too_many_ = false;
     is_given_up_ = true;
@@ -157,7 +156,7 @@ CachedObject ObjectWatch::reduce(const json& whole) {
 }
 
 /// Stores an object, or only its name if there are too many objects. Returns whether the cache changed.
-bool ObjectWatch::take(const std::string& name, const json& object) {
+bool ObjectWatch::store_object(const std::string& name, const json& object) {
   CachedObjects& objects = store_.target();
   const auto known = objects.by_name.find(name);
   const bool is_new = known == objects.by_name.end();
@@ -184,13 +183,13 @@ ObjectWatch::Change ObjectWatch::on_event(const kube::ViewEvent& event) {
     case kube::ViewEvent::Kind::apply: {
       const auto& name = name_of(event);
       if (!target_.object_name.empty() && name != target_.object_name) return {};
-      if (!target_.owner.empty() && !is_owned_by(*event.object, target_.owner))
+      if (!target_.owner.empty() && !is_owned_by(*event.object, target_.owner))  // it may have lost its owner
         return store_.is_listing() ? Change{} : drop(event);
-      const bool changed = take(name, *event.object);
+      const bool changed = store_object(name, *event.object);
       if (store_.is_listing() || !changed) return {};
       const bool had_too_many = std::exchange(has_too_many_, has_too_many_ || objects().size() > max_objects);
-      if (has_too_many_) return {!had_too_many, {}, {}};
-      return {false, {name}, {}};
+      if (has_too_many_) return {/*all=*/!had_too_many, {}, {}};
+      return {/*all=*/false, {name}, {}};
     }
     case kube::ViewEvent::Kind::remove: return drop(event);
     case kube::ViewEvent::Kind::synced: return finish_list();
@@ -203,7 +202,7 @@ ObjectWatch::Change ObjectWatch::on_event(const kube::ViewEvent& event) {
 ObjectWatch::Change ObjectWatch::drop(const kube::ViewEvent& event) {
   const auto& name = name_of(event);
   if (!store_.target().remove(name)) return {};
-  return {false, {name}, has_too_many_ ? std::nullopt : std::optional(reduce(*event.object))};
+  return {/*all=*/false, {name}, has_too_many_ ? std::nullopt : std::optional(reduce(*event.object))};
 }
 
 /// An object that the list lacks was deleted. It gets no last state, because the cached state may be stale.
@@ -221,10 +220,10 @@ ObjectWatch::Change ObjectWatch::finish_list() {
 
 ObjectWatch::Change ObjectWatch::fail(const kube::ViewEvent& event) {
   const auto error = state_after_failure(event, target_, store_.is_synced());
-  if (error == ObservedState::present && store_.is_synced()) return {};
+  if (error == ObservedState::present && store_.is_synced()) return {};  // temporary: keep serving the cache
   message_ = event.message;
-  if (error == ObservedState::present) return {};
-  return {std::exchange(error_, error) != error, {}, {}};
+  if (error == ObservedState::present) return {};  // temporary, during the first list
+  return {/*all=*/std::exchange(error_, error) != error, {}, {}};
 }
 
 }  // namespace konductor::core

@@ -18,7 +18,7 @@
 
 namespace konductor::core {
 
-/// Names of fields as decisions write them: "status.phase", "{.status.conditions[0].type}".
+/// Names of fields as a plugin's decisions ask for them: "status.phase", "{.status.conditions[0].type}".
 using FieldNames = std::set<std::string>;
 
 /// An observed object, reduced to the fields that decisions read.
@@ -29,8 +29,7 @@ struct CachedObject {
   bool has_status = false;                    // it has a status that is not empty
   bool operator==(const CachedObject&) const = default;
 
-  /// Returns about how much memory it takes.
-  [[nodiscard]] std::size_t bytes() const;
+  [[nodiscard]] std::size_t bytes() const;  // about how much memory it takes
 };
 
 /// Cached objects, with their memory use in total and by field.
@@ -72,9 +71,8 @@ class ObjectWatch {
   [[nodiscard]] std::size_t bytes_of(const FieldNames& fields) const;
 
   [[nodiscard]] const WatchTarget& target() const { return target_; }
-  /// Returns whether this watch was started for these fields.
-  [[nodiscard]] bool has(const FieldNames& fields) const;
-  /// Returns true if a new list is needed: the count is within max_objects again, but the excess has no fields.
+  [[nodiscard]] bool has(const FieldNames& fields) const;  // whether this watch was started for these fields
+  /// Objects beyond max_objects are cached without fields. Returns true if all fit again, so a new list is needed.
   [[nodiscard]] bool is_incomplete() const { return has_too_many_ && objects().size() <= max_objects; }
   /// Returns whether the first list has completed, or was refused.
   [[nodiscard]] bool has_result() const { return state() != ObservedState::unsynced; }
@@ -86,11 +84,11 @@ class ObjectWatch {
   [[nodiscard]] const std::map<std::string, CachedObject>& objects() const { return store_.objects().by_name; }
 
  private:
-  CachedObject reduce(const nlohmann::json& whole);
+  CachedObject reduce(const nlohmann::json& whole);  // keeps only the requested fields
   [[nodiscard]] std::pair<std::string, std::size_t> largest();
   void evict(const std::string& field);
   Change on_event(const kube::ViewEvent& event);
-  bool take(const std::string& name, const nlohmann::json& object);
+  bool store_object(const std::string& name, const nlohmann::json& object);
   Change drop(const kube::ViewEvent& event);
   Change finish_list();
   Change fail(const kube::ViewEvent& event);

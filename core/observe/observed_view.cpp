@@ -5,7 +5,6 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <utility>
 
 namespace konductor::core {
 namespace {
@@ -23,7 +22,7 @@ std::string in_mebibytes(std::size_t bytes) {
 }
 
 /// Returns the values of these fields as one JSON object.
-std::string shown(const CachedObject& object, const FieldNames& fields) {
+std::string fields_as_json(const CachedObject& object, const FieldNames& fields) {
   std::string text = "{";
   for (const auto& field : fields) {
     const auto value = object.values.find(field);
@@ -84,18 +83,18 @@ void ObservedView::forget(const kube::NamespacedName& primitive) {
 
 /// Replaces a primitive's dependencies, and updates the watches. An unchanged dependency keeps its deleted objects.
 void ObservedView::replace(const kube::NamespacedName& primitive, TrackedList list) {
-  auto& known = tracked_[primitive];
-  const auto before = std::exchange(known, std::move(list));
+  auto& current = tracked_[primitive];
+  const auto before = std::exchange(current, std::move(list));
   const auto is_same = [](const Tracked& lhs, const Tracked& rhs) {
     return lhs.resolved.is_watched() && lhs.resolved == rhs.resolved && lhs.dependency.id == rhs.dependency.id;
   };
-  std::set<WatchTarget> keys;
+  std::set<WatchTarget> keys;  // of the groups that lose or gain a reader
   for (const auto& old : before) {
     if (!old.resolved.is_watched()) continue;
     tenants_.at(primitive.ns).groups.at(old.resolved.target).remove({primitive, old.dependency.id});
     keys.insert(old.resolved.target);
   }
-  for (auto& tracked : known) {
+  for (auto& tracked : current) {
     if (!tracked.resolved.is_watched()) continue;
     const WatchTarget& key = *keys.insert(tracked.resolved.target).first;
     WatchGroup& group = tenants_[primitive.ns].groups.try_emplace(key, key).first->second;
@@ -105,9 +104,9 @@ void ObservedView::replace(const kube::NamespacedName& primitive, TrackedList li
     tracked.is_hidden = hides_all(primitive.ns, tracked);
   }
   awaiting_discovery_.erase(primitive);
-  if (std::ranges::any_of(known, &ResolvedDependency::seeks_type, &Tracked::resolved))
+  if (std::ranges::any_of(current, &ResolvedDependency::seeks_type, &Tracked::resolved))
     awaiting_discovery_.insert(primitive);
-  if (known.empty()) tracked_.erase(primitive);
+  if (current.empty()) tracked_.erase(primitive);
   for (const auto& key : keys) reconcile(key);
   reconcile_pool();
 }
@@ -117,15 +116,15 @@ void ObservedView::reconcile(const WatchTarget& key) {
   Tenant& tenant = tenants_.at(key.tenant);
   WatchGroup& group = tenant.groups.at(key);
   tenant.cached_bytes -= group.bytes();
-  if (group.reconcile(pool_, serial_)) {
+  if (group.reconcile(pool_, serial_))
     for (const auto& reader : group.readers())
       if (update_hidden(reader, key.ns)) affected_.insert(reader.primitive);
-  }
   tenant.cached_bytes += group.bytes();
   if (!group.is_read()) tenant.groups.erase(key);
   if (tenant.groups.empty()) tenants_.erase(key.tenant);
 }
 
+/// Starts and stops the real watches. If a namespace runs short of watches, its limited primitives are affected.
 void ObservedView::reconcile_pool() {
   for (const auto& ns : pool_.reconcile())
     for (auto at = tracked_.lower_bound({ns, {}}); at != tracked_.end() && at->first.ns == ns; ++at)
@@ -180,7 +179,8 @@ void ObservedView::evict_beyond_limit(Tenant& tenant) {
 void ObservedView::remember_deleted(const std::string& ns, WatchGroup::Affected& change) {
   if (!change.last || !settings_.last_states) return;
   auto& bytes = tenants_.at(ns).deleted_bytes;
-  if (bytes > max_input_bytes) {  // the sum only grows, so count again
+  // The sum is never reduced, so recount it before giving up. Readers that share an object each count a part of it.
+  if (bytes > max_input_bytes) {
     bytes = 0;
     for (auto at = tracked_.lower_bound({ns, {}}); at != tracked_.end() && at->first.ns == ns; ++at)
       for (const auto& tracked : at->second)
@@ -205,7 +205,7 @@ bool ObservedView::forget_seen(const kube::NamespacedName& primitive, std::uint6
   for (auto& tracked : found->second) {
     const auto is_seen = [&](const Deleted& deleted) { return deleted.moment <= moment; };
     auto end = std::ranges::find_if_not(tracked.deleted, is_seen);
-    // A dependency on a named object was shown only the first of these states.
+    // A dependency on a named object sees one deleted state in each decision, so drop only the first.
     if (!tracked.dependency.object_name.empty() && end != tracked.deleted.begin()) end = tracked.deleted.begin() + 1;
     changed = changed || end != tracked.deleted.begin();
     tracked.deleted.erase(tracked.deleted.begin(), end);
@@ -223,7 +223,7 @@ ObservedView::Primitives ObservedView::on_types(const Result<Types>& types) {
   if (types) types_ = *types;
   types_unknown_ = types ? std::string{} : types.error().detail;
   Primitives affected;
-  for (const auto& primitive : Primitives(awaiting_discovery_)) {
+  for (const auto& primitive : Primitives(awaiting_discovery_)) {  // a copy: the loop changes the set
     const auto& known = tracked_.at(primitive);
     TrackedList list;
     for (const auto& tracked : known) list.push_back(resolve(primitive, tracked.dependency));
@@ -308,11 +308,10 @@ std::optional<PlanCondition> ObservedView::why_no_watch(const Tracked& tracked) 
   const auto shortage = quota.shortage_of(ns);
   if (shortage == WatchQuota::Shortage::none || !tracked.resolved.is_watched() || source(tracked) != nullptr)
     return std::nullopt;
-  if (shortage == WatchQuota::Shortage::exhausted) {
+  if (shortage == WatchQuota::Shortage::exhausted)
     return PlanCondition{
         "Ready", ConditionStatus::false_, watches_exhausted,
         "all " + std::to_string(settings_.watches) + " watches of this kind are in use; it continues when others end"};
-  }
   return PlanCondition{"Ready", ConditionStatus::false_, watch_quota_exceeded,
                        "watches are short, and namespace " + ns + " already has its share of " +
                            std::to_string(quota.share()) +
@@ -351,17 +350,17 @@ bool ObservedView::hides_all(const std::string& ns, const Tracked& tracked) cons
   return object == nullptr || !may_see(ns, tracked, *object);
 }
 
-/// Updates `is_hidden`, and returns whether a change in the namespace `ns` may affect the reader. A hidden object must
-/// not even trigger a decision: a plugin that shows the time of its decisions would reveal that the object exists.
+/// Call this after a change of an object in the namespace `ns`. Updates `is_hidden`, and returns whether the reader
+/// must decide again. It must not if the object was and stays hidden: the time of a decision could reveal the object.
 bool ObservedView::update_hidden(const Reader& reader, const std::string& ns) {
   if (settings_.scope.shared == nullptr || reader.primitive.ns == ns) return true;
-  bool sees = false;
+  bool is_or_was_visible = false;
   for (auto& tracked : tracked_.at(reader.primitive)) {
     if (tracked.dependency.id != reader.dependency_id) continue;
     const bool was_hidden = std::exchange(tracked.is_hidden, hides_all(reader.primitive.ns, tracked));
-    sees = sees || !was_hidden || !tracked.is_hidden;
+    is_or_was_visible = is_or_was_visible || !was_hidden || !tracked.is_hidden;
   }
-  return sees;
+  return is_or_was_visible;
 }
 
 /// Returns the entry that says why a dependency has no object. `ns` is the primitive's namespace. The entry must not
@@ -371,7 +370,7 @@ ObservedObject ObservedView::why_nothing(const std::string& ns, const Tracked& t
                        tracked.resolved.message, tracked.resolved.type};
   if (!tracked.resolved.is_watched()) return entry;
   const auto* watch = source(tracked);
-  if (watch == nullptr) {
+  if (watch == nullptr) {  // the watch is still listing, or could not start
     auto shortage = why_no_watch(tracked);
     entry.state = shortage ? ObservedState::too_many : ObservedState::unsynced;
     if (shortage) entry.message = std::move(shortage->message);
@@ -402,14 +401,13 @@ ObservedObject ObservedView::why_nothing(const std::string& ns, const Tracked& t
 /// Appends to `all` the dependency's objects that a primitive in `ns` may see, or else the entry of why_nothing().
 void ObservedView::show(const std::string& ns, const Tracked& tracked, kube::WallTime now, Texts& texts,
                         std::vector<ObservedObject>& all) const {
-  const auto before = all.size();
-  const FieldNames asked(tracked.dependency.fields.begin(),
-                         tracked.dependency.fields.end());  // without the host's own fields
+  const auto has_added_none = [&all, before = all.size()] { return all.size() == before; };
+  const FieldNames asked(tracked.dependency.fields.begin(), tracked.dependency.fields.end());  // by the plugin
   const auto* kind = kind_to_ask(tracked);
-  auto& known = texts[asked];
+  auto& texts_by_object = texts[asked];
   const auto add = [&](ObservedState state, const std::string& name, const CachedObject& object) {
-    auto& text = known[&object];
-    if (!text) text = std::make_shared<const std::string>(shown(object, asked));
+    auto& text = texts_by_object[&object];
+    if (!text) text = std::make_shared<const std::string>(fields_as_json(object, asked));
     all.push_back({state, tracked.dependency.id, name, object.uid, *text, why_cut(object, tracked.fields),
                    tracked.resolved.type, object.has_status});
     all.back().json_owner = text;
@@ -417,20 +415,21 @@ void ObservedView::show(const std::string& ns, const Tracked& tracked, kube::Wal
       add_availability(all.back(), *kind, tracked.resolved.target.ns, object, *tracked.dependency.awaited,
                        now.time_since_epoch().count());
   };
+  // Deleted objects come first. A dependency by name gets one entry: its oldest deleted state, or else the object.
   const bool by_name = !tracked.dependency.object_name.empty();
   for (const auto& [name, last, moment] : tracked.deleted)
-    if (!by_name || all.size() == before) add(ObservedState::deleted, name, *last);
+    if (!by_name || has_added_none()) add(ObservedState::deleted, name, *last);
   const auto* watch = source(tracked);
-  const bool is_shown = watch != nullptr && watch->state() == ObservedState::present;
-  if (is_shown && !by_name) {
+  const bool is_synced = watch != nullptr && watch->state() == ObservedState::present;
+  if (is_synced && !by_name) {
     for (const auto& [name, object] : watch->objects()) add(ObservedState::present, name, object);
-  } else if (is_shown && all.size() == before) {
+  } else if (is_synced && has_added_none()) {
     const auto* object = watch->find(tracked.dependency.object_name);
     if (object != nullptr && may_see(ns, tracked, *object))
       add(ObservedState::present, tracked.dependency.object_name, *object);
   }
   // Without a synced watch, say so: the deleted objects must not look like the selector's complete result.
-  if (all.size() == before || (!by_name && !is_shown)) all.push_back(why_nothing(ns, tracked));
+  if (has_added_none() || (!by_name && !is_synced)) all.push_back(why_nothing(ns, tracked));
 }
 
 std::vector<ObservedObject> ObservedView::shown_to(const kube::NamespacedName& primitive, kube::WallTime now) const {
@@ -440,13 +439,8 @@ std::vector<ObservedObject> ObservedView::shown_to(const kube::NamespacedName& p
   Texts texts;
   for (const auto& tracked : list) {
     if (refusal && is_large(tracked)) {
-      all.push_back({ObservedState::too_many,
-                     tracked.dependency.id,
-                     tracked.dependency.object_name,
-                     {},
-                     {},
-                     refusal->message,
-                     tracked.resolved.type});
+      all.push_back({ObservedState::too_many, tracked.dependency.id, tracked.dependency.object_name, /*uid=*/{},
+                     /*json=*/{}, refusal->message, tracked.resolved.type});
     } else {
       show(primitive.ns, tracked, now, texts, all);
     }

@@ -24,9 +24,11 @@
 
 namespace konductor::core {
 
-/// A cache of the objects that plugins ask to see (Plan::dependencies). It does no I/O: the driver runs one watch for
-/// each of targets(), and runs API discovery while seeks_types() is true. The primitives of one namespace are a
-/// *tenant*: they share cached objects, and the limits on memory and watches.
+/// A cache of the objects that plugins ask to see in their decisions. It does no I/O: the caller runs one watch for
+/// each of targets(), and runs API discovery while seeks_types() is true.
+/// - A *dependency* is a primitive's request for one object or a selection. The primitive is then a *reader*.
+/// - A *group* is the readers of the same objects in one namespace, with the watches that serve them.
+/// - A *tenant* is the primitives of one namespace. They share cached objects, and the limits on memory and watches.
 class ObservedView {
  public:
   static constexpr std::size_t max_input_bytes = ObjectWatch::max_bytes;  // of one decision
@@ -37,8 +39,7 @@ class ObservedView {
     std::size_t watches = 1000;  // limit; beyond it, a dependency is `too_many` until other watches end
     /// Whether decisions see a deleted object with its last state. Otherwise the object is absent at once.
     bool last_states = true;
-    /// Appended to the message about a missing RBAC rule: says where to add the rule.
-    std::string rbac_hint;
+    std::string rbac_hint;  // says where to add a missing RBAC rule; appended to the message about it
     ObservationScope scope = {};
     bool merges = true;                     // whether watches of one type may merge; needs wider permissions
     std::vector<AwaitableKind> kinds = {};  // the kinds that can be asked for an Availability
@@ -51,8 +52,7 @@ class ObservedView {
 
   /// Sets the primitive's dependencies to those of its last decision. Returns true if they have changed.
   bool want(const kube::NamespacedName& primitive, const std::vector<Dependency>& dependencies);
-  /// Drops the dependencies of a deleted primitive.
-  void forget(const kube::NamespacedName& primitive);
+  void forget(const kube::NamespacedName& primitive);  // drops the dependencies of a deleted primitive
   /// Returns and clears the set of primitives whose input may have changed, because another watch serves them now.
   Primitives take_moved() { return std::exchange(affected_, {}); }
 
@@ -63,8 +63,7 @@ class ObservedView {
 
   /// Returns true if a dependency names a type that is unknown, or that the API server no longer serves.
   [[nodiscard]] bool seeks_types() const noexcept { return !awaiting_discovery_.empty(); }
-  /// Takes the result of API discovery.
-  Primitives on_types(const Result<Types>& types);
+  Primitives on_types(const Result<Types>& types);  // takes the result of API discovery
   /// Call this when a namespace is added, deleted or relabelled. That changes which shared objects it may see.
   Primitives on_namespace(const std::string& ns);
 
@@ -95,16 +94,16 @@ class ObservedView {
   struct Deleted {
     std::string name;
     std::shared_ptr<const CachedObject> last;  // all readers share it
-    std::uint64_t moment = 0;
+    std::uint64_t moment = 0;                  // moment() after this deletion
   };
   /// One dependency of one primitive, with its state in this cache.
   struct Tracked {
     Dependency dependency;
     ResolvedDependency resolved;
-    FieldNames fields;
+    FieldNames fields;             // the dependency's fields, and those that this class needs itself
     std::vector<Deleted> deleted;  // in the order in which they were deleted
     bool is_shared = false;        // the object is in another namespace, and must allow the primitive's
-    bool is_hidden = false;        // the last result of hides_all()
+    bool is_hidden = false;        // that object is absent or does not allow it: see hides_all()
   };
   using TrackedList = std::vector<Tracked>;
   struct Tenant {
@@ -124,7 +123,7 @@ class ObservedView {
   void remember_deleted(const std::string& ns, WatchGroup::Affected& change);
   [[nodiscard]] const TrackedList& tracked_by(const kube::NamespacedName& primitive) const;
   [[nodiscard]] const WatchGroup& group_of(const Tracked& tracked) const;
-  [[nodiscard]] const ObjectWatch* source(const Tracked& tracked) const;
+  [[nodiscard]] const ObjectWatch* source(const Tracked& tracked) const;  // the watch that serves it; null: none yet
   [[nodiscard]] bool is_evicted(const Tracked& tracked) const;
   [[nodiscard]] std::size_t bytes_of(const Tracked& tracked) const;
   [[nodiscard]] bool is_large(const Tracked& tracked) const;
@@ -142,12 +141,12 @@ class ObservedView {
   std::map<kube::NamespacedName, TrackedList> tracked_;
   std::map<std::string, Tenant> tenants_;
   WatchPool pool_{settings_.watches, settings_.merges};
-  std::uint32_t serial_ = 0;
+  std::uint32_t serial_ = 0;  // the last WatchTarget::serial that was used
   std::uint64_t moment_ = 0;
   Types types_;
   std::string types_unknown_;  // why the last request for the types failed
   Primitives awaiting_discovery_;
-  Primitives affected_;
+  Primitives affected_;  // for take_moved()
 };
 
 }  // namespace konductor::core

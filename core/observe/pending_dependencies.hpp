@@ -6,8 +6,8 @@
 
 namespace konductor::core {
 
-/// Delays a plan until the objects that it asks for are cached, or a timeout has passed. Otherwise each restart would
-/// briefly publish a decision that was made without those objects.
+/// A plugin's decision (its plan) can ask to see other objects: its dependencies. This class delays the plan until they
+/// are cached, or a timeout has passed. Otherwise each restart would briefly publish a decision made without them.
 class PendingDependencies {
  public:
   enum class Next { carry_out, decide_again, wait };

@@ -24,13 +24,13 @@ ResolvedDependency cluster_scoped(const Dependency& dependency, const kube::Serv
   const std::string fact = "a " + type.kind + " is cluster-scoped";
   if (!dependency.ns.empty())
     return {ObservedState::malformed, fact + ": leave out the namespace " + dependency.ns, {}};
-  if (scope.cluster_types && !is_among(type.resource, *scope.cluster_types, types)) {
+  if (scope.cluster_types && !is_among(type.resource, *scope.cluster_types, types))
     return {ObservedState::forbidden,
             fact + ", so an administrator must allow it: start the operator with " + cluster_types_flag + "=" +
                 kube::to_string(type.resource),
             {}};
-  }
-  return {ObservedState::present, {}, {type.resource, {}, {}, dependency.label_selector, 0, dependency.owner}};
+  const WatchTarget target{type.resource, /*ns=*/{}, {}, dependency.label_selector, /*serial=*/0, dependency.owner};
+  return {ObservedState::present, {}, target};
 }
 
 ResolvedDependency in_namespace(const Dependency& dependency, const kube::Resource& resource,
@@ -43,7 +43,8 @@ ResolvedDependency in_namespace(const Dependency& dependency, const kube::Resour
     why = scope.shared->why_refused(dependency, resource);
   if (!why.empty()) return {ObservedState::forbidden, std::move(why), {}};
   const bool with_keys = is_secrets(resource) && !std::ranges::all_of(dependency.fields, needs_only_metadata);
-  return {ObservedState::present, {}, {resource, ns, {}, dependency.label_selector, 0, dependency.owner, with_keys}};
+  const WatchTarget target{resource, ns, {}, dependency.label_selector, /*serial=*/0, dependency.owner, with_keys};
+  return {ObservedState::present, {}, target};
 }
 
 }  // namespace
@@ -52,7 +53,7 @@ ResolvedDependency resolve_dependency(const Dependency& dependency, const std::s
                                       const kube::ApiCatalogue* types, const std::string& types_unknown,
                                       const ObservationScope& scope) {
   if (!dependency.malformed.empty()) return {ObservedState::malformed, dependency.malformed, {}};
-  if (dependency.kind.empty())
+  if (dependency.kind.empty())  // it names the resource exactly, so no API discovery is needed
     return in_namespace(dependency, {dependency.group, dependency.version, dependency.plural}, primitive_ns, scope);
   if (types == nullptr) return {ObservedState::unsynced, types_unknown, {}};
   const auto type = types->find({dependency.group, dependency.version, dependency.kind});

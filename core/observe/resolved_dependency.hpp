@@ -16,14 +16,13 @@ inline constexpr const char* cluster_types_flag = "--observe-cluster-types";
 
 /// Limits what decisions may see, in addition to the RBAC checks of the API server.
 struct ObservationScope {
-  /// The objects that are visible in other namespaces. Null: no restriction.
-  const SharedObjects* shared = nullptr;
+  const SharedObjects* shared = nullptr;  // the objects that are visible in other namespaces; null: no restriction
   /// The visible cluster-scoped types, named as on a command line. Nullopt: no restriction.
   std::optional<std::vector<std::string>> cluster_types = std::vector<std::string>{};
   bool secrets = false;  // decisions may see the metadata and the keys of Secrets, but never their values
 };
 
-/// The watch that serves a Dependency, or the reason why it gets none.
+/// The watch that serves a Dependency (a plugin's request to see other objects), or the reason why it gets none.
 struct ResolvedDependency {
   ObservedState refused = ObservedState::present;  // `present`: not refused
   std::string message;                             // why the dependency is refused

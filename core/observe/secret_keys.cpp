@@ -14,10 +14,9 @@ nlohmann::json without_secret_values(const nlohmann::json& secret) {
   for (const char* name : {"apiVersion", "kind", "metadata", "type", "immutable"})
     if (const auto* value = kube::find_field(secret, name)) shown[name] = *value;
   // These tools keep a copy of the whole Secret in an annotation.
-  if (const auto* annotations = kube::find_path(secret, "metadata.annotations")) {
+  if (const auto* annotations = kube::find_path(secret, "metadata.annotations"))
     for (const char* copy : {"kubectl.kubernetes.io/last-applied-configuration", "kapp.k14s.io/original"})
       if (annotations->contains(copy)) shown["metadata"]["annotations"][copy] = hidden;
-  }
   const auto* data = kube::find_field(secret, "data");
   if (data == nullptr || !data->is_object()) return shown;
   for (auto key = data->begin(); key != data->end(); ++key)

@@ -18,7 +18,7 @@ class SharedObjects {
   /// The field that a watch must cache for lets_in().
   static constexpr const char* list_field = "spec.allowedNamespaces";
 
-  /// `types` are those whose spec.allowedNamespaces is the host's. `namespaces` must outlive this object.
+  /// `types` are the primitives that can be shared by spec.allowedNamespaces. `namespaces` must outlive this object.
   SharedObjects(std::vector<kube::Resource> types, const NamespaceView& namespaces)
       : types_(std::move(types)), namespaces_(namespaces) {}
 

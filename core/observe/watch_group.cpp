@@ -1,7 +1,6 @@
 #include "core/observe/watch_group.hpp"
 
 #include <algorithm>
-#include <utility>
 
 namespace konductor::core {
 namespace {
@@ -41,6 +40,7 @@ std::vector<Reader> WatchGroup::readers() const {
 bool WatchGroup::reconcile(WatchPool& pool, std::uint32_t& serial) {
   FieldNames fields;
   for (const auto& [field, count] : readers_by_field_) fields.insert(fields.end(), field);
+  // Drop each watch that a later one replaces, or all of them if no reader is left.
   const auto before = watches_.size();
   for (auto at = watches_.begin(); at != watches_.end();) {
     const auto replaces = [&](const ObjectWatch& later) {
@@ -94,10 +94,10 @@ WatchGroup::Affected WatchGroup::on_event(const WatchTarget& target, const kube:
   if (watch == watches_.end()) return {};
   auto change = watch->apply(event);
   Affected affected;
-  if (change.all || !change.names.empty()) {
+  // A change of the watch's state affects all readers that it could serve. Other changes affect those that it serves.
+  if (change.all || !change.names.empty())
     for (const auto& [reader, fields] : readers_)
       if (change.all ? watch->has(fields) : source(fields) == &*watch) affected.readers.push_back(reader);
-  }
   affected.reconcile = event.kind == Kind::synced || event.kind == Kind::failed || change.all ||
                        watch->is_incomplete() || (event.kind == Kind::remove && watches_.size() > 1);
   if (change.last) affected.name = change.names.front();

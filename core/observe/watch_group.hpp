@@ -16,15 +16,15 @@
 
 namespace konductor::core {
 
-/// One dependency of one primitive.
+/// One primitive's request to see other objects.
 struct Reader {
   kube::NamespacedName primitive;
   std::string dependency_id;
   friend auto operator<=>(const Reader&, const Reader&) = default;
 };
 
-/// One tenant's readers of the same object or selection, and the watch that caches the fields of all of them. If a
-/// reader asks for another field, a new watch starts. The old watch serves until the new one has listed.
+/// The readers in one namespace that want the same object or selection, and the watch that caches the fields of all of
+/// them. If a reader asks for another field, a new watch starts. The old watch serves until the new one has listed.
 class WatchGroup {
  public:
   static constexpr std::chrono::minutes retry_interval{5};
@@ -38,13 +38,12 @@ class WatchGroup {
 
   /// Stops unneeded watches, and starts a missing one. Returns true if another watch serves the readers now.
   bool reconcile(WatchPool& pool, std::uint32_t& serial);
-  /// Call this if a reader lacks an evicted field. The objects may have shrunk, so after `retry_interval` the next
-  /// reconcile() lists them again. Returns when to call it again.
+  /// Call this while a reader lacks a field that was evicted to save memory. The objects may shrink, so every
+  /// `retry_interval` this makes the next reconcile() list them again. Returns when to call it again.
   kube::MonoTime retry(kube::MonoTime now);
 
   /// Returns the oldest watch that has listed these fields, or null.
   [[nodiscard]] const ObjectWatch* source(const FieldNames& fields) const;
-  /// The oldest comes first.
   [[nodiscard]] std::vector<ObjectWatch>& watches() { return watches_; }
   [[nodiscard]] const std::vector<ObjectWatch>& watches() const { return watches_; }
   [[nodiscard]] std::size_t bytes() const;
@@ -62,10 +61,10 @@ class WatchGroup {
   WatchTarget key_;
   std::map<Reader, FieldNames> readers_;
   std::map<std::string, std::size_t> readers_by_field_;
-  std::vector<ObjectWatch> watches_;
-  std::set<WatchTarget> pooled_;  // the targets that the pool has
+  std::vector<ObjectWatch> watches_;  // the oldest comes first
+  std::set<WatchTarget> pooled_;      // the targets that the pool has
   std::optional<kube::MonoTime> retry_at_;
-  bool must_list_ = false;
+  bool must_list_ = false;  // retry() has asked for a new list
 };
 
 }  // namespace konductor::core

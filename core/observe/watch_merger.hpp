@@ -12,10 +12,11 @@
 
 namespace konductor::core {
 
-/// Serves many requested watches of one type (the *members*) from one shared watch. They must have no label selector.
-///
-/// Each member starts with a small watch of its own. That watch stops once it has caught up with the shared watch on
-/// the member's objects; the member is then *merged*. So the member gets each event once, and in order.
+/// Serves many requested watches of one type (the *members*) from one *shared* watch. They must have no label selector.
+/// A member that comes later has missed the shared watch's list. Three steps give it each event once, and in order:
+/// 1. It is *queued* until it may start a small watch for its objects alone, its *own* watch.
+/// 2. It gets the events of its own watch, until it has all that the shared watch has shown of its objects.
+/// 3. It is *merged*: its own watch stops, and it gets the events of the shared watch.
 class WatchMerger {
  public:
   struct Settings {
@@ -39,23 +40,23 @@ class WatchMerger {
   Changes reconcile(std::uint32_t& serial);
 
  private:
-  /// A member is queued or parked, has its own watch, or is merged. Versions are resourceVersions; 0: unknown.
+  /// Versions are resourceVersions; 0: unknown.
   struct Member {
     std::optional<WatchTarget> own;
     bool is_starting = false;  // its own watch is still in its first list
     bool is_merged = false;
-    std::uint64_t version = 0;  // the member has received all events up to this version
-    std::uint64_t missed = 0;   // `version` must reach this before the member can merge
+    std::uint64_t version = 0;     // the member has received all events up to this version
+    std::uint64_t must_reach = 0;  // version of the shared watch's last list or event for it; needed to merge
   };
   using Members = std::map<WatchTarget, Member>;
-  enum class State { listing, watching, refused };
+  enum class State { listing, watching, refused };  // `refused`: no permission, no such type, or no usable list
   /// The members that can share one watch.
   struct Family {
     Members members;
     std::set<WatchTarget> queued;
-    std::set<WatchTarget> parked;  // members that were refused like the shared watch, which retries for them all
-    std::size_t starting = 0;
-    std::size_t merged = 0;
+    std::set<WatchTarget> parked;  // own and shared watch were both refused; they wait while the shared one retries
+    std::size_t starting = 0;      // members with `is_starting`
+    std::size_t merged = 0;        // members with `is_merged`
     std::optional<WatchTarget> shared;
     State state = State::listing;  // of the shared watch
     std::uint64_t version = 0;     // of the shared watch

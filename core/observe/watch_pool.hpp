@@ -14,7 +14,7 @@ namespace konductor::core {
 /// API server. Watches of one type merge within a namespace, then across the cluster, and then pass the WatchQuota.
 class WatchPool {
  public:
-  static constexpr std::size_t max_in_namespace = 8;
+  static constexpr std::size_t max_in_namespace = 8;  // more watches of one type than this merge into one
   static constexpr std::size_t max_in_cluster = 64;
 
   WatchPool(std::size_t max_watches, bool merges) : merges_(merges), quota_(max_watches) {}
@@ -23,7 +23,7 @@ class WatchPool {
   void remove(const WatchTarget& needed);
   /// Takes an event of a running watch. Returns the needed watches that get this event.
   std::vector<WatchTarget> route(const WatchTarget& source, const kube::ViewEvent& event);
-  /// Starts and stops watches. Call this after the functions above. Returns the tenants whose shortage has just begun.
+  /// Starts and stops watches. Call this after the functions above. Returns the namespaces that just ran out of quota.
   std::vector<std::string> reconcile();
 
   [[nodiscard]] const WatchQuota& quota() const { return quota_; }
@@ -32,9 +32,9 @@ class WatchPool {
   [[nodiscard]] bool may_merge(const WatchTarget& target) const { return merges_ && target.label_selector.empty(); }
 
   bool merges_;
-  WatchMerger in_namespace_{{false, max_in_namespace, max_in_namespace, max_in_namespace}};
-  // No limit on starting members: those that wait for quota must not delay other tenants.
-  WatchMerger in_cluster_{{true, max_in_cluster, 2 * max_in_cluster, SIZE_MAX}};
+  WatchMerger in_namespace_{{/*across_namespaces=*/false, max_in_namespace, max_in_namespace, max_in_namespace}};
+  // `max_starting` is unlimited here: watches that wait for their namespace's quota must not delay other namespaces.
+  WatchMerger in_cluster_{{/*across_namespaces=*/true, max_in_cluster, /*max_own=*/2 * max_in_cluster, SIZE_MAX}};
   WatchQuota quota_;
   std::uint32_t serial_ = 0;
 };

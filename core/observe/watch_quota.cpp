@@ -5,8 +5,8 @@
 namespace konductor::core {
 namespace {
 
-constexpr std::size_t max_tenant_load = 16;
-constexpr std::size_t max_load = 128;
+constexpr std::size_t max_tenant_load = 16;  // limit on the load_of() of one tenant's lists in progress
+constexpr std::size_t max_load = 128;        // the same for all tenants together
 
 /// Returns the relative cost of a watch's first list. A list of many objects keeps a page of up to 8 MiB in memory.
 std::size_t load_of(const WatchTarget& target) {
@@ -23,7 +23,7 @@ void WatchQuota::add(const WatchTarget& target) {
 }
 
 void WatchQuota::remove(const WatchTarget& target) {
-  on_listed(target);
+  on_listed(target);  // frees its load if it is still listing
   Tenant& tenant = tenants_.at(target.tenant);
   tenant.waiting.erase(target);
   tenant.running -= running_.erase(target);
@@ -42,8 +42,8 @@ WatchQuota::Shortage WatchQuota::shortage_of(const std::string& tenant) const {
   const auto found = tenants_.find(tenant);
   // A watch for all tenants replaces many others, so it always starts.
   if (tenant.empty() || found == tenants_.end() || found->second.waiting.empty()) return Shortage::none;
-  if (running_.size() >= max_watches_ - max_watches_ / 4 && found->second.running >= share())
-    return Shortage::beyond_share;
+  const bool are_scarce = running_.size() >= max_watches_ - max_watches_ / 4;
+  if (are_scarce && found->second.running >= share()) return Shortage::beyond_share;
   return running_.size() >= max_watches_ ? Shortage::exhausted : Shortage::none;
 }
 

@@ -29,15 +29,14 @@ class WatchQuota {
 
   void add(const WatchTarget& target);
   void remove(const WatchTarget& target);
-  /// Call this when the first list of a watch is complete, or has failed.
-  void on_listed(const WatchTarget& target);
+  void on_listed(const WatchTarget& target);  // call this when the first list of a watch is complete, or has failed
   /// Starts waiting watches. Call this after the functions above. Returns the tenants whose shortage has just begun.
   std::vector<std::string> admit();
 
   [[nodiscard]] const std::set<WatchTarget>& running() const { return running_; }
   /// Returns why this tenant's watches cannot start. Waiting for other lists to finish is no shortage.
   [[nodiscard]] Shortage shortage_of(const std::string& tenant) const;
-  [[nodiscard]] std::size_t share() const { return max_watches_ / 50; }
+  [[nodiscard]] std::size_t share() const { return max_watches_ / 50; }  // 2%: a tenant's limit at `beyond_share`
 
  private:
   struct Tenant {
@@ -53,8 +52,8 @@ class WatchQuota {
   std::deque<std::string> queue_;  // has each tenant with waiting watches
   std::set<WatchTarget> running_;
   std::set<WatchTarget> listing_;
-  std::size_t load_ = 0;
-  bool has_changed_ = false;
+  std::size_t load_ = 0;      // sum of the tenants' loads
+  bool has_changed_ = false;  // admit() may be able to start a watch
 };
 
 }  // namespace konductor::core
