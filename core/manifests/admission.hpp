@@ -21,13 +21,11 @@ nlohmann::json admission_object(const char* kind, const std::string& name, nlohm
 /// Returns a ValidatingAdmissionPolicy and its binding for all namespaces. `action` is "Deny" or "Warn".
 std::vector<nlohmann::json> with_binding(const std::string& name, nlohmann::json policy, const char* action);
 
-/// Returns a variable or a match condition.
-nlohmann::json named(const char* name, const std::string& expression);
+nlohmann::json named(const char* name, const std::string& expression);  // a variable or a match condition
 
 nlohmann::json resource_rule(const kube::Resource& type, nlohmann::json operations);
 
-/// Returns `text` as a CEL string literal.
-std::string cel_text(const std::string& text);
+std::string cel_text(const std::string& text);  // `text` as a CEL string literal
 
 /// CEL: map(), filter() and exists() for a list or map that the request can make long. They take linear time, and the
 /// plain macros quadratic time. Unlike exists(), cel_any() fails if the test of any item fails.

@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 #include <set>
 #include <sstream>
-#include <string>
 
 namespace konductor::core {
 namespace {
@@ -80,8 +79,8 @@ void add_successor_rule(std::vector<PlacedRule>& rules) {
        "spec.successor can be set only while the claim is held"});
 }
 
-void add_write_once_rules(std::vector<PlacedRule>& rules, const std::string& field, const std::string& since) {
-  const auto message = "status." + field + " cannot be changed once it is " + since;
+void add_write_once_rules(std::vector<PlacedRule>& rules, const std::string& field, const std::string& state) {
+  const auto message = "status." + field + " cannot be changed once it is " + state;
   rules.push_back({"status." + field, unchanged, message});
   rules.push_back({"status", cannot_be_removed(field), message});
 }
@@ -105,7 +104,7 @@ void add_outcome_rules(std::vector<PlacedRule>& rules) {
 
 void add_trait_rules(std::vector<PlacedRule>& rules, const KindDeclaration& kind) {
   if (kind.has_outcomes()) add_outcome_rules(rules);
-  if (!kind.given_word.empty()) add_write_once_rules(rules, "given", "granted");
+  if (!kind.given_word.empty()) add_write_once_rules(rules, "given", "granted");  // grants carry a value
   if (kind.identity_field.empty()) return;
   const std::string path = "spec." + kind.identity_field;
   rules.push_back({path, fmt::format("size(self) > 0 && size(bytes(self)) <= {}", max_identity_bytes),
@@ -125,16 +124,16 @@ json::json_pointer rules_at(const std::string& path) {
 }  // namespace
 
 std::vector<PlacedRule> claim_rules(const KindDeclaration& kind, const json& spec) {
-  const bool granted = kind.mode == Mode::granted;
+  const bool granted = kind.mode == Mode::granted;  // otherwise the kind only counts its claims
   std::vector<PlacedRule> rules;
   add_immutable_spec_rules(rules, kind, spec);
   if (granted) add_pending_only_rules(rules, kind.offers_lifetime());
   if (granted && !kind.own_successor) add_successor_rule(rules);
-  const std::string over =
+  const std::string is_final =
       granted ? "the phases Denied, Expired and Revoked are final; delete this claim and create a new one"
               : "the phases Denied and Expired are final; delete this claim and create a new one";
-  rules.push_back({"status.phase", "self == oldSelf || !(oldSelf in ['Denied', 'Expired', 'Revoked'])", over});
-  rules.push_back({"status", cannot_be_removed("phase"), over});
+  rules.push_back({"status.phase", "self == oldSelf || !(oldSelf in ['Denied', 'Expired', 'Revoked'])", is_final});
+  rules.push_back({"status", cannot_be_removed("phase"), is_final});
   rules.push_back({"", cannot_be_removed("status"),
                    "the status cannot be removed once it is set; delete this claim and create a new one"});
   if (granted)

@@ -16,17 +16,17 @@ struct PlacedRule {
   std::string message;
 };
 
-/// Returns the host's CEL rules for a claim's CRD: the request and the grant are immutable, and terminal phases are
+/// Returns the CEL rules that every claim's CRD gets: the request and the grant are immutable, and terminal phases are
 /// final. `spec` is the schema of the claim's spec. A rule on a field does not run when the field is removed, so an
 /// optional field gets a second rule on its parent.
-/// Each rule is placed as deep as possible. The API server evaluates all rules at each write, and each step of a path
-/// copies the schemas of all sibling fields (Structural.Properties). Rules at the root took half of a write's time.
+/// Each rule is placed as deep as possible: rules at the root took half of a write's time. The API server evaluates all
+/// rules at each write, and each step of a path copies the schemas of all sibling fields (Structural.Properties).
 [[nodiscard]] std::vector<PlacedRule> claim_rules(const KindDeclaration& kind, const nlohmann::json& spec);
 
 /// Adds the rules to the claim's schema.
 void add_rules_to_schema(nlohmann::json& schema, const std::vector<PlacedRule>& rules);
 
-/// Returns the message of the first rule that `served` lacks, or an empty text.
+/// Returns the message of the first rule that `served`, the schema in the cluster, lacks, or an empty string.
 [[nodiscard]] std::string first_missing(const nlohmann::json& served, const std::vector<PlacedRule>& rules);
 
 }  // namespace konductor::core

@@ -20,8 +20,8 @@ using nlohmann::json;
 /// Makes the schema of `spec` or `status` from the host's properties and the plugin's.
 json section_schema(const std::string& description, json properties, const std::string& fragment_text,
                     json required = json::array()) {
-  if (const auto fragment =
-          kube::parse_object(fragment_text.empty() ? "{}" : fragment_text, fragment_text.size() + 2)) {
+  const std::string text = fragment_text.empty() ? "{}" : fragment_text;
+  if (const auto fragment = kube::parse_object(text, /*max_bytes=*/text.size())) {
     if (fragment->contains("properties")) properties.update((*fragment)["properties"]);
     for (const auto& name : fragment->value("required", json::array())) required.push_back(name);
   }
@@ -179,7 +179,7 @@ json primitive_crd(const KindDeclaration& kind) {
                              primitive_spec_properties(kind), kind.spec_schema);
   auto status = section_schema("status is the observed state of this " + kind.names.kind + ". The operator writes it.",
                                primitive_status_properties(kind), kind.status_schema);
-  set_default(status, {{"observedGeneration", -1}});
+  set_default(status, {{"observedGeneration", -1}});  // no operator has seen the object yet
   auto columns = plugin_columns(kind, ResourceRole::primitive);
   columns.push_back(age_column());
   json rules = primitive_rules(kind);
@@ -206,8 +206,8 @@ json claim_crd(const KindDeclaration& kind) {
   return definition(kind, ResourceRole::claim, std::move(schema), claim_columns(kind), selectable);
 }
 
-std::vector<KindDeclaration> sorted_by_name(std::span<const KindDeclaration> given) {
-  std::vector<KindDeclaration> kinds(given.begin(), given.end());
+std::vector<KindDeclaration> sorted_by_name(std::span<const KindDeclaration> unsorted) {
+  std::vector<KindDeclaration> kinds(unsorted.begin(), unsorted.end());
   std::ranges::sort(kinds, {}, [](const auto& kind) { return std::pair(kind.names.kind, kind.group); });
   return kinds;
 }

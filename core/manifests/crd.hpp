@@ -11,10 +11,10 @@
 
 namespace konductor::core {
 
-/// These two build a kind's CustomResourceDefinitions. To the plugin's own fields the host adds the ledger, the
-/// conditions, the common fields of claims, and claim_rules(). `kind` must have passed why_not_valid().
+/// Builds the CRD of a kind's primitives. To the plugin's fields it adds those of the *host* (the operator), such as
+/// the conditions and status.ledger, the log of grants. `kind` must have passed why_not_valid().
 nlohmann::json primitive_crd(const KindDeclaration& kind);
-/// The kind must have claims.
+/// The same for its claims, with the rules of claim_rules(). The kind must have claims.
 nlohmann::json claim_crd(const KindDeclaration& kind);
 
 /// Returns a name such as "widgets.sync.konductor.io".
@@ -33,6 +33,6 @@ std::string what_is_newer(const nlohmann::json& served, const KindDeclaration& k
 SpecSchemas spec_schemas(const nlohmann::json& served, const KindDeclaration& kind, ResourceRole role);
 
 /// Manifests list kinds in this order. So they do not depend on the order in which the plugins were loaded.
-std::vector<KindDeclaration> sorted_by_name(std::span<const KindDeclaration> given);
+std::vector<KindDeclaration> sorted_by_name(std::span<const KindDeclaration> unsorted);
 
 }  // namespace konductor::core

@@ -8,7 +8,6 @@
 
 #include <fmt/format.h>
 #include <optional>
-#include <string>
 #include <utility>
 
 namespace konductor::core {
@@ -28,15 +27,16 @@ std::optional<WaiterTest> waiter_test(const KindDeclaration& kind) {
                       fmt::format("' has ' + string({0}) + ' waiting claim' + ({0} == 1 ? '' : 's')", count)};
   }
   if (kind.mode == Mode::granted || kind.wait.open_phase.empty()) return std::nullopt;
-  std::vector<std::string> ends{kind.wait.open_phase};
-  if (!kind.wait.failed_phase.empty()) ends.push_back(kind.wait.failed_phase);
-  return WaiterTest{"dyn(oldObject).?status.?phase.orValue('') in " + cel_list(ends),
+  std::vector<std::string> final_phases{kind.wait.open_phase};
+  if (!kind.wait.failed_phase.empty()) final_phases.push_back(kind.wait.failed_phase);
+  return WaiterTest{"dyn(oldObject).?status.?phase.orValue('') in " + cel_list(final_phases),
                     cel_text(" is not " + kind.wait.open_phase + " yet")};
 }
 
 /// Warns about the deletion of a held claim. A policy cannot read the Pod, but the operator ends a claim when its Pod
 /// ends. So the Pod of a held claim is taken to be running.
 json check_of_held_claim(const KindDeclaration& kind) {
+  // CEL: no controller manages the claim, and it has no Pod, or its own Pod deletes it.
   const std::string is_for_no_other_work = fmt::format(
       "(dyn(oldObject).?spec.?lifetime.orValue('') != '{}' && dyn(oldObject).?spec.?pod.?uid.orValue('') in ['', {}])",
       to_string(ClaimLifetime::until_released), pod_uid_of_request);

@@ -32,8 +32,7 @@ constexpr const char* is_operator =
 /// CEL: the user may act on every claim. The variables are from with_privilege_checks().
 constexpr const char* is_privileged = "variables.mayActForOthers || variables.isOperator || variables.isSystem";
 
-/// Plurals by API group.
-using GuardedTypes = std::map<std::string, std::set<std::string>>;
+using GuardedTypes = std::map<std::string, std::set<std::string>>;  // plurals by API group
 
 /// The resource "*" matches every kind of a group, but no subresources.
 GuardedTypes our_group() {
@@ -142,7 +141,6 @@ json status_guard(const GuardedTypes& types) {
                                                "patch it in all namespaces")})}});
 }
 
-/// Protects the fallback names that kondctl uses if another client has taken the usual name of a Pod's claim.
 json reserved_names_guard(const GuardedTypes& types) {
   auto rule = validation(std::string("variables.isOwn || ") + is_privileged,
                          "a name that ends with the UID of a Pod is reserved for that Pod's claims");
@@ -195,9 +193,8 @@ json user_claims_guard(const GuardedTypes& types) {
                            {"validations", {only_its_user(), unchanged_user()}}});
 }
 
-/// Each policy has a binding for each level, which applies to the namespaces that chose this level. The binding of the
-/// default level also applies to those that chose none. The names do not depend on the default, so that applying
-/// another default replaces the bindings.
+/// Returns a policy's binding for one level. It applies to the namespaces whose label chooses this level, and for the
+/// default level also to those that choose none. Its name is the same for each default, so a new default replaces it.
 json binding(const char* policy, GuardLevel level, GuardLevel by_default) {
   const auto other = level == GuardLevel::refuse ? GuardLevel::warn : GuardLevel::refuse;
   const bool chosen_only = level != by_default;
@@ -265,10 +262,10 @@ std::vector<json> plugin_policies(std::span<const KindDeclaration> kinds) {
 }
 
 std::optional<GuardLevel> level_shown_by(const json& served) {
-  const json if_warning = binding(claims_policy, GuardLevel::refuse, GuardLevel::warn);
+  const json if_default_is_warn = binding(claims_policy, GuardLevel::refuse, GuardLevel::warn);
   const auto agrees_in = [&](const char* path) {
     const json::json_pointer pointer(path);
-    return served.contains(pointer) && served[pointer] == if_warning[pointer];
+    return served.contains(pointer) && served[pointer] == if_default_is_warn[pointer];
   };
   if (!agrees_in("/metadata/name")) return std::nullopt;
   return agrees_in("/spec/matchResources/namespaceSelector/matchExpressions/0") ? GuardLevel::warn : GuardLevel::refuse;

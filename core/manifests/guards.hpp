@@ -11,7 +11,7 @@
 
 namespace konductor::core {
 
-/// The guard that lets only the Pod that a claim names create, change or delete the claim.
+/// The admission policy that lets only the Pod that a claim names create, change or delete the claim.
 inline constexpr const char* claims_policy = "konductor-claims";
 
 /// Guards are admission policies that protect claims from other users. The level says whether they refuse a request or
@@ -26,9 +26,9 @@ inline constexpr const char* guards_label = "sync.konductor.io/guards";
 /// A verb on claims that lets a user act for any Pod. No API request uses this verb; only the guards check for it.
 inline constexpr const char* act_for_others = "act-for-others";
 
-/// A regular expression for the names that only one Pod may take. kondctl's reserved_claim_name() makes them: they end
-/// with 20 digits of a hash, a dot and the UID of the Pod. Other names that end with a UUID are free for everybody,
-/// because a policy cannot find out whether it is the UID of a Pod.
+/// If another client has taken the usual name of a Pod's claim, kondctl falls back to a *reserved* name, which only
+/// that Pod may take. It ends with 20 digits of a hash, a dot and the Pod's UID, as this regular expression says. Other
+/// names that end with a UUID are free, because a policy cannot find out whether that is the UID of a Pod.
 inline constexpr const char* reserved_name = "[0-9a-f]{20}[.][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$";
 
 /// Returns admission policies and their bindings. Only the Pod or user that a claim names may change the claim, only a
@@ -36,7 +36,7 @@ inline constexpr const char* reserved_name = "[0-9a-f]{20}[.][0-9a-f]{8}(-[0-9a-
 /// so they also guard plugins that are added to it later.
 std::vector<nlohmann::json> shared_guards(GuardLevel level);
 
-/// Returns the same guards for a plugin of another API group, or else nothing. `kinds` is an element of by_plugin().
+/// Returns the same guards for a plugin of another API group, or else nothing. `kinds` are all kinds of one plugin.
 std::vector<nlohmann::json> plugin_guards(std::span<const KindDeclaration> kinds, GuardLevel level);
 
 /// Returns the policy that reserves `lifetime: UntilReleased` for controllers, and its binding. Every installation has
@@ -46,7 +46,7 @@ std::vector<nlohmann::json> mandatory_guards();
 /// Returns the policies on one plugin's claims that every installation has, and their bindings.
 std::vector<nlohmann::json> plugin_policies(std::span<const KindDeclaration> kinds);
 
-/// Returns the installed default level, if `served` is the binding of shared_guards() that reveals it.
+/// Returns the installed default level if `served` is the cluster's binding konductor-claims-refuse, or else nullopt.
 std::optional<GuardLevel> level_shown_by(const nlohmann::json& served);
 
 }  // namespace konductor::core

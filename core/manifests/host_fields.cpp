@@ -20,7 +20,7 @@ using schema::atomic_list;
 using schema::date_time;
 using schema::int64;
 using schema::object;
-using schema::text;
+using schema::text;  // takes a description and a maxLength: 253 fits a name, 317 NAMESPACE/NAME, 64 a UID
 
 /// A ttl has a rule instead of a `pattern`. For a pattern the API server would answer with the regular expression.
 json ttl(const char* description) {
@@ -158,11 +158,13 @@ void note_choices(const std::string& claim_spec_schema, FieldDeclaration& field)
 
 /// Returns whether a plugin's part of a schema declares this field.
 bool declares(const std::string& fragment, const char* field) {
-  const auto parsed = kube::parse_object(fragment.empty() ? "{}" : fragment, fragment.size() + 2);
+  if (fragment.empty()) return false;
+  const auto parsed = kube::parse_object(fragment, /*max_bytes=*/fragment.size());
   if (!parsed || !parsed->contains("properties")) return false;
   return (*parsed)["properties"].is_object() && (*parsed)["properties"].contains(field);
 }
 
+/// For kinds that grant nothing, but count their claims and open when there are enough.
 json counted_claim_status_properties(const KindDeclaration& kind) {
   const bool with_pod = kind.claim_owner == ClaimOwner::pod;
   auto phase =
@@ -178,12 +180,11 @@ json counted_claim_status_properties(const KindDeclaration& kind) {
   if (kind.offers_namespaces())
     properties["primitiveUID"] = text(
         "primitiveUID is the UID of the object that counts this claim, if that object is in another namespace.", 64);
-  if (!kind.participant_field.empty()) {
+  if (!kind.participant_field.empty())
     properties["participant"] = text(
         "participant identifies the participant if the spec names none. The operator sets it once: to the Job and "
         "index for an Indexed Job, to a Job with one completion, or else to the UID of the Pod.",
         128);
-  }
   return properties;
 }
 
@@ -250,17 +251,15 @@ json primitive_status_properties(const KindDeclaration& kind) {
         {"description",
          "state is what the plugin keeps from one decision to the next. Only the operator writes it; do not edit "
          "it."}}}};
-  if (!kind.own_not_ready) {
+  if (!kind.own_not_ready)
     properties[not_ready_field] = text(
         "notReady names this object's most urgent problem, if phase does not show it: why it is not ready, or a "
         "condition such as HolderUnreachable. kubectl get shows it in place of phase.",
         128);
-  }
   properties["stateTime"] = date_time("stateTime is when state was last written, by the API server's clock.");
-  if (kind.scales()) {
+  if (kind.scales())
     properties["selector"] = text(
         "selector is a label selector that selects nothing. Autoscalers need one beside the scale subresource.", 253);
-  }
   if (kind.mode == Mode::granted) {
     properties["ledger"] = ledger_schema(kind);
     properties["holders"] = holders(kind);

@@ -11,6 +11,8 @@ namespace {
 
 using nlohmann::json;
 
+// The number after a description is the maxLength of a string, or the maxItems of a list.
+
 json across_namespaces() {
   json entry = {{"namespace", schema::text("namespace is the name of the namespace.", 63)},
                 {"units", schema::int64("units is how many units its Pods held.")}};

@@ -6,10 +6,9 @@
 
 namespace konductor::core {
 
-/// Returns the schema of the value that a grant carries.
-nlohmann::json given_schema(const KindDeclaration& kind);
+nlohmann::json given_schema(const KindDeclaration& kind);  // the schema of the value that a grant carries
 
-/// Returns the schema of status.ledger. model/ledger.hpp reads and writes these fields.
+/// Returns the schema of status.ledger, the write-ahead log of grants. model/ledger.hpp reads and writes these fields.
 nlohmann::json ledger_schema(const KindDeclaration& kind);
 
 }  // namespace konductor::core

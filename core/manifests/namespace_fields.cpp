@@ -12,14 +12,14 @@ namespace {
 using nlohmann::json;
 
 json selector_schema(const char* description) {
-  const auto label = [](const char* what) { return schema::text(what, 317); };
+  const auto label = [](const char* what) { return schema::text(what, /*max_length=*/317); };
   auto op = schema::text("operator says how the label must relate to the values.", 16);
   op["enum"] = {"DoesNotExist", "Exists", "In", "NotIn"};
   auto expression = schema::object(
       "One requirement.",
       {{"key", label("key is the key of the label.")},
        {"operator", std::move(op)},
-       {"values", schema::atomic_list("values has the values for In and NotIn.", 64, label("A value."))}},
+       {"values", schema::atomic_list("values has the values for In and NotIn.", /*max_items=*/64, label("A value."))}},
       {"key", "operator"});
   expression["x-kubernetes-validations"] =
       json::array({{{"rule", "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"},

@@ -30,7 +30,7 @@ Resources scales(Kinds kinds) {
   return names;
 }
 
-json definitions(Kinds kinds) {
+json crd_names_of(Kinds kinds) {
   json names = json::array();
   for (const auto& kind : kinds) {
     names.push_back(kind.primitive_resource().plural + "." + kind.group);
@@ -39,7 +39,7 @@ json definitions(Kinds kinds) {
   return names;
 }
 
-/// Returns the observed types as plurals by group, without the kinds' own primitives. No decision may see Secrets.
+/// Returns the other types that the kinds' plugins ask to read, as plurals by group. Secrets are never included.
 std::map<std::string, std::set<std::string>> observed(Kinds kinds) {
   const auto is_own = [kinds](const ObservedType& type) {
     return std::ranges::any_of(kinds, [&type](const auto& kind) {
@@ -54,7 +54,7 @@ std::map<std::string, std::set<std::string>> observed(Kinds kinds) {
   return types;
 }
 
-/// Returns whether a kind counts participants. The operator then reads Jobs, to tell retried Pods from new ones.
+/// Returns whether a kind counts a retried Pod only once. The operator then reads Jobs, to recognize the retries.
 bool count_participants(Kinds kinds) {
   return std::ranges::any_of(kinds, [](const auto& kind) { return !kind.participant_field.empty(); });
 }
@@ -112,8 +112,8 @@ json operator_role(Kinds kinds) {
   if (std::ranges::any_of(kinds, &KindDeclaration::offers_lifetime)) allow(rules, "", {"nodes"}, {"get"});
   if (count_participants(kinds)) allow(rules, "batch", {"jobs"}, {"get"});
   for (const auto& [group, plurals] : observed(kinds)) allow(rules, group.c_str(), plurals, {"list", "watch"});
-  // The operator checks at its start whether the served schemas keep the ledger.
-  allow_named(rules, "apiextensions.k8s.io", "customresourcedefinitions", definitions(kinds), json::array({"get"}));
+  // The operator checks at its start that the cluster's CRDs have the fields in which it records grants.
+  allow_named(rules, "apiextensions.k8s.io", "customresourcedefinitions", crd_names_of(kinds), json::array({"get"}));
   // In release 0.3.0 only konductor-observer aggregates. It is bound to the operator too.
   return adding_to({operators_role, observers_role}, cluster_role(operators_role, std::move(rules)));
 }

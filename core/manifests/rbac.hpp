@@ -24,7 +24,7 @@ inline constexpr const char* job_starters_role = "konductor-jobs";
 /// Returns the ClusterRoles that administrators bind. Kubernetes aggregates each kind's plugin_roles() into them.
 std::vector<nlohmann::json> shared_roles();
 
-/// Returns the ClusterRoles of one plugin, which add to shared_roles(). `kinds` is an element of by_plugin().
+/// Returns the ClusterRoles of one plugin, which add to shared_roles(). `kinds` are all kinds of that plugin.
 std::vector<nlohmann::json> plugin_roles(std::span<const KindDeclaration> kinds);
 
 /// Returns the ClusterRole with the permissions that the operator needs with any set of plugins.

@@ -13,8 +13,7 @@
 /// Builders of ClusterRoles and their rules.
 namespace konductor::core {
 
-/// Names of resources by API group.
-using Resources = std::map<std::string, std::vector<std::string>>;
+using Resources = std::map<std::string, std::vector<std::string>>;  // names of resources by API group
 
 /// `subresource` begins with a slash.
 Resources primitive_resources(std::span<const KindDeclaration> kinds, const std::string& subresource = {});
@@ -28,8 +27,7 @@ void allow_named(nlohmann::json& rules, const char* group, const char* resource,
 
 /// `aggregate_to` names a built-in role, such as "edit", that gets these rules too.
 nlohmann::json cluster_role(const char* name, nlohmann::json rules, const char* aggregate_to = nullptr);
-/// Returns the role konductor-NAME, which has the rules of all roles with the label
-/// sync.konductor.io/aggregate-to-NAME.
+/// Returns the role konductor-NAME. It gets the rules of all roles labelled sync.konductor.io/aggregate-to-NAME.
 nlohmann::json aggregating_role(const char* name);
 /// Labels a role, so that each aggregating_role() of these names gets its rules.
 nlohmann::json adding_to(std::initializer_list<const char*> names, nlohmann::json role);

@@ -1,3 +1,4 @@
+// The part of crd.hpp that compares a CRD in the cluster (`served`) with the one that this program would generate.
 #include "core/manifests/claim_rules.hpp"
 #include "core/manifests/crd.hpp"
 #include "core/model/apply_manifests.hpp"
@@ -50,11 +51,11 @@ json composed(const KindDeclaration& kind, ResourceRole role) {
   return role == ResourceRole::claim ? claim_crd(kind) : primitive_crd(kind);
 }
 
-/// Returns the oldest CRD that the kind works with. Hosts before ABI minor 5 printed CRDs without retryAfterSeconds and
-/// remainder, so these fields are required only if the plugin needs that minor.
+/// Returns the oldest CRD that the kind works with. Before ABI minor 5, CRDs lacked retryAfterSeconds and remainder. So
+/// these fields are required only if the plugin needs that minor.
 json minimal_crd(KindDeclaration kind, ResourceRole role) {
   constexpr std::uint32_t minor_of_amounts = 5;
-  if (kind.min_host_minor < minor_of_amounts) kind.own_amounts = true;
+  if (kind.min_host_minor < minor_of_amounts) kind.own_amounts = true;  // leaves both fields out
   return composed(kind, role);
 }
 

@@ -45,17 +45,16 @@ void print(const json& value, int indent, bool started, std::string& out) {
     started = false;
     if (value.is_array()) {
       out += "- ";
-      if (is_block(child)) {
-        print(child, indent + 2, true, out);
-      } else {
+      if (is_block(child))
+        print(child, indent + 2, /*started=*/true, out);
+      else
         out += scalar(child) + '\n';
-      }
       continue;
     }
     out += scalar(json(key)) + ':';
     if (is_block(child)) {
       out += '\n';
-      print(child, child.is_array() ? indent : indent + 2, false, out);
+      print(child, child.is_array() ? indent : indent + 2, /*started=*/false, out);
     } else {
       out += ' ' + scalar(child) + '\n';
     }
@@ -67,7 +66,7 @@ void print(const json& value, int indent, bool started, std::string& out) {
 std::string to_yaml(const json& value) {
   if (!is_block(value)) return scalar(value) + '\n';
   std::string out;
-  print(value, 0, false, out);
+  print(value, /*indent=*/0, /*started=*/false, out);
   return out;
 }
 

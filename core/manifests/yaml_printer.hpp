@@ -10,7 +10,6 @@ namespace konductor::core {
 /// Prints JSON as block-style YAML, with sorted keys and a final newline. Strings that YAML could misread are quoted.
 std::string to_yaml(const nlohmann::json& value);
 
-/// Begins each document with "---".
-std::string to_yaml_documents(const std::vector<nlohmann::json>& documents);
+std::string to_yaml_documents(const std::vector<nlohmann::json>& documents);  // each begins with "---"
 
 }  // namespace konductor::core
