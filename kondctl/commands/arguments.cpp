@@ -22,7 +22,7 @@ bool takes_value(std::string_view option) {
   return std::find(with_value.begin(), with_value.end(), option) != with_value.end();
 }
 
-// Replaces the command `help` with --help.
+// Replaces `help` with --help in `kondctl help ...`, and in `kondctl KIND help` unless the kind has such a verb.
 Words with_help(Words words, std::span<const KindDeclaration> kinds) {
   const std::vector<std::size_t> positions = leading_positions(words, 2);
   const auto is_help = [&](std::size_t nth) { return positions.size() > nth && words[positions[nth]] == help_word; };
@@ -37,9 +37,8 @@ Words with_help(Words words, std::span<const KindDeclaration> kinds) {
 // Splits KIND/NAME and KIND.GROUP/NAME, which `status` and `-o name` print.
 Words with_kind_and_name(Words words, std::span<const KindDeclaration> kinds) {
   const std::vector<std::size_t> positions = leading_positions(words, 2);
-  if (positions.size() < 2 || kind_named(kinds, words[positions[0]]) != nullptr ||
-      is_view_word(words[positions[0]], kinds))
-    return words;
+  if (positions.size() < 2 || kind_named(kinds, words[positions[0]]) != nullptr) return words;
+  if (is_view_word(words[positions[0]], kinds)) return words;  // commands such as `why` parse TYPE/NAME themselves
   const std::string object = words[positions[1]];
   const std::size_t slash = object.find('/');
   if (slash == std::string::npos) return words;

@@ -20,7 +20,7 @@ namespace konductor::kondctl {
 /// Returns whether this is `kondctl --version`. After a command, --version is that command's own flag.
 [[nodiscard]] bool asks_for_version(std::span<const std::string> args);
 
-/// Rewrites shortcuts into the commands that the tree knows: `help KIND` into `KIND --help`, `--version` into
+/// Rewrites shortcuts into the commands that the parser knows: `help KIND` into `KIND --help`, `--version` into
 /// `version`, and `status KIND/NAME` into `status KIND NAME`.
 [[nodiscard]] std::vector<std::string> as_commands(std::span<const std::string> args,
                                                    std::span<const core::KindDeclaration> kinds);

@@ -55,9 +55,8 @@ Result<void> take_check_flags(const RawCommandLine& raw, std::span<const core::K
 
   trial->action = core::Action::run;  // the claim of `run` ends with its TTL, also in a Pod
   trial->claim.ttl = trial_ttl;
-  // The lowest priority keeps the trial from overtaking waiting claims.
   trial->claim.wait = false;
-  trial->claim.priority = priority_range.minimum;
+  trial->claim.priority = priority_range.minimum;  // so that the trial overtakes no waiting claim
   options.trial = std::move(*trial);
   return {};
 }

@@ -45,7 +45,7 @@ CommandDescription describe(const CLI::App& app, const Enrich& enrich) {
   // Options and commands with an empty group are hidden, in the help and here.
   for (const CLI::Option* option : own_options(app)) {
     if (option->get_positional()) {
-      description.positional = option->get_name(true);
+      description.positional = option->get_name(/*positional=*/true);
     } else if (!option->get_group().empty()) {
       description.options.push_back(describe(*option));
     }
@@ -58,14 +58,13 @@ CommandDescription describe(const CLI::App& app, const Enrich& enrich) {
 
 std::vector<std::string> values_of(const core::FlagDeclaration& flag, const std::string& spec_schema) {
   if (flag.type == core::ValueType::boolean) return {"true", "false"};
-  const auto schema = nlohmann::json::parse(spec_schema, nullptr, false);
+  const auto schema = nlohmann::json::parse(spec_schema, nullptr, /*allow_exceptions=*/false);
   const auto* field = field_schema(schema, flag.path);
   const auto* values = field == nullptr ? nullptr : kube::find_field(*field, "enum");
   if (values == nullptr || !values->is_array()) return {};
   std::vector<std::string> choices;
-  for (const auto& value : *values) {
+  for (const auto& value : *values)
     if (value.is_string()) choices.push_back(value.get<std::string>());
-  }
   return choices;
 }
 

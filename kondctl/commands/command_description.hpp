@@ -33,8 +33,7 @@ struct CommandDescription {
   std::vector<CommandDescription> commands;
   bool takes_any_object = false;  // as TYPE/NAME, or as TYPE NAME
 
-  /// Returns the option with this name, or null.
-  [[nodiscard]] OptionDescription* option(const std::string& flag);
+  [[nodiscard]] OptionDescription* option(const std::string& flag);  // null if there is none
 };
 
 /// Adds to a description what CLI11 does not know: the command's kind, and the possible values of its arguments.

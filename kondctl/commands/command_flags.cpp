@@ -17,6 +17,8 @@ using core::KindDeclaration;
 namespace {
 
 constexpr const char* timeout_help = "Give up after this time, with exit code 124";
+constexpr const char* holder_help =
+    "Name of the holder, outside of a Pod. The same name finds the same claim again, so give each process its own";
 constexpr const char* lifetime_values = "pod|ttl";
 
 bool declares(const CommandDeclaration* command, std::string_view flag) {
@@ -40,12 +42,11 @@ void CommandTree::Impl::add_flags(CLI::App& app, const Leaf& leaf) {
   const bool acquires = leaf.action == Action::acquire || leaf.action == Action::run || leaf.action == Action::hold;
   if (acquires) add_acquire_flags(app, leaf);
   if (leaf.action == Action::acquire && leaf.kind->offers_lifetime() && !leaf.kind->consumes() &&
-      !declares(leaf.command, "lifetime")) {
+      !declares(leaf.command, "lifetime"))
     add_host_flag(app, "lifetime", lifetime_values,
                   fmt::format("When the claim ends. pod: when the Pod has ended. ttl: when it is not renewed within "
                               "its TTL (default: the {}'s lifetime, else ttl)",
                               leaf.kind->names.singular));
-  }
   if (leaf.action == Action::run) add_run_flags(app, leaf);
   if (leaf.action == Action::run || leaf.action == Action::hold) add_with_flag(app, leaf.command);
   if (leaf.action == Action::hold) {
@@ -54,25 +55,22 @@ void CommandTree::Impl::add_flags(CLI::App& app, const Leaf& leaf) {
   }
   const bool hands_over = leaf.action == Action::hand_over || leaf.action == Action::step_down;
   if (leaf.action == Action::release || leaf.action == Action::renew || hands_over) add_known_claim_flags(app, leaf);
-  if (leaf.action == Action::hand_over) {
+  if (leaf.action == Action::hand_over)
     add_host_flag(app, "to", "CLAIM",
                   "The successor: the name of a waiting claim, or of a holder that has one waiting claim")
         ->required();
-  }
   if (leaf.action == Action::join) add_join_flags(app, *leaf.kind);
   const bool waits = leaf.action == Action::wait_for_phase || leaf.action == Action::evaluate;
   if (waits) add_host_flag(app, "timeout", "DURATION", timeout_help);
-  if (may_become_command(leaf.action)) {
+  if (may_become_command(leaf.action))
     app.footer(
         "With -- COMMAND [ARGUMENT...] at the end, kondctl becomes that command if all has gone well.\nIt exits at "
         "once with 127 if the command is not found, and with 126 if it is not executable.");
-  }
   if (leaf.command != nullptr) add_declared_flags(app, leaf);
   if (leaf.action == Action::create || leaf.action == Action::set) add_primitive_flags(app, *leaf.kind);
-  if (leaf.action == Action::create && !declares(leaf.command, "dry-run")) {
+  if (leaf.action == Action::create && !declares(leaf.command, "dry-run"))
     add_host_flag(app, "dry-run", "client|server|none",
                   "Store nothing; -o yaml prints the manifest. client needs no cluster, and server also validates");
-  }
   if (leaf.action == Action::delete_ && !declares(leaf.command, "ignore-not-found"))
     app.add_flag("--ignore-not-found", raw_.ignore_not_found, "Exit with 0 if the object does not exist");
 }
@@ -114,15 +112,12 @@ void CommandTree::Impl::add_acquire_flags(CLI::App& app, const Leaf& leaf) {
   add_host_flag(app, "priority", "N",
                 "Priority of the claim; a higher one is served first (default: " +
                     (has_default ? "that of the " + kind.names.singular + ", else 0)" : std::string("0)")));
-  add_host_flag(
-      app, "holder", "TEXT",
-      "Name of the holder, outside of a Pod. The same name finds the same claim again, so give each process its own");
-  // `run` and `hold` always have the flag, because --with may name a kind that orders work.
-  if ((kind.orders_work || leaf.action != Action::acquire) && !declares(leaf.command, "work-created")) {
+  add_host_flag(app, "holder", "TEXT", holder_help);
+  // For kinds that prefer newer work. `run` and `hold` always have the flag, because --with may name such a kind.
+  if ((kind.orders_work || leaf.action != Action::acquire) && !declares(leaf.command, "work-created"))
     add_host_flag(app, "work-created", "TIME",
                   "When the work was created, such as its commit, so that a retry displaces no newer work: "
                   "2024-01-15T10:30:00Z, or seconds since 1970 (default: now)");
-  }
   add_slot_flags(app, leaf.command, "Name of a slot, so that one holder can have several claims");
   add_host_flag(app, "conflict-exit-code", "N", "Exit with this code instead of 3 if the claim cannot be granted now");
 }
@@ -135,15 +130,14 @@ void CommandTree::Impl::add_run_flags(CLI::App& app, const Leaf& leaf) {
   add_host_flag(
       app, "stop-grace", "DURATION",
       "Time from SIGTERM to SIGKILL when kondctl must stop the command (default 10s; less if the TTL is short)");
-  if (!declares(leaf.command, "leftover-grace")) {
+  if (!declares(leaf.command, "leftover-grace"))
     add_host_flag(app, "leftover-grace", "DURATION",
                   "Time that background processes get after the command's first process has ended, before SIGTERM "
                   "(default 2s)");
-  }
-  if (!declares(leaf.command, "single-child")) {
+  if (!declares(leaf.command, "single-child"))
     app.add_flag("--single-child", raw_.single_child,
                  "Send all signals but SIGKILL only to the command's first process, so that it can drain its workers");
-  }
+  // No --keep if the release reports the work's outcome, or if the grant is used up at once.
   if (leaf.kind->holders_report || leaf.kind->consumes() || declares(leaf.command, "keep")) return;
   std::string help = "For a claim that `acquire` has made: do not release it after the command";
   if (!run_once_command_.empty())
@@ -222,18 +216,15 @@ void CommandTree::Impl::add_slot_flags(CLI::App& app, const CommandDeclaration* 
 
 void CommandTree::Impl::add_join_flags(CLI::App& app, const KindDeclaration& kind) {
   const std::string& open = kind.wait.open_phase;
-  if (!open.empty()) {
+  if (!open.empty())
     app.add_flag(
         "--wait", raw_.wait,
         fmt::format("Also wait until the {} exists and is {}. Without this flag, exit as soon as the claim is created",
                     kind.names.singular, open));
-  }
   add_host_flag(app, "timeout", "DURATION",
                 std::string(timeout_help) +
                     ". Without --wait, it limits the time to create the claim (default 10s, then exit code 6)");
-  add_host_flag(
-      app, "holder", "TEXT",
-      "Name of the holder, outside of a Pod. The same name finds the same claim again, so give each process its own");
+  add_host_flag(app, "holder", "TEXT", holder_help);
 }
 
 CLI::Option* CommandTree::Impl::add_host_flag(CLI::App& app, const std::string& flag, const std::string& placeholder,
@@ -266,7 +257,7 @@ void CommandTree::Impl::add_declared_flags(CLI::App& app, const Leaf& leaf) {
     }
     if (flag.type == core::ValueType::boolean) option->expected(0, 1)->default_str("true");
     option->type_name(flag.placeholder.empty() ? "VALUE" : flag.placeholder);
-    const bool has_alternative = retry_after != nullptr && retry_after->path == flag.path;
+    const bool has_alternative = retry_after != nullptr && retry_after->path == flag.path;  // --retry-after
     option->required(flag.required && !leaf.name_optional && !has_alternative);
   }
 }

@@ -1,3 +1,6 @@
+// Turns the arguments into typed options. parse_command_line() expands shortcuts, cuts off the user's command after
+// `--`, and lets CLI11 match the rest into a RawCommandLine of strings. Then each take_*() function validates some of
+// these flags and stores their values. A "declared" flag comes from a kind's plugin, and sets a spec field.
 #include "kondctl/commands/command_line.hpp"
 
 #include "kondctl/commands/arguments.hpp"
@@ -20,7 +23,6 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 #include <fmt/format.h>
 #include <map>
 #include <utility>
@@ -30,13 +32,13 @@ namespace {
 
 using core::Action;
 
-// Each take_*() function below validates some flags of a RawCommandLine, and stores their values in the options.
-constexpr IntegerRange ttl_range{std::chrono::microseconds{std::chrono::seconds{1}}.count(),
-                                 std::chrono::microseconds{std::chrono::hours{8760}}.count()};
-constexpr IntegerRange timeout_range{std::chrono::microseconds{std::chrono::milliseconds{1}}.count(),
-                                     std::chrono::microseconds{std::chrono::hours{8760}}.count()};
-constexpr IntegerRange stop_grace_range{0, std::chrono::microseconds{std::chrono::hours{1}}.count()};
-constexpr IntegerRange leftover_grace_range{0, timeout_range.maximum};
+constexpr std::int64_t one_second_us = 1'000'000;  // ranges of durations are in microseconds
+constexpr std::int64_t one_hour_us = 3600 * one_second_us;
+constexpr std::int64_t one_year_us = one_hour_us * 24 * 365;
+constexpr IntegerRange ttl_range{one_second_us, one_year_us};
+constexpr IntegerRange timeout_range{one_second_us / 1000, one_year_us};
+constexpr IntegerRange stop_grace_range{0, one_hour_us};
+constexpr IntegerRange leftover_grace_range{0, one_year_us};
 constexpr IntegerRange exit_code_range{0, 255};
 constexpr std::size_t max_holder_length = 253;
 constexpr std::int64_t first_round = 1;
@@ -48,10 +50,9 @@ Result<void> take_format(const std::string& text, Format& format) {
                                                                         {"yaml", Format::yaml},
                                                                         {"name", Format::name}}};
   for (const auto& [word, value] : formats) {
-    if (text == word) {
-      format = value;
-      return {};
-    }
+    if (text != word) continue;
+    format = value;
+    return {};
   }
   return Error{Errc::bad_config, "-o must be json, yaml, name, wide or table, not " + kube::quoted(text)};
 }
@@ -169,6 +170,7 @@ Result<void> take_choices(const RawCommandLine& raw, const std::string& schema, 
   return {};
 }
 
+// Takes the flag that tells a holder's claims on one primitive apart, such as --key.
 Result<void> take_identity(const core::FlagDeclaration& flag, const std::string& text, ActionOptions& options) {
   const auto identity = parse_identity(flag.name, text);
   const auto value = identity ? parse_declared_flag(flag, *identity) : identity;
@@ -178,6 +180,7 @@ Result<void> take_identity(const core::FlagDeclaration& flag, const std::string&
   return {};
 }
 
+// `flag` is --retry-after, or null. Another flag sets the same field, and the user must give exactly one of the two.
 Result<void> take_retry_after(const RawCommandLine& raw, const core::FlagDeclaration* flag, ActionOptions& options) {
   if (flag == nullptr) return {};
   const std::string& other = options.command->flag_for(flag->path)->name;
@@ -197,7 +200,8 @@ Result<void> take_declared_flags(const RawCommandLine& raw, ActionOptions& optio
   if (const auto ok = take_retry_after(raw, retry_after, options); !ok) return ok;
   for (const core::FlagDeclaration& flag : options.command->flags) {
     const auto given = raw.declared_flags.find(flag.name);
-    if (given == raw.declared_flags.end() || &flag == retry_after || !choice_of(schema, flag).empty()) continue;
+    if (given == raw.declared_flags.end()) continue;
+    if (&flag == retry_after || !choice_of(schema, flag).empty()) continue;  // see take_retry_after(), take_choices()
     if (sets_claim_spec && flag.path == "spec." + options.kind->identity_field) {
       if (const auto ok = take_identity(flag, given->second.front(), options); !ok) return ok;
       continue;
@@ -226,11 +230,10 @@ Result<void> take_primitive_flags(ActionOptions& options) {
   }
   if (!options.fields.empty()) return {};
   std::vector<std::string> flags;
-  flags.reserve(options.command->flags.size() + 2);
+  flags.reserve(options.command->flags.size());
   for (const core::FlagDeclaration& flag : options.command->flags) flags.push_back("--" + flag.name);
-  for (const std::string& field : host_fields(*options.kind)) {
+  for (const std::string& field : host_fields(*options.kind))
     if (std::ranges::find(flags, "--" + field) == flags.end()) flags.push_back("--" + field);
-  }
   return Error{Errc::bad_config, "nothing to set: give at least one of " + joined(flags)};
 }
 
@@ -238,21 +241,20 @@ Result<void> take_primitive_flags(ActionOptions& options) {
 Result<void> check_name_or_conditions(const RawCommandLine& raw, const ActionOptions& options) {
   if (options.action != Action::evaluate) return {};
   const std::string& kind = options.kind->names.singular;
-  std::vector<std::string> flags;
+  std::vector<std::string> missing;
   for (const core::FlagDeclaration& flag : options.command->flags) {
     const bool given = raw.has_declared(flag.name);
-    if (given && !raw.name.empty()) {
+    if (given && !raw.name.empty())
       return Error{Errc::bad_config,
                    fmt::format("--{} cannot be used with a name: the {} {} has its own conditions. If {} is not a {}, "
                                "put it into --{} (see --help)",
                                flag.name, kind, raw.name, raw.name, kind, flag.name)};
-    }
-    if (flag.required && !given) flags.push_back("--" + flag.name);
+    if (flag.required && !given) missing.push_back("--" + flag.name);
   }
   if (!raw.name.empty()) return {};
-  if (flags.empty() && !raw.declared_flags.empty()) return {};
+  if (missing.empty() && !raw.declared_flags.empty()) return {};
   return Error{Errc::bad_config, fmt::format("give the name of a {}, or say with flags what to wait for{}", kind,
-                                             (flags.empty() ? "" : ": " + joined(flags)))};
+                                             (missing.empty() ? "" : ": " + joined(missing)))};
 }
 
 const core::FlagDeclaration* flag_for_field(const ActionOptions& options, const std::string& field) {
@@ -260,7 +262,7 @@ const core::FlagDeclaration* flag_for_field(const ActionOptions& options, const 
   return options.command->flag_for("spec." + field);
 }
 
-// Takes the participant of a join or a release from its flag, or else from the environment.
+// Takes the participant, the name under which a worker joins or leaves, from its flag or else from the environment.
 Result<void> take_participant(const RawCommandLine& raw, const std::string& from_environment, ActionOptions& options) {
   const core::FlagDeclaration* flag = flag_for_field(options, options.kind->participant_field);
   const bool has_participant = options.action == Action::join || options.action == Action::release;
@@ -280,6 +282,7 @@ Result<void> take_participant(const RawCommandLine& raw, const std::string& from
   return {};
 }
 
+// Takes the round to join or to wait for, if the kind's primitives open again and again in numbered rounds.
 Result<void> take_round(const RawCommandLine& raw, ActionOptions& options) {
   const core::FlagDeclaration* flag = flag_for_field(options, options.kind->wait.round_field);
   if (flag == nullptr || !raw.has_declared(flag->name)) return {};
@@ -325,7 +328,7 @@ Result<void> take_options(const RawCommandLine& raw, std::span<const core::KindD
   auto& options = invocation.options;
   switch (raw.purpose) {
     case Purpose::action:
-      if (raw.waiting) {
+      if (raw.waiting) {  // `status KIND --waiting`
         if (const auto ok = take_view_flags(raw, invocation); !ok) return ok;
         return take_action(raw, participant, std::get<WaitingListOptions>(options).target);
       }
@@ -348,7 +351,7 @@ Result<void> take_options(const RawCommandLine& raw, std::span<const core::KindD
   return {};
 }
 
-bool is_switch(const core::CommandDeclaration* command, const std::string& word) {
+bool is_boolean_flag(const core::CommandDeclaration* command, const std::string& word) {
   return command != nullptr && std::ranges::any_of(command->flags, [&word](const core::FlagDeclaration& flag) {
            return flag.type == core::ValueType::boolean && word == "--" + flag.name;
          });
@@ -374,10 +377,10 @@ std::vector<std::string> with_kubectl_syntax(std::span<const std::string> args,
     if (word.starts_with("-o=") || word.starts_with("-n=")) word.erase(2, 1);
     word = with_long_name(command, word);
     const bool has_value = i + 1 < words.size() && (words[i + 1] == "true" || words[i + 1] == "false");
-    if (is_switch(command, word) && !has_value) word += "=true";
+    if (is_boolean_flag(command, word) && !has_value) word += "=true";
     const bool is_dry_run = word == "--dry-run" && command != nullptr && command->action == Action::create &&
                             std::ranges::count(command->flags, word.substr(2), &core::FlagDeclaration::name) == 0;
-    if (is_dry_run && (i + 1 == words.size() || !parse_dry_run(words[i + 1]))) word += "=client";
+    if (is_dry_run && (i + 1 == words.size() || !parse_dry_run(words[i + 1]))) word += "=client";  // as in kubectl
   }
   return words;
 }
@@ -388,10 +391,11 @@ std::size_t end_of_own_args(std::span<const std::string> args, const core::Comma
   if (command == nullptr) return args.size();
   const auto dashes = static_cast<std::size_t>(std::ranges::find(args, "--") - args.begin());
   if (command->action == Action::run) return dashes;
-  // In a wait, `--` may also precede global flags, or the primitive's name as the last argument.
+  // The user's command is optional after a wait. There `--` may also precede global flags.
   if (!may_become_command(command->action) || dashes + 1 >= args.size() || args[dashes + 1].starts_with('-'))
     return args.size();
   if (dashes + 2 < args.size()) return dashes;
+  // One word follows `--`. It is the primitive's name if the whole line parses, unless flags say what to wait for.
   const auto whole = CommandTree(kinds).parse(with_kubectl_syntax(args, command));
   const auto* raw = std::get_if<RawCommandLine>(&whole);
   const bool is_name = raw != nullptr && (command->action != Action::evaluate || raw->declared_flags.empty());
@@ -427,12 +431,11 @@ CommandLine parse_command_line(std::span<const std::string> args, std::span<cons
   std::vector<std::string>& user_command = options->user_command;
   if (end < expanded.size())
     user_command.assign(expanded.begin() + static_cast<std::ptrdiff_t>(end) + 1, expanded.end());
-  if (options->action == Action::run && (user_command.empty() || user_command.front().empty())) {
+  if (options->action == Action::run && (user_command.empty() || user_command.front().empty()))
     return usage_error("the command to run is missing after --: kondctl " + options->kind->display_name() + " " +
                        options->command->verb + " " +
                        kube::to_string(kube::NamespacedName{options->name_ns, options->name}) +
                        " -- COMMAND ARGUMENT...");
-  }
   auto with = parse_with_flags(std::get<RawCommandLine>(raw).with, *options, kinds);
   if (!with) return usage_error(with.error().detail);
   options->with = std::move(*with);

@@ -1,3 +1,4 @@
+// The free functions of command_tree.hpp: which words are built-in commands, and which verbs a kind supports.
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/commands/command_tree.hpp"
 
@@ -49,7 +50,7 @@ bool reports_no_units(const ActionOptions& options) {
 bool is_usable(const KindDeclaration& kind, core::Action action) {
   using core::Action;
   if (!has_action(action)) return false;
-  const bool counted = kind.mode == core::Mode::counted;
+  const bool counted = kind.mode == core::Mode::counted;  // its claims join and are counted, but are never granted
   switch (action) {
     case Action::acquire:
     case Action::run:
@@ -67,9 +68,8 @@ bool is_usable(const KindDeclaration& kind, core::Action action) {
 
 std::vector<std::string> verbs_of(const KindDeclaration& kind) {
   std::vector<std::string> verbs;
-  for (const core::CommandDeclaration& command : kind.commands) {
+  for (const core::CommandDeclaration& command : kind.commands)
     if (is_usable(kind, command.action)) verbs.push_back(command.verb);
-  }
   return verbs;
 }
 

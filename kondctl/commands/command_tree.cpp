@@ -1,3 +1,4 @@
+// Registers all commands with CLI11, parses the arguments, and turns CLI11's exceptions into helpful usage errors.
 #include "kondctl/commands/command_tree_impl.hpp"
 #include "kondctl/commands/example.hpp"
 #include "kondctl/commands/help_page.hpp"
@@ -74,9 +75,8 @@ CommandTree::Impl::Impl(std::span<const KindDeclaration> kinds, const std::strin
       run_once_command_ = fmt::format("kondctl {} {}", kind.display_name(), run->verb);
   }
   std::set<std::string> taken;
-  for (const KindDeclaration& kind : kinds) {
+  for (const KindDeclaration& kind : kinds)
     if (!is_reserved_word(kind.display_name()) && taken.insert(kind.display_name()).second) add_kind(kind, kinds);
-  }
   add_host_commands(kinds);
   add_documentation_commands();
 }
@@ -113,14 +113,14 @@ void CommandTree::Impl::add_host_commands(std::span<const KindDeclaration> kinds
   status->add_flag("-w,--watch", raw_.watch, watch_help);
   status->add_flag("--waiting", raw_.waiting,
                    "List all Jobs, Pods and processes that wait, also those without a claim");
-  add_view_flags(*status, false);
+  add_view_flags(*status, /*has_all_namespaces=*/false);
   for (const KindDeclaration& kind : kinds) {
     if (is_reserved_word(kind.display_name()) || is_taken(*status, kind.display_name())) continue;
     CLI::App* leaf = add_command(*status, kind.display_name(), kind.names.kind);
-    for (const std::string& alias : {kind.names.plural, kind.names.short_name}) {
+    for (const std::string& alias : {kind.names.plural, kind.names.short_name})
       if (kind_named(kinds, alias) == &kind && !is_taken(*status, alias)) leaf->alias(alias);
-    }
-    add_leaf(leaf, {leaf, Purpose::action, &kind, command_for(kind, Action::show), Action::show, true});
+    add_leaf(leaf,
+             {leaf, Purpose::action, &kind, command_for(kind, Action::show), Action::show, /*name_optional=*/true});
   }
   leaves_.push_back({status, Purpose::overview});  // after its subcommands: the first parsed leaf wins
   add_view_commands(kinds);
@@ -154,7 +154,7 @@ void CommandTree::Impl::add_view_commands(std::span<const KindDeclaration> kinds
   const auto add_view = [&](const std::string& word, Purpose purpose, const std::string& help) {
     CLI::App* command = is_view_word(word, kinds) ? add_command(app_, word, help) : nullptr;
     if (command == nullptr) return command;
-    add_view_flags(*command, true);
+    add_view_flags(*command, /*has_all_namespaces=*/true);
     leaves_.push_back({command, purpose});
     return command;
   };
@@ -209,9 +209,8 @@ void CommandTree::Impl::add_documentation_commands() {
 void CommandTree::Impl::add_kind(const KindDeclaration& kind, std::span<const KindDeclaration> kinds) {
   CLI::App* group =
       add_command(app_, kind.display_name(), kind.description.empty() ? kind.names.kind : kind.description);
-  for (const std::string& alias : {kind.names.plural, kind.names.short_name}) {
+  for (const std::string& alias : {kind.names.plural, kind.names.short_name})
     if (kind_named(kinds, alias) == &kind && !is_reserved_word(alias) && !is_taken(app_, alias)) group->alias(alias);
-  }
   group->require_subcommand(1);
   groups_[group] = &kind;
   for (const CommandDeclaration& command : kind.commands) {
@@ -243,9 +242,9 @@ void CommandTree::Impl::add_leaf(CLI::App* app, const Leaf& leaf) {
 
 std::variant<RawCommandLine, EarlyExit> CommandTree::Impl::parse(std::span<const std::string> args) {
   if (const std::string option = option_with_empty_value(args); !option.empty())
-    return usage_error(kube::one_line(option, 200) + " has no value after the = (see --help)");
+    return usage_error(kube::one_line(option, /*limit=*/200) + " has no value after the = (see --help)");
   try {
-    std::vector<std::string> reversed(args.rbegin(), args.rend());
+    std::vector<std::string> reversed(args.rbegin(), args.rend());  // CLI11 takes them from the back
     app_.parse(reversed);
   } catch (const CLI::Success& help) {
     std::ostringstream out;
@@ -270,8 +269,8 @@ std::variant<RawCommandLine, EarlyExit> CommandTree::Impl::parse(std::span<const
     raw_.kind = leaf.kind;
     raw_.command = leaf.command;
     raw_.action = leaf.action;
-    const bool shows = leaf.action == Action::show && leaf.name_optional;
-    if (shows && leaf.app->get_option("NAME")->count() == 0) raw_.action = Action::list;
+    const bool is_status_of_kind = leaf.action == Action::show && leaf.name_optional;
+    if (is_status_of_kind && leaf.app->get_option("NAME")->count() == 0) raw_.action = Action::list;
     return raw_;
   }
   return usage_error(missing_command);
@@ -288,7 +287,7 @@ std::string CommandTree::Impl::unknown_flag_error() const {
   }
   const auto found =
       std::find_if(rest.begin(), rest.end(), [](const std::string& word) { return word.starts_with("--"); });
-  if (found == rest.end() || found->size() == 2) return {};
+  if (found == rest.end() || *found == "--") return {};
   const std::string flag = found->substr(0, found->find('='));
   return "there is no flag " + kube::quoted(flag) + " here" + did_you_mean(flag, known);
 }
@@ -308,17 +307,15 @@ std::string CommandTree::Impl::unexpected_argument_error(std::span<const std::st
   for (const std::string& word : rest) words += (words.empty() ? "" : " ") + word;
   const auto leaf = std::ranges::find(leaves_, &parsed_command(), &Leaf::app);
   const bool runs = leaf != leaves_.end() && leaf->action == Action::run;
-  if (runs && !words.starts_with('-')) {
+  if (runs && !words.starts_with('-'))
     return "write -- before the command to run: `" +
            kube::one_line(with_dashes(args, raw_.name, rest.front()), max_bytes) + "`";
-  }
   if (std::string unknown = unknown_flag_error(); !unknown.empty()) return unknown;
-  // A rate without quotes: --limit 100 per minute
+  // A rate without quotes, as in `--limit 100 per minute`: per[-2] is the flag, and per[-1] the number.
   const auto per = std::ranges::find(args, "per");
   if (leaf != leaves_.end() && leaf->command != nullptr && per != args.end() && per - args.begin() >= 2 &&
-      per[-2].starts_with("--")) {
+      per[-2].starts_with("--"))
     if (auto why = rate_hint(*leaf->command, per[-2].substr(2), per[-1] + " " + words); !why.empty()) return why;
-  }
   return fmt::format("unexpected argument: {}", kube::one_line(words, max_bytes));
 }
 
@@ -343,7 +340,6 @@ void CommandTree::Impl::add_values(CommandDescription& description, const Leaf& 
   if (leaf.purpose == Purpose::completion) description.values = {"bash", "zsh", "fish"};
   if (leaf.purpose == Purpose::explain || leaf.purpose == Purpose::manual) {
     if (leaf.purpose == Purpose::explain) description.values = {"job", "pod"};
-    description.values.reserve(description.values.size() + groups_.size());
     for (const auto& [app, kind] : groups_) description.values.push_back(kind->display_name());
     std::ranges::sort(description.values);
   }

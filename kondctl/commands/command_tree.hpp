@@ -61,7 +61,7 @@ struct RawCommandLine {
   std::vector<std::string> type_files;
   std::vector<std::string> log_files;
   std::vector<std::string> with;
-  std::map<std::string, std::string> host_flags;                   // those that were given
+  std::map<std::string, std::string> host_flags;                   // the built-in flags that were given
   std::map<std::string, std::vector<std::string>> declared_flags;  // the plugin's flags that were given
 
   [[nodiscard]] bool has(const std::string& flag) const { return host_flags.contains(flag); }

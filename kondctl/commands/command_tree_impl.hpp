@@ -14,7 +14,8 @@
 
 namespace konductor::kondctl {
 
-/// The implementation of CommandTree. command_tree.cpp has the commands, and command_flags.cpp has their flags.
+/// The implementation of CommandTree. command_tree.cpp has the commands, and command_flags.cpp has their flags. A
+/// "host" command or flag is built into kondctl, and a "declared" one comes from a kind's plugin.
 class CommandTree::Impl {
  public:
   Impl(std::span<const core::KindDeclaration> kinds, const std::string& program);
@@ -46,16 +47,15 @@ class CommandTree::Impl {
   [[nodiscard]] std::string example_of(const CLI::App& app) const;
   void add_leaf(CLI::App* app, const Leaf& leaf);
 
-  // Flags.
   void add_flags(CLI::App& app, const Leaf& leaf);
   void add_acquire_flags(CLI::App& app, const Leaf& leaf);
   void add_run_flags(CLI::App& app, const Leaf& leaf);
   void add_with_flag(CLI::App& app, const core::CommandDeclaration* command);
-  void add_view_flags(CLI::App& app, bool of_namespaces);
+  void add_view_flags(CLI::App& app, bool has_all_namespaces);
   void add_history_flags(CLI::App& app);
   void add_hold_flags(CLI::App& app);
   void add_stdio_flags(CLI::App& app, const core::CommandDeclaration* command);
-  void add_known_claim_flags(CLI::App& app, const Leaf& leaf);
+  void add_known_claim_flags(CLI::App& app, const Leaf& leaf);  // the flags that name an existing claim
   void add_slot_flags(CLI::App& app, const core::CommandDeclaration* command, const std::string& help);
   void add_join_flags(CLI::App& app, const core::KindDeclaration& kind);
   void add_primitive_flags(CLI::App& app, const core::KindDeclaration& kind);
@@ -65,7 +65,7 @@ class CommandTree::Impl {
 
   // CLI11 stores the values of all commands here; only one command is parsed.
   RawCommandLine raw_;
-  std::string plugin_dir_;
+  std::string plugin_dir_;        // never read: parse_plugin_options() has taken these flags before
   std::string run_once_command_;  // for help: the `run` of a kind that records successes; may be empty
   CLI::App app_{"Acquires and releases Konductor's synchronization primitives."};
   std::vector<Leaf> leaves_;

@@ -1,3 +1,5 @@
+// complete() first replays the finished words, to find the command and an option that awaits its value. Then it
+// completes the last word: as that value, as an option's name, or as a subcommand or positional argument.
 #include "kondctl/commands/completion.hpp"
 
 #include "kube/values/resource.hpp"
@@ -19,11 +21,9 @@ struct ParseState {
 };
 
 const OptionDescription* find_option(const ParseState& state, std::string_view name) {
-  for (const CommandDescription* command : state.path) {
-    for (const OptionDescription& option : command->options) {
+  for (const CommandDescription* command : state.path)
+    for (const OptionDescription& option : command->options)
       if (std::find(option.names.begin(), option.names.end(), name) != option.names.end()) return &option;
-    }
-  }
   return nullptr;
 }
 
@@ -43,7 +43,7 @@ void store_global_option(GlobalOptions& global, const OptionDescription& option,
   if (name == "--kubeconfig") global.kubeconfig = value;
 }
 
-void consume(ParseState& state, GlobalOptions& global, const std::string& word) {
+void replay_word(ParseState& state, GlobalOptions& global, const std::string& word) {
   if (state.pending_option != nullptr) {
     store_global_option(global, *state.pending_option, word);
     state.pending_option = nullptr;
@@ -52,7 +52,7 @@ void consume(ParseState& state, GlobalOptions& global, const std::string& word) 
   } else if (word.starts_with('-')) {
     const std::size_t equals = word.find('=');
     const OptionDescription* option = find_option(state, word.substr(0, equals));
-    if (option == nullptr || option->placeholder.empty()) return;
+    if (option == nullptr || option->placeholder.empty()) return;  // unknown, or it takes no value
     if (equals == std::string::npos) {
       state.pending_option = option;
     } else {
@@ -65,18 +65,18 @@ void consume(ParseState& state, GlobalOptions& global, const std::string& word) 
   }
 }
 
-void add(Completion& completion, const std::string& text, const std::string& help) {
+void add_if_matching(Completion& completion, const std::string& text, const std::string& help) {
   if (text.starts_with(completion.prefix)) completion.candidates.push_back({completion.before + text, help});
 }
 
 void add_options(Completion& completion, const ParseState& state) {
-  for (auto command = state.path.rbegin(); command != state.path.rend(); ++command) {
-    for (const OptionDescription& option : (*command)->options) add(completion, option.names.back(), option.help);
-  }
+  for (auto command = state.path.rbegin(); command != state.path.rend(); ++command)
+    for (const OptionDescription& option : (*command)->options)
+      add_if_matching(completion, option.names.back(), option.help);
 }
 
 // If the prefix is NAMESPACE/NAME, completes NAME in that namespace.
-void take_namespace(Completion& completion) {
+void split_off_namespace(Completion& completion) {
   const std::size_t slash = completion.prefix.find('/');
   const std::string ns = completion.prefix.substr(0, slash);
   if (slash == std::string::npos || !kube::why_not_dns_label(ns).empty()) return;
@@ -86,32 +86,32 @@ void take_namespace(Completion& completion) {
 }
 
 // Completes an object that is written as TYPE/NAME or as TYPE NAME.
-void take_object(Completion& completion, const std::vector<std::string>& positionals) {
-  const bool is_type = positionals.size() == 1 && positionals.front().find('/') == std::string::npos;
-  if (!positionals.empty() && !is_type) return;
+void complete_object(Completion& completion, const std::vector<std::string>& positionals) {
+  const bool follows_type = positionals.size() == 1 && positionals.front().find('/') == std::string::npos;
+  if (!positionals.empty() && !follows_type) return;  // the object is already complete
   completion.lookup = Lookup::objects;
   const std::size_t slash = completion.prefix.find('/');
-  if (is_type) {
+  if (follows_type) {
     completion.type = positionals.front();
   } else if (slash != std::string::npos) {
     completion.type = completion.prefix.substr(0, slash);
     completion.before += completion.type + "/";
     completion.prefix.erase(0, slash + 1);
   }
-  take_namespace(completion);
+  split_off_namespace(completion);
 }
 
 void add_values(Completion& completion, const OptionDescription& option) {
-  for (const std::string& value : option.values) add(completion, value, "");
+  for (const std::string& value : option.values) add_if_matching(completion, value, "");
   if (option.placeholder == "FILE" || option.placeholder == "DIR") completion.lookup = Lookup::files;
   if (option.placeholder == "NS") completion.lookup = Lookup::namespaces;
   if (option.placeholder == "CLAIM") completion.lookup = Lookup::claims;
-  if (completion.kind != nullptr) return;  // a plugin's flags may have the names below
+  if (completion.kind != nullptr) return;  // the flags below are those of `check`, not a plugin's of that name
   if (option.names.back() == "--service-account") {
     completion.lookup = Lookup::service_accounts;
-    take_namespace(completion);
+    split_off_namespace(completion);
   } else if (option.names.back() == "--try") {
-    take_object(completion, {});
+    complete_object(completion, {});
     completion.lookup = Lookup::objects_to_try;
   }
 }
@@ -124,7 +124,7 @@ Completion complete(const CommandDescription& root, std::span<const std::string>
   if (words.empty()) return completion;
   for (const std::string& word : words.first(words.size() - 1)) {
     // bash splits --output=json into three words.
-    if (word != "=") consume(state, completion.global, word);
+    if (word != "=") replay_word(state, completion.global, word);
   }
   if (state.is_after_dashes) {
     completion.lookup = Lookup::files;
@@ -137,7 +137,7 @@ Completion complete(const CommandDescription& root, std::span<const std::string>
     return completion;
   }
   const std::size_t equals = completion.prefix.find('=');
-  if (completion.prefix.starts_with('-') && equals != std::string::npos) {
+  if (completion.prefix.starts_with('-') && equals != std::string::npos) {  // --option=VALUE
     const OptionDescription* option = find_option(state, completion.prefix.substr(0, equals));
     completion.before = completion.prefix.substr(0, equals + 1);
     completion.prefix.erase(0, equals + 1);
@@ -149,17 +149,16 @@ Completion complete(const CommandDescription& root, std::span<const std::string>
     return completion;
   }
   const CommandDescription& command = *state.path.back();
-  for (const CommandDescription& next : command.commands) {
-    if (state.positionals.empty()) add(completion, next.name, next.summary);
-  }
-  if (command.takes_any_object) take_object(completion, state.positionals);
+  for (const CommandDescription& next : command.commands)
+    if (state.positionals.empty()) add_if_matching(completion, next.name, next.summary);
+  if (command.takes_any_object) complete_object(completion, state.positionals);
   if (!state.positionals.empty() || command.positional.empty()) return completion;
   if (command.positional == "FILE") completion.lookup = Lookup::files;
   if (completion.kind != nullptr) {
     completion.lookup = Lookup::primitives;
-    take_namespace(completion);
+    split_off_namespace(completion);
   }
-  for (const std::string& value : command.values) add(completion, value, "");
+  for (const std::string& value : command.values) add_if_matching(completion, value, "");
   return completion;
 }
 

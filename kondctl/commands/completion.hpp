@@ -10,7 +10,8 @@
 
 namespace konductor::kondctl {
 
-/// The shell completions at the cursor: fixed candidates, and which names must be looked up in addition.
+/// What the shell can offer at the cursor. `candidates` are known without I/O, such as commands and flags. `lookup`
+/// tells the caller which names to add from the API server, and the fields after it describe that query.
 struct Completion {
   struct Candidate {
     std::string text;
@@ -19,20 +20,20 @@ struct Completion {
   };
   enum class Lookup {
     nothing,
-    files,       // the shell finds them itself
-    namespaces,  // from the API server, like the next five
+    files,  // the shell finds them itself
+    namespaces,
     service_accounts,
-    primitives,
-    claims,
-    objects,        // of `type`
-    objects_to_try  // of `type`, if `check --try` accepts that type
+    primitives,     // of `kind`
+    claims,         // of `kind`
+    objects,        // of `type`, for `kondctl why`
+    objects_to_try  // of `type`, if `kondctl check --try` accepts that type
   };
   std::vector<Candidate> candidates;
   Lookup lookup = Lookup::nothing;
-  const core::KindDeclaration* kind = nullptr;  // the kind whose primitives or claims can follow
-  std::string type;                             // TYPE of TYPE/NAME; empty: `prefix` is the beginning of the type
-  std::string prefix;                           // names must begin with it
-  std::string before;                           // prepended to each candidate, such as "--claim="
+  const core::KindDeclaration* kind = nullptr;  // the kind of the command; null for a built-in command
+  std::string type;                             // the "job" of "job/re"; empty: the user is still typing the type
+  std::string prefix;                           // the "re" of "job/re": candidates must begin with it
+  std::string before;                           // the "job/" of "job/re", or "--claim=": prepended to each candidate
   GlobalOptions global;                         // namespace, context and kubeconfig, if they were given
 };
 

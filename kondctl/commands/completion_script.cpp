@@ -4,7 +4,6 @@ namespace konductor::kondctl {
 namespace {
 
 // `kondctl __complete` prints one candidate on each line. If its first line is ":files", the shell offers files.
-
 constexpr const char* bash = R"script(# bash completion for kondctl: source <(kondctl completion bash)
 __kondctl_complete() {
   local program=${COMP_WORDS[0]/#\~/$HOME} line

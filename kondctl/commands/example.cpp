@@ -55,7 +55,7 @@ std::string example(const core::KindDeclaration& kind, const core::CommandDeclar
     const bool is_needed_for_set = command.action == Action::set && &flag == &command.flags.front();
     if (is_needed_for_set || (flag.required && command.action != Action::evaluate)) line += with_value(flag);
   }
-  if (asks_for_no_units(kind, command)) return line;
+  if (asks_for_no_units(kind, command)) return line;  // such a command only reports, so --wait is not typical
   return line + typical_flags(kind, command.action);
 }
 

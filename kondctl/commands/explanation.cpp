@@ -18,6 +18,7 @@ using core::KindDeclaration;
 using nlohmann::json;
 
 constexpr std::size_t line_width = 80;
+constexpr std::size_t description_indent = 4;
 constexpr const char* no_description = "<no description>";
 
 std::string wrapped(const std::string& text, std::size_t indent) {
@@ -77,7 +78,7 @@ std::string fields_of(const json& schema) {
     text += (text.empty() ? "FIELDS:\n" : "\n") +
             ("  " + name + "\t<" + (metadata ? "ObjectMeta" : type_of(field)) + ">") +
             (is_required(schema, name) ? " -required-\n" : "\n");
-    text += wrapped(metadata ? "Standard object metadata." : kube::text_at(field, "description"), 4);
+    text += wrapped(metadata ? "Standard object metadata." : kube::text_at(field, "description"), description_indent);
   }
   return text;
 }
@@ -106,13 +107,12 @@ bool is_named(const core::Names& names, const std::string& word) {
 std::string group_in(std::span<const KindDeclaration> kinds, const std::string& path) {
   const std::string rest = path.substr(std::min(path.find('.'), path.size())) + ".";
   std::string group;
-  for (const KindDeclaration& kind : kinds) {
+  for (const KindDeclaration& kind : kinds)
     if (rest.starts_with("." + kind.group + ".") && kind.group.size() > group.size()) group = kind.group;
-  }
   return group;
 }
 
-// An empty `group` means any.
+// An empty `group` means any. A kind with `yields_name` needs its group, because another group's kind has its name.
 Result<KindSchema> find_kind(std::span<const KindDeclaration> kinds, const std::string& word,
                              const std::string& group) {
   constexpr const char* schema_path = "openAPIV3Schema";
@@ -130,10 +130,9 @@ Result<KindSchema> find_kind(std::span<const KindDeclaration> kinds, const std::
       return KindSchema{names.kind, kind.group, crd["spec"]["versions"][0]["schema"][schema_path]};
     }
   }
-  if (known.empty()) {
+  if (known.empty())
     return Error{Errc::bad_config,
                  "there is no kind " + kube::quoted(word) + ": no plugin is loaded, `kondctl plugin list` says why"};
-  }
   return Error{Errc::bad_config,
                "there is no kind " + kube::quoted(word) + "; there are: " + joined(known) + did_you_mean(word, known)};
 }
@@ -141,7 +140,7 @@ Result<KindSchema> find_kind(std::span<const KindDeclaration> kinds, const std::
 }  // namespace
 
 std::string wrapped_description(const std::string& text) {
-  return wrapped(text, 4);
+  return wrapped(text, description_indent);
 }
 
 Result<std::string> explain(std::span<const KindDeclaration> kinds, const std::string& path) {
@@ -171,7 +170,7 @@ Result<std::string> explain(std::span<const KindDeclaration> kinds, const std::s
   std::string text =
       "GROUP:      " + found->group + "\nKIND:       " + found->kind + "\nVERSION:    " + core::api_version + "\n\n";
   if (!field.empty()) text += "FIELD: " + field + " <" + type_of(*schema) + ">\n\n";
-  text += enum_of(*schema) + "DESCRIPTION:\n" + wrapped(kube::text_at(*schema, "description"), 4);
+  text += enum_of(*schema) + "DESCRIPTION:\n" + wrapped_description(kube::text_at(*schema, "description"));
   const std::string fields = fields_of(*element_of(schema));
   return text + (fields.empty() ? fields : "\n" + fields);
 }

@@ -19,6 +19,7 @@
 namespace konductor::kondctl {
 namespace {
 
+constexpr std::size_t max_echoed_value_bytes = 40;
 constexpr IntegerRange unlimited{};
 
 Error flag_error(std::string_view flag, const std::string& rest) {
@@ -51,23 +52,24 @@ Result<std::int64_t> parse_integer_flag(std::string_view flag, std::string_view 
   if (error == std::errc::result_out_of_range && is_complete) {
     value = digits.front() == '-' ? unlimited.minimum : unlimited.maximum;
     const std::string why = out_of_range(value, range, format_number);
-    return flag_error(flag, (why.empty() ? "is too large a number" : why) + ", not " + kube::one_line(text, 40));
+    return flag_error(
+        flag, (why.empty() ? "is too large a number" : why) + ", not " + kube::one_line(text, max_echoed_value_bytes));
   }
   if (error != std::errc{} || !is_complete)
     return flag_error(flag, "must be a whole number, not " + kube::quoted(text));
   const std::string why = out_of_range(value, range, format_number);
-  if (!why.empty()) return flag_error(flag, why + ", not " + kube::one_line(text, 40));
+  if (!why.empty()) return flag_error(flag, why + ", not " + kube::one_line(text, max_echoed_value_bytes));
   return value;
 }
 
 Result<kube::Duration> parse_duration_flag(std::string_view flag, std::string_view text, IntegerRange range) {
   const auto value = kube::parse_duration_with_days(kube::trimmed(text));
-  // The usual advice, "0s", would be refused too.
+  // For a bare "0" the parser would advise "0s", which is out of range too.
   if (!value && kube::trimmed(text) == "0" && range.minimum > 0)
     return flag_error(flag, "\"0\" has no unit, and " + out_of_range(0, range, format_duration));
   if (!value) return flag_error(flag, kube::quoted(text) + ": " + value.error().detail);
   const std::string why = out_of_range(value->count(), range, format_duration);
-  if (!why.empty()) return flag_error(flag, why + ", not " + kube::one_line(text, 40));
+  if (!why.empty()) return flag_error(flag, why + ", not " + kube::one_line(text, max_echoed_value_bytes));
   return *value;
 }
 
@@ -106,7 +108,7 @@ std::string choice_of(const std::string& spec_schema, const core::FlagDeclaratio
 Result<std::string> parse_identity(std::string_view flag, std::string_view text) {
   const std::string_view value = kube::trimmed(text);
   if (const auto why = core::why_not_identity(core::stored_text(value)); !why.empty()) return flag_error(flag, why);
-  // After an unset variable without quotes, the next flag becomes the value.
+  // In `--key $UNSET --wait` the shell drops the value, and --wait would become the key.
   if (value == "--wait" || value == "--timeout") return flag_error(flag, "has no value before " + std::string(value));
   return std::string(value);
 }

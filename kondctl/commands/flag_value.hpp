@@ -27,7 +27,7 @@ Result<kube::Duration> parse_duration_flag(std::string_view flag, std::string_vi
 /// '_'. Otherwise returns `text`.
 [[nodiscard]] std::string enum_spelling(const std::string& spec_schema, const core::FlagDeclaration& flag,
                                         const std::string& text);
-/// Returns the enum value that a boolean flag on a string field selects: its own name. Empty for other flags.
+/// A boolean flag on a string field selects the enum value of its name: returns "Left" for --left. Otherwise empty.
 [[nodiscard]] std::string choice_of(const std::string& spec_schema, const core::FlagDeclaration& flag);
 
 /// Parses a claim's identity_field, such as its key. Surrounding whitespace is removed, such as a file's last newline.
@@ -35,7 +35,7 @@ Result<std::string> parse_identity(std::string_view flag, std::string_view text)
 
 /// Parses the value of a flag that a plugin declares, and returns it as JSON text.
 Result<std::string> parse_declared_flag(const core::FlagDeclaration& flag, std::string_view text);
-/// Like parse_declared_flag(), for one of `command.flags`. The value of a reset is read as the identity of a claim.
+/// Like parse_declared_flag(), for one of `command.flags`. A key to reset is parsed by parse_identity().
 Result<std::string> parse_flag_of(const core::CommandDeclaration& command, const core::FlagDeclaration& flag,
                                   std::string_view text);
 /// Checks a value against maxLength in the claim's schema. `word` is the flag or variable that the error names.

@@ -27,12 +27,12 @@ std::vector<const CLI::Option*> own_options(const CLI::App& command) {
 std::string HelpPage::make_help(const CLI::App* app, std::string name, CLI::AppFormatMode mode) const {
   std::string synopsis = make_usage(app, "");
   std::erase(synopsis, '\n');
-  synopsis.insert(synopsis.find(':') + 1, " " + name);
+  synopsis.insert(synopsis.find(':') + 1, " " + name);  // after "Usage:"
   std::string text = with_newline(app->get_description()) + with_newline(synopsis) + make_positionals(app);
   for (const std::string& group : app->get_groups()) {
     std::vector<const CLI::Option*> flags = own_options(*app);
     std::erase_if(flags, [&](const CLI::Option* flag) { return flag->get_group() != group || !flag->nonpositional(); });
-    if (!group.empty() && !flags.empty()) text += make_group(group, false, flags);
+    if (!group.empty() && !flags.empty()) text += make_group(group, /*is_positional=*/false, flags);
   }
   return text + make_subcommands(app, mode) + "\n" + make_footer(app);
 }
@@ -43,18 +43,17 @@ std::string HelpPage::make_option(const CLI::Option* option, bool is_positional)
 }
 
 std::string HelpPage::make_subcommand(const CLI::App* command) const {
-  return help_row(command->get_display_name(true), command->get_description(), get_column_width());
+  return help_row(command->get_display_name(/*with_aliases=*/true), command->get_description(), get_column_width());
 }
 
 std::string HelpPage::make_footer(const CLI::App* app) const {
   const CLI::App* root = app;
   while (root->get_parent() != nullptr) root = root->get_parent();
-  if (root == app) {
+  if (root == app)
     return "Jobs and Pods can also wait without kondctl, by a label or a scheduling gate: see `" + root->get_name() +
            " explain job` and `explain pod`.\n\n" + with_newline(app->get_footer());
-  }
   const auto flags = root->get_options([root](const CLI::Option* option) { return option != root->get_help_ptr(); });
-  std::string text = make_group("Flags of every command", false, flags).substr(1) + "\n";
+  std::string text = make_group("Flags of every command", /*is_positional=*/false, flags).substr(1) + "\n";
   if (const std::string line = example_(*app); !line.empty()) text += "Example:\n  " + line + "\n\n";
   return text + with_newline(app->get_footer());
 }

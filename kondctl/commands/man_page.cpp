@@ -1,6 +1,7 @@
 #include "kondctl/commands/man_page.hpp"
 
 #include "kondctl/commands/example.hpp"
+#include "kondctl/commands/suggestion.hpp"
 #include "kube/values/text.hpp"
 
 #include <algorithm>
@@ -12,7 +13,7 @@ namespace {
 
 // Escapes a string for troff. Plugins write some of these strings, and must not be able to inject troff requests.
 std::string escaped(const std::string& raw) {
-  const std::string text = kube::one_line(raw, 4000);
+  const std::string text = kube::one_line(raw, /*limit=*/4000);
   std::string out;
   if (text.starts_with('.') || text.starts_with('\'')) out = "\\&";
   for (const char c : text) {
@@ -48,11 +49,8 @@ std::string option_text(const OptionDescription& option) {
   if (!option.placeholder.empty()) names += " \\fI" + escaped(option.placeholder) + "\\fR";
   std::string text = ".TP\n" + names + "\n" + escaped(option.help);
   const bool help_lists_values = !option.values.empty() && option.help.find(option.values.front()) != std::string::npos;
-  if (!help_lists_values && !option.values.empty() && !option.placeholder.empty()) {
-    std::string values;
-    for (const std::string& value : option.values) values += (values.empty() ? "" : ", ") + value;
-    text += " (" + escaped(values) + ")";
-  }
+  if (!help_lists_values && !option.values.empty() && !option.placeholder.empty())
+    text += " (" + escaped(joined(option.values)) + ")";
   return text + (option.required ? "; required" : "") + "\n";
 }
 
@@ -62,9 +60,8 @@ bool is_help(const OptionDescription& option) {
 
 std::string options_text(const CommandDescription& command) {
   std::string text;
-  for (const OptionDescription& option : command.options) {
+  for (const OptionDescription& option : command.options)
     if (!is_help(option)) text += option_text(option);
-  }
   return text;
 }
 
@@ -100,9 +97,8 @@ std::string man_page(const CommandDescription& root, const std::string& version)
         std::pair{"KONDUCTOR_OPERATOR_NAMESPACE",
                   "Namespace of the operator's leader election. Default: konductor-system."},
         std::pair{"NO_COLOR",
-                  "If not empty, kondctl prints no colours. It also prints none if the output is not a terminal."}}) {
+                  "If not empty, kondctl prints no colours. It also prints none if the output is not a terminal."}})
     text += ".TP\n" + bold(name) + "\n" + escaped(help) + "\n";
-  }
   if (!pages.empty()) text += ".SH SEE ALSO\n" + pages + "\n";
   return text;
 }

@@ -70,7 +70,7 @@ void MissingKinds::name_plugins(const core::PluginOrigins& origins) {
 std::vector<std::string> MissingKinds::sentences() const {
   std::map<std::pair<std::string, std::string>, std::vector<std::string>> kinds;  // by group and plugin
   for (const Type& type : types_) {
-    // Only primitives have an origin. If the group has such a type, a type without an origin is taken to be a claim.
+    // Leave claims out. Only primitives have an origin, so a type without one is a claim if its group has any origin.
     const auto is_primitive_of_group = [&type](const Type& other) { return other.group == type.group && other.origin; };
     if (type.origin || std::ranges::none_of(types_, is_primitive_of_group))
       kinds[{type.group, plugin_title(type.origin)}].push_back(type.kind);
@@ -98,6 +98,7 @@ std::vector<std::string> unknown_kind_words(std::span<const std::string> args,
   for (const std::string& value : given_to("--with", args))
     for (const core::ListedClaim& claim : claims_in_flag(value, kinds)) words.push_back(claim.text);
   const std::vector<std::string> first = leading_words(as_commands(args, kinds), 2);
+  // A kind can stand in `check --try KIND/NAME`, after `status`, `man` or `explain`, and as the first word.
   if (!first.empty() && first[0] == "check" && is_view_word(first[0], kinds)) words = given_to("--try", args);
   if (first.size() == 2 && (first[0] == "status" || first[0] == "man")) words.push_back(first[1]);
   if (first.size() == 2 && first[0] == "explain") words.push_back(first[1].substr(0, first[1].find('.')));

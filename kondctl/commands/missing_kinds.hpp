@@ -36,8 +36,8 @@ class MissingKinds {
   struct Type {
     std::string group;
     std::string kind;
-    std::vector<std::string> names;  // the plural is first
-    std::optional<core::PluginOrigin> origin = {};
+    std::vector<std::string> names;                 // the plural is first
+    std::optional<core::PluginOrigin> origin = {};  // its plugin, if known; only primitives have one
   };
   std::vector<Type> types_;  // primitives and claims, which discovery does not tell apart
 };

@@ -52,8 +52,7 @@ std::string warning_on_as(std::span<const std::string> args) {
     if (value.find_first_of(":@") == std::string::npos && !value.ends_with("admin")) continue;
     return fmt::format(
         "--as {} names a slot, and kondctl does not act as that user. Write --slot for a slot. To test the permissions "
-        "of "
-        "a user, use `kubectl auth can-i --as`",
+        "of a user, use `kubectl auth can-i --as`",
         kube::quoted(value));
   }
   return {};

@@ -8,11 +8,11 @@
 
 namespace konductor::kondctl {
 
-/// Normalizes the key, participant, slot, successor and holder to the form that a claim stores. A command that creates
-/// a claim rejects an unexpanded variable such as $NAME. Other commands accept it, so they can name any claim.
+/// Normalizes the flags that name a claim or its holder, such as --key, --slot and --holder, to the form that a claim
+/// stores. A command that creates a claim rejects an unexpanded "$NAME". Others accept it, so they can name any claim.
 [[nodiscard]] Result<void> normalize_names(ActionOptions& options);
 
-/// In kubectl --as impersonates a user, but here it names a slot. Returns a warning if the value looks like a user.
+/// In kubectl --as impersonates a user, but here it means --slot. Returns a warning if the value looks like a user.
 [[nodiscard]] std::string warning_on_as(std::span<const std::string> args);
 
 /// Returns a hint for an object that was not found, if its NAMESPACE/NAME looks like KIND/NAME. Otherwise it is empty.

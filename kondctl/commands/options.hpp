@@ -54,18 +54,17 @@ struct ClaimOptions {
   std::optional<kube::WallTime> work_created;
   core::ClaimLifetime lifetime = core::ClaimLifetime::unspecified;
   std::optional<std::string> holder;
-  std::string slot;
-  std::string identity;  // the value of the kind's identity_field; empty: none was given
+  std::string slot;      // --slot: lets one holder have several claims
+  std::string identity;  // the value of a flag such as --key; empty: none was given
   std::string claim;     // --claim: the name of an existing claim
   std::string claim_ns;  // from --claim NAMESPACE/CLAIM; may be empty
   std::string to;        // the successor in a hand-over, a claim or a holder; empty: the next waiting claim
   int conflict_exit_code = static_cast<int>(ExitCode::not_available);
   std::optional<std::string> retry_after;  // not parsed yet: see resolve_retry_after()
   HoldingOptions holding;
-  // Only for kinds that count claims. Both values are also in ActionOptions::fields.
-  std::optional<std::int64_t> round;
-  std::string participant;       // empty: it was not given
-  std::string participant_flag;  // the flag that names the participant; empty: there is none
+  std::optional<std::int64_t> round;  // the round to join or to wait for; also in ActionOptions::fields
+  std::string participant;            // the name under which a worker joins, or empty; also in ActionOptions::fields
+  std::string participant_flag;       // the flag that names the participant; empty: there is none
 };
 
 /// `kondctl KIND VERB` and `kondctl status KIND`: an action on the objects of one kind.
@@ -91,7 +90,7 @@ struct OverviewOptions {
   bool watch = false;
 };
 
-/// Which objects the wait graph covers, for `status --waiting`, `why`, `top` and `dashboard`.
+/// Which objects `status --waiting`, `why`, `top` and `dashboard` read, to show who waits for what.
 struct GraphScope {
   bool all_namespaces = false;
   std::vector<std::string> type_files;  // --workload-types

@@ -14,8 +14,8 @@ namespace {
 /// Converts a period such as "min" or "10 seconds" to "1m" or "10s". Returns "DURATION" for an unknown period.
 std::string as_duration(std::string_view period) {
   struct Unit {
-    std::string_view names;
-    std::int64_t count;
+    std::string_view names;  // each between spaces
+    std::int64_t count;      // the unit is `count` times `symbol`
     char symbol;
   };
   constexpr std::array<Unit, 5> units{{{" s sec secs second seconds ", 1, 's'},
@@ -27,10 +27,9 @@ std::string as_duration(std::string_view period) {
   const char* end = period.data() + period.size();
   const auto [rest, error] = std::from_chars(period.data(), period.data() + period.size(), times);
   const std::string name = fmt::format(" {} ", kube::trimmed(std::string_view(rest, end)));
-  for (const Unit& unit : units) {
+  for (const Unit& unit : units)
     if (error != std::errc::result_out_of_range && unit.names.find(name) != std::string_view::npos)
       return fmt::format("{}{}", times * unit.count, unit.symbol);
-  }
   return "DURATION";
 }
 
@@ -58,11 +57,10 @@ std::string rate_hint(const core::CommandDeclaration& command, std::string_view 
   }
   // "10k/min" is not 10 a minute.
   const bool has_factor = rest.size() > 1 && (rest[0] == 'k' || rest[0] == 'm') && (rest[1] == '/' || rest[1] == ' ');
+  const char* zeros = "";
+  if (has_factor) zeros = rest[0] == 'k' ? "000" : "000000";
   return fmt::format("--{0} must be a whole number, not {1}; the period has its own flag: --{0} {2}{3} --per {4}", flag,
-                     kube::quoted(text), kube::one_line(count, 40),
-                     !has_factor      ? ""
-                     : rest[0] == 'k' ? "000"
-                                      : "000000",
+                     kube::quoted(text), kube::one_line(count, /*limit=*/40), zeros,
                      as_duration(kube::trimmed(period)));
 }
 

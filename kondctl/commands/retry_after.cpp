@@ -31,12 +31,12 @@ std::optional<kube::WallTime> parse_any_http_date(std::string_view text) {
   if (parts.size() != 6) return std::nullopt;
 
   constexpr std::string_view months = " jan feb mar apr may jun jul aug sep oct nov dec ";
-  const std::size_t month_at = months.find(' ' + parts[2] + ' ');
+  const std::size_t month_at = months.find(' ' + parts[2] + ' ');  // each month takes 4 characters
   if (month_at == std::string_view::npos) return std::nullopt;
   std::string& year = parts[3];
   if (year.size() == 2) year = fmt::format("{}{}", year < "69" ? 20 : 19, year);  // as POSIX, Go and Python do
   std::string& zone = parts[5];
-  if (zone.size() == 5) zone = fmt::format("{}:{}", zone.substr(0, 3), zone.substr(3));
+  if (zone.size() == 5) zone = fmt::format("{}:{}", zone.substr(0, 3), zone.substr(3));  // "+0200" to "+02:00"
   if (zone == "gmt" || zone == "utc") zone = "+00:00";
   const auto time =
       kube::parse_rfc3339(fmt::format("{}-{:02}-{:0>2}T{}{}", year, month_at / 4 + 1, parts[1], parts[4], zone));
@@ -61,7 +61,7 @@ std::optional<kube::Duration> parse_retry_after(std::string_view text, kube::Wal
   kube::Duration max_delay{0};
   if (const auto date = parse_any_http_date(text)) return std::max(max_delay, *date - now);
   if (const auto date = kube::parse_rfc3339(kube::trimmed(text))) return std::max(max_delay, *date - now);
-  // If a proxy adds the header again, HTTP clients join the values.
+  // If a proxy adds the header again, HTTP clients join the values with ", ". The longest delay counts.
   for (std::size_t from = 0; from <= text.size();) {
     const std::size_t end = std::min(text.find(", ", from), text.size());
     const auto delay = parse_retry_delay(kube::trimmed(text.substr(from, end - from)), now);
@@ -75,10 +75,9 @@ std::optional<kube::Duration> parse_retry_after(std::string_view text, kube::Wal
 const core::FlagDeclaration* retry_after_flag(const core::KindDeclaration& kind,
                                               const core::CommandDeclaration& command) {
   if (!asks_for_no_units(kind, command)) return nullptr;
-  for (const core::FlagDeclaration& flag : command.flags) {
+  for (const core::FlagDeclaration& flag : command.flags)
     if (flag.name == "retry-after" && flag.type == core::ValueType::duration && command.flag_for(flag.path) != &flag)
       return &flag;
-  }
   return nullptr;
 }
 
@@ -87,12 +86,11 @@ Result<bool> resolve_retry_after(ActionOptions& options, kube::WallTime now) {
   const auto* flag = text ? retry_after_flag(*options.kind, *options.command) : nullptr;
   if (flag == nullptr) return true;
   const auto delay = parse_retry_after(*text, now);
-  if (!delay) {
+  if (!delay)
     return Error{Errc::bad_config,
                  fmt::format("--retry-after must be seconds or an HTTP date, not {}; if the response has no such "
                              "header, use --{}",
                              kube::quoted(*text), options.command->flag_for(flag->path)->name)};
-  }
   if (*delay == kube::Duration{0}) return false;
   const kube::Duration rounded = std::chrono::ceil<std::chrono::milliseconds>(*delay);
   const kube::Duration allowed = std::clamp(rounded, kube::Duration{flag->minimum}, kube::Duration{flag->maximum});

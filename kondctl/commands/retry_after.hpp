@@ -13,8 +13,8 @@ namespace konductor::kondctl {
 /// accepts the forms of RFC 9110, and the deviations of real servers that sdk/conformance/retry-after.txt lists.
 [[nodiscard]] std::optional<kube::Duration> parse_retry_after(std::string_view text, kube::WallTime now);
 
-/// Returns the command's --retry-after flag, or null. It is a duration flag that sets the same field as an earlier
-/// flag, in a command that requests no units. The user gives one of the two flags.
+/// Returns the command's --retry-after flag, or null. A command that pauses a primitive may have it as an alternative
+/// to a plain duration flag. Both flags set the same field, and the user gives one of them.
 [[nodiscard]] const core::FlagDeclaration* retry_after_flag(const core::KindDeclaration& kind,
                                                             const core::CommandDeclaration& command);
 

@@ -10,10 +10,10 @@
 
 namespace konductor::kondctl {
 
-/// Parses the command lines of `kondctl serve`.
+/// Parses the command lines, or "calls", that an SDK sends to its child process `kondctl serve`.
 class ServedCommands {
  public:
-  /// `parent` is the parent's PID, or 0 if it is unknown. `participant` is passed to parse_command_line().
+  /// `parent` is the parent's PID, or 0 if it is unknown. `participant` is $KONDUCTOR_PARTICIPANT.
   ServedCommands(std::span<const core::KindDeclaration> kinds, int parent, std::string participant);
 
   /// Returns an action that refers to this object's kinds. Fails unless the verb holds, takes units, joins or waits.

@@ -25,9 +25,8 @@ Result<int> parse_signal(const std::string& text) {
                                                                    {"usr1", SIGUSR1},
                                                                    {"usr2", SIGUSR2}}};
   const std::string word = kube::in_lower_case(kube::trimmed(text));
-  for (const auto& [name, number] : names) {
+  for (const auto& [name, number] : names)
     if (word == name || word == fmt::format("sig{}", name)) return number;
-  }
   if (const auto number = parse_integer_flag("signal-parent", word, signal_range)) return static_cast<int>(*number);
   return Error{Errc::bad_config,
                "--signal-parent must be KILL, TERM, INT, HUP, QUIT, USR1, USR2 or a number from 1 to 64, not " +

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-/// The command line of `hold --stdio`.
+/// The flags of `hold --stdio`, which holds a claim for its parent process, usually an SDK, until standard input ends.
 namespace konductor::kondctl {
 
 /// Adds the verb `hold` to each kind that grants claims and lacks it, so that an SDK can use all kinds alike. Use this

@@ -39,9 +39,8 @@ std::string verb_for(const KindDeclaration& kind, const std::string& word, bool 
   if (std::ranges::find(verbs, word) != verbs.end()) return word;
   auto action = synonym_action(word);
   if (action == Action::show && !has_object_name) action = Action::list;
-  for (const core::CommandDeclaration& command : kind.commands) {
+  for (const core::CommandDeclaration& command : kind.commands)
     if (command.action == action && is_usable(kind, command.action)) return command.verb;
-  }
   return {};
 }
 
@@ -53,7 +52,8 @@ std::string with_kind_first(const std::vector<std::string>& words, std::span<con
   const KindDeclaration* named = words.size() < 2 ? nullptr : kind_named(kinds, words[1]);
   const std::size_t at = named == nullptr ? 1 : 2;  // position of the name
   const bool has_name = words.size() > at;
-  const std::string name = !has_name ? "" : parse_object_name(words[at]) ? " " + words[at] : " NAME";
+  std::string name;
+  if (has_name) name = parse_object_name(words[at]) ? " " + words[at] : " NAME";
   std::string lines;
   for (const KindDeclaration& kind : kinds) {
     if (named != nullptr && named != &kind) continue;
@@ -64,15 +64,16 @@ std::string with_kind_first(const std::vector<std::string>& words, std::span<con
   return lines.empty() ? lines : "the kind comes before the command: " + lines;
 }
 
-std::string unknown_kind(const std::vector<std::string>& words, bool reserved, std::span<const KindDeclaration> kinds) {
-  const std::string& word = words[reserved ? 1 : 0];
+// `built_in`: the first word is a command such as `status`, so the kind is the second word.
+std::string unknown_kind(const std::vector<std::string>& words, bool built_in, std::span<const KindDeclaration> kinds) {
+  const std::string& word = words[built_in ? 1 : 0];
   if (kinds.empty())
     return "there is no kind " + kube::quoted(word) + ": no plugin is loaded, `kondctl plugin list` says why";
-  if (std::string lines = reserved ? "" : with_kind_first(words, kinds); !lines.empty()) return lines;
+  if (std::string lines = built_in ? "" : with_kind_first(words, kinds); !lines.empty()) return lines;
   std::vector<std::string> singulars;
   for (const KindDeclaration& kind : kinds) singulars.push_back(kind.display_name());
   return "there is no kind " + kube::quoted(word) + "; the kinds are: " + joined(singulars) +
-         did_you_mean(word, reserved ? singulars : first_words(kinds));
+         did_you_mean(word, built_in ? singulars : first_words(kinds));
 }
 
 }  // namespace
@@ -81,23 +82,22 @@ std::string unknown_command_error(std::span<const std::string> args, std::span<c
   const std::vector<std::string> words = leading_words(args, 3);
   if (words.empty() || is_view_word(words.front(), kinds)) return {};
   const std::string& first = words.front();
-  const bool reserved = is_reserved_word(first);
-  const KindDeclaration* kind = kind_named(kinds, reserved && words.size() > 1 ? words[1] : first);
-  const bool wants_kind = !reserved || (first == "status" && words.size() > 1);
-  if (wants_kind && kind == nullptr) return unknown_kind(words, reserved, kinds);
+  const bool built_in = is_reserved_word(first);
+  const KindDeclaration* kind = kind_named(kinds, built_in && words.size() > 1 ? words[1] : first);
+  const bool wants_kind = !built_in || (first == "status" && words.size() > 1);
+  if (wants_kind && kind == nullptr) return unknown_kind(words, built_in, kinds);
   if (first == "plugin" && words.size() > 1 && words[1] != "list" && words[1] != "verify")
     return "plugin has no command " + kube::quoted(words[1]) + "; it has: list, verify";
-  if (reserved || words.size() < 2) return {};
+  if (built_in || words.size() < 2) return {};
   const std::vector<std::string> verbs = verbs_of(*kind);
   if (std::ranges::find(verbs, words[1]) != verbs.end()) return {};
-  if (verbs.empty()) {
+  if (verbs.empty())
     return kind->display_name() + " has no commands of its own; `kondctl status " + kind->display_name() +
            "` lists the objects";
-  }
   const std::string intended = verb_for(*kind, words[1], words.size() > 2);
+  const bool lacks_action = synonym_action(words[1]) && intended.empty();  // no typo, so suggest no similar verb
   return kind->display_name() + " has no command " + kube::quoted(words[1]) + "; it has: " + joined(verbs) +
-         (synonym_action(words[1]) && intended.empty() ? ""
-                                                       : did_you_mean(intended.empty() ? words[1] : intended, verbs));
+         (lacks_action ? "" : did_you_mean(intended.empty() ? words[1] : intended, verbs));
 }
 
 }  // namespace konductor::kondctl

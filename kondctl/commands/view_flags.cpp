@@ -23,7 +23,7 @@ Result<void> take_view_flags(const RawCommandLine& raw, Invocation& invocation) 
     if (raw.all_namespaces && !raw.topic.empty())
       return invalid("-A cannot be used with an object: use -n to select its namespace");
     invocation.options = WhyOptions{scope, object};
-  } else if (format != Format::table && format != Format::wide) {
+  } else if (format != Format::table && format != Format::wide) {  // only `top` and `dashboard` are left
     return invalid("this command has no other output format: use `kondctl status --waiting -o json`");
   } else if (raw.purpose == Purpose::top) {
     invocation.options = TopOptions{scope, raw.once, raw.filter};

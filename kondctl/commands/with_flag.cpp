@@ -73,7 +73,7 @@ Result<ActionOptions> options_for(const core::ListedClaim& claim, std::span<cons
     if (!flag) return flag.error();
     words.push_back(std::move(*flag));
   }
-  if (command.action == Action::run) words.insert(words.end(), {"--", "true"});
+  if (command.action == Action::run) words.insert(words.end(), {"--", "true"});  // the parser needs a command
   CommandLine line = parse_command_line(words, {claim.kind, 1});
   if (const auto* early_exit = std::get_if<EarlyExit>(&line)) return invalid_claim(early_exit->message);
   ActionOptions* options = std::get<Invocation>(line).if_action();

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+/// `run --with KIND/NAME` holds further claims together with the command's main claim.
 namespace konductor::kondctl {
 
 inline constexpr std::size_t max_with_claims = 32;
@@ -16,7 +17,7 @@ inline constexpr std::size_t max_with_claims = 32;
 /// Which kinds a flag such as --with or --try accepts in its KIND/NAME value.
 struct ClaimFlag {
   const core::CommandDeclaration* (*command_of)(const core::KindDeclaration&);  // returns null for a rejected kind
-  const char* which_kinds;                                                      // follows "a kind" in errors
+  const char* which_kinds;                                                      // for errors: "that can be held"
 };
 /// Splits the value of such a flag into claims. Returns at least one.
 [[nodiscard]] std::vector<core::ListedClaim> claims_in_flag(std::string_view value,

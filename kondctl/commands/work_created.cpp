@@ -21,7 +21,7 @@ std::optional<kube::WallTime> parse_unix_time(std::string text) {
     return std::nullopt;
   }
   if (!std::ranges::all_of(text, kube::is_digit)) return std::nullopt;
-  text.resize(seconds_digits + 6, '0');
+  text.resize(seconds_digits + 6, '0');  // pad to microseconds
   return kube::WallTime{kube::Duration{std::stoll(text)}};
 }
 
@@ -33,8 +33,8 @@ std::optional<kube::WallTime> parse_zoned_time(std::string text) {
   text[day_end] = 'T';
   std::string zone(kube::trimmed(std::string_view(text).substr(clock_end)));
   if (zone == "z" || zone == "utc" || zone == "+0000 utc") zone = "+00:00";
-  if (zone.size() == 3) zone += "00";
-  if (zone.size() == 5) zone = fmt::format("{}:{}", zone.substr(0, 3), zone.substr(3));
+  if (zone.size() == 3) zone += "00";                                                    // "+02"
+  if (zone.size() == 5) zone = fmt::format("{}:{}", zone.substr(0, 3), zone.substr(3));  // "+0200"
   const auto time = kube::parse_rfc3339(text.substr(0, clock_end) + zone);
   return time ? std::optional(*time) : std::nullopt;
 }
@@ -62,15 +62,14 @@ Result<kube::WallTime> parse_work_created(std::string_view value) {
 
 Result<void> check_work_created(std::span<const ActionOptions* const> claims, kube::WallTime now) {
   constexpr std::chrono::minutes clock_skew{1};
-  const ActionOptions* dated = nullptr;
-  bool has_identity = false;
+  const ActionOptions* dated = nullptr;  // a claim with the flag, if possible of a kind that uses it
+  bool has_identity = false;             // a claim of such a kind has a key
   for (const ActionOptions* options : claims) {
     const auto& created = options->claim.work_created;
     if (!created) continue;
-    if (*created > now + clock_skew) {
+    if (*created > now + clock_skew)
       return bad_work_time(fmt::format("{} is in the future; it is {} now. Check its time zone, and both clocks",
                                        kube::to_rfc3339(*created), kube::to_rfc3339(now)));
-    }
     if (dated == nullptr || options->kind->orders_work) dated = options;
     has_identity = has_identity || (options->kind->orders_work && !options->claim.identity.empty());
   }

@@ -7,6 +7,7 @@
 #include <span>
 #include <string_view>
 
+/// --work-created dates the work, such as a commit. Some kinds prefer the newest work among the claims with one key.
 namespace konductor::kondctl {
 
 /// Reads the value of --work-created: RFC 3339, git's "2024-01-15 10:30:00 +0200", or seconds or milliseconds since
