@@ -52,8 +52,7 @@ class DirectHost : public Call::Host {
 
   Call& call_;
   Session& session_;
-  std::map<std::size_t, std::optional<WatchStream>>
-      streams_;  // by lane: a new watch replaces the previous one of its lane
+  std::map<std::size_t, std::optional<WatchStream>> streams_;  // by lane, the claim's index: one watch for each claim
 };
 
 }  // namespace
@@ -66,7 +65,7 @@ void Call::start(Host& host) {
 void Call::dispatch(const MachineEvent& event) {
   if (has_ended()) return;
   must_wake_ = is_in_step_;
-  if (std::exchange(is_in_step_, true)) return;
+  if (std::exchange(is_in_step_, true)) return;  // a nested call: carry_out() delivers its Woken by the timer
   MachineStep step = resume(event, session_.client->exact_now());
   is_in_step_ = false;
   const bool is_last = has_ended();

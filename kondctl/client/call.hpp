@@ -13,8 +13,8 @@
 
 namespace konductor::kondctl {
 
-/// The driver of one command's state machine: passes each event to resume(), and performs the requests, watches and
-/// timers of the resulting step. A kondctl process runs one call, and `kondctl serve` runs many.
+/// A call is one running command. It passes each event to its state machine in resume(), and performs the requests,
+/// watches and timers of the resulting step. A kondctl process runs one call, and `kondctl serve` runs many.
 class Call {
  public:
   /// Performs a call's I/O: directly in run_standalone(), or through the shared queue of `serve`. The call must stay
@@ -37,8 +37,7 @@ class Call {
   /// Passes an event to the machine. Inside of resume() only Woken is allowed; it is delivered after the current step.
   void dispatch(const MachineEvent& event);
   [[nodiscard]] virtual std::span<const int> signals() const { return termination_signals; }
-  /// By default, passes Signalled to the machine.
-  virtual void on_signal(int number);
+  virtual void on_signal(int number);  // by default, passes Signalled to the machine
 
   [[nodiscard]] Session& session() const { return session_; }
   [[nodiscard]] ExitCode code() const { return code_.value_or(ExitCode::failed); }
@@ -59,9 +58,9 @@ class Call {
   Session& session_;
   Host* host_ = nullptr;
   kube::BootTimer timer_;
-  bool is_in_step_ = false;
-  bool must_wake_ = false;
-  std::optional<ExitCode> code_;
+  bool is_in_step_ = false;       // resume() is running
+  bool must_wake_ = false;        // dispatch() was called inside of resume()
+  std::optional<ExitCode> code_;  // set by end()
   std::string warning_;
 };
 

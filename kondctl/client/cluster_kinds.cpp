@@ -14,7 +14,7 @@ namespace konductor::kondctl {
 boost::asio::awaitable<MissingKinds> async_find_missing_kinds(Session& session,
                                                               std::span<const core::KindDeclaration> loaded) {
   auto discovering = async_send_once(session, kube::ApiCatalogue::requests().back(), "list the API groups");
-  const auto groups = co_await std::move(discovering);
+  const auto groups = co_await std::move(discovering);  // aggregated discovery, which lists the resources too
   if (!groups) {
     session.console.detail(groups.error().detail);
     co_return MissingKinds();

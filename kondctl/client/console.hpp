@@ -23,8 +23,7 @@ class Console {
   Console(std::function<void(const Note& output)> sink, const GlobalOptions& options)
       : sink_(std::move(sink)), verbosity_(options.verbosity), quiet_(options.quiet) {}
 
-  /// Prints a result, unchanged.
-  void print(std::string_view text);
+  void print(std::string_view text);  // a result, unchanged
   /// Returns whether a result could not be written: the disk is full, or the reader has gone.
   [[nodiscard]] bool has_failed() const;
   /// Prints why the command fails, and stores the cause.
@@ -37,8 +36,7 @@ class Console {
   void note(std::string_view message, Topic topic = Topic::none);
   /// Prints "Warning: TEXT" as kubectl does, unless -q is given. It prints the first 20 distinct warnings.
   void warning(std::string_view text);
-  /// Prints a message only with -v.
-  void detail(std::string_view message);
+  void detail(std::string_view message);  // printed only with -v
   /// Prints a message, and then `text` unchanged, for the user to copy. Prints nothing with -q.
   void lines(std::string_view message, std::string_view text);
 

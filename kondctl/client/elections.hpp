@@ -4,6 +4,7 @@
 
 #include <string>
 
+/// Reads optional facts about the installation, such as the operator's leader election, without delaying the command.
 namespace konductor::kondctl {
 
 /// Returns the namespace of the leader-election Leases: $KONDUCTOR_OPERATOR_NAMESPACE, or the default.

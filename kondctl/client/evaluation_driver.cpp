@@ -48,7 +48,7 @@ WaitOutcome EvaluationDriver::run() {
   watches_.stop();
   session_.client->close();
   session_.io.restart();
-  session_.io.run_for(shutdown_timeout);
+  session_.io.run_for(shutdown_timeout);  // lets the cancelled watches finish
   return outcome_.value_or(WaitOutcome{});
 }
 

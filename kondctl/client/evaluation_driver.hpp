@@ -10,7 +10,7 @@
 
 namespace konductor::kondctl {
 
-/// Drives an EvaluationMachine: runs the watches that the machine requests, and passes their events to it.
+/// Does the I/O of an EvaluationMachine, which waits for conditions on objects: runs its watches and its timer.
 class EvaluationDriver {
  public:
   /// The session and the machine must outlive the driver.

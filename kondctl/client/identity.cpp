@@ -57,9 +57,9 @@ Identity pod_identity(std::string name, std::string uid, std::string ns, const s
 }  // namespace
 
 std::string why_not_this_pod(const ProcessEnvironment& env) {
-  const bool named = !env.pod_name.empty() || !env.pod_uid.empty() || !env.pod_namespace.empty();
-  if (!named || !env.token.empty() || env.own_ca.empty()) return {};
-  if (kube::share_a_block(env.own_ca, env.cluster_ca)) return {};
+  const bool has_pod_variables = !env.pod_name.empty() || !env.pod_uid.empty() || !env.pod_namespace.empty();
+  if (!has_pod_variables || !env.token.empty() || env.own_ca.empty()) return {};
+  if (kube::share_a_block(env.own_ca, env.cluster_ca)) return {};  // a common certificate: the same cluster
   return "POD_NAME, POD_NAMESPACE and POD_UID are ignored, because the kubeconfig is for another cluster than this "
          "Pod's: its certificate-authority is not the service account's ca.crt";
 }
@@ -99,12 +99,11 @@ Result<Identity> identify(const ProcessEnvironment& env, const std::optional<std
     return pod_identity(token->pod_name, token->pod_uid, token->ns, slot, env.mounts);
 
   if ((!env.pod_uid.empty() || !env.pod_name.empty()) && why_not_this_pod(env).empty()) {
-    if (env.pod_uid.empty() || env.pod_name.empty()) {
+    if (env.pod_uid.empty() || env.pod_name.empty())
       return Error{Errc::bad_config,
                    std::string("the environment has ") + (env.pod_uid.empty() ? "POD_NAME" : "POD_UID") + " but no " +
                        (env.pod_uid.empty() ? "POD_UID" : "POD_NAME") +
                        ": give both (with POD_NAMESPACE, from the Downward API), or name the holder with --holder"};
-    }
     return pod_identity(env.pod_name, env.pod_uid, env.pod_namespace, slot, env.mounts);
   }
   Identity identity;
@@ -118,19 +117,19 @@ Result<Identity> identify(const ProcessEnvironment& env, const std::optional<std
 
 std::string warning_on_holder(const ProcessEnvironment& env, const std::string& ns, const std::string& name) {
   const auto pod = identify(env, std::nullopt, {});
-  const std::string& own = pod && pod->pod ? pod->pod_namespace : env.pod_namespace;
-  if (own.empty() || own == ns || !why_not_this_pod(env).empty()) return {};
+  const std::string& pod_ns = pod && pod->pod ? pod->pod_namespace : env.pod_namespace;
+  if (pod_ns.empty() || pod_ns == ns || !why_not_this_pod(env).empty()) return {};
   return fmt::format(
       "with --holder, {0} means {1}/{0} in the kubeconfig's namespace, and not {2}/{0} in this Pod's (POD_NAMESPACE). "
       "These are two objects: choose one with --namespace",
-      name, ns, own);
+      name, ns, pod_ns);
 }
 
 Result<std::string> namespace_of_claim(const Identity& holder, const std::string& ns, bool is_explicit) {
-  const std::string& own = holder.pod_namespace;
-  if (!holder.pod || own.empty() || own == ns) return ns;
-  if (!is_explicit) return own;
-  return Error{Errc::bad_config, "this Pod is in namespace " + own + ", so its claim can't be in namespace " + ns +
+  const std::string& pod_ns = holder.pod_namespace;
+  if (!holder.pod || pod_ns.empty() || pod_ns == ns) return ns;
+  if (!is_explicit) return pod_ns;
+  return Error{Errc::bad_config, "this Pod is in namespace " + pod_ns + ", so its claim can't be in namespace " + ns +
                                      ": leave out -n (with --holder TEXT a claim is bound to no Pod)"};
 }
 

@@ -12,18 +12,18 @@ namespace konductor::kondctl {
 
 /// What this process knows of its Pod and host. identify() derives the holder of its claims from this.
 struct ProcessEnvironment {
-  std::string token;       // the Pod's service account token; empty unless kondctl authenticates with it
-  std::string own_ca;      // the mounted service account's CA; empty if none is mounted
-  std::string cluster_ca;  // the CA of the cluster that kondctl connects to
-  std::string pod_name;    // $POD_NAME; the next two are $POD_NAMESPACE and $POD_UID
-  std::string pod_namespace;
-  std::string pod_uid;
+  std::string token;          // the Pod's service account token; empty unless kondctl authenticates with it
+  std::string own_ca;         // the mounted service account's CA; empty if none is mounted
+  std::string cluster_ca;     // the CA of the cluster that kondctl connects to
+  std::string pod_name;       // $POD_NAME
+  std::string pod_namespace;  // $POD_NAMESPACE
+  std::string pod_uid;        // $POD_UID
   std::string user;
   std::string host;
   std::string mounts;         // mountinfo of this process (proc(5)); empty if it cannot be read
   std::string boot_id;        // the kernel's boot ID; empty if it cannot be read
-  std::uint64_t network = 0;  // identifies the network namespace: NameLock::scope()
-  std::uint64_t random = 0;
+  std::uint64_t network = 0;  // identifies the network namespace; 0: unknown
+  std::uint64_t random = 0;   // for names that only this process uses
 
   /// Returns whether POD_NAME and POD_UID are set, but no mounted service account shows which cluster has that Pod.
   [[nodiscard]] bool has_unproven_pod() const {
@@ -35,14 +35,14 @@ struct ProcessEnvironment {
 struct Identity {
   std::optional<PodReference> pod;
   std::string pod_namespace;
-  std::string holder;  // the display name
-  std::string key;     // with `slot`, it determines the claim's name
-  std::string slot;
+  std::string holder;      // the display name
+  std::string key;         // identifies the holder; with `slot`, it determines the claim's name
+  std::string slot;        // tells several claims of one holder apart: --slot, or a random value
   bool is_stable = false;  // the next kondctl process derives the same claim name
   /// The container's name, so that another container of the Pod cannot adopt the claim unnoticed. Empty if it is
   /// unknown, or if --slot decides which containers share a claim.
   std::string container;
-  std::string host;  // for host_annotation; empty for a Pod
+  std::string host;  // identifies the machine, so that no other one adopts the claim; empty for a Pod
 };
 
 /// Returns why POD_NAME, POD_NAMESPACE and POD_UID are ignored, or an empty string if they are used or unset. They are

@@ -67,32 +67,32 @@ bool only_reads(Action action) {
          action == Action::evaluate;
 }
 
+// Returns a role for the whole action if that covers `permission`, and otherwise a role with only `permission`.
 RoleRules rules_for(const KindDeclaration& kind, Action action, const kube::MissingPermission& permission) {
   // Two groups may have a resource of the same name.
   const std::string group = kind.group == core::api_group ? "" : "." + kind.group;
   const std::string prefix = "konductor-" + kind.names.plural + group;
-  RoleRules granted;
+  RoleRules role;
   if (uses_claims(action)) {
-    granted = {prefix + "-user", core::user_role({&kind, 1})["rules"]};
+    role = {prefix + "-user", core::user_role({&kind, 1})["rules"]};
   } else if (only_reads(action)) {
     json resources = json::array({kind.names.plural});
     if (!kind.claim.plural.empty()) resources.push_back(kind.claim.plural);
-    granted = {prefix + "-viewer", json::array({rule_for(kind, std::move(resources), {"get", "list", "watch"})})};
+    role = {prefix + "-viewer", json::array({rule_for(kind, std::move(resources), {"get", "list", "watch"})})};
   }
-  if (!granted.rules.empty() && covers(granted.rules, permission)) return granted;
-  granted.name = "konductor-" + permission.verb + "-" + permission.resource + group;
-  std::ranges::replace(granted.name, '/', '-');
-  granted.rules = json::array({rule_for(kind, {permission.resource}, {permission.verb})});
-  return granted;
+  if (!role.rules.empty() && covers(role.rules, permission)) return role;
+  role.name = "konductor-" + permission.verb + "-" + permission.resource + group;
+  std::ranges::replace(role.name, '/', '-');
+  role.rules = json::array({rule_for(kind, {permission.resource}, {permission.verb})});
+  return role;
 }
 
 json subject_of(const std::string& user) {
   const std::size_t colon = user.find(':', service_account_prefix.size());
-  if (user.starts_with(service_account_prefix) && colon != std::string::npos) {
+  if (user.starts_with(service_account_prefix) && colon != std::string::npos)
     return {{"kind", "ServiceAccount"},
             {"name", user.substr(colon + 1)},
             {"namespace", user.substr(service_account_prefix.size(), colon - service_account_prefix.size())}};
-  }
   return {{"kind", "User"}, {"name", user}, {"apiGroup", rbac_group}};
 }
 
@@ -119,9 +119,8 @@ std::string installed_role(const kube::MissingPermission& permission, Action act
     const bool needed = permission.verb != "list" && permission.verb != "watch";
     return needed && covers(core::user_role({&kind, 1})["rules"], permission) ? user_role_name : "";
   }
-  const char* needed = action == Action::list ? "list" : "get";
-  return only_reads(action) && permission.verb == needed && permission.resource == kind.names.plural ? view_role_name
-                                                                                                     : "";
+  if (!only_reads(action) || permission.resource != kind.names.plural) return "";
+  return permission.verb == (action == Action::list ? "list" : "get") ? view_role_name : "";
 }
 
 }  // namespace
@@ -134,7 +133,7 @@ std::string allowing_command(const kube::MissingPermission& permission, Action a
 
 std::vector<std::string> commands_to_observe(const kube::MissingPermission& permission, const std::string& object) {
   const std::string bind_view_role = binding_command(permission, "--clusterrole", view_role_name);
-  if (bind_view_role.empty()) return {};
+  if (bind_view_role.empty()) return {};  // the user is anonymous, or has a name that is unsafe in a shell
   if (permission.group == core::api_group) return {bind_view_role};
   const json installed = core::wait_role();
   if (covers(installed["rules"], permission))
@@ -153,7 +152,7 @@ std::string missing_role(const kube::MissingPermission& permission, Action actio
   const auto kind = std::ranges::find_if(
       kinds, [&permission](const auto& candidate) { return is_about_kind(candidate, permission); });
   if (kind == kinds.end() || is_anonymous(permission)) return {};
-  if (uses_claims(action) && (permission.verb == "list" || permission.verb == "watch")) return {};
+  if (uses_claims(action) && (permission.verb == "list" || permission.verb == "watch")) return {};  // it polls
   const bool everywhere = permission.ns.empty();
   const std::string scope = everywhere ? "Cluster" : "";
   RoleRules granted = rules_for(*kind, action, permission);

@@ -49,10 +49,11 @@ void add_logs_of(const nlohmann::json& pod, const std::string& ns, std::vector<O
       return has_ended || is_deleted || kube::text_at(container, reason) == "ContainerStatusUnknown";
     };
     if (has("lastState.terminated"))
-      logs.push_back({pod_name, name, true, false, may_be_gone("lastState.terminated.reason")});
-    if (has("state.running") || has("state.terminated"))
       logs.push_back(
-          {pod_name, name, false, has("state.running") && !has_ended, may_be_gone("state.terminated.reason")});
+          {pod_name, name, /*is_previous=*/true, /*is_running=*/false, may_be_gone("lastState.terminated.reason")});
+    const bool is_running = has("state.running") && !has_ended;
+    if (has("state.running") || has("state.terminated"))
+      logs.push_back({pod_name, name, /*is_previous=*/false, is_running, may_be_gone("state.terminated.reason")});
   }
 }
 
@@ -68,7 +69,7 @@ Result<std::vector<OperatorLog>> find_operator_logs(Session& session) {
   const std::string ns = operator_namespace();
   kube::ListOptions options;
   options.label_selector = operator_label;
-  options.limit = 0;
+  options.limit = 0;  // all Pods in one response
   const auto pods = session.send(kube::list(pod_resource(), ns, options), "list the operator's Pods in namespace " + ns,
                                  kube::mono_now() + Session::default_timeout);
   if (!pods) return pods.error().code == Errc::forbidden ? log_forbidden("list pods", ns) : pods.error();

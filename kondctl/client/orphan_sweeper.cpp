@@ -41,7 +41,8 @@ const ProcessMark& OrphanSweeper::mark_of_parent() {
   // The name must begin with the parent's PID: a variable that the parent has inherited names another process's socket.
   const std::string pid = fmt::format("{}-", kube::parent_process());
   const auto taken = NameLock().take(process_socket_prefix + name);
-  if (taken && !*taken && name.starts_with(pid) && kube::why_not_dns_label(name).empty()) {
+  const bool is_bound = taken && !*taken;
+  if (is_bound && name.starts_with(pid) && kube::why_not_dns_label(name).empty()) {
     mark = {network, name};
   } else {
     console_.warning(

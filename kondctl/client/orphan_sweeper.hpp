@@ -23,8 +23,8 @@ class OrphanSweeper {
                 const ProcessEnvironment& environment)
       : io_(io), client_(client), console_(console), environment_(environment) {}
 
-  /// Returns the mark that ties claims to the parent process: the name of an abstract unix socket that the parent has
-  /// bound. A claim is an orphan once that name is free. The mark is empty if the parent has bound no socket.
+  /// Returns the labels that tie a claim to the parent process, usually an SDK. They name an abstract unix socket that
+  /// the parent has bound, so the claim is an orphan once that name is free. Empty if the parent has bound no socket.
   const ProcessMark& mark_of_parent();
   /// Starts a sweep if one is due, and returns whether orphans were deleted after `since`. Returns `unknown` for the
   /// first seconds of a running sweep.
@@ -35,7 +35,7 @@ class OrphanSweeper {
     bool is_running = false;
     MonoTime started;
     MonoTime deleted_at = MonoTime::min();  // when the response to the last deletion came
-    MonoTime not_before = MonoTime::min();  // earliest start of the next attempt
+    MonoTime not_before = MonoTime::min();  // earliest next attempt; max(): one runs, or none is needed
   };
 
   boost::asio::awaitable<void> run(ClaimRequest request, Sweep& state);
@@ -46,7 +46,7 @@ class OrphanSweeper {
   Console& console_;
   const ProcessEnvironment& environment_;
   std::optional<ProcessMark> mark_;
-  std::map<kube::Request, Sweep> sweeps_;  // by list_marked_claims()
+  std::map<kube::Request, Sweep> sweeps_;  // by the request that lists the candidates
 };
 
 }  // namespace konductor::kondctl

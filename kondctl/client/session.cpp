@@ -38,22 +38,19 @@ ProcessEnvironment read_process_environment(const kube::ClusterAccess& access, c
   const auto variable = [&environment](const char* name) { return environment.variable(name).value_or(""); };
   ProcessEnvironment process;
   // The token identifies this Pod only in the cluster that issued it.
-  if (access.token_file == service_account_token) {
+  if (access.token_file == service_account_token)
     if (auto token = environment.read_file(access.token_file)) process.token = std::move(*token);
-  }
   if (auto ca = environment.read_file(service_account_ca)) process.own_ca = std::move(*ca);
   process.cluster_ca = access.ca.data;
-  if (!process.own_ca.empty() && !access.ca.file.empty()) {  // outside of Pods there is nothing to compare with
+  if (!process.own_ca.empty() && !access.ca.file.empty())  // outside of Pods there is nothing to compare with
     if (auto ca = environment.read_file(access.ca.file)) process.cluster_ca = std::move(*ca);
-  }
   process.pod_name = variable("POD_NAME");
   process.pod_namespace = variable("POD_NAMESPACE");
   process.pod_uid = variable("POD_UID");
   process.user = kube::user_name(environment);
   process.host = kube::host_name();
-  if (!process.token.empty() || !process.pod_uid.empty()) {
+  if (!process.token.empty() || !process.pod_uid.empty())
     if (auto mounts = environment.read_file("/proc/self/mountinfo")) process.mounts = std::move(*mounts);
-  }
   if (auto id = environment.read_file("/proc/sys/kernel/random/boot_id"))
     process.boot_id = id->substr(0, id->find('\n'));
   process.network = NameLock::scope();
@@ -90,10 +87,9 @@ Session::Session(std::shared_ptr<Cluster> cluster, const GlobalOptions& its_glob
 Result<std::unique_ptr<Session>> Session::open(const GlobalOptions& global, const ActionOptions& options,
                                                Console& console, kube::MonoTime started, Prompts prompts) {
   kube::Environment environment = kube::system_environment();
-  if (prompts == Prompts::allowed) {
+  if (prompts == Prompts::allowed)
     environment.terminal_access = {.can_prompt = is_terminal(StandardFile::input),
                                    .shows_stderr = is_terminal(StandardFile::error)};
-  }
   const auto access = kube::load_config({global.kubeconfig, global.context}, environment);
   if (!access) return access.error();
   if (!access->warning.empty()) console.warning(access->warning);
@@ -114,7 +110,7 @@ Result<std::unique_ptr<Session>> Session::open(const GlobalOptions& global, cons
   cluster->orphans =
       std::make_unique<OrphanSweeper>(cluster->io, *cluster->client, console, cluster->process_environment);
   cluster->default_ns = access->ns;
-  if (access->exec) cluster->exec_plugin = kube::one_line(access->exec->command, 200);
+  if (access->exec) cluster->exec_plugin = kube::one_line(access->exec->command, /*limit=*/200);
   cluster->withholds_credentials = access->withheld;
   std::unique_ptr<Session> session(new Session(std::move(cluster), global, options, console, started));
   console.detail("API server " + session->client->origin() + ", namespace " + session->ns_);
@@ -208,9 +204,8 @@ Result<std::vector<nlohmann::json>> Session::list(const kube::Resource& resource
     }
     if (!pages.take(*page))
       return Error{Errc::protocol_violation, operation + ": the API server sent the same page twice"};
-    if (page->contains("items") && (*page)["items"].is_array()) {
+    if (page->contains("items") && (*page)["items"].is_array())
       for (nlohmann::json& item : (*page)["items"]) objects.push_back(std::move(item));
-    }
     if (!pages.has_more()) return objects;
   }
 }

@@ -34,9 +34,8 @@ inline const ActionOptions no_action;
 
 /// The context of one command: its options and console, the connection to the API server, and the holder's identity.
 class Session {
-  /// The state that sibling() shares.
-  struct Cluster {
-    boost::asio::io_context io{1};
+  struct Cluster {                  // the state that sibling() shares
+    boost::asio::io_context io{1};  // for one thread
     std::unique_ptr<kube::KubeClient> client;
     ProcessEnvironment process_environment;
     std::unique_ptr<OrphanSweeper> orphans;
@@ -70,7 +69,6 @@ class Session {
   /// Sends a request and returns the body of the response. Retries transient errors until `until`. Each error message
   /// begins with `operation`, such as "get widgets team/a".
   Result<nlohmann::json> send(const kube::Request& request, const std::string& operation, kube::MonoTime until);
-  /// Like send(), in a coroutine on the event loop.
   boost::asio::awaitable<Result<nlohmann::json>> async_send(kube::Request request, std::string operation,
                                                             kube::MonoTime until);
   /// Returns all objects of a list, which it reads page by page.
@@ -84,10 +82,10 @@ class Session {
   /// Returns the holder in whose name claims are made. Fails if the environment contradicts itself.
   Result<Identity> identity() const;
   [[nodiscard]] OrphanSweeper& orphans() const { return *cluster_->orphans; }
-  /// Returns advice_on_pod_variables() for the errors so far. It is empty with --holder.
+  /// Returns the advice to unset POD_NAME and the like, if they may have caused the errors so far. Otherwise empty.
   [[nodiscard]] std::string advice_on_pod() const;
-  /// Returns whether a service account of another namespace was refused in POD_NAMESPACE. That account is not the
-  /// Pod's, so the variable is probably wrong, and a role for the account would be the wrong fix.
+  /// Returns whether POD_NAMESPACE is probably wrong: the refusal was in that namespace, but kondctl's service account
+  /// is of another one, and so is not the Pod's. A role for that account would be the wrong fix.
   [[nodiscard]] bool is_wrong_pod_namespace(const kube::MissingPermission& permission) const;
   /// The namespace that the command is about: -n, else the Pod's, else the kubeconfig's.
   [[nodiscard]] const std::string& ns() const { return ns_; }
@@ -102,12 +100,12 @@ class Session {
 
   /// When the login ended. Default timeouts count from here.
   [[nodiscard]] kube::MonoTime ready_at() const { return ready_at_.value_or(started); }
-  /// Returns when to give up: --timeout after `started`, or else `fallback` after ready_at().
+  /// Returns when to give up: `started` plus --timeout, or without that flag ready_at() plus `fallback`.
   [[nodiscard]] kube::MonoTime deadline(kube::Duration fallback) const;
   /// Returns the settings for a state machine: --timeout, a random seed, and the interval of progress messages.
   [[nodiscard]] MachineSettings machine_settings() const;
   static constexpr kube::Duration default_timeout = std::chrono::seconds{10};       // for a get, a list or a write
-  static constexpr kube::Duration claim_update_timeout = std::chrono::seconds{30};  // includes conflicts
+  static constexpr kube::Duration claim_update_timeout = std::chrono::seconds{30};  // with retries after conflicts
   /// Returns whether the kubeconfig's credentials are not sent, because the server is http://.
   [[nodiscard]] bool withholds_credentials() const { return cluster_->withholds_credentials; }
 

@@ -40,7 +40,7 @@ class WatchStream::Reader {
       if (response.status == 200) return;
       if (const auto classified = kube::classify(response, "watch"); !classified) failure = classified.error();
     };
-    sink.on_bytes = [&self](std::string_view bytes) { self->take(bytes); };
+    sink.on_bytes = [&self](std::string_view bytes) { self->on_bytes(bytes); };
     const auto end = co_await client.stream(self->request_, sink, idle_timeout);
     if (!failure && !end) failure = end.error();
     if (!std::exchange(self->is_over_, true)) self->hooks_.ended(failure);

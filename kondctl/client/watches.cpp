@@ -39,6 +39,7 @@ ExitCode Watches::run() {
   signals.cancel();
   session_.client->close();
   session_.io.restart();
+  // Run the handlers of the cancelled operations, until none is ready.
   for (const auto until = kube::mono_now() + time_to_close; kube::mono_now() < until && session_.io.poll() != 0;) {
   }
   return code_.value_or(ExitCode::failed);

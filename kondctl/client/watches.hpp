@@ -22,10 +22,8 @@ class Watches {
   kube::WatchDriver& start(kube::WatchSettings settings, kube::WatchDriver::Consumer consumer);
   /// Runs the event loop until finish() or a signal, and then closes the session's connections.
   ExitCode run();
-  /// Makes run() return. The first code counts.
-  void finish(ExitCode code);
-  /// Ends all watches, but not the event loop.
-  void stop();
+  void finish(ExitCode code);  // makes run() return; the first code counts
+  void stop();                 // ends all watches, but not the event loop
   [[nodiscard]] bool has_stopped() const { return has_stopped_; }
 
  private:
