@@ -23,7 +23,8 @@ void reserve_claim(NameLock& lock, ClaimStep& step, const std::string& ns) {
   step.finish = ClaimOutcome{ExitCode::usage, why, std::nullopt};
 }
 
-/// Returns when this command releases an adopted claim, as the end of a message. Empty if it never does.
+/// An adopted claim is one that an earlier command of this holder has created. Returns when this command releases such
+/// a claim, as the end of a message. Empty if it never does.
 std::string_view when_released(const ActionOptions& options) {
   const HoldingOptions& holding = options.claim.holding;
   if (options.action == core::Action::acquire) return {};
@@ -36,7 +37,7 @@ std::string_view when_released(const ActionOptions& options) {
 
 ClaimCall::ClaimCall(Session& session, ClaimPlan plan) : Call(session), plan_(std::move(plan)) {
   for (RequiredClaim& required : plan_.claims) {
-    // A claim with a process label has a random name, so it needs no lock. That saves a file descriptor.
+    // `kondctl serve` sets `process` on claims with a random name. They need no lock, which saves a file descriptor.
     const auto lock = required.request.process.empty() ? std::make_shared<NameLock>() : nullptr;
     required.inspect = [this, lock, ns = required.request.claim.ns,
                         outer_inspect = std::move(required.inspect)](ClaimStep& step) {
@@ -48,7 +49,7 @@ ClaimCall::ClaimCall(Session& session, ClaimPlan plan) : Call(session), plan_(st
 }
 
 void ClaimCall::begin() {
-  if (plan_.claims.front().request.callers.empty()) return start_acquiring();
+  if (plan_.claims.front().request.callers.empty()) return start_acquiring();  // no caller holds a claim
   spawn(acquire_unless_reentrant());
 }
 
@@ -84,7 +85,7 @@ void ClaimCall::inspect(ClaimStep& step, const std::string& ns) {
 }
 
 MachineStep ClaimCall::resume(const MachineEvent& event, Now now) {
-  if (!holding_) {
+  if (!holding_) {  // the check for reentry still runs
     if (const auto* signalled = std::get_if<Signalled>(&event))
       end(signalled->signal == Signal::interrupt ? ExitCode::interrupted : ExitCode::terminated);
     return {};

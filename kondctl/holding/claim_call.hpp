@@ -10,11 +10,11 @@ namespace konductor::kondctl {
 
 /// The claims that a command must get, and how its work is stopped if they are lost.
 struct ClaimPlan {
-  std::vector<RequiredClaim> claims;  // in the order of core::acquisition_rank()
+  std::vector<RequiredClaim> claims;  // in the global order that prevents deadlocks
   StopSettings stop;
   MonoTime started;  // kondctl's own timeouts count from here
 
-  /// Returns whether other claims stay held while these wait, so that the wait may be part of a deadlock.
+  /// Returns whether this runs inside another `run`, whose claims stay held. The wait may then be part of a deadlock.
   [[nodiscard]] bool is_nested() const { return !claims.front().request.enclosing.empty(); }
 };
 

@@ -35,16 +35,14 @@ CommandCall::CommandCall(Session& session, ClaimPlan plan, std::unique_ptr<Group
 }
 
 void CommandCall::pass_on_interrupt() {
-  // A shell aborts its script only if its child has died of SIGINT, so kondctl must not exit normally.
+  // A shell aborts its script only if its child has died of SIGINT. kondctl does so unless `command_exited` is set.
   if ((is_interrupted_ || has_missed_interrupt_) && code() == ExitCode::interrupted) session().command_exited = false;
   if (!has_missed_interrupt_) return;
   std::signal(SIGINT, SIG_IGN);
-  kill(0, SIGINT);
+  kill(0, SIGINT);  // to kondctl's process group, which includes the calling script
   // GNU make fails with "wait: No child processes" if the signal and the end of its child come together.
   std::this_thread::sleep_for(std::chrono::milliseconds{100});
 }
-
-// ---- carry out what the machine decides
 
 void CommandCall::on_notice(const HoldNotice& notice) {
   if (!notice.allows_work()) list_work();  // record the process tree before a signal ends any parent
@@ -55,7 +53,7 @@ std::optional<MonoTime> CommandCall::resume_run(const RunEvent& event) {
   std::vector<RunStep> steps{run_.resume(event, kube::mono_now())};
   while (true) {
     for (const RunAction& action : steps.back().actions) execute(action);
-    if (!steps.back().lists_processes) break;
+    if (!steps.back().lists_processes) break;  // otherwise the machine asks which processes are left
     steps.push_back(run_.resume(ProcessesListed{list_work()}, kube::mono_now()));
   }
   // Messages come last, because a write to stderr can block.
@@ -82,8 +80,8 @@ void CommandCall::start_command() {
   const std::vector<GrantedClaim>& all = claims().granted();
   auto variables = grant_variables(all, granted().front(), session().ns());
   holds_nothing_ = std::ranges::all_of(all, &ClaimOutcome::Grant::is_used_up, &GrantedClaim::grant);
-  if (!holds_nothing_) variables.push_back(guard_->variable());
-  tree_.adopt_orphans();
+  if (!holds_nothing_) variables.push_back(guard_->variable());  // lets the guard find the processes
+  tree_.adopt_orphans();  // descendants that lose their parent become children of kondctl
   const auto started =
       command_.start(session().options.user_command, variables, [this](pid_t group) { guard_->watch(group); });
   if (!started) {
@@ -104,13 +102,10 @@ void CommandCall::end_work(const ReleaseClaim& action) {
     release(action.end);
   }
   if (holds_nothing_ || getpid() == 1) return;  // when PID 1 exits, the kernel kills the daemons
-  for (const WorkProcess& daemon : daemons_) {
+  for (const WorkProcess& daemon : daemons_)
     session().console.note("the command has left " + describe({&daemon, 1}) +
                            " running, which continues without the claim; if it needs one, start it with its own `run`");
-  }
 }
-
-// ---- signals and child processes
 
 std::span<const int> CommandCall::signals() const {
   static constexpr std::array all{SIGCHLD, SIGCONT, SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2, SIGWINCH};
@@ -134,18 +129,19 @@ void CommandCall::on_signal(int number) {
 void CommandCall::on_child_signal() {
   if (!guard_->on_sigchld())
     session().console.error("the guard process of the command has ended, and kondctl cannot start it again");
-  const auto leader_exit = command_.on_sigchld();
-  // A program in raw terminal mode raises SIGINT itself on Ctrl-C, so poll_interrupt() does not see it.
-  if (leader_exit && leader_exit->signal == SIGINT && leader_exit->had_terminal && !is_interrupted_)
+  const auto first_exit = command_.on_sigchld();  // set if the command's first process has just ended
+  // While the command has the terminal, Ctrl-C does not reach kondctl. poll_interrupt() normally detects it. But a
+  // program in raw terminal mode reads the key and raises SIGINT itself, and then only its death shows the Ctrl-C.
+  if (first_exit && first_exit->signal == SIGINT && first_exit->had_terminal && !is_interrupted_)
     has_missed_interrupt_ = true;
   if (command_.foreground().poll_interrupt()) {
     has_missed_interrupt_ = true;
-    resume_run(SignalReceived{SIGINT, list_work(), true});
+    resume_run(SignalReceived{SIGINT, list_work(), /*is_from_terminal=*/true});
   }
-  if (leader_exit) {
-    session().command_exited = leader_exit->signal == 0;
-    resume_run(CommandEnded{leader_exit->code, leader_exit->signal, list_work()});
-  } else if (command_.group() > 0 && command_.pid() < 0) {
+  if (first_exit) {
+    session().command_exited = first_exit->signal == 0;
+    resume_run(CommandEnded{first_exit->code, first_exit->signal, list_work()});
+  } else if (command_.group() > 0 && command_.pid() < 0) {  // the first process had ended before; others may be left
     resume_run(ProcessesListed{list_work()});
   } else {
     reap_children();
@@ -157,8 +153,9 @@ void CommandCall::reap_children() {
   if (command_.forget_if_empty()) guard_->forget_group();
 }
 
+// Returns the command's processes that must end before the release. Also reaps children, and updates daemons_.
 WorkProcesses CommandCall::list_work() {
-  if (command_.group() < 0) return {};
+  if (command_.group() < 0) return {};  // the command has not started
   reap_children();
   ProcessTree::Listing listing = tree_.list(command_.group(), {guard_->pid(), command_.foreground().sentinel()});
   daemons_ = std::move(listing.daemons);
@@ -167,12 +164,12 @@ WorkProcesses CommandCall::list_work() {
 }
 
 void CommandCall::await_terminal_request() {
-  terminal_requests_.async_wait(boost::asio::posix::stream_descriptor::wait_read,
-                                [this](const boost::system::error_code& error) {
-                                  if (error) return;
-                                  command_.foreground().serve_request(terminal_requests_.native_handle());
-                                  await_terminal_request();
-                                });
+  const auto on_request = [this](const boost::system::error_code& error) {
+    if (error) return;
+    command_.foreground().serve_request(terminal_requests_.native_handle());
+    await_terminal_request();
+  };
+  terminal_requests_.async_wait(boost::asio::posix::stream_descriptor::wait_read, on_request);
 }
 
 }  // namespace konductor::kondctl

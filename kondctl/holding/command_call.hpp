@@ -17,7 +17,7 @@ namespace konductor::kondctl {
 /// and stops, and this class does the process handling. A guard process kills the command if kondctl dies or freezes.
 class CommandCall : public ClaimCall {
  public:
-  /// `guard` must be forked before other things exist that it could inherit.
+  /// Start `guard` early: it is forked, and would inherit the files and connections that are open by then.
   CommandCall(Session& session, ClaimPlan plan, std::unique_ptr<GroupGuard> guard);
 
   [[nodiscard]] std::span<const int> signals() const override;
@@ -44,11 +44,11 @@ class CommandCall : public ClaimCall {
   std::unique_ptr<GroupGuard> guard_;
   CommandGroup command_;
   ProcessTree tree_;
-  WorkProcesses daemons_;  // detached processes that the last list_work() found
-  boost::asio::posix::stream_descriptor terminal_requests_;
+  WorkProcesses daemons_;                                    // detached processes that the last list_work() found
+  boost::asio::posix::stream_descriptor terminal_requests_;  // readable when the command needs the terminal
   RunMachine run_;
   ExitCode exit_code_ = ExitCode::failed;
-  bool holds_nothing_ = false;         // each claim was used up by its grant
+  bool holds_nothing_ = false;         // each grant was used up at once, as a unit of a rate is
   bool is_interrupted_ = false;        // kondctl has received SIGINT
   bool has_missed_interrupt_ = false;  // only the command has received Ctrl-C
 };

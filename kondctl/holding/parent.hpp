@@ -17,9 +17,9 @@ namespace konductor::kondctl {
 /// Fails if `pid` (--parent-pid) is not this process's parent, or if `signal` (--signal-parent) cannot reach it.
 Result<void> check_parent(std::optional<int> pid, int signal = 0);
 
-/// The parent process of `hold --stdio` or `serve`, usually an SDK: reads its input, and writes JSON lines to it. For
-/// --signal-parent, one guard process signals the parent at the earliest deadline of all calls, even if kondctl is
-/// frozen. The guard ends when no deadline is left.
+/// The parent process of `hold --stdio` or `serve`, usually an SDK: reads its input, and writes JSON lines to it. A
+/// "call" is one of its commands. With --signal-parent, a call's deadline is when its work must have stopped. A guard
+/// process signals the parent at the earliest deadline, even if kondctl is frozen, and ends when no deadline is left.
 class Parent {
  public:
   struct Hooks {
@@ -32,8 +32,7 @@ class Parent {
   [[nodiscard]] pid_t pid() const { return link_.parent(); }
   /// Queues a JSON line, which is written when the pipe has room.
   void say(CallId call, nlohmann::json fields);
-  /// Writes the last lines, without the event loop.
-  void flush() { link_.flush(std::chrono::seconds{1}); }
+  void flush() { link_.flush(std::chrono::seconds{1}); }  // writes the last lines, without the event loop
 
   void signal_now(int number) const { link_.signal_parent(number); }
   Result<void> start_guard();
@@ -51,7 +50,7 @@ class Parent {
   boost::asio::signal_set child_signals_;
   std::map<CallId, SignalDeadline> by_call_;
   std::set<SignalDeadline> by_time_;
-  std::optional<SignalDeadline> armed_;
+  std::optional<SignalDeadline> armed_;  // the deadline that the guard has now
   std::unique_ptr<GroupGuard> guard_;
 };
 

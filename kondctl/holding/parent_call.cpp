@@ -7,7 +7,7 @@
 namespace konductor::kondctl {
 
 void ParentCall::finish(WorkEnded work) {
-  // Signal::terminate would keep a Pod's claim queued for a restarted container, but that would use a new claim name.
+  // Interrupt withdraws the claim. Terminate would leave it queued for a restart, which would not find its random name.
   if (!was_granted()) return dispatch(Signalled{Signal::interrupt});
   signal_ = 0;
   parent_.cancel_signal(id_);
@@ -22,7 +22,7 @@ void ParentCall::on_acquire_step(const ClaimStep& step) {
 }
 
 void ParentCall::on_notice(const HoldNotice& notice) {
-  if (notice.state == HoldNotice::State::overdue) {
+  if (notice.state == HoldNotice::State::overdue) {  // the time to stop is over, and the parent still works
     if (signal_ != 0) parent_.signal_now(signal_);
     return parent_.cancel_signal(id_);
   }
@@ -34,14 +34,13 @@ void ParentCall::on_notice(const HoldNotice& notice) {
     if (std::ranges::all_of(all, &ClaimOutcome::Grant::is_used_up, &GrantedClaim::grant)) {
       line.update({{"event", "granted"}, {"usedUp", true}});
       parent_.say(id_, std::move(line));
-      return end(ExitCode::done);
+      return end(ExitCode::done);  // nothing is held, so nothing is left to renew or release
     }
   }
   Console& console = session().console;
-  if (signal_ != 0) {
+  if (signal_ != 0)
     if (const auto ok = parent_.signal_at(id_, notice.times.guard, signal_); !ok)
       console.note("warning: " + ok.error().detail, Topic::setup);
-  }
   line.update(line_fields(notice));
   parent_.say(id_, std::move(line));
   if (!notice.allows_work() && std::exchange(last_error_, notice.message) != notice.message)

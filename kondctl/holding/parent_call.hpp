@@ -12,7 +12,7 @@ namespace konductor::kondctl {
 /// and the claiming calls of `serve` use it.
 class ParentCall : public ClaimCall {
  public:
-  /// `id` is 0 for `hold --stdio`.
+  /// `id` is the number that the parent gave this command in `serve`. It is 0 for `hold --stdio`.
   ParentCall(Session& session, ClaimPlan plan, Parent& parent, CallId id)
       : ClaimCall(session, std::move(plan)), parent_(parent), id_(id) {}
 
@@ -27,7 +27,7 @@ class ParentCall : public ClaimCall {
 
   Parent& parent_;
   CallId id_;
-  std::string last_error_;  // several notices have the same message
+  std::string last_error_;  // so that a repeated message is printed once
   std::int64_t retry_after_s_ = 0;
   int signal_ = session().options.claim.holding.parent_signal;  // 0: no signal is sent to the parent
 };

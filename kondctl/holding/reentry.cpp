@@ -36,7 +36,7 @@ boost::asio::awaitable<std::vector<core::Claim>> claims_of_callers(Session& sess
 /// Returns whether the plugin, in a dry run with only these holders, leaves the requested claim waiting.
 bool waits_behind(const std::vector<core::Claim>& holders, const ClaimRequest& request, core::Primitive primitive,
                   kube::WallTime now) {
-  auto object = compose_claim(request, now);
+  auto object = compose_claim(request, now);  // never sent, so the server's metadata is made up
   object["metadata"].update({{"name", "inner"},
                              {"uid", "inner"},
                              {"resourceVersion", "1"},
@@ -45,7 +45,7 @@ bool waits_behind(const std::vector<core::Claim>& holders, const ClaimRequest& r
   if (!inner) return false;
   std::vector<const core::Claim*> claims = {&*inner};
   for (const core::Claim& holder : holders) claims.push_back(&holder);
-  primitive.ledger.reset();
+  primitive.ledger.reset();  // forget the operator's record of grants, so that only `holders` count
   const auto verdicts = dry_run(claims, *request.kind, primitive, now);
   return verdicts && std::ranges::none_of(*verdicts, [&inner](const auto& verdict) {
            return verdict.first == &*inner && verdict.second != core::VerdictKind::wait;

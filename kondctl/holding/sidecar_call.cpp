@@ -12,9 +12,8 @@ SidecarCall::SidecarCall(Session& session, ClaimPlan plan, OnGrant on_grant)
       ready_file_(options_.ready_file) {}
 
 Result<void> SidecarCall::open() {
-  if (!options_.ready_file.empty()) {
+  if (!options_.ready_file.empty())
     if (const auto cleared = ready_file_.clear(); !cleared) return prefixed("--ready-file: ", cleared.error());
-  }
   if (options_.probe_address.empty() || options_.probe_address == "off") return {};
   auto probe = kube::ProbeServer::listen(session().io.get_executor(), options_.probe_address,
                                          std::bind_front(&SidecarCall::probe_response, this), "--probe-address");
@@ -26,7 +25,7 @@ Result<void> SidecarCall::open() {
 
 void SidecarCall::on_notice(const HoldNotice& notice) {
   if (state_ == State::revoking || state_ == State::lost) release_at_ = earlier(release_at_, notice.ends_at);
-  if (state_ != State::waiting && !is_held()) return;
+  if (state_ != State::waiting && !is_held()) return;  // a claim that is lost or being released never comes back
   if (notice.allows_work()) {
     set_state(State::held);
     if (notice.state == HoldNotice::State::granted && is_held()) on_grant_(granted());
@@ -50,7 +49,7 @@ std::optional<MonoTime> SidecarCall::on_time(MonoTime now) {
 
 void SidecarCall::on_signal(int number) {
   if (state_ == State::waiting) return ClaimCall::on_signal(number);
-  const bool skips_release = is_held() ? options_.keep : number == SIGINT;  // a second Ctrl-C does not wait
+  const bool skips_release = is_held() ? options_.keep : number == SIGINT;  // Ctrl-C cuts a pending release short
   if (is_held()) set_state(State::releasing);
   if (skips_release) return end(exit_code());
   release({});
