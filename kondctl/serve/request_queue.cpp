@@ -21,7 +21,7 @@ constexpr Duration stall_timeout = std::chrono::seconds{5};
 
 }  // namespace
 
-bool is_undecided(const Result<kube::Response>& response) {
+bool is_transient_failure(const Result<kube::Response>& response) {
   const auto parsed = kube::parse_response(response, "");
   return !parsed && is_retryable(parsed.error().code);
 }
@@ -31,10 +31,10 @@ FlowKey flow_key_of(const ActionOptions& options, const std::string& ns) {
   if (options.command != nullptr) flow.command = options.command->verb;
   if (options.claim.wait) flow.command += " --wait";
   for (std::size_t i = 0; i <= options.with.size(); ++i) {
-    const ActionOptions& retry = i == 0 ? options : options.with[i - 1];
+    const ActionOptions& part = i == 0 ? options : options.with[i - 1];
     flow.object +=
-        fmt::format("{}/{}/{} ", retry.kind->display_name(), retry.name_ns.empty() ? ns : retry.name_ns, retry.name);
-    flow.key += retry.claim.identity + '\n';
+        fmt::format("{}/{}/{} ", part.kind->display_name(), part.name_ns.empty() ? ns : part.name_ns, part.name);
+    flow.key += part.claim.identity + '\n';
   }
   return flow;
 }
@@ -70,7 +70,7 @@ void RequestQueue::send(const FlowKey& flow, Entry entry) {
 
 void RequestQueue::delete_until_done(kube::Request deletion) {
   const auto reply = [this, deletion](const Result<kube::Response>& response) {
-    if (is_undecided(response)) retry_later(deletion);
+    if (is_transient_failure(response)) retry_later(deletion);
   };
   send(
       FlowKey{},
@@ -79,7 +79,7 @@ void RequestQueue::delete_until_done(kube::Request deletion) {
 
 void RequestQueue::retry_later(kube::Request deletion) {
   deletions_to_retry_.push_back(std::move(deletion));
-  if (deletions_to_retry_.size() > 1) return;
+  if (deletions_to_retry_.size() > 1) return;  // the timer already runs
   retry_timer_.expires_after(deletion_retry_delay);
   retry_timer_.async_wait([this](const boost::system::error_code& error) {
     if (error) return;

@@ -12,21 +12,22 @@
 
 namespace konductor::kondctl {
 
-/// Returns whether the request failed with a transient error, so that a retry may succeed.
-[[nodiscard]] bool is_undecided(const Result<kube::Response>& response);
+/// Returns whether the request has failed, but a retry may succeed.
+[[nodiscard]] bool is_transient_failure(const Result<kube::Response>& response);
 
-/// Returns the flow that a call's requests are queued in. `ns` is the call's --namespace.
+/// Returns the call's flow: its verb and its primitives. `ns` is the call's --namespace.
 [[nodiscard]] FlowKey flow_key_of(const ActionOptions& options, const std::string& ns);
 
-/// Sends the requests of all calls of `serve`, with limited concurrency and in the order of a FairQueue. New calls wait
-/// here before they create a claim, so that a backlog does not delay the calls that have begun.
+/// Sends the API requests of `kondctl serve`, which runs many commands of an SDK ("calls") at once. Only a few requests
+/// are in flight. The others wait in one queue for each verb and primitive (a "flow"), and the flows take turns. New
+/// calls wait here too before they create a claim, so that a backlog does not delay the calls that have begun.
 class RequestQueue {
  public:
   struct Entry {
     MachineStep::SendRequest sending;
-    std::weak_ptr<const void> sender;                                   // if it has expired, the request is dropped
+    std::weak_ptr<const void> sender;                                   // the call; if it is gone, nothing is sent
     std::function<void(const Result<kube::Response>& response)> reply;  // never called inside of send()
-    Duration reuse_for{0};                                              // how long a success is cached
+    Duration reuse_for{0};                                              // how long a success is cached; 0: never
   };
 
   /// Starts the login. `drained` is called whenever is_empty() becomes true.
@@ -48,7 +49,7 @@ class RequestQueue {
     MonoTime until;
   };
 
-  void advance();
+  void advance();  // sends queued requests and begins queued calls, as far as the limit allows
   bool reply_from_cache(const Entry& entry);
   void cache_response(const Entry& entry, const kube::Response& response);
   void deliver(const Entry& entry, Result<kube::Response> response);
@@ -62,14 +63,14 @@ class RequestQueue {
   std::unique_ptr<kube::KubeClient> renewals_;  // separate connections, so that renewals never queue
   FairQueue queue_;
   std::vector<kube::Request> deletions_to_retry_;
-  kube::BootTimer retry_timer_;  // runs while deletions wait for a retry
-  std::shared_ptr<const void> permanent_sender_ = std::make_shared<bool>();
+  kube::BootTimer retry_timer_;                                              // runs while deletions wait for a retry
+  std::shared_ptr<const void> permanent_sender_ = std::make_shared<bool>();  // for deletions that outlive their call
   std::map<kube::Request, CachedResponse> cache_;
-  kube::BootTimer stall_timer_;
-  MonoTime last_response_at_;  // or when no request was in flight, if that is later
+  kube::BootTimer stall_timer_;  // lets all queued calls begin if the API server stops responding
+  MonoTime last_response_at_;    // or when no request was in flight, if that is later
   std::size_t in_flight_ = 0;
   bool is_logged_in_ = false;
-  bool is_advancing_ = false;
+  bool is_advancing_ = false;  // advance() is running, and must not be entered again
 };
 
 }  // namespace konductor::kondctl

@@ -19,7 +19,7 @@ Duration reuse_for(Operation op) {
   return std::chrono::seconds{op == Operation::get_primitive ? 1 : 0};
 }
 
-// Appends the valid UIDs or names among `more`.
+// Appends the valid entries of `more`: the UIDs or names of claims that the parent holds around this call.
 void add_enclosing(std::vector<std::string>& all, const std::vector<std::string>& more) {
   for (std::string& uid : parse_enclosing(enclosing_list(more))) all.push_back(std::move(uid));
 }
@@ -75,7 +75,7 @@ Result<std::unique_ptr<Call>> ServedCall::make_claim_call(MonoTime started) {
       if (!step.finish || !step.finish->leaves_claim) return;
       // The claim's UID may be unknown. The deletion needs no precondition, because the name is random.
       const kube::Request deletion = kube::delete_object(kind->claim_resource(), claim, {});
-      undecided_deletions_.emplace(deletion.target, deletion);
+      unconfirmed_deletions_.emplace(deletion.target, deletion);
     };
   }
   if (plan->is_nested()) services_.deadlocks.add(console_, [this] { return claim_call_->awaited(); });
@@ -93,10 +93,10 @@ void ServedCall::finish(WorkEnded work, const std::string& reason) {
 }
 
 void ServedCall::send(MachineStep::SendRequest sending) {
-  const std::string withdrawn = sending.op == Operation::withdraw ? sending.request.target : "";
-  if (!withdrawn.empty()) undecided_deletions_.emplace(withdrawn, sending.request);
-  const auto reply = [this, id = sending.id, withdrawn](const Result<kube::Response>& response) {
-    if (!withdrawn.empty() && !is_undecided(response)) undecided_deletions_.erase(withdrawn);
+  const std::string deleted_path = sending.op == Operation::withdraw ? sending.request.target : "";
+  if (!deleted_path.empty()) unconfirmed_deletions_.emplace(deleted_path, sending.request);
+  const auto reply = [this, id = sending.id, deleted_path](const Result<kube::Response>& response) {
+    if (!deleted_path.empty() && !is_transient_failure(response)) unconfirmed_deletions_.erase(deleted_path);
     session_->print_permission_fix(response);
     if (response)
       for (const std::string& warning : response->warnings) console_.warning(warning);
@@ -118,11 +118,11 @@ void ServedCall::on_end(ExitCode code, const std::string& warning) {
   has_ended_ = true;
   services_.deadlocks.remove(console_);
   for (const auto& [lane, key] : watches_) services_.watches.unsubscribe(key);
-  for (const auto& [target, deletion] : undecided_deletions_) services_.requests.delete_until_done(deletion);
+  for (const auto& [target, deletion] : unconfirmed_deletions_) services_.requests.delete_until_done(deletion);
   advise(*session_, code, services_.kinds);
   CallOutcome outcome{code, finish_reason_, console_.errors(), warning,
                       claim_call_ == nullptr ? 0 : claim_call_->retry_after_s()};
-  if (!undecided_deletions_.empty())
+  if (!unconfirmed_deletions_.empty())
     outcome.warning = (warning.empty() ? "the claim could not be withdrawn in time" : warning) +
                       "; kondctl keeps trying while this process runs";
   services_.parent.say(line_.id, line_fields(outcome));

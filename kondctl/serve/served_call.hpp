@@ -24,8 +24,8 @@ struct Services {
   std::function<void(CallId id)> ended;  // makes the server drop the call
 };
 
-/// One command that the parent has sent to `serve`, from its wait in the RequestQueue to its `ended` line. A shared_ptr
-/// must own it, and each caller must hold one, because the server drops the call when it ends.
+/// One command that the parent process, an SDK, has sent to `kondctl serve`: from its wait in the RequestQueue to the
+/// JSON line that reports its end. Hold a shared_ptr while you call a method: the server drops its own at that end.
 class ServedCall : public Call::Host {
  public:
   ServedCall(Services& services, BeginCall line, Invocation invocation);
@@ -60,10 +60,10 @@ class ServedCall : public Call::Host {
   kube::BootTimer queue_timer_;
   std::unique_ptr<Call> call_;                       // null while the call is queued
   ParentCall* claim_call_ = nullptr;                 // points to call_ if that gets claims
-  bool has_process_label_ = false;                   // the claims have this process's label
-  std::map<std::size_t, SharedWatch::Key> watches_;  // by lane
-  // By request path. The server retries these after the call, because a leftover claim would be granted to nobody.
-  std::map<std::string, kube::Request> undecided_deletions_;
+  bool has_process_label_ = false;                   // the claims have a label by which one watch selects them all
+  std::map<std::size_t, SharedWatch::Key> watches_;  // by the index of the claim
+  // By request path. They are retried after the call has ended, because a leftover claim would block others.
+  std::map<std::string, kube::Request> unconfirmed_deletions_;
   std::string finish_reason_;  // empty: finish() was not called
   bool has_ended_ = false;
 };

@@ -22,6 +22,7 @@ namespace konductor::kondctl {
 namespace {
 
 constexpr std::size_t max_calls = 50'000;
+constexpr CallId no_call = 0;  // for lines about the server itself
 constexpr Duration drain_timeout = std::chrono::seconds{30};
 
 // Reads the parent's lines, and starts or ends a ServedCall for each.
@@ -49,7 +50,7 @@ class Server {
     std::signal(SIGPIPE, SIG_IGN);
     catch_signals(signals_, termination_signals);
     await_signals(signals_, [this](int) { on_signal(); });
-    parent_.say(0, {{"event", "ready"}});
+    parent_.say(no_call, {{"event", "ready"}});
     session_.io.run();
     session_.client->close();
     parent_.flush();
@@ -67,8 +68,8 @@ class Server {
     auto invocation = commands_.parse(line);
     if (invocation) {
       const auto has_work = resolve_retry_after(*invocation->if_action(), kube::wall_now());
-      if (has_work && (!*has_work || reports_no_units(*invocation->if_action())))
-        return parent_.say(line.id, line_fields(CallOutcome{}));
+      const bool has_nothing_to_do = has_work && (!*has_work || reports_no_units(*invocation->if_action()));
+      if (has_nothing_to_do) return parent_.say(line.id, line_fields(CallOutcome{}));
       if (!has_work) invocation = has_work.error();
     }
     if (calls_.size() == max_calls)
@@ -92,15 +93,15 @@ class Server {
   // The field is `about` and not `id`, because no line may carry a call's `id` after that call has ended.
   void on(const RejectedLine& line) {
     nlohmann::json fields = {{"event", "rejected"}, {"message", line.why}};
-    if (line.id != 0) fields["about"] = line.id;
-    parent_.say(0, std::move(fields));
+    if (line.id != no_call) fields["about"] = line.id;
+    parent_.say(no_call, std::move(fields));
   }
 
   void on_signal() {
     if (is_terminal(StandardFile::input)) return close("kondctl got a signal");
     // A service manager signals the parent too, whose work may continue for a while. So held claims stay held.
     for (const auto& [id, call] : std::map(calls_))
-      if (!call->is_held()) call->finish({}, "kondctl got a signal");
+      if (!call->is_held()) call->finish({}, "kondctl got a signal");  // may erase from calls_, hence the copy
   }
 
   /// Ends all calls. Waiting calls end first, or they would be granted what the holding calls release.

@@ -1,3 +1,4 @@
+// make_wait_call() of served_call.hpp: the commands of `kondctl serve` that join or wait, and hold no claim.
 #include "kondctl/client/cluster_kinds.hpp"
 #include "kondctl/client/evaluation_driver.hpp"
 #include "kondctl/protocol/wait/remote_join_machine.hpp"
@@ -14,7 +15,7 @@
 namespace konductor::kondctl {
 namespace {
 
-/// A served wait for conditions. Its EvaluationDriver runs the watches and the timer, so resume() has nothing to do.
+/// A wait for conditions that flags describe. Its EvaluationDriver does all I/O, so resume() has nothing to do.
 class EvaluationCall : public Call {
  public:
   EvaluationCall(Session& session, std::span<const core::KindDeclaration> kinds) : Call(session), kinds_(kinds) {}

@@ -39,7 +39,7 @@ void WatchHub::carry_out(const Scope& scope, SharedWatch::Step step) {
 
 void WatchHub::open(const Scope& scope) {
   kube::WatchOptions options;
-  options.resource_version = "0";
+  options.resource_version = "0";  // begin with the current objects, from the API server's cache
   options.timeout_s -= static_cast<int>(std::random_device{}() % 50);  // jitter, so that watches do not end together
   if (scope.object.name.empty()) {
     options.label_selector = std::string(process_label) + "=" + process_;

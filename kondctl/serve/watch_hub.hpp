@@ -11,15 +11,15 @@
 
 namespace konductor::kondctl {
 
-/// Shares watch streams among the calls of `serve`. All claims of this process with the same kind and namespace use one
-/// stream, selected by a label. Each other object has its own stream.
+/// Shares watch streams among the commands that `kondctl serve` runs. All claims of this process with the same kind and
+/// namespace use one stream, selected by a label. Each other object has its own stream.
 class WatchHub {
  public:
   using Subscriber = std::function<void(const MachineEvent& event)>;
 
   explicit WatchHub(Session& session);
 
-  /// The value of process_label on the claims of this process.
+  /// The random value of that label.
   [[nodiscard]] const std::string& process() const { return process_; }
   /// `has_label` says that the object has this process's label. Events are posted, so one may follow unsubscribe().
   [[nodiscard]] SharedWatch::Key subscribe(const MachineStep::StartWatch& watching, bool has_label,
@@ -33,7 +33,7 @@ class WatchHub {
     auto operator<=>(const Scope&) const = default;
   };
   struct Shared {
-    SharedWatch watch;
+    SharedWatch watch;  // decides which subscriber gets an event, and when to open `stream`
     std::optional<WatchStream> stream;
   };
   struct Subscription {
