@@ -1,3 +1,4 @@
+// `kondctl KIND acquire`: gets a claim, prints the grant, and exits while the claim stays held.
 #include "kondctl/edits/primitive_edit.hpp"
 #include "kondctl/protocol/acquire/claim_messages.hpp"
 #include "kondctl/protocol/acquire/expiry_warning.hpp"
@@ -48,7 +49,7 @@ void print_acceptance(Session& session, std::span<const GrantedClaim> claims) {
   const std::string requested = describe_fields(options.fields);
   const std::string subject = options.kind->names.singular + " " + kube::to_string(request.primitive);
   std::string text = "accepted by " + subject + ": " + (requested.empty() ? options.command->verb : requested);
-  if (grant.remainder > 0) {
+  if (grant.remainder > 0) {  // the units that did not fit
     text += ", remainder " + std::to_string(grant.remainder);
     const std::string outcome =
         options.claim.identity.empty()
@@ -113,7 +114,7 @@ ExitCode acquire(Session& session, ClaimPlan plan, const RunClaimCall& run) {
   }
   print_grants(session, claims);
   if (session.console.has_failed()) return release_unreported(session, request, grant);
-  if (grant.is_used_up) return ExitCode::done;
+  if (grant.is_used_up) return ExitCode::done;  // as a unit of a rate: nothing is held, so nothing can expire
   if (request.pod) {
     const auto ends = session.client->server_now() + (grant.lost_at - kube::mono_now());
     const auto named = request.crosses_namespaces() ? kube::to_string(request.primitive) : request.primitive.name;

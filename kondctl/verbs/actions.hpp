@@ -33,7 +33,7 @@ ExitCode remove(Session& session);
 
 /// kubectl's completion needs a Cobra directive in the last line. kondctl's own scripts look for ":files" instead.
 enum class Completer { script, kubectl };
-inline constexpr std::string_view kubectl_and_files = ":0\n";
+inline constexpr std::string_view kubectl_and_files = ":0\n";  // the shell also offers files
 inline constexpr std::string_view kubectl_no_files = ":4\n";
 /// Prints the completions of a command line, one on each line. It never prints errors.
 ExitCode print_completions(const CommandDescription& commands, std::span<const std::string> words, Console& console,
@@ -41,8 +41,7 @@ ExitCode print_completions(const CommandDescription& commands, std::span<const s
 ExitCode print_manual(const CommandDescription& commands, const ManualOptions& options, const std::string& version,
                       Console& console);
 
-/// The version of this kondctl, and a way to load its plugins. Loading doubles the start time, so it is deferred until
-/// a cluster has responded.
+/// This kondctl's version. Loading its plugins doubles the start time, so it is deferred until a cluster responds.
 struct Build {
   std::string version;
   std::function<Result<core::PluginRegistry>()> load_plugins;
@@ -53,8 +52,7 @@ ExitCode print_version(const GlobalOptions& global, const Build& build, Console&
 /// `kondctl check`: reads the installation, and prints a report on it. An unusable kubeconfig is a failed check too.
 ExitCode check_cluster(const CheckOptions& options, const GlobalOptions& global, const core::PluginRegistry& plugins,
                        Console& console, kube::MonoTime started);
-/// `kondctl history`: prints a primitive's holders over time, from the operator's log. It opens the session itself,
-/// because with --from it needs no cluster.
+/// Prints a primitive's past holders. It opens the session itself, because with --from it needs no cluster.
 ExitCode history(const HistoryOptions& options, const GlobalOptions& global,
                  std::span<const core::KindDeclaration> kinds, Console& console, kube::MonoTime started);
 /// Returns what `kondctl explain` prints. For a workload such as "job" or "pod" that is its labels, scheduling gates
@@ -65,7 +63,7 @@ ExitCode verify_plugin(const PluginVerifyOptions& options, Format format, std::s
                        Console& console);
 ExitCode list_plugins(const core::PluginRegistry& plugins, Format format, Console& console);
 
-/// Runs `status`, and notes on stderr if no operator is the leader. With `watch` it notes each change of that.
+/// Runs `status`, and warns on stderr if no operator is the leader. With `watch` it reports each loss and return.
 ExitCode with_operator_note(Session& session, bool watch, const std::function<ExitCode()>& status);
 
 /// Prints advice after a command, by the causes of its errors: a flag that was probably meant, or the RBAC role that

@@ -1,3 +1,4 @@
+// advise(): after a command has ended, prints hints about a flag that was probably meant, credentials, and RBAC.
 #include "kondctl/client/missing_role.hpp"
 #include "kondctl/commands/name_flags.hpp"
 #include "kondctl/verbs/actions.hpp"
@@ -33,15 +34,14 @@ void advise(const Session& session, ExitCode code, std::span<const core::KindDec
     session.console.note("did not wait, because --timeout does not imply --wait: give both");
   if (code == ExitCode::done) return;
   const auto permission = fatal_missing_permission(session);
-  // A user without permissions in a namespace is refused there, even if it does not exist.
+  // The user may have written KIND/NAME for NAMESPACE/NAME. That gives NotFound, or Forbidden in that "namespace".
   const bool has_found_nothing = !session.command_exited && (code == ExitCode::no_such_object ||
                                                              (permission && permission->ns == session.options.name_ns));
   if (const auto note = kind_as_namespace(session.options); !note.empty() && has_found_nothing)
     session.console.error(note);
   if (session.withholds_credentials() &&
-      (has_reason(session, ErrorReason::unauthenticated) || (permission && is_anonymous(*permission)))) {
+      (has_reason(session, ErrorReason::unauthenticated) || (permission && is_anonymous(*permission))))
     return session.console.note("the credentials of the kubeconfig are not sent to an http:// server: use https://");
-  }
   if (const std::string advice = session.advice_on_pod(); !advice.empty()) session.console.error(advice);
   if (!permission || session.is_wrong_pod_namespace(*permission)) return;
   if (is_anonymous(*permission))

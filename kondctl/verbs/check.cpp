@@ -1,3 +1,4 @@
+// `kondctl check`: gathers the API server's responses as Evidence, which evaluate_checks() turns into the report.
 #include "core/model/plugin_origin.hpp"
 #include "kondctl/check/all_checks.hpp"
 #include "kondctl/check/controllers.hpp"
@@ -32,7 +33,6 @@ class EvidenceReader {
     return fail(response.error());
   }
 
-  /// Reads all pages.
   JsonResponse list(const kube::Resource& resource, const std::string& ns, const std::string& field_selector) {
     if (outage_) return *outage_;
     auto items = session_.list(resource, ns, field_selector, kube::mono_now() + Session::default_timeout);
@@ -131,9 +131,9 @@ TriedClaim try_claim(const Session& check_session, ActionOptions options) {
   ClaimRequest& request = plan->claims.front().request;
   request.holder = "kondctl-check";
   request.keeps_denied_claim = false;
-  // The earliest time, so that the trial does not count as the newest work.
+  // Some kinds prefer the newest work. Date the trial to 1970, so that it displaces no real work.
   if (request.kind->orders_work) request.work_created = kube::WallTime{kube::Duration{1}};
-  request.callers.clear();  // skip the local reentry check: the operator must decide
+  request.callers.clear();  // skips kondctl's check for a self-deadlock, so that the operator decides
   plan->claims.front().inspect = [&](const ClaimStep& step) {
     tried.time_to_decision = kube::mono_now() - began;
     if (step.finish) tried.outcome = *step.finish;

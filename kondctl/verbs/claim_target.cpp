@@ -6,6 +6,7 @@
 #include "kondctl/protocol/create/claim_owner.hpp"
 #include "kondctl/protocol/create/enclosing.hpp"
 #include "kondctl/protocol/create/same_holder.hpp"
+#include "kondctl/verbs/output.hpp"
 #include "kube/os/environment.hpp"
 #include "kube/values/json_fields.hpp"
 
@@ -16,6 +17,50 @@
 #include <utility>
 
 namespace konductor::kondctl {
+namespace {
+
+// Fails if the claim is for another primitive or other flags, or, without --claim, belongs to another container.
+Result<void> check_claim_matches(const Session& session, const ClaimTarget& target, const nlohmann::json& object,
+                                 const ClaimSnapshot& snapshot) {
+  const std::string claim = "the claim " + kube::to_string(target.claim);
+  if (snapshot.claim.spec.primitive != target.primitive)
+    return Error{Errc::bad_config,
+                 fmt::format("{} is for {} {}, not for {}", claim, session.options.kind->names.singular,
+                             kube::to_string(snapshot.claim.spec.primitive), kube::to_string(target.primitive))};
+  if (session.options.kind->mode == core::Mode::granted)
+    if (const auto field = difference_of_joining(object, claim_request_for(session.options, target)); !field.empty())
+      return Error{Errc::bad_config, claim + " has another " + field + " than the flags say; check the flags"};
+  if (!session.options.claim.claim.empty()) return {};
+  const std::string other = other_container(object, target.identity.container);
+  if (other.empty()) return {};
+  return Error{Errc::bad_config, claim + " belongs to the container " + other +
+                                     " of this Pod; if you mean it, use --claim " + target.claim.name};
+}
+
+// Returns the end of the error that --holder has no such claim: its other claims. Empty if none can be listed.
+std::string other_claims_of_holder(Session& session, const ClaimTarget& target, kube::MonoTime until) {
+  const core::KindDeclaration& kind = *session.options.kind;
+  if (!session.options.claim.holder) return {};
+  const std::string selector = "spec." + kind.primitive_field + "=" + session.options.name;
+  const auto listed = session.list(kind.claim_resource(), session.ns(), selector, until);
+  if (!listed) return {};
+  std::vector<ClaimSnapshot> claims;
+  for (const nlohmann::json& object : *listed) {
+    auto snapshot = parse_claim_snapshot(object, kind);
+    // If the user gave a flag such as --key, skip claims with another value.
+    const std::string& wanted = session.options.claim.identity;
+    if (!wanted.empty() && kube::text_at(object, "spec." + kind.identity_field) != wanted) continue;
+    if (snapshot && snapshot->claim.spec.primitive == session.primitive()) claims.push_back(std::move(*snapshot));
+  }
+  std::string hint = describe_claims_of_holder(claims, *session.options.claim.holder, target.claim.name);
+  const auto* flag =
+      kind.identity_field.empty() ? nullptr : session.options.command->flag_for("spec." + kind.identity_field);
+  if (!hint.empty() && flag != nullptr && session.options.claim.identity.empty())
+    hint += ", or give its --" + flag->name + " if it has one";
+  return hint;
+}
+
+}  // namespace
 
 Result<ClaimTarget> resolve_claim_target(const Session& session, const ActionOptions& options) {
   auto identity = session.identity();
@@ -27,7 +72,8 @@ Result<ClaimTarget> resolve_claim_target(const Session& session, const ActionOpt
   target.claim = {*ns, options.claim.claim};
   target.identity = std::move(*identity);
   if (target.claim.name.empty()) {
-    // A consumed grant and a claim of --stdio belong to one process. So each gets a random name, also within one Pod.
+    // Two sorts of claim get a random name, so that no other process finds them: a grant that is used up at once, and a
+    // claim of an SDK (--stdio). The SDK can ask for a stable name with --slot, or outside of `serve` with --holder.
     const ClaimOptions& flags = options.claim;
     const bool is_per_process = flags.holding.stdio && flags.slot.empty() && (!flags.holder || flags.holding.is_served);
     if (options.kind->consumes() || is_per_process) {
@@ -66,23 +112,20 @@ Result<ClaimSearch::Found> find_claim(Session& session, ClaimTarget& target, kub
   return search.found();
 }
 
-Result<void> check_claim_matches(const Session& session, const ClaimTarget& target, const nlohmann::json& object,
-                                 const ClaimSnapshot& snapshot) {
-  const std::string claim = "the claim " + kube::to_string(target.claim);
-  if (snapshot.claim.spec.primitive != target.primitive) {
-    return Error{Errc::bad_config,
-                 fmt::format("{} is for {} {}, not for {}", claim, session.options.kind->names.singular,
-                             kube::to_string(snapshot.claim.spec.primitive), kube::to_string(target.primitive))};
+std::variant<MatchingClaim, ExitCode> find_matching_claim(Session& session, ClaimTarget& target,
+                                                          const std::string& verb, kube::MonoTime until) {
+  const auto found = find_claim(session, target, until);
+  if (!found && found.error().code == Errc::not_found) {
+    session.console.error("nothing to " + verb + ": " + found.error().detail +
+                          other_claims_of_holder(session, target, until));
+    return ExitCode::no_such_object;
   }
-  if (session.options.kind->mode == core::Mode::granted) {
-    if (const auto field = difference_of_joining(object, claim_request_for(session.options, target)); !field.empty())
-      return Error{Errc::bad_config, claim + " has another " + field + " than the flags say; check the flags"};
-  }
-  if (!session.options.claim.claim.empty()) return {};
-  const std::string other = other_container(object, target.identity.container);
-  if (other.empty()) return {};
-  return Error{Errc::bad_config, claim + " belongs to the container " + other +
-                                     " of this Pod; if you mean it, use --claim " + target.claim.name};
+  if (!found) return give_up(session, found.error(), until);
+  ClaimTarget existing = target;
+  existing.claim = found->view.claim.metadata.name;
+  if (const auto matches = check_claim_matches(session, existing, *found->object, found->view); !matches)
+    return report(session.console, matches.error());
+  return MatchingClaim{std::move(existing), *found};
 }
 
 ClaimRequest claim_request_for(const ActionOptions& options, const ClaimTarget& target) {
@@ -114,28 +157,6 @@ ClaimRequest claim_request_for(const ActionOptions& options, const ClaimTarget& 
   request.enclosing = parse_enclosing(kube::system_environment().variable(enclosing_variable).value_or(""));
   request.callers = parse_enclosing(kube::system_environment().variable(callers_variable).value_or(""));
   return request;
-}
-
-std::string other_claims_of_holder(Session& session, const ClaimTarget& target, kube::MonoTime until) {
-  const core::KindDeclaration& kind = *session.options.kind;
-  if (!session.options.claim.holder) return {};
-  const std::string selector = "spec." + kind.primitive_field + "=" + session.options.name;
-  const auto listed = session.list(kind.claim_resource(), session.ns(), selector, until);
-  if (!listed) return {};
-  std::vector<ClaimSnapshot> claims;
-  for (const nlohmann::json& object : *listed) {
-    auto snapshot = parse_claim_snapshot(object, kind);
-    // Skip claims with another identity than the one that the user gave.
-    const std::string& wanted = session.options.claim.identity;
-    if (!wanted.empty() && kube::text_at(object, "spec." + kind.identity_field) != wanted) continue;
-    if (snapshot && snapshot->claim.spec.primitive == session.primitive()) claims.push_back(std::move(*snapshot));
-  }
-  std::string hint = describe_claims_of_holder(claims, *session.options.claim.holder, target.claim.name);
-  const auto* flag =
-      kind.identity_field.empty() ? nullptr : session.options.command->flag_for("spec." + kind.identity_field);
-  if (!hint.empty() && flag != nullptr && session.options.claim.identity.empty())
-    hint += ", or give its --" + flag->name + " if it has one";
-  return hint;
 }
 
 }  // namespace konductor::kondctl

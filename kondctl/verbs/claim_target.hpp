@@ -4,23 +4,24 @@
 #include "kondctl/protocol/create/claim_search.hpp"
 
 #include <string>
+#include <variant>
 
-/// Derives from a command line which claim it means, and finds that claim.
+/// Derives from a command line which claim it means, and finds that claim. Without --claim, the claim's name is derived
+/// from its holder and its primitive, so that a later command of the same holder finds it again.
 namespace konductor::kondctl {
 
 /// The claim that a command means; it may not exist yet. A Pod's claim is always in the Pod's namespace.
 struct ClaimTarget {
-  Identity identity;
+  Identity identity;  // the holder: a Pod, or a name
   kube::NamespacedName primitive;
   kube::NamespacedName claim;
-  // The rest is copied into the ClaimRequest. The first two are unset if the user named the claim or its participant.
-  bool own_only = false;
-  std::string reserved_name;
-  std::string user;  // find_claim() sets it
-  ProcessMark mark = {};
+  bool own_only = false;      // the name is derived, so ignore a claim of this name that another Pod or user made
+  std::string reserved_name;  // a Pod's fallback name if someone else has taken the derived one; may be empty
+  std::string user;           // the API server's name for this user; empty until find_claim() needs it
+  ProcessMark mark = {};      // labels that show when the holding process has died; may be empty
 };
 
-/// `options` are the session's, or those of one of its --with claims.
+/// `options` are session.options, or those of an additional claim that the command names with `--with KIND/NAME`.
 Result<ClaimTarget> resolve_claim_target(const Session& session, const ActionOptions& options);
 /// Returns the target of a verb that needs an existing claim. Fails if the command line does not identify the claim.
 Result<ClaimTarget> resolve_existing_claim(const Session& session);
@@ -28,15 +29,16 @@ Result<ClaimTarget> resolve_existing_claim(const Session& session);
 void name_own_claim(ClaimTarget& target, const std::string& name);
 [[nodiscard]] ClaimRequest claim_request_for(const ActionOptions& options, const ClaimTarget& target);
 
-/// Gets the target's claim, which may have the reserved name instead. Fails with Errc::not_found if there is none.
-/// If it has to look up the user's name, it stores that name in `target` for the next call.
+/// Gets the target's claim, under its usual or its fallback name. Fails with Errc::not_found if there is none.
 Result<ClaimSearch::Found> find_claim(Session& session, ClaimTarget& target, kube::MonoTime until);
-/// Checks that an existing claim is for the target's primitive and matches the flags. Unless --claim names it, it must
-/// not belong to another container.
-Result<void> check_claim_matches(const Session& session, const ClaimTarget& target, const nlohmann::json& object,
-                                 const ClaimSnapshot& snapshot);
-/// Returns a hint to append to the error that --holder has no such claim: the other claims with this holder. It is
-/// empty if there are none, or if they cannot be listed.
-std::string other_claims_of_holder(Session& session, const ClaimTarget& target, kube::MonoTime until);
+
+struct MatchingClaim {
+  ClaimTarget target;  // with the name under which the claim was found
+  ClaimSearch::Found found;
+};
+/// Like find_claim(), and checks that the claim matches the command line. Otherwise prints the error, such as "nothing
+/// to VERB", and returns the exit code.
+std::variant<MatchingClaim, ExitCode> find_matching_claim(Session& session, ClaimTarget& target,
+                                                          const std::string& verb, kube::MonoTime until);
 
 }  // namespace konductor::kondctl

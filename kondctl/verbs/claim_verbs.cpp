@@ -36,7 +36,8 @@ Result<ClaimPlan> plan_claims(Session& session) {
   const auto order = in_acquisition_order(session.options, session.ns());
   if (!order) return order.error();
   if (const auto ok = check_work_created(*order, session.client->server_now()); !ok) return ok.error();
-  ClaimPlan plan{{}, {.recovers = !holding.stdio}, session.ready_at()};
+  // A late renewal lets the work continue, except with --stdio, where the parent watches the clock itself.
+  ClaimPlan plan{/*claims=*/{}, {.recovers = !holding.stdio}, session.ready_at()};
   if (holding.stop_grace) plan.stop.stop_grace = *holding.stop_grace;
   for (const ActionOptions* options : *order) {
     const auto target = resolve_claim_target(session, *options);
@@ -59,7 +60,7 @@ ExitCode run_claim_verb(Session& session, std::span<const core::KindDeclaration>
   if (session.options.action == core::Action::acquire) return acquire(session, std::move(*plan), run);
   session.console.never_block();
   if (session.options.action == core::Action::hold) return hold(session, std::move(*plan), run);
-  auto guard = GroupGuard::start();
+  auto guard = GroupGuard::start();  // the verb is `run`; the guard process kills its command if kondctl dies
   if (!guard) return report(session.console, guard.error());
   CommandCall command(session, std::move(*plan), std::move(*guard));
   const ExitCode code = run(command);

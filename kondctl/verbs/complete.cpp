@@ -1,3 +1,4 @@
+// Prints shell completions: the candidates that complete() knows, and the names that it wants from the API server.
 #include "jobs/workloads/workload_table.hpp"
 #include "kondctl/commands/check_flags.hpp"
 #include "kondctl/commands/completion.hpp"
@@ -21,7 +22,7 @@ constexpr std::size_t max_help_length = 100;
 
 const kube::Resource namespaces{"", "v1", "namespaces"};
 
-// The shell inserts a name into the command line unquoted. Names of these resources have no other characters.
+// The shell inserts a name unquoted, so offer only names with the characters that Kubernetes allows.
 bool is_shell_safe(const std::string& name) {
   return std::ranges::all_of(
       name, [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '.'; });
@@ -37,8 +38,8 @@ struct NameSource {
 struct ObjectType {
   std::vector<std::string> names;  // the preferred name is first
   kube::Resource resource;
-  bool is_common = false;  // it is offered before a letter is typed
-  bool can_be_tried = false;
+  bool is_common = false;     // it is offered before a letter is typed
+  bool can_be_tried = false;  // `check --try` accepts it
 };
 
 /// Pods come last: there may be too many to list in time.
@@ -51,7 +52,7 @@ std::vector<ObjectType> object_types(const CommandDescription& commands) {
     const core::KindDeclaration& kind = *command.kind;
     types.push_back({{kind.display_name(), kind.names.plural, kind.names.short_name, kind.full_name()},
                      kind.primitive_resource(),
-                     true,
+                     /*is_common=*/true,
                      command_to_try(kind) != nullptr});
     if (!kind.claim.plural.empty())
       types.push_back({{kind.claim.singular, kind.claim.plural, kind.claim.short_name}, kind.claim_resource()});
@@ -59,7 +60,7 @@ std::vector<ObjectType> object_types(const CommandDescription& commands) {
   for (const std::string word : {"deployment", "statefulset", "daemonset"})
     types.push_back({{word}, {"apps", "v1", word + "s"}});
   types.push_back({{"cronjob"}, {"batch", "v1", "cronjobs"}});
-  types.push_back({{pod_type}, {"", "v1", "pods"}, true});
+  types.push_back({{pod_type}, {"", "v1", "pods"}, /*is_common=*/true});
   return types;
 }
 
@@ -77,9 +78,9 @@ std::vector<NameSource> sources_for(const Completion& completion, const CommandD
   for (const ObjectType& type : object_types(commands)) {
     if (is_tried && !type.can_be_tried) continue;
     if (!wanted_type.empty() && std::ranges::count(type.names, wanted_type) > 0) return {{type.resource}};
-    if (wanted_type.empty() &&
-        (completion.prefix.empty() ? type.is_common : type.names.front().starts_with(completion.prefix)))
-      sources.push_back({type.resource, type.names.front() + "/"});
+    const std::string& name = type.names.front();
+    const bool matches_prefix = completion.prefix.empty() ? type.is_common : name.starts_with(completion.prefix);
+    if (wanted_type.empty() && matches_prefix) sources.push_back({type.resource, name + "/"});
   }
   return sources;
 }
@@ -108,16 +109,15 @@ void print_names(const Completion& completion, const std::vector<NameSource>& so
   Console silent([](const Note&) {}, completion.global);
   const auto session = Session::open(completion.global, no_action, silent, started, Session::Prompts::never);
   if (!session) return;
-  for (const std::string& name : names_of(sources, **session)) {
+  for (const std::string& name : names_of(sources, **session))
     if (name.starts_with(completion.prefix)) console.print(completion_line(completion.before + name, {}));
-  }
 }
 
 }  // namespace
 
-ExitCode print_completions(const CommandDescription& commands, std::span<const std::string> names, Console& console,
+ExitCode print_completions(const CommandDescription& commands, std::span<const std::string> words, Console& console,
                            kube::MonoTime started, Completer completer) {
-  const Completion completion = complete(commands, names);
+  const Completion completion = complete(commands, words);
   const bool files = completion.lookup == Lookup::files;
   if (files && completer == Completer::script) console.print(":files\n");
   for (const Completion::Candidate& word : completion.candidates) console.print(completion_line(word.text, word.help));

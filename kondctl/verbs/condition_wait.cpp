@@ -53,8 +53,8 @@ std::set<std::string> unknown_types_of(const Session& session, std::span<const c
   return types;
 }
 
-/// Returns copies of the kinds whose `decide` fails once any `describe` has timed out. A plugin that hung is not called
-/// again, so the wait would otherwise never end.
+/// A plugin that has hung in `describe` is not called again, so a wait for one of its objects would never end. Returns
+/// copies of the kinds in which such a timeout makes every later `decide` fail, which ends the wait.
 std::vector<core::KindDeclaration> failing_after_hang(std::span<const core::KindDeclaration> kinds) {
   const auto hang = std::make_shared<std::optional<Error>>();
   std::vector<core::KindDeclaration> all(kinds.begin(), kinds.end());

@@ -11,8 +11,8 @@
 
 namespace konductor::kondctl {
 
-/// A wait for conditions that flags describe, without a stored primitive. It owns the state machine, and prints the
-/// warnings and errors around it. The command and `serve` both use it.
+/// A wait for conditions that flags describe, as in `wait --for job/load`, without a stored primitive. It owns the
+/// state machine, and prints the warnings and errors around it. The command and `kondctl serve` both use it.
 class ConditionWait {
  public:
   /// The session must outlive it.

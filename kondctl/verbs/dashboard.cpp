@@ -21,7 +21,7 @@ std::string name_of_cluster(const Session& session) {
   return context.empty() ? session.client->origin() : kube::one_line(context);
 }
 
-// `kondctl dashboard`: rebuilds the wait graph after each change, and serves it on localhost under a secret path.
+// `kondctl dashboard`: serves the graph of who waits for what on localhost, under a secret path.
 class Dashboard {
  public:
   Dashboard(Session& session, const DashboardOptions& options, const Catalogue& catalogue)
@@ -70,9 +70,9 @@ class Dashboard {
   std::uint16_t port_;
   std::string secret_;
   Graph graph_;
-  Feed feed_;
+  Feed feed_;  // the data that the page polls
   std::unique_ptr<kube::ProbeServer> server_;
-  Survey survey_;
+  Survey survey_;  // watches the cluster, and calls on_change()
 };
 
 }  // namespace

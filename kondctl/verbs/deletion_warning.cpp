@@ -48,7 +48,7 @@ std::string deletion_warning(const core::KindDeclaration& kind, const json& prim
   const kube::NamespacedName name = name_of(primitive);
   std::string finding;
   if (kind.mode != core::Mode::granted) {
-    // Clients wait for such a kind with a watch and create no claim, so kondctl cannot know whether any exist.
+    // This kind grants nothing. Its waiters only watch the primitive, so kondctl cannot know whether there are any.
     const bool is_awaited = !kind.wait.open_phase.empty() &&
                             core::wait_verdict(primitive, kind.wait, {}).kind == core::WaitVerdict::Kind::waiting;
     if (is_awaited) finding = fmt::format("was not {} yet", kind.wait.open_phase);

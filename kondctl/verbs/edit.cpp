@@ -66,10 +66,9 @@ std::string finalizers_of(const nlohmann::json& object) {
 /// Prints the plugin's remarks on the stored spec. The write has succeeded, so nothing here fails the command.
 void print_remarks(Session& session, const json& object) {
   const core::KindDeclaration& kind = *session.options.kind;
-  if (kind.consumes() && session.options.claim.lifetime != core::ClaimLifetime::unspecified) {
+  if (kind.consumes() && session.options.claim.lifetime != core::ClaimLifetime::unspecified)
     session.console.warning("--lifetime has no effect: the grants of a " + kind.names.singular +
                             " are used at once, and nobody holds them");
-  }
   if (!kind.facts.describe || session.global.quiet) return;
   const auto facts = core::describe(kind, std::make_shared<const json>(object), session.client->server_now());
   if (!facts) return session.console.detail("cannot describe " + subject(session) + ": " + facts.error().detail);
@@ -87,17 +86,15 @@ void warn_of_waiters(Session& session, const json& object, kube::MonoTime until)
     const auto selector = fmt::format("spec.{}={},status.phase!=Granted", kind.primitive_field, session.options.name);
     auto listed = session.list(kind.claim_resource(), ns, selector,
                                std::min<kube::MonoTime>(until, kube::mono_now() + list_timeout));
-    if (listed) {
-      claims = std::move(*listed);
-    } else {
-      session.console.detail(listed.error().detail);
-    }
+    if (!listed) session.console.detail(listed.error().detail);
+    if (listed) claims = std::move(*listed);
   }
   const std::string warning = deletion_warning(kind, object, std::move(claims));
   if (!warning.empty()) session.console.warning(warning);
 }
 
-// Resets single values, such as keys. Retries after a conflict, and while the spec's list of resets is full.
+// Resets single values, such as keys: appends them with a timestamp to a list in the spec, which the operator applies.
+// Retries after a conflict, and while that list is full.
 ExitCode reset_values(Session& session, const ValueReset& reset) {
   const kube::Resource resource = session.options.kind->primitive_resource();
   const kube::NamespacedName name = session.primitive();
@@ -113,7 +110,8 @@ ExitCode reset_values(Session& session, const ValueReset& reset) {
   };
   if (const std::string why = reset.why_too_many(); !why.empty()) return refuse(ExitCode::usage, why);
   RetryDelay delay(std::chrono::milliseconds{10}, std::chrono::milliseconds{500}, std::random_device{}());
-  for (std::string since;; std::this_thread::sleep_for(delay.next())) {
+  std::string since;  // the timestamp in the last patch; empty: none was sent yet
+  for (;; std::this_thread::sleep_for(delay.next())) {
     const kube::MonoTime until = kube::mono_now() + Session::default_timeout;
     const auto object = session.send(kube::get(resource, name), "get " + resource_text(session), until);
     if (!object) return report(session.console, object.error());
@@ -170,12 +168,13 @@ ExitCode create(Session& session) {
 ExitCode set(Session& session) {
   const ActionOptions& options = session.options;
   const kube::NamespacedName name = session.primitive();
+  // A flag for a nested field may create its parent object in the spec. `before` is read to warn of that.
   const auto implied = implied_objects(*options.command, options.fields);
   Result<json> before(boost::system::in_place_value, json::object());
   if (!implied.empty()) {
     before = session.send(kube::get(options.kind->primitive_resource(), name), "get " + resource_text(session),
                           session.deadline(Session::default_timeout));
-    // The GET only serves a warning, so the permission to patch is enough.
+    // Without the permission to get, only the warning is lost.
     if (!before && before.error().code != Errc::forbidden) return report(session.console, before.error());
   }
   const auto patch = kube::merge_patch(options.kind->primitive_resource(), name, compose_change(options.fields));

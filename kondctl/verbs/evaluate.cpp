@@ -1,3 +1,5 @@
+// The wait verb of a kind that observes other objects. With a name it waits for that primitive. Without one, kondctl
+// itself evaluates the conditions that the flags describe.
 #include "kondctl/client/cluster_kinds.hpp"
 #include "kondctl/client/evaluation_driver.hpp"
 #include "kondctl/os/signals.hpp"

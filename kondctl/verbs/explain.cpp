@@ -1,3 +1,4 @@
+// `kondctl explain`: describes a kind or a field, or the labels and annotations that make a Job or a Pod wait.
 #include "core/model/claim_list.hpp"
 #include "jobs/manifests/key_table.hpp"
 #include "jobs/workloads/workload_table.hpp"
@@ -35,7 +36,7 @@ std::optional<KeyRow::On> workload_named(const std::string& word) {
   return std::nullopt;
 }
 
-/// packaging/docs/reference reads this layout.
+/// Lists the keys for Jobs or for Pods, in sections. The scripts in packaging/docs/reference parse this layout.
 std::string key_sections(std::vector<KeyRow> table, KeyRow::On on) {
   std::erase_if(table, [on](const KeyRow& row) { return row.on != on && row.on != KeyRow::On::both; });
   std::ranges::stable_sort(table, {}, &KeyRow::keys);

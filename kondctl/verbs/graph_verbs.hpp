@@ -7,7 +7,7 @@
 #include <memory>
 #include <span>
 
-/// The verbs that show the wait graph, and their shared set-up.
+/// The verbs that show who waits for what. A Catalogue has the known types, and an Inventory has their listed objects.
 namespace konductor::kondctl {
 
 ExitCode why(Session& session, const WhyOptions& options, const Catalogue& catalogue);

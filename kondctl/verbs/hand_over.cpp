@@ -1,4 +1,5 @@
-// The verbs that ask a holder to give up its claim: they find the holder and the successor, and patch the claim.
+// The verbs that ask a holder to give up its claim. hand_over() lists the primitive's claims, finds the holder and the
+// successor of --to among them, and writes the successor's name into the holder's claim.
 #include "core/model/primitive.hpp"
 #include "kondctl/protocol/create/claim_codec.hpp"
 #include "kondctl/protocol/hold/handover.hpp"
@@ -18,7 +19,7 @@ namespace konductor::kondctl {
 namespace {
 
 constexpr int max_attempts = 10;
-constexpr const char* any_successor = "*";
+constexpr const char* any_successor = "*";  // the next claim in the queue
 
 /// The holder that the command line means, and the namespace where its claim is expected.
 struct HolderTarget {
@@ -47,13 +48,13 @@ void add_if_on_primitive(std::vector<ClaimSnapshot>& claims, const Session& sess
 Result<KnownClaims> get_named_claims(Session& session, const HolderTarget& wanted, const Error& why,
                                      kube::MonoTime until) {
   const core::KindDeclaration& kind = *session.options.kind;
-  const std::string& own = wanted.named.claim;
+  const std::string& holder_claim = wanted.named.claim;
   const std::string& to = session.options.claim.to;
-  const std::string next = to.starts_with(wanted.ns + "/") ? to.substr(wanted.ns.size() + 1) : to;
+  const std::string next_claim = to.starts_with(wanted.ns + "/") ? to.substr(wanted.ns.size() + 1) : to;
   KnownClaims known;
   known.list_error = why;
-  for (const std::string& name : {own, next == own ? std::string{} : next}) {
-    if (!kube::is_dns_subdomain(name)) continue;
+  for (const std::string& name : {holder_claim, next_claim == holder_claim ? std::string{} : next_claim}) {
+    if (!kube::is_dns_subdomain(name)) continue;  // empty, or not the name of a claim
     const kube::NamespacedName claim{wanted.ns, name};
     const auto object = session.send(kube::get(kind.claim_resource(), claim),
                                      "get " + to_string(kind.claim_resource()) + " " + kube::to_string(claim), until);
@@ -66,7 +67,7 @@ Result<KnownClaims> get_named_claims(Session& session, const HolderTarget& wante
 // Returns whether the holder or the successor may be in another namespace. That can take a GET of the primitive. If the
 // GET is forbidden, the result is true.
 Result<bool> may_involve_other_namespaces(Session& session, const HolderTarget& wanted, kube::MonoTime until) {
-  if (!wanted.named.ns.empty() && session.options.claim.to.empty()) return false;
+  if (!wanted.named.ns.empty() && session.options.claim.to.empty()) return false;  // only one known claim matters
   const kube::NamespacedName primitive = session.primitive();
   if (wanted.ns != primitive.ns) return true;
   const kube::Resource resource = session.options.kind->primitive_resource();
@@ -78,6 +79,7 @@ Result<bool> may_involve_other_namespaces(Session& session, const HolderTarget& 
   return object.error();
 }
 
+// Lists the claims in the holder's namespace, and in all namespaces if that is needed and allowed.
 Result<KnownClaims> list_claims(Session& session, const HolderTarget& wanted, kube::MonoTime until) {
   const ActionOptions& options = session.options;
   const kube::Resource resource = options.kind->claim_resource();
@@ -104,25 +106,27 @@ Result<KnownClaims> list_claims(Session& session, const HolderTarget& wanted, ku
 // Reports that no claim matches. If some claims could not be listed, says so: the match may be among them.
 ExitCode report_no_match(Session& session, const Error& error, const KnownClaims& known) {
   if (error.code != Errc::not_found) return report(session.console, error);
-  if (!known.list_error) return report(session.console, {error.code, error.detail + known.scope_note, 0, error.cause});
+  if (!known.list_error)
+    return report(session.console, {error.code, error.detail + known.scope_note, /*retry_after_s=*/0, error.cause});
   return report(session.console, prefixed(error.detail + "; others can't be seen: ", *known.list_error));
 }
 
-// In a Pod the command is about the Pod's own claim. So a Pod that only waits cannot make another holder leave.
+// Returns the holder of --claim, else of --holder or --slot, else this Pod. Otherwise the primitive's only holder.
 Result<HolderTarget> resolve_holder(Session& session, kube::MonoTime until) {
   const ClaimOptions& flags = session.options.claim;
   if (!flags.claim.empty())
-    return HolderTarget{{flags.claim, {}, flags.claim_ns}, flags.claim_ns.empty() ? session.ns() : flags.claim_ns};
+    return HolderTarget{{flags.claim, /*holder=*/{}, flags.claim_ns},
+                        flags.claim_ns.empty() ? session.ns() : flags.claim_ns};
   auto target = resolve_claim_target(session, session.options);
   if (!target) return target.error();
   const std::string& ns = target->claim.ns;
-  if (!target->identity.is_stable) return HolderTarget{{}, ns};
+  if (!target->identity.is_stable) return HolderTarget{{}, ns};  // no Pod, and no flag names a holder
   if (!target->identity.pod)
     return HolderTarget{{target->claim.name, flags.slot.empty() ? flags.holder.value_or("") : std::string{}}, ns};
-  const auto own = find_claim(session, *target, until);
-  if (own) return HolderTarget{{own->view.claim.metadata.name.name, {}, ns}, ns};
-  const bool none = own.error().code == Errc::not_found;
-  return prefixed(none ? "nothing to hand over: " : "", own.error());
+  // A Pod means its own claim, so a Pod that only waits cannot make another holder leave.
+  const auto found = find_claim(session, *target, until);
+  if (found) return HolderTarget{{found->view.claim.metadata.name.name, /*holder=*/{}, ns}, ns};
+  return prefixed(found.error().code == Errc::not_found ? "nothing to hand over: " : "", found.error());
 }
 
 void print_hand_over(Session& session, const ClaimSnapshot& holder, const ClaimSnapshot* successor) {
@@ -157,13 +161,11 @@ ExitCode hand_over(Session& session) {
   for (int attempt = 1;; ++attempt) {
     const auto known = list_claims(session, *wanted, until);
     if (!known) return give_up(session, known.error(), until);
-    if (known->list_error && wanted->named.claim.empty()) {
+    if (known->list_error && wanted->named.claim.empty())
       return report(session.console,
                     {known->list_error->code,
                      fmt::format("name the claim to hand over, with --claim or --holder as given to `acquire`: {}",
-                                 known->list_error->detail),
-                     0});
-    }
+                                 known->list_error->detail)});
     const auto holder = find_holder(known->claims, wanted->named, subject);
     if (!holder) return report_no_match(session, holder.error(), *known);
     if ((*holder)->claim.spec.is_irrevocable) {
@@ -188,11 +190,11 @@ ExitCode hand_over(Session& session) {
       print_hand_over(session, **holder, successor);
       return ExitCode::done;
     }
-    // The claim may have ended since it was read. The next attempt shows that.
+    // The claim may have ended since the list, so list again. If a new claim has its name, the patch's UID is Invalid.
     const Errc problem = patched.error().code;
-    const bool changed =
+    const bool may_have_changed =
         problem == Errc::conflict || problem == Errc::not_found || (problem == Errc::invalid && attempt == 1);
-    if (!changed || attempt == max_attempts) return give_up(session, patched.error(), until);
+    if (!may_have_changed || attempt == max_attempts) return give_up(session, patched.error(), until);
   }
 }
 

@@ -1,3 +1,5 @@
+// `kondctl history`: reads the primitive's current claims, then the operator's log from its Pods or from the files of
+// --from, and prints who held the primitive when.
 #include "core/model/primitive.hpp"
 #include "kondctl/client/elections.hpp"
 #include "kondctl/client/operator_logs.hpp"
@@ -32,19 +34,18 @@ CurrentState read_current_state(Session& session, const HistoryQuery& query, boo
   const kube::Request request = kube::get(kind.primitive_resource(), query.object);
   const std::string operation = fmt::format("get {} {}", kind.display_name(), kube::to_string(query.object));
   // With --from the cluster is optional, so make only one short attempt.
-
   const auto object = has_files ? send_once(session, request, operation)
                                 : session.send(request, operation, kube::mono_now() + Session::default_timeout);
   CurrentState current{{session.client->server_now(), {}, {}}, !object && object.error().code == Errc::not_found};
   if (!object && !current.is_absent) current.claims.why_unknown = object.error().detail;
-  if (!current.claims.why_unknown.empty() || kind.mode != core::Mode::granted) return current;
+  if (!current.claims.why_unknown.empty() || kind.mode != core::Mode::granted) return current;  // no holders to list
   if (has_files) session.console.note("the present holders are those of the cluster at " + session.client->origin());
   const auto list = [&](const std::string& ns) {
     return session.list(kind.claim_resource(), ns, "spec." + kind.primitive_field + "=" + query.object.name,
                         kube::mono_now() + Session::claim_update_timeout);
   };
   const bool is_shared = object && core::may_be_held_elsewhere(*object);
-  auto listed = list(is_shared ? "" : query.object.ns);
+  auto listed = list(is_shared ? "" : query.object.ns);  // "": all namespaces
   if (!listed) current.claims.why_unknown = listed.error().detail;
   if (!listed && is_shared) listed = list(query.object.ns);
   if (!listed) return current;
@@ -83,7 +84,7 @@ Result<LogContent> collect_log(HistoryCollector& collector, Console& console, co
 /// Returns a message for each export that has the history in an unreadable form, or an error if none is readable.
 Result<std::vector<std::string>> collect_files(HistoryCollector& collector, const HistoryOptions& options,
                                                Console& console) {
-  std::vector<std::string> unread;
+  std::vector<std::string> problems;
   for (const std::string& path : options.files) {
     const std::string name = path == "-" ? "standard input" : path;
     if (path == "-" && is_terminal(StandardFile::input))
@@ -91,13 +92,13 @@ Result<std::vector<std::string>> collect_files(HistoryCollector& collector, cons
     const auto read = collect_log(collector, console, name, std::bind_front(read_in_pieces, path));
     if (!read) return Error{Errc::bad_config, fmt::format("--from: {} {}", name, read.error().detail)};
     if (*read == LogContent::unreadable_history)
-      unread.push_back(
+      problems.push_back(
           fmt::format("{} has the history, but not as whole JSON objects: kondctl cannot read YAML, logfmt, or a table "
                       "with a column for each field",
                       name));
   }
-  if (collector.has_lines()) return unread;
-  if (!unread.empty()) return Error{Errc::bad_config, "--from: " + unread.front()};
+  if (collector.has_lines()) return problems;
+  if (!problems.empty()) return Error{Errc::bad_config, "--from: " + problems.front()};
   return Error{Errc::bad_config,
                fmt::format("--from: no readable line has the field {}: export whole lines of the operator's log. {}",
                            core::history_marker, causes_of_empty_log)};
@@ -106,7 +107,7 @@ Result<std::vector<std::string>> collect_files(HistoryCollector& collector, cons
 /// Returns a message for each log that could not be read, or an error if none could.
 Result<std::vector<std::string>> collect_pods(HistoryCollector& collector, Session& session,
                                               const std::vector<OperatorLog>& logs) {
-  std::vector<std::string> unread;
+  std::vector<std::string> problems;
   std::size_t failures = 0;
   for (const OperatorLog& log : logs) {
     const auto read = collect_log(collector, session.console, "pod " + log.pod.name, [&](const ChunkConsumer& consume) {
@@ -120,14 +121,14 @@ Result<std::vector<std::string>> collect_pods(HistoryCollector& collector, Sessi
     if (log.may_be_gone) {
       session.console.detail(read.error().detail);
     } else {
-      unread.push_back(read.error().detail);
+      problems.push_back(read.error().detail);
     }
   }
-  if (collector.has_lines()) return unread;
-  unread.emplace_back(std::ranges::all_of(logs, &OperatorLog::may_be_gone)
-                          ? "the operator's Pods have ended, and their logs are gone"
-                          : fmt::format("the operator's logs have no history. {}", causes_of_empty_log));
-  return unread;
+  if (collector.has_lines()) return problems;
+  problems.emplace_back(std::ranges::all_of(logs, &OperatorLog::may_be_gone)
+                            ? "the operator's Pods have ended, and their logs are gone"
+                            : fmt::format("the operator's logs have no history. {}", causes_of_empty_log));
+  return problems;
 }
 
 void print_export_commands(Console& console) {
@@ -160,12 +161,12 @@ ExitCode history(const HistoryOptions& options, const GlobalOptions& global,
   const CurrentState current = session ? read_current_state(**session, *query, has_files)
                                        : CurrentState{{kube::wall_now(), {}, session.error().detail}};
   HistoryCollector collector(*query);
-  auto unread = has_files ? collect_files(collector, options, console) : collect_pods(collector, **session, *logs);
-  const ExitCode code = unread ? ExitCode::done : report(console, unread.error());
-  if (!collector.has_lines() || (has_files && unread && !unread->empty())) print_export_commands(console);
-  if (!unread) return code;
+  auto problems = has_files ? collect_files(collector, options, console) : collect_pods(collector, **session, *logs);
+  const ExitCode code = problems ? ExitCode::done : report(console, problems.error());
+  if (!collector.has_lines() || (has_files && problems && !problems->empty())) print_export_commands(console);
+  if (!problems) return code;
   if (collector.is_too_large()) return report(console, too_many_rows());
-  const HistoryReport result = std::move(collector).report(current.claims, std::move(*unread));
+  const HistoryReport result = std::move(collector).report(current.claims, std::move(*problems));
   const Format format = global.output;
   console.print(is_structured(format) ? to_text(as_json(result), format) : as_text(result, format == Format::wide));
   if (!current.is_absent || result.is_mentioned || !result.rows.empty()) return ExitCode::done;

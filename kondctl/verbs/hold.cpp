@@ -1,3 +1,4 @@
+// `kondctl KIND hold`: holds claims for other processes, as a sidecar, or with --stdio for the parent process (an SDK).
 #include "kondctl/holding/parent_call.hpp"
 #include "kondctl/holding/sidecar_call.hpp"
 #include "kondctl/verbs/claim_verbs.hpp"
@@ -50,7 +51,7 @@ class StdioCall : public ParentCall {
 
  private:
   kube::LineSplitter input_{max_input_line_bytes};
-  std::string finish_reason_;
+  std::string finish_reason_;  // empty until finish_once()
 };
 
 ExitCode hold_for_parent(Session& session, ClaimPlan plan, const RunClaimCall& run) {
@@ -58,13 +59,12 @@ ExitCode hold_for_parent(Session& session, ClaimPlan plan, const RunClaimCall& r
   Parent parent(session, session.options.claim.holding.parent,
                 {.read = [&call](std::string_view bytes) { call->on_input(bytes); },
                  .gone = [&call](const std::string& reason) { call->finish_once({}, reason); }});
-  if (session.options.claim.holding.parent_signal != 0) {
+  if (session.options.claim.holding.parent_signal != 0)
     if (const auto ok = parent.start_guard(); !ok) return report(session.console, ok.error());
-  }
   const ExitCode code = run(call.emplace(session, std::move(plan), parent, CallId{0}));
   const CallOutcome outcome{code, call->finish_reason(), session.console.errors() + session.advice_on_pod(),
                             call->warning(), call->retry_after_s()};
-  parent.say(0, line_fields(outcome));
+  parent.say(/*call=*/0, line_fields(outcome));
   parent.flush();
   return outcome.exit_code();
 }

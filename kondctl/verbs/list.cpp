@@ -8,7 +8,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include <algorithm>
 #include <iterator>
 #include <utility>
 
@@ -31,12 +30,10 @@ void print(Session& session, std::vector<KindObjects> listed, const ListScope& s
     return session.console.print(to_text(as_list(all), global.output));
   }
   if (global.output == Format::name) {
-    for (const KindObjects& group : listed) {
-      for (const json& object : group.objects) {
+    for (const KindObjects& group : listed)
+      for (const json& object : group.objects)
         session.console.print(
             resource_line(group.kind->names.singular, group.kind->group, kube::text_at(object, "metadata.name")));
-      }
-    }
     return;
   }
   const TableOptions layout{global.output == Format::wide, scope.all_namespaces, scope.with_kind, global.colours};
@@ -90,10 +87,9 @@ ExitCode overview(Session& session, const OverviewOptions& options, std::span<co
     session.console.error("no plugin is loaded, so there is no kind to show: `kondctl plugin list` says why");
     return ExitCode::usage;
   }
-  if (!session.global.quiet) {
+  if (!session.global.quiet)
     for (const std::string& message : find_missing_kinds(session, kinds).sentences())
       session.console.note("the list may be incomplete: " + message);
-  }
   ListScope scope{.kinds = {}, .all_namespaces = options.all_namespaces, .with_kind = true};
   for (const KindDeclaration& kind : kinds) scope.kinds.push_back(&kind);
   return with_operator_note(session, options.watch,

@@ -1,3 +1,4 @@
+// `kondctl man`: prints the manual page of kondctl or of one kind, or writes all pages into a directory.
 #include "kondctl/commands/man_page.hpp"
 #include "kondctl/commands/suggestion.hpp"
 #include "kondctl/os/file.hpp"
@@ -14,9 +15,8 @@ namespace {
 // Returns the commands of each kind, which have a page of their own.
 std::vector<const CommandDescription*> groups_of(const CommandDescription& commands) {
   std::vector<const CommandDescription*> groups;
-  for (const CommandDescription& command : commands.commands) {
+  for (const CommandDescription& command : commands.commands)
     if (command.kind != nullptr) groups.push_back(&command);
-  }
   return groups;
 }
 
@@ -27,10 +27,9 @@ ExitCode print_manual(const CommandDescription& commands, const ManualOptions& o
   const auto groups = groups_of(commands);
   if (!options.directory.empty()) {
     std::error_code error = write_file(options.directory + "/kondctl.1", man_page(commands, version));
-    for (const CommandDescription* group : groups) {
+    for (const CommandDescription* group : groups)
       if (!error)
         error = write_file(options.directory + "/kondctl-" + group->name + ".1", man_page_of_kind(*group, version));
-    }
     if (!error) return ExitCode::done;
     console.error("can't write manual pages into " + kube::quoted(options.directory) + ": " + error.message());
     return ExitCode::failed;

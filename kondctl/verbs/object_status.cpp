@@ -27,7 +27,8 @@ std::string condition_cell(const json& condition) {
   constexpr std::size_t status_width = 7;  // "Unknown"
   std::string status = text_at(condition, "status");
   status.resize(std::max(status.size(), status_width), ' ');
-  return status + "   " + kube::one_line(text_at(condition, "reason") + ": " + text_at(condition, "message"), 300);
+  return status + "   " +
+         kube::one_line(text_at(condition, "reason") + ": " + text_at(condition, "message"), /*limit=*/300);
 }
 
 /// Returns a line if the operator has not observed the current spec, or an empty string.
@@ -47,7 +48,7 @@ std::string units_left(const json& object, const core::KindDeclaration& kind, ku
 
 std::string summary_table(const json& object, const core::KindDeclaration& kind, bool colours, kube::WallTime now) {
   std::vector<Row> rows;
-  CellColours tints;
+  CellColours tints;  // by row and column
   for (const core::ColumnDeclaration& column : kind.columns) {
     if (column.role != core::ResourceRole::primitive) continue;
     const std::string value = cell_of(object, column, kind, now);
@@ -58,10 +59,9 @@ std::string summary_table(const json& object, const core::KindDeclaration& kind,
   if (auto remaining = units_left(object, kind, now); !remaining.empty())
     rows.push_back({"  NOW", std::move(remaining)});
   const json* conditions = kube::find_path(object, "status.conditions");
-  if (conditions != nullptr && conditions->is_array()) {
+  if (conditions != nullptr && conditions->is_array())
     for (const json& condition : *conditions)
       rows.push_back({"  " + text_at(condition, "type"), condition_cell(condition)});
-  }
   return render_table(rows, tints) + staleness_note(object, conditions != nullptr && conditions->is_array());
 }
 
@@ -69,7 +69,7 @@ json objects_of(const std::vector<ListedClaim>& claims) {
   json objects = json::array();
   for (const ListedClaim& claim : claims) {
     json& object = objects.emplace_back(*claim.object);
-    if (const auto token = kube::integer_at(object, "status.token"))
+    if (const auto token = kube::integer_at(object, "status.token"))  // JavaScript would round the number
       object["status"]["tokenString"] = std::to_string(*token);
   }
   return objects;

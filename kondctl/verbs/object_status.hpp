@@ -16,9 +16,9 @@ namespace konductor::kondctl {
 
 /// The claims of the shown object. `granted` and `counted` are both absent if the claims are unknown.
 struct ObjectClaims {
-  std::optional<GroupedClaims> granted;
-  std::optional<std::vector<ListedClaim>> counted;
-  bool own_namespace_only = false;  // claims of other namespaces may be missing
+  std::optional<GroupedClaims> granted;             // for a kind that grants claims: holding, waiting and ended ones
+  std::optional<std::vector<ListedClaim>> counted;  // for a kind that only counts its claims
+  bool own_namespace_only = false;                  // claims of other namespaces may be missing
 };
 
 [[nodiscard]] ObjectClaims group_claims(std::vector<nlohmann::json> claims, const core::KindDeclaration& kind,

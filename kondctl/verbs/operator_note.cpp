@@ -1,3 +1,4 @@
+// Warns if no operator leads, because `status` then shows stale objects. With --watch it follows the election's Lease.
 #include "core/manifests/rbac.hpp"
 #include "kondctl/client/elections.hpp"
 #include "kondctl/verbs/actions.hpp"

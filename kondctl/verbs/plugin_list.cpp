@@ -1,3 +1,4 @@
+// `kondctl plugin list`. A kind with `yields_name` is called NAME.GROUP, because another group's kind has its name.
 #include "kondctl/commands/suggestion.hpp"
 #include "kondctl/tables/table.hpp"
 #include "kondctl/verbs/actions.hpp"
@@ -40,22 +41,20 @@ void print_name_conflicts(const core::LoadedPlugin& plugin, Console& console) {
 // Returns the plugin's commands that this kondctl does not implement, each as "KIND VERB".
 std::vector<std::string> unsupported_commands(const core::LoadedPlugin& plugin) {
   std::vector<std::string> commands;
-  for (const core::KindDeclaration& kind : plugin.declaration.kinds) {
+  for (const core::KindDeclaration& kind : plugin.declaration.kinds)
     for (const std::string& verb : kind.left_out) commands.push_back(kind.display_name() + " " + verb);
-  }
   return commands;
 }
 
 json as_json(const core::PluginRegistry& plugins) {
   json loaded = json::array();
-  for (const core::LoadedPlugin& plugin : plugins.loaded) {
+  for (const core::LoadedPlugin& plugin : plugins.loaded)
     loaded.push_back({{"name", plugin.declaration.name},
                       {"version", plugin.declaration.version},
                       {"kinds", kind_names(plugin)},
                       {"words", command_names(plugin)},
                       {"commandsLeftOut", unsupported_commands(plugin)},
                       {"file", plugin.file}});
-  }
   json refused = json::array();
   for (const core::RefusedPlugin& plugin : plugins.refused)
     refused.push_back({{"file", plugin.file}, {"reason", plugin.reason}});

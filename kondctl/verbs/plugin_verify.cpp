@@ -1,3 +1,5 @@
+// `kondctl plugin verify`: loads one plugin, checks its declarations, and runs its decisions in a child process on
+// generated scenarios ("worlds").
 #include "core/loader/plugin_process.hpp"
 #include "core/loader/plugin_registry.hpp"
 #include "kondctl/commands/flag_value.hpp"
@@ -83,14 +85,14 @@ ExitCode verify_plugin(const PluginVerifyOptions& options, Format format, std::s
   if (!seed) return report(console, seed.error());
   if (!options.spec.empty()) {
     const auto spec = kube::parse_object(options.spec, max_spec_bytes);
-    if (!spec) return report(console, {Errc::bad_config, "--spec " + spec.error().detail, 0});
+    if (!spec) return report(console, {Errc::bad_config, "--spec " + spec.error().detail});
   }
   Verification result;
   std::string warning;  // about a leak, or a crash that did not recur in a new process
   const core::ChildSettings settings{[&warning](const std::string& message) { warning = message; }};
   if (const auto plugins = load_in_child(options.file, trusted, settings)) {
     result = verify_kinds(plugins->kinds(), static_cast<std::uint64_t>(*seed), options.spec);
-    if (result.faults.empty() && !warning.empty()) result = {{}, {warning}, {}};
+    if (result.faults.empty() && !warning.empty()) result = {/*passed=*/{}, /*faults=*/{warning}, /*notes=*/{}};
   } else {
     result.faults.push_back(plugins.error().detail);
   }

@@ -1,3 +1,4 @@
+// `kondctl KIND release`: finds the claim that the command line means, and deletes it.
 #include "jobs/claims/managed_claim.hpp"
 #include "kondctl/protocol/create/claim_codec.hpp"
 #include "kondctl/verbs/actions.hpp"
@@ -14,7 +15,7 @@
 namespace konductor::kondctl {
 namespace {
 
-// Returns the claim to release, for kinds that count claims. Its name is derived as in `join`.
+// Returns the claim to release, for kinds that only count the claims that have joined. It is named as in `join`.
 Result<ClaimTarget> resolve_joined_claim(const Session& session) {
   const ClaimOptions& flags = session.options.claim;
   auto target = resolve_claim_target(session, session.options);
@@ -35,10 +36,9 @@ std::string release_message(const core::KindDeclaration& kind, const ClaimTarget
   const std::string primitive = kind.names.singular + " " + kube::to_string(target.primitive);
   if (kind.mode == core::Mode::counted)
     return fmt::format("withdrew claim {} of {}: it no longer counts\n", target.claim.name, primitive);
-  if (core::is_terminal(phase)) {
+  if (core::is_terminal(phase))
     return "removed claim " + target.claim.name + " of " + primitive + ": it was " + std::string(to_string(phase)) +
            " and held nothing any more\n";
-  }
   if (phase == core::Phase::pending)
     return fmt::format("withdrew claim {} of {}: it was still waiting\n", target.claim.name, primitive);
   return "released " + primitive + ": claim " + target.claim.name + "\n";
@@ -59,11 +59,11 @@ void print_released(Session& session, const ClaimTarget& target, const ClaimSnap
 }
 
 /// Deleting the claim of a workload or of another Pod does not stop that workload or Pod.
-void warn_if_work_continues(Session& session, const Identity& own, const nlohmann::json& object,
+void warn_if_work_continues(Session& session, const Identity& self, const nlohmann::json& object,
                             const core::Claim& claim) {
   if (!core::holds(claim.status.phase) || claim.is_used_up() || claim.awaits_record()) return;
   const bool is_of_job = !kube::label_at(object, jobs::job_uid_label).empty();
-  const bool is_of_other_pod = !claim.spec.pod_uid.empty() && !(own.pod && own.pod->uid == claim.spec.pod_uid);
+  const bool is_of_other_pod = !claim.spec.pod_uid.empty() && !(self.pod && self.pod->uid == claim.spec.pod_uid);
   if (!is_of_job && !is_of_other_pod) return;
   session.console.warning(
       fmt::format("kondctl does not stop {0}. The limit no longer counts it. If {0} is still running, {1} it",
@@ -79,25 +79,17 @@ ExitCode release(Session& session) {
   if (!target) return report(session.console, target.error());
   const kube::MonoTime until = session.deadline(Session::claim_update_timeout);
   while (true) {
-    const auto found = find_claim(session, *target, until);
-    if (!found && found.error().code == Errc::not_found) {
-      session.console.error("nothing to release: " + found.error().detail +
-                            other_claims_of_holder(session, *target, until));
-      return ExitCode::no_such_object;
-    }
-    if (!found) return give_up(session, found.error(), until);
-    ClaimTarget existing = *target;
-    existing.claim = found->view.claim.metadata.name;
-    if (const auto matches = check_claim_matches(session, existing, *found->object, found->view); !matches)
-      return report(session.console, matches.error());
+    const auto lookup = find_matching_claim(session, *target, "release", until);
+    if (const auto* failure = std::get_if<ExitCode>(&lookup)) return *failure;
+    const auto& [existing, found] = std::get<MatchingClaim>(lookup);
     const auto deleted =
-        session.send(kube::delete_object(kind.claim_resource(), existing.claim, {found->view.claim.metadata.uid, {}}),
+        session.send(kube::delete_object(kind.claim_resource(), existing.claim, {found.view.claim.metadata.uid, {}}),
                      "delete " + to_string(kind.claim_resource()) + " " + kube::to_string(existing.claim), until);
     // Another claim of this name was created in between. The next attempt shows whose it is.
     if (!deleted && deleted.error().code == Errc::conflict && kube::mono_now() < until) continue;
     if (!deleted && deleted.error().code != Errc::not_found) return give_up(session, deleted.error(), until);
-    print_released(session, existing, found->view);
-    warn_if_work_continues(session, existing.identity, *found->object, found->view.claim);
+    print_released(session, existing, found.view);
+    warn_if_work_continues(session, existing.identity, *found.object, found.view.claim);
     return ExitCode::done;
   }
 }

@@ -1,3 +1,4 @@
+// `kondctl KIND renew`: finds the claim that the command line means, and patches its renewal time once.
 #include "kondctl/protocol/create/claim_codec.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/claim_target.hpp"
@@ -13,7 +14,7 @@ namespace {
 
 using core::Phase;
 
-constexpr int max_conflicts = 10;  // the API server itself retries five times before each
+constexpr int max_conflicts = 10;  // few, because the API server retries a patch five times itself
 
 void print_renewed(Session& session, const ClaimTarget& target, const ClaimSnapshot& snapshot) {
   const core::KindDeclaration& kind = *session.options.kind;
@@ -60,30 +61,22 @@ ExitCode renew(Session& session) {
   auto target = resolve_existing_claim(session);
   if (!target) return report(session.console, target.error());
   const kube::MonoTime until = session.deadline(Session::claim_update_timeout);
-  kube::WallTime renewed;
+  kube::WallTime renewed;   // the renewal time of the last attempt
   std::string refused_uid;  // the claim whose renewal was rejected as invalid
   int conflicts = 0;
   while (true) {
-    const auto found = find_claim(session, *target, until);
-    if (!found && found.error().code == Errc::not_found) {
-      session.console.error("nothing to renew: " + found.error().detail +
-                            other_claims_of_holder(session, *target, until));
-      return ExitCode::no_such_object;
-    }
-    if (!found) return give_up(session, found.error(), until);
-    ClaimTarget existing = *target;
-    existing.claim = found->view.claim.metadata.name;
-    if (const auto matches = check_claim_matches(session, existing, *found->object, found->view); !matches)
-      return report(session.console, matches.error());
-    const core::Claim& claim = found->view.claim;
-    if (core::is_terminal(claim.status.phase)) return report_renewed(session, existing, *found->object);
+    const auto lookup = find_matching_claim(session, *target, "renew", until);
+    if (const auto* failure = std::get_if<ExitCode>(&lookup)) return *failure;
+    const auto& [existing, found] = std::get<MatchingClaim>(lookup);
+    const core::Claim& claim = found.view.claim;
+    if (core::is_terminal(claim.status.phase)) return report_renewed(session, existing, *found.object);
     renewed = renewal_time(claim.spec.renew_time, renewed, session.client->server_now());
     const auto patch =
         kube::merge_patch(kind.claim_resource(), existing.claim, compose_renewal(claim.metadata.uid, renewed));
     const std::string operation = "renew " + to_string(kind.claim_resource()) + " " + kube::to_string(existing.claim);
     const auto response = session.send(patch, operation, until);
     if (response) return report_renewed(session, existing, *response);
-    // A new claim may have taken this name in between. The next attempt shows that.
+    // If a new claim has taken this name, the patch's UID is Invalid. So read again, but once for each UID.
     const Errc problem = response.error().code;
     if (problem == Errc::invalid && std::exchange(refused_uid, claim.metadata.uid) != claim.metadata.uid) continue;
     if (problem == Errc::conflict && ++conflicts < max_conflicts) continue;

@@ -37,7 +37,7 @@ void ResourceWatcher::on_event(std::size_t source, const kube::ViewEvent& event)
 }
 
 void ResourceWatcher::fail(std::size_t source, const kube::ViewEvent& event) {
-  const Error error{event.code, event.message, 0, event.cause};
+  const Error error{event.code, event.message, /*retry_after_s=*/0, event.cause};
   State& state = states_[source];
   state.listing = false;
   if (!is_permanent_failure(event.code, state.was_synced)) {

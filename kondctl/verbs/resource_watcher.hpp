@@ -27,12 +27,10 @@ class ResourceWatcher {
   /// The session must outlive it.
   ResourceWatcher(Session& session, std::vector<Source> sources, Consumer consumer, OnRefusal refused);
 
-  /// Call this once.
-  ExitCode run() { return watches_.run(); }
+  ExitCode run() { return watches_.run(); }  // call it once
   /// Adds a source, also while run() runs. Returns its index.
   std::size_t add(Source source);
-  /// Ends a source. It has no more events.
-  void end(std::size_t source) { states_[source].driver->stop(); }
+  void end(std::size_t source) { states_[source].driver->stop(); }  // it has no more events
   void stop(ExitCode code) { watches_.finish(code); }
 
  private:
@@ -46,7 +44,7 @@ class ResourceWatcher {
   struct State {
     kube::WatchDriver* driver = nullptr;
     bool was_synced = false;  // a list has been completed
-    bool listing = false;     // between begin and synced
+    bool listing = false;     // a list is being received
     std::string last_error;   // the last error that was printed; empty once the watch works again
   };
   std::vector<State> states_;

@@ -1,3 +1,4 @@
+// `kondctl status KIND NAME`: prints one primitive with its claims.
 #include "core/model/primitive.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/object_status.hpp"
@@ -12,8 +13,8 @@ namespace {
 
 using nlohmann::json;
 
-// Lists the primitive's claims. If it serves other namespaces, they can be anywhere. Few users may list cluster-wide,
-// so the fallback is the primitive's own namespace, and then no claims.
+// Lists the primitive's claims, in all namespaces if it serves other namespaces. If that is forbidden, lists only the
+// primitive's namespace. If that is forbidden too, the result has no claims.
 Result<ObjectClaims> listed_claims(Session& session, const json& object, kube::MonoTime until) {
   const core::KindDeclaration& kind = *session.options.kind;
   if (kind.claim.plural.empty()) return ObjectClaims{};

@@ -10,7 +10,7 @@
 namespace konductor::kondctl {
 namespace {
 
-// The full-screen `kondctl top`: rebuilds the wait graph after each change, and redraws after each key and tick.
+// The full-screen `kondctl top`: rebuilds the graph of who waits for what after each change, and redraws it.
 class LiveTop {
  public:
   LiveTop(Session& session, Inventory inventory, TopState state)
@@ -30,18 +30,17 @@ class LiveTop {
     graph_ = build_graph(survey_.inventory(), Workers::involved, session_.client->server_now());
     survey_.notify_at(graph_.valid_until);
     // Select the first row explicitly, so that the selection stays on it when the order changes.
-    if (state_.selected.empty()) state_ = apply_key(std::move(state_), {Key::Kind::home}, graph_, 0);
-    if (!screen_) {
+    if (state_.selected.empty()) state_ = apply_key(std::move(state_), {Key::Kind::home}, graph_, /*page=*/0);
+    if (!screen_)
       screen_.emplace(session_.io.get_executor(),
                       FullScreen::Hooks{.on_input = [this](std::string_view bytes) { on_keys(bytes); },
                                         .exposed = [this] { draw(); },
                                         .closed = [this] { survey_.finish(ExitCode::terminated); }});
-    }
     draw();
   }
 
   void on_keys(std::string_view bytes) {
-    const std::size_t page = std::max<std::size_t>(window_size().rows / 2, 3) - 2;
+    const std::size_t page = std::max<std::size_t>(window_size().rows / 2, 3) - 2;  // rows for PgUp and PgDn
     for (const Key key : parse_keys(bytes)) state_ = apply_key(std::move(state_), key, graph_, page);
     if (state_.quits) return survey_.finish(ExitCode::done);
     draw();
@@ -57,7 +56,7 @@ class LiveTop {
   TopState state_;
   Graph graph_;
   std::optional<FullScreen> screen_;
-  Survey survey_;
+  Survey survey_;  // watches the cluster, and calls on_change()
 };
 
 }  // namespace

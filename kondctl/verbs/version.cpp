@@ -1,3 +1,4 @@
+// `kondctl version`. The operator and the controllers publish their versions and plugins on their election Leases.
 #include "core/manifests/rbac.hpp"
 #include "kondctl/client/elections.hpp"
 #include "kondctl/tables/version_table.hpp"
@@ -17,10 +18,9 @@ struct ClusterVersions {
 };
 
 Result<std::string> operator_version(const Result<json>& lease, const std::string& ns) {
-  if (!lease && lease.error().code == Errc::not_found) {
+  if (!lease && lease.error().code == Errc::not_found)
     return Error{Errc::not_found,
                  "no operator with --leader-elect has run in namespace " + ns + "; use -n for another namespace"};
-  }
   if (!lease) return lease.error();
   std::string version = kube::leader_version(*lease);
   if (version.empty())
@@ -40,7 +40,8 @@ ClusterVersions read_cluster_versions(const GlobalOptions& global, Console& cons
   const auto version = operator_version(lease, ns);
   if (!version) console.note("the operator's version is not known: " + version.error().detail);
   ClusterVersions found{version ? *version : std::string{}, {}};
-  if (!lease && lease.error().code != Errc::not_found && lease.error().code != Errc::forbidden) return found;
+  const bool is_unreachable = !lease && lease.error().code != Errc::not_found && lease.error().code != Errc::forbidden;
+  if (is_unreachable) return found;
   found.plugins.in_operator = plugins_of_leader(lease);
   found.plugins.in_jobs = plugins_of_leader(read_election(**session, {ns, core::jobs_lock_name}));
   found.plugins.in_pods = plugins_of_leader(read_election(**session, {ns, core::pods_lock_name}));
@@ -76,10 +77,9 @@ ExitCode print_version(const GlobalOptions& global, const Build& build, Console&
     if (has_kinds) console.print("\n" + version_table(plugins));
   }
   for (const auto& mismatch : version_advice(plugins)) console.note(mismatch.sentence());
-  if (exceeds_version_skew(own_release, operator_release)) {
+  if (exceeds_version_skew(own_release, operator_release))
     console.note("kondctl " + own_release + " and operator " + operator_release +
                  " are more than one minor version apart: upgrade the older one");
-  }
   return ExitCode::done;
 }
 

@@ -1,4 +1,5 @@
-// The verbs that wait for a primitive's phase. `join` first creates a claim, which the primitive counts.
+// The verbs that wait for a primitive's phase. `join` first creates a claim, which counts as one participant.
+// An outcome is "served" if the primitive has let its waiters pass. Some primitives do that in numbered rounds.
 #include "kondctl/client/call.hpp"
 #include "kondctl/protocol/wait/remote_join_machine.hpp"
 #include "kondctl/verbs/actions.hpp"

@@ -3,7 +3,8 @@
 #include "kondctl/protocol/wait/wait_machine.hpp"
 #include "kondctl/verbs/claim_target.hpp"
 
-/// Turns the options of `wait` and `join` into a WaitRequest.
+/// Turns the options of `wait` and `join` into a WaitRequest. To join is to create a claim that the primitive counts
+/// as one participant. A primitive that opens repeatedly does so in numbered rounds.
 namespace konductor::kondctl {
 
 /// Returns a request that only waits, for the primitive and the round of the command line.

@@ -1,3 +1,4 @@
+// watch_lists() of watch.hpp: prints all primitives of some kinds, and then a row for each change.
 #include "kondctl/tables/primitive_tables.hpp"
 #include "kondctl/verbs/output.hpp"
 #include "kondctl/verbs/resource_watcher.hpp"
@@ -87,9 +88,9 @@ class WatchedKind {
     const Format format = session_.global.output;
     if (format == Format::table || format == Format::wide) {
       const core::KindDeclaration* before = std::exchange(last_printed_, &kind_);
-      const bool changed = before != &kind_;
-      const std::string gap = changed && before != nullptr ? "\n" : "";
-      const std::string rows = table_.rows(objects, remark, session_.client->server_now(), changed);
+      const bool needs_header = before != &kind_;
+      const std::string gap = needs_header && before != nullptr ? "\n" : "";
+      const std::string rows = table_.rows(objects, remark, session_.client->server_now(), needs_header);
       return session_.console.print(gap + rows);
     }
     for (const json& object : objects) {
@@ -105,7 +106,7 @@ class WatchedKind {
   const core::KindDeclaration& kind_;
   const core::KindDeclaration*& last_printed_;
   StreamingTable table_;
-  kube::Store<Objects> known_;
+  kube::Store<Objects> known_;  // target() is the running list's objects, or else the current ones
 };
 
 }  // namespace

@@ -44,20 +44,21 @@ class WatchedObject {
  private:
   using Claims = std::map<std::string, std::shared_ptr<const json>>;  // by "namespace/name"
 
-  static constexpr std::size_t object_source = 0;
+  static constexpr std::size_t object_source = 0;            // the index of the primitive's watch in watcher_
+  static constexpr std::size_t not_started = object_source;  // no watch of claims has this index
 
   struct ClaimWatch {
-    std::size_t source = object_source;  // its index in watcher_; object_source: not started yet
-    bool is_shared = false;              // the object serves other namespaces
-    bool own_namespace_only = false;     // the user may not list the claims of other namespaces
-    std::string note = {};               // explains that; printed after the first list
+    std::size_t source = not_started;  // its index in watcher_, or not_started
+    bool is_shared = false;            // the object serves other namespaces
+    bool own_namespace_only = false;   // the user may not list the claims of other namespaces
+    std::string note = {};             // explains that; printed after the first list
   };
 
   // Starts or replaces the watch of the claims. It covers all namespaces while the primitive serves other namespaces.
   void update_claim_watch() {
     if (claims_forbidden_ || kind_.claim.plural.empty()) return;
     const bool is_shared = core::may_be_held_elsewhere(*object_);
-    if (claim_watch_.source != object_source) {
+    if (claim_watch_.source != not_started) {
       if (is_shared == claim_watch_.is_shared) return;
       watcher_.end(claim_watch_.source);
     }
@@ -89,11 +90,8 @@ class WatchedObject {
   }
 
   void on_event(std::size_t source, const ViewEvent& event) {
-    if (source == object_source) {
-      on_object_event(event);
-    } else {
-      on_claim_event(event);
-    }
+    if (source == object_source) return on_object_event(event);
+    on_claim_event(event);
   }
 
   void on_object_event(const ViewEvent& event) {
@@ -135,8 +133,8 @@ class WatchedObject {
       case ViewEvent::Kind::synced: {
         if (!claim_watch_.note.empty()) session_.console.note(std::exchange(claim_watch_.note, {}));
         const Claims before = claims_.finish_list();
-        const auto is_same = [](const auto& lhs, const auto& permission) {
-          return lhs.first == permission.first && version_of(*lhs.second) == version_of(*permission.second);
+        const auto is_same = [](const auto& lhs, const auto& rhs) {
+          return lhs.first == rhs.first && version_of(*lhs.second) == version_of(*rhs.second);
         };
         if (!std::ranges::equal(before, claims_.objects(), is_same) || !claims_known_) show_soon();
         claims_known_ = true;
@@ -191,8 +189,8 @@ class WatchedObject {
   std::shared_ptr<const json> object_;
   ClaimWatch claim_watch_;
   kube::Store<Claims> claims_;
-  bool object_listed_ = false;
-  bool claims_known_ = false;
+  bool object_listed_ = false;  // the latest list has contained the primitive
+  bool claims_known_ = false;   // the claims were listed, or never will be
   bool claims_forbidden_ = false;
   bool is_show_pending_ = false;
   bool shown_before_ = false;

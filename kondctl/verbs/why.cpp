@@ -1,4 +1,4 @@
-// The verbs that print the wait graph once: `why` and `status --waiting`.
+// `why` and `status --waiting`: list the objects once (an Inventory), build the graph of who waits for what, and print.
 #include "kondctl/client/elections.hpp"
 #include "kondctl/verbs/graph_verbs.hpp"
 #include "kondctl/verbs/output.hpp"
@@ -12,7 +12,7 @@
 namespace konductor::kondctl {
 namespace {
 
-/// A list in a namespace that does not exist looks like a list in an empty one, so the message mentions the name.
+/// A misspelled namespace looks like an empty one. So if it has no objects at all, the message asks to check its name.
 std::string nothing_waits_message(const Inventory& inventory) {
   if (inventory.home().empty()) return "nothing waits in any namespace";
   const bool is_empty = std::ranges::all_of(inventory.listings(), [](const auto& listing) {
@@ -74,7 +74,7 @@ ExitCode list_waiting(Session& session, const WaitingListOptions& options, const
     if (!target.name.empty() && !graph.ids.contains(id_of(primitives)))
       return report(session.console, {Errc::not_found,
                                       graph.label(primitives) + " does not exist in namespace " + primitives.ns,
-                                      0,
+                                      /*retry_after_s=*/0,
                                       {ErrorReason::primitive_not_found, primitives.ns}});
     const std::vector<Waiting> all = find_waiting(graph, primitives);
     if (is_structured(session.global.output)) {
