@@ -1,3 +1,4 @@
+// kondctl's top level: loads the plugins, parses the command line, runs its command, and may then exec the user's.
 #include "kondctl/app.hpp"
 
 #include "core/loader/plugin_process.hpp"
@@ -67,8 +68,8 @@ struct LoadedCommandLine {
   PluginOptions plugin_options;
 };
 
-// Returns whether the plugin of the named kind is enough. Usage errors, help and `-v` mention all plugins. An observed
-// kind may depend on objects of other kinds, and so may the deadlock search of a wait inside a `run`.
+// Returns whether the plugin of the named kind is enough. Usage errors, help and `-v` mention all plugins. A kind that
+// observes other objects may need their plugins, and so may the deadlock search of a wait inside another `run`.
 bool needs_only_one_plugin(const CommandLine& line) {
   const auto* invocation = std::get_if<Invocation>(&line);
   const ActionOptions* options = invocation == nullptr ? nullptr : invocation->if_action();
@@ -168,7 +169,8 @@ struct CommandRunner {
     if (!has_work) return report(console, has_work.error());
     if (*has_work && !reports_no_units(options)) {
       loaded.warnings->print_on(console);
-      return in_session(options, false, [this](Session& session) { return run_action(session, kinds); });
+      return in_session(options, /*lists_all_kinds=*/false,
+                        [this](Session& session) { return run_action(session, kinds); });
     }
     console.note(*has_work ? "nothing to do: --" + options.kind->units_field + " is 0"
                            : "nothing to do: the time of --retry-after is over");
@@ -177,7 +179,8 @@ struct CommandRunner {
   }
   ExitCode operator()(const OverviewOptions& options) const {
     loaded.warnings->print_on(console);
-    return in_session(no_action, true, [&](Session& session) { return overview(session, options, kinds); });
+    return in_session(no_action, /*lists_all_kinds=*/true,
+                      [&](Session& session) { return overview(session, options, kinds); });
   }
   ExitCode operator()(const WaitingListOptions& options) const {
     return run_graph_verb(list_waiting, options, options.target, options.target.kind == nullptr);
@@ -237,7 +240,7 @@ struct CommandRunner {
     }
     const ExitCode code = verb(session);
     advise(session, code, kinds, lists_all_kinds);
-    if (code == ExitCode::interrupted && !session.command_exited) kube::end_interrupted();
+    if (code == ExitCode::interrupted && !session.command_exited) kube::end_interrupted();  // may die of SIGINT
     return code;
   }
 
@@ -317,7 +320,7 @@ int run(const std::string& program, const std::vector<std::string>& args, kube::
   const std::string base_name = program.substr(program.rfind('/') + 1);
   if (base_name.starts_with(kubectl_completion)) return complete(args, started, Completer::kubectl);
   if (!args.empty() && args.front() == completion_command) return complete(args, started, Completer::script);
-  std::optional<InheritedState> inheritance;
+  std::optional<InheritedState> inheritance;  // open files and signal state at the start, for the user's command
   if (std::ranges::find(args, "--") != args.end()) inheritance.emplace();
   std::vector<std::string> user_command;
   const int code = run_kondctl_command(base_name, args, started, user_command);

@@ -12,11 +12,12 @@
 #include <vector>
 
 int main(int argc, char** argv) {
-  if (konductor::core::runs_from_bundle()) konductor::core::use_built_in_name_services();
+  if (konductor::core::runs_from_bundle()) konductor::core::use_built_in_name_services();  // before any thread
+  // Plugins run in child processes, which are this same program. Such a child serves its parent here, and then exits.
   if (const auto code = konductor::core::serve_if_child(argc, argv, konductor::kube::thread_now)) return *code;
   const auto started = konductor::kube::mono_now();
   konductor::kube::ensure_standard_files();
-  int code = 1;
+  int code = EXIT_FAILURE;
   try {
     code = konductor::kondctl::run(argc > 0 ? argv[0] : "kondctl",
                                    std::vector<std::string>(argv + std::min(argc, 1), argv + argc), started);
