@@ -10,12 +10,11 @@
 namespace konductor::jobs {
 namespace {
 
-/// A field of a claim's spec that annotations can set.
-struct Settable {
+struct Settable {  // a field of a claim's spec that annotations can set
   std::string name;
-  std::string for_all;   // key of the annotation for all kinds
-  std::string for_kind;  // key of the annotation for one kind
-  const std::vector<std::string>* choices = nullptr;
+  std::string for_all;                                // key of the annotation for all kinds
+  std::string for_kind;                               // key of the annotation for one kind
+  const std::vector<std::string>* choices = nullptr;  // the allowed values; empty: any string
 };
 
 std::vector<Settable> settable_fields(const core::KindDeclaration& kind) {
@@ -25,9 +24,9 @@ std::vector<Settable> settable_fields(const core::KindDeclaration& kind) {
   for (const auto& field : kind.claim_fields) {
     if (field.type != core::ValueType::string || !field.path.starts_with(spec)) continue;
     const std::string name = field.path.substr(spec.size());
-    // A workload may set only fields that the plugin declares, not those of the host.
-    const bool is_own = kind.claim_spec_schema.find('"' + name + '"') != std::string::npos;
-    if (is_own && !core::is_reserved_key(name))
+    // A workload may set only fields in the plugin's own schema, not those that Konductor gives every claim.
+    const bool is_of_plugin = kind.claim_spec_schema.find('"' + name + '"') != std::string::npos;
+    if (is_of_plugin && !core::is_reserved_key(name))
       all.push_back({name, prefix + name, prefix + kind.display_name() + "-" + name, &field.choices});
   }
   return all;
@@ -35,7 +34,7 @@ std::vector<Settable> settable_fields(const core::KindDeclaration& kind) {
 
 /// Validates and normalizes the value. An error completes a sentence that begins with the field's name.
 Result<std::string> value_for(const Settable& field, std::string_view text, const core::KindDeclaration& kind) {
-  if (field.name == kind.identity_field) {
+  if (field.name == kind.identity_field) {  // the claim's key, such as "customer-42"
     if (auto why = core::why_unexpanded(text); !why.empty()) return Error{Errc::invalid, std::move(why)};
     text = core::stored_text(text);
     if (auto why = core::why_not_identity(text); !why.empty()) return Error{Errc::invalid, std::move(why)};
@@ -66,7 +65,7 @@ Result<StringMap> fields_of(const Workload& workload, const core::KindDeclaratio
       continue;
     }
     const auto text = kube::trimmed(workload.annotation(key));
-    if (is_for_kind && text.empty()) continue;
+    if (is_for_kind && text.empty()) continue;  // this kind opts out of the annotation for all kinds
     auto value = value_for(field, text, kind);
     if (!value) return Error{Errc::invalid, fmt::format("annotation {} {}", key, value.error().detail)};
     fields.emplace(field.name, std::move(*value));

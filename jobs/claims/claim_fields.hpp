@@ -17,7 +17,7 @@ namespace konductor::jobs {
 /// Returns the fields that the workload's annotations set in a claim of this kind. An error is meant for users.
 [[nodiscard]] Result<StringMap> fields_of(const Workload& workload, const core::KindDeclaration& kind);
 
-/// Parses FIELD=VALUE of an item in the for_annotation. It overrides both annotations, even if VALUE is empty.
+/// Parses one FIELD=VALUE of the list sync.konductor.io/for. It overrides both annotations, even if VALUE is empty.
 [[nodiscard]] Result<std::pair<std::string, std::string>> item_field(const core::ListedOption::Spelling& option,
                                                                      const core::KindDeclaration& kind);
 

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+// next_claim_step() first calls drop_unneeded(), then advance(), which picks a strategy by the first unmet requirement:
+// wait_to_pass(), take_held(), take_in_order() or take_together(). An empty Step means that there is nothing to do.
 namespace konductor::jobs {
 namespace {
 
@@ -14,6 +16,10 @@ using core::Phase;
 /// The operator normally denies a claim for another namespace after 30 s. A denied claim is kept until it has this age,
 /// so that an operator that denies at once causes no tight loop.
 constexpr auto min_denied_claim_age = std::chrono::seconds{10};
+
+Step step_for_claim(Step::Kind kind, const ManagedClaim& claim) {
+  return {kind, /*requirement=*/nullptr, &claim};
+}
 
 /// Cleans up before the workload asks for more: drops claims that are unwanted, expired or being revoked. Also drops a
 /// claim that was denied for its namespace, so that a new claim waits until the primitive allows that namespace.
@@ -27,12 +33,12 @@ Step drop_unneeded(const Claims& claims, const Requirements& requirements, kube:
     const bool has_lapsed = managed.kind->consumes() && claim.status.phase == Phase::expired;  // an expired reservation
     if (requirement == requirements.all.end() || is_refused || has_lapsed || claim.status.phase == Phase::revoking)
       return drop_claim(managed);
-    // Konductor cannot fail a Pod. So the Pod asks again when the primitive's spec has changed.
+    // Konductor cannot fail a Pod (is_irrevocable). So the Pod asks again when the primitive's spec has changed.
     const bool is_useless = is_terminal(claim.status.phase) || managed.would_expire();
     if (requirement->is_irrevocable && is_useless && managed.spec_version != requirement->spec_version())
       return drop_claim(managed);
     if (requirement->is_overtaken && !claim.spec.is_overtaken && claim.status.phase == Phase::pending)
-      return {Step::Kind::mark_overtaken, nullptr, &managed};
+      return step_for_claim(Step::Kind::mark_overtaken, managed);
   }
   return {};
 }
@@ -48,6 +54,7 @@ Step wait_to_pass(const Requirement& requirement, const Claims& claims) {
       return drop_claim(managed);
   }
   if (requirement.is_own()) return requirement.is_current() ? Step{} : Step{Step::Kind::write_primitive, &requirement};
+  // A primitive that counts claims needs one from this workload. A primitive that only observes objects has none.
   const bool may_ask = requirement.kind->mode != Mode::observed &&
                        (is_decided_on_claim(requirement) || !requirement.primitive_uid.empty());
   if (!may_ask || claim_for(requirement, claims) != nullptr) return {};
@@ -85,17 +92,17 @@ Step wait_for_consumed_grant(const ManagedClaim& awaited, const Claims& claims, 
   if (held == nullptr || awaited.claim.status.is_reserved || context.insists_while_throttled) return {};
   const bool is_deferred = only_reserves(awaited) && consumed_of(requirements).size() == 1;
   if (!context.expects_long_wait && !is_deferred) return {};
-  // The timer of has_waited restarts after `defer`. So a grant that is already under way still starts the workload.
-  return only_reserves(awaited) ? Step{Step::Kind::give_back, nullptr, held}
-                                : Step{Step::Kind::defer, nullptr, &awaited};
+  // `give_back` follows `defer` only after another wait, so a grant that is under way still starts the workload.
+  return only_reserves(awaited) ? step_for_claim(Step::Kind::give_back, *held)
+                                : step_for_claim(Step::Kind::defer, awaited);
 }
 
-/// A workload that waits for one grant gives its other grants back. If it insists (see WaitQueues), it keeps those that
-/// come before its first unmet requirement. All workloads use the same order, so no two wait for each other.
+/// A workload that waits for one grant gives its other grants back. If it insists, it keeps those that come before its
+/// first unmet requirement. All workloads use the same order, so no two wait for each other.
 Step wait_for_grant(const ManagedClaim& awaited, const Claims& claims, const Requirements& requirements,
                     const StepContext& context) {
   if (awaited.claim.status.phase == Phase::pending && awaited.workload_priority != requirements.options.priority)
-    return {Step::Kind::set_priority, nullptr, &awaited};
+    return step_for_claim(Step::Kind::set_priority, awaited);
   if (!context.has_waited) return {};
   if (awaited.kind->consumes() && is_grantable(awaited.claim))
     return wait_for_consumed_grant(awaited, claims, requirements, context);
@@ -103,13 +110,13 @@ Step wait_for_grant(const ManagedClaim& awaited, const Claims& claims, const Req
   std::vector<bool> met;
   met.reserve(requirements.all.size());
   for (const auto& requirement : requirements.all) met.push_back(is_met(requirement, claims));
-  const auto stages = stages_of(met, true);
+  const auto stages = stages_of(met, /*has_waiting_claim=*/true);
   for (std::size_t i = 0; i < stages.size(); ++i) {
     const Requirement& requirement = requirements.all[i];
     if (!requirement.is_held()) continue;
     const auto* claim = claim_for(requirement, claims);
     if (claim != nullptr && claim->holds() && !(insists && stages[i] == RequirementStage::met))
-      return {Step::Kind::give_back, nullptr, claim};
+      return step_for_claim(Step::Kind::give_back, *claim);
   }
   return {};
 }
@@ -137,10 +144,11 @@ Step take_together(const Claims& claims, const Requirements& requirements, const
   const Requirement& requirement = consumed[next.index];
   const ManagedClaim* claim = claim_for(requirement, claims);
   switch (next.kind) {
-    case Next::reserve: return {Step::Kind::create_claim, &requirement, nullptr, nullptr, core::Intent::reserve};
-    case Next::confirm: return {Step::Kind::confirm, nullptr, claim};
+    case Next::reserve:
+      return {Step::Kind::create_claim, &requirement, /*claim=*/nullptr, /*outcome=*/nullptr, core::Intent::reserve};
+    case Next::confirm: return step_for_claim(Step::Kind::confirm, *claim);
     case Next::drop: return drop_claim(*claim);
-    case Next::yield: return {Step::Kind::yield, nullptr, claim};
+    case Next::yield: return step_for_claim(Step::Kind::yield, *claim);
     case Next::start: return {Step::Kind::start};
     case Next::wait: break;
   }
@@ -170,14 +178,13 @@ Step take_in_order(const Requirement& missing, const Claims& claims, const Requi
     return announce(claims, requirements, context);
   const auto* claim = claim_for(missing, claims);
   if (claim == nullptr) return {Step::Kind::create_claim, &missing};
-  return claim->claim.stands_by() ? Step{Step::Kind::confirm, nullptr, claim} : Step{};
+  return claim->claim.stands_by() ? step_for_claim(Step::Kind::confirm, *claim) : Step{};
 }
 
-/// A throttled workload waits for its reservations without any held grant. Among workloads with equal requirements,
-/// only the first one keeps its reservations.
+/// A throttled workload reserves without any held grant. Of those with equal requirements, only the first may reserve.
 Step reserve_first(const Claims& claims, const Requirements& requirements, const StepContext& context) {
   for (const auto& managed : claims) {
-    if (is_held_grant(managed)) return {Step::Kind::give_back, nullptr, &managed};
+    if (is_held_grant(managed)) return step_for_claim(Step::Kind::give_back, managed);
     if (context.follows_throttled && managed.claim.status.is_reserved) return drop_claim(managed);
   }
   if (const Step step = announce(claims, requirements, context); step.kind != Step::Kind::none) return step;
@@ -185,28 +192,29 @@ Step reserve_first(const Claims& claims, const Requirements& requirements, const
   return take_together(claims, requirements, context);
 }
 
-/// `missing` is the first unmet requirement, and is for a held grant. A throttled workload first reserves its consumed
-/// grants; any other workload takes its grants in order.
+/// Asks for the held grant `missing`, the first unmet requirement. A throttled workload first reserves consumed grants.
 Step take_held(const Requirement& missing, const Claims& claims, const Requirements& requirements,
                const StepContext& context) {
   // The workload has lost a held grant, so it could not use a consumed grant before that expires.
   for (const auto& managed : claims)
     if (managed.kind->consumes() && is_grantable(managed.claim) && !only_reserves(managed)) return drop_claim(managed);
-  const bool is_reserved = std::ranges::all_of(consumed_of(requirements), [&](const auto& requirement) {
+  const bool has_reservations = std::ranges::all_of(consumed_of(requirements), [&](const auto& requirement) {
     const auto* managed = claim_for(requirement, claims);
     return managed != nullptr && !is_awaited(*managed);
   });
-  if (context.is_throttled && !competes_for_held(claims) && (!is_reserved || context.follows_throttled))
+  if (context.is_throttled && !competes_for_held(claims) && (!has_reservations || context.follows_throttled))
     return reserve_first(claims, requirements, context);
   const auto reserving = std::ranges::find_if(claims, only_reserves);
   if (reserving == claims.end()) return take_in_order(missing, claims, requirements, context);
   if (const auto awaited = std::ranges::find_if(claims, awaits_held); awaited != claims.end()) {
-    // The present holder may be waiting for the reserved units. So drop them, unless the held grant comes at once.
-    const bool is_ignored =
+    // It reserves units and waits for a held grant, whose present holder may be waiting for those units. So drop the
+    // reservation, unless the held grant comes at once.
+    const bool is_operator_silent =
         !awaited->claim.status.acknowledged && context.now >= awaited->requested_at.value_or(context.now) + long_wait;
-    return is_reserved && !context.has_waited && !is_ignored ? Step{} : drop_claim(*reserving);
+    return has_reservations && !context.has_waited && !is_operator_silent ? Step{} : drop_claim(*reserving);
   }
-  if (!is_reserved) return reserve_first(claims, requirements, context);
+  if (!has_reservations) return reserve_first(claims, requirements, context);
+  // All units are reserved. Ask for the held grant, or free the units if the workload cannot ask now.
   const Step step = take_in_order(missing, claims, requirements, context);
   return step.kind == Step::Kind::none ? drop_claim(*reserving) : step;
 }
@@ -214,8 +222,8 @@ Step take_held(const Requirement& missing, const Claims& claims, const Requireme
 /// Chooses the step by the first unmet requirement. Without one, the workload starts.
 Step advance(const Claims& claims, const Requirements& requirements, const StepContext& context) {
   const auto missing = std::ranges::find_if(requirements.all, [&](const auto& item) { return !is_met(item, claims); });
-  const bool has_all_others = missing == requirements.all.end() || missing->kind->consumes();
-  if (has_all_others && consumed_of(requirements).size() > 1) return take_together(claims, requirements, context);
+  const bool lacks_only_consumed = missing == requirements.all.end() || missing->kind->consumes();
+  if (lacks_only_consumed && consumed_of(requirements).size() > 1) return take_together(claims, requirements, context);
   // The operator deletes the claim of an expired grant. The workload then asks again.
   const bool has_expired =
       std::ranges::any_of(claims, [&](const auto& claim) { return claim.is_grant_expired(context.now); });
@@ -223,7 +231,8 @@ Step advance(const Claims& claims, const Requirements& requirements, const StepC
     return requirements.all.empty() || has_expired ? Step{} : Step{Step::Kind::start};
   if (missing->is_held()) return take_held(*missing, claims, requirements, context);
   if (missing->kind->mode == Mode::granted) return take_in_order(*missing, claims, requirements, context);
-  // An overtaken workload announces itself now: the newer workload may be deleted before this one can pass.
+  // A workload is overtaken if a newer one with its key has started. Record that on a claim now, because the newer
+  // workload may be deleted before this one can pass.
   const Step step = wait_to_pass(*missing, claims);
   return step.kind != Step::Kind::none ? step : announce(claims, requirements, context, /*only_overtaken=*/true);
 }
@@ -243,7 +252,7 @@ std::vector<RequirementStage> stages_of(const std::vector<bool>& met, bool has_w
 }
 
 Step drop_claim(const ManagedClaim& claim) {
-  return {claim.holds() ? Step::Kind::mark_spent : Step::Kind::remove, nullptr, &claim};
+  return step_for_claim(claim.holds() ? Step::Kind::mark_spent : Step::Kind::remove, claim);
 }
 
 bool is_met(const Requirement& requirement, const Claims& claims) {

@@ -8,17 +8,22 @@
 #include <span>
 #include <vector>
 
+/// Decides which claim a waiting workload (a Job or a Pod) creates, changes or deletes next.
+/// - A "held" grant is kept while the workload runs. A "consumed" grant is used up by the start, like a unit of a rate.
+/// - A claim can "reserve" a consumed grant: the units are set aside, and are used up only when it is "confirmed".
+/// - An "announced" claim asks for nothing yet. It only displaces the claims of older workloads with the same key.
+/// - A workload "insists" if it has given grants back so often that it may now keep them while it waits for more.
 namespace konductor::jobs {
 
 /// A workload that has waited this long for a consumed grant is "throttled": it gives its held grants back, and waits
-/// for a reservation first. See docs/decisions/0049. Requirement::is_held() explains "held" and "consumed".
+/// for a reservation first. See docs/decisions/0049.
 inline constexpr kube::Duration long_wait = std::chrono::seconds{10};
 
 /// The next write for a workload. After that write, deciding again returns the following step.
 struct Step {
   enum class Kind {
     none,             // nothing to do until something changes
-    write_primitive,  // create or update the own primitive of `requirement`
+    write_primitive,  // create or update the primitive that is made for this workload alone
     create_claim,     // create the claim for `requirement`
     confirm,          // let the announced or reserved `claim` ask for its grant
     defer,            // let `claim`, which waits for a consumed grant, only reserve it
@@ -44,9 +49,9 @@ struct Step {
 /// The inputs of a step besides the workload and its claims. ClaimAcquirer::update() computes them.
 struct StepContext {
   kube::WallTime now{};
-  bool is_first = true;                  // WaitQueues::is_first()
-  bool insists = false;                  // WaitQueues::insists()
-  bool has_waited = false;               // `waited` has reached MachineSettings::give_back_after
+  bool is_first = true;                  // no workload that needs the same grants goes first
+  bool insists = false;                  // it keeps its grants while it waits for more
+  bool has_waited = false;               // `waited` is too long for a grant that was free
   const Workload* deleted = nullptr;     // the last known state of a deleted workload
   kube::Duration waited{0};              // for the awaited_claim(), since the operator acknowledged it
   int yields = 0;                        // how many `yield` steps the workload has taken
@@ -54,7 +59,7 @@ struct StepContext {
   bool expects_long_wait = false;        // it, or a workload with equal requirements, has exceeded long_wait
   bool is_throttled = false;             // it has exceeded long_wait at some time since it began to wait
   bool follows_throttled = false;        // a throttled workload with equal requirements goes first
-  bool insists_while_throttled = false;  // WaitQueues::insists(), among the throttled workloads
+  bool insists_while_throttled = false;  // like `insists`, while it waits for a consumed grant
 };
 
 /// Returns the next step towards meeting all requirements of a workload that has not started. The result does not
@@ -74,7 +79,6 @@ enum class RequirementStage {
 [[nodiscard]] Step drop_claim(const ManagedClaim& claim);
 
 [[nodiscard]] bool is_met(const Requirement& requirement, const Claims& claims);
-/// Returns whether a requirement for a held grant is not met.
 [[nodiscard]] bool lacks_held(const Claims& claims, const Requirements& requirements);
 /// Returns the requirements for consumed grants. They come last in `requirements.all`.
 [[nodiscard]] std::span<const Requirement> consumed_of(const Requirements& requirements);
@@ -85,7 +89,6 @@ enum class RequirementStage {
 /// Returns the claim whose grant the workload is waiting for, or null.
 [[nodiscard]] const ManagedClaim* awaited_claim(const Claims& claims);
 
-/// Returns the first claim that has a held grant, or null.
 [[nodiscard]] const ManagedClaim* held_grant(const Claims& claims);
 /// Returns whether the workload has a held grant, or waits for one.
 [[nodiscard]] bool competes_for_held(const Claims& claims);

@@ -8,7 +8,7 @@
 namespace konductor::jobs {
 namespace {
 
-/// After this many rounds of giving its grants back, a workload is starved, and may insist (see WaitQueues).
+/// After this many rounds of giving its grants back, a workload is starved, and may keep them while it waits for more.
 constexpr std::int64_t rounds_until_starved = 3;
 
 std::string primitive_path(const Workload& workload, const Requirement& requirement) {
@@ -47,6 +47,7 @@ std::optional<Demand> demand_of(const Workload* workload, const Claims& claims, 
   auto demand = demand_for_held(workload, claims, requirements);
   if (!demand || demand->primitives.size() < 2 || !lacks_held(claims, requirements)) return std::nullopt;
   demand->queue = queue_of(*workload, requirements);
+  // In one round it gives back all held grants except the one that it lacks.
   demand->is_starved = times_given_back(*workload) >= rounds_until_starved * (std::ssize(demand->primitives) - 1);
   return demand;
 }

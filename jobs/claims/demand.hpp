@@ -8,7 +8,8 @@
 #include <optional>
 #include <string>
 
-/// Decides which queue of WaitQueues a workload joins. Requirement::is_held() explains "held" and "consumed" grants.
+/// Decides which queue of WaitQueues a workload joins. A "held" grant is kept while the workload runs. A "consumed"
+/// grant is used up by the start, like a unit of a rate. A workload that has waited long for one is "throttled".
 namespace konductor::jobs {
 
 /// Returns the name of the queue. It is equal for workloads of a namespace that ask for the same held grants.
@@ -23,7 +24,7 @@ namespace konductor::jobs {
 [[nodiscard]] std::optional<Demand> throttled_demand_of(const Workload* workload, const Claims& claims,
                                                         const Requirements& requirements);
 
-/// Returns the value of the gave_back_annotation.
+/// Returns how many grants the workload has given back since its last start, because it lacked another grant.
 [[nodiscard]] std::int64_t times_given_back(const Workload& workload);
 
 }  // namespace konductor::jobs

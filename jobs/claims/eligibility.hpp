@@ -9,8 +9,8 @@
 /// Checks whether a workload can wait at all, whatever it waits for.
 namespace konductor::jobs {
 
-/// Returns a value if Kueue's label or annotation keeps the workload from asking for claims. The value is the Event to
-/// publish, or has an empty reason if there is nothing to report.
+/// Returns nothing if Kueue's label and annotation let the workload ask for claims. Otherwise returns the Event to
+/// publish, which has an empty reason if there is nothing to report. `has_our_label`: it has a label of Konductor.
 [[nodiscard]] std::optional<core::PlanEvent> kueue_event(const Workload& workload, bool has_our_label);
 
 /// Returns why Konductor could not tell when the workload's Pods have ended, or an empty string.

@@ -9,7 +9,6 @@
 namespace konductor::jobs {
 namespace {
 
-/// Returns the keys of the annotations that apply to a requirement of this kind.
 std::vector<std::string> annotations_for(const core::KindDeclaration& kind) {
   auto keys = field_annotations(kind);
   if (!kind.units_field.empty()) keys.push_back(prefix + kind.units_field);
@@ -20,12 +19,13 @@ std::vector<std::string> annotations_for(const core::KindDeclaration& kind) {
 /// Returns whether the annotation has a meaning on a Pod, whatever the Pod requires.
 bool is_for_any_pod(const std::string& key, Kinds kinds) {
   if (key == until_annotation || key == ready_timeout_annotation || key == opened_annotation) return true;
+  // Konductor's own keys, which no plugin defines. Two of them are only for Jobs.
   if (is_reserved_key(key)) return key != replacement_annotation && key != on_replace_annotation;
   return std::ranges::any_of(
       kinds, [&key](const auto& kind) { return key == prefix + kind.for_job.word || key == prefix + kind.given_word; });
 }
 
-/// This function and the next return the keys that have no effect unless a requirement reads them.
+/// The "candidates" are the keys that have no effect unless one of the workload's requirements reads them.
 std::set<std::string> candidates_on_pod(const Workload& pod, Kinds kinds) {
   std::set<std::string> keys;
   for (const auto& [key, value] : pod.annotations)

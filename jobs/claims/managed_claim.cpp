@@ -28,8 +28,7 @@ std::string claim_name(const Workload& workload, const Requirement& requirement)
          workload.uid;
 }
 
-/// Returns an empty string if the annotations of a claim name no workload.
-std::string workload_name_in(const StringMap& annotations) {
+std::string workload_name_in(const StringMap& annotations) {  // empty: they name no workload
   const auto name = annotations.find(job_name_annotation);
   return name != annotations.end() && kube::is_dns_subdomain(name->second) ? name->second : "";
 }
@@ -51,7 +50,7 @@ core::ClaimLifetime lifetime_for(const WorkloadType& type) {
 
 void link_to_workload(json& claim, const Workload& workload, const Requirement& requirement) {
   claim["metadata"]["labels"][uid_label_of(*workload.type)] = workload.uid;
-  // For the Pod of a Job, the operator derives the participant from the Pod's completion index.
+  // The participant is the name under which a claim is counted. For a Job's Pod the operator uses the completion index.
   if (!requirement.kind->participant_field.empty() && !workload.is_of_job)
     claim["spec"][requirement.kind->participant_field] = workload.uid;
   json& annotations = claim["metadata"]["annotations"];
@@ -114,7 +113,7 @@ std::optional<ManagedClaim> parse_managed_claim(const json& object, const core::
   if (const auto priority = annotations.find(priority_annotation); priority != annotations.end())
     managed.workload_priority = parse_integer(priority->second);
   if (const auto fields = annotations.find(job_fields_annotation); fields != annotations.end()) {
-    const json all = json::parse(fields->second, nullptr, false);
+    const json all = json::parse(fields->second, nullptr, /*allow_exceptions=*/false);
     for (const auto& [name, value] : all.items())
       if (value.is_string() && managed.workload_fields.size() <= kind.claim_fields.size())
         managed.workload_fields.emplace(fingerprint(name), fingerprint(value.get_ref<const std::string&>()));
@@ -164,19 +163,19 @@ void drop_unexpected_identities(Requirements& requirements, const Claims& claims
     for (Requirement& requirement : requirements.all) {
       if (!requirement.shares_identity || requirement.kind->consumes() != consumes) continue;
       const std::string& field = requirement.kind->identity_field;
-      const bool is_kept = std::ranges::any_of(requirements.all, [&](const Requirement& other) {
+      const bool is_kept_by_other = std::ranges::any_of(requirements.all, [&](const Requirement& other) {
         return &other != &requirement && other.shares_identity &&
                other.fields.at(other.kind->identity_field) == requirement.fields.at(field);
       });
-      if (!is_kept && !consumes) continue;
-      Requirement plain = requirement;
-      plain.shares_identity = false;
-      plain.fields.erase(field);
-      const auto* claim = claim_for(plain, claims);
-      const bool has_plain_claim = claim != nullptr && !is_terminal(claim->claim.status.phase);
-      if (!identity_refusals.contains(to_string(requirement)) && !has_plain_claim) continue;
-      if (!is_kept) requirements.ignored.push_back(prefix + field);
-      requirement = std::move(plain);
+      if (!is_kept_by_other && !consumes) continue;
+      Requirement keyless = requirement;
+      keyless.shares_identity = false;
+      keyless.fields.erase(field);
+      const auto* claim = claim_for(keyless, claims);
+      const bool has_keyless_claim = claim != nullptr && !is_terminal(claim->claim.status.phase);
+      if (!identity_refusals.contains(to_string(requirement)) && !has_keyless_claim) continue;
+      if (!is_kept_by_other) requirements.ignored.push_back(prefix + field);
+      requirement = std::move(keyless);
     }
   }
 }
@@ -206,13 +205,12 @@ kube::Request create_claim(const Workload& workload, const Requirement& requirem
   }
   core::describe_work(object, intent, requirement.work);
   if (requirement.is_overtaken) object["metadata"]["annotations"][core::overtaken_annotation] = "true";
-  // Without an owner, a claim that is older than its primitive would count for an earlier one of that name.
-  if (kind.claim_owner == core::ClaimOwner::primitive && !requirement.primitive_uid.empty()) {
+  // The owner ties the claim to this UID. Otherwise it could count for a deleted primitive that had the same name.
+  if (kind.claim_owner == core::ClaimOwner::primitive && !requirement.primitive_uid.empty())
     object["metadata"]["ownerReferences"][0] = {{"apiVersion", api_version},
                                                 {"kind", kind.names.kind},
                                                 {"name", requirement.primitive},
                                                 {"uid", requirement.primitive_uid}};
-  }
   return kube::strict(kube::create(kind.claim_resource(), workload.name.ns, object));
 }
 

@@ -14,7 +14,9 @@
 #include <string>
 #include <vector>
 
-/// The claims that this controller creates for workloads, and the requests that write them.
+/// The claims that this controller creates for workloads, and the requests that write them. A "held" grant is kept
+/// while the workload runs. A "consumed" grant is used up by the start; a claim can first only "reserve" it. An
+/// "announced" claim asks for nothing yet. A claim's "identity" is its key, such as "customer-42".
 namespace konductor::jobs {
 
 /// The label of a claim that `konductor jobs` created. Its value is the UID of the workload.
@@ -48,7 +50,7 @@ struct ManagedClaim {
   std::string message = {};                            // of its condition Granted: why it waits or ended
   std::optional<std::int64_t> workload_priority = {};  // copied from the workload
   StringMap workload_fields = {};                      // copied from the workload, as fingerprint()s
-  std::uint64_t list = 0;                              // ListTracker::number() when it was last seen
+  std::uint64_t list = 0;                              // the number of the LIST in or after which it was last seen
   /// Its spec.requestedAt: when this controller created it, by the controller's estimate of the API server's time.
   std::optional<kube::WallTime> requested_at = {};
   std::string spec_version = {};  // its spec_version_annotation
@@ -57,7 +59,6 @@ struct ManagedClaim {
   [[nodiscard]] bool would_expire() const;
   /// Returns whether the claim has a consumed grant that is too old to start a workload with.
   [[nodiscard]] bool is_grant_expired(kube::WallTime now) const;
-  /// Returns Workload::key() of its workload.
   [[nodiscard]] std::string workload_key() const { return claim.metadata.name.ns + "/" + workload_uid; }
   [[nodiscard]] bool holds() const { return core::holds(claim.status.phase); }
   /// Returns whether the claim's status allows the workload to start.
@@ -89,10 +90,9 @@ using Claims = std::vector<ManagedClaim>;
 
 [[nodiscard]] const ManagedClaim* claim_for(const Requirement& requirement, const Claims& claims);
 
-/// One annotation can set the identity field of several requirements, although some of their primitives accept none.
-/// Removes the identity from such a requirement if another requirement keeps it. A primitive accepts none if
-/// `identity_refusals` has its primitive_of(), or if it has a live claim without an identity. A requirement for a
-/// consumed grant loses the identity even as the last one, because release 0.3.0 started such workloads.
+/// One annotation sets the identity of all requirements. This removes it for a primitive that accepts none: one that is
+/// in `identity_refusals`, or has a live claim without an identity. A held grant loses the identity only if another
+/// requirement keeps it. A consumed grant always loses it, because release 0.3.0 started such workloads.
 void drop_unexpected_identities(Requirements& requirements, const Claims& claims,
                                 const std::set<std::string>& identity_refusals);
 

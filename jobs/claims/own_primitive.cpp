@@ -27,7 +27,8 @@ nlohmann::json spec_with_items(const Requirement& requirement) {
 
 std::string name_of_own_primitive(const Workload& workload) {
   constexpr std::size_t uid_length = 10;
-  std::string name = workload.name.name.substr(0, 62 - uid_length);
+  constexpr std::size_t max_stem_length = 63 - 1 - uid_length;  // leaves room for "-" and the end of the UID
+  std::string name = workload.name.name.substr(0, max_stem_length);
   std::ranges::replace(name, '.', '-');
   return name + "-" + workload.uid.substr(workload.uid.size() - std::min(workload.uid.size(), uid_length));
 }
@@ -40,7 +41,7 @@ kube::Request write_own_primitive(const Workload& workload, const Requirement& r
   json& metadata = object["metadata"];
   json& spec = object["spec"] = spec_with_items(requirement);
   metadata["annotations"][prefix + kind.for_job.word] = joined(requirement.items);
-  if (requirement.watched != nullptr) {
+  if (requirement.watched != nullptr) {  // the primitive exists
     metadata["resourceVersion"] = requirement.watched->resource_version;
     return kube::strict(
         kube::merge_patch(kind.primitive_resource(), {workload.name.ns, requirement.primitive}, object));
@@ -93,7 +94,7 @@ std::vector<std::string> workloads_awaited_by(const Requirement& requirement, co
 
 std::vector<std::string> cycle_through(
     const std::string& name, const std::function<const std::vector<std::string>*(const std::string&)>& awaited_by) {
-  std::map<std::string, std::string> reached_from;
+  std::map<std::string, std::string> reached_from;  // for each visited workload: the one that waits for it
   for (std::deque<std::string> next = {name}; !next.empty() && !reached_from.contains(name); next.pop_front()) {
     const auto* awaited = awaited_by(next.front());
     if (awaited == nullptr) continue;

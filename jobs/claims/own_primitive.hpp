@@ -18,13 +18,13 @@ namespace konductor::jobs {
 /// Creates the primitive, or updates its list if it exists.
 [[nodiscard]] kube::Request write_own_primitive(const Workload& workload, const Requirement& requirement);
 
-/// Returns whether the kind limits only workloads that take a grant. Merely waiting for it is usually a mistake.
+/// Returns whether the kind limits only workloads that take a grant. So an item that waits for it is usually a mistake.
 [[nodiscard]] bool limits_work(const core::KindDeclaration& kind);
 
 /// Returns the warning for an item in the annotation `key` whose kind limits_work().
 [[nodiscard]] std::string takes_nothing(std::string_view item, std::string_view key);
 
-/// Returns takes_nothing() for the first item whose kind limits_work() and that names no state. Empty if there is none.
+/// Returns takes_nothing() for the first such item without "=NUMBER" or "=PHASE". Empty if there is none.
 [[nodiscard]] std::string why_nothing_is_taken(const std::vector<Requirement>& requirements, Kinds kinds);
 
 /// Asks the plugin which workloads of the same type and namespace must run before the own primitive opens.

@@ -25,11 +25,12 @@ std::vector<std::string> decode_blocking_gates(std::string_view annotation) {
 std::optional<Requirements> requirements_of_idle_pod(const Workload& pod) {
   const auto wrong = [](std::string why) { return Requirements{{}, {true, invalid_request, std::move(why)}}; };
   for (const std::string& gate : pod.scheduling_gates) {
-    if (parse_gate_name(gate) || gate.find("konductor") >= gate.find('/')) continue;
+    const bool domain_looks_like_ours = gate.find("konductor") < gate.find('/');
+    if (parse_gate_name(gate) || !domain_looks_like_ours) continue;
     return wrong(fmt::format("scheduling gate {} must be called KIND.{}NAME or {}. {}", gate, prefix, wait_gate,
                              gates_are_final));
   }
-  if (pod.suspended) {
+  if (pod.suspended) {  // it has a gate of Konductor
     if (!pod.has_annotation(stop_annotation)) return std::nullopt;
     return Requirements{{}, {false, waiting_reason, fmt::format("the annotation {} stops it", stop_annotation)}};
   }
@@ -44,23 +45,20 @@ std::string why_pod_cannot_have(const Workload& pod, const std::vector<Requireme
                                 const WaitOptions& options) {
   for (const Requirement& requirement : requirements) {
     const auto& kind = *requirement.kind;
-    if (kind.holders_report) {
+    if (kind.holders_report)
       return fmt::format(
           "a Pod cannot hold {0}, because Konductor cannot end a Pod whose work is done already. Let a suspended Job "
           "hold it, or use `kondctl {1} run` in the Pod. To wait until the work is done, write the gate {2} and the "
           "annotation {3}after: {1}/{4}",
           to_string(requirement), kind.display_name(), wait_gate, prefix, requirement.primitive);
-    }
-    if (options.holds_until_ready && requirement.is_held() && !kind.limits_starts) {
+    if (options.holds_until_ready && requirement.is_held() && !kind.limits_starts)
       return fmt::format("annotation {} is Ready, but a Pod must hold {} for as long as it runs. Remove the annotation",
                          until_annotation, to_string(requirement));
-    }
-    if (pod.is_of_job && !kind.given_word.empty() && !pod.annotation(prefix + kind.given_word).empty()) {
+    if (pod.is_of_job && !kind.given_word.empty() && !pod.annotation(prefix + kind.given_word).empty())
       return fmt::format(
           "it has the annotation {}{} from its Job, and {} would overwrite it. Let only the Job or only "
           "its Pods wait for this kind",
           prefix, kind.given_word, to_string(requirement));
-    }
   }
   if (options.holds_until_ready && std::ranges::none_of(requirements, &Requirement::is_held))
     return fmt::format("annotation {} is Ready, but the Pod holds nothing. Remove the annotation", until_annotation);
@@ -71,13 +69,13 @@ std::optional<core::PlanEvent> other_gates_event(const Workload& pod) {
   auto others = other_gates(pod);
   for (const std::string& later : pod.type->later_gates) std::erase(others, later);
   if (others.empty()) return std::nullopt;
-  return core::PlanEvent{false, waiting_reason, encode_blocking_gates(others)};
+  return core::PlanEvent{/*warning=*/false, waiting_reason, encode_blocking_gates(others)};
 }
 
 void hide_later_gates(Workload& pod) {
-  const std::string_view note = pod.annotation(waiting_annotation);
-  if (note.empty() || requirements_of_idle_pod(pod)) return;
-  const auto blocking = decode_blocking_gates(note);
+  const std::string_view waiting_text = pod.annotation(waiting_annotation);
+  if (waiting_text.empty() || requirements_of_idle_pod(pod)) return;
+  const auto blocking = decode_blocking_gates(waiting_text);
   for (const std::string& gate : other_gates(pod))
     if (std::ranges::count(blocking, gate) == 0) std::erase(pod.scheduling_gates, gate);
 }
@@ -86,7 +84,7 @@ std::optional<core::PlanEvent> pod_group_event(const Workload& pod, const std::v
   const auto held = std::ranges::find_if(requirements, &Requirement::is_held);
   if (pod.pod_group.empty() || held == requirements.end()) return std::nullopt;
   return core::PlanEvent{
-      true, "PartOfPodGroup",
+      /*warning=*/true, "PartOfPodGroup",
       fmt::format(
           "the Pod belongs to the group {}, but each Pod asks for {} by itself. If the group must run together, "
           "it can get only a part and hold that for ever. Let only one of its Pods ask, or a suspended workload",
@@ -94,7 +92,7 @@ std::optional<core::PlanEvent> pod_group_event(const Workload& pod, const std::v
 }
 
 core::PlanEvent needs_renewal_event(const Requirement& requirement) {
-  return {true, needs_renewal,
+  return {/*warning=*/true, needs_renewal,
           fmt::format("{} has lifetime: TTL, and nobody would renew the claim of a gated Pod. Remove its "
                       "spec.lifetime, or use `kondctl {} run` in the Pod instead of the gate",
                       to_string(requirement), requirement.kind->display_name())};

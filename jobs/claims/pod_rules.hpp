@@ -23,11 +23,12 @@ inline constexpr const char* gates_are_final = "Scheduling gates cannot be chang
 [[nodiscard]] std::string why_pod_cannot_have(const Workload& pod, const std::vector<Requirement>& requirements,
                                               const WaitOptions& options);
 
-/// Returns an Event if the Pod has a gate of another controller that is not in WorkloadType::later_gates. Such a Pod
-/// asks for nothing yet: that controller may be waiting for the end of another Pod, which needs the same grant.
+/// A "later gate" is a scheduling gate that another controller opens after ours; flags of `konductor pods` name them.
+/// Returns an Event if the Pod has any other foreign gate. Such a Pod asks for nothing yet: that controller may be
+/// waiting for the end of another Pod, which needs the same grant.
 [[nodiscard]] std::optional<core::PlanEvent> other_gates_event(const Workload& pod);
-/// Removes the later gates from a gated Pod, for callers that do not know the flags of `konductor pods`. A gate of
-/// another controller is a later gate if the waiting_annotation does not name it.
+/// Removes the later gates from a gated Pod, for callers that do not know those flags. The waiting_annotation names the
+/// foreign gates that block the Pod, so all other foreign gates are later gates.
 void hide_later_gates(Workload& pod);
 
 /// Returns a Warning if a scheduler may start the Pod only together with others, which may wait for what it holds.

@@ -18,6 +18,8 @@
 #include <string_view>
 #include <utility>
 
+// requirements_of(), at the end of this file, reads labels or gates, then the lists in annotations, then rounds and
+// claim fields. Each read_ function adds to a ParseState. `where` names the source of a requirement, for messages.
 namespace konductor::jobs {
 namespace {
 
@@ -133,11 +135,10 @@ void read_gates(const Workload& pod, Kinds kinds, ParseState& state) {
     const auto parts = parse_gate_name(gate);
     if (!parts || gate == wait_gate) continue;
     const auto* kind = find_kind(parts->kind, kinds);
-    if (kind == nullptr) {
+    if (kind == nullptr)
       return state.refuse(fmt::format(
           "scheduling gate {} names no kind that `konductor pods` has loaded. Write KIND.{}NAME. The kinds are: {}. {}",
           gate, prefix, names_of(kinds), gates_are_final));
-    }
     add_with_units(pod, state, "scheduling gate " + gate, {.kind = kind, .primitive = std::string(parts->name)});
   }
   for (const char* key : input_annotations) refuse_as_label(pod, key, state);
@@ -152,17 +153,16 @@ void refuse_misspelled_labels(const Workload& workload, Kinds kinds, ParseState&
     const auto name = key.substr(slash + 1);
     const bool is_known = prefix + name == wait_label || find_kind(name, kinds) != nullptr;
     const bool has_prefix = key.starts_with(prefix);
-    if (std::ranges::count(input_annotations, key) > 0) {
+    if (std::ranges::count(input_annotations, key) > 0)
       refuse_as_label(workload, key, state);
-    } else if (has_prefix && !is_known && !workload.annotations.contains(key)) {
+    else if (has_prefix && !is_known && !workload.annotations.contains(key))
       state.refuse("label " + key +
                    " names no kind that `konductor jobs` has loaded. The kinds are: " + names_of(kinds));
-    } else if (const auto gate = parse_gate_name(key); gate && !has_prefix && state.requirements.empty()) {
+    else if (const auto gate = parse_gate_name(key); gate && !has_prefix && state.requirements.empty())
       state.refuse(fmt::format("label {} is spelled like a scheduling gate: write {}{}: {}", key, prefix, gate->kind,
                                gate->name));
-    } else if (!has_prefix && is_known && slash != std::string::npos && key.find("konductor") < slash) {
+    else if (!has_prefix && is_known && slash != std::string::npos && key.find("konductor") < slash)
       state.refuse("label " + key + " must be called " + prefix + name);
-    }
   }
 }
 
@@ -192,7 +192,7 @@ std::string advice_on_item(std::string_view item, const Workload& workload, Kind
   return fmt::format("{}For another kind, give its plugin to `konductor {}`", advice, workload.type->program());
 }
 
-/// Adds the requirement for one item of the for_annotation.
+/// Adds the requirement for one item of the list sync.konductor.io/for.
 void read_item(core::ListedClaim item, const Workload& workload, Kinds kinds, ParseState& state) {
   const std::string where = fmt::format("annotation {}: {}", for_annotation, kube::quoted(item.text));
   const auto* kind = item.kind;
@@ -207,8 +207,8 @@ void read_item(core::ListedClaim item, const Workload& workload, Kinds kinds, Pa
     const bool is_units = option.field.name == kube::in_lower_case(kind->units_field);
     const auto field = item_field(option.field, *kind);
     if (!is_units && !field) return state.refuse(with + field.error().detail);
-    if (is_units ? item.units.has_value() : !requirement.fields.insert(*field).second)
-      return state.refuse(with + to_string(requirement) + " has one already");
+    const bool is_repeated = is_units ? item.units.has_value() : !requirement.fields.insert(*field).second;
+    if (is_repeated) return state.refuse(with + to_string(requirement) + " has one already");
     if (is_units) item.units = option.field.value.value_or("");
   }
   if (item.units) {
@@ -223,11 +223,11 @@ void read_item(core::ListedClaim item, const Workload& workload, Kinds kinds, Pa
   const bool is_for_label =
       std::ranges::any_of(std::span(state.requirements).first(state.of_labels),
                           [kind](const Requirement& other) { return other.kind->units_field == kind->units_field; });
-  (is_for_label ? add : add_with_units)(workload, state, where, std::move(requirement));
+  if (is_for_label) return add(workload, state, where, std::move(requirement));
+  add_with_units(workload, state, where, std::move(requirement));
 }
 
-/// Describes the label or scheduling gate that activates the lists in annotations, for messages.
-std::string wait_marker(const Workload& workload) {
+std::string wait_marker(const Workload& workload) {  // the label or gate that activates lists, for messages
   return workload.type->is_pod() ? fmt::format("scheduling gate {}", wait_gate) : fmt::format("label {}", wait_label);
 }
 
@@ -301,7 +301,7 @@ void read_grants(const Workload& workload, ParseState& state) {
     if (!fields) return state.refuse(fields.error().detail);
     requirement.shares_identity =
         fields->contains(kind.identity_field) && !requirement.fields.contains(kind.identity_field);
-    for (const auto& [name, value] : requirement.fields) {
+    for (const auto& [name, value] : requirement.fields) {  // the fields of a list item override the annotations
       fields->erase(name);
       if (!value.empty()) fields->emplace(name, value);
     }
@@ -310,7 +310,7 @@ void read_grants(const Workload& workload, ParseState& state) {
       return &other != &requirement && ((kind.holders_report && other.kind->holders_report) ||
                                         (!kind.given_word.empty() && kind.given_word == other.kind->given_word));
     };
-    // Only one grant can take the outcome of the work, and two granted values cannot share one annotation.
+    // Only one claim can report how the work has ended. And two grants cannot put a value into the same Pod annotation.
     if (const auto rival = std::ranges::find_if(state.requirements, conflicts); rival != state.requirements.end())
       return state.refuse(
           fmt::format("it names {} and {}, but can have only one of them", to_string(requirement), to_string(*rival)));
@@ -356,10 +356,10 @@ std::string to_string(const Requirement& requirement) {
 
 Requirements requirements_of(const Workload& workload, Kinds kinds) {
   const bool is_pod = workload.type->is_pod();
-  if (auto settled = is_pod ? requirements_of_idle_pod(workload) : std::nullopt) return std::move(*settled);
+  if (auto idle = is_pod ? requirements_of_idle_pod(workload) : std::nullopt) return std::move(*idle);
   if (workload.has_annotation(stop_annotation) || workload.is_child()) return {};
   if (!workload.too_large.empty())
-    return {{}, {true, invalid_request, workload.too_large}, wait_options_of(workload).options};
+    return {{}, {/*warning=*/true, invalid_request, workload.too_large}, wait_options_of(workload).options};
   const bool has_label = is_pod || has_a_label(workload, kinds);
   if (auto event = kueue_event(workload, has_label)) return {{}, std::move(*event)};
   ParseState state;
@@ -372,7 +372,7 @@ Requirements requirements_of(const Workload& workload, Kinds kinds) {
   const auto [options, error] = has_label ? wait_options_of(workload) : ParsedWaitOptions{};
   state.refuse(error);
   if (is_pod) state.refuse(why_pod_cannot_have(workload, state.requirements, options));
-  if (!state.error.empty()) return {{}, {true, invalid_request, state.error}, options};
+  if (!state.error.empty()) return {{}, {/*warning=*/true, invalid_request, state.error}, options};
   if (auto event = other_gates_event(workload)) return {{}, std::move(*event), options};
   if (!state.requirements.empty() && !workload.wants_pods)
     return {{}, {false, waiting_reason, "it runs no Pods, because its parallelism or its completions are 0"}, options};

@@ -12,6 +12,8 @@
 #include <string>
 #include <vector>
 
+/// What a workload (a Job or a Pod) must wait for. By its `mode` a kind grants claims ("granted"), opens when it has
+/// enough claims ("counted"), or has no claims and opens by the state of other objects ("observed").
 namespace konductor::jobs {
 
 using Kinds = std::span<const core::KindDeclaration>;
@@ -23,16 +25,16 @@ struct Requirement {
   std::string primitive;
   std::int64_t units = 1;
   std::int64_t round = 0;               // the round to wait for; 0: none
-  std::vector<std::string> items = {};  // the list of an own primitive (see own_primitive.hpp)
+  std::vector<std::string> items = {};  // if is_own(): what the primitive waits for, such as "job/load"
   StringMap fields = {};                // more fields of the claim's spec, from annotations
-  bool shares_identity = false;         // its identity field comes from an annotation that applies to all requirements
+  bool shares_identity = false;         // its identity (a key such as "customer-42") is annotated for all requirements
   bool is_irrevocable = false;          // the workload is a Pod, which Konductor cannot end
   // The state of the primitive, if this controller watches it. Only WorkloadView::requirements_of() sets these fields.
   std::string primitive_uid = {};  // empty: the primitive does not exist, or does not allow the workload's namespace
   bool is_open = false;
   const WatchedPrimitive* watched = nullptr;  // valid until the view changes
   // WorkOrder::describe() sets these fields if has_ordered_work().
-  core::WorkAge work = {};
+  core::WorkAge work = {};    // when the workload was created
   bool is_overtaken = false;  // a newer workload with this primitive and identity has started
 
   /// Returns whether this is for a "held" grant, which the workload keeps while it runs. The other sort of grant is
@@ -42,6 +44,7 @@ struct Requirement {
     return ns.empty() ? owner.name.ns : ns;
   }
   [[nodiscard]] bool is_consumed() const { return kind->consumes(); }
+  /// Returns whether this is an "own primitive": this controller creates it from `items`, for this workload alone.
   [[nodiscard]] bool is_own() const { return !items.empty(); }
   /// Returns whether newer workloads may displace this one.
   [[nodiscard]] bool has_ordered_work() const {
@@ -70,18 +73,15 @@ struct Requirement {
 /// Returns "KIND NAME" or "KIND NAMESPACE/NAME", for messages.
 [[nodiscard]] std::string to_string(const Requirement& requirement);
 
-/// The reason of an Event about a normal wait, which needs no action from the user.
-inline constexpr const char* waiting_reason = "Waiting";
-/// The reason of an Event about a workload whose start the API server refuses.
-inline constexpr const char* start_refused = "StartRefused";
-/// The reason of an Event about a request that keeps failing.
-inline constexpr const char* request_failed = "RequestFailed";
-/// How long a workload keeps its queue positions while its dry runs get no verdict. Then its start counts as refused.
-inline constexpr kube::Duration outage_grace = std::chrono::seconds{60};
-/// The reason of an Event about a workload that has exceeded its timeout.
+/// Reasons of Events about a workload.
+inline constexpr const char* waiting_reason = "Waiting";        // a normal wait, which needs no action from the user
+inline constexpr const char* start_refused = "StartRefused";    // the API server refuses its start
+inline constexpr const char* request_failed = "RequestFailed";  // a request keeps failing
 inline constexpr const char* wait_timed_out = "WaitTimedOut";
-/// The reason of an Event about a workload whose labels or annotations are wrong.
-inline constexpr const char* invalid_request = "InvalidRequest";
+inline constexpr const char* invalid_request = "InvalidRequest";  // its labels or annotations are wrong
+/// A workload keeps its queue positions this long while dry runs of its start fail, as when a webhook is down.
+inline constexpr kube::Duration outage_grace = std::chrono::seconds{60};
+
 inline constexpr const char* kueue_comes_first =
     "this Job also has the label kueue.x-k8s.io/queue-name, so Kueue starts it, and it does not wait for Konductor. "
     "Kueue adds that label by itself if a LocalQueue is called default. To wait for both, create it with the "
@@ -93,12 +93,11 @@ struct Requirements {
   std::vector<Requirement> all;
   core::PlanEvent event = {};  // why `all` is empty; without a reason there is nothing to report
   WaitOptions options = {};
-  std::vector<std::string> ignored = {};  // the result of ignored_annotations()
-  std::string nothing_taken = {};         // the result of why_nothing_is_taken()
+  std::vector<std::string> ignored = {};  // keys of the annotations that have no effect
+  std::string nothing_taken = {};         // a warning: it only waits for a primitive that it should take
 };
 
-/// Reads what the workload waits for. `all` is empty if the workload names no primitive, has the stop_annotation, is
-/// started by another controller, or has invalid labels or annotations.
+/// `all` is empty if the workload names no primitive, is stopped, is started by another controller, or is invalid.
 [[nodiscard]] Requirements requirements_of(const Workload& workload, Kinds kinds);
 
 }  // namespace konductor::jobs

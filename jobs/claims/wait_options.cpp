@@ -11,7 +11,7 @@
 namespace konductor::jobs {
 namespace {
 
-// Each function reads one annotation, whose `value` is in lower case. It returns a fix, or an empty string if valid.
+// Each read_ function reads one annotation, whose `value` is in lower case. It returns advice if the value is invalid.
 
 std::string read_timeout(const std::string& value, std::optional<kube::Duration>& into) {
   const auto timeout = kube::parse_duration_with_days(value);

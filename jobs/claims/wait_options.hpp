@@ -13,12 +13,12 @@ namespace konductor::jobs {
 struct WaitOptions {
   std::optional<std::int64_t> priority;       // of its claims; absent: the default of each primitive
   std::optional<kube::Duration> timeout;      // the workload fails after waiting this long
-  std::optional<bool> fails_with_dependency;  // absent: true only for an own primitive
+  std::optional<bool> fails_with_dependency;  // absent: true only for a list of dependencies in an annotation
   bool keeps_replacement_policy = false;      // the Job controller may replace a Pod that is still terminating
   bool ends_when_replaced = false;            // cancel the running workload if newer work supersedes it
   // Only for Pods.
-  bool holds_until_ready = false;
-  std::optional<kube::Duration> ready_timeout = {};
+  bool holds_until_ready = false;                    // the Pod releases its grants when it is ready
+  std::optional<kube::Duration> ready_timeout = {};  // it also releases them this long after its gates opened
 };
 
 struct ParsedWaitOptions {

@@ -8,22 +8,22 @@ namespace konductor::jobs {
 
 std::optional<std::string> WaitQueues::put(const std::string& key, std::optional<Demand> demand) {
   const bool was_first = is_first(key);
-  auto before = entries_.extract(key);
-  if (before) {
-    const Entry& entry = before.mapped();
+  auto old_entry = entries_.extract(key);
+  if (old_entry) {
+    const Entry& entry = old_entry.mapped();
     queues_.at(entry.demand.queue).erase(rank_of(entry));
     for (const auto& primitive : entry.demand.primitives)
       starved_.erase({primitive, entry.demand.created, entry.number});
   }
   if (demand) {
-    const Entry& entry = entries_[key] = {std::move(*demand), before ? before.mapped().number : ++joined_};
+    const Entry& entry = entries_[key] = {std::move(*demand), old_entry ? old_entry.mapped().number : ++joined_};
     queues_[entry.demand.queue].emplace(rank_of(entry), key);
     if (entry.demand.is_starved)
       for (const auto& primitive : entry.demand.primitives)
         starved_.emplace(primitive, entry.demand.created, entry.number);
   }
-  if (!before) return std::nullopt;
-  const auto queue = queues_.find(before.mapped().demand.queue);
+  if (!old_entry) return std::nullopt;
+  const auto queue = queues_.find(old_entry.mapped().demand.queue);
   if (queue->second.empty()) {
     queues_.erase(queue);
     return std::nullopt;
@@ -42,6 +42,7 @@ bool WaitQueues::insists(const std::string& key) const {
   if (entry == entries_.end() || !entry->second.demand.is_starved) return false;
   const Entry& self = entry->second;
   return std::ranges::all_of(self.demand.primitives, [&](const std::string& primitive) {
+    // starved_ is sorted by primitive, then by age. So the oldest workload is the first element of its primitive.
     const auto own = starved_.find({primitive, self.demand.created, self.number});
     return own == starved_.begin() || std::get<std::string>(*std::prev(own)) != primitive;
   });

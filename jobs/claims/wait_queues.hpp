@@ -15,8 +15,8 @@ struct Demand {
   std::string queue = {};                    // equal for workloads of a namespace with equal requirements
   std::vector<std::string> primitives = {};  // as "KIND/NAMESPACE/NAME"
   std::int64_t priority = 0;
-  std::int64_t created = 0;
-  bool is_starved = false;  // it has given grants back too often
+  std::int64_t created = 0;  // of the workload, in microseconds since the epoch
+  bool is_starved = false;   // it has given grants back too often
 };
 
 /// Keeps workloads that need several grants from taking grants away from each other forever. Among workloads with the
@@ -39,14 +39,14 @@ class WaitQueues {
     Demand demand;
     std::uint64_t number = 0;  // orders workloads that were created in the same second
   };
-  using Rank = std::tuple<std::int64_t, std::int64_t, std::uint64_t>;
+  using Rank = std::tuple<std::int64_t, std::int64_t, std::uint64_t>;  // negated priority, creation time, Entry::number
   using Starved = std::tuple<std::string, std::int64_t, std::uint64_t>;  // primitive, creation time, Entry::number
   static Rank rank_of(const Entry& entry) { return {-entry.demand.priority, entry.demand.created, entry.number}; }
 
   std::map<std::string, Entry> entries_;                       // by workload key
   std::map<std::string, std::map<Rank, std::string>> queues_;  // the keys in each queue
   std::set<Starved> starved_;                                  // an element for each primitive of each starved workload
-  std::uint64_t joined_ = 0;
+  std::uint64_t joined_ = 0;                                   // the last Entry::number
 };
 
 }  // namespace konductor::jobs

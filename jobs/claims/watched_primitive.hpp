@@ -12,7 +12,7 @@
 namespace konductor::jobs {
 
 /// The state of a primitive whose kind grants nothing: workloads wait until it is open. `konductor pods` also watches
-/// primitives that grant. Their State has only `uid`, `allowed` and the last two fields, so that a grant wakes no Pod.
+/// primitives that grant. Those set only `uid`, `allowed`, `observed_generation` and `needs_renewals`.
 struct WatchedPrimitive {
   /// A status condition of the primitive. Both fields are empty unless its status is True.
   struct Condition {
@@ -20,19 +20,18 @@ struct WatchedPrimitive {
     std::string message;
     bool operator==(const Condition&) const = default;
   };
-  /// A change of any of these fields wakes the waiting workloads.
-  struct State {
+  struct State {  // a change of any of these fields wakes the waiting workloads
     std::string uid;
-    std::string items;  // fingerprint() of its list, if it is an own primitive
+    std::string items;  // if it was created for one workload: fingerprint() of what it waits for
     bool is_open = false;
     bool has_failed = false;
-    bool is_stale = false;  // the operator has not reconciled its present spec
-    std::int64_t served_round = 0;
+    bool is_stale = false;          // the operator has not reconciled its present spec
+    std::int64_t served_round = 0;  // the last round that has opened; 0: none
     core::AllowedNamespaces allowed;
-    Condition stalled;
-    Condition missing;
-    Condition outdated;
-    Condition guessed;
+    Condition stalled;   // nothing will change by itself
+    Condition missing;   // it waits for an object that does not exist
+    Condition outdated;  // it relies on an object that was replaced, or ended long ago
+    Condition guessed;   // an object counts as ready only by a guess
     std::int64_t observed_generation = 0;
     bool needs_renewals = false;  // its spec.lifetime is TTL
     bool operator==(const State&) const = default;
@@ -41,7 +40,7 @@ struct WatchedPrimitive {
   State state;
   std::string message;  // why it is not open. It may count progress, so it changes often
   std::string resource_version;
-  std::uint64_t list = 0;  // ListTracker::number() when it was last seen
+  std::uint64_t list = 0;  // the number of the LIST in or after which it was last seen
 };
 
 [[nodiscard]] WatchedPrimitive parse_watched_primitive(const nlohmann::json& object, const core::KindDeclaration& kind);

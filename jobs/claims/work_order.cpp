@@ -15,8 +15,7 @@ bool is_older(const WorkAge& age, const WorkAge& other) {
   return age < other && (age.created != other.created || age.sequence != WorkAge::no_sequence);
 }
 
-/// A workload that has only given claims back also has the started_annotation. But that workload has the
-/// waiting_annotation, or is still suspended.
+/// The started_annotation alone proves nothing: a waiting workload also gets it when it gives a claim back.
 bool has_begun_work(const Workload& workload) {
   return workload.has_annotation(started_annotation) && !workload.has_annotation(waiting_annotation) &&
          (!workload.suspended || workload.finished);
@@ -27,19 +26,19 @@ bool has_begun_work(const Workload& workload) {
 std::vector<std::string> WorkOrder::put(const Workload& workload, const std::vector<Requirement>& requirements,
                                         Sighting sighting) {
   const std::string key = workload.key();
-  const bool is_seen = sighting.is_creation && workload.rv != 0;
+  const bool knows_first_rv = sighting.is_creation && workload.rv != 0;
   Entry entry{workload.type,
-              {workload.created, is_seen ? static_cast<std::int64_t>(workload.rv) : WorkAge::no_sequence}};
+              {workload.created, knows_first_rv ? static_cast<std::int64_t>(workload.rv) : WorkAge::no_sequence}};
   if (const auto known = entries_.find(key); known != entries_.end()) entry = known->second;
   remove(key);
-  const bool starts = !entry.has_started && has_begun_work(workload);
+  const bool starts_now = !entry.has_started && has_begun_work(workload);
   entry.list = sighting.list;
   // Once a workload has started, its groups stay the same, whatever it asks for later.
   if (!entry.has_started) {
     entry.groups.clear();
-    entry.has_started = starts;
+    entry.has_started = starts_now;
     for (const Requirement& requirement : requirements)
-      if (requirement.has_ordered_work() && (starts || !workload.is_over()))
+      if (requirement.has_ordered_work() && (starts_now || !workload.is_over()))
         entry.groups.push_back(group_name(workload, requirement));
   }
   std::vector<std::string> overtaken;
@@ -48,7 +47,7 @@ std::vector<std::string> WorkOrder::put(const Workload& workload, const std::vec
     // Workloads that are older than the newest started one have been reported as overtaken already.
     const WorkAge from{group.started.empty() ? 0 : group.started.rbegin()->first.created, WorkAge::no_sequence};
     auto it = group.waiting.lower_bound({from, {}});
-    for (; starts && it != group.waiting.end() && it->first < entry.age; ++it) overtaken.push_back(it->second);
+    for (; starts_now && it != group.waiting.end() && it->first < entry.age; ++it) overtaken.push_back(it->second);
     (entry.has_started ? group.started : group.waiting).emplace(entry.age, key);
   }
   if (!entry.groups.empty()) entries_.emplace(key, std::move(entry));

@@ -11,12 +11,13 @@
 
 namespace konductor::jobs {
 
-/// Orders by creation the workloads that share a primitive and an identity, so that newer work can displace older work.
-/// It includes workloads that have ended and have no claim left.
+/// Orders by creation the workloads that share a primitive and an identity (a key such as "branch-main"), so that newer
+/// work can displace older work. A waiting workload is "overtaken" once a newer one of its group has started. The order
+/// includes workloads that have ended and have no claim left.
 class WorkOrder {
  public:
-  struct Sighting {
-    std::uint64_t list = 0;    // ListTracker::number()
+  struct Sighting {            // how the watch has shown a workload
+    std::uint64_t list = 0;    // the number of the current LIST
     bool is_creation = false;  // the workload's resourceVersion is its first one
   };
 
@@ -24,8 +25,7 @@ class WorkOrder {
   std::vector<std::string> put(const Workload& workload, const std::vector<Requirement>& requirements,
                                Sighting sighting);
   void remove(const std::string& key);
-  /// Removes the workloads of this type that are missing from the list with this number.
-  void remove_unlisted(const WorkloadType& type, std::uint64_t list);
+  void remove_unlisted(const WorkloadType& type, std::uint64_t list);  // those that the LIST with this number lacks
 
   /// Sets Requirement::work and Requirement::is_overtaken.
   void describe(const Workload& workload, Requirement& requirement) const;
@@ -35,10 +35,10 @@ class WorkOrder {
  private:
   struct Entry {
     const WorkloadType* type = nullptr;
-    core::WorkAge age;
+    core::WorkAge age;  // the creation second, then the first resourceVersion if that was seen
     std::uint64_t list = 0;
     bool has_started = false;
-    std::vector<std::string> groups = {};
+    std::vector<std::string> groups = {};  // keys of groups_
   };
   using Line = std::set<std::pair<core::WorkAge, std::string>>;  // workload keys, oldest first
   struct Group {
