@@ -61,7 +61,8 @@ StepContext ClaimAcquirer::update(const std::string& key, const KnownWorkload& k
     consumed_wait = context.waited;
     if (const auto* held = held_grant(known.claims); held != nullptr && awaited->kind->consumes())
       consumed_wait = std::max(consumed_wait, now.mono - state.idle.since(held->claim.metadata.uid, now.mono));
-    // A holder is checked every long_wait, because it stops insisting when an older workload begins to insist.
+    // Wake up when the wait reaches long_wait. A holder wakes at each multiple of it, because it may keep its held
+    // grants only until an older workload gets that right.
     const bool is_timed = competes_for_held(known.claims) || (consumed_wait < long_wait && requirements.all.size() > 1);
     if (context.has_waited && awaited->kind->consumes() && is_timed)
       parts_.due.add(key, now.mono + long_wait - consumed_wait % long_wait);
@@ -70,6 +71,7 @@ StepContext ClaimAcquirer::update(const std::string& key, const KnownWorkload& k
   return context;
 }
 
+/// Updates the workload's entries in the three WaitQueues, and sets the fields of `context` that depend on them.
 void ClaimAcquirer::join_queues(const std::string& key, const KnownWorkload& known, const Requirements& requirements,
                                 kube::Duration consumed_wait, StepContext& context) {
   const Workload* workload = known.workload ? &*known.workload : nullptr;
@@ -102,7 +104,8 @@ void ClaimAcquirer::leave_queue(const std::string& key, const KnownWorkload& kno
     leaving_.insert(key);
 }
 
-/// A replacement must not be counted together with the workload that it replaces: the count would be reached too early.
+/// Returns whether an ended workload of this namespace still has a counted claim on the primitive. Its replacement must
+/// wait, or both would be counted, and the primitive would open too early.
 bool ClaimAcquirer::counts_predecessor(const Workload& workload, const Requirement& requirement) const {
   return requirement.kind->mode == core::Mode::counted &&
          std::ranges::any_of(of_namespace(leaving_, workload.name.ns), [&](const std::string& key) {
@@ -141,7 +144,7 @@ void ClaimAcquirer::create(const Workload& workload, const Step& step, const Wai
     if (!parts_.view.put_claim(kind, *response)) return claim_names_no_workload(operation);
     return CallResult::succeeded;
   };
-  last_requested_ = std::max(now.server, last_requested_ + kube::Duration{1});
+  last_requested_ = std::max(now.server, last_requested_ + kube::Duration{1});  // never equal, so it orders claims
   parts_.outbox.send({workload.key(), operation, std::move(handle)},
                      create_claim(workload, requirement, options, last_requested_, step.intent));
 }
@@ -154,7 +157,7 @@ void ClaimAcquirer::take_step(const Step& step, const Workload& workload, const 
     case Step::Kind::defer: return send(*step.claim, Verb::patch, defer_claim(*step.claim));
     case Step::Kind::mark_overtaken: return send(*step.claim, Verb::patch, mark_overtaken(*step.claim));
     case Step::Kind::set_priority: return send(*step.claim, Verb::patch, reorder_claim(*step.claim, options));
-    case Step::Kind::yield: ++workloads_[workload.key()].yields; return release(*step.claim, nullptr);
+    case Step::Kind::yield: ++workloads_[workload.key()].yields; return release(*step.claim, /*outcome=*/nullptr);
     default: return;
   }
 }
@@ -174,9 +177,9 @@ void ClaimAcquirer::renew(const KnownWorkload& known, Now now) {
     if (managed.kind->mode != core::Mode::granted || is_terminal(managed.claim.status.phase)) continue;
     if (managed.type->is_pod() && !managed.claim.status.is_reserved) continue;  // it lasts as long as its Pod
     const auto age = unrenewed_for(managed, now);
-    const auto pause = managed.claim.status.is_reserved ? core::reservation_ttl / 3 : parts_.settings.renew;
-    if (age >= pause) return send(managed, Verb::patch, renew_claim(managed, now.server));
-    parts_.due.add(managed.workload_key(), now.mono + pause - age);
+    const auto interval = managed.claim.status.is_reserved ? core::reservation_ttl / 3 : parts_.settings.renew;
+    if (age >= interval) return send(managed, Verb::patch, renew_claim(managed, now.server));
+    parts_.due.add(managed.workload_key(), now.mono + interval - age);
   }
 }
 

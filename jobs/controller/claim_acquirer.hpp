@@ -12,13 +12,14 @@
 
 namespace konductor::jobs {
 
-/// Creates, renews and deletes the claims of workloads. It never writes a workload; WorkloadWriter does that.
+/// Creates, renews and deletes the claims of workloads; WorkloadWriter writes the workloads. A "held" grant is kept
+/// while the workload runs, and a "consumed" grant is used up by the start. A workload that has waited long_wait for a
+/// consumed grant is "throttled". A "counted" claim gets no grant: its primitive opens when it has enough claims.
 class ClaimAcquirer {
  public:
   explicit ClaimAcquirer(const MachineParts& parts) : parts_(parts) {}
 
-  /// Updates the workload's timers and WaitQueues, and returns the input of next_step(). Schedules a reconcile for the
-  /// time when the workload has waited long enough to give a grant back.
+  /// Updates the workload's timers and WaitQueues, schedules its next reconcile, and returns the input of next_step().
   StepContext update(const std::string& key, const KnownWorkload& known, const Requirements& requirements,
                      kube::Now now);
   /// Removes the workload from the WaitQueues until its next update(), so that the workloads behind it can ask.
@@ -47,8 +48,8 @@ class ClaimAcquirer {
     StateTimer idle;                        // since when the held_grant() has idled for a consumed grant
     std::string verified_for;               // the workload's resourceVersion that `verified` applies to
     std::set<std::string> verified;         // UIDs of the claims that a GET has shown since then
-    int yields = 0;                         // see StepContext
-    bool may_announce = true;
+    int yields = 0;                         // how many reservations it has given up
+    bool may_announce = true;               // false: the operator is too old for claims that only announce a workload
   };
 
   void write_primitive(const Workload& workload, const Requirement& requirement, kube::Now now);
@@ -61,11 +62,11 @@ class ClaimAcquirer {
 
   MachineParts parts_;
   std::map<std::string, PerWorkload> workloads_;  // by workload key
-  WaitQueues queues_;
-  WaitQueues throttled_;             // a throttled workload stays here until it starts
-  WaitQueues long_waiters_;          // throttled workloads that have exceeded long_wait and still wait
-  std::set<std::string> leaving_;    // keys of workloads that may be over, but still have a counted claim
-  kube::WallTime last_requested_{};  // spec.requestedAt of the last claim
+  WaitQueues queues_;                             // workloads that need several held grants
+  WaitQueues throttled_;                          // a throttled workload stays here until it starts
+  WaitQueues long_waiters_;                       // throttled workloads that have exceeded long_wait and still wait
+  std::set<std::string> leaving_;                 // keys of workloads that may be over, but still have a counted claim
+  kube::WallTime last_requested_{};               // spec.requestedAt of the last claim
 };
 
 /// Returns the error for a stored claim that lacks the label or the annotation of its workload.

@@ -12,10 +12,11 @@
 #include <string>
 #include <utility>
 
+// explain() picks the case, and an on_ function words it. Braces hold an Explanation, {event, late_warning, ...}, or a
+// PlanEvent, {is it a Warning?, reason, message}. An "own" primitive is one that is created for a single workload.
 namespace konductor::jobs {
 namespace {
 
-using core::Mode;
 using core::PlanEvent;
 
 bool was_started_with_any(const Workload& workload, const Claims& claims) {
@@ -43,17 +44,16 @@ PlanEvent on_running(const Workload& workload, const Claims& claims, const Requi
         fmt::format("the {} is running without a claim on {}. {}", type.kind, to_string(*held),
                     has_waited ? "The claim that it was started with is gone, so it counts against no limit" : fix)};
   }
-  if (workload.is_managed_by_kueue() && workload.has_annotation(stop_annotation)) {
+  if (workload.is_managed_by_kueue() && workload.has_annotation(stop_annotation))
     return {true, "AnnotationIgnored",
             fmt::format("{} has no effect, because Kueue starts and stops this {}. Delete it to give up its place",
                         stop_annotation, type.kind)};
-  }
   const auto holds = std::ranges::find_if(claims, &ManagedClaim::holds);
-  if (workload.is_held && !workload.is_managed_by_kueue() && holds != claims.end()) {
+  const bool is_paused = workload.is_held && !workload.is_managed_by_kueue();
+  if (is_paused && holds != claims.end())
     return {false, "Paused",
             fmt::format("the {} is suspended, and keeps {}. Resume it, or give up its place with the annotation {}",
                         type.kind, primitive_of(*holds), stop_annotation)};
-  }
   for (const auto& claim : claims) {
     if (std::ranges::any_of(requirements.all, [&](const auto& wanted) { return is_for(claim, wanted); })) continue;
     return {true, "RequestChanged",
@@ -108,7 +108,7 @@ PlanEvent on_condition(const Requirement& requirement, const WatchedPrimitive::C
 /// Explains why the workload cannot pass a primitive that grants nothing.
 Explanation on_watched(const Workload& workload, const Requirement& requirement, const ManagedClaim* claim) {
   if (claim != nullptr && is_terminal(claim->claim.status.phase)) return on_claim(requirement, *claim);
-  // The operator binds a counted claim to its primitive. Until then, users must not learn whether the primitive exists.
+  // The operator writes the primitive's UID into the claim. Until then, users must not learn whether that exists.
   const bool is_bound = claim != nullptr && !claim->claim.status.bound_uid.empty();
   if (is_decided_on_claim(requirement)) return is_bound ? Explanation{on_closed(requirement)} : Explanation{};
   if (!requirement.is_current()) return on_absent(workload, requirement);
@@ -139,7 +139,7 @@ Explanation on_waiting(const Workload& workload, const Claims& claims, const Req
   std::vector<std::string> grants;
   for (const auto& requirement : requirements.all) {
     const auto* claim = claim_for(requirement, claims);
-    if (requirement.kind->mode != Mode::granted) {
+    if (requirement.kind->mode != core::Mode::granted) {
       if (!is_met(requirement, claims)) return about(&requirement, on_watched(workload, requirement, claim));
       continue;
     }
@@ -186,11 +186,10 @@ PlanEvent deadlock_event(const Workload& workload, const std::vector<std::string
 
 std::vector<PlanEvent> warnings_about(const Workload& workload, const Requirements& requirements) {
   std::vector<PlanEvent> warnings;
-  if (!requirements.ignored.empty()) {
+  if (!requirements.ignored.empty())
     warnings.push_back({true, "AnnotationIgnored",
                         fmt::format("{} has no effect, because none of the kinds that the {} names reads it",
                                     joined(requirements.ignored), workload.type->noun())});
-  }
   if (!requirements.nothing_taken.empty()) warnings.push_back({true, "NothingTaken", requirements.nothing_taken});
   if (auto warning = pod_group_event(workload, requirements.all)) warnings.push_back(std::move(*warning));
   for (const auto& requirement : requirements.all) {

@@ -18,20 +18,19 @@ struct Explanation {
   core::PlanEvent late_warning = {};         // replaces `event` after MachineSettings::warn_after
   std::string progress = {};                 // appended to the message; it may change without a new Event
   const Requirement* requirement = nullptr;  // the unmet requirement; points into the Requirements
-  std::string cause = {};                    // what the warning quotes from a watched primitive; for obstacle_of()
+  std::string cause = {};                    // the primitive's own message, by which metrics group blocked workloads
 };
 
-/// The same state always gives the same message, so that each message is published once.
+/// Explains the workload's state. The same state always gives the same message, so that each is published once.
 [[nodiscard]] Explanation explain(const Workload& workload, const Claims& claims, const Requirements& requirements,
                                   const StepContext& context = {});
 
 /// Returns the Warning for a workload that waits for itself, through the workloads of `cycle`.
 [[nodiscard]] core::PlanEvent deadlock_event(const Workload& workload, const std::vector<std::string>& cycle);
 
-/// Returns Warnings that do not block the workload: ignored annotations, pod groups, outdated or guessed verdicts.
+/// Returns Warnings that do not block the workload, such as about annotations that have no effect.
 [[nodiscard]] std::vector<core::PlanEvent> warnings_about(const Workload& workload, const Requirements& requirements);
 
-/// Returns the Event about the start of a workload with these claims.
 [[nodiscard]] core::PlanEvent start_event(const Claims& claims);
 
 }  // namespace konductor::jobs

@@ -7,7 +7,7 @@ namespace {
 
 std::optional<std::string> why_failed(const Requirement& requirement, const Claims& claims) {
   std::string fact = to_string(requirement) + " has failed";
-  if (is_decided_on_claim(requirement)) {
+  if (is_decided_on_claim(requirement)) {  // the primitive is not watched, so only the claim shows its failure
     const auto* claim = claim_for(requirement, claims);
     return claim != nullptr && claim->claim.status.served == "False" ? std::optional(fact) : std::nullopt;
   }
@@ -32,22 +32,23 @@ std::optional<Failure> failure_of(const Workload& workload, const Claims& claims
   const bool can_fail = workload.type->can_be_failed();
   const bool may_be_replaced = options.ends_when_replaced && !workload.is_cancelled && !workload.is_failing;
   if (workload.is_over() || !(workload.suspended || may_be_replaced)) return std::nullopt;
-  std::optional<Failure> failure;
+  std::optional<Failure> failure;  // a failed dependency that lets it wait on; a timeout replaces this
   for (const auto& requirement : requirements.all) {
     if (const auto* claim = claim_for(requirement, claims); claim != nullptr && is_superseded(claim->claim))
-      return Failure{{true, core::superseded, to_string(requirement) + ": " + claim->message}, can_fail};
+      return Failure{{/*warning=*/true, core::superseded, to_string(requirement) + ": " + claim->message}, can_fail};
     if (!workload.suspended) continue;
     auto why = why_failed(requirement, claims);
     if (!why) continue;
+    // By default only the dependencies that the workload lists in an annotation (is_own) make it fail.
     const bool ends_workload = can_fail && options.fails_with_dependency.value_or(requirement.is_own());
-    failure = Failure{{true, dependency_failed, std::move(*why)}, ends_workload, &requirement};
+    failure = Failure{{/*warning=*/true, dependency_failed, std::move(*why)}, ends_workload, &requirement};
     if (ends_workload) return failure;
   }
   const auto deadline = deadline_of(workload, requirements);
   if (!deadline || !options.timeout || now < *deadline) return failure;
   const auto why = fmt::format("the {} did not start within its timeout of {}", workload.type->kind,
                                kube::to_string(*options.timeout));
-  return Failure{{true, wait_timed_out, why}, can_fail};
+  return Failure{{/*warning=*/true, wait_timed_out, why}, can_fail};
 }
 
 }  // namespace konductor::jobs

@@ -8,8 +8,7 @@
 
 namespace konductor::jobs {
 
-/// The reason of an Event about a workload that waits for a failed primitive.
-inline constexpr const char* dependency_failed = "DependencyFailed";
+inline constexpr const char* dependency_failed = "DependencyFailed";  // reason of an Event: a primitive has failed
 
 /// Why a suspended workload cannot start, or why a running workload must be cancelled.
 struct Failure {
@@ -21,7 +20,7 @@ struct Failure {
 [[nodiscard]] std::optional<Failure> failure_of(const Workload& workload, const Claims& claims,
                                                 const Requirements& requirements, kube::WallTime now);
 
-/// Returns when the timeout of a waiting workload expires.
+/// Returns when the timeout of a waiting workload expires, or nothing if it has none.
 [[nodiscard]] std::optional<kube::WallTime> deadline_of(const Workload& workload, const Requirements& requirements);
 
 }  // namespace konductor::jobs

@@ -28,25 +28,22 @@ class ListTracker {
     return complete;
   }
 
-  /// Empty while the list and the watch work.
-  [[nodiscard]] const std::string& error() const { return error_; }
-  /// Counts the view as synced, although no list has completed.
-  void skip_initial_list() { synced_ = true; }
+  [[nodiscard]] const std::string& error() const { return error_; }  // empty while the list and the watch work
+  void skip_initial_list() { synced_ = true; }  // makes synced() true, although no list has completed
 
   [[nodiscard]] std::uint64_t number() const { return number_; }
-  /// Returns whether the list that has just completed proves that an object is deleted. `list` is the object's number.
-  /// An object from the response to a write can be newer than the list, and is then missing although it exists.
+  /// Returns whether the last list proves that an object is deleted. `list` is the number() at which it was last seen.
+  /// An object from the response to a write can have a newer resourceVersion `rv` than the list, and then still exists.
   [[nodiscard]] bool proves_deleted(std::uint64_t list, std::uint64_t rv) const {
     return list < number_ && (!version_ || covers(rv));
   }
   /// Returns whether the last complete list is at least as new as this resourceVersion.
   [[nodiscard]] bool covers(std::uint64_t rv) const { return version_ && rv <= *version_; }
-  /// Returns whether the view has been complete at least once.
-  [[nodiscard]] bool synced() const { return synced_; }
+  [[nodiscard]] bool synced() const { return synced_; }  // returns whether the view has been complete at least once
 
  private:
   std::uint64_t number_ = 0;
-  std::optional<std::uint64_t> version_;  // of the last complete list
+  std::optional<std::uint64_t> version_;  // resourceVersion of the last complete list
   bool synced_ = false;
   std::string error_;
 };

@@ -8,9 +8,10 @@
 
 namespace konductor::jobs {
 
+/// The limits and delays of `konductor jobs` and `konductor pods`.
 struct MachineSettings {
-  std::size_t parallel = 32;  // requests in flight; one namespace gets at most half
-  kube::Duration renew = std::chrono::minutes{5};
+  std::size_t parallel = 32;                          // requests in flight; one namespace gets at most half
+  kube::Duration renew = std::chrono::minutes{5};     // between two renewals of a claim
   kube::Duration pod_poll = std::chrono::seconds{1};  // between two Pod lists for a workload that is over
   /// Delays the first Pod list: a Job controller that has not yet seen a suspension or deletion can add a Pod.
   kube::Duration last_pod_delay = std::chrono::seconds{1};
@@ -24,8 +25,8 @@ struct MachineSettings {
   kube::Duration keep_order_for = std::chrono::seconds{1};
   /// The watch may show a write of a primitive this much later.
   kube::Duration watch_lag = std::chrono::milliseconds{500};
-  kube::Duration warn_after = std::chrono::seconds{30};  // for a missing primitive or a silent operator
-  kube::Duration retry_first = std::chrono::milliseconds{100};
+  kube::Duration warn_after = std::chrono::seconds{30};         // for a missing primitive or a silent operator
+  kube::Duration retry_first = std::chrono::milliseconds{100};  // back-off after the first failed request
   kube::Duration retry_max = std::chrono::seconds{30};
 };
 

@@ -16,10 +16,9 @@ kube::WallTime waiting_since(const Workload& workload) {
   return workload.suspended_since.value_or(kube::WallTime{kube::Duration{workload.created}});
 }
 
-/// Leaves out a workload that only waits for another waiting workload: that other workload has the root cause.
 std::map<Obstacle, std::vector<const WaitingWorkload*>> group_by_obstacle(std::span<const WaitingWorkload> waiting) {
-  std::set<std::pair<std::string_view, std::string_view>>
-      waiting_names;  // dependencies are known only for native types
+  // Namespace and name. Dependencies are known only for Jobs and Pods.
+  std::set<std::pair<std::string_view, std::string_view>> waiting_names;
   for (const auto& entry : waiting)
     if (entry.workload->type->is_native()) waiting_names.emplace(entry.workload->name.ns, entry.workload->name.name);
   std::map<Obstacle, std::vector<const WaitingWorkload*>> groups;

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+/// An "own primitive" is created for one workload alone, and opens when the dependencies in its annotation are met.
 namespace konductor::jobs {
 
 /// Why a workload is blocked, for the metrics and alerts. Workloads with the same root cause have equal obstacles.
@@ -23,8 +24,8 @@ struct Obstacle {
   static constexpr std::string_view closed = "Closed";  // no error: the workload's own primitive is not open yet
 
   std::string_view cause;
-  std::string reason = {};
-  std::string kind = {};  // kind of the object at fault; empty: the workload itself is at fault
+  std::string reason = {};  // of the Event
+  std::string kind = {};    // kind of the object at fault; empty: the workload itself is at fault
   kube::NamespacedName object = {};
   std::string detail = {};  // without `kind`: an opaque string that tells causes apart
 
@@ -42,9 +43,8 @@ struct WaitingWorkload {
   std::string refusal = {};                   // why the API server refuses its start
 };
 
-/// One cause, and the workloads that it keeps waiting.
-struct BlockedWorkloads {
-  Obstacle obstacle;  // always names an object: by default, the workload that has waited longest
+struct BlockedWorkloads {  // one cause, and the workloads that it keeps waiting
+  Obstacle obstacle;       // always names an object: by default, the workload that has waited longest
   std::size_t count = 0;
   kube::WallTime since{};    // when the longest of these waits began
   std::string refusal = {};  // why that workload's start is refused, if that is the cause

@@ -45,11 +45,10 @@ ChildSummary with_page(ChildSummary children, const ManagedClaim& claim, const n
     const auto child = parse_workload(item, *pods.through);
     if (!child) return {.may_create_pods = true, .others = {}};
     const auto uid = child->labels.find(pods.uid_label);
-    if (uid != child->labels.end() && uid->second != claim.workload_uid) {
+    if (uid != child->labels.end() && uid->second != claim.workload_uid)
       children.others.insert(uid->second);
-    } else if ((!child->is_over() && !child->suspended) || child->has_remote_pods) {
+    else if ((!child->is_over() && !child->suspended) || child->has_remote_pods)
       children.may_create_pods = true;
-    }
   }
   return children;
 }

@@ -13,7 +13,7 @@ void ReconcileQueue::add(const std::string& key, kube::MonoTime at) {
   }
   const auto* known = view_.find(key);
   entry = known != nullptr && known->workload ? Entry{at, known->workload->created, known->first_rv, key}
-                                              : Entry{at, 0, 0, key};
+                                              : Entry{at, /*created=*/0, /*first_rv=*/0, key};
   timers_.insert(entry);
 }
 
@@ -58,11 +58,10 @@ void ReconcileQueue::dequeue(const Entry& entry, bool is_taken) {
   heads_.erase({queue.round, *queue.due.begin()});
   queue.due.erase(entry);
   if (is_taken && ++queue.taken % batch_size == 0) queue.round = taken_ / batch_size + 1;
-  if (queue.due.empty()) {
+  if (queue.due.empty())
     queues_.erase(found);
-  } else {
+  else
     heads_.emplace(queue.round, *queue.due.begin());
-  }
 }
 
 }  // namespace konductor::jobs

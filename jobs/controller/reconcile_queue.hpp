@@ -15,12 +15,12 @@
 namespace konductor::jobs {
 
 /// The work queue: knows when each workload must be reconciled. Among due workloads, the oldest comes first. For
-/// fairness, a namespace yields to the others after `batch_size` workloads, and while it has no capacity in the outbox.
+/// fairness, namespaces take turns in "rounds": after `batch_size` workloads, a namespace moves behind those that are
+/// waiting. It is also skipped while it has no capacity in the outbox.
 class ReconcileQueue {
  public:
   static constexpr std::uint64_t batch_size = 16;
 
-  /// `view` and `outbox` must outlive this object.
   ReconcileQueue(const WorkloadView& view, const Outbox& outbox) : view_(view), outbox_(outbox) {}
 
   /// Schedules a reconcile at `at`, by default now. If an earlier one is scheduled, that one stays.
@@ -33,10 +33,9 @@ class ReconcileQueue {
  private:
   /// The due time, then the workload's creation time, first resourceVersion and key.
   using Entry = std::tuple<kube::MonoTime, std::int64_t, std::uint64_t, std::string>;
-  /// The due workloads of one namespace.
-  struct Queue {
-    std::uint64_t round = 0;  // the queue with the lowest round is served first
-    std::uint64_t taken = 0;
+  struct Queue {               // the due workloads of one namespace
+    std::uint64_t round = 0;   // the queue with the lowest round is served first
+    std::uint64_t taken = 0;   // how many workloads take() has returned from this queue
     std::set<Entry> due = {};  // never empty
   };
 
@@ -44,13 +43,13 @@ class ReconcileQueue {
   void dequeue(const Entry& entry, bool is_taken);
   [[nodiscard]] const Entry* first_with_capacity() const;
 
-  const WorkloadView& view_;
-  const Outbox& outbox_;
+  const WorkloadView& view_;                         // must outlive this object
+  const Outbox& outbox_;                             // must outlive this object
   std::map<std::string, Entry> by_key_;              // each entry is also in timers_ or in a queue
   std::set<Entry> timers_;                           // take() moves them to the queues when their time has come
   std::map<std::string, Queue> queues_;              // by namespace
   std::set<std::pair<std::uint64_t, Entry>> heads_;  // the round and the first workload of each queue
-  std::uint64_t taken_ = 0;
+  std::uint64_t taken_ = 0;                          // from all queues; taken_ / batch_size is the current round
 };
 
 }  // namespace konductor::jobs

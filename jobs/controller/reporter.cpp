@@ -38,7 +38,6 @@ std::string position_clause(const WorkloadView& view, const KnownWorkload& known
                      ahead == 1 ? " waits" : "s wait");
 }
 
-/// Returns the value of the waiting_annotation for this Event.
 std::string annotation_text(const PlanEvent& event) {
   return event.reason.empty() ? "" : event.reason + ": " + kube::one_line(event.message);
 }
@@ -69,14 +68,15 @@ PlanEvent Reporter::report(const Workload& workload, const Requirements& require
   // The annotation shows that this wait has been reported. A new leader must not repeat the Event of every workload.
   if (!event.warning && workload.annotation(waiting_annotation) == annotation_text(event)) return event;
   if (publish(key, event, now, explanation.progress) && event.reason == core::order_unknown) {
-    // Also warn the other workloads of the tie: a claim that is granted already does not show this reason.
+    // Workloads with one key were created in the same second, and nobody knows which is newer. Warn them all.
     for (const Requirement& requirement : requirements.all)
       for (const auto& other : parts_.view.work_order().tied_with(workload, requirement)) publish(other, event, now);
   }
   return event;
 }
 
-/// Makes the late warning the main Event once it has lasted for warn_after. Until then, schedules another reconcile.
+/// A late warning is about a state that is normal at first, such as a missing primitive. Makes it the main Event once
+/// it has lasted for warn_after. Until then, schedules another reconcile.
 void Reporter::promote_late_warning(const Workload& workload, Explanation& explanation, kube::MonoTime now) {
   const std::string text = annotation_text(explanation.late_warning);
   const auto warn_at = workloads_[workload.key()].late_warning.since(text, now) + parts_.settings.warn_after;
@@ -90,23 +90,22 @@ void Reporter::promote_late_warning(const Workload& workload, Explanation& expla
   explanation.progress.clear();
 }
 
-/// Admission may refuse the annotation too. Then `kondctl why` needs a recent Event with the workload's present
-/// resourceVersion, so this repeats the Event.
+/// Repeats the Event: admission may refuse the annotation too, and `kondctl why` then needs an Event that is current.
 void Reporter::report_refusal(const Workload& workload, const PlanEvent& refusal, kube::Now now) {
   PerWorkload& state = workloads_[workload.key()];
   // Leave out the message, which names the workload. So all refused workloads of a namespace share one cause.
-  state.obstacle = obstacle_of(workload, {{true, refusal.reason, {}}});
+  state.obstacle = obstacle_of(workload, {{/*warning=*/true, refusal.reason, {}}});
   if (workload.annotation(waiting_annotation) == annotation_text(refusal)) return;
   std::string version = workload.resource_version + refusal.message;
-  if (now.mono < state.refusal_published + (version == state.refused_state ? refusal_refresh : refusal_pause)) return;
+  const bool is_unchanged = version == state.refused_state;
+  if (now.mono < state.refusal_published + (is_unchanged ? refusal_refresh : refusal_pause)) return;
   state.published.erase(hash_of(refusal));
   if (!publish(workload.key(), refusal, now)) return;
   state.refused_state = std::move(version);
   state.refusal_published = now.mono;
 }
 
-/// Records the workload's dependency cycle, which may be empty. The other workloads of a cycle get no watch event when
-/// it forms or breaks, so this queues them.
+/// Records the workload's dependency cycle, or none. Queues its other members, which get no watch event about it.
 void Reporter::update_cycle(const std::string& key, const std::vector<std::string>& cycle) {
   const std::string ns = namespace_in(key);
   const std::string cycle_id = fingerprint(joined(cycle));

@@ -21,7 +21,7 @@ struct LogLine {
   std::string text;
 };
 
-/// Tells users about a workload: in Events, in the log, and in the waiting_annotation, which outlasts the Events.
+/// Tells users about a workload: in Events, in the log, and in an annotation that says why it waits.
 class Reporter {
  public:
   explicit Reporter(const MachineParts& parts) : parts_(parts) {}
@@ -44,15 +44,14 @@ class Reporter {
 
  private:
   struct PerWorkload {
-    StateTimer late_warning;          // since when Explanation::late_warning has been the same
-    std::set<std::size_t> published;  // hashes of the reasons and messages of Events
-    std::optional<Obstacle> obstacle;
-    std::string refused_state;  // resourceVersion and message at the last Event about a refused start
+    StateTimer late_warning;           // since when Explanation::late_warning has been the same
+    std::set<std::size_t> published;   // hashes of the reasons and messages of Events
+    std::optional<Obstacle> obstacle;  // why it is blocked, for the metrics
+    std::string refused_state;         // resourceVersion and message at the last Event about a refused start
     kube::MonoTime refusal_published = kube::MonoTime::min();
     kube::MonoTime refusal_annotated = kube::MonoTime::min();
   };
-  /// Rate limits for Events. Events over the limit are dropped.
-  struct EventRates {
+  struct EventRates {  // Events over these limits are dropped
     kube::Pacer normal;
     kube::Pacer warnings;  // separate, so that many waiting workloads displace no Warning
   };

@@ -21,53 +21,52 @@ std::optional<kube::WallTime> ready_deadline(const Workload& pod, const ManagedC
 }  // namespace
 
 Step step_of_running_pod(const Workload& pod, const Claims& claims, const WaitOptions& options, kube::WallTime now) {
-  Step rest;
+  Step nothing_to_do;
   for (const auto& managed : claims) {
     const auto deadline = ready_deadline(pod, managed, options);
     const bool has_started = options.holds_until_ready && managed.kind->limits_starts && pod.is_ready;
-    // If a user has removed the gates, drop the pending claims for consumed grants. The other claims stay, so that the
-    // Pod counts against those limits once they are granted.
+    // If a user has removed the gates, drop pending claims for grants that a start uses up, such as units of a rate.
+    // The other claims stay, so that the Pod counts against those limits once they are granted.
     const bool comes_too_late = managed.kind->consumes() && managed.claim.status.phase == core::Phase::pending;
-    if (has_started || comes_too_late || (deadline && now >= *deadline)) return {Step::Kind::remove, nullptr, &managed};
-    if (deadline) rest.requeue_after = *deadline - now;
+    if (has_started || comes_too_late || (deadline && now >= *deadline))
+      return {Step::Kind::remove, /*requirement=*/nullptr, &managed};
+    if (deadline) nothing_to_do.requeue_after = *deadline - now;
   }
-  return rest;
+  return nothing_to_do;
 }
 
 core::PlanEvent event_of_running_pod(const Workload& pod, const Claims& claims, const WaitOptions& options,
                                      kube::WallTime now) {
   for (const auto& managed : claims) {
-    if (const auto deadline = ready_deadline(pod, managed, options); deadline && now >= *deadline) {
-      return {true, "ReadyTimedOut",
+    if (const auto deadline = ready_deadline(pod, managed, options); deadline && now >= *deadline)
+      return {/*warning=*/true, "ReadyTimedOut",
               fmt::format(
                   "the Pod is not ready after its ready-timeout of {}. It continues, and no longer counts against {}",
                   kube::to_string(options.ready_timeout.value_or(kube::Duration{0})), primitive_of(managed))};
-    }
-    if (managed.claim.status.phase == core::Phase::revoking) {
+    if (managed.claim.status.phase == core::Phase::revoking)
       return {
-          true, "RevocationIgnored",
+          /*warning=*/true, "RevocationIgnored",
           fmt::format("{} asks the Pod to leave, but Konductor cannot end a Pod. Delete the Pod, or wait for its end",
                       primitive_of(managed))};
-    }
   }
   if (pod.has_annotation(stop_annotation))
-    return {true, "AnnotationIgnored",
+    return {/*warning=*/true, "AnnotationIgnored",
             fmt::format("{} has no effect on a Pod whose gates are open. Delete the Pod to give up its place",
                         stop_annotation)};
   const bool was_gated = pod.has_annotation(waiting_annotation) || !claims.empty();
   if (pod.has_annotation(opened_annotation) || !was_gated) return {};
-  return {true, "StartedWithoutWaiting",
+  return {/*warning=*/true, "StartedWithoutWaiting",
           "somebody else has removed the Pod's scheduling gates, so it may exceed a limit. Delete the Pod if that does "
           "harm"};
 }
 
 core::PlanEvent lost_claim_event(const Workload& pod, const Claims& claims) {
-  const auto is_held = [&claims](const std::string& uid) {
+  const auto has_granted_claim = [&claims](const std::string& uid) {
     return std::ranges::any_of(
         claims, [&](const auto& managed) { return managed.holds() && managed.claim.metadata.uid == uid; });
   };
-  if (std::ranges::all_of(uids_to_hold(pod), is_held)) return {};
-  return {true, "RunsWithoutClaim",
+  if (std::ranges::all_of(uids_to_hold(pod), has_granted_claim)) return {};
+  return {/*warning=*/true, "RunsWithoutClaim",
           "a limit does not count this Pod: its claim was deleted, or the Pod is a copy, as from a backup. Delete the "
           "Pod if that does harm"};
 }

@@ -17,7 +17,6 @@ namespace {
 constexpr kube::Duration max_withdrawal = std::chrono::hours{1};
 constexpr kube::Duration outage_poll = std::chrono::seconds{2};  // for a workload that could otherwise continue
 
-/// Returns whether the write has failed without a verdict of admission.
 bool is_outage(const Error& error) {
   return is_refused_write(error) ? error.cause.reason == ErrorReason::webhook_unreachable : is_retryable(error.code);
 }
@@ -65,10 +64,10 @@ std::optional<Step> StartCheck::admit(const std::string& key, const KnownWorkloa
   if (state.passed == known.dropped_claims.size())
     return asks && known.claims.empty() && wait_for_older(*known.workload, requirements, now.mono) ? Step{} : step;
   if (state.outage && now.mono < state.outage->end) return admit_in_outage(known, requirements, step, now);
-  // A workload that will ask later does its dry run while it waits, so that the dry run delays no handoff.
+  // Skip the dry run if the workload asks for no more claims. Otherwise send it early, so that it delays no handoff.
   const kube::Retry& retry = state.refusals.retry;
-  if (retry.failures == 0 && !state.outage && !asks && (starts || !has_yet_to_ask(known.claims, requirements)))
-    return step;
+  const bool has_never_failed = retry.failures == 0 && !state.outage;
+  if (has_never_failed && !asks && (starts || !has_yet_to_ask(known.claims, requirements))) return step;
   if (now.mono >= retry.not_before) {
     send_dry_run(known, requirements, starts, now);
     return std::nullopt;
@@ -77,8 +76,8 @@ std::optional<Step> StartCheck::admit(const std::string& key, const KnownWorkloa
   return has_withdrawn(key) ? withdraw(known.claims, state.claims) : Step{};
 }
 
-/// While dry runs get no verdict, the workload may queue for held grants and reserve consumed grants. It creates no
-/// counted claim, uses up no grant, and does not start.
+/// During an outage the workload may queue for grants that it would hold, and may reserve grants that a start uses up.
+/// It uses up no grant, creates no claim on a primitive that only counts claims, and does not start.
 std::optional<Step> StartCheck::admit_in_outage(const KnownWorkload& known, const Requirements& requirements, Step step,
                                                 kube::Now now) {
   const std::string key = known.workload->key();
@@ -88,7 +87,8 @@ std::optional<Step> StartCheck::admit_in_outage(const KnownWorkload& known, cons
     const core::KindDeclaration& kind = creates ? *step.requirement->kind : *step.claim->kind;
     if (creates && kind.consumes() && std::ranges::none_of(requirements.all, &Requirement::is_held))
       step.intent = core::Intent::reserve;
-    if (kind.mode == core::Mode::granted && (!kind.consumes() || step.intent != core::Intent::acquire))
+    const bool uses_up_grant = kind.consumes() && step.intent == core::Intent::acquire;
+    if (kind.mode == core::Mode::granted && !uses_up_grant)
       return known.claims.empty() && wait_for_older(*known.workload, requirements, now.mono) ? Step{} : step;
   }
   const Outage& outage = *state.outage;
@@ -128,30 +128,32 @@ void StartCheck::send_dry_run(const KnownWorkload& known, const Requirements& re
       if (requirement.kind->mode != core::Mode::observed)
         run.primitives.insert(parts_.view.primitive_key(workload, requirement));
   }
-  // If dry runs passed between two refused starts, they cannot show this refusal. Only a real start can.
-  const bool is_undetectable = refusals.unforeseen > 1;
+  // If real starts are refused twice although dry runs pass, a passing dry run proves nothing. It then counts only if
+  // the workload has all its grants, or at `ask_at`.
+  const bool is_undetectable = refusals.refused_starts > 1;
   refusals.is_final = is_undetectable && std::ranges::any_of(requirements.all, &Requirement::is_consumed);
-  const bool may_pass = !is_undetectable || has_all_grants || (!refusals.is_final && now.mono >= refusals.ask_at);
+  const bool success_counts = !is_undetectable || has_all_grants || (!refusals.is_final && now.mono >= refusals.ask_at);
 
   Call call = patch_call(parts_.view, workload);
-  call.handle = [this, key = workload.key(), request = state.request, lost = known.dropped_claims.size(), may_pass](
-                    const Result<nlohmann::json>& response, kube::Now then) -> Result<CallResult> {
+  call.handle = [this, key = workload.key(), request = state.request, lost_claims = known.dropped_claims.size(),
+                 success_counts](const Result<nlohmann::json>& response, kube::Now then) -> Result<CallResult> {
     finish(request);
     PerWorkload& checked = workloads_[key];
+    // A webhook that supports no dry runs says nothing about the real start, so that error counts as a pass.
     if (!response && response.error().cause.reason != ErrorReason::webhook_without_dry_run) {
       if (note_outage(checked, response.error(), then.mono)) return CallResult::undecided;
       if (!is_refused_write(response.error())) return mark_deleted_if_gone(parts_.view, key, response.error());
-      checked.refusals.unforeseen = 0;
+      checked.refusals.refused_starts = 0;
       note_refusal(checked, response.error().detail, then.mono);
       return CallResult::undecided;
     }
     checked.outage.reset();
-    if (!may_pass) {
+    if (!success_counts) {
       note_refusal(checked, checked.refusals.last_message, then.mono);
       return CallResult::undecided;
     }
-    checked.passed = lost;
-    if (checked.refusals.unforeseen == 0) checked.refusals = {};
+    checked.passed = lost_claims;
+    if (checked.refusals.refused_starts == 0) checked.refusals = {};
     return CallResult::succeeded;
   };
   parts_.outbox.send(std::move(call), dry_run_of_start(workload, requirements, now.server));
@@ -161,7 +163,8 @@ void StartCheck::on_refused_start(const std::string& key, const Error& error, ku
   PerWorkload& state = workloads_[key];
   note_refusal(state, error.detail, now);
   Refusals& refusals = state.refusals;
-  ++refusals.unforeseen;
+  ++refusals.refused_starts;
+  // Pause for as long as the refusals have lasted, so that the pauses double.
   refusals.ask_at = now + std::clamp(now - refusals.first, parts_.settings.retry_max, max_withdrawal);
 }
 
@@ -179,9 +182,9 @@ void StartCheck::note_refusal(PerWorkload& state, std::string message, kube::Mon
 /// a primitive must create their claims in the order of their dry runs.
 bool StartCheck::wait_for_older(const Workload& workload, const Requirements& requirements, kube::MonoTime now) {
   const std::string key = workload.key();
-  const std::uint64_t own = workloads_.at(key).request;
+  const std::uint64_t own_request = workloads_.at(key).request;
   for (auto& [request, run] : in_flight_) {
-    if (request > own) break;
+    if (request > own_request) break;
     const auto is_shared = [&](const Requirement& requirement) {
       return run.primitives.contains(parts_.view.primitive_key(workload, requirement));
     };

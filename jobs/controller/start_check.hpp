@@ -13,8 +13,11 @@
 
 namespace konductor::jobs {
 
-/// Keeps a workload from taking grants if admission would refuse its start. It finds that out by a dry run of the
-/// start. A refused workload "withdraws": it drops its claims and leaves the queues. See docs/decisions/0043.
+/// Keeps a workload from taking grants if admission would refuse its start. See docs/decisions/0043. Before the
+/// workload asks for a claim, this sends a dry run of the start, which has one of three results:
+/// - It passes. The workload continues.
+/// - It is refused. After several refusals the workload "withdraws": it drops its claims and leaves the queues.
+/// - It gets no verdict (an "outage"). The workload keeps its position for outage_grace, but does not start.
 class StartCheck {
  public:
   explicit StartCheck(const MachineParts& parts) : parts_(parts) {}
@@ -35,13 +38,13 @@ class StartCheck {
 
  private:
   struct Refusals {
-    kube::Retry retry;         // counts refused dry runs and refused real starts
-    int unforeseen = 0;        // real starts refused since the last refused dry run
-    kube::MonoTime first{};    // the time of the first refusal
-    kube::MonoTime ask_at{};   // when to ask again if dry runs do not show the refusal
-    bool is_final = false;     // never ask again, because each attempt would use up a grant
-    std::string last_message;  // the API server's latest message
-    std::string reported_message;
+    kube::Retry retry;             // counts refused dry runs and refused real starts
+    int refused_starts = 0;        // real starts refused since the last refused dry run
+    kube::MonoTime first{};        // the time of the first refusal
+    kube::MonoTime ask_at{};       // when to ask again if dry runs do not show the refusal
+    bool is_final = false;         // never ask again, because each attempt would use up a grant
+    std::string last_message;      // the API server's latest message
+    std::string reported_message;  // the message that users see
   };
   /// Dry runs fail without a verdict: a webhook is unreachable, or the API server does not respond.
   struct Outage {
@@ -51,10 +54,10 @@ class StartCheck {
     kube::Retry retry = {};
   };
   struct PerWorkload {
-    /// The size of KnownWorkload::dropped_claims when a dry run passed. Losing another claim requires a new dry run.
-    std::optional<std::size_t> passed;
-    std::uint64_t request = 0;     // the id of the last dry run
-    std::set<std::string> claims;  // claim UIDs at that time; newer claims may come from a second leader
+    /// How many claims the workload had lost when a dry run passed. Absent: none has passed since the last refusal.
+    std::optional<std::size_t> passed;  // losing another claim requires a new dry run
+    std::uint64_t request = 0;          // the id of the last dry run
+    std::set<std::string> claims;       // UIDs of its claims at that dry run; only these are withdrawn
     Refusals refusals;
     std::optional<Outage> outage;  // until a dry run gets a verdict
   };

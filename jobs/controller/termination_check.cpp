@@ -34,11 +34,11 @@ void TerminationCheck::reset(const std::string& key) {
 
 /// The workload is itself the Pod, and the view shows it. So no list is needed.
 bool TerminationCheck::confirm_end_of_pod(const KnownWorkload& known, const std::string& key, Now now) {
-  if (known.workload && !known.workload->finished) return true;
-  auto& tidy_at = workloads_[key].progress.next_list;
-  if (!tidy_at) tidy_at = now.mono + parts_.settings.pod_claim_delay;
-  if (now.mono >= *tidy_at) return true;
-  parts_.due.add(key, *tidy_at);
+  if (known.workload && !known.workload->finished) return true;  // it gives the claim up before its end
+  auto& release_at = workloads_[key].progress.next_list;
+  if (!release_at) release_at = now.mono + parts_.settings.pod_claim_delay;
+  if (now.mono >= *release_at) return true;
+  parts_.due.add(key, *release_at);
   return false;
 }
 
@@ -55,6 +55,7 @@ bool TerminationCheck::confirm_end(const KnownWorkload& known, const ManagedClai
   }
   if (progress.pods_ended) return true;
   if (!progress.next_list) {
+    // The controller of a suspended or deleted workload may still create a Pod, so the first list must wait.
     const auto last_pod_at =
         std::max(now.mono + parts_.settings.last_pod_delay, state.started + parts_.settings.first_pod_delay);
     progress.next_list = known.workload && known.workload->finished ? now.mono : last_pod_at;
@@ -63,22 +64,21 @@ bool TerminationCheck::confirm_end(const KnownWorkload& known, const ManagedClai
     parts_.due.add(claim.workload_key(), *progress.next_list);
     return false;
   }
-  const auto list_parts = [&](std::string operation, kube::Request request) {
+  const auto send_paged_list = [&](std::string operation, kube::Request request) {
     auto handle = [this, claim](const Result<json>& page, Now then) { return on_page(claim, page, then); };
     parts_.outbox.send({claim.workload_key(), std::move(operation), std::move(handle)}, std::move(request));
   };
   if (progress.nested_ended < nested_lists(claim)) {
-    list_parts("list the parts of " + claim.workload_name, list_nested(claim, progress.nested_ended, state.pages));
+    send_paged_list("list the parts of " + claim.workload_name, list_nested(claim, progress.nested_ended, state.pages));
     return false;
   }
   // Also list the workload's own Pods: it may have been started without the run_label that nested lists select by.
   if (progress.pod_selector.empty()) progress.pod_selector = selector_of_pods(claim);
-  if (progress.pod_selector.empty()) {
-    list_parts("list " + claim.type->pods.through->resource.plural + " of " + claim.workload_name,
-               list_children(claim, state.pages));
-  } else {
+  if (progress.pod_selector.empty())
+    send_paged_list("list " + claim.type->pods.through->resource.plural + " of " + claim.workload_name,
+                    list_children(claim, state.pages));
+  else
     list_pods(claim, progress.pod_selector);
-  }
   return false;
 }
 
@@ -88,18 +88,18 @@ Result<CallResult> TerminationCheck::on_page(const ManagedClaim& claim, const Re
   auto& state = workloads_[key];
   auto& progress = state.progress;
   const bool is_nested = progress.nested_ended < nested_lists(claim);
-  const bool is_paged = progress.nested_ended + 1 != nested_lists(claim);
+  const bool is_paged = progress.nested_ended + 1 != nested_lists(claim);  // the last nested list fetches only one Pod
   if (!page && is_paged && state.pages.reduce_after(page.error())) return CallResult::undecided;
   if (page && !is_nested) state.children = with_page(std::move(state.children), claim, *page);
   if (page && is_nested && !shows_nested_ended(claim, progress.nested_ended, *page))
     state.children.may_create_pods = true;
-  const bool is_stuck = page && is_paged && !state.pages.take(*page);
-  if (page && !is_stuck && state.pages.has_more()) return CallResult::undecided;
+  const bool is_looping = page && is_paged && !state.pages.take(*page);
+  if (page && !is_looping && state.pages.has_more()) return CallResult::undecided;
 
   // The list is complete, or has failed.
   state.pages = state.pages.again();
   ChildSummary children = std::exchange(state.children, {});
-  if (is_stuck) return Error{Errc::protocol_violation, "the API server sent the same continue token twice in a list"};
+  if (is_looping) return Error{Errc::protocol_violation, "the API server sent the same continue token twice in a list"};
   if (!page) {
     // If the workload is gone and the listed type has no CRD, the objects were deleted with that CRD.
     const auto* known = parts_.view.find(key);

@@ -11,15 +11,16 @@
 
 namespace konductor::jobs {
 
-/// Finds out when no Pod of a workload runs any more, so that its claims can be deleted. It lists nested workloads,
-/// then the children that create Pods, then the Pods. Each list counts only after the previous ones have shown an end.
+/// Finds out when no Pod of a workload runs any more, so that its claims can be deleted. It first lists "nested"
+/// workloads, which the workload has created and which have its type. Then it lists the children that create its Pods,
+/// such as the Jobs of a JobSet, and then the Pods. Each list counts only after the previous ones have shown an end.
 class TerminationCheck {
  public:
   explicit TerminationCheck(const MachineParts& parts) : parts_(parts) {}
 
   /// Call this when the request that starts the workload is sent.
   void on_start(const std::string& key, kube::MonoTime now) { workloads_[key].started = now; }
-  /// Call this when the workload lists the claim as spent. No Pod has used the claim.
+  /// Call this when the workload has recorded that it gives the claim back. No Pod has used the claim.
   void on_unused(const std::string& key, const std::string& claim_uid);
   /// Drops what the lists have shown. Call this whenever the workload may get new Pods.
   void reset(const std::string& key);
@@ -30,7 +31,6 @@ class TerminationCheck {
   void forget(const std::string& key) { workloads_.erase(key); }
 
  private:
-  /// What the lists have shown.
   struct Progress {
     std::optional<kube::MonoTime> next_list;  // absent: the check has not begun
     std::size_t nested_ended = 0;             // how many of the nested_lists() have shown an end

@@ -61,11 +61,11 @@ void fetch_workload(WorkloadView& view, Outbox& outbox, const ManagedClaim& clai
     }
     if (response.error().code != Errc::not_installed || type.is_native())
       return mark_deleted_if_gone(view, key, response.error());
-    if (is_always_on(type)) {
+    // The API server does not serve the type. Only for optional types may this controller read the CRD.
+    if (is_always_on(type))
       view.mark_type_missing(key);
-    } else {
+    else
       fetch_crd(view, outbox, key, type);
-    }
     return CallResult::undecided;
   };
   const kube::NamespacedName name{claim.claim.metadata.name.ns, claim.workload_name};

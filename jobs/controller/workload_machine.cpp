@@ -18,7 +18,7 @@ namespace {
 
 using kube::Now;
 
-/// Returns a fingerprint() of the Konductor labels and annotations that users have set on the workload.
+/// Returns a hash of the Konductor labels and annotations that users have set on the workload.
 std::string user_settings_of(const KnownWorkload& known) {
   std::string settings;
   if (!known.workload) return settings;
@@ -71,7 +71,7 @@ std::vector<BlockedWorkloads> WorkloadMachine::blocked_workloads() const {
     if (auto refusal = starts_.refusal(key)) waiting.back().refusal = std::move(refusal->message);
     // Leave out the message, which names the workload. So all workloads that lack a permission share one cause.
     if (const auto refusal = refusals_.find(key); refusal != refusals_.end())
-      waiting.back().obstacle = obstacle_of(*known.workload, {{true, refusal->second.reason.reason, {}}});
+      waiting.back().obstacle = obstacle_of(*known.workload, {{/*warning=*/true, refusal->second.reason.reason, {}}});
   }
   return by_root_cause(waiting);
 }
@@ -95,13 +95,13 @@ void WorkloadMachine::reconcile(const std::string& key, Now now) {
   if (backs_off(key, *known, now)) return;
   if (!known->workload && !known->is_gone) return fetch_workload(view_, outbox_, known->claims.front());
   const auto requirements = known->workload ? view_.requirements_of(*known->workload) : Requirements{};
-  const auto missing = may_ask ? view_.unsynced(*known->workload, requirements.all) : WorkloadView::Unsynced{};
-  if (missing.kind == nullptr) {
+  const auto unlisted = may_ask ? view_.unsynced(*known->workload, requirements.all) : WorkloadView::Unsynced{};
+  if (unlisted.kind == nullptr) {  // the objects of all required kinds are listed
     take_step(key, *known, requirements, now);
-  } else if (!missing.error.empty() && known->workload->suspended) {
+  } else if (!unlisted.error.empty() && known->workload->suspended) {
     const core::PlanEvent reason{
-        false, waiting_reason,
-        fmt::format("konductor {} cannot serve it: {}", known->workload->type->program(), missing.error)};
+        /*warning=*/false, waiting_reason,
+        fmt::format("konductor {} cannot serve it: {}", known->workload->type->program(), unlisted.error)};
     reporter_.publish(key, reason, now);
     reporter_.annotate(*known->workload, reason, now);
   }
@@ -129,7 +129,7 @@ void WorkloadMachine::take_step(const std::string& key, const KnownWorkload& kno
                                 Now now) {
   const Workload* workload = known.workload ? &*known.workload : nullptr;
   const auto context = claims_.update(key, known, requirements, now);
-  if (starts_.has_withdrawn(key)) {
+  if (starts_.has_withdrawn(key)) {  // admission refuses its start, so it must not block other workloads
     claims_.stand_aside(key);
     claims_.renew(known, now);  // first, because the write that gives a claim back may be refused forever
     if (outbox_.is_busy(key)) return;
@@ -177,19 +177,21 @@ core::PlanEvent WorkloadMachine::report(const KnownWorkload& known, const Requir
   const Workload& workload = *known.workload;
   if (const auto deadline = deadline_of(workload, requirements); deadline && now.server < *deadline)
     due_.add(workload.key(), now.mono + (*deadline - now.server));
+  // "Surplus": a primitive that counts claims has opened without this one.
   for (const ManagedClaim& managed : known.claims) {
     if (managed.claim.status.participant_reason != core::surplus) continue;
     const auto warning = fmt::format("{} {}: {}", managed.kind->display_name(), managed.claim.spec.primitive.name,
                                      core::participant_warning(managed.claim));
-    reporter_.publish(workload.key(), {true, core::surplus, warning}, now);
+    reporter_.publish(workload.key(), {/*warning=*/true, core::surplus, warning}, now);
   }
   if (const auto outage = starts_.outage(workload.key())) reporter_.publish(workload.key(), *outage, now);
   auto explanation = explain(workload, known.claims, requirements, context);
   const auto refusal = starts_.refusal(workload.key());
   const bool is_timed_out = explanation.event.reason == wait_timed_out;
   // A refused start replaces the normal explanation, but not a warning or "done already". A timeout quotes it.
-  if (!refusal || (explanation.event.warning && !is_timed_out) || explanation.event.reason == core::done_already)
-    return reporter_.report(workload, requirements, std::move(explanation), now);
+  const bool outranks_refusal =
+      (explanation.event.warning && !is_timed_out) || explanation.event.reason == core::done_already;
+  if (!refusal || outranks_refusal) return reporter_.report(workload, requirements, std::move(explanation), now);
   refusals_.erase(workload.key());
   reporter_.report_refusal(workload, *refusal, now);
   if (!is_timed_out) return *refusal;
@@ -212,13 +214,12 @@ void WorkloadMachine::on_claim(std::size_t kind, const kube::ViewEvent& event) {
   wake(view_.on_claim(kind, event));
   if (event.kind != kube::ViewEvent::Kind::apply || view_.types().front().is_pod()) return;
   const auto& declared = view_.kinds()[kind];
-  if (const auto type = unserved_type_of(*event.object, view_.types()); !type.empty()) {
+  if (const auto type = unserved_type_of(*event.object, view_.types()); !type.empty())
     reporter_.log_warning(fmt::format(
         "{} {}/{} is for a {}, and that type is not turned on, so nobody releases it. Name the type in --workloads or "
         "--workload-types, or delete the claim when the workload has ended",
         declared.claim.singular, kube::text_at(*event.object, "metadata.namespace"),
         kube::text_at(*event.object, "metadata.name"), kube::one_line(type)));
-  }
   if (const auto claim = parse_stranded_claim(*event.object, declared)) {
     const std::string operation = "watch " + to_string(declared.claim_resource()) + " " + claim->metadata.key;
     reporter_.log_warning(claim_names_no_workload(operation).detail);
@@ -261,7 +262,7 @@ void WorkloadMachine::on_failure(const Call& call, const Error& error, Now now) 
   const bool is_transient = is_conflict || is_retryable(error.code);
   if (is_transient && retry.failures < kube::many_failures) return;
   const bool is_wrong_text = call.has_user_text && error.code == Errc::invalid;
-  const core::PlanEvent reason{true, is_wrong_text ? invalid_request : request_failed, error.detail};
+  const core::PlanEvent reason{/*warning=*/true, is_wrong_text ? invalid_request : request_failed, error.detail};
   reporter_.publish(call.workload, reason, now);
   const auto* known = view_.find(call.workload);
   if (call.lane == Call::Lane::step && known != nullptr) refusals_[call.workload] = {reason, user_settings_of(*known)};

@@ -19,12 +19,10 @@
 
 namespace konductor::jobs {
 
-/// The logic of `konductor jobs`. It creates the claims that a suspended workload requires, starts the workload when
-/// they are granted, and deletes them when none of its Pods runs any more. With pod_types() it is `konductor pods`. It
-/// does no I/O: watch events and responses come in as values, and requests go out as values.
-///
-/// next_step() decides, and one of the member objects sends the request. They remember nothing that another replica
-/// would need to take over.
+/// The logic of `konductor jobs`, and with pod_types() of `konductor pods`. It creates the claims that a suspended
+/// workload requires, starts the workload when they are granted, and deletes them when none of its Pods runs any more.
+/// It does no I/O: watch events and responses come in as values, and requests go out as values.
+/// next_step() decides, and a member object sends the request. Another replica can take over without their state.
 class WorkloadMachine {
  public:
   /// `types` must outlive the machine, and be pod_types() or begin with default_types().
@@ -48,14 +46,13 @@ class WorkloadMachine {
   [[nodiscard]] const WorkloadView& view() const { return view_; }
   /// Returns the root causes that keep workloads waiting. Empty unless this replica leads.
   [[nodiscard]] std::vector<BlockedWorkloads> blocked_workloads() const;
-  /// Returns lines for the log, and forgets them.
-  std::vector<LogLine> take_log() { return reporter_.take_log(); }
+  std::vector<LogLine> take_log() { return reporter_.take_log(); }  // returns lines for the log, and forgets them
 
  private:
-  /// Why the last step of a workload failed, if users must be told.
+  /// Why the last step of a workload failed, if users must be told. StartCheck tracks refused starts separately.
   struct Refusal {
     core::PlanEvent reason;
-    std::string user_settings;  // user_settings_of() the workload at that time
+    std::string user_settings;  // a hash of its labels and annotations; if they change, it retries at once
   };
 
   void wake(const std::vector<std::string>& keys);

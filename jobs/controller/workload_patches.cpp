@@ -29,6 +29,7 @@ kube::Request patch_workload(const Workload& workload, json patch, std::string_v
 json resume_patch(const Workload& workload) {
   json patch = workload.is_managed_by_kueue() ? json::object() : hold_patch(*workload.type, workload.type->hold.start);
   json& annotations = patch["metadata"]["annotations"];
+  // Such a workload keeps its claims even if it is suspended again, so an annotation must say that it runs.
   if (workload.is_managed_by_kueue() || !workload.type->hold.ends_pods) annotations[running_annotation] = workload.uid;
   if (workload.type->pods.nested) patch["metadata"]["labels"][run_label] = workload.uid;
   // Remove our name even if Kueue does not start this workload: its Pods may inherit the annotation.
@@ -42,14 +43,13 @@ json resume_patch(const Workload& workload) {
 /// Gives a batch/v1 Job these conditions, and keeps its other ones.
 kube::Request end_job(const Workload& job, std::initializer_list<const char*> types, const core::PlanEvent& why,
                       const std::string& time, json status) {
-  for (const char* type : types) {
+  for (const char* type : types)
     status["conditions"].push_back({{"type", type},
                                     {"status", "True"},
                                     {"reason", why.reason},
                                     {"message", why.message},
                                     {"lastProbeTime", time},
                                     {"lastTransitionTime", time}});
-  }
   // The API server refuses a finished Job that has no startTime.
   if (!job.was_started) status["startTime"] = time;
   auto request = patch_workload(job, {{"status", std::move(status)}}, "status");
@@ -59,16 +59,16 @@ kube::Request end_job(const Workload& job, std::initializer_list<const char*> ty
 
 /// Returns the annotations of a workload that starts with these claims.
 json start_annotations(const Workload& workload, const Claims& claims) {
-  std::string mark(workload.annotation(started_annotation));
+  std::string started(workload.annotation(started_annotation));
   const bool marks_held = workload.type->is_pod() && !workload.has_annotation(until_annotation);
   for (const auto& managed : claims) {
-    add_to_list(mark, managed.claim.metadata.uid);
+    add_to_list(started, managed.claim.metadata.uid);
     if (marks_held && managed.holds() && !managed.kind->consumes())
-      add_to_list(mark, held_mark + managed.claim.metadata.uid);
+      add_to_list(started, held_mark + managed.claim.metadata.uid);
   }
   // The annotation must change at each start: that is how the admission policy recognizes a start by Konductor.
-  if (claims.empty()) add_to_list(mark, "at-" + workload.resource_version);
-  return {{started_annotation, mark}, {waiting_annotation, nullptr}, {gave_back_annotation, nullptr}};
+  if (claims.empty()) add_to_list(started, "at-" + workload.resource_version);
+  return {{started_annotation, started}, {waiting_annotation, nullptr}, {gave_back_annotation, nullptr}};
 }
 
 /// Returns the annotations that tell a Pod about its grants. The new tokens are appended to `tokens`.
@@ -137,13 +137,13 @@ kube::Request suspend_workload(const Workload& workload) {
   return patch_workload(workload, std::move(patch));
 }
 
-kube::Request mark_claim_spent(const Workload& workload, const ManagedClaim& claim, bool counts) {
-  std::string mark(workload.annotation(started_annotation));
-  add_to_list(mark, claim.claim.metadata.uid);
+kube::Request mark_claim_spent(const Workload& workload, const ManagedClaim& claim, bool gave_back) {
+  std::string started(workload.annotation(started_annotation));
+  add_to_list(started, claim.claim.metadata.uid);
   if (claim.kind->reports_unused_grants && workload.suspended)
-    add_to_list(mark, unused_mark + claim.claim.metadata.uid);
-  json annotations = {{started_annotation, mark}};
-  if (counts) annotations[gave_back_annotation] = std::to_string(times_given_back(workload) + 1);
+    add_to_list(started, unused_mark + claim.claim.metadata.uid);
+  json annotations = {{started_annotation, started}};
+  if (gave_back) annotations[gave_back_annotation] = std::to_string(times_given_back(workload) + 1);
   return patch_workload(workload, {{"metadata", {{"annotations", std::move(annotations)}}}});
 }
 

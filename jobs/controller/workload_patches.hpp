@@ -7,11 +7,12 @@
 
 #include <string>
 
-/// All patches of workloads. The API server refuses each one if the workload has changed since it was read.
+/// All patches of workloads. The API server refuses each one if the workload has changed since it was read. The
+/// started_annotation lists the UIDs of the claims that the workload was started with or has given back.
 namespace konductor::jobs {
 
-/// Resumes a workload that is not a Pod. The same write sets the started_annotation, and puts the tokens and granted
-/// values into the Pod template of a batch/v1 Job.
+/// Resumes a workload that is not a Pod, and sets its started_annotation. The Pod template of a batch/v1 Job gets the
+/// fencing tokens, and the values that grants carry, such as the name of a device.
 [[nodiscard]] kube::Request resume_workload(const Workload& workload, const Claims& claims,
                                             const WaitOptions& options = {});
 /// Like resume_workload(), but also for a Pod: removes Konductor's scheduling gates, and writes the same annotations.
@@ -23,11 +24,10 @@ namespace konductor::jobs {
 /// Suspends a workload whose run is over, unless Kueue manages it, and removes its running_annotation.
 [[nodiscard]] kube::Request suspend_workload(const Workload& workload);
 
-/// Adds the claim to the started_annotation, so that no replica starts the workload with it. The workload stays
-/// suspended. If `counts`, also increments the gave_back_annotation.
-[[nodiscard]] kube::Request mark_claim_spent(const Workload& workload, const ManagedClaim& claim, bool counts = false);
-/// Gives a batch/v1 Job the condition FailureTarget. The Job controller then adds Failed, and creates no Pod. Cancels a
-/// workload of any other type.
+/// Lists the claim in the started_annotation, so that no replica uses it. `gave_back`: also count that on the workload.
+[[nodiscard]] kube::Request mark_claim_spent(const Workload& workload, const ManagedClaim& claim,
+                                             bool gave_back = false);
+/// Gives a batch/v1 Job the condition FailureTarget, so that it fails without a Pod. Cancels any other workload.
 [[nodiscard]] kube::Request fail_workload(const Workload& workload, const core::PlanEvent& why, kube::WallTime now);
 /// Marks a suspended batch/v1 Job as complete. It never gets a Pod.
 [[nodiscard]] kube::Request complete_job(const Workload& job, const core::PlanEvent& why, kube::WallTime now);

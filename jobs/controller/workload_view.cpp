@@ -23,6 +23,7 @@ using kube::ViewEvent;
 using nlohmann::json;
 using Keys = std::vector<std::string>;
 
+/// A Pod (is_irrevocable) also watches a primitive that grants, to see changes of its spec.
 bool watches_primitive(const Requirement& requirement) {
   return !is_decided_on_claim(requirement) || (requirement.is_irrevocable && requirement.kind->mode == Mode::granted);
 }
@@ -100,7 +101,7 @@ Keys WorkloadView::on_workload(const ViewEvent& event, std::size_t type) {
 
 Keys WorkloadView::on_claim(std::size_t kind, const ViewEvent& event) {
   auto& tracker = claim_lists_[kind];
-  const bool is_first = !tracker.synced();
+  const bool is_initial = !tracker.synced();
   if (tracker.on_event(event)) {
     Keys changed;
     for (auto& [key, known] : workloads_) {
@@ -111,9 +112,9 @@ Keys WorkloadView::on_claim(std::size_t kind, const ViewEvent& event) {
       change_claims(known, [&is_gone](auto& claims) { std::erase_if(claims, is_gone); });
       changed.push_back(key);
     }
-    return is_first ? waiting_workloads() : changed;
+    return is_initial ? waiting_workloads() : changed;
   }
-  if (event.kind == ViewEvent::Kind::failed && is_first) return waiting_workloads();  // so that they report the error
+  if (event.kind == ViewEvent::Kind::failed && is_initial) return waiting_workloads();  // so that they report the error
   if (event.kind != ViewEvent::Kind::apply && event.kind != ViewEvent::Kind::remove) return {};
   auto claim = parse_managed_claim(*event.object, kinds_[kind], types_);
   if (!claim) return {};
@@ -130,12 +131,12 @@ Keys WorkloadView::on_claim(std::size_t kind, const ViewEvent& event) {
 
 Keys WorkloadView::on_primitive(std::size_t kind, const ViewEvent& event) {
   auto& tracker = primitive_lists_[kind];
-  const bool is_first = !tracker.synced();
+  const bool is_initial = !tracker.synced();
   if (tracker.on_event(event)) {
     const auto is_gone = [&](const auto& it) { return it.first.first == kind && it.second.list < tracker.number(); };
-    return std::erase_if(primitives_, is_gone) > 0 || is_first ? waiting_workloads() : Keys{};
+    return std::erase_if(primitives_, is_gone) > 0 || is_initial ? waiting_workloads() : Keys{};
   }
-  if (event.kind == ViewEvent::Kind::failed && is_first) return waiting_workloads();
+  if (event.kind == ViewEvent::Kind::failed && is_initial) return waiting_workloads();
   if (event.kind != ViewEvent::Kind::apply && event.kind != ViewEvent::Kind::remove) return {};
   const auto meta = kube::parse_meta(*event.object);
   if (!meta) return {};
@@ -214,7 +215,7 @@ void WorkloadView::index_dependencies(const std::string& key, KnownWorkload& kno
   known.own_primitive = primitive_key(*known.workload, *own);
   dependents_[name] = key;
   for (const std::string& other : known.awaited_workloads) ++awaited_[hash_of(kube::NamespacedName{name.ns, other})];
-  // An open primitive may close again, so it counts here.
+  // Search for a cycle only if another workload waits for this one. An open primitive may close again, so it counts.
   if (awaited_.contains(hash_of(name)) && !cycle_from(name, /*skips_open=*/false).empty()) closed_cycles_.insert(key);
 }
 
@@ -331,8 +332,8 @@ void WorkloadView::mark_claim_deleted(const std::string& key, const std::string&
 void WorkloadView::drop_claim_up_to(const std::string& key, const std::string& claim_uid, std::uint64_t rv) {
   const auto known = workloads_.find(key);
   if (known == workloads_.end()) return;
-  auto& past = known->second.dropped_claims[claim_uid];
-  past = std::max(past, rv);
+  auto& ignored_up_to = known->second.dropped_claims[claim_uid];
+  ignored_up_to = std::max(ignored_up_to, rv);
   change_claims(known->second, [&claim_uid](auto& claims) {
     std::erase_if(claims, [&](const auto& other) { return other.claim.metadata.uid == claim_uid; });
   });

@@ -17,6 +17,8 @@
 #include <utility>
 #include <vector>
 
+/// A `key` is Workload::key(). A "managed" claim is one that this controller has created for a workload. An "own
+/// primitive" is one that it has created for a single workload; it opens when that workload's dependencies are met.
 namespace konductor::jobs {
 
 /// The index of a kind, and the name of one of its primitives.
@@ -29,7 +31,7 @@ struct KnownWorkload {
   std::uint64_t first_rv = 0;       // the first resourceVersion seen; orders workloads of the same second
   bool is_gone = false;             // if false and `workload` is absent, a GET must find out
   bool may_return = false;          // is_gone only because the API server does not serve its type
-  std::uint64_t list = 0;           // ListTracker::number() when it was last seen
+  std::uint64_t list = 0;           // the number of the LIST in or after which it was last seen
   Claims claims;                    // sorted by kind and primitive
   /// By claim UID: ignore the claim up to this resourceVersion, because a late response or event may still show it.
   std::map<std::string, std::uint64_t> dropped_claims;
@@ -37,7 +39,7 @@ struct KnownWorkload {
   PrimitiveKey own_primitive;                  // valid only with awaited_workloads
   std::string own_list;                        // fingerprint() of the list of its own primitive
   std::vector<std::string> awaited_workloads;  // names of the workloads that its own primitive waits for
-  std::set<std::string> identity_refusals;     // for drop_unexpected_identities()
+  std::set<std::string> identity_refusals;     // the primitives that have denied a claim because it had a key
 };
 
 /// This controller's cache of the cluster: workloads, their managed claims, watched primitives, and namespaces. Both
@@ -66,11 +68,9 @@ class WorkloadView {
   void mark_type_missing(const std::string& key);
   /// Removes the claim, and ignores all later events about it.
   void mark_claim_deleted(const std::string& key, const std::string& claim_uid);
-  /// Drops a workload that has no claims and waits for nothing.
-  void forget(const std::string& key);
+  void forget(const std::string& key);  // drops a workload that has no claims and waits for nothing
 
   [[nodiscard]] const KnownWorkload* find(const std::string& key) const;
-  /// Returns ListTracker::number() for this type.
   [[nodiscard]] std::uint64_t list_number(const WorkloadType& type) const;
   /// Returns the workload's requirements, with the current state of their primitives.
   [[nodiscard]] Requirements requirements_of(const Workload& workload) const;
@@ -90,8 +90,7 @@ class WorkloadView {
   }
   [[nodiscard]] std::span<const WorkloadType> types() const { return types_; }
   [[nodiscard]] bool workloads_synced() const;
-  /// Returns whether everything was listed once.
-  [[nodiscard]] bool synced() const;
+  [[nodiscard]] bool synced() const;  // returns whether everything was listed once
   /// The first required kind that cannot be evaluated yet, so that the workload has to wait. Either its objects are not
   /// listed yet, or its primitive is in another namespace and the labels of the workload's namespace are unknown.
   struct Unsynced {
@@ -101,8 +100,7 @@ class WorkloadView {
   [[nodiscard]] Unsynced unsynced(const Workload& workload, const std::vector<Requirement>& requirements) const;
 
  private:
-  /// Orders claims by their primitive, and then as they are served.
-  struct ServingOrder {
+  struct ServingOrder {  // orders claims by their primitive, and then as they are served
     bool operator()(const ManagedClaim* lhs, const ManagedClaim* rhs) const;
   };
 
@@ -128,7 +126,7 @@ class WorkloadView {
   std::set<const ManagedClaim*, ServingOrder> pending_;     // points to the pending claims; see change_claims()
   std::map<kube::NamespacedName, std::string> dependents_;  // keys of workloads that wait for other workloads
   std::map<std::size_t, std::size_t> awaited_;              // by hash of a name: how many workloads wait for it
-  std::set<std::string> closed_cycles_;  // keys of the workloads that closed a cycle; each cycle has one
+  std::set<std::string> closed_cycles_;  // for each dependency cycle: the key of the workload that completed it
   core::NamespaceView namespaces_;
   WorkOrder work_order_;
   std::vector<ListTracker> workload_lists_;  // by type

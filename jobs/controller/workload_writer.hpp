@@ -7,8 +7,7 @@
 
 namespace konductor::jobs {
 
-/// Executes the steps that patch a workload. Each function sends at most one request. If it must send a preliminary
-/// request, the next reconcile calls it again.
+/// Patches workloads. Each function sends at most one request; after a preparatory one, the caller calls it again.
 class WorkloadWriter {
  public:
   struct Uses {
@@ -21,12 +20,12 @@ class WorkloadWriter {
   };
   explicit WorkloadWriter(const Uses& uses) : parts_(uses) {}
 
-  /// Verifies each claim first.
+  /// Lets the workload run, after checking that each claim still exists.
   void start(const Workload& workload, const Claims& claims, const WaitOptions& options, kube::Now now);
   void suspend(const Workload& workload);
-  /// Lists the claim in the started_annotation, so that no replica starts the workload with it. Verifies it first.
+  /// Records on the workload that no replica may start it with this claim, after checking that the claim still exists.
   void mark_spent(const Workload& workload, const ManagedClaim& claim, bool is_given_back);
-  /// Writes the reason into the waiting_annotation first.
+  /// Fails or completes the workload, after writing the reason into an annotation.
   void end(const Workload& workload, const core::PlanEvent& reason, bool has_failed, kube::Now now);
 
  private:
