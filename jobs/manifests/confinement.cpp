@@ -97,11 +97,10 @@ Confinement confinement_of(const ConfinementResponses& responses) {
     return unconfined(fmt::format("{} {}", the_binding, flaw), replace_policy);
   const std::string user = kube::text_at(*review, "status.userInfo.username");
   const std::string condition = kube::text_at(value_at(*policy, "spec.matchConditions").front(), "expression");
-  if (condition != cel_is_from(user)) {
+  if (condition != cel_is_from(user))
     return unconfined(
         fmt::format("this process is the user {}, but {} applies only if {}", user, the_policy, condition),
         "Use that account, or write this user's name into the policy's spec.matchConditions");
-  }
   return {Confinement::State::confined, {}};
 }
 

@@ -5,6 +5,7 @@
 
 #include <string>
 
+/// RBAC lets `konductor pods` patch every Pod. An admission policy "confines" that to our own gates and annotations.
 namespace konductor::jobs {
 
 /// The responses from which `konductor pods` checks its own admission policy.
@@ -15,7 +16,6 @@ struct ConfinementResponses {
   bool server_is_ready = true;  // by its /readyz; a server that is starting refuses requests that it will allow
 };
 
-/// Whether the admission policy confines this process's permission to patch Pods.
 struct Confinement {
   enum class State { unknown, confined, unconfined };
   State state = State::unknown;

@@ -32,7 +32,7 @@ constexpr const char* declared_outputs = "job-outputs";
 constexpr const char* declared_kinds = "job-kinds";
 constexpr const char* declared_taken_kinds = "job-taken-kinds";
 
-/// Returns the names that core::kind_named() accepts, without Konductor's API group. The first is the kind's word().
+/// Returns the names by which a list in an annotation can refer to the kind. The usual name is first.
 std::vector<std::string> names_in_lists(const core::KindDeclaration& kind) {
   std::vector<std::string> names;
   for (const auto& name : {kind.names.singular, kind.names.plural, kind.names.short_name}) {
@@ -47,12 +47,11 @@ std::vector<std::string> names_in_lists(const core::KindDeclaration& kind) {
 std::map<std::string, Keys> declared_by(std::span<const core::KindDeclaration> kinds) {
   std::map<std::string, Keys> all;
   for (const KeyRow& row : key_table(kinds)) {
-    if (row.form == KeyRow::Form::output) {
+    if (row.form == KeyRow::Form::output)
       all[declared_outputs].insert(row.keys.begin(), row.keys.end());
-    } else if (row.on != KeyRow::On::pod) {
+    else if (row.on != KeyRow::On::pod)
       all[row.form == KeyRow::Form::label ? declared_labels : declared_annotations].insert(row.keys.begin(),
                                                                                            row.keys.end());
-    }
   }
   for (const auto& kind : kinds) {
     const std::string names = joined(names_in_lists(kind), ",");
@@ -82,10 +81,10 @@ std::string with_declared(const Keys& keys, const char* resource) {
 json job_keys_role(std::span<const core::KindDeclaration> kinds) {
   json rules = json::array();
   // Each key has its own rule, because the CEL of Kubernetes 1.31 cannot flatten a list.
-  auto of_host = declared_by({});
+  auto without_plugins = declared_by({});
   for (const auto& [resource, keys] : declared_by(kinds))
     for (const auto& key : keys)
-      if (!of_host[resource].contains(key))
+      if (!without_plugins[resource].contains(key))
         core::allow_named(rules, core::api_group, resource.c_str(), json::array({key}), json::array({"declare"}));
   return core::adding_to({jobs_installed_name}, core::cluster_role("konductor-job-keys", std::move(rules)));
 }

@@ -8,8 +8,9 @@
 #include <string>
 #include <vector>
 
-/// Shared parts of the "hints": admission policies that only warn about mistakes in Jobs, Pods and templates. Their
-/// parameter is the jobs_installed_role(). A comment that begins with "CEL:" describes a returned CEL expression.
+/// Shared parts of the "hints": admission policies that only warn about mistakes in Jobs, Pods and templates.
+/// A policy cannot ask what is installed. So its parameter is one aggregated ClusterRole, whose rules show the
+/// installed programs and plugins. A comment that begins with "CEL:" describes a returned CEL expression.
 namespace konductor::jobs {
 
 /// CEL: a list of the object, which is of one of Kubernetes' own kinds, and of its Job and Pod templates.
@@ -28,19 +29,17 @@ std::string any_key(const std::string& map, const std::string& test);
 nlohmann::json job_keys_role(std::span<const core::KindDeclaration> kinds);
 
 /// Returns CEL variables about these kinds and the kinds of each installed job_keys_role(), followed by `more`:
-/// - labelKeys, noteKeys: the labels and annotations that users write on Jobs
-/// - onlyOnJobs, onlyOnPods: the host's annotations that apply only to Jobs, or only to Pods
+/// - labelKeys, noteKeys: the keys of the labels, and of the annotations ("notes"), that users write on Jobs
+/// - onlyOnJobs, onlyOnPods: Konductor's annotations that apply only to Jobs, or only to Pods
 /// - outputKeys: the keys that Konductor writes
-/// - kindNames, takenKinds: a list of names for each kind, and for each kind that limits_work()
+/// - kindNames, takenKinds: the names of each kind, and of each kind that limits only workloads that take a grant
 nlohmann::json with_key_variables(std::span<const core::KindDeclaration> kinds, const nlohmann::json& more);
 
-/// CEL: a role lets `konductor jobs` or `konductor pods` start objects of this type. So the program is installed, and
-/// the type is on. `group` and `plural` are expressions.
+/// CEL: the installed `konductor jobs` or `konductor pods` may start this type. `group` and `plural` are expressions.
 std::string may_start(const char* group, const char* plural);
 
-/// CEL for a match condition that bounds the policy's loops: the object has at most 2,000 labels and annotations and
-/// 100 scheduling gates, and passes `test`. `metadata` is a CEL list of the metadata blocks in the object. `test` can
-/// refer to that list as `places`.
+/// CEL: the object passes `test`, and has at most 2,000 labels and annotations and 100 scheduling gates, which bounds
+/// the policy's loops. `metadata` is a CEL list of its metadata blocks. `test` can refer to that list as `places`.
 std::string is_small_and(const std::string& metadata, const std::string& test);
 
 /// CEL for the test of is_small_and(): the key of a label or annotation has the word "konductor".
@@ -50,7 +49,6 @@ std::string has_key_like_ours();
 /// Returns a validation that warns with `message` unless `all_is_well`. Both are CEL expressions.
 nlohmann::json hint(const std::string& all_is_well, const std::string& message);
 
-/// Returns a policy that only warns, and its binding.
 std::vector<nlohmann::json> hint_policy(const char* name, nlohmann::json spec);
 
 /// Takes a policy and its binding, and moves Pods to a second binding. That binding excludes the Pods of Kubernetes'

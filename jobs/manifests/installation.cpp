@@ -30,7 +30,7 @@ std::vector<std::string> strings_of_rule(const json& rule, const char* list) {
 kube::Request list_our_admission(const char* plural, bool metadata_only) {
   kube::ListOptions options;
   options.label_selector = "app.kubernetes.io/part-of=konductor";
-  options.limit = 0;
+  options.limit = 0;  // no paging
   options.metadata_only = metadata_only;
   return kube::list({"admissionregistration.k8s.io", "v1", plural}, "", options);
 }
@@ -42,11 +42,11 @@ kube::Request get_cluster_role(const std::string& name) {
 }
 
 kube::Request list_our_policies() {
-  return list_our_admission("validatingadmissionpolicies", true);
+  return list_our_admission("validatingadmissionpolicies", /*metadata_only=*/true);
 }
 
 kube::Request list_our_bindings() {
-  return list_our_admission("validatingadmissionpolicybindings", false);
+  return list_our_admission("validatingadmissionpolicybindings", /*metadata_only=*/false);
 }
 
 std::set<Permission> permissions_of(const json& role) {
@@ -106,11 +106,10 @@ std::string Installation::why_incomplete(std::span<const core::KindDeclaration> 
   std::vector<std::string> lacks;
   if (const auto roles = incomplete_roles(kinds); !roles.empty())
     lacks.push_back(fmt::format("its permissions in {}", fmt::join(roles, ", ")));
-  if (level_ && !absent(core::plugin_guards(kinds, *level_)).empty()) {
+  if (level_ && !absent(core::plugin_guards(kinds, *level_)).empty())
     lacks.emplace_back("its guards");
-  } else if (!absent(core::plugin_policies(kinds)).empty()) {
+  else if (!absent(core::plugin_policies(kinds)).empty())
     lacks.emplace_back("the admission policies for its claims");
-  }
   if (lacks.empty()) return {};
   return fmt::format("plugin {} lacks {}: run {}", kinds.front().plugin_name, fmt::join(lacks, " and "),
                      apply_command(kinds.front()));

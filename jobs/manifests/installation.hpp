@@ -15,11 +15,12 @@
 #include <string>
 #include <vector>
 
+/// "Guards" are optional admission policies that refuse unsafe writes. "Hints" are policies that only warn.
 namespace konductor::jobs {
 
+/// The ClusterRoles to which each plugin must add rules.
 inline constexpr std::array checked_roles = {core::operators_role, core::workloads_role, core::job_starters_role};
 
-// The requests for the objects of an Installation.
 [[nodiscard]] kube::Request get_cluster_role(const std::string& name);
 [[nodiscard]] kube::Request list_our_policies();
 [[nodiscard]] kube::Request list_our_bindings();
@@ -36,7 +37,7 @@ class Installation {
   void add_binding(const nlohmann::json& binding);
 
   /// Returns a sentence that says what one plugin lacks and how to add it, or an empty string. A plugin needs guards
-  /// only if the cluster has guards for the built-in kinds. `kinds` is an element of core::by_plugin().
+  /// only if the cluster has guards for the built-in kinds. `kinds` are all kinds of that plugin.
   [[nodiscard]] std::string why_incomplete(std::span<const core::KindDeclaration> kinds) const;
   /// Returns the command that installs the manifests of this kind's plugin, with the guards that the cluster has.
   [[nodiscard]] std::string apply_command(const core::KindDeclaration& kind) const;

@@ -16,6 +16,8 @@
 #include <utility>
 #include <variant>
 
+// Builds admission policies from CEL strings; a comment with "CEL:" describes such a string. Each validation has the
+// form "it does not apply || all is well". A type's `hold` is the field that suspends it, such as spec.suspend.
 namespace konductor::jobs {
 namespace {
 
@@ -54,14 +56,14 @@ std::string old_annotation(const std::string& name) {
   return "variables.oldNotes[?" + core::cel_text(name) + "].orValue('')";
 }
 
-bool is_given(const FieldValue& value) {
+bool is_present(const FieldValue& value) {
   return !std::holds_alternative<std::monostate>(value);
 }
 
 /// CEL: the object creates no Pod, because it is held or cancelled.
 std::string is_idle(const std::string& object, const WorkloadType::Hold& hold) {
   auto held = cel_has_value(object, hold.path, hold.value);
-  if (!is_given(hold.cancel)) return held;
+  if (!is_present(hold.cancel)) return held;
   return fmt::format("({} || {}{})", held, cel_has_value(object, hold.path, hold.cancel),
                      hold.graceful.values.empty() ? "" : " || " + cel_ends_without_cleanup(object, hold));
 }
@@ -71,7 +73,11 @@ std::string requested_job(const WorkloadType& type) {
   return type.is_batch_job() ? "object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object)" : new_object;
 }
 
-/// The CEL variables of job_guards(). `asks`: Konductor starts this workload. `started`: Konductor makes this write.
+/// The CEL variables of job_guards():
+/// - notes, oldNotes: the annotations after and before the write
+/// - labelled: it has a label of Konductor; asks: Konductor also starts it, and not Kueue
+/// - idle, wasIdle: it is suspended or cancelled, after and before the write
+/// - keepsClaims: it was started, and keeps its claims while suspended; started: Konductor makes this write
 json job_variables(const WorkloadType& type) {
   const bool cron = type.is_batch_job();
   std::string labelled = cel_asks("variables.labels");
@@ -109,7 +115,7 @@ std::string flags_for(const WorkloadType& type) {
 
 /// A new object must be suspended, and must match WorkloadType::required.
 void check_creation(const WorkloadType& type, json& checks) {
-  const std::string other = "!variables.asks || !variables.isNew || ";
+  const std::string not_new_or = "!variables.asks || !variables.isNew || ";
   const auto advice = [&type](const char* prefix) {
     return fmt::format(
         "this {} has a label that makes it wait for its turn: set {}{}. Konductor starts it when its claims are "
@@ -118,30 +124,29 @@ void check_creation(const WorkloadType& type, json& checks) {
   };
   // The API server reports only the first check that fails.
   checks.push_back(job_check(
-      fmt::format("{}variables.idle || !({})", other, has_key("variables.labels", restored_label)),
+      fmt::format("{}variables.idle || !({})", not_new_or, has_key("variables.labels", restored_label)),
       fmt::format("this {} was restored as it ran, and would start without waiting for its turn. Restore it with {}: "
                   "give `velero restore create --resource-modifier-configmap` the rules that `konductor manifests "
                   "--jobs velero{}` prints. See docs/backup.md",
                   type.kind, hold_setting(type), flags_for(type))));
-  checks.push_back(job_check(other + "variables.idle", advice("")));
+  checks.push_back(job_check(not_new_or + "variables.idle", advice("")));
   if (type.is_batch_job()) {
     checks.back()["expression"] =
-        fmt::format("{}variables.idle || object.kind == 'CronJob' && {}", other,
+        fmt::format("{}variables.idle || object.kind == 'CronJob' && {}", not_new_or,
                     has_key("object.metadata.?annotations.orValue({})", suspends_jobs_annotation));
     checks.back()["messageExpression"] = "object.kind == 'CronJob' ? " + core::cel_text(advice("spec.jobTemplate.")) +
                                          " : " + core::cel_text(advice(""));
     checks.back().erase("message");
   }
-  for (const auto& rule : type.required) {
-    checks.push_back(job_check(other + cel_matches_any("variables.job", {&rule, 1}),
+  for (const auto& rule : type.required)
+    checks.push_back(job_check(not_new_or + cel_matches_any("variables.job", {&rule, 1}),
                                fmt::format("this {} cannot wait for its turn: {}", type.kind, describe_rule(rule))));
-  }
 }
 
 /// Only `konductor jobs` may start an object. The policy recognizes its write by a change of the started_annotation.
 void check_start(const WorkloadType& type, json& checks) {
   const auto& hold = type.hold;
-  const auto change = is_given(hold.start) ? hold.path + ": " + to_string(hold.start) : "this change of " + hold.path;
+  const auto change = is_present(hold.start) ? hold.path + ": " + to_string(hold.start) : "this change of " + hold.path;
   const std::string no_early_start =
       "!variables.asks || variables.isNew || !variables.wasIdle || variables.idle || variables.started || "
       "variables.keepsClaims";
@@ -192,7 +197,7 @@ void check_stop(const WorkloadType& type, json& checks) {
 /// The number of units must be valid. A running object with one unit for each Pod must not get more Pods.
 void check_units(Kinds kinds, const WorkloadType& type, json& checks) {
   const auto& count = type.pods.count;
-  const bool counts = !count.product.empty();
+  const bool countable = !count.product.empty();
   std::string for_each_pod = fmt::format("{}.contains('={}')", old_annotation(for_annotation), one_for_each_pod);
   std::set<std::string> units;
   for (const auto& kind : kinds)
@@ -200,13 +205,14 @@ void check_units(Kinds kinds, const WorkloadType& type, json& checks) {
   for (const auto& name : units) {
     checks.push_back(job_check(
         fmt::format("!variables.asks || !variables.isNew || variables.notes[?{}].orValue('1').matches('^({}{})$')",
-                    core::cel_text(name), "[1-9][0-9]{0,8}", counts ? std::string("|") + one_for_each_pod : ""),
+                    core::cel_text(name), "[1-9][0-9]{0,8}", countable ? std::string("|") + one_for_each_pod : ""),
         fmt::format("annotation {} must be {}a whole number of at least 1, in quotes{}", name,
-                    counts ? "\"pods\" or " : "", counts ? "" : ". Konductor cannot count the Pods of this type")));
+                    countable ? "\"pods\" or " : "",
+                    countable ? "" : ". Konductor cannot count the Pods of this type")));
     for_each_pod += " || " + old_annotation(name) + " == " + core::cel_text(one_for_each_pod);
   }
-  if (!counts) return;
-  const auto keep = [&](const std::string& fields, const std::string& now, const std::string& before) {
+  if (!countable) return;
+  const auto forbid_raise = [&](const std::string& fields, const std::string& now, const std::string& before) {
     checks.push_back(job_check(
         fmt::format("!variables.asks || variables.isNew || (variables.wasIdle && !variables.keepsClaims) || !({}) || "
                     "{} <= {}",
@@ -214,14 +220,14 @@ void check_units(Kinds kinds, const WorkloadType& type, json& checks) {
         fmt::format("{} cannot be raised while this {} runs: it holds one unit for each Pod that it started with",
                     fields, type.kind)));
   };
-  keep(fmt::format("{}", fmt::join(count.product, " and ")), cel_pod_count("variables.job", count),
-       cel_pod_count(old_object, count));
+  forbid_raise(fmt::format("{}", fmt::join(count.product, " and ")), cel_pod_count("variables.job", count),
+               cel_pod_count(old_object, count));
   if (!type.is_batch_job()) return;
   // A Job asks for no more units than it has completions, and those of an Indexed Job can change.
   const auto at_once = [&count](const char* job) {
     return fmt::format("[{0}, int({1}.spec.?completions.orValue({0}))].min()", cel_pod_count(job, count), job);
   };
-  keep("spec.completions", at_once("variables.job"), at_once(old_object));
+  forbid_raise("spec.completions", at_once("variables.job"), at_once(old_object));
 }
 
 /// `object` is CEL: the fields that the policy sets.

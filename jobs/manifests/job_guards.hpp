@@ -23,12 +23,11 @@ nlohmann::json workload_rules(std::span<const WorkloadType> types);
 /// Returns the name of the type's admission policy, of its binding, and of its role.
 std::string manifest_name(const WorkloadType& type);
 
-/// Returns the admission policy for objects of this type that name a primitive of any kind, and its binding. It
-/// refuses objects that would start before they have what they ask for, and changes that would kill running Pods.
-/// It also checks the units of these kinds.
+/// Returns the admission policy for objects of this type that name a primitive of any kind, and its binding. It refuses
+/// a start without grants, a change that would kill running Pods, and invalid units of these kinds.
 std::vector<nlohmann::json> job_guards(std::span<const core::KindDeclaration> kinds, const WorkloadType& type);
 
-/// Returns job_guards() for the objects with a label of one plugin. `kinds` is an element of core::by_plugin().
+/// Returns job_guards() for the objects with a label of one plugin. `kinds` are all kinds of that plugin.
 std::vector<nlohmann::json> plugin_job_guards(std::span<const core::KindDeclaration> kinds, const WorkloadType& type);
 
 /// Returns admission policies that set `spec.suspend` of Jobs, also those of a CronJob. They need Kubernetes 1.36.

@@ -15,6 +15,7 @@
 #include <set>
 #include <string>
 
+// Builds the policy from CEL strings. Each hint(ALL_IS_WELL, MESSAGE) shows its message unless the first part is true.
 namespace konductor::jobs {
 namespace {
 
@@ -23,13 +24,15 @@ using Keys = std::set<std::string>;
 
 constexpr const char* hints_policy = "konductor-job-hints";
 
-/// CEL: the keys in the variable `keys` that are missing from the Job's map `of_job`, but appear nearby: in its other
-/// map, on its CronJob, or on its Pod template.
+/// CEL: those of the variable `keys` that the Job's map `of_job` lacks, but that one of the maps in `near` has.
 std::string misplaced_keys(const char* keys, const char* of_job) {
   return fmt::format("variables.{}.filter(k, !(k in variables.{}) && variables.near.exists(m, k in m))", keys, of_job);
 }
 
-/// The CEL variables for hints(). `notes` are annotations, and `place` is the path where the keys belong.
+/// The CEL variables for hints(). with_spelling_hints() adds labelKeys, noteKeys and onlyOnPods, which list our keys.
+/// - notes: the Job's annotations; place: the path where its keys belong; near: the maps where keys end up by mistake
+/// - strayLabels, strayNotes: our keys in a wrong map; forPods: annotations that only Pods can use
+/// - idle: our annotations on the Job, which have no effect unless it has a label of Konductor
 json hint_variables() {
   return json::array(
       {core::named("job", "object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object)"),
@@ -65,12 +68,12 @@ json hints() {
   Keys without_kueue;
   for (const auto& type : built_in_types())
     if (!type.started_by_kueue) without_kueue.insert(type.kind);
-  const std::string is_without_kueue = "request.kind.kind in " + core::cel_list(without_kueue);
+  const std::string kueue_cannot_start_type = "request.kind.kind in " + core::cel_list(without_kueue);
   return json::array(
-      {hint(fmt::format("!variables.hasLabel || {} || !({}) || {}", is_without_kueue, queued,
+      {hint(fmt::format("!variables.hasLabel || {} || !({}) || {}", kueue_cannot_start_type, queued,
                         cel_kueue_waits("variables.notes")),
             core::cel_text(kueue_comes_first)),
-       hint(fmt::format("!({}) || !{}", is_without_kueue, cel_kueue_waits("variables.notes")),
+       hint(fmt::format("!({}) || !{}", kueue_cannot_start_type, cel_kueue_waits("variables.notes")),
             fmt::format("'Kueue does not start a ' + request.kind.kind + ', only its Pods. Remove {} from the "
                         "annotation {}: Konductor starts it, and then Kueue admits each Pod'",
                         admission_name, admission_annotation)),
@@ -115,12 +118,11 @@ std::vector<json> job_hints(std::span<const core::KindDeclaration> kinds) {
       "oldObject == null || object.kind == 'CronJob' || "
       "object.metadata.?labels.orValue({}) != oldObject.metadata.?labels.orValue({})";
   // A child has the labels of its parent, whose author was warned.
-  Keys of_children;
+  Keys is_no_child;
   for (const auto& type : built_in_types())
-    if (!type.skip_if_label.empty()) {
-      of_children.insert(fmt::format("!(object.kind == {} && {}.exists(l, l in object.metadata.?labels.orValue({{}})))",
+    if (!type.skip_if_label.empty())
+      is_no_child.insert(fmt::format("!(object.kind == {} && {}.exists(l, l in object.metadata.?labels.orValue({{}})))",
                                      core::cel_text(type.kind), core::cel_list(type.skip_if_label)));
-    }
   std::vector<std::string> workloads;
   for (const auto& type : built_in_types()) workloads.push_back(type.kind);
   const auto metadata =
@@ -129,7 +131,7 @@ std::vector<json> job_hints(std::span<const core::KindDeclaration> kinds) {
   // The API server evaluates all match conditions of a policy, but stops early within one.
   const json may_be_wrong = core::named(
       "is-new-and-names-konductor-and-is-no-child",
-      fmt::format("({}) && {} && {}", is_new, is_small_and(metadata, names_us), fmt::join(of_children, " && ")));
+      fmt::format("({}) && {} && {}", is_new, is_small_and(metadata, names_us), fmt::join(is_no_child, " && ")));
   json spec = {{"matchConstraints", workload_rules(built_in_types())},
                {"matchConditions", json::array({may_be_wrong})},
                {"variables", hint_variables()},

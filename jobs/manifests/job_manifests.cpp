@@ -14,17 +14,17 @@
 
 namespace konductor::jobs {
 
-std::string job_manifests(std::span<const core::KindDeclaration> given, JobManifests which,
+std::string job_manifests(std::span<const core::KindDeclaration> unsorted, JobManifests which,
                           std::span<const WorkloadType> types) {
-  const auto kinds = core::sorted_by_name(given);
+  const auto kinds = core::sorted_by_name(unsorted);
   if (kinds.empty()) return {};
   if (which == JobManifests::suspension) return core::to_yaml_documents(job_suspension());
   if (which == JobManifests::velero) return core::to_yaml(restore_rules(kinds, types));
   const bool only_additions = which == JobManifests::workloads;
   std::vector<nlohmann::json> documents;
   if (!only_additions) {
-    for (const auto& own : core::by_plugin(kinds))
-      core::append_objects(documents, core::of_plugin(own.front(), {jobs_role(own)}));
+    for (const auto& plugin_kinds : core::by_plugin(kinds))
+      core::append_objects(documents, core::of_plugin(plugin_kinds.front(), {jobs_role(plugin_kinds)}));
     core::append_objects(documents, {jobs_base_role(types), shared_jobs_role()});
   }
   for (const auto& type : types.subspan(only_additions ? default_types().size() : 0)) {

@@ -8,10 +8,9 @@
 
 namespace konductor::jobs {
 
-/// The sets of manifests for `konductor jobs`.
 enum class JobManifests {
   role,        // its role, and a policy for each type
-  workloads,   // a role and a policy for each type that is not always on, as additions to `role` without these types
+  workloads,   // a role and a policy for each optional type, to install on top of `role`
   suspension,  // the policies that suspend new Jobs
   velero       // the rules by which Velero restores Jobs suspended
 };

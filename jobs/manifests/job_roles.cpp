@@ -25,7 +25,7 @@ void allow_workload(json& rules, const WorkloadType& type) {
   const auto& [group, version, plural] = type.resource;
   core::allow(rules, group.c_str(), json::array({plural}), {"get", "list", "watch", "patch"});
   if (type.is_batch_job()) core::allow(rules, group.c_str(), json::array({plural + "/status"}), json::array({"patch"}));
-  if (const auto& through = type.pods.through; through && !through->is_batch_job())
+  if (const auto& through = type.pods.through; through && !through->is_batch_job())  // children that create its Pods
     core::allow(rules, through->resource.group.c_str(), json::array({through->resource.plural}), json::array({"list"}));
   if (is_always_on(type)) return;
   // If the type is not served, its CRD says whether its objects are gone.
@@ -44,12 +44,13 @@ json jobs_role(std::span<const KindDeclaration> kinds) {
   // The controller creates claims for workloads whose Pods do not exist yet, so it acts for others.
   core::allow(rules, core::claim_resources(kinds),
               {"get", "list", "watch", "create", "patch", "delete", core::act_for_others});
-  std::vector<KindDeclaration> passed;  // a Job waits for the state of their primitives, not for a grant
-  std::ranges::copy_if(kinds, std::back_inserter(passed),
+  std::vector<KindDeclaration> watched;  // a Job waits for the state of their primitives, not for a grant
+  std::ranges::copy_if(kinds, std::back_inserter(watched),
                        [](const auto& kind) { return kind.mode != core::Mode::granted; });
-  core::allow(rules, core::primitive_resources(passed), {"list", "watch"});
-  std::erase_if(passed, [](const auto& kind) { return kind.for_job.word.empty(); });
-  core::allow(rules, core::primitive_resources(passed), {"create", "patch"});
+  core::allow(rules, core::primitive_resources(watched), {"list", "watch"});
+  // For some of these kinds the controller creates a primitive for each Job, from a list in the Job's annotation.
+  std::erase_if(watched, [](const auto& kind) { return kind.for_job.word.empty(); });
+  core::allow(rules, core::primitive_resources(watched), {"create", "patch"});
   // For a kind without claims, this controller itself matches the labels of namespaces against allowedNamespaces.
   if (std::ranges::any_of(kinds, is_read_across_namespaces))
     core::allow(rules, "", json::array({"namespaces"}), {"list", "watch"});

@@ -30,7 +30,7 @@ KeyRow output_row(On on, std::string key, std::string meaning) {
   return {Form::output, on, {std::move(key)}, "", std::move(meaning)};
 }
 
-std::vector<KeyRow> rows_of_host() {
+std::vector<KeyRow> rows_without_plugins() {
   const std::string lists = "Wait for what the annotations list.";
   std::vector<KeyRow> rows = {
       {Form::label, On::job, {wait_label}, "\"true\"", lists},
@@ -80,7 +80,7 @@ void add_field_rows(const core::KindDeclaration& kind, On on, std::vector<KeyRow
 }
 
 std::vector<KeyRow> rows_of_kind(const core::KindDeclaration& kind) {
-  const On on = kind.holders_report ? On::job : On::both;
+  const On on = kind.holders_report ? On::job : On::both;  // only a Job can report how its work ended
   const std::string& name = kind.names.kind;
   const std::string meaning = "Wait for the primitive NAME, and take what it grants.";
   std::vector<KeyRow> rows;
@@ -88,11 +88,10 @@ std::vector<KeyRow> rows_of_kind(const core::KindDeclaration& kind) {
     rows.push_back({Form::label, On::job, {prefix + label}, "NAME", meaning});
     if (on == On::both) rows.push_back({Form::scheduling_gate, On::pod, {label + "." + prefix + "NAME"}, "", meaning});
   }
-  if (!kind.for_job.word.empty()) {
+  if (!kind.for_job.word.empty())
     rows.push_back(annotation_row(on, prefix + kind.for_job.word, "TYPE/NAME, ...",
                                   fmt::format("Only wait, and take nothing. See `kondctl explain {}.spec.{}.{}`.",
                                               kind.display_name(), kind.for_job.list_field, kind.for_job.item_field)));
-  }
   if (!kind.units_field.empty()) {
     const std::string key = prefix + kind.units_field;
     rows.push_back(annotation_row(on, key, "NUMBER", fmt::format("{}: how many to take; default 1.", name)));
@@ -114,13 +113,12 @@ void merge_row(KeyRow row, std::vector<KeyRow>& table) {
     return other.form == row.form && other.on == row.on && other.value == row.value &&
            (other.meaning == row.meaning || other.keys == row.keys);
   });
-  if (alike == table.end()) {
+  if (alike == table.end())
     table.push_back(std::move(row));
-  } else if (alike->meaning != row.meaning) {
+  else if (alike->meaning != row.meaning)
     alike->meaning += " " + row.meaning;
-  } else if (std::ranges::count(alike->keys, row.keys.front()) == 0) {
+  else if (std::ranges::count(alike->keys, row.keys.front()) == 0)
     alike->keys.push_back(row.keys.front());
-  }
 }
 
 }  // namespace
@@ -129,7 +127,7 @@ std::vector<KeyRow> key_table(std::span<const core::KindDeclaration> kinds) {
   std::vector<KeyRow> table;
   for (const auto& kind : core::sorted_by_name(kinds))
     for (auto& row : rows_of_kind(kind)) merge_row(std::move(row), table);
-  for (auto& row : rows_of_host()) merge_row(std::move(row), table);
+  for (auto& row : rows_without_plugins()) merge_row(std::move(row), table);
   return table;
 }
 

@@ -13,6 +13,7 @@
 #include <string>
 #include <utility>
 
+// Builds the policy from CEL strings. Each hint(ALL_IS_WELL, MESSAGE) shows its message unless the first part is true.
 namespace konductor::jobs {
 namespace {
 
@@ -54,9 +55,15 @@ std::string gates_for_labels(const char* labels) {
       labels, wait_label, wait_gate, prefix);
 }
 
-/// The CEL variables for pod_hint_checks(). Most are lists of offending gates or keys. `notes` are annotations.
+/// The CEL variables for pod_hint_checks(). with_spelling_hints() adds labelKeys, noteKeys, onlyOnPods and onlyOnJobs,
+/// which list our keys, and `maps`, which lists the object's maps of labels and annotations.
+/// - notes, ownerNotes: the annotations of the Pod and of its owner; place: the path of the Pod template
+/// - ours, misspelled, unknown: gates with our domain, with a typo, and of a kind that is not installed
+/// - idle: our annotations on the Pod, useless without a gate; stray: those in a wrong map; forJobs: those for Jobs
+/// - lacking: gates that should replace a label of Konductor; twice: gates that ask for what the Job holds already
 json pod_hint_variables() {
   const std::string is_ours = cel_is_our_gate("g");
+  // CEL: turns each item "KIND/NAME" of the owner's for_annotation into the gate "KIND.sync.konductor.io/NAME".
   const auto gates_for_items =
       core::cel_map(cel_items(fmt::format("string(variables.ownerNotes[?'{}'].orValue(''))", for_annotation)), "i",
                     fmt::format("variables.kindNames.map(n, i.split('/')[0] in n, n[0] + '.{}' + "

@@ -56,8 +56,8 @@ std::string pod_manifests(std::span<const core::KindDeclaration> kinds) {
   std::vector<json> documents;
   documents.push_back(pods_account());
   core::append_objects(documents, pod_policy());
-  for (const auto& own : core::by_plugin(kinds))
-    core::append_objects(documents, core::of_plugin(own.front(), {pods_role(own)}));
+  for (const auto& plugin_kinds : core::by_plugin(kinds))
+    core::append_objects(documents, core::of_plugin(plugin_kinds.front(), {pods_role(plugin_kinds)}));
   core::append_objects(documents, {pods_base_role(), core::aggregating_role(pods_name), pods_binding()});
   return core::to_yaml_documents(documents);
 }
@@ -69,6 +69,7 @@ json pods_role(std::span<const core::KindDeclaration> kinds) {
   core::allow(rules, core::primitive_resources(kinds), {"list", "watch"});
   for (const auto& kind : kinds) {
     if (!kind.for_job.word.empty()) core::allow(rules, core::primitive_resources({&kind, 1}), {"create", "patch"});
+    // A grant of this kind carries a value. This made-up permission lets pod_policy() accept it as a Pod annotation.
     if (!kind.given_word.empty())
       core::allow_named(rules, core::api_group, given_resource, json::array({kind.given_word}),
                         json::array({given_verb}));

@@ -31,7 +31,8 @@ std::string changed_keys(const char* before, const char* after) {
                      core::cel_filter(before, "k", fmt::format("!(k in {})", after)));
 }
 
-/// The CEL variable `given` lists the changed annotations that only a plugin's role can allow.
+/// `notes` and `oldNotes` are the Pod's annotations after and before the write. `given` lists the changed annotations
+/// that are in neither list above. Those must be values that a grant gives the Pod: see given_verb.
 json confining_variables() {
   return json::array(
       {core::named("was", "dyn(oldObject)"), core::named("now", "dyn(object)"),
@@ -50,8 +51,8 @@ json confining_checks() {
   };
   add(core::cel_any("variables.oldGates", "g", cel_is_our_gate("g")),
       "konductor pods may change only Pods that wait behind one of its scheduling gates");
-  // The API server itself lets nobody add a gate. The search by `in` exceeds the cost limit at 1,000 gates, and is only
-  // needed if their order has changed.
+  // All foreign gates must remain; the API server itself lets nobody add one. Comparing the two lists is cheap. The
+  // search with `in` exceeds CEL's cost limit at 1,000 gates, and runs only if the lists differ.
   const auto foreign = [](const char* gates) { return core::cel_filter(gates, "g", "!" + cel_is_our_gate("g")); };
   add(fmt::format("{0} == {1} || {0}.all(g, g in variables.gateNames)", foreign("variables.oldGates"),
                   foreign("variables.gateNames")),
@@ -64,14 +65,14 @@ json confining_checks() {
       "konductor pods may change no label, owner or finalizer of a Pod");
   const std::string own_annotations = "konductor pods may write only its own annotations";
   add(fmt::format("variables.given.all(k, k.startsWith('{}'))", prefix), own_annotations);
-  // A loop over calls of the authorizer would exceed the cost limit of one expression. A parameter is no alternative:
-  // if it is missing, the API server either skips the policy, or refuses the Pod updates of all users.
-  for (int index = 0; index < max_granted_values; ++index) {
+  // Ask RBAC about each element of `given`, in a validation of its own: a CEL loop would exceed the cost limit. The
+  // allowed names cannot come from a policy parameter (paramKind). If that object were deleted, the API server would
+  // either skip the policy, or refuse the Pod updates of all users.
+  for (int index = 0; index < max_granted_values; ++index)
     add(fmt::format("size(variables.given) <= {0} || authorizer.group('{1}').resource('{2}')"
                     ".name(string(variables.given[{0}]).split('/')[1]).check('{3}').allowed()",
                     index, core::api_group, given_resource, given_verb),
         own_annotations);
-  }
   add(fmt::format("size(variables.given) <= {}", max_granted_values),
       fmt::format("konductor pods may give a Pod the values of at most {} kinds", max_granted_values));
   return checks;

@@ -5,13 +5,14 @@
 #include <string>
 #include <vector>
 
+/// RBAC lets `konductor pods` patch every Pod. This admission policy limits that to our own gates and annotations.
 namespace konductor::jobs {
 
 /// Name of the service account of `konductor pods`, of its role, of its admission policy, and of their bindings.
 inline constexpr const char* pods_name = "konductor-pods";
 
-/// A made-up verb and resource. A plugin's role allows them for the name of its kind's granted value. The policy then
-/// lets `konductor pods` write the annotation of that name.
+/// Some grants carry a value, such as the name of a device, which `konductor pods` writes into a Pod annotation. The
+/// policy accepts sync.konductor.io/NAME if a plugin's role allows this made-up verb on the made-up resource NAME.
 inline constexpr const char* given_verb = "write";
 inline constexpr const char* given_resource = "pod-annotations";
 

@@ -19,7 +19,7 @@ json label_test(const std::string& key, const char* test) {
   return {{"key", key}, {"operator", test}};
 }
 
-/// The rule applies if the labels pass all tests and, unless `only_if` is absent, the field Hold::path has that value.
+/// The rule applies if the labels pass all tests, and the field that suspends the type has the value `only_if`, if any.
 json modifier_rule(const WorkloadType& type, const json& labels, const FieldValue& only_if, const json& patch) {
   json conditions = {{"groupResource", kube::to_string(type.resource)}};
   if (!labels.empty()) conditions["labelSelector"]["matchExpressions"] = labels;
@@ -31,12 +31,13 @@ json modifier_rule(const WorkloadType& type, const json& labels, const FieldValu
   return {{"conditions", std::move(conditions)}, {"mergePatches", json::array({{{"patchData", patch.dump()}}})}};
 }
 
-void add_holding_rules(const WorkloadType& type, const std::string& key, json& rules) {
+void add_suspending_rules(const WorkloadType& type, const std::string& key, json& rules) {
   json labels = json::array({label_test(key, "Exists")});
   for (const auto& of_child : type.skip_if_label) labels.push_back(label_test(of_child, "DoesNotExist"));
   json patch = hold_patch(type, type.hold.value);
-  rules.push_back(modifier_rule(type, labels, {}, patch));
-  // Only an object that Kueue has started is known to have no other names in the annotation.
+  rules.push_back(modifier_rule(type, labels, /*only_if=*/{}, patch));
+  // Also make Kueue wait for Konductor again. The patch overwrites Kueue's annotation, so it is only for objects that
+  // Kueue has started: their annotation names no other controller.
   if (!type.started_by_kueue || std::holds_alternative<std::monostate>(type.hold.start)) return;
   labels.push_back(label_test(queue_label, "Exists"));
   patch = {{"metadata", {{"annotations", {{admission_annotation, admission_name}}}}}};
@@ -49,7 +50,7 @@ json restore_rules(std::span<const core::KindDeclaration> kinds, std::span<const
   json rules = json::array();
   for (const auto& type : types) {
     // A label selector has no "or".
-    for (const auto& key : label_keys(kinds)) add_holding_rules(type, key, rules);
+    for (const auto& key : label_keys(kinds)) add_suspending_rules(type, key, rules);
     if (!type.can_be_cancelled()) continue;
     // A cancelled object stays cancelled. Velero matches each rule against the object as it is in the backup.
     const json cancel = hold_patch(type, type.hold.cancel);

@@ -96,7 +96,7 @@ void add_key_hint(WaitsBy waits_by, json& spec) {
                   "variables.unknownKeys", spelling_advice(waits_by), waits_by == WaitsBy::label ? "job" : "pod")));
 }
 
-/// Adds the warnings about items in the wrong list. `awaited` has the keys of the lists that take no grant.
+/// Warns about items in the wrong list. The for_annotation lists what to take, those in `awaited` what to wait for.
 void add_list_hints(const std::vector<std::string>& awaited, json& spec) {
   const auto items = [](const std::vector<std::string>& keys) {
     return cel_items(fmt::format("{}.map(k, {}.map(m, string(m[k])).join(',')).join(',')", core::cel_list(keys),

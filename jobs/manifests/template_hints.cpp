@@ -21,12 +21,11 @@ using nlohmann::json;
 
 constexpr const char* templates_policy = "konductor-template-hints";
 
-/// A way to write an object so that its work does not wait as its author means.
-struct Mistake {
+struct Mistake {  // a way to write an object so that its work does not wait as its author intends
   std::vector<kube::Resource> types;
   std::string is_made;  // CEL: the object has this mistake
   std::string warning;
-  bool only_new = false;  // skip updates: a controller changes the object all the time
+  bool only_on_create = false;  // skip updates: a controller changes the object all the time
 };
 
 /// CEL: one of these maps has a label that makes a Job wait.
@@ -62,7 +61,7 @@ std::vector<Mistake> tekton_mistakes() {
            label_in({"spec.pipelineSpec.tasks[].taskSpec.metadata.labels",
                      "spec.pipelineSpec.finally[].taskSpec.metadata.labels", "spec.taskRunSpecs[].metadata.labels"}),
            task_warning,
-           true}};
+           /*only_on_create=*/true}};
 }
 
 /// Argo ignores `suspend` of a template. It applies `workflowMetadata` together with the first Pods of a Workflow.
@@ -84,13 +83,13 @@ std::vector<Mistake> argo_mistakes() {
            "the Workflow. Submit a Workflow that has the label, spec.suspend: true and spec.workflowTemplateRef: see "
            "docs/frameworks/argo.md"},
           {templates, for_pods("spec"), step_warning},
-          {{type("workflows")}, for_pods("spec"), step_warning, true},
+          {{type("workflows")}, for_pods("spec"), step_warning, /*only_on_create=*/true},
           {{type("cronworkflows")}, for_pods("spec.workflowSpec"), step_warning},
           {{type("workflows")},
            for_runs("spec") + " && !" + field_is("spec.suspend", true),
            "this Workflow gets its label of Konductor after its start, and runs without the limit. Move the label to "
            "metadata.labels, and set spec.suspend: true",
-           true},
+           /*only_on_create=*/true},
           {{type("cronworkflows")},
            label_in({"metadata.labels"}) + " && !" + scheduled,
            "a label of Konductor on a CronWorkflow does not limit its Workflows. Move it to "
@@ -136,7 +135,7 @@ std::vector<json> template_hints(std::span<const core::KindDeclaration> kinds) {
         plurals.push_back(type.plural);
         if (!matched.insert(type.plural).second) continue;
         rules.push_back(
-            core::resource_rule(type, mistake.only_new ? json::array({"CREATE"}) : json{"CREATE", "UPDATE"}));
+            core::resource_rule(type, mistake.only_on_create ? json::array({"CREATE"}) : json{"CREATE", "UPDATE"}));
       }
       const auto all_is_well =
           fmt::format("!(request.resource.resource in {}) || !({})", core::cel_list(plurals), mistake.is_made);
@@ -145,8 +144,7 @@ std::vector<json> template_hints(std::span<const core::KindDeclaration> kinds) {
   }
   std::vector<std::string> templates = {"Pipeline",     "WorkflowTemplate",          "ClusterWorkflowTemplate",
                                         "CronWorkflow", "ScheduledSparkApplication", "ScaledJob"};
-  // job_hints() checks the spelling on these.
-  const std::vector<std::string> runs = {"PipelineRun", "Workflow"};
+  const std::vector<std::string> runs = {"PipelineRun", "Workflow"};  // job_hints() checks the spelling on these
   const auto metadata = fmt::format("object.kind in {} ? [] : {}", core::cel_list(runs), framework_metadata(templates));
   templates.insert(templates.end(), runs.begin(), runs.end());
   const json may_be_wrong =

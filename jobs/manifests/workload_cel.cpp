@@ -3,7 +3,6 @@
 #include "core/manifests/admission.hpp"
 #include "core/manifests/guards.hpp"
 #include "jobs/workloads/keys.hpp"
-#include "jobs/workloads/pod.hpp"
 
 #include <array>
 #include <fmt/format.h>
@@ -52,8 +51,7 @@ std::string cel_matches(const std::string& object, const MatchRule& rule) {
       cel_has_value("c", "type", rule.name) + " && " + cel_is_one_of(cel_field("c", "status"), rule.values));
 }
 
-/// CEL: the label with the key `k` makes a workload wait.
-std::string cel_key_asks() {
+std::string cel_key_asks() {  // CEL: the label with the key `k` makes a workload wait
   return fmt::format("k.startsWith('{}') && !(k in {})", prefix,
                      core::cel_list(std::array{run_label, core::guards_label}));
 }

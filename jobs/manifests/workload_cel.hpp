@@ -12,7 +12,7 @@ namespace konductor::jobs {
 /// CEL: the field at this dotted path has the value. A field that is null counts as absent.
 std::string cel_has_value(const std::string& object, const std::string& path, const FieldValue& value);
 
-/// CEL: the object is cancelled gracefully, and is known to have no cleanup. The hold must have such values.
+/// CEL: the object has one of `hold.graceful.values`, which must not be empty, and is known to have no cleanup steps.
 std::string cel_ends_without_cleanup(const std::string& object, const WorkloadType::Hold& hold);
 
 /// CEL: one of these labels makes a workload wait. Every key of Konductor counts, unless it has another meaning. So a
@@ -22,8 +22,8 @@ std::string cel_asks(const std::string& labels);
 /// CEL: cel_asks() of the map at this dotted path. One name in the path may end with "[]", for any element of a list.
 std::string cel_asks_at(const std::string& object, const std::string& path);
 
-/// CEL: a list of the maps at a path as in cel_asks_at(). An absent map is empty.
-/// Both functions are only for hints: they take a list of more than 500 elements for empty.
+/// CEL: a list of the maps at a path as in cel_asks_at(). An absent map is empty. A list of more than 500 elements
+/// counts as empty, so use this and cel_asks_at() only in policies that merely warn.
 std::string cel_maps_at(const std::string& object, const std::string& path);
 
 /// CEL: the object matches at least one of the rules.
@@ -38,10 +38,9 @@ std::string cel_kueue_waits(const std::string& annotations);
 /// CEL: the labels of a Job. Kubernetes gives a Job without labels those of its Pod template.
 std::string cel_job_labels(const std::string& object);
 
-/// CEL: the names of the scheduling gates of a Pod or a Pod template.
-std::string cel_gates(const std::string& object);
+std::string cel_gates(const std::string& object);  // CEL: the names of the scheduling gates of a Pod or a Pod template
 
-/// CEL: parse_gate_name() accepts the value of the expression `name`.
+/// CEL: the expression `name` is the name of one of Konductor's scheduling gates.
 std::string cel_is_our_gate(const std::string& name);
 
 }  // namespace konductor::jobs
