@@ -19,7 +19,7 @@ constexpr auto check_deadline = std::chrono::seconds{10};
 constexpr auto between_attempts = std::chrono::seconds{1};
 constexpr auto between_checks = std::chrono::seconds{30};
 // Helm and kustomize apply the policy after the Deployment, and Kubernetes fills an aggregated role a moment later.
-constexpr int refusals_at_start = 4;
+constexpr int refusals_at_start = 4;  // at_start() gives up after this many "unconfined" in a row
 
 kube::Request get_admission(const char* plural) {
   return kube::get({"admissionregistration.k8s.io", "v1", plural}, {"", pods_name});
@@ -59,11 +59,10 @@ asio::awaitable<void> ConfinementCheck::repeat() {
     const Confinement found = co_await check();
     if (found.state == Confinement::State::unknown || found.why == problem_) continue;
     problem_ = found.why;
-    if (problem_.empty()) {
+    if (problem_.empty())
       spdlog::info("the permission to patch Pods is confined again");
-    } else {
+    else
       spdlog::error("{}", problem_);
-    }
   }
 }
 

@@ -17,7 +17,6 @@
 namespace konductor::jobs {
 namespace {
 
-/// The process of `konductor jobs` or `konductor pods`.
 class JobsApp final : public core::ControllerProcess {
  public:
   JobsApp(const core::ControllerOptions& options, Configuration configuration)

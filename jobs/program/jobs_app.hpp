@@ -16,7 +16,7 @@ struct Configuration {
   std::vector<core::KindDeclaration> kinds;
   std::vector<WorkloadType> types;      // pod_types() for `konductor pods`
   std::vector<std::string> type_files;  // paths; a change of one of these files is logged
-  bool allow_unconfined = false;        // `konductor pods` does not check its admission policy
+  bool allow_unconfined = false;        // `konductor pods` starts without the admission policy that limits its patches
 };
 
 /// Runs the program for these types until SIGTERM or SIGINT. Returns an error if it cannot start.

@@ -14,11 +14,11 @@ namespace {
 
 /// This many causes get their own series in each metric. All others share series without kind, namespace and name.
 constexpr std::size_t max_causes = 1000;
-constexpr std::size_t max_quote_bytes = 300;  // bytes
+constexpr std::size_t max_quote_bytes = 300;  // of the API server's message in a label
 
 void append_blocked(std::string& out, const WorkloadType& type, const WorkloadMetrics& numbers) {
-  std::map<std::string, std::int64_t> blocked;  // by labels
-  std::map<std::string, std::int64_t> closed;
+  std::map<std::string, std::int64_t> blocked;  // by labels: how many workloads an error blocks
+  std::map<std::string, std::int64_t> closed;   // by labels: the longest normal wait for dependencies, in seconds
   for (const auto& [obstacle, count, since, refusal] : numbers.blocked) {
     const bool is_closed = obstacle.cause == Obstacle::closed;
     const bool has_capacity = (is_closed ? closed : blocked).size() < max_causes;

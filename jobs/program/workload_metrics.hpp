@@ -8,9 +8,10 @@
 
 namespace konductor::jobs {
 
+/// The numbers that `konductor jobs` and `konductor pods` serve at /metrics.
 struct WorkloadMetrics {
   std::size_t waiting = 0;                     // suspended workloads that wait for something
-  std::size_t holding = 0;                     // Workloads with a claim that holds
+  std::size_t holding = 0;                     // workloads that hold a grant
   std::vector<BlockedWorkloads> blocked = {};  // empty if another replica leads
   kube::WallTime now = {};
 };

@@ -59,7 +59,7 @@ WorkloadRunner::WorkloadRunner(asio::any_io_executor executor, kube::KubeClient&
     if (is_watched(known[kind], types.front())) {
       kube::WatchSettings primitives;
       primitives.resource = known[kind].primitive_resource();
-      primitives.by_page = true;  // each waiting workload can have an own primitive
+      primitives.by_page = true;  // there can be one for each waiting workload
       add_watch(primitives, [this, kind](const kube::ViewEvent& event) { machine_.on_primitive(kind, event); });
     }
   }
@@ -73,13 +73,12 @@ void WorkloadRunner::watch_namespaces() {
 
 void WorkloadRunner::add_watch(kube::WatchSettings settings, Feed feed) {
   auto watch = std::make_unique<Watch>();
-  auto* seen = watch.get();
-  const auto consume = [this, seen, feed = std::move(feed)](const kube::ViewEvent& event) {
-    if (seen->type == nullptr) {
-      seen->errors.see(event);
-    } else if (const auto advised = with_advice(event, *seen->type)) {
-      seen->errors.see(*advised);
-    }
+  auto* added = watch.get();
+  const auto consume = [this, added, feed = std::move(feed)](const kube::ViewEvent& event) {
+    if (added->type == nullptr)
+      added->errors.see(event);
+    else if (const auto advised = with_advice(event, *added->type))
+      added->errors.see(*advised);
     feed(event);
     schedule();
   };

@@ -32,8 +32,7 @@ class WorkloadRunner {
   void stop();
 
   [[nodiscard]] const WorkloadMachine& machine() const { return machine_; }
-  /// Returns why a view may be out of date. Empty if all is well.
-  [[nodiscard]] std::string problem() const;
+  [[nodiscard]] std::string problem() const;  // Returns why a view may be out of date. Empty if all is well.
 
  private:
   struct Watch {
@@ -47,8 +46,8 @@ class WorkloadRunner {
   void add_watch(kube::WatchSettings settings, Feed feed);
   void watch_namespaces();
   boost::asio::awaitable<void> send(Outgoing outgoing);
-  void schedule();
-  void pump();
+  void schedule();  // posts one call of pump()
+  void pump();      // one round: lets the machine work, sends its requests, and sets the timer
 
   boost::asio::any_io_executor executor_;
   kube::KubeClient& client_;
