@@ -8,8 +8,7 @@
 namespace konductor::jobs {
 namespace {
 
-/// Returns the size of the item with which `list` begins.
-std::size_t size_of_item(std::string_view list) {
+std::size_t size_of_first_item(std::string_view list) {
   const std::size_t path = std::min(list.find_first_of("{, \t\r\n"), list.size());
   if (path == list.size() || list[path] != '{') return path;
   char quote = 0;
@@ -41,7 +40,7 @@ std::optional<std::int64_t> parse_integer(std::string_view text) {
 std::vector<std::string> split_list(std::string_view list) {
   std::vector<std::string> items;
   while (!list.empty()) {
-    const std::size_t size = size_of_item(list);
+    const std::size_t size = size_of_first_item(list);
     if (size > 0) items.emplace_back(kube::trimmed(list.substr(0, size)));
     list.remove_prefix(std::min(size + 1, list.size()));
   }

@@ -6,8 +6,8 @@
 #include <array>
 #include <string_view>
 
-/// The labels and annotations of workloads that are the same for all kinds. Each plugin adds "sync.konductor.io/KIND",
-/// which names a primitive, and annotations for units, rounds and own primitives (see own_primitive.hpp).
+/// The labels and annotations of workloads (Jobs and Pods) that are the same for all kinds. Each plugin adds the label
+/// "sync.konductor.io/KIND", which names a primitive, and annotations of its own.
 namespace konductor::jobs {
 
 inline constexpr const char* prefix = "sync.konductor.io/";
@@ -37,7 +37,7 @@ inline constexpr const char* waiting_annotation = "sync.konductor.io/waiting";
 inline constexpr const char* gave_back_annotation = "sync.konductor.io/gave-back";
 /// Set on the workload's Pods: the fencing tokens of its grants, separated by commas.
 inline constexpr const char* token_annotation = "sync.konductor.io/token";
-/// The label of a started workload whose type has WorkloadType::Pods::nested. Its value is the workload's own UID.
+/// Has the UID of a started workload that can create workloads of its own type. They inherit the label.
 inline constexpr const char* run_label = "sync.konductor.io/run-uid";
 
 /// Kueue starts and suspends workloads that have this label.
@@ -49,6 +49,7 @@ inline constexpr const char* admission_name = "sync.konductor.io/jobs";
 /// A value for a number of units: one unit for each Pod that the workload runs at once.
 inline constexpr const char* one_for_each_pod = "pods";
 
+// Users write the inputs, and Konductor writes the outputs.
 inline constexpr std::array input_annotations = {for_annotation,        stop_annotation,       priority_annotation,
                                                  timeout_annotation,    on_failure_annotation, on_replace_annotation,
                                                  replacement_annotation};

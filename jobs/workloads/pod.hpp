@@ -21,7 +21,7 @@ inline constexpr const char* until_annotation = "sync.konductor.io/until";
 inline constexpr const char* ready_timeout_annotation = "sync.konductor.io/ready-timeout";
 /// Has the time at which the Pod's gates were opened.
 inline constexpr const char* opened_annotation = "sync.konductor.io/opened-at";
-/// Prefix of a UID in the started_annotation: the Pod holds this claim until the Pod has ended.
+/// Prefix of a UID in the annotation that lists the claims of a started Pod: it holds this claim until it has ended.
 inline constexpr const char* held_mark = "held-";
 
 [[nodiscard]] const WorkloadType& pod_type();
@@ -37,7 +37,6 @@ struct GateName {
 /// Returns nothing for a gate of another controller.
 [[nodiscard]] std::optional<GateName> parse_gate_name(std::string_view gate);
 
-/// Returns the Pod's scheduling gates of other controllers.
 [[nodiscard]] std::vector<std::string> other_gates(const Workload& pod);
 
 /// Returns the UIDs of the claims that the Pod was started with, and holds until it has ended.

@@ -30,8 +30,8 @@ bool is_uncounted(const std::string& key) {
   return std::ranges::count(uncounted, key) > 0;
 }
 
-/// Returns whether the annotation is kept even on a workload that is too large.
-bool is_state(const std::string& key) {
+/// Returns whether the annotation stays even on a workload that is too large, because ending a run needs it.
+bool is_always_kept(const std::string& key) {
   constexpr std::array others = {until_annotation, ready_timeout_annotation, opened_annotation, admission_annotation};
   return is_uncounted(key) || std::ranges::count(others, key) > 0 ||
          (key != for_annotation && std::ranges::count(input_annotations, key) > 0);
@@ -76,8 +76,8 @@ void replace(std::string& text, std::string shorter) {
   text.swap(shorter);
 }
 
-/// Bounds the list of scheduling gates. A Pod does not start while it has a gate of another controller, except for the
-/// later_gates, which are all kept. So no patch is ever made from a shortened list.
+/// Bounds the list of scheduling gates. The patch that starts a Pod rewrites this list, but never from a shortened one:
+/// a Pod starts only when its foreign gates are all later_gates (opened after ours), and those are all kept.
 void trim_gates(Workload& pod) {
   std::vector<std::string> kept;
   std::size_t own = 0;
@@ -96,7 +96,7 @@ void trim(Workload& workload) {
   workload.too_large = why_too_large(workload);
   const bool fits = workload.too_large.empty();
   std::erase_if(workload.annotations,
-                [fits](const auto& entry) { return fits ? !is_our_key(entry.first) : !is_state(entry.first); });
+                [fits](const auto& entry) { return fits ? !is_our_key(entry.first) : !is_always_kept(entry.first); });
   for (auto& [key, value] : workload.annotations) {
     if (value.size() <= max_value_bytes || (fits && !is_uncounted(key))) continue;
     replace(value, key == started_annotation ? newest_marks(value) : kube::cut_text(value, max_value_bytes));

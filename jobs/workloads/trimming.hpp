@@ -20,7 +20,7 @@ void trim(Workload& workload);
 /// Drops the labels that no decision reads. parse_workload() keeps them, for callers that apply selectors.
 void drop_unread_labels(Workload& workload);
 
-/// Returns a short string unchanged, else its hash. Users can forge hashes, so compare only within one namespace.
+/// Returns a string of up to 256 bytes unchanged, else its hash. Users can forge hashes: compare only in one namespace.
 [[nodiscard]] std::string fingerprint(std::string_view text);
 
 }  // namespace konductor::jobs

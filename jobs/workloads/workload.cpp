@@ -97,10 +97,11 @@ bool Workload::is_child() const {
 
 bool Workload::must_suspend_again() const {
   if (deleting) return false;
-  // Kueue would resume a stopped workload at once.
+  // A user has paused the workload, and asked it to give up its claims. Kueue would resume such a workload at once.
   if (is_running && is_held && has_annotation(stop_annotation) && !is_managed_by_kueue()) return true;
   if (!finished || !type->can_restart) return false;
-  return is_running || (!is_held && !is_managed_by_kueue() && !is_child() && has_annotation(started_annotation));
+  const bool is_still_resumed = !is_held && !is_managed_by_kueue() && !is_child() && has_annotation(started_annotation);
+  return is_running || is_still_resumed;
 }
 
 StringMap annotations_of(const json& object) {
@@ -125,20 +126,18 @@ Result<Workload> parse_workload(const json& object, const WorkloadType& type) {
   workload.deleting = meta->deleting;
   workload.labels = std::move(meta->labels);
   workload.annotations = annotations_of(object);
-  if (type.is_pod()) {
+  if (type.is_pod())
     read_pod_state(object, workload);
-  } else {
+  else
     read_state(object, workload);
-  }
   workload.pods = pods_at_once(object, type.pods.count);
   if (type.is_batch_job()) read_batch_job(object, workload);
   workload.scheduled = time_or(workload.annotation("batch.kubernetes.io/cronjob-scheduled-timestamp"), meta->creation);
   const json* suspension = kube::condition_of(object, "Suspended");
-  if (suspension == nullptr) {
+  if (suspension == nullptr)
     workload.suspended_since = meta->creation;
-  } else if (has_condition(object, "Suspended")) {
+  else if (has_condition(object, "Suspended"))
     workload.suspended_since = time_or(kube::text_at(*suspension, "lastTransitionTime"), meta->creation);
-  }
   trim(workload);
   return workload;
 }

@@ -32,8 +32,8 @@ struct Workload {
   kube::WallTime scheduled{};  // when a CronJob scheduled it, else its creation time
   /// When it was last suspended, else its creation time. Absent until the Job controller has seen a new suspension.
   std::optional<kube::WallTime> suspended_since;
-  bool is_held = false;       // the field WorkloadType::Hold::path has the value that suspends it
-  bool is_running = false;    // it has the running_annotation, so it keeps its claims while is_held
+  bool is_held = false;       // its spec.suspend, or the like, stops it. This says nothing about holding a grant
+  bool is_running = false;    // it was started, and keeps its claims even if is_held pauses it
   bool suspended = false;     // is_held and not is_running: it needs new claims to continue
   bool is_cancelled = false;  // its controller will end it, and runs at most its cleanup
   bool is_failing = false;    // it has the failing_condition
@@ -56,7 +56,7 @@ struct Workload {
   std::vector<std::string> scheduling_gates;  // also those of other controllers
   std::string pod_group;                      // its gang-scheduling group; set only while it is gated
   bool is_ready = false;
-  bool is_of_job = false;  // a Job owns it, so it may inherit the Job's token and granted values
+  bool is_of_job = false;  // a Job owns it, so it may inherit the annotations about the Job's grants
 
   /// Returns "NAMESPACE/UID". The UID alone is not enough, because anybody can put it on a claim in another namespace.
   [[nodiscard]] std::string key() const { return name.ns + "/" + uid; }
@@ -74,15 +74,13 @@ struct Workload {
   /// Returns whether the run is over, but a user could restart or resume the workload without waiting for new claims.
   [[nodiscard]] bool must_suspend_again() const;
   [[nodiscard]] bool has_annotation(std::string_view key) const { return annotations.contains(key); }
-  /// Returns an empty string if the workload lacks the annotation.
   [[nodiscard]] std::string_view annotation(std::string_view key) const {
     const auto found = annotations.find(key);
     return found == annotations.end() ? std::string_view{} : found->second;
   }
 };
 
-/// Returns the namespace of a Workload::key().
-[[nodiscard]] inline std::string namespace_in(const std::string& key) {
+[[nodiscard]] inline std::string namespace_in(const std::string& key) {  // of a Workload::key()
   return key.substr(0, key.find('/'));
 }
 
@@ -96,7 +94,6 @@ template <class ByKey>
 [[nodiscard]] Result<Workload> parse_workload(const nlohmann::json& object,
                                               const WorkloadType& type = default_types().front());
 
-/// Returns the annotations of an object that are strings.
 [[nodiscard]] StringMap annotations_of(const nlohmann::json& object);
 
 }  // namespace konductor::jobs

@@ -48,10 +48,9 @@ Result<std::vector<Node>> documents_of(const std::string& yaml) {
     std::istringstream stream(yaml);
     YAML::Parser parser(stream);
     IgnoredEvents ignored;
-    for (std::size_t count = 0; parser.HandleNextDocument(ignored);) {
+    for (std::size_t count = 0; parser.HandleNextDocument(ignored);)
       if (++count > max_documents)
         return Error{Errc::bad_config, fmt::format("it has a stray comma, or more than {} documents", max_documents)};
-    }
     return YAML::LoadAll(yaml);
   } catch (const YAML::Exception& error) {
     return Error{Errc::bad_config,
@@ -62,7 +61,7 @@ Result<std::vector<Node>> documents_of(const std::string& yaml) {
 bool is_label_value(std::string_view text) {
   const auto is_inner = [](char c) { return c == '-' || c == '_' || c == '.'; };
   const auto is_allowed = [&](char c) {
-    return is_inner(c) || kube::is_digit(c) || ((c | 32) >= 'a' && (c | 32) <= 'z');
+    return is_inner(c) || kube::is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
   };
   return !text.empty() && text.size() <= 63 && std::ranges::all_of(text, is_allowed) && !is_inner(text.front()) &&
          !is_inner(text.back());
@@ -74,8 +73,7 @@ bool is_label_key(std::string_view text) {
   return kube::is_dns_subdomain(text.substr(0, slash)) && is_label_value(text.substr(slash + 1));
 }
 
-/// A check of a string, and its description for error messages.
-struct Form {
+struct Form {  // a check of a string, and its description for error messages
   bool (*fits)(std::string_view);
   const char* name;
 };
@@ -115,8 +113,7 @@ class RowField {
     return all;
   }
 
-  // Refuses a mapping that has any other key.
-  void allow(std::initializer_list<std::string_view> known) const {
+  void allow(std::initializer_list<std::string_view> known) const {  // refuses any other key
     for (const auto& key : keys())
       if (std::ranges::count(known, key) == 0)
         refuse(fmt::format("has the unknown key {}. The keys are: {}", kube::quoted(key), fmt::join(known, ", ")));
@@ -134,15 +131,14 @@ class RowField {
   }
 
   [[nodiscard]] std::string text(Form form) const {
-    if (!exists()) {
+    if (!exists())
       refuse(fmt::format("is missing: write {}", form.name));
-    } else if (!node_.IsScalar() || node_.Scalar().empty() || node_.Scalar().size() > max_string_bytes) {
+    else if (!node_.IsScalar() || node_.Scalar().empty() || node_.Scalar().size() > max_string_bytes)
       refuse(fmt::format("must be {} of 1 to {} bytes", form.name, max_string_bytes));
-    } else if (!form.fits(node_.Scalar())) {
+    else if (!form.fits(node_.Scalar()))
       refuse(fmt::format("is {}: write {}", kube::quoted(node_.Scalar()), form.name));
-    } else {
+    else
       return node_.Scalar();
-    }
     return {};
   }
 
@@ -153,7 +149,7 @@ class RowField {
     if (!exists()) return {};
     bool flag = false;
     double number = 0;
-    const bool is_plain = node_.Tag() != "!";
+    const bool is_plain = node_.Tag() != "!";  // yaml-cpp tags a quoted scalar with "!"
     if (is_plain && YAML::convert<bool>::decode(node_, flag)) return flag;
     if (is_plain && YAML::convert<double>::decode(node_, number)) refuse("is a number: write a string, true or false");
     return text(any_text);
@@ -199,7 +195,7 @@ WorkloadType::Hold read_hold(const RowField& field) {
   if (!field.exists()) field.refuse("is missing: say which field keeps the object from creating Pods");
   field.allow({"path", "value", "start", "cancel", "gracefulCancel", "endsPods"});
   WorkloadType::Hold hold{field["path"].text(a_path), field["value"].value(), field["start"].value(),
-                          field["cancel"].value(), field["endsPods"].flag(true)};
+                          field["cancel"].value(), field["endsPods"].flag(/*otherwise=*/true)};
   if (!hold.path.starts_with("spec.")) field["path"].refuse("must begin with \"spec.\"");
   if (!field["value"].exists()) field["value"].refuse("is missing: write the value that holds the object");
   if (const auto* flag = std::get_if<bool>(&hold.value); flag != nullptr && !field["start"].exists())
@@ -290,7 +286,7 @@ WorkloadType::Pods read_pods(const RowField& field, std::span<const WorkloadType
     if (type == nullptr)
       field["through"].refuse(fmt::format("is {}: write the kind of a built-in or earlier row", kube::quoted(name)));
   }
-  pods.nested = field["nested"].flag(false);
+  pods.nested = field["nested"].flag(/*otherwise=*/false);
   const RowField count = field["count"];
   count.allow({"each", "product"});
   pods.count = {count["each"].optional_text(a_path), read_strings(count["product"], a_path)};
@@ -328,8 +324,8 @@ WorkloadType read_row(const RowField& row, std::span<const WorkloadType> earlier
     return rule.source == MatchRule::Source::field && rule.if_set.empty();
   };
   if (!std::ranges::all_of(type.required, is_plain_field)) row["requires"].refuse("can only have the keys path and in");
-  type.can_restart = row["canRestart"].flag(false);
-  type.started_by_kueue = row["startedByKueue"].flag(true);
+  type.can_restart = row["canRestart"].flag(/*otherwise=*/false);
+  type.started_by_kueue = row["startedByKueue"].flag(/*otherwise=*/true);
   return type;
 }
 

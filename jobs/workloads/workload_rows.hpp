@@ -9,8 +9,8 @@
 
 namespace konductor::jobs {
 
-/// Parses a YAML table in the format of workload_types.yaml, and appends its types to `earlier`. No type may have two
-/// rows. `pods.through` may name a type in `earlier` or in `others`. An error names the row, its line and the cause.
+/// Parses YAML in the format of workload_types.yaml, and appends its types to `earlier`. Each "row" describes one type.
+/// Its `pods.through` may name a type in `earlier` or in `others`. An error names the row, its line and the cause.
 [[nodiscard]] Result<std::vector<WorkloadType>> append_rows(std::vector<WorkloadType> earlier, const std::string& yaml,
                                                             std::span<const WorkloadType> others = {});
 

@@ -11,7 +11,7 @@
 namespace konductor::jobs {
 namespace {
 
-constexpr std::size_t rows_always_on = 2;
+constexpr std::size_t rows_always_on = 2;  // the first rows of workload_types.yaml
 constexpr const char* built_in_rows =
 #include "workload_types.inc"
     ;

@@ -9,21 +9,19 @@
 
 namespace konductor::jobs {
 
-/// Returns the rows of workload_types.yaml.
-[[nodiscard]] std::span<const WorkloadType> built_in_types();
+[[nodiscard]] std::span<const WorkloadType> built_in_types();  // returns the rows of workload_types.yaml
 
 /// Returns the built-in types that are always on. The first one is the batch/v1 Job.
 [[nodiscard]] std::span<const WorkloadType> default_types();
 
 [[nodiscard]] bool is_always_on(const WorkloadType& type);
 
-/// A file of --workload-types, which defines more types.
-struct TypeFile {
+struct TypeFile {    // a file of --workload-types, which defines more types
   std::string name;  // for messages
   std::string text;
 };
 
-inline constexpr std::size_t max_type_file_bytes = std::size_t{256} * 1024;  // bytes
+inline constexpr std::size_t max_type_file_bytes = std::size_t{256} * 1024;
 
 /// Returns default_types(), then the built-in types that `names` turns on, then the types in `files`. Each element of
 /// `names` is a list for split_list(). An error names the file, the row and the cause.

@@ -24,8 +24,7 @@ struct MatchRule {
   std::string if_set = {};  // dotted path of a field that must also be set; empty: none
 };
 
-/// A type of workload, such as the batch/v1 Job: its objects create no Pods while one of their fields suspends them.
-/// workload_types.yaml has the built-in types.
+/// A type of workload, such as the batch/v1 Job, with a field that suspends it. workload_types.yaml has the built-ins.
 struct WorkloadType {
   /// Values of the field Hold::path that end the object, but still run its cleanup.
   struct GracefulCancel {
@@ -47,11 +46,10 @@ struct WorkloadType {
     std::string each;                  // empty: the object itself
     std::vector<std::string> product;  // empty: the Pods cannot be counted. A missing field counts as 1
   };
-  /// How to find and count the Pods of an object.
-  struct Pods {
-    std::string uid_label;   // the label with the object's UID; with name_label it only tells namesakes apart
+  struct Pods {              // how to find and count the Pods of an object
+    std::string uid_label;   // the label with the object's UID; with name_label, it excludes others of that name
     std::string name_label;  // the label with the object's name
-    std::map<std::string, std::string> labels;
+    std::map<std::string, std::string> labels;  // more labels that all its Pods have
     /// The type of the child objects that create the Pods and have the same labels. Null: there are no such children.
     std::shared_ptr<const WorkloadType> through;
     Count count;
@@ -77,16 +75,13 @@ struct WorkloadType {
   [[nodiscard]] bool is_batch_job() const { return resource.group == "batch" && resource.plural == "jobs"; }
   /// A Pod waits behind scheduling gates, so its type has no `hold`, no rules and no `pods`.
   [[nodiscard]] bool is_pod() const { return resource.group.empty() && resource.plural == "pods"; }
-  /// Returns whether every cluster has this type.
-  [[nodiscard]] bool is_native() const { return is_batch_job() || is_pod(); }
+  [[nodiscard]] bool is_native() const { return is_batch_job() || is_pod(); }  // every cluster has this type
   [[nodiscard]] bool can_be_cancelled() const { return !std::holds_alternative<std::monostate>(hold.cancel); }
-  /// Returns whether this controller can make a waiting object fail.
-  [[nodiscard]] bool can_be_failed() const { return is_batch_job() || can_be_cancelled(); }
+  [[nodiscard]] bool can_be_failed() const { return is_batch_job() || can_be_cancelled(); }  // by this controller
   [[nodiscard]] std::string api_version() const { return (is_pod() ? "" : resource.group + "/") + resource.version; }
   /// Returns the subcommand of `konductor` that serves this type.
   [[nodiscard]] const char* program() const { return is_pod() ? "pods" : "jobs"; }
-  /// Returns the general name of a workload in messages.
-  [[nodiscard]] const char* noun() const { return is_pod() ? "Pod" : "Job"; }
+  [[nodiscard]] const char* noun() const { return is_pod() ? "Pod" : "Job"; }  // for messages
   [[nodiscard]] std::string full_kind() const { return kind + "." + resource.group; }
 };
 
