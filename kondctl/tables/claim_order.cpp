@@ -3,7 +3,6 @@
 #include "core/decision/claim_view.hpp"
 #include "core/decision/decision.hpp"
 #include "core/decision/description.hpp"
-#include "core/model/primitive.hpp"
 #include "kondctl/protocol/acquire/occupancy.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
@@ -11,15 +10,10 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <cstddef>
 #include <cstdint>
 #include <fmt/format.h>
-#include <iterator>
 #include <limits>
-#include <map>
 #include <memory>
-#include <string>
-#include <vector>
 
 namespace konductor::kondctl {
 namespace {
@@ -38,7 +32,7 @@ core::Blockers blockers_of(std::size_t index, core::AllClaims claims, const core
     const auto stated = std::ranges::find(facts->blocked, index, &core::Blockers::claim);
     if (stated != facts->blocked.end()) return *stated;
   }
-  core::Blockers holders{index};
+  core::Blockers holders{index};  // `claims` begins with the holders
   for (std::size_t i = 0; i < claims.size() && core::holds(claims[i]->status.phase); ++i) holders.behind.push_back(i);
   return holders;
 }
@@ -60,20 +54,20 @@ std::optional<DryRunVerdicts> dry_run(std::span<const core::Claim* const> claims
                                       const core::Primitive& primitive, kube::WallTime now) {
   if (!kind.decide) return std::nullopt;
   core::ClaimView view;
-  std::map<std::string_view, const core::Claim*> given;
+  std::map<std::string_view, const core::Claim*> by_key;
   for (const core::Claim* claim : claims) {
     view.apply(*claim);
-    given.emplace(claim->metadata.key, claim);
+    by_key.emplace(claim->metadata.key, claim);
   }
   view.set_default_priority(primitive.name, core::default_priority(kind, primitive));
-  const core::Ledger none;
-  constexpr auto all = std::numeric_limits<std::uint32_t>::max();
+  const core::Ledger no_grants;  // a ledger is the operator's record of grants in the primitive's status
+  constexpr auto unlimited = std::numeric_limits<std::uint32_t>::max();
   const auto decision = core::decide({.kind = kind,
                                       .primitive = primitive,
                                       .claims = view.of(primitive.name),
-                                      .ledger = primitive.ledger ? *primitive.ledger : none,
-                                      .max_grants = all,
-                                      .max_claims = all,
+                                      .ledger = primitive.ledger ? *primitive.ledger : no_grants,
+                                      .max_grants = unlimited,
+                                      .max_claims = unlimited,
                                       .now = core::plan_time(primitive, now),
                                       .observed = {},
                                       .may_be_served = [](const core::KnownClaim&) { return true; },
@@ -82,7 +76,7 @@ std::optional<DryRunVerdicts> dry_run(std::span<const core::Claim* const> claims
   DryRunVerdicts verdicts;
   for (const core::Verdict& verdict : decision->plan.verdicts) {
     const core::KnownClaim* known = decision->claims[verdict.claim];
-    if (known != nullptr) verdicts.emplace_back(given.at(known->claim.metadata.key), verdict.kind);
+    if (known != nullptr) verdicts.emplace_back(by_key.at(known->claim.metadata.key), verdict.kind);
   }
   return verdicts;
 }

@@ -15,12 +15,12 @@
 #include <utility>
 #include <vector>
 
+/// Computes the order of a queue in kondctl, by running the plugin's decision locally. Nothing is written.
 namespace konductor::kondctl {
 
 using DryRunVerdicts = std::vector<std::pair<const core::Claim*, core::VerdictKind>>;
 
-/// Returns the verdicts that the plugin would give now, in its order, if the primitive had exactly these claims.
-/// Returns nothing if the plugin cannot decide.
+/// Returns the plugin's verdicts in its order, if the primitive had exactly these claims. Nothing: it cannot decide.
 [[nodiscard]] std::optional<DryRunVerdicts> dry_run(std::span<const core::Claim* const> claims,
                                                     const core::KindDeclaration& kind, const core::Primitive& primitive,
                                                     kube::WallTime now);
@@ -37,7 +37,7 @@ class QueueOrder {
 };
 
 /// Sorts the waiting claims into the order in which the plugin would serve them now. Claims without a verdict keep the
-/// host's order: priority, age, name. So do all claims if the plugin cannot decide.
+/// default order: priority, age, name. So do all claims if the plugin cannot decide.
 void sort_by_plugin_order(GroupedClaims& claims, const core::KindDeclaration& kind, const nlohmann::json& primitive,
                           kube::WallTime now);
 

@@ -24,12 +24,11 @@ using nlohmann::json;
 constexpr std::size_t max_holder_bytes = 60;
 constexpr std::size_t max_reason_bytes = 200;
 
-// Renders the rows. Drops the column at index `units` if the kind's claims always have one unit.
+// Renders the rows. Drops `units_column` if the kind's claims always have one unit.
 std::string render_with_optional_units(std::vector<Row>& rows, const core::KindDeclaration& kind,
-                                       std::ptrdiff_t units) {
-  if (kind.units_field.empty()) {
-    for (Row& row : rows) row.erase(row.begin() + units);
-  }
+                                       std::ptrdiff_t units_column) {
+  if (kind.units_field.empty())
+    for (Row& row : rows) row.erase(row.begin() + units_column);
   return render_table(rows);
 }
 
@@ -44,8 +43,8 @@ void add_column(std::vector<Row>& rows, const std::string& title, const std::vec
 }
 
 // Adds a column for each of the kind's string claim fields, and one for the value that a grant carries.
-void add_own_columns(std::vector<Row>& rows, const std::vector<ListedClaim>& claims,
-                     const core::KindDeclaration& kind) {
+void add_kind_columns(std::vector<Row>& rows, const std::vector<ListedClaim>& claims,
+                      const core::KindDeclaration& kind) {
   for (std::size_t field = 0; field < kind.claim_fields.size(); ++field) {
     const std::string& path = kind.claim_fields[field].path;
     add_column(rows, path.substr(path.rfind('.') + 1), claims,
@@ -58,7 +57,7 @@ std::int64_t round_of(const json& claim, const core::KindDeclaration& kind) {
   return kube::integer_at(claim, "spec." + kind.wait.round_field).value_or(0);
 }
 
-// Returns a remark on a claim of a kind that counts claims: how it ended, or a problem with its participant.
+// Returns how a counted claim ended, or why its participant (the name under which it is counted) is unknown.
 std::string remark_on(const ListedClaim& shown, const core::KindDeclaration& kind) {
   const core::Claim& claim = shown.view.claim;
   if (core::is_terminal(claim.status.phase))
@@ -74,8 +73,7 @@ const std::string& ended_at(const ListedClaim& shown) {
   return text_at(*shown.object, "status.endedAt");
 }
 
-// Returns when the claim expires without another renewal. This is an estimate: the operator counts on its own clock,
-// from when it saw the grant or the renewal.
+// Estimates when the claim expires. The operator counts on its own clock, from when it saw the grant or the renewal.
 std::string expiry_text(const core::Claim& claim, kube::WallTime now) {
   if (claim.status.granted_lifetime == core::ClaimLifetime::pod) return "with its Pod";
   if (claim.status.granted_lifetime == core::ClaimLifetime::until_released) return "on release";
@@ -93,8 +91,8 @@ std::string ttl_of(const core::Claim& claim) {
   using core::ClaimLifetime;
   const bool ends_by_time = claim.status.granted_lifetime == ClaimLifetime::unspecified ||
                             claim.status.granted_lifetime == ClaimLifetime::ttl;
-  const bool counts = claim.status.granted_ttl > 0 && ends_by_time;
-  return counts ? kube::to_string(kube::Duration{claim.status.granted_ttl}) : std::string{};
+  const bool has_ttl = claim.status.granted_ttl > 0 && ends_by_time;
+  return has_ttl ? kube::to_string(kube::Duration{claim.status.granted_ttl}) : std::string{};
 }
 
 }  // namespace
@@ -136,8 +134,8 @@ std::string holders_table(const GroupedClaims& claims, const core::KindDeclarati
                     ttl_of(claim), std::to_string(claim.status.token),
                     claim.status.phase == core::Phase::granted ? "" : std::string(to_string(claim.status.phase))});
   }
-  add_own_columns(rows, claims.holding, kind);
-  return render_with_optional_units(rows, kind, 2);
+  add_kind_columns(rows, claims.holding, kind);
+  return render_with_optional_units(rows, kind, /*units_column=*/2);
 }
 
 std::string queue_table(const GroupedClaims& claims, const core::KindDeclaration& kind, kube::WallTime now) {
@@ -154,8 +152,8 @@ std::string queue_table(const GroupedClaims& claims, const core::KindDeclaration
          age(text_at(*shown.object, "metadata.creationTimestamp"), now),
          shown.view.has_status ? kube::one_line(shown.view.why(), max_reason_bytes) : "no operator has answered yet"});
   }
-  add_own_columns(rows, claims.waiting, kind);
-  return render_with_optional_units(rows, kind, 3);
+  add_kind_columns(rows, claims.waiting, kind);
+  return render_with_optional_units(rows, kind, /*units_column=*/3);
 }
 
 std::string ended_claims_table(const GroupedClaims& claims, kube::WallTime now) {
@@ -233,7 +231,7 @@ std::string status_holders_table(const json& primitive, const core::KindDeclarat
                     since.empty() ? std::string{} : age(since, now)});
     if (!kind.given_word.empty()) rows.back().push_back(kube::one_line(text_at(holder, "given"), max_reason_bytes));
   }
-  return render_with_optional_units(rows, kind, 2);
+  return render_with_optional_units(rows, kind, /*units_column=*/2);
 }
 
 }  // namespace konductor::kondctl

@@ -12,19 +12,17 @@
 
 namespace konductor::kondctl {
 
-/// A claim from a LIST response: parsed, and as JSON.
-struct ListedClaim {
+struct ListedClaim {  // a claim from a LIST response: parsed, and as JSON
   ClaimSnapshot view;
   std::shared_ptr<const nlohmann::json> object;
 };
 
-/// Returns the namespace and the name of an object.
 [[nodiscard]] kube::NamespacedName name_of(const nlohmann::json& object);
 
 /// The claims of one primitive, grouped and sorted for `kondctl KIND status`.
 struct GroupedClaims {
   std::vector<ListedClaim> holding;  // by token, which is the order of their grants
-  std::vector<ListedClaim> waiting;  // by priority, age and name, which is the host's order
+  std::vector<ListedClaim> waiting;  // by priority, age and name
   std::vector<ListedClaim> ended;    // newest first; the operator deletes them after 10 minutes
 };
 
@@ -39,7 +37,7 @@ struct GroupedClaims {
 /// Shows how the last claims ended, and why. Empty if none has ended.
 [[nodiscard]] std::string ended_claims_table(const GroupedClaims& claims, kube::WallTime now);
 
-/// For kinds that only count claims: returns the claims on the primitive with this UID, sorted by round and age.
+/// For kinds that grant nothing, and open when enough claims have arrived: returns the claims by round and age.
 [[nodiscard]] std::vector<ListedClaim> counted_claims(std::vector<nlohmann::json> objects,
                                                       const core::KindDeclaration& kind,
                                                       const nlohmann::json& primitive);
@@ -47,8 +45,8 @@ struct GroupedClaims {
                                                const core::KindDeclaration& kind, const nlohmann::json& primitive,
                                                kube::WallTime now);
 
-/// Shows the first holders from the primitive's status, for users who may not list claims. Empty if the operator writes
-/// no holders for this kind.
+/// Shows the first holders from the primitive's status, for users who may not list claims. Empty if it has no such
+/// list.
 [[nodiscard]] std::string status_holders_table(const nlohmann::json& primitive, const core::KindDeclaration& kind,
                                                kube::WallTime now);
 

@@ -6,7 +6,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include <cstddef>
 #include <utility>
 
 namespace konductor::kondctl {
@@ -20,10 +19,9 @@ constexpr std::size_t max_phase_bytes = 128;
 
 std::vector<const core::ColumnDeclaration*> columns_of(const core::KindDeclaration& kind, const TableOptions& shape) {
   std::vector<const core::ColumnDeclaration*> columns;
-  for (const core::ColumnDeclaration& column : kind.columns) {
+  for (const core::ColumnDeclaration& column : kind.columns)
     if (column.role == core::ResourceRole::primitive && (shape.wide || column.priority == 0))
       columns.push_back(&column);
-  }
   return columns;
 }
 
@@ -54,7 +52,7 @@ Row row_of(const json& object, const core::KindDeclaration& kind, const TableOpt
 
 std::string primitives_table(const std::vector<json>& objects, const core::KindDeclaration& kind,
                              const TableOptions& shape, kube::WallTime now) {
-  return StreamingTable(kind, shape).rows(objects, {}, now, true);
+  return StreamingTable(kind, shape).rows(objects, /*remark=*/{}, now, /*with_header=*/true);
 }
 
 std::string StreamingTable::rows(const std::vector<json>& objects, const std::string& remark, kube::WallTime now,
@@ -63,7 +61,7 @@ std::string StreamingTable::rows(const std::vector<json>& objects, const std::st
   if (with_header) rows.push_back(header_of(kind_, shape_));
   CellColours colours;
   const auto columns = columns_of(kind_, shape_);
-  const std::size_t first = shape_.with_namespace ? 2 : 1;
+  const std::size_t first = shape_.with_namespace ? 2 : 1;  // the kind's columns follow NAMESPACE and NAME
   for (const json& object : objects) {
     for (std::size_t i = 0; shape_.colours && i < columns.size(); ++i)
       if (columns[i]->json_path == phase_path) colours[{rows.size(), first + i}] = phase_colour(object, kind_);
@@ -89,7 +87,8 @@ Colour phase_colour(const json& primitive, const core::KindDeclaration& kind) {
   if (!core::problems_of(primitive).empty()) return Colour::attention;
   // If a kind has a phase "Ready", it means the same as the standard condition.
   if (phase == "Ready") return Colour::good;
-  // A kind with an open phase is good only in that phase. Others are good if Ready, unless a condition names the phase.
+  // A kind that opens is good only when open. Other kinds are good if Ready, unless the phase is a special state: then
+  // the reason of Ready, or a condition of its own, has the name of the phase.
   const json* ready = condition_with(primitive, "Ready", "True");
   const bool serves = ready != nullptr && kind.wait.open_phase.empty() && text_at(*ready, "reason") != phase &&
                       condition_with(primitive, phase, "True") == nullptr;

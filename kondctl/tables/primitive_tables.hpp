@@ -22,7 +22,6 @@ struct TableOptions {
   bool colours = false;
 };
 
-/// Returns the header: NAME, the kind's printer columns, and AGE.
 [[nodiscard]] Row header_of(const core::KindDeclaration& kind, const TableOptions& shape);
 [[nodiscard]] Row row_of(const nlohmann::json& object, const core::KindDeclaration& kind, const TableOptions& shape,
                          kube::WallTime now);
@@ -34,7 +33,6 @@ inline constexpr std::string_view phase_path = ".status.phase";
 /// A table that is printed in parts, as for --watch. Columns never shrink from one part to the next.
 class StreamingTable {
  public:
-  /// `kind` must outlive the table.
   StreamingTable(const core::KindDeclaration& kind, const TableOptions& shape) : kind_(kind), shape_(shape) {}
 
   /// `remark` is appended to each row.
@@ -42,13 +40,12 @@ class StreamingTable {
                                  kube::WallTime now, bool with_header);
 
  private:
-  const core::KindDeclaration& kind_;
+  const core::KindDeclaration& kind_;  // must outlive the table
   TableOptions shape_;
   std::vector<std::size_t> widths_;
 };
 
-/// Returns what a column of the kind shows for a primitive. If the primitive is not ready, the column of its phase
-/// shows the reason, like `kubectl get`.
+/// Returns what a column shows for a primitive. If the primitive is not ready, its phase column shows the reason.
 [[nodiscard]] std::string cell_of(const nlohmann::json& primitive, const core::ColumnDeclaration& column,
                                   const core::KindDeclaration& kind, kube::WallTime now);
 

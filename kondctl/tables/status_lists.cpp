@@ -19,7 +19,6 @@ using Schema = nlohmann::ordered_json;  // keeps the schema's order of fields, w
 
 constexpr std::size_t max_cell_bytes = 200;
 
-// Returns null if the schema has no properties.
 const Schema* properties_of(const Schema& schema) {
   if (!schema.is_object()) return nullptr;
   const auto found = schema.find("properties");
@@ -65,7 +64,7 @@ std::string table_of_list(const json& list, const std::vector<std::string>& fiel
 
 std::string status_lists(const json& primitive, const core::KindDeclaration& kind, kube::WallTime now) {
   std::string text;
-  const Schema schema = Schema::parse(kind.status_schema, nullptr, false);
+  const Schema schema = Schema::parse(kind.status_schema, nullptr, /*allow_exceptions=*/false);
   const Schema* status = properties_of(schema);
   if (status == nullptr) return text;
   for (const auto& [name, field] : status->items()) {

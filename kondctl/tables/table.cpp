@@ -6,7 +6,6 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <cstddef>
 #include <cstdint>
 
 namespace konductor::kondctl {
@@ -66,7 +65,7 @@ std::string cell(const nlohmann::json& object, const core::ColumnDeclaration& co
   if (value == nullptr || value->is_null()) return {};
   if (!value->is_string()) return value->dump();
   const auto text = value->get<std::string>();
-  return column.type == "date" ? age(text, now) : kube::one_line(text, 200);
+  return column.type == "date" ? age(text, now) : kube::one_line(text, /*limit=*/200);
 }
 
 std::string human_duration(kube::Duration duration) {

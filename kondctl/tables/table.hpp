@@ -16,14 +16,12 @@
 namespace konductor::kondctl {
 
 using Row = std::vector<std::string>;
-/// The colours of cells, by row and column.
-using CellColours = std::map<std::pair<std::size_t, std::size_t>, Colour>;
+using CellColours = std::map<std::pair<std::size_t, std::size_t>, Colour>;  // the colours of cells, by row and column
 
 /// Pads columns to their widest cell, three spaces apart. Rows may differ in length. Escapes control characters.
 [[nodiscard]] std::string render_table(const std::vector<Row>& rows, const CellColours& colours = {});
 
-/// Like render_table(), for rows that are printed in several parts. `widths` keeps the widths of the columns between
-/// the calls; they only grow.
+/// Like render_table(), for a table that is printed in parts. `widths` keeps the columns' widths, which only grow.
 [[nodiscard]] std::string render_rows(const std::vector<Row>& rows, const CellColours& colours,
                                       std::vector<std::size_t>& widths);
 

@@ -41,7 +41,7 @@ std::vector<KindVersions> versions_by_kind(const PluginVersions& versions) {
       return found->second.version.empty() ? Version() : found->second.version;
     };
     kinds.push_back({crd, plugin, in(versions.here), in(versions.crds), in(versions.in_operator), in(versions.in_jobs),
-                     in(versions.in_pods), versions.crds && !in(versions.crds)});
+                     in(versions.in_pods), /*is_crd_unversioned=*/versions.crds && !in(versions.crds)});
   }
   return kinds;
 }
@@ -80,7 +80,7 @@ std::optional<VersionMismatch> advice_on_operator(const KindVersions& kind) {
 std::vector<VersionMismatch> advice_on(const KindVersions& kind) {
   std::vector<VersionMismatch> all;
   if (auto mismatch = advice_on_operator(kind)) all.push_back(std::move(*mismatch));
-  const Version& served = kind.in_operator ? kind.in_operator : kind.crd;
+  const Version& served = kind.in_operator ? kind.in_operator : kind.crd;  // what the cluster offers
   if (!is_present(served)) return all;
   const auto compare = [&](const char* client, const Version& version, const char* without) {
     const bool is_local = &version == &kind.here;
@@ -131,7 +131,7 @@ std::string version_table(const PluginVersions& versions) {
     rows.push_back({kind.crd_name, kind.plugin, shown(kind.here), shown(kind.crd), shown(kind.in_operator),
                     shown(kind.in_jobs), shown(kind.in_pods)});
   for (Row& row : rows) {
-    if (!versions.in_jobs) row.erase(row.end() - 2);
+    if (!versions.in_jobs) row.erase(row.end() - 2);  // the column JOBS
     if (!versions.in_pods) row.pop_back();
   }
   return render_table(rows);

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+/// Compares the plugin versions of kondctl, the CRDs, the operator, `konductor jobs` and `konductor pods`.
 namespace konductor::kondctl {
 
 /// Returns the major and minor number of "0.5.0", "v1.31.4-gke.100" or "v1.31.4+k3s1", or nothing for other text.
@@ -42,7 +43,6 @@ struct VersionMismatch {
   [[nodiscard]] std::string sentence() const { return problem + ": " + fix; }
   bool operator==(const VersionMismatch&) const = default;
 };
-/// Returns each version mismatch between the components, with its fix.
 [[nodiscard]] std::vector<VersionMismatch> version_advice(const PluginVersions& versions);
 
 }  // namespace konductor::kondctl
