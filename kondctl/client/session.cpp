@@ -253,7 +253,7 @@ MachineSettings Session::machine_settings() const {
   if (!exec_plugin().empty()) settings.server_description += " or the exec plugin " + exec_plugin();
   if (global.stderr_is_terminal) {
     settings.progress_every = std::chrono::seconds{1};
-    settings.progress_again = false;
+    settings.repeats_progress = false;
   }
   return settings;
 }
