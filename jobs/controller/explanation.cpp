@@ -49,7 +49,7 @@ PlanEvent on_running(const Workload& workload, const Claims& claims, const Requi
             fmt::format("{} has no effect, because Kueue starts and stops this {}. Delete it to give up its place",
                         stop_annotation, type.kind)};
   const auto holds = std::ranges::find_if(claims, &ManagedClaim::holds);
-  const bool is_paused = workload.is_held && !workload.is_managed_by_kueue();
+  const bool is_paused = workload.has_suspend_value && !workload.is_managed_by_kueue();
   if (is_paused && holds != claims.end())
     return {false, "Paused",
             fmt::format("the {} is suspended, and keeps {}. Resume it, or give up its place with the annotation {}",

@@ -65,7 +65,7 @@ void read_pod_state(const nlohmann::json& object, Workload& pod) {
   pod.is_of_job = pod.labels.contains(default_types().front().pods.uid_label);
   if (const auto* gates = kube::find_path(object, "spec.schedulingGates"))
     for (const auto& gate : *gates) pod.scheduling_gates.push_back(kube::text_at(gate, "name"));
-  pod.suspended = pod.is_held =
+  pod.suspended = pod.has_suspend_value =
       std::ranges::any_of(pod.scheduling_gates, [](const auto& gate) { return parse_gate_name(gate).has_value(); });
   if (pod.suspended) pod.pod_group = pod_group_of(object, pod);
   for (StringMap* texts : {&pod.labels, &pod.annotations})

@@ -54,9 +54,9 @@ std::int64_t pods_at_once(const json& object, const WorkloadType::Count& count) 
 void read_state(const json& object, Workload& workload) {
   const auto& type = *workload.type;
   const auto& hold = type.hold;
-  workload.is_held = has_value(object, hold.path, hold.value);
+  workload.has_suspend_value = has_value(object, hold.path, hold.value);
   workload.is_running = workload.annotation(running_annotation) == workload.uid;
-  workload.suspended = workload.is_held && !workload.is_running;
+  workload.suspended = workload.has_suspend_value && !workload.is_running;
   const auto has = [&](const FieldValue& value) { return has_value(object, hold.path, value); };
   workload.is_cancelled =
       type.can_be_cancelled() && (has(hold.cancel) || std::ranges::any_of(hold.graceful.values, has));
@@ -98,9 +98,10 @@ bool Workload::is_child() const {
 bool Workload::must_suspend_again() const {
   if (deleting) return false;
   // A user has paused the workload, and asked it to give up its claims. Kueue would resume such a workload at once.
-  if (is_running && is_held && has_annotation(stop_annotation) && !is_managed_by_kueue()) return true;
+  if (is_running && has_suspend_value && has_annotation(stop_annotation) && !is_managed_by_kueue()) return true;
   if (!finished || !type->can_restart) return false;
-  const bool is_still_resumed = !is_held && !is_managed_by_kueue() && !is_child() && has_annotation(started_annotation);
+  const bool is_still_resumed =
+      !has_suspend_value && !is_managed_by_kueue() && !is_child() && has_annotation(started_annotation);
   return is_running || is_still_resumed;
 }
 

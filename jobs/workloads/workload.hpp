@@ -32,12 +32,12 @@ struct Workload {
   kube::WallTime scheduled{};  // when a CronJob scheduled it, else its creation time
   /// When it was last suspended, else its creation time. Absent until the Job controller has seen a new suspension.
   std::optional<kube::WallTime> suspended_since;
-  bool is_held = false;       // its spec.suspend, or the like, stops it. This says nothing about holding a grant
-  bool is_running = false;    // it was started, and keeps its claims even if is_held pauses it
-  bool suspended = false;     // is_held and not is_running: it needs new claims to continue
-  bool is_cancelled = false;  // its controller will end it, and runs at most its cleanup
-  bool is_failing = false;    // it has the failing_condition
-  bool finished = false;      // it is complete, has failed, or is suspended and is_failing
+  bool has_suspend_value = false;  // its spec.suspend, or the like, stops it
+  bool is_running = false;         // it was started, and keeps its claims even if has_suspend_value pauses it
+  bool suspended = false;          // has_suspend_value and not is_running: it needs new claims to continue
+  bool is_cancelled = false;       // its controller will end it, and runs at most its cleanup
+  bool is_failing = false;         // it has the failing_condition
+  bool finished = false;           // it is complete, has failed, or is suspended and is_failing
   bool succeeded = false;
   bool deleting = false;             // it is being deleted, and gets no more Pods
   bool was_started = false;          // it has a status.startTime, so its Pod template is immutable

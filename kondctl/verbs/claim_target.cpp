@@ -28,7 +28,7 @@ Result<void> check_claim_matches(const Session& session, const ClaimTarget& targ
                  fmt::format("{} is for {} {}, not for {}", claim, session.options.kind->names.singular,
                              kube::to_string(snapshot.claim.spec.primitive), kube::to_string(target.primitive))};
   if (session.options.kind->mode == core::Mode::granted)
-    if (const auto field = counted_claim_difference(object, claim_request_for(session.options, target)); !field.empty())
+    if (const auto field = difference_ignoring_pod(object, claim_request_for(session.options, target)); !field.empty())
       return Error{Errc::bad_config, claim + " has another " + field + " than the flags say; check the flags"};
   if (!session.options.claim.claim.empty()) return {};
   const std::string other = other_container(object, target.identity.container);

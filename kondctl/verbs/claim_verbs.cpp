@@ -23,7 +23,7 @@ ClaimSettings claim_settings(Session& session, const ActionOptions& options) {
   if (!session.global.stderr_is_terminal || session.global.quiet) return settings;
   settings.describe_position = [&session, &options](const nlohmann::json& primitive, const nlohmann::json& claims,
                                                     const std::string& uid) {
-    return place_in_line(claims, *options.kind, primitive, uid, session.client->server_now());
+    return describe_queue_position(claims, *options.kind, primitive, uid, session.client->server_now());
   };
   return settings;
 }

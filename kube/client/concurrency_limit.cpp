@@ -8,7 +8,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <string>
 
 namespace konductor::kube {
 

@@ -4,7 +4,6 @@
 #include "kube/os/environment.hpp"
 #include "kube/values/text.hpp"
 
-#include <algorithm>
 #include <utility>
 
 namespace konductor::kube {

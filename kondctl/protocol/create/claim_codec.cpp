@@ -196,7 +196,7 @@ std::string difference(const json& object, const ClaimRequest& request) {
   return waiting && kube::boolean_at(object, "spec.wait").value_or(true) != request.wait ? "spec.wait" : "";
 }
 
-std::string counted_claim_difference(const json& object, const ClaimRequest& request) {
+std::string difference_ignoring_pod(const json& object, const ClaimRequest& request) {
   return first_difference(object, request, requested_fields(request), {});
 }
 

@@ -94,8 +94,8 @@ struct ClaimRequest {
 [[nodiscard]] std::string other_container(const nlohmann::json& object, const std::string& container);
 /// Returns the path of the first field in which an existing claim differs from the request, or "" if it matches.
 [[nodiscard]] std::string difference(const nlohmann::json& object, const ClaimRequest& request);
-/// Like difference(), for a kind that only counts claims. Such a claim matches even if it names another Pod.
-[[nodiscard]] std::string counted_claim_difference(const nlohmann::json& object, const ClaimRequest& request);
+/// Like difference(), but a claim matches even if it names another Pod.
+[[nodiscard]] std::string difference_ignoring_pod(const nlohmann::json& object, const ClaimRequest& request);
 /// Returns the patch that renews a claim. It has the UID, so that it cannot renew a new claim with the same name.
 [[nodiscard]] nlohmann::json compose_renewal(const std::string& uid, kube::WallTime now);
 /// Returns the patch that hands a grant over to the claim named `successor`, or with "*" to the next waiting claim.

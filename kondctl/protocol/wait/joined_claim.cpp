@@ -22,7 +22,7 @@ ExistingClaim evaluate_participant(const nlohmann::json& object, const ClaimSnap
   if (!request.join->crosses_namespaces() && !belongs_to_primitive(view.claim, primitive))
     return {Use::unclear, {}, {}};
   if (core::is_terminal(view.claim.status.phase)) return {Use::replace, {}, {}};
-  const std::string differs = counted_claim_difference(object, *request.join);
+  const std::string differs = difference_ignoring_pod(object, *request.join);
   if (differs.empty()) return {Use::adopt, {}, {}};
   return {Use::refuse, ExitCode::failed,
           fmt::format("the same participant has already joined {} with claim {}, which has a different {}",

@@ -203,7 +203,7 @@ std::optional<WorkloadFacts> read_workload(const json& object, const jobs::Workl
       facts.note.reason == core::superseded || (failed != nullptr && text_at(*failed, "reason") == core::superseded);
   if (type.is_batch_job() && lacks_first_pod(object, facts.job))
     facts.lacks_pod_since = time_at(object, "status.startTime");
-  const bool is_running = !facts.job.is_held && !facts.job.finished;  // held: suspended or gated
+  const bool is_running = !facts.job.has_suspend_value && !facts.job.finished;
   if (type.is_batch_job() && is_running) read_running_job(object, facts);
   if (facts.job.is_waiting()) facts.priority_class = priority_class_in(object);
   return facts;

@@ -72,7 +72,7 @@ bool Inventory::store_object(const Source& source, const ViewEvent& event, Objec
   const std::string& scope = home_.empty() ? home_ : name.ns;
   if (pod != nullptr && pod->gated && pod->is_of_deployment()) listings_.try_emplace(deployment_source(scope));
   const auto* workload = std::get_if<WorkloadFacts>(&*facts);
-  if (workload != nullptr && workload->lacks_pod_since && !workload->job.is_held && !workload->job.is_over())
+  if (workload != nullptr && workload->lacks_pod_since && !workload->job.has_suspend_value && !workload->job.is_over())
     listings_.try_emplace(refusal_source(scope));
   const bool workload_waits = workload != nullptr && workload->job.is_waiting() && !workload->needs.all.empty();
   if ((pod != nullptr && pod->gated) || workload_waits)

@@ -39,8 +39,8 @@ void add_past_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& 
     if (need.kind->mode == Mode::granted) continue;  // add_claims() has linked what it holds
     const NodeId id = add_worker(graph, cluster, incarnation_of(job));
     if (need.is_own()) graph.nodes[passed].as<PrimitiveNode>().made_for = id;
-    const bool has_failed_there =
-        job.finished && !job.succeeded && job.is_held && !is_open_for(cluster, graph.nodes[passed], need.round);
+    const bool has_failed_there = job.finished && !job.succeeded && job.has_suspend_value &&
+                                  !is_open_for(cluster, graph.nodes[passed], need.round);
     // A recreated workload gets a new primitive of its own, so this primitive needs no fix.
     if (auto& cause = graph.nodes[passed].cause; need.is_own() && job.finished && cause) cause->fixes.clear();
     if (graph.link_between(id, passed)) continue;
@@ -209,7 +209,7 @@ void add_waits(Graph& graph, const Snapshot& cluster, const kube::NamespacedName
 
 void find_missing_claims(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts) {
   const jobs::Workload& job = facts.job;
-  if (job.is_held || job.is_over()) return;
+  if (job.has_suspend_value || job.is_over()) return;
   const NodeId id = add_worker(graph, cluster, incarnation_of(job));
   for (const jobs::Requirement& need : facts.needs.all) {
     if (!is_held_until_released(*need.kind) || !cluster.sees_claims(*need.kind, job.name.ns)) continue;

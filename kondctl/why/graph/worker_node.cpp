@@ -135,7 +135,7 @@ Node workload_node(Node node, const std::string& label, const WorkloadFacts& fac
     return with_state("has failed", Colour::bad);
   }
   if (job.deleting) return with_state("is being deleted", Colour::none);
-  node.as<WorkerNode>().is_running = !job.is_held;  // held: suspended
+  node.as<WorkerNode>().is_running = !job.has_suspend_value;
   if (node.is_running() && facts.lacks_pod_since)
     node.cause = Cause{no_pod_reason,
                        label + " has started, but has no Pod. A ResourceQuota may be full, also of gated Pods",

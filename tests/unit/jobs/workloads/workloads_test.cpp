@@ -192,7 +192,7 @@ TEST(Workloads, start_without_kueue_if_it_admits_only_their_pods) {
       if (is_gated) workload.annotations()[jobs::admission_annotation] = jobs::admission_name;
       EXPECT_EQ(workload.step(), Step::Kind::start);
       workload.start();
-      EXPECT_FALSE(workload.job().is_held);
+      EXPECT_FALSE(workload.job().has_suspend_value);
       EXPECT_FALSE(workload.job().blocks_kueue_admission());
       EXPECT_EQ(workload.remark(), "");
     }
@@ -324,7 +324,7 @@ class Restarts {
   void turn() { return pick(3) == 0 ? change() : decide(); }
   [[nodiscard]] bool exceeds() const {
     const auto job = jobs::parse_workload(objects_.back(), *first_.type).value();
-    return !job.is_held && !job.finished && claims_.back() != started_with_;
+    return !job.has_suspend_value && !job.finished && claims_.back() != started_with_;
   }
 
   int starts = 0;

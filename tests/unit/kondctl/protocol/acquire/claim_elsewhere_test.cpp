@@ -159,7 +159,7 @@ TEST(ClaimElsewhere, differs_from_a_claim_on_the_same_name_at_home) {
         Case{away.request, home.request, "spec.namespace"}, Case{home.request, away.request, "spec.namespace"}}) {
     const json there = compose_claim(one.there, epoch);
     EXPECT_EQ(difference(there, one.request), one.differs);
-    EXPECT_EQ(counted_claim_difference(there, one.request), one.differs);
+    EXPECT_EQ(difference_ignoring_pod(there, one.request), one.differs);
     EXPECT_EQ(parse_claim_snapshot(there, *one.there.kind)->claim.spec.primitive, one.there.primitive);
   }
   EXPECT_NE(claim_name({"u-pod", away.request.primitive, ""}), claim_name({"u-pod", home.request.primitive, ""}));
