@@ -35,12 +35,12 @@ class ClaimView {
   /// Call this instead of apply() for a listed claim if the cache already has this version or a newer one.
   void keep(std::string key) { listed_.insert(std::move(key)); }
 
-  /// Stores a claim from the response to a write or a list. Does nothing if the cached claim is newer, or was deleted.
+  /// Stores a claim from a response outside of the watch. Does nothing if the cached claim is newer, or was deleted.
   Change overlay(Claim claim);
   /// Sets the priority of this primitive's claims whose spec has none. Call it before each use of their order: the
   /// cache forgets the value when the primitive's last claim is gone.
   void set_default_priority(const kube::NamespacedName& primitive, std::int64_t priority);
-  /// An *open* claim is one that the next decision must see. These functions forward to the primitive's ClaimIndex.
+  /// open() makes the plugin's next decision see this claim, until close(). open_waiting() opens all waiting claims.
   void open(KnownClaim& known);
   void close(KnownClaim& known);
   void open_waiting(const kube::NamespacedName& primitive);
@@ -72,7 +72,7 @@ class ClaimView {
   std::map<std::string, KnownClaim> claims_;  // by key; the addresses of elements are stable
   std::map<kube::NamespacedName, ClaimIndex> by_primitive_;
   std::unordered_multimap<std::string, KnownClaim*> by_pod_;
-  std::map<std::string, std::set<KnownClaim*>> crossing_;  // claims on primitives of other namespaces, by their own
+  std::map<std::string, std::set<KnownClaim*>> crossing_;  // cross-namespace claims, by the claim's namespace
   std::unordered_set<std::string> tombstones_;             // UIDs of claims whose end the watch has yet to show
   std::set<std::string> listed_;                           // keys of the claims in a list that is in progress
   std::uint64_t rv_ = 0;

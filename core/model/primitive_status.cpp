@@ -81,13 +81,13 @@ json merged_conditions(const json& current, const ShownStatus& wanted, std::int6
 /// is slightly later, which is not worth another write.
 std::string since_of(const HolderLine& line, const json& current, kube::WallTime now) {
   constexpr auto tolerance = std::chrono::seconds{5};
-  std::string shown;
+  std::string stored;
   for (const auto& other : current)
-    if (kube::text_at(other, "name") == line.claim) shown = kube::text_at(other, "since");
-  if (line.since.empty()) return shown.empty() ? kube::to_rfc3339_micro(now) : shown;
-  const auto before = kube::parse_rfc3339(shown);
-  const auto since = kube::parse_rfc3339(line.since);
-  return before && since && *before <= *since && *since - *before < tolerance ? shown : line.since;
+    if (kube::text_at(other, "name") == line.claim) stored = kube::text_at(other, "since");
+  if (line.since.empty()) return stored.empty() ? kube::to_rfc3339_micro(now) : stored;
+  const auto recorded = kube::parse_rfc3339(stored);
+  const auto granted = kube::parse_rfc3339(line.since);
+  return recorded && granted && *recorded <= *granted && *granted - *recorded < tolerance ? stored : line.since;
 }
 
 /// An older release stores holders without `identity`, and an older CRD prunes it. Neither is a reason to write again.
@@ -181,7 +181,8 @@ StatusDifference difference(const Primitive& primitive, const ShownStatus& wante
   for (const auto& [key, value] : desired.items()) {
     const auto stored = current.find(key);
     const bool is_stored = stored != current.end();
-    if (value.is_null() ? !is_stored : is_stored && !changes(*stored, value)) continue;  // null removes a field
+    if (value.is_null() && !is_stored) continue;  // null removes a field, and there is none
+    if (!value.is_null() && is_stored && !changes(*stored, value)) continue;
     if (key == "phase" || key == not_ready_field || key == "observedGeneration") result.is_important = true;
     (*result.status)[key] = value;
   }

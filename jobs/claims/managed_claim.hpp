@@ -78,7 +78,7 @@ using Claims = std::vector<ManagedClaim>;
 /// Returns the claim's job_kind_annotation if `types` lacks that type, else an empty string.
 [[nodiscard]] std::string unserved_type_of(const nlohmann::json& claim, std::span<const WorkloadType> types);
 
-/// Returns a claim with the job_uid_label if nobody would release it: it never expires, and names no workload.
+/// Parses a claim of this controller that nobody would release: it never expires, and names no workload.
 [[nodiscard]] std::optional<core::Claim> parse_stranded_claim(const nlohmann::json& object,
                                                               const core::KindDeclaration& kind);
 

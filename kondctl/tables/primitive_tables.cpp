@@ -87,8 +87,8 @@ Colour phase_colour(const json& primitive, const core::KindDeclaration& kind) {
   if (!core::problems_of(primitive).empty()) return Colour::attention;
   // If a kind has a phase "Ready", it means the same as the standard condition.
   if (phase == "Ready") return Colour::good;
-  // A kind that opens is good only when open. Other kinds are good if Ready, unless the phase is a special state: then
-  // the reason of Ready, or a condition of its own, has the name of the phase.
+  // A kind that opens is good only when open. Others are good if Ready, unless the phase is special, as "Paused" is.
+  // A phase is special if it is also the reason of Ready, or the type of a true condition.
   const json* ready = condition_with(primitive, "Ready", "True");
   const bool serves = ready != nullptr && kind.wait.open_phase.empty() && text_at(*ready, "reason") != phase &&
                       condition_with(primitive, phase, "True") == nullptr;

@@ -23,12 +23,14 @@ std::optional<kube::MissingPermission> fatal_missing_permission(const Session& s
 bool has_not_waited(const Session& session, ExitCode code) {
   const ActionOptions& options = session.options;
   if (!options.claim.timeout || options.claim.wait || options.claim.holding.stdio) return false;
+  // Joining succeeds at once. Only a kind that opens later has something to wait for.
   if (options.action == core::Action::join) return code == ExitCode::done && !options.kind->wait.open_phase.empty();
   return has_reason(session, ErrorReason::would_wait);  // --conflict-exit-code may have replaced `code`
 }
 
 }  // namespace
 
+// Credentials come first, then the Pod's identity, then RBAC: a role would not help if one of the first two is wrong.
 void advise(const Session& session, ExitCode code, std::span<const core::KindDeclaration> kinds, bool lists_all_kinds) {
   if (has_not_waited(session, code))
     session.console.note("did not wait, because --timeout does not imply --wait: give both");

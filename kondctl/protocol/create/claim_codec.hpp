@@ -85,7 +85,7 @@ struct ClaimRequest {
 /// Returns whether a counted claim belongs to this primitive, and not to an earlier primitive with the same name. A
 /// claim without an owner was created by hand. It belongs to the primitive unless it is older.
 [[nodiscard]] bool belongs_to_primitive(const core::Claim& claim, const kube::ObjectMeta& primitive);
-/// Returns the message of the claim's Participant condition, or "" if that condition is absent or True.
+/// Returns why the operator cannot tell whom a counted claim stands for (its condition Participant), or "".
 [[nodiscard]] std::string why_unresolved(const nlohmann::json& claim);
 /// Returns the reason and message of the primitive's Ready condition, or "" unless that condition is False.
 [[nodiscard]] std::string why_not_ready(const nlohmann::json& primitive);

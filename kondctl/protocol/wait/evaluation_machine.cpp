@@ -53,7 +53,7 @@ core::ObservedView::Settings view_settings(const core::KindDeclaration& kind,
   core::ObservedView::Settings settings;
   settings.scope.cluster_types.reset();               // no limit on cluster-scoped types
   settings.scope.secrets = kind.min_host_minor >= 3;  // only plugins for ABI minor version 3 or later see Secrets
-  settings.merges = false;
+  settings.merges = false;                            // the user may be allowed to watch only single objects
   settings.kinds = core::awaitable_kinds(kinds);
   return settings;
 }
@@ -188,7 +188,8 @@ void EvaluationMachine::Impl::on(const ObjectObserved& event) {
   if (event.event.kind != kube::ViewEvent::Kind::failed) {
     outage_.end();
     missing_permissions_.erase(event.target);
-    if (!event.event.message.empty() && !std::exchange(noted_polling_, true))
+    const bool is_polled = !event.event.message.empty();  // the message says why there is no watch
+    if (is_polled && !std::exchange(noted_polling_, true))
       state_.note("you may not watch " + kube::to_string(event.target.resource) + ", so kondctl polls");
   } else if (is_retryable(event.event.code)) {
     outage_.begin(state_.now.mono, event.event.message);
