@@ -36,7 +36,7 @@ TEST(FailureBackoff, forgets_old_failures) {
   FailureBackoff backoff(1min, 10s);
   backoff.note_failure("a", boot);
   backoff.note_failure("b", boot);
-  const auto later = boot + FailureBackoff::memory;
+  const auto later = boot + FailureBackoff::forget_after;
   backoff.note_failure("a", later);
   backoff.note_failure("c", later);
   EXPECT_EQ(backoff.pause_for("a", later), Pause::none);
