@@ -182,7 +182,7 @@ TEST(Sink, refuses_a_verdict_that_uses_a_member_of_a_newer_header) {
   newer.known.struct_size = sizeof(newer);
   EXPECT_EQ(breach_of({}, 0, newer.known), "");
   newer.more = 1;
-  EXPECT_THAT(breach_of({}, 0, newer.known), HasSubstr("members that this host does not know"));
+  EXPECT_THAT(breach_of({}, 0, newer.known), HasSubstr("fields that this host does not know"));
 }
 
 TEST(Sink, cuts_long_messages_between_characters) {

@@ -8,6 +8,7 @@
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/commands/man_page.hpp"
 #include "kube/client/election_record.hpp"
+#include "kube/values/api_messages.hpp"
 #include "tests/unit/core/lamp.hpp"
 #include "tests/unit/kondctl/widgets.hpp"
 
@@ -25,8 +26,9 @@ using namespace std::chrono_literals;
 const Error absent{Errc::not_found, "not found"};
 
 Error forbidden(const std::string& user = "ann") {
-  return {Errc::forbidden,
-          "x is forbidden: User \"" + user + R"(" cannot list resource "things" in API group "" at the cluster scope)"};
+  const std::string message =
+      "x is forbidden: User \"" + user + R"(" cannot list resource "things" in API group "" at the cluster scope)";
+  return {Errc::forbidden, message, 0, kube::cause_of_message(Errc::forbidden, message)};
 }
 
 JsonResponse reply(json object) {

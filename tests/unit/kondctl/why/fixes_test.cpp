@@ -105,8 +105,9 @@ TEST(Cures, for_a_namespace_count_the_holders_that_have_the_same_reason) {
     world.pod(fmt::format("p{}", i))["status"]["conditions"] = {{{"type", "PodScheduled"}, {"status", "False"}}};
   }
   world.waits("next", "db");
-  EXPECT_THAT(world.why(""), AllOf(HasSubstr("3 causes"), HasSubstr("(and 37 more with the reason PodNotRunning).\n"
-                                                                    "  It delays holder/next.\n")));
+  EXPECT_THAT(world.why(""),
+              AllOf(HasSubstr("3 root causes"), HasSubstr("(and 37 more with the reason PodNotRunning).\n"
+                                                          "  It delays holder/next.\n")));
 }
 
 /// The widget serves by priority and age, strictly. This checks each cure against that rule, and not against a plugin.
