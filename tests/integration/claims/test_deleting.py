@@ -56,7 +56,7 @@ def test_kondctl_counts_other_namespaces_also_if_it_may_not_list_claims(world: W
     with world.namespace() as far:
         subject.ask("guest", ns=far)
         subject.shows(waiting=2)
-        assert "has 2 waiting claims (waiter, guest). " in subject.kondctl("delete").stderr
+        assert f"has 2 waiting claims (waiter, {far}/guest). " in subject.kondctl("delete").stderr
         subject.create(allowedNamespaces=ALL).shows(waiting=2)
         allow(world, ns, "janitor", {"verb": "get,delete", "resource": "semaphores.sync.konductor.io"})
         done = world.kondctl("semaphore", "delete", "q", "-n", ns, kubeconfig=user(world, "janitor"), check=True)
