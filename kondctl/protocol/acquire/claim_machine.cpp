@@ -401,7 +401,8 @@ void ClaimMachine::Impl::add_cause(ClaimOutcome& outcome) const {
   if (outcome.grant || outcome.cause.reason != ErrorReason::none) return;
   if (view() != nullptr) outcome.cause = view()->cause();
   if (absence_.is_absent()) outcome.cause = {ErrorReason::primitive_not_found, context_.request.primitive.ns};
-  if (context_.last_error) outcome.cause = context_.last_error->cause;
+  if (context_.last_error && context_.last_error->cause.reason != ErrorReason::none)
+    outcome.cause = context_.last_error->cause;
 }
 
 /// Ends the machine with `outcome`, but first withdraws the claim if it exists or may exist.

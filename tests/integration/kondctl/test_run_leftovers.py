@@ -130,8 +130,8 @@ def test_the_guard_stays_until_the_last_process_has_ended(world, operator, ns):
 def test_work_of_another_user_is_awaited_and_guarded_without_cap_sys_ptrace(world, operator, ns):
     world.api.create(ns, "semaphores", semaphore("q", 2))
     container = ("setpriv", "--bounding-set", CONTAINER + ",+kill")
-    late = ("bash", "-c", f"exec {NOBODY} bash -c 'echo whole > >(sleep 1; cat)'")
-    with Command(world, ns, "q", "--leftover-grace", "0s", words=late, prefix=container) as command:
+    late = ("bash", "-c", f"exec {NOBODY} bash -c 'echo whole > >(sleep 1.5; cat)'")
+    with Command(world, ns, "q", "--leftover-grace", "500ms", words=late, prefix=container) as command:
         assert (command.end(0), command.process.stdout.read()) == ("", b"whole\n")
     with Command(world, ns, "q", script=f"{NOBODY} timeout 60 sh -c 'echo $$; exec sleep 60'; true", prefix=container) as command:
         work = int(command.process.stdout.readline())

@@ -114,6 +114,8 @@ TEST(ClaimMachine, waits_for_no_primitive_without_being_told) {
   const ClaimOutcome outcome = world.run();
   EXPECT_EQ(outcome.code, ExitCode::no_such_object);
   EXPECT_EQ(outcome.message, "widget team/q does not exist");
+  EXPECT_EQ(outcome.cause.reason, ErrorReason::primitive_not_found);
+  EXPECT_EQ(outcome.cause.ns, "team");
   EXPECT_THAT(world.sent, ElementsAre("GET widgets"));
   EXPECT_THAT(world.notes, IsEmpty());
 }
