@@ -43,9 +43,10 @@ def test_the_manuals_semaphore_bounds_a_guest_and_only_the_owner_sees_its_name(w
         wait_for("the guest holds", lambda: granted(world, team.near) and world.api.get(team.home, "semaphores", "q")["status"].get("holders"))
         assert world.api.get(team.near, "permits", "ann")["status"]["ttl"] == spec["ttl"]
 
-        world.api.create(team.home, "permits", permit("own", "q", priority=spec["maxPriority"]))
+        created = world.api.create(team.home, "permits", permit("own", "q", priority=spec["maxPriority"]))["metadata"]["creationTimestamp"]
+        wait_for("later claims are younger", lambda: datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%SZ") > created)
         wait_for("the owner waits", lambda: phase(world.api.get(team.home, "permits", "own")) == "Pending")
-        world.api.create(team.far, "permits", permit("zoe", "q", namespace=team.home, priority=1_000_000))  # in one second the name decides
+        world.api.create(team.far, "permits", permit("zoe", "q", namespace=team.home, priority=1_000_000))
         wait_for("another guest waits", lambda: phase(world.api.get(team.far, "permits", "zoe")) == "Pending")
 
         for asked in ("semaphore/q", "holder/own", f"holder/{team.near}/ann"):
