@@ -199,7 +199,7 @@ Fix how_to_free(const Graph& graph, const Link& held) {
 Fix release_of(const Graph& graph, const Link& link, std::string text) {
   const Node& primitive = graph.nodes[link.primitive()];
   const kube::NamespacedName& name = link.claim().object;
-  const auto is_name = [](const std::string& text) { return kube::is_dns_subdomain(text); };
+  const auto is_name = [](const std::string& part) { return kube::is_dns_subdomain(part); };
   const bool has_safe_names =
       is_name(name.ns) && is_name(name.name) && is_name(primitive.ref.ns) && is_name(primitive.ref.name);
   const ObjectRef claim{kube::to_string(primitive.kind()->claim_resource()), name.ns, name.name};
