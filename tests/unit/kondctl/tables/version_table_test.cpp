@@ -1,4 +1,5 @@
 #include "kondctl/tables/version_table.hpp"
+
 #include "kube/client/election_record.hpp"
 
 #include <gtest/gtest.h>

@@ -1,5 +1,6 @@
-#include "gate/codec.hpp"
 #include "gate/short_form.hpp"
+
+#include "gate/codec.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
