@@ -135,6 +135,15 @@ void record_first_wait(const Graph& graph, const WorkloadFacts& facts, FirstWait
   }
 }
 
+/// The worker will ask for this primitive later. Notes on the worker whether it would have to wait for it now.
+void note_if_full(Graph& graph, NodeId id, NodeId primitive, const jobs::Requirement& need) {
+  auto* worker = std::get_if<WorkerNode>(&graph.nodes[id].role);
+  if (worker == nullptr) return;
+  const auto& later = graph.nodes[primitive].as<PrimitiveNode>();
+  const bool is_full = later.capacity && later.used + need.units > *later.capacity;
+  if (is_held_until_released(*need.kind) && is_full) worker->also_full = primitive;
+}
+
 void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts, const FirstWaits& firsts) {
   const jobs::Workload& job = facts.job;
   if (!job.is_waiting()) return add_past_waits(graph, cluster, facts);
@@ -167,10 +176,8 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
       link.since = waiting_since(job);
       if (grants) link.message = "it has not asked yet";
       graph.connect(std::move(link));
-    } else if (auto* worker = std::get_if<WorkerNode>(&graph.nodes[id].role)) {  // it will ask for this one later
-      const auto& later = graph.nodes[primitive].as<PrimitiveNode>();
-      const bool is_full = later.capacity && later.used + need->units > *later.capacity;
-      if (is_held_until_released(*need->kind) && is_full) worker->also_full = primitive;
+    } else {
+      note_if_full(graph, id, primitive, *need);
     }
   }
   if (!graph.nodes[id].cause) apply_waiting_note(graph, id, facts);
