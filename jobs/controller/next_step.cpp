@@ -36,6 +36,10 @@ const char* outcome_for(const ManagedClaim& claim, const Workload* workload) {
   return workload->succeeded ? core::work_succeeded : core::work_failed;
 }
 
+bool may_run_again(const Workload* workload) {
+  return workload != nullptr && !workload->deleting && workload->type->can_restart;
+}
+
 }  // namespace
 
 bool was_started_with(const Workload& workload, const ManagedClaim& claim) {
@@ -52,12 +56,11 @@ Step next_step(const Workload* workload, const Claims& claims, const Requirement
     return {failure_of(*workload, claims, requirements, context.now) ? Step::Kind::fail : Step::Kind::none};
   // The workload is over or suspended. First release the claims of its last run.
   const Workload* last_state = workload == nullptr ? context.deleted : workload;
-  const bool may_run_again = workload != nullptr && !workload->deleting && workload->type->can_restart;
   for (const auto& claim : claims) {
     if (claim.claim.awaits_record()) continue;  // the operator has yet to record the outcome that the claim reports
     if (!is_over && !was_started_with(*workload, claim)) continue;
     // The claim may be for the next run, which this view does not show yet. drop_claim() is safe in that case too.
-    if (may_run_again && !was_started_with(*workload, claim)) return drop_claim(claim);
+    if (may_run_again(workload) && !was_started_with(*workload, claim)) return drop_claim(claim);
     return {Step::Kind::remove, /*requirement=*/nullptr, &claim, outcome_for(claim, last_state)};
   }
   if (is_over || std::ranges::any_of(claims, [](const auto& managed) { return managed.claim.awaits_record(); }))

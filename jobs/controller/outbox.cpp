@@ -1,5 +1,7 @@
 #include "jobs/controller/outbox.hpp"
 
+#include "jobs/workloads/workload.hpp"
+
 namespace konductor::jobs {
 
 void Outbox::send(Call call, kube::Request request) {
