@@ -53,7 +53,8 @@ struct ManagedClaim {
   std::uint64_t list = 0;                              // the number of the LIST in or after which it was last seen
   /// Its spec.requestedAt: when this controller created it, by the controller's estimate of the API server's time.
   std::optional<kube::WallTime> requested_at = {};
-  std::string spec_version = {};  // its spec_version_annotation
+  std::string spec_version = {};           // its spec_version_annotation
+  std::optional<Imposition> imposed = {};  // as in its Requirement. It outlasts the Pod's scheduling gates
 
   /// Returns whether this claim of a Pod was granted only for a TTL. Nobody would renew it while the Pod runs.
   [[nodiscard]] bool would_expire() const;

@@ -8,8 +8,10 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 /// What a workload (a Job or a Pod) must wait for. By its `mode` a kind grants claims ("granted"), opens when it has
@@ -17,6 +19,16 @@
 namespace konductor::jobs {
 
 using Kinds = std::span<const core::KindDeclaration>;
+
+/// The terms of a requirement that rules impose on a Pod. They replace the WaitOptions that the Pod's author has set.
+struct Imposition {
+  std::vector<std::string> rules;
+  std::optional<std::int64_t> priority = {};
+  bool holds_until_ready = false;
+  std::optional<kube::Duration> ready_timeout = {};
+
+  bool operator==(const Imposition&) const = default;
+};
 
 /// One primitive that a workload must acquire or pass before it starts.
 struct Requirement {
@@ -29,6 +41,7 @@ struct Requirement {
   StringMap fields = {};                // more fields of the claim's spec, from annotations
   bool shares_identity = false;         // its identity (a key such as "customer-42") is annotated for all requirements
   bool is_irrevocable = false;          // the workload is a Pod, which Konductor cannot end
+  std::optional<Imposition> imposed = {};  // absent: only the workload's author asks for it
   // The state of the primitive, if this controller watches it. Only WorkloadView::requirements_of() sets these fields.
   std::string primitive_uid = {};  // empty: the primitive does not exist, or does not allow the workload's namespace
   bool is_open = false;
@@ -99,5 +112,10 @@ struct Requirements {
 
 /// `all` is empty if the workload names no primitive, is stopped, is started by another controller, or is invalid.
 [[nodiscard]] Requirements requirements_of(const Workload& workload, Kinds kinds);
+
+/// Returns what a rule with these terms requires of a Pod in the namespace `ns`. The terms are settings NAME=VALUE, and
+/// then a list as in the for_annotation: "key=team-a, until=Ready, KIND/platform/backups=1". An error is for users.
+[[nodiscard]] Result<std::vector<Requirement>> requirements_of_rule(std::string_view rule, std::string_view terms,
+                                                                    const std::string& ns, Kinds kinds);
 
 }  // namespace konductor::jobs

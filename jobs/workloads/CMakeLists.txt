@@ -9,6 +9,7 @@ konductor_library(jobs_workloads
     workload_type.cpp
   HEADERS
     workload.hpp
+    imposed.hpp
     keys.hpp
     pod.hpp
     trimming.hpp

@@ -7,6 +7,7 @@ import os
 import re
 import shlex
 import ssl
+import subprocess
 import sys
 import time
 from pathlib import Path
@@ -196,9 +197,17 @@ class Cluster(Processes):
             "allow-privileged": "true",
             "audit-policy-file": str(HERE / "audit.yaml"),
             "audit-log-path": str(self.path("logs", "audit.log")),
+            **self.mutating_policy_flags(),
             **(self.node.apiserver_flags() if self.node else {}),
             **(json.loads(of_test.read_text()) if of_test.exists() else {}),
         }
+
+    def mutating_policy_flags(self):
+        """MutatingAdmissionPolicy is beta and off in these releases. From 1.36 on it is on."""
+        release = subprocess.run([self.programs / "kube-apiserver", "--version"], capture_output=True, text=True, check=False).stdout
+        if not re.search(r"v1\.3[45]\.", release):
+            return {}
+        return {"feature-gates": "MutatingAdmissionPolicy=true", "runtime-config": "admissionregistration.k8s.io/v1beta1=true"}
 
     def component_flags(self, name):
         """What a client of the API server that serves its own health needs."""
