@@ -80,6 +80,9 @@ workloadTypes: ""
 #   laterGates: [example.com/quota] # scheduling gates of other controllers that open only after Konductor's
 pods: {}
 
+# The version of MutatingAdmissionPolicy: v1 or v1beta1. Empty: Helm asks the cluster. Set it for `helm template`, which asks none.
+admissionVersion: ""
+
 # More plugins for the operator, `konductor jobs` and `konductor pods`. docs/using-plugins.md has all steps.
 # - image: registry.example.com/lantern:1.0.0 # it needs no shell and no other program
 #   file: /lantern.so # the plugin's path in that image
