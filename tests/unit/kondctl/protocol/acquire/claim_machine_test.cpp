@@ -242,6 +242,15 @@ TEST(ClaimMachine, releases_at_once_a_claim_that_is_revoked_before_it_is_used) {
   }
 }
 
+TEST(ClaimMachine, gives_the_cause_if_the_operator_misses_its_pod_while_it_waits) {
+  ClaimWorld world(true);
+  world.on_created = [](ClaimWorld& w) {
+    w.set_waiting("PodEnded", "its pod runner has finished, or was deleted");
+    w.set_status({{"phase", "Expired"}});
+  };
+  EXPECT_EQ(world.run().cause.reason, ErrorReason::pod_not_found);
+}
+
 json expired_for_silence() {
   return {
       {"phase", "Expired"},
