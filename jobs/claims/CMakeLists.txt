@@ -5,6 +5,7 @@ konductor_library(jobs_claims
     demand.cpp
     eligibility.cpp
     ignored_annotations.cpp
+    imposed_limits.cpp
     managed_claim.cpp
     requirements.cpp
     own_primitive.cpp
@@ -19,6 +20,7 @@ konductor_library(jobs_claims
     demand.hpp
     eligibility.hpp
     ignored_annotations.hpp
+    imposed_limits.hpp
     managed_claim.hpp
     requirements.hpp
     own_primitive.hpp

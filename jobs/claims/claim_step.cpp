@@ -101,7 +101,8 @@ Step wait_for_consumed_grant(const ManagedClaim& awaited, const Claims& claims, 
 /// first unmet requirement. All workloads use the same order, so no two wait for each other.
 Step wait_for_grant(const ManagedClaim& awaited, const Claims& claims, const Requirements& requirements,
                     const StepContext& context) {
-  if (awaited.claim.status.phase == Phase::pending && awaited.workload_priority != requirements.options.priority)
+  if (awaited.claim.status.phase == Phase::pending && !awaited.imposed &&
+      awaited.workload_priority != requirements.options.priority)
     return step_for_claim(Step::Kind::set_priority, awaited);
   if (!context.has_waited) return {};
   if (awaited.kind->consumes() && is_grantable(awaited.claim))

@@ -1,6 +1,8 @@
 #include "jobs/claims/managed_claim.hpp"
 
 #include "jobs/workloads/annotation_values.hpp"
+#include "jobs/workloads/imposed.hpp"
+#include "jobs/workloads/pod.hpp"
 #include "jobs/workloads/trimming.hpp"
 #include "kube/values/annotation.hpp"
 #include "kube/values/json_fields.hpp"
@@ -48,6 +50,27 @@ core::ClaimLifetime lifetime_for(const WorkloadType& type) {
   return type.is_pod() ? core::ClaimLifetime::pod : core::ClaimLifetime::until_released;
 }
 
+void write_imposition(const Imposition& terms, json& annotations) {
+  annotations[imposed_by_annotation] = joined(terms.rules, ",");
+  if (terms.holds_until_ready) annotations[until_annotation] = "Ready";
+  if (terms.ready_timeout) annotations[ready_timeout_annotation] = kube::to_string(*terms.ready_timeout);
+}
+
+std::optional<Imposition> read_imposition(const json& claim) {
+  Imposition terms;
+  for (const std::string& rule : split_list(kube::annotation_at(claim, imposed_by_annotation)))
+    if (terms.rules.size() < max_own_keys) terms.rules.push_back(fingerprint(rule));
+  if (terms.rules.empty()) return std::nullopt;
+  terms.holds_until_ready = !kube::annotation_at(claim, until_annotation).empty();
+  if (const auto timeout = kube::parse_duration_with_days(kube::annotation_at(claim, ready_timeout_annotation)))
+    terms.ready_timeout = *timeout;
+  return terms;
+}
+
+bool has_same_terms(const std::optional<Imposition>& lhs, const std::optional<Imposition>& rhs) {
+  return lhs && rhs ? lhs->holds_until_ready == rhs->holds_until_ready : !lhs && !rhs;
+}
+
 void link_to_workload(json& claim, const Workload& workload, const Requirement& requirement) {
   claim["metadata"]["labels"][uid_label_of(*workload.type)] = workload.uid;
   // The participant is the name under which a claim is counted. For a Job's Pod the operator uses the completion index.
@@ -59,6 +82,7 @@ void link_to_workload(json& claim, const Workload& workload, const Requirement& 
     claim["spec"]["pod"] = {{"name", workload.name.name}, {"uid", workload.uid}};
     annotations[core::irrevocable_annotation] = "true";
     annotations[spec_version_annotation] = requirement.spec_version();
+    if (requirement.imposed) write_imposition(*requirement.imposed, annotations);
     return;
   }
   annotations[job_name_annotation] = workload.name.name;
@@ -86,6 +110,14 @@ bool ManagedClaim::is_grant_expired(kube::WallTime now) const {
   return !is_young && core::is_grant_expired(claim, *kind, now);
 }
 
+WaitOptions ManagedClaim::options_in_force(const WaitOptions& of_workload) const {
+  if (!imposed) return of_workload;
+  WaitOptions options;
+  options.holds_until_ready = imposed->holds_until_ready;
+  options.ready_timeout = imposed->ready_timeout;
+  return options;
+}
+
 bool ManagedClaim::would_expire() const {
   return type->is_pod() && holds() && !kind->consumes() && claim.status.granted_lifetime != core::ClaimLifetime::pod;
 }
@@ -105,6 +137,7 @@ std::optional<ManagedClaim> parse_managed_claim(const json& object, const core::
   managed.workload_name = is_of_pod ? managed.claim.spec.pod_name : workload_name_in(annotations);
   if (!kube::is_dns_subdomain(managed.workload_name)) return std::nullopt;
   managed.spec_version = fingerprint(kube::annotation_at(object, spec_version_annotation));
+  if (is_of_pod) managed.imposed = read_imposition(object);
   if (const auto time = kube::parse_rfc3339(kube::text_at(object, "spec.requestedAt"))) managed.requested_at = *time;
   const auto& round = kind.wait.round_field;
   if (!round.empty()) managed.round = kube::integer_at(object, "spec." + round).value_or(0);
@@ -148,7 +181,8 @@ bool is_for(const ManagedClaim& managed, const Requirement& requirement) {
   };
   return managed.kind == requirement.kind && same_ns && primitive.name == requirement.primitive &&
          managed.claim.spec.units == requirement.units && managed.round == requirement.round &&
-         std::ranges::equal(managed.workload_fields, requirement.fields, is_same);
+         std::ranges::equal(managed.workload_fields, requirement.fields, is_same) &&
+         has_same_terms(managed.imposed, requirement.imposed);
 }
 
 const ManagedClaim* claim_for(const Requirement& requirement, const Claims& claims) {
@@ -196,7 +230,8 @@ kube::Request create_claim(const Workload& workload, const Requirement& requirem
                  {"metadata", {{"name", claim_name(workload, requirement)}, {"namespace", workload.name.ns}}},
                  {"spec", std::move(spec)}};
   link_to_workload(object, workload, requirement);
-  if (options.priority && kind.mode == core::Mode::granted) set_priority(object, options.priority);
+  if (options.priority && !requirement.imposed && kind.mode == core::Mode::granted)
+    set_priority(object, options.priority);
   if (!requirement.fields.empty()) {
     json fields = json::object();
     for (const auto& [name, value] : requirement.fields) fields[name] = value;

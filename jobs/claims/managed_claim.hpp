@@ -56,6 +56,8 @@ struct ManagedClaim {
   std::string spec_version = {};           // its spec_version_annotation
   std::optional<Imposition> imposed = {};  // as in its Requirement. It outlasts the Pod's scheduling gates
 
+  /// Returns the options that apply to this claim: those of its rules if it is imposed, else those of its workload.
+  [[nodiscard]] WaitOptions options_in_force(const WaitOptions& of_workload) const;
   /// Returns whether this claim of a Pod was granted only for a TTL. Nobody would renew it while the Pod runs.
   [[nodiscard]] bool would_expire() const;
   /// Returns whether the claim has a consumed grant that is too old to start a workload with.
@@ -86,7 +88,7 @@ using Claims = std::vector<ManagedClaim>;
 /// Returns "KIND NAME" or "KIND NAMESPACE/NAME" of the claim's primitive, for messages.
 [[nodiscard]] std::string primitive_of(const ManagedClaim& claim);
 
-/// Returns whether the claim matches the requirement in kind, primitive, units, round and fields.
+/// Returns whether the claim matches the requirement in kind, primitive, units, round, fields and imposed terms.
 [[nodiscard]] bool is_for(const ManagedClaim& claim, const Requirement& requirement);
 
 [[nodiscard]] const ManagedClaim* claim_for(const Requirement& requirement, const Claims& claims);

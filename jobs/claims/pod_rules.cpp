@@ -2,6 +2,7 @@
 
 #include "core/model/released_messages.hpp"
 #include "jobs/workloads/annotation_values.hpp"
+#include "jobs/workloads/imposed.hpp"
 #include "jobs/workloads/pod.hpp"
 #include "kube/values/text.hpp"
 
@@ -39,6 +40,12 @@ std::optional<Requirements> requirements_of_idle_pod(const Workload& pod) {
   Requirements requirements = error.empty() || !pod.has_annotation(opened_annotation) ? Requirements{} : wrong(error);
   requirements.options = options;
   return requirements;
+}
+
+std::string why_label_is_malformed(const Workload& pod) {
+  const auto label = pod.labels.find(pod_gate_label);
+  return fmt::format("label {} is {}: write KIND.NAME, or wait. {}", pod_gate_label,
+                     label == pod.labels.end() ? "malformed" : kube::quoted(label->second), gates_are_final);
 }
 
 std::string why_pod_cannot_have(const Workload& pod, const std::vector<Requirement>& requirements,

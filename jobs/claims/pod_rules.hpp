@@ -19,6 +19,9 @@ inline constexpr const char* gates_are_final = "Scheduling gates cannot be chang
 /// it has the stop_annotation. Returns nothing for all other Pods.
 [[nodiscard]] std::optional<Requirements> requirements_of_idle_pod(const Workload& pod);
 
+/// Returns the message for a Pod that has the malformed_label_gate.
+[[nodiscard]] std::string why_label_is_malformed(const Workload& pod);
+
 /// Returns why the Pod cannot have these requirements and options, and what to write instead. Empty if it can.
 [[nodiscard]] std::string why_pod_cannot_have(const Workload& pod, const std::vector<Requirement>& requirements,
                                               const WaitOptions& options);

@@ -5,9 +5,11 @@
 #include "jobs/claims/claim_fields.hpp"
 #include "jobs/claims/eligibility.hpp"
 #include "jobs/claims/ignored_annotations.hpp"
+#include "jobs/claims/imposed_limits.hpp"
 #include "jobs/claims/own_primitive.hpp"
 #include "jobs/claims/pod_rules.hpp"
 #include "jobs/workloads/annotation_values.hpp"
+#include "jobs/workloads/imposed.hpp"
 #include "jobs/workloads/pod.hpp"
 #include "jobs/workloads/trimming.hpp"
 #include "kube/values/text.hpp"
@@ -134,6 +136,7 @@ void read_gates(const Workload& pod, Kinds kinds, ParseState& state) {
   for (const std::string& gate : pod.scheduling_gates) {
     const auto parts = parse_gate_name(gate);
     if (!parts || gate == wait_gate) continue;
+    if (gate == malformed_label_gate) return state.refuse(why_label_is_malformed(pod));
     const auto* kind = find_kind(parts->kind, kinds);
     if (kind == nullptr)
       return state.refuse(fmt::format(
@@ -192,9 +195,10 @@ std::string advice_on_item(std::string_view item, const Workload& workload, Kind
   return fmt::format("{}For another kind, give its plugin to `konductor {}`", advice, workload.type->program());
 }
 
-/// Adds the requirement for one item of the list sync.konductor.io/for.
-void read_item(core::ListedClaim item, const Workload& workload, Kinds kinds, ParseState& state) {
-  const std::string where = fmt::format("annotation {}: {}", for_annotation, kube::quoted(item.text));
+/// Adds the requirement for one item of a list as in sync.konductor.io/for. `source` begins each message.
+void read_item(std::string_view source, core::ListedClaim item, const Workload& workload, Kinds kinds,
+               ParseState& state) {
+  const std::string where = fmt::format("{}{}", source, kube::quoted(item.text));
   const auto* kind = item.kind;
   if (kind == nullptr)
     return state.refuse(fmt::format("{} is not KIND/NAME of a primitive. {}. The kinds are: {}", where,
@@ -264,7 +268,7 @@ void read_lists(const Workload& workload, Kinds kinds, bool has_label, ParseStat
   std::vector<std::string> keys = {for_annotation};
   state.of_labels = state.requirements.size();
   for (auto& item : core::parse_claim_list(items_of(workload, for_annotation, has_wait_marker(workload), state), kinds))
-    read_item(std::move(item), workload, kinds, state);
+    read_item(fmt::format("annotation {}: ", for_annotation), std::move(item), workload, kinds, state);
   for (const auto& kind : kinds) {
     if (kind.for_job.word.empty()) continue;
     const auto& key = keys.emplace_back(prefix + kind.for_job.word);
@@ -354,7 +358,26 @@ std::string to_string(const Requirement& requirement) {
          requirement.primitive;
 }
 
+Result<std::vector<Requirement>> parse_requirement_list(std::span<const std::string> items, const Workload& workload,
+                                                        Kinds kinds) {
+  if (items.empty() || items.size() > max_items)
+    return Error{Errc::invalid,
+                 fmt::format("the list has {} items: write 1 to {}, as KIND/NAME", items.size(), max_items)};
+  ParseState state;
+  for (auto& item : core::parse_claim_list(items, kinds)) read_item("", std::move(item), workload, kinds, state);
+  if (!state.error.empty()) return Error{Errc::invalid, state.error};
+  return std::move(state.requirements);
+}
+
+void sort_for_acquisition(std::vector<Requirement>& requirements, const Workload& workload) {
+  std::ranges::sort(requirements, {}, [&workload](const Requirement& requirement) {
+    const auto& ns = requirement.namespace_for(workload);
+    return std::pair(!requirement.is_own(), core::acquisition_rank(*requirement.kind, ns, requirement.primitive));
+  });
+}
+
 Requirements requirements_of(const Workload& workload, Kinds kinds) {
+  if (is_gated_by_rule(workload)) return requirements_under_rules(workload, kinds);
   const bool is_pod = workload.type->is_pod();
   if (auto idle = is_pod ? requirements_of_idle_pod(workload) : std::nullopt) return std::move(*idle);
   if (workload.has_annotation(stop_annotation) || workload.is_child()) return {};
@@ -376,11 +399,7 @@ Requirements requirements_of(const Workload& workload, Kinds kinds) {
   if (auto event = other_gates_event(workload)) return {{}, std::move(*event), options};
   if (!state.requirements.empty() && !workload.wants_pods)
     return {{}, {false, waiting_reason, "it runs no Pods, because its parallelism or its completions are 0"}, options};
-  const auto rank = [&](const auto& requirement) {
-    const auto& ns = requirement.namespace_for(workload);
-    return std::pair(!requirement.is_own(), core::acquisition_rank(*requirement.kind, ns, requirement.primitive));
-  };
-  std::ranges::sort(state.requirements, {}, rank);
+  sort_for_acquisition(state.requirements, workload);
   Requirements result{std::move(state.requirements), {}, options};
   result.ignored = ignored_annotations(workload, kinds, result.all);
   result.nothing_taken = why_nothing_is_taken(result.all, kinds);

@@ -20,14 +20,11 @@ namespace konductor::jobs {
 
 using Kinds = std::span<const core::KindDeclaration>;
 
-/// The terms of a requirement that rules impose on a Pod. They replace the WaitOptions that the Pod's author has set.
+/// The terms of a requirement that rules impose on a Pod. The WaitOptions of the Pod's author do not apply to it.
 struct Imposition {
   std::vector<std::string> rules;
-  std::optional<std::int64_t> priority = {};
   bool holds_until_ready = false;
   std::optional<kube::Duration> ready_timeout = {};
-
-  bool operator==(const Imposition&) const = default;
 };
 
 /// One primitive that a workload must acquire or pass before it starts.
@@ -106,12 +103,20 @@ struct Requirements {
   std::vector<Requirement> all;
   core::PlanEvent event = {};  // why `all` is empty; without a reason there is nothing to report
   WaitOptions options = {};
-  std::vector<std::string> ignored = {};  // keys of the annotations that have no effect
-  std::string nothing_taken = {};         // a warning: it only waits for a primitive that it should take
+  std::vector<std::string> ignored = {};    // keys of the annotations that have no effect
+  std::string nothing_taken = {};           // a warning: it only waits for a primitive that it should take
+  std::vector<std::string> overruled = {};  // settings of the Pod's author that do not apply, because of a rule
 };
 
 /// `all` is empty if the workload names no primitive, is stopped, is started by another controller, or is invalid.
 [[nodiscard]] Requirements requirements_of(const Workload& workload, Kinds kinds);
+
+/// Parses the items of a list as in the for_annotation, for a workload that has no other settings.
+[[nodiscard]] Result<std::vector<Requirement>> parse_requirement_list(std::span<const std::string> items,
+                                                                      const Workload& workload, Kinds kinds);
+
+/// Sorts as Requirements::all is sorted.
+void sort_for_acquisition(std::vector<Requirement>& requirements, const Workload& workload);
 
 /// Returns what a rule with these terms requires of a Pod in the namespace `ns`. The terms are settings NAME=VALUE, and
 /// then a list as in the for_annotation: "key=team-a, until=Ready, KIND/platform/backups=1". An error is for users.

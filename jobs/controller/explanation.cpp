@@ -2,6 +2,7 @@
 
 #include "core/model/readiness.hpp"
 #include "core/model/unknown_field.hpp"
+#include "jobs/claims/imposed_limits.hpp"
 #include "jobs/claims/pod_rules.hpp"
 #include "jobs/controller/failure.hpp"
 #include "jobs/controller/running_pod.hpp"
@@ -130,6 +131,9 @@ bool is_worth_reporting(const ManagedClaim& managed) {
 
 Explanation about(const Requirement* requirement, Explanation explanation) {
   explanation.requirement = requirement;
+  for (PlanEvent* event : {&explanation.event, &explanation.late_warning})
+    if (requirement->imposed && !event->reason.empty())
+      event->message.insert(0, to_string(*requirement->imposed) + ": ");
   return explanation;
 }
 
@@ -190,6 +194,10 @@ std::vector<PlanEvent> warnings_about(const Workload& workload, const Requiremen
     warnings.push_back({true, "AnnotationIgnored",
                         fmt::format("{} has no effect, because none of the kinds that the {} names reads it",
                                     joined(requirements.ignored), workload.type->noun())});
+  if (!requirements.overruled.empty())
+    warnings.push_back({true, "AnnotationIgnored",
+                        fmt::format("{} has no effect, because a Pod cannot change the terms of an imposed limit",
+                                    joined(requirements.overruled))});
   if (!requirements.nothing_taken.empty()) warnings.push_back({true, "NothingTaken", requirements.nothing_taken});
   if (auto warning = pod_group_event(workload, requirements.all)) warnings.push_back(std::move(*warning));
   for (const auto& requirement : requirements.all) {

@@ -11,7 +11,8 @@ namespace {
 
 /// Returns when a Pod that is not ready gives this claim back, or nothing.
 std::optional<kube::WallTime> ready_deadline(const Workload& pod, const ManagedClaim& managed,
-                                             const WaitOptions& options) {
+                                             const WaitOptions& of_pod) {
+  const WaitOptions options = managed.options_in_force(of_pod);
   if (!options.ready_timeout || !managed.kind->limits_starts || !managed.holds() || pod.is_ready) return std::nullopt;
   const auto opened = kube::parse_rfc3339(pod.annotation(opened_annotation));
   return (opened ? *opened : kube::WallTime{kube::Duration{managed.claim.status.granted_time}}) +
@@ -24,7 +25,8 @@ Step step_of_running_pod(const Workload& pod, const Claims& claims, const WaitOp
   Step nothing_to_do;
   for (const auto& managed : claims) {
     const auto deadline = ready_deadline(pod, managed, options);
-    const bool has_started = options.holds_until_ready && managed.kind->limits_starts && pod.is_ready;
+    const bool has_started =
+        managed.options_in_force(options).holds_until_ready && managed.kind->limits_starts && pod.is_ready;
     // If a user has removed the gates, drop pending claims for grants that a start uses up, such as units of a rate.
     // The other claims stay, so that the Pod counts against those limits once they are granted.
     const bool comes_too_late = managed.kind->consumes() && managed.claim.status.phase == core::Phase::pending;
@@ -42,7 +44,8 @@ core::PlanEvent event_of_running_pod(const Workload& pod, const Claims& claims, 
       return {/*warning=*/true, "ReadyTimedOut",
               fmt::format(
                   "the Pod is not ready after its ready-timeout of {}. It continues, and no longer counts against {}",
-                  kube::to_string(options.ready_timeout.value_or(kube::Duration{0})), primitive_of(managed))};
+                  kube::to_string(managed.options_in_force(options).ready_timeout.value_or(kube::Duration{0})),
+                  primitive_of(managed))};
     if (managed.claim.status.phase == core::Phase::revoking)
       return {
           /*warning=*/true, "RevocationIgnored",

@@ -60,11 +60,12 @@ kube::Request end_job(const Workload& job, std::initializer_list<const char*> ty
 /// Returns the annotations of a workload that starts with these claims.
 json start_annotations(const Workload& workload, const Claims& claims) {
   std::string started(workload.annotation(started_annotation));
-  const bool marks_held = workload.type->is_pod() && !workload.has_annotation(until_annotation);
   for (const auto& managed : claims) {
     add_to_list(started, managed.claim.metadata.uid);
-    if (marks_held && managed.holds() && !managed.kind->consumes())
-      add_to_list(started, held_mark + managed.claim.metadata.uid);
+    const bool ends_when_ready =
+        managed.imposed ? managed.imposed->holds_until_ready : workload.has_annotation(until_annotation);
+    if (workload.type->is_pod() && !ends_when_ready && managed.holds() && !managed.kind->consumes())
+      add_to_list(started, (managed.imposed ? imposed_mark : held_mark) + managed.claim.metadata.uid);
   }
   // The annotation must change at each start: that is how the admission policy recognizes a start by Konductor.
   if (claims.empty()) add_to_list(started, "at-" + workload.resource_version);

@@ -1,6 +1,7 @@
 #include "jobs/workloads/pod.hpp"
 
 #include "jobs/workloads/annotation_values.hpp"
+#include "jobs/workloads/imposed.hpp"
 #include "jobs/workloads/keys.hpp"
 #include "kube/values/annotation.hpp"
 #include "kube/values/json_fields.hpp"
@@ -55,9 +56,9 @@ std::vector<std::string> other_gates(const Workload& pod) {
 
 std::vector<std::string> uids_to_hold(const Workload& pod) {
   std::vector<std::string> uids;
-  if (pod.has_annotation(until_annotation)) return uids;
   for (const std::string& mark : split_list(pod.annotation(started_annotation)))
-    if (mark.starts_with(held_mark)) uids.push_back(mark.substr(std::string_view(held_mark).size()));
+    if (mark.starts_with(imposed_mark) || (mark.starts_with(held_mark) && !pod.has_annotation(until_annotation)))
+      uids.push_back(mark.substr(mark.find('-') + 1));
   return uids;
 }
 
@@ -68,8 +69,10 @@ void read_pod_state(const nlohmann::json& object, Workload& pod) {
   pod.suspended = pod.has_suspend_value =
       std::ranges::any_of(pod.scheduling_gates, [](const auto& gate) { return parse_gate_name(gate).has_value(); });
   if (pod.suspended) pod.pod_group = pod_group_of(object, pod);
-  for (StringMap* texts : {&pod.labels, &pod.annotations})
-    std::erase_if(*texts, [](const auto& entry) { return !entry.first.starts_with(prefix); });
+  std::erase_if(pod.labels,
+                [](const auto& entry) { return !entry.first.starts_with(prefix) && entry.first != pod_gate_label; });
+  std::erase_if(pod.annotations,
+                [](const auto& entry) { return !entry.first.starts_with(prefix) && !rule_in(entry.first); });
   // A deleted Pod without a node never runs. A deleted Pod on a node works until it has ended.
   pod.deleting = pod.deleting && kube::text_at(object, "spec.nodeName").empty();
   const std::string& phase = kube::text_at(object, "status.phase");

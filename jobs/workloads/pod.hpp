@@ -23,6 +23,8 @@ inline constexpr const char* ready_timeout_annotation = "sync.konductor.io/ready
 inline constexpr const char* opened_annotation = "sync.konductor.io/opened-at";
 /// Prefix of a UID in the annotation that lists the claims of a started Pod: it holds this claim until it has ended.
 inline constexpr const char* held_mark = "held-";
+/// The same for a claim that a rule imposes. The Pod's until_annotation does not end such a claim.
+inline constexpr const char* imposed_mark = "imposed-";
 
 [[nodiscard]] const WorkloadType& pod_type();
 [[nodiscard]] inline std::span<const WorkloadType> pod_types() {

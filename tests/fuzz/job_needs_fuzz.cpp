@@ -6,7 +6,7 @@
 
 #include <string>
 
-/// The bytes are the value of each annotation of a Job, and the scheduling gate of a Pod.
+/// The bytes are the value of each annotation of a Job, the scheduling gate of a Pod, and the terms of a rule.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace konductor;
   const std::string text(fuzz::text_of(data, size));
@@ -43,5 +43,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const auto of_pod = jobs::requirements_of(pod, {&kind, 1});
     fuzz::expect(of_pod.all.empty() != of_pod.event.reason.empty(), "a gate is read, or the Pod says why it waits");
   }
+  pod.scheduling_gates = {"imposed.sync.konductor.io/a", "imposed.sync.konductor.io/b"};
+  pod.annotations = {{pod.scheduling_gates[0], text}, {pod.scheduling_gates[1], text + ",w/a"}};
+  const auto imposed = jobs::requirements_of(pod, {&kind, 1});
+  fuzz::expect(imposed.all.empty() == imposed.event.warning, "a rule's terms are read, or refused with a Warning");
   return 0;
 }

@@ -2,6 +2,7 @@ konductor_test(NAME unit_jobs
   SOURCES
     controller/explanation_test.cpp
     claims/grants_test.cpp
+    claims/imposed_limits_test.cpp
     job_bench.cpp
     controller/workload_machine_end_test.cpp
     controller/workload_machine_test.cpp

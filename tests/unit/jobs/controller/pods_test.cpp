@@ -3,7 +3,7 @@
 #include "jobs/controller/workload_patches.hpp"
 #include "jobs/workloads/pod.hpp"
 #include "tests/support/view_events.hpp"
-#include "tests/unit/jobs/job_bench.hpp"
+#include "tests/unit/jobs/pod_bench.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -11,71 +11,10 @@
 namespace konductor::test::gated {
 namespace {
 
-using nlohmann::json;
 using std::chrono::seconds;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
-using Gates = std::vector<std::string>;
-
-constexpr const char* gate = "widget.sync.konductor.io/w";
-constexpr const char* deletion = "DELETE tickets/nightly-w-j1";
-
-/// The keys of `annotations` lack their prefix.
-json pod(const Gates& gates, Annotations annotations = {}) {
-  for (auto& [key, value] : annotations) key.insert(0, jobs::prefix);
-  json made = JobObject{.labels = {}, .annotations = annotations}.object();
-  made["spec"] = json::object();
-  for (const auto& name : gates) made["spec"]["schedulingGates"].push_back({{"name", name}});
-  return made;
-}
-
-/// Its gates were opened when the bench begins.
-json running_pod(Annotations annotations = {}) {
-  annotations.insert(annotations.end(), {{"opened-at", "1970-01-01T00:50:00Z"}, {"started", "t1,held-t1"}});
-  json made = pod({}, annotations);
-  made["spec"]["nodeName"] = "node";
-  return made;
-}
-
-json claim(const std::string& phase, const std::string& granted_lifetime = "Pod") {
-  json made = KeptTicket{.phase = phase, .reason = "Because"}.object();
-  made["metadata"]["labels"] = {{jobs::pod_uid_label, "j1"}};
-  made["metadata"].erase("annotations");
-  made["spec"].update({{"lifetime", "Pod"}, {"pod", {{"name", "nightly"}, {"uid", "j1"}}}});
-  made["status"]["lifetime"] = granted_lifetime;
-  return made;
-}
-
-std::vector<core::KindDeclaration> kinds() {
-  std::vector all(3, widgets());
-  all[0].limits_starts = true;
-  all[1].names.singular = "lock";
-  all[1].group = "example.com";
-  all[1].given_word = "item";
-  all[2].names.singular = "chore";
-  all[2].holders_report = true;
-  return all;
-}
-
-jobs::Requirements needs(const json& object) {
-  static const auto all = kinds();
-  return jobs::requirements_of(*jobs::parse_workload(object, jobs::pod_type()), all);
-}
-
-class PodBench : public JobBench {
- public:
-  explicit PodBench(const json& object, const std::vector<json>& claims = {},
-                    std::vector<core::KindDeclaration> of_kinds = kinds())
-      : JobBench(std::move(of_kinds), jobs::pod_types()) {
-    machine.on_workload(mark(kube::ViewEvent::Kind::synced, 100));
-    machine.on_claim(0, mark(kube::ViewEvent::Kind::synced, 100));
-    widgets_listed();
-    for (const auto& one : claims) ticket(one);
-    job(object);
-    machine.lead(true);
-  }
-};
 
 TEST(GatedPod, needs_what_its_gates_and_lists_name_and_not_its_labels) {
   json object = pod({gate, "lock.example.com.sync.konductor.io/l", jobs::wait_gate},

@@ -1,0 +1,199 @@
+#include "jobs/claims/imposed_limits.hpp"
+
+#include "core/model/identity.hpp"
+#include "jobs/claims/pod_rules.hpp"
+#include "jobs/workloads/annotation_values.hpp"
+#include "jobs/workloads/imposed.hpp"
+#include "jobs/workloads/pod.hpp"
+#include "kube/values/text.hpp"
+#include "kube/values/time.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <utility>
+
+namespace konductor::jobs {
+namespace {
+
+/// Reads the setting NAME=VALUE of a rule into one of the rule's requirements. Returns an error message, or "".
+std::string apply_setting(const std::string& name, const std::string& value, Requirement& requirement,
+                          Imposition& terms) {
+  const auto& kind = *requirement.kind;
+  if (prefix + name == until_annotation) {
+    if (kube::in_lower_case(value) != "ready") return "write Ready";
+    if (requirement.is_held() && !kind.limits_starts)
+      return fmt::format("a Pod must hold {} for as long as it runs", to_string(requirement));
+    terms.holds_until_ready = true;
+  } else if (prefix + name == ready_timeout_annotation) {
+    const auto timeout = kube::parse_duration_with_days(kube::in_lower_case(value));
+    if (!timeout || timeout->count() <= 0) return "write a duration such as 5m";
+    terms.ready_timeout = *timeout;
+  } else if (name == kind.identity_field && !requirement.fields.contains(name)) {  // an item's own key overrides it
+    if (auto why = core::why_not_identity(value); !why.empty()) return "it " + why;
+    requirement.fields.emplace(name, value);
+    requirement.shares_identity = true;
+  }
+  return {};
+}
+
+/// Applies one setting to all requirements of a rule. Returns an error message, or "".
+std::string apply_setting(const std::string& setting, std::vector<Requirement>& requirements, Imposition& terms) {
+  const std::string name = kube::in_lower_case(setting.substr(0, setting.find('=')));
+  const std::string value = setting.substr(name.size() + 1);
+  if (name.empty()) return "write NAME=VALUE";
+  bool is_read = prefix + name == until_annotation || prefix + name == ready_timeout_annotation;
+  for (Requirement& requirement : requirements) {
+    if (auto why = apply_setting(name, value, requirement, terms); !why.empty()) return why;
+    is_read = is_read || name == requirement.kind->identity_field;
+  }
+  return is_read ? "" : "no kind in the list takes that";
+}
+
+/// Returns the Pod as its author wrote it. Without a gate of the author, its annotations are moved to `overruled`.
+Workload as_authored(Workload pod, Kinds kinds, std::vector<std::string>& overruled) {
+  std::erase_if(pod.scheduling_gates, [](const std::string& gate) { return rule_in(gate).has_value(); });
+  std::erase_if(pod.annotations, [](const auto& entry) { return rule_in(entry.first).has_value(); });
+  pod.suspended =
+      std::ranges::any_of(pod.scheduling_gates, [](const auto& gate) { return parse_gate_name(gate).has_value(); });
+  if (pod.suspended) return pod;
+  for (const auto& entry : std::exchange(pod.annotations, {})) {
+    const std::string& key = entry.first;
+    const bool is_output =
+        key == opened_annotation || std::ranges::count(output_annotations, key) > 0 ||
+        std::ranges::any_of(kinds, [&key](const auto& kind) { return key == prefix + kind.given_word; });
+    if (!is_output) overruled.push_back("the annotation " + key);
+  }
+  return pod;
+}
+
+/// Removes the fields in which the two differ, except for the key. Their claim then has the kind's default, and a kind
+/// makes its safest value the default: a lock is exclusive unless a claim says otherwise.
+void keep_common_fields(Requirement& into, const Requirement& other) {
+  std::erase_if(into.fields, [&](const auto& field) {
+    const auto found = other.fields.find(field.first);
+    return field.first != into.kind->identity_field && (found == other.fields.end() || found->second != field.second);
+  });
+}
+
+std::string key_of(const Requirement& requirement) {  // empty: it has none
+  const auto found = requirement.fields.find(requirement.kind->identity_field);
+  return found == requirement.fields.end() ? "" : found->second;
+}
+
+/// Returns the terms of two requests for one claim: it is released when both would release it.
+Imposition strictest(Imposition lhs, const Imposition& rhs) {
+  lhs.rules.insert(lhs.rules.end(), rhs.rules.begin(), rhs.rules.end());
+  lhs.holds_until_ready = lhs.holds_until_ready && rhs.holds_until_ready;
+  lhs.ready_timeout =
+      lhs.ready_timeout && rhs.ready_timeout ? std::max(lhs.ready_timeout, rhs.ready_timeout) : std::nullopt;
+  return lhs;
+}
+
+/// Adds a rule's requirement to those of the author and of other rules. Returns an error message, or "".
+std::string add_imposed(Requirement added, const Imposition& terms, Requirements& all) {
+  const auto same = std::ranges::find_if(all.all, [&added](const Requirement& other) {
+    return other.kind == added.kind && other.ns == added.ns && other.primitive == added.primitive;
+  });
+  if (same == all.all.end()) {
+    const auto rival =
+        std::ranges::find(all.all, added.kind->given_word, [](const auto& other) { return other.kind->given_word; });
+    if (!added.kind->given_word.empty() && rival != all.all.end())
+      return fmt::format("a Pod cannot have both {} and {}", to_string(added), to_string(*rival));
+    all.all.push_back(std::move(added));
+    return {};
+  }
+  const std::string other_key = key_of(*same);
+  if (same->imposed && !other_key.empty() && key_of(added).empty()) {
+    added.fields[added.kind->identity_field] = other_key;
+    added.shares_identity = same->shares_identity;
+  }
+  if (!other_key.empty() && other_key != key_of(added)) {
+    if (same->imposed)
+      return fmt::format("a Pod takes {} once, but {} gives it another key", to_string(added),
+                         to_string(*same->imposed));
+    all.overruled.push_back(fmt::format("the key {} for {}", kube::quoted(other_key), to_string(added)));
+  }
+  if (!same->imposed && all.options.priority) all.overruled.push_back("the priority for " + to_string(added));
+  keep_common_fields(added, *same);
+  added.units = std::max(added.units, same->units);
+  added.round = std::max(added.round, same->round);
+  added.imposed = strictest(
+      same->imposed.value_or(Imposition{{}, all.options.holds_until_ready, all.options.ready_timeout}), terms);
+  *same = std::move(added);
+  return {};
+}
+
+/// Adds the requirements of the rule that has this scheduling gate. Returns an error message, or "".
+std::string add_rule(const std::string& gate, std::string_view rule, const Workload& pod, Kinds kinds,
+                     Requirements& all) {
+  if (!pod.has_annotation(gate))
+    return fmt::format("rule {}: the Pod has its scheduling gate, but lacks the annotation {}", rule, gate);
+  const auto imposed = requirements_of_rule(rule, pod.annotation(gate), pod.name.ns, kinds);
+  if (!imposed) return imposed.error().detail;
+  std::string why = why_pod_cannot_have(pod, *imposed, /*options=*/{});
+  for (const Requirement& requirement : *imposed)
+    if (why.empty() && requirement.imposed) why = add_imposed(requirement, *requirement.imposed, all);
+  return why.empty() ? why : fmt::format("rule {}: {}", rule, why);
+}
+
+}  // namespace
+
+bool is_gated_by_rule(const Workload& workload) {
+  return std::ranges::any_of(workload.scheduling_gates, [](const auto& gate) { return rule_in(gate).has_value(); });
+}
+
+Result<std::vector<Requirement>> requirements_of_rule(std::string_view rule, std::string_view terms,
+                                                      const std::string& ns, Kinds kinds) {
+  const auto refusal = [rule](const std::string& why) {
+    return Error{Errc::invalid, fmt::format("rule {}: {}", rule, why)};
+  };
+  const auto items = split_list(terms);
+  const auto list =
+      std::ranges::find_if(items, [](const std::string& item) { return item.find('=') >= item.find('/'); });
+  Workload pod;
+  pod.type = &pod_type();
+  pod.name.ns = ns;
+  auto requirements = parse_requirement_list(std::span(list, items.end()), pod, kinds);
+  if (!requirements) return refusal(requirements.error().detail);
+  Imposition imposition{.rules = {std::string(rule)}};
+  for (const std::string& setting : std::span(items.begin(), list))
+    if (const auto why = apply_setting(setting, *requirements, imposition); !why.empty())
+      return refusal(kube::quoted(setting) + ": " + why);
+  if (imposition.ready_timeout && !imposition.holds_until_ready) return refusal("ready-timeout needs until=Ready");
+  Requirements checked;
+  for (Requirement& requirement : *requirements) {
+    if (requirement.kind->holders_report)
+      return refusal(
+          fmt::format("a Pod cannot wait for {}, because Konductor cannot end a Pod whose work is done already",
+                      to_string(requirement)));
+    std::erase_if(requirement.fields, [](const auto& field) { return field.second.empty(); });  // "key=" means none
+    requirement.imposed = imposition;
+    if (const auto why = add_imposed(std::move(requirement), imposition, checked); !why.empty()) return refusal(why);
+  }
+  return std::move(checked.all);
+}
+
+Requirements requirements_under_rules(const Workload& pod, Kinds kinds) {
+  const auto invalid = [](std::string why) {
+    return Requirements{{}, {/*warning=*/true, invalid_request, std::move(why)}};
+  };
+  if (!pod.too_large.empty()) return invalid(pod.too_large);
+  std::vector<std::string> overruled;
+  Requirements result = requirements_of(as_authored(pod, kinds, overruled), kinds);
+  if (!result.event.reason.empty()) return result;
+  result.overruled = std::move(overruled);
+  for (const std::string& gate : pod.scheduling_gates) {
+    const auto rule = rule_in(gate);
+    if (const auto why = rule ? add_rule(gate, *rule, pod, kinds, result) : ""; !why.empty())
+      return invalid(why + ". Ask the cluster's administrators to correct the rule, and then create the Pod again");
+  }
+  if (auto event = other_gates_event(pod)) return {{}, std::move(*event), result.options};
+  sort_for_acquisition(result.all, pod);
+  return result;
+}
+
+std::string to_string(const Imposition& imposition) {
+  return (imposition.rules.size() == 1 ? "rule " : "rules ") + joined(imposition.rules, " and ");
+}
+
+}  // namespace konductor::jobs

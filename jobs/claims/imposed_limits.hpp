@@ -1,0 +1,19 @@
+#pragma once
+
+#include "jobs/claims/requirements.hpp"
+
+#include <string>
+
+/// Combines the limits that rules impose on a Pod with what the Pod's author asks for. See jobs/workloads/imposed.hpp.
+namespace konductor::jobs {
+
+[[nodiscard]] bool is_gated_by_rule(const Workload& workload);
+
+/// The part of requirements_of() for a Pod that is_gated_by_rule(). If the author and rules name one primitive, the Pod
+/// takes it once, on the strictest of their terms.
+[[nodiscard]] Requirements requirements_under_rules(const Workload& pod, Kinds kinds);
+
+/// Returns "rule NAME" or "rules NAME and NAME", for messages.
+[[nodiscard]] std::string to_string(const Imposition& imposition);
+
+}  // namespace konductor::jobs
