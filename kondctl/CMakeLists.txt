@@ -311,6 +311,7 @@ konductor_library(kondctl_history
     history/line_scanner.cpp
     history/log_reader.cpp
     history/query.cpp
+    history/summary.cpp
   HEADERS
     history/report.hpp
     history/collector.hpp
@@ -318,6 +319,7 @@ konductor_library(kondctl_history
     history/line_scanner.hpp
     history/log_reader.hpp
     history/query.hpp
+    history/summary.hpp
   LINK konductor::kondctl_terminal konductor::core_history
   LINK_PRIVATE nlohmann_json::nlohmann_json)
 

@@ -169,6 +169,8 @@ void CommandTree::Impl::add_history_flags(CLI::App& app) {
   add_host_flag(app, "at", "TIME",
                 "Show the holders at 2024-01-15T03:10:00Z, or at 03:10, or 24h ago. A time without a zone is UTC");
   add_host_flag(app, "holder", "NAME", "Show only this holder or Pod; `report` also finds report-x7k2p");
+  app.add_flag("--summary", raw_.summary,
+               "Show the peak, and the share of time at each level of use, to choose a limit");
   add_list_flag(app, "--from", raw_.log_files,
                 "Read this export of the log, or standard input for -, instead of the operator's Pods; may be repeated")
       ->type_name("FILE");

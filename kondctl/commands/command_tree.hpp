@@ -50,6 +50,7 @@ struct RawCommandLine {
   bool stdio = false;
   bool waiting = false;
   bool once = false;
+  bool summary = false;
   bool ignore_not_found = false;
   std::string format = "table";
   std::string topic;  // the first positional argument of a command that is no action

@@ -120,6 +120,7 @@ struct HistoryOptions {
   std::optional<std::string> holder;
   std::vector<std::string> files;  // "-" is standard input; none: read the logs of the operator's Pods
   std::string object = {};         // KIND/NAME or KIND/NAMESPACE/NAME
+  bool summary = false;
 };
 struct CheckOptions {
   kube::NamespacedName account;        // --service-account; both parts may be empty

@@ -17,7 +17,8 @@ Result<void> take_view_flags(const RawCommandLine& raw, Invocation& invocation) 
     invocation.options = OverviewOptions{raw.all_namespaces, raw.watch};
   } else if (raw.purpose == Purpose::history) {
     if (format == Format::name) return invalid("history has no -o name: use -o json");
-    invocation.options = HistoryOptions{given("since"), given("at"), given("holder"), raw.log_files, object};
+    invocation.options =
+        HistoryOptions{given("since"), given("at"), given("holder"), raw.log_files, object, raw.summary};
   } else if (raw.purpose == Purpose::why) {
     if (format == Format::name) return invalid("why has no -o name: use -o json");
     if (raw.all_namespaces && !raw.topic.empty())

@@ -170,6 +170,7 @@ void HistoryCollector::add_claim(HistoryLine&& line, bool may_repeat) {
   }
   Collected& collected = known == claims_.end() ? claims_[line.uid] : known->second;
   collected.seen = seen;
+  if (!is_end) collected.grant_logged_at = std::min(*line.at, collected.grant_logged_at.value_or(*line.at));
   if (!collected.row.line.at || improves(line, collected.row)) collected.row = row_of(std::move(line));
 }
 
@@ -218,6 +219,7 @@ HistoryReport HistoryCollector::report(const PresentClaims& present, std::vector
   HistoryReport report;
   report.query = query_;
   report.now = present.at;
+  report.created = present.created;
   report.why_present_unknown = present.why_unknown;
   report.is_mentioned = is_mentioned_;
   report.namesakes.assign(namesakes_.begin(), namesakes_.end());
@@ -228,11 +230,13 @@ HistoryReport HistoryCollector::report(const PresentClaims& present, std::vector
   for (const auto& [time, lines] : dropped_) report.dropped += lines;
   add_present(present, report);
   while (!claims_.empty()) {
-    HistoryRow row = std::move(claims_.extract(claims_.begin()).mapped().row);
+    Collected collected = std::move(claims_.extract(claims_.begin()).mapped());
+    HistoryRow& row = collected.row;
     if (row.state == HistoryRow::State::unknown) estimate_end(row, report.covered, present);
     // The list of claims may predate this grant, so the claim's absence from the list proves no end.
     if (row.ended_before && *row.line.granted_at > present.at - max_clock_skew)
       row = {HistoryRow::State::holds, std::move(row.line)};
+    row.grant_logged_at = collected.grant_logged_at;
     if (!row.ended_before || *row.ended_before >= query_.from) report.rows.push_back(std::move(row));
   }
   sort_rows(report.rows);

@@ -21,7 +21,8 @@ namespace konductor::kondctl {
 struct PresentClaims {
   kube::WallTime at{};
   std::vector<core::Claim> claims;
-  std::string why_unknown;  // not empty: `claims` may lack holders
+  std::string why_unknown;                     // not empty: `claims` may lack holders
+  std::optional<kube::WallTime> created = {};  // of the object; absent if it is gone or was not read
 };
 
 /// Builds the report of `kondctl history` from the operator's log lines, which may come in any order and more than
@@ -53,6 +54,7 @@ class HistoryCollector {
   struct Collected {
     HistoryRow row;
     LinesSeen seen;
+    std::optional<kube::WallTime> grant_logged_at;
   };
 
   void add_claim(core::HistoryLine&& line, bool may_repeat);

@@ -81,12 +81,24 @@ bool HistoryQuery::matches(std::string_view name) const {
          (name.size() == holder.size() || separators.find(name[holder.size()]) != std::string_view::npos);
 }
 
+Error summary_refusal(const core::KindDeclaration& kind) {
+  const bool has_grants = kind.mode == core::Mode::granted;
+  return {Errc::bad_config, fmt::format("--summary counts the units that are held, but {} {}: omit --summary to see {}",
+                                        kind.names.plural, has_grants ? "use their units up" : "have no holders",
+                                        has_grants ? "each grant" : "when it opened or failed")};
+}
+
 Result<HistoryQuery> parse_history_query(std::string_view object, const HistoryOptions& flags,
                                          std::span<const core::KindDeclaration> kinds, kube::WallTime now) {
   auto query = parse_history_object(kube::trimmed(object), kinds);
   if (!query) return query;
   if (flags.since && flags.at) return Error{Errc::bad_config, "--since cannot be used with --at: give one of them"};
   if (flags.holder && flags.holder->empty()) return Error{Errc::bad_config, "--holder is empty: give a name"};
+  if (flags.summary && flags.at)
+    return Error{Errc::bad_config, "--summary cannot be used with --at: it needs a time range, so use --since"};
+  if (flags.summary && (query->kind->mode != core::Mode::granted || query->kind->consumes()))
+    return summary_refusal(*query->kind);
+  query->is_summary = flags.summary;
   query->holder = flags.holder.value_or("");
   if (!flags.since && !flags.at) return query;
   const auto time = flags.at ? parse_past("at", *flags.at, now) : parse_past("since", *flags.since, now);

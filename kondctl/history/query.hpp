@@ -18,6 +18,7 @@ struct HistoryQuery {
   kube::WallTime from = kube::WallTime::min();
   kube::WallTime to = kube::WallTime::max();  // exclusive
   std::string holder = {};                    // empty: all
+  bool is_summary = false;                    // the levels of use instead of the claims
 
   [[nodiscard]] bool has_start() const { return from != kube::WallTime::min(); }
   /// Returns whether the query is for the holders at one point in time (--at).
@@ -25,6 +26,9 @@ struct HistoryQuery {
   /// Returns whether `holder` equals `name`, or is a prefix of `name` that ends at a separator.
   [[nodiscard]] bool matches(std::string_view name) const;
 };
+
+/// Returns why --summary is refused for a kind that has no grants, or whose grants are consumed.
+[[nodiscard]] Error summary_refusal(const core::KindDeclaration& kind);
 
 /// Parses the object and the flags of the command line. The namespace stays empty if the argument has none. The result
 /// points into `kinds`. Errors are Errc::bad_config.

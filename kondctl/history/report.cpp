@@ -2,6 +2,7 @@
 #include "kondctl/history/report.hpp"
 
 #include "kondctl/commands/suggestion.hpp"
+#include "kondctl/history/summary.hpp"
 #include "kondctl/tables/table.hpp"
 #include "kube/values/text.hpp"
 
@@ -9,8 +10,10 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <fmt/format.h>
 #include <map>
+#include <set>
 #include <span>
 #include <string_view>
 #include <utility>
@@ -22,6 +25,7 @@ using nlohmann::json;
 using RowState = HistoryRow::State;
 
 constexpr std::size_t max_shown_gaps = 10;
+constexpr std::size_t max_shown_levels = 13;
 
 struct CauseText {
   const char* name;
@@ -149,6 +153,73 @@ std::string nothing_found(const HistoryReport& report) {
   return fmt::format("The log shows no holder{} of {}{}, but it does not cover all time.", who, object, when);
 }
 
+/// Rounds down, so that a level never seems to cover more time than it does.
+std::string share_of(kube::Duration part, kube::Duration total) {
+  if (part == total) return "100.0%";
+  const double per_mille = std::floor(1000 * static_cast<double>(part.count()) / static_cast<double>(total.count()));
+  return per_mille == 0 ? "<0.1%" : fmt::format("{:.1f}%", per_mille / 10);
+}
+
+/// With many levels, a row is a range of them. It ends at a level that covers a round share of the time in use.
+std::string table_of_levels(const UseLevels& levels) {
+  const UseLevels in_use = without_idle_time(levels);
+  std::set<std::int64_t> row_ends{0, levels.rbegin()->first};
+  for (const int per_mille : {100, 250, 500, 750, 900, 950, 990, 999})
+    row_ends.insert(level_covering(in_use, per_mille));
+  for (const int per_mille : {900, 990}) row_ends.insert(level_covering(levels, per_mille));
+  std::vector<Row> table{{"UNITS", "TIME", "SHARE", "CUMULATIVE"}};
+  const kube::Duration total = total_time(levels);
+  kube::Duration cumulative{0};
+  kube::Duration in_row{0};
+  std::string range_start;
+  for (const auto& [level, time] : levels) {
+    cumulative += time;
+    in_row += time;
+    if (levels.size() <= max_shown_levels || row_ends.contains(level)) {
+      table.push_back({std::exchange(range_start, {}) + std::to_string(level), human_duration(in_row),
+                       share_of(in_row, total), share_of(cumulative, total)});
+      in_row = {};
+    } else if (range_start.empty()) {
+      range_start = fmt::format("{}-", level);
+    }
+  }
+  return render_table(table);
+}
+
+void add_use(std::vector<std::string>& lines, const UseSummary& use) {
+  const auto units = [](std::int64_t count) { return count_of(static_cast<std::size_t>(count), "unit"); };
+  const auto add_levels = [&](std::string_view title, const UseLevels& levels) {
+    lines.push_back(fmt::format("{} ({}): at most {} for 90% of it, {} for 99%.", title,
+                                human_duration(total_time(levels)), units(level_covering(levels, 900)),
+                                level_covering(levels, 990)));
+  };
+  if (use.peak) {
+    lines.push_back(fmt::format("Peak: {}, first at {}.", units(use.peak->units), kube::to_rfc3339(use.peak->at)));
+    if (use.key_peak)
+      lines.push_back(fmt::format("Peak of one key: {} for {}, first at {}.", units(use.key_peak->units),
+                                  kube::quoted(use.key_peak->key), kube::to_rfc3339(use.key_peak->at)));
+    add_levels("Measured time", use.levels);
+    if (use.levels.contains(0)) add_levels("Time in use", without_idle_time(use.levels));
+  } else {
+    lines.emplace_back(use.levels.empty() ? "No time was measured." : "No unit was held in the measured time.");
+  }
+  if (use.uncertain_ends > 0)
+    lines.push_back(fmt::format("The use may have been higher: the log lacks the end of {}, counted only up to a gap.",
+                                count_of(use.uncertain_ends, "holder")));
+}
+
+/// Says which part of the log's time the summary leaves out.
+void add_unmeasured(std::vector<std::string>& lines, const HistoryReport& report, const UseSummary& use) {
+  if (use.levels.empty()) return;
+  if (use.from > std::max(report.query.from, report.covered->from))
+    lines.push_back(fmt::format("The measured time begins at {}: the object is not known to be older.",
+                                kube::to_rfc3339(use.from)));
+  const kube::Duration in_gaps = use.to - use.from - total_time(use.levels);
+  if (in_gaps > kube::Duration{0})
+    lines.push_back(fmt::format("The measured time leaves out {} in gaps of the log, which may hide a higher peak.",
+                                human_duration(in_gaps)));
+}
+
 void add_waits(std::vector<std::string>& lines, const HistoryReport& report) {
   const WaitSummary summary(report.rows);
   if (!summary.waits.empty())
@@ -231,6 +302,38 @@ json json_of_waits(const HistoryReport& report) {
   return waits;
 }
 
+json json_of_peak(const UsePeak& peak) {
+  json object = {{"units", peak.units}, {"at", kube::to_rfc3339_micro(peak.at)}};
+  if (!peak.key.empty()) object["key"] = peak.key;
+  return object;
+}
+
+json json_of_percentiles(const UseLevels& levels) {
+  json object = {{"seconds", seconds_of(total_time(levels))}};
+  if (levels.empty()) return object;
+  object["p90Units"] = level_covering(levels, 900);
+  object["p99Units"] = level_covering(levels, 990);
+  return object;
+}
+
+json json_of_use(const UseSummary& use) {
+  json summary = {{"measured", json_of_percentiles(use.levels)},
+                  {"inUse", json_of_percentiles(without_idle_time(use.levels))},
+                  {"uncertainEnds", use.uncertain_ends},
+                  {"levels", json::array()}};
+  if (use.levels.empty()) return summary;
+  put_time(summary, "from", use.from);
+  put_time(summary, "to", use.to);
+  if (use.peak) summary["peak"] = json_of_peak(*use.peak);
+  if (use.key_peak) summary["keyPeak"] = json_of_peak(*use.key_peak);
+  const auto total = static_cast<double>(total_time(use.levels).count());
+  for (const auto& [level, time] : use.levels) {
+    const double share = total > 0 ? static_cast<double>(time.count()) / total : 0;
+    summary["levels"].push_back({{"units", level}, {"seconds", seconds_of(time)}, {"share", share}});
+  }
+  return summary;
+}
+
 json json_of_coverage(const HistoryReport& report) {
   json coverage = {{"complete", report.is_complete()},
                    {"presentHolders", report.why_present_unknown.empty()},
@@ -262,13 +365,19 @@ bool HistoryReport::is_complete() const {
 
 std::string as_text(const HistoryReport& report, bool is_wide) {
   std::string text;
-  if (!report.changes.empty()) text += table_of_changes(report.changes) + "\n";
-  if (!report.rows.empty()) text += table_of_claims(report, is_wide) + "\n";
   std::vector<std::string> lines;
-  if (text.empty()) {
+  if (report.rows.empty() && (report.changes.empty() || report.query.is_summary)) {
     lines.push_back(nothing_found(report));
-  } else if (report.query.is_moment()) {
-    lines.push_back(fmt::format("This is the state at {}.", kube::to_rfc3339(report.query.from)));
+  } else if (report.query.is_summary) {
+    const UseSummary use = summarize(report);
+    if (use.peak) text += table_of_levels(use.levels) + "\n";
+    add_use(lines, use);
+    add_unmeasured(lines, report, use);
+  } else {
+    if (!report.changes.empty()) text += table_of_changes(report.changes) + "\n";
+    if (!report.rows.empty()) text += table_of_claims(report, is_wide) + "\n";
+    if (report.query.is_moment())
+      lines.push_back(fmt::format("This is the state at {}.", kube::to_rfc3339(report.query.from)));
   }
   add_waits(lines, report);
   if (report.covered) {
@@ -290,11 +399,13 @@ std::string as_text(const HistoryReport& report, bool is_wide) {
 json as_json(const HistoryReport& report) {
   json all = {{"kind", core::history_name(*report.query.kind)},
               {"object", kube::to_string(report.query.object)},
-              {"holds", json::array()},
-              {"notGranted", json::array()},
-              {"events", json::array()},
               {"waits", json_of_waits(report)},
               {"coverage", json_of_coverage(report)}};
+  if (report.query.is_summary) {
+    all["summary"] = json_of_use(summarize(report));
+    return all;
+  }
+  for (const char* list : {"holds", "notGranted", "events"}) all[list] = json::array();
   for (const HistoryRow& row : report.rows)
     all[row.line.granted_at ? "holds" : "notGranted"].push_back(json_of_row(row));
   for (const core::HistoryLine& line : report.changes) {

@@ -8,6 +8,7 @@
 #include "kondctl/os/input_file.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kube/os/clock.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -37,6 +38,8 @@ CurrentState read_current_state(Session& session, const HistoryQuery& query, boo
   const auto object = has_files ? send_once(session, request, operation)
                                 : session.send(request, operation, kube::mono_now() + Session::default_timeout);
   CurrentState current{{session.client->server_now(), {}, {}}, !object && object.error().code == Errc::not_found};
+  if (const auto created = kube::parse_rfc3339(object ? kube::text_at(*object, "metadata.creationTimestamp") : ""))
+    current.claims.created = *created;
   if (!object && !current.is_absent) current.claims.why_unknown = object.error().detail;
   if (!current.claims.why_unknown.empty() || kind.mode != core::Mode::granted) return current;  // no holders to list
   if (has_files) session.console.note("the present holders are those of the cluster at " + session.client->origin());
@@ -136,11 +139,11 @@ void print_export_commands(Console& console) {
                 export_commands(operator_namespace()));
 }
 
-Error too_many_rows() {
+Error too_many_rows(const HistoryQuery& query) {
   return {Errc::bad_config,
-          fmt::format("the answer has more than {} claims: narrow it with --since, --at or --holder. If you did, sort "
+          fmt::format("the answer has more than {} claims: narrow it with --since{} or --holder. If you did, sort "
                       "the log by time",
-                      HistoryCollector::max_rows)};
+                      HistoryCollector::max_rows, query.is_summary ? "" : ", --at")};
 }
 
 }  // namespace
@@ -165,8 +168,11 @@ ExitCode history(const HistoryOptions& options, const GlobalOptions& global,
   const ExitCode code = problems ? ExitCode::done : report(console, problems.error());
   if (!collector.has_lines() || (has_files && problems && !problems->empty())) print_export_commands(console);
   if (!problems) return code;
-  if (collector.is_too_large()) return report(console, too_many_rows());
+  if (collector.is_too_large()) return report(console, too_many_rows(*query));
   const HistoryReport result = std::move(collector).report(current.claims, std::move(*problems));
+  // A plugin may consume units although its kind does not declare it.
+  if (query->is_summary && std::ranges::count(result.rows, HistoryRow::State::consumed, &HistoryRow::state) > 0)
+    return report(console, summary_refusal(*query->kind));
   const Format format = global.output;
   console.print(is_structured(format) ? to_text(as_json(result), format) : as_text(result, format == Format::wide));
   if (!current.is_absent || result.is_mentioned || !result.rows.empty()) return ExitCode::done;

@@ -29,10 +29,13 @@ std::string answer_to(const kondctl::HistoryQuery& query, std::vector<core::Hist
   kondctl::HistoryCollector collector(query);
   for (core::HistoryLine& line : lines) collector.add(std::move(line));
   collector.end_log(true);
-  const auto answer = std::move(collector).report({kube::WallTime{std::chrono::days{20'000}}, {}, {}}, {});
-  const std::string text = as_text(answer, true);
+  auto answer = std::move(collector).report({kube::WallTime{std::chrono::days{20'000}}, {}, {}}, {});
+  std::string text = as_text(answer, true);
+  const std::string claims = as_json(answer).dump();
+  answer.query.is_summary = true;
+  text += as_text(answer, true);
   for (const std::string& line : fuzz::split(text)) expect(kube::visible(line) == line, "a terminal gets only text");
-  return text + as_json(answer).dump();
+  return text + claims + as_json(answer).dump();
 }
 
 }  // namespace

@@ -101,6 +101,29 @@ def test_history_knows_every_kind(world, ns, operator):
         wait_for(lambda rows=rows: str(rows()), lambda rows=rows, facts=facts: [facts.items() <= row.items() for row in rows()] == [True])
 
 
+def test_summary_has_the_peak_and_the_time_at_each_level(world, ns, operator):
+    world.api.create(ns, "semaphores", kinds.semaphore("db", 4, perKey={"permits": 4}))
+    for name, key, units in (("ann", "a", 1), ("bob", "b", 2), ("cyd", "a", 1), ("dan", "b", 1)):
+        world.api.create(ns, "permits", kinds.permit(name, "db", key=key, permits=units))
+        until_phase(world, ns, name, "Pending" if name == "dan" else "Granted")
+    world.api.delete(ns, "permits", "ann")  # dan takes its place at once, which is no fifth unit
+    until_logged(operator, ns, holder="dan", konductorEvent="granted")
+    world.api.delete(ns, "permits", "bob")
+    until_logged(operator, ns, holder="bob", konductorEvent="ended")
+
+    words, log = ("semaphore/db", "--summary", "--from", "-"), export(operator)
+    summary = answer(world, ns, *words, input=log)["summary"]
+    assert summary["peak"] == {"units": 4, "at": until_logged(operator, ns, holder="cyd")["at"]}
+    assert (summary["keyPeak"]["key"], summary["keyPeak"]["units"]) == ("b", 3)
+    assert {level["units"] for level in summary["levels"]} - {0} == {1, 3, 4}
+    assert sum(level["share"] for level in summary["levels"]) == pytest.approx(1)
+    assert answer(world, ns, *words, "--holder", "bob", input=log)["summary"]["peak"]["units"] == 2
+    text = history(world, ns, *words, "--since", "7d", input=log, check=True).stdout
+    assert "Peak: 4 units" in text and "Earlier holders may be missing" in text, text
+    refused = history(world, ns, "ratelimit/api", "--summary")
+    assert refused.returncode == 2 and "ratelimits use their units up" in refused.stderr, refused.stderr
+
+
 def test_history_reads_all_replicas_through_the_api_server(world, ns):
     world.api.create(ns, "semaphores", kinds.semaphore("db", 2))
     with world.operator():

@@ -87,6 +87,7 @@ konductor_test(NAME unit_history
     ../operator/history/history_recorder_test.cpp
     history/collector_test.cpp
     history/log_reader_test.cpp
+    history/summary_test.cpp
   LINK konductor_test_objects konductor::kondctl_history konductor::operator_history)
 
 konductor_test(NAME unit_io_process LABEL unit_io
