@@ -4,21 +4,21 @@
 
 namespace konductor::kondctl {
 
-void OutageTracker::begin(MonoTime now, std::string why) {
+void OutageTracker::begin(MonoTime now, Error error) {
   if (!since_) since_ = now;
-  why_ = std::move(why);
+  error_ = std::move(error);
 }
 
 void OutageTracker::end() {
   since_.reset();
-  why_.clear();
+  error_ = {};
 }
 
 std::optional<std::string> OutageTracker::take_due(MonoTime now) {
   const auto at = next();
   if (!at || now < *at) return std::nullopt;
   is_reported_ = true;
-  return why_ + "; trying again";
+  return why() + "; trying again";
 }
 
 std::optional<MonoTime> OutageTracker::next() const {

@@ -14,9 +14,10 @@ class OutageTracker {
   static constexpr Duration report_after = std::chrono::seconds{3};
 
   /// Records a failed request. The outage counts from the first failure since end().
-  void begin(MonoTime now, std::string why);
+  void begin(MonoTime now, Error error);
   void end();
-  [[nodiscard]] const std::string& why() const { return why_; }  // the last failure; empty: there is no outage
+  [[nodiscard]] const std::string& why() const { return error_.detail; }  // the last failure; empty: there is no outage
+  [[nodiscard]] const ErrorCause& cause() const { return error_.cause; }
 
   /// Returns the message for the user if it is due, and marks it as reported.
   [[nodiscard]] std::optional<std::string> take_due(MonoTime now);
@@ -25,7 +26,7 @@ class OutageTracker {
 
  private:
   std::optional<MonoTime> since_;
-  std::string why_;
+  Error error_;
   bool is_reported_ = false;
 };
 

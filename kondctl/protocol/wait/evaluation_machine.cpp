@@ -192,7 +192,7 @@ void EvaluationMachine::Impl::on(const ObjectObserved& event) {
     if (is_polled && !std::exchange(noted_polling_, true))
       state_.note("you may not watch " + kube::to_string(event.target.resource) + ", so kondctl polls");
   } else if (is_retryable(event.event.code)) {
-    outage_.begin(state_.now.mono, event.event.message);
+    outage_.begin(state_.now.mono, {event.event.code, event.event.message, /*retry_after_s=*/0, event.event.cause});
   } else {
     refusal_ = event.event.message;
     refusal_cause_ = event.event.cause;
@@ -206,7 +206,7 @@ void EvaluationMachine::Impl::on(const TypesListed& event) {
   if (event.types) {
     outage_.end();
   } else {
-    outage_.begin(state_.now.mono, event.types.error().detail);
+    outage_.begin(state_.now.mono, event.types.error());
   }
   changed_ = !view_.on_types(event.types).empty() || changed_;
 }
@@ -303,8 +303,10 @@ void EvaluationMachine::Impl::on_due(Due due) {
     case Due::timeout: break;
   }
   const std::string why = why_not_yet();
-  finish(ExitCode::timed_out, "timed out after " + kube::to_string(*state_.settings.deadline - state_.started) +
-                                  " while waiting" + (why.empty() ? "" : ": " + why));
+  finish(ExitCode::timed_out,
+         "timed out after " + kube::to_string(*state_.settings.deadline - state_.started) + " while waiting" +
+             (why.empty() ? "" : ": " + why),
+         outage_.cause());
 }
 
 std::string EvaluationMachine::Impl::why_not_yet() const {

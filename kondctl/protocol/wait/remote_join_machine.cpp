@@ -57,7 +57,7 @@ void RemoteJoinMachine::on_response(const ResponseReceived& event) {
   const auto sent = slot_.take(event.id);
   if (!sent) return;
   const Result<json> response = kube::parse_response(event.response, describe_operation(sent->op, *request_.join));
-  last_error_ = response ? std::string{} : response.error().detail;
+  last_error_ = response ? Error{} : response.error();
   if (response) state_.delay.reset();
   if (sent->op == Operation::refresh) return on_poll(response);
   on_claim(sent->op, response);
@@ -155,11 +155,12 @@ void RemoteJoinMachine::give_up() {
   const std::string without_error = is_counted_       ? "it is not " + request_.kind->wait.open_phase + " yet"
                                     : outcome_.joined ? "no operator has counted the claim yet: is `konductor` running?"
                                                       : "no answer from " + state_.settings.server_description;
-  const std::string why = ": " + (last_error_.empty() ? without_error : last_error_) + what_stays_now();
+  const std::string why = ": " + (last_error_.detail.empty() ? without_error : last_error_.detail) + what_stays_now();
   const std::string time = kube::to_string(deadline().value_or(state_.now.mono) - state_.started);
   if (state_.settings.deadline)
-    return finish(ExitCode::timed_out, "timed out after " + time + " " + while_waiting(request_) + why);
-  finish(ExitCode::unreachable, "no answer within " + time + why);
+    return finish(ExitCode::timed_out, "timed out after " + time + " " + while_waiting(request_) + why,
+                  last_error_.cause);
+  finish(ExitCode::unreachable, "no answer within " + time + why, last_error_.cause);
 }
 
 kube::Request RemoteJoinMachine::compose_request(Operation op) {

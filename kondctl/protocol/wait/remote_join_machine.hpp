@@ -47,7 +47,7 @@ class RemoteJoinMachine {
   WatchTracker watch_;       // the watch of the claim, while the primitive has not decided
   std::string version_;      // the claim's resourceVersion to watch from; empty: GET first
   bool is_counted_ = false;  // the primitive counts the claim, but has not opened or failed yet
-  std::string last_error_;   // empty if the last request succeeded
+  Error last_error_;         // its detail is empty if the last request succeeded
   std::string warned_;       // the last warning about the claim
   WaitOutcome outcome_;
   bool finished_ = false;

@@ -77,6 +77,7 @@ class WaitMachine::Impl {
   void finish(ExitCode code, std::string message, ErrorCause cause = {});
   [[nodiscard]] std::string why_not_yet() const;
   [[nodiscard]] ErrorCause cause_of_delay() const {
+    if (outage_.cause().reason != ErrorReason::none) return outage_.cause();
     return absence_.is_absent() ? ErrorCause{ErrorReason::primitive_not_found, request_.primitive.ns} : ErrorCause{};
   }
   [[nodiscard]] std::string what_stays_now() const;
@@ -150,7 +151,7 @@ void WaitMachine::Impl::on_response(const ResponseReceived& event) {
     state_.delay.reset();
     outage_.end();
   } else if (sent->op != Operation::refresh && is_retryable(response.error().code)) {
-    outage_.begin(state_.now.mono, response.error().detail);
+    outage_.begin(state_.now.mono, response.error());
   }
   if (sent->op == Operation::get_primitive) return on_primitive(response);
   if (sent->op == Operation::refresh) return on_claim_polled(response);

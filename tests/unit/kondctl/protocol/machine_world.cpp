@@ -81,6 +81,8 @@ Result<kube::Response> DialogueWorld::answer_to(int number, const kube::Request&
   if (const auto own = answers.find(number); own != answers.end()) {
     return answer(own->second["code"].get<int>(), own->second);
   }
+  if (const auto error = errors.find(std::string(to_string(request.method))); error != errors.end())
+    return error->second;
   for (const std::string& word : {std::string(to_string(request.method)), words_for(request)}) {
     const auto refusal = refusals.find(word);
     if (refusal != refusals.end()) return answer(refusal->second["code"].get<int>(), refusal->second);

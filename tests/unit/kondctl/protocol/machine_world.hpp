@@ -32,6 +32,7 @@ class DialogueWorld {
   std::map<int, json> answers;           // by number of the request: the metav1.Status in place of executing it
   std::map<std::string, json> refusals;  // by method, or by the words in `sent`
   bool unreachable = false;              // nothing is answered before its time is over
+  std::map<std::string, Error> errors;   // by method: what the client returns instead of a response
   bool watch_forbidden = false;
   bool clock_stands = false;  // the server's clock, as if it was set back
   MonoTime start{seconds{1000}};
@@ -109,6 +110,9 @@ class WorldOf : public DialogueWorld {
 
 inline constexpr Duration hop = milliseconds{1};
 inline const kube::WallTime epoch{seconds{1'700'000'000}};
+
+/// A 401 as the client passes it on while the API server may be starting: as an error that is worth a retry.
+inline const Error temporary_refusal{Errc::unavailable, "Unauthorized", 0, {ErrorReason::unauthenticated}};
 
 json status_of(int code, const std::string& reason, const std::string& message, const std::string& name = "q-1");
 kube::Response answer(int status, const json& body);

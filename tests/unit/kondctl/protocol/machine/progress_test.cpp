@@ -41,12 +41,12 @@ std::vector<std::string> said(ProgressReporter& progress, MonoTime from, Duratio
 TEST(OutageTracker, is_said_once_when_it_has_lasted_for_3_seconds) {
   OutageTracker outage;
   EXPECT_EQ(outage.next(), std::nullopt);
-  outage.begin(wait_began, "cut");
+  outage.begin(wait_began, {Errc::unavailable, "cut"});
   outage.end();
   EXPECT_EQ(outage.take_due(wait_began + seconds{5}), std::nullopt) << "it is over";
   EXPECT_EQ(outage.why(), "");
-  outage.begin(wait_began + seconds{10}, "cut");
-  outage.begin(wait_began + seconds{12}, "refused");
+  outage.begin(wait_began + seconds{10}, {Errc::unavailable, "cut"});
+  outage.begin(wait_began + seconds{12}, {Errc::unavailable, "refused"});
   EXPECT_EQ(outage.next(), wait_began + seconds{13}) << "it counts from the first failure";
   EXPECT_EQ(outage.take_due(wait_began + seconds{12}), std::nullopt);
   EXPECT_EQ(outage.take_due(wait_began + seconds{13}), "refused; trying again");

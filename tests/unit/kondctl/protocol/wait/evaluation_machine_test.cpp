@@ -97,10 +97,13 @@ class Mobile {
     }
     tell_about(name, {.kind = ViewEvent::Kind::synced, .object = {}, .resource_version = "7", .message = {}});
   }
-  void fail(const std::string& name, Errc code, const std::string& message) {
-    tell_about(
-        name,
-        {.kind = ViewEvent::Kind::failed, .object = {}, .resource_version = {}, .message = message, .code = code});
+  void fail(const std::string& name, Errc code, const std::string& message, const ErrorCause& cause = {}) {
+    tell_about(name, {.kind = ViewEvent::Kind::failed,
+                      .object = {},
+                      .resource_version = {},
+                      .message = message,
+                      .code = code,
+                      .cause = cause});
   }
   [[nodiscard]] std::vector<std::string> watched() const {
     std::vector<std::string> names;
@@ -272,6 +275,16 @@ TEST(EvaluationMachine, says_once_that_the_server_is_away_where_that_lasts) {
   EXPECT_THAT(mobile.notes(), testing::Not(testing::Contains(HasSubstr("refused"))));
   mobile.show("a", "holds");
   EXPECT_EQ(mobile.step.finish->code, ExitCode::done);
+}
+
+TEST(EvaluationMachine, keeps_the_cause_of_a_temporary_refusal_when_its_time_is_over) {
+  MachineSettings settings;
+  settings.deadline = began + seconds{4};
+  Mobile mobile(by({"a"}), settings);
+  mobile.fail("a", Errc::unavailable, "Unauthorized", {ErrorReason::unauthenticated});
+  mobile.pass(seconds{4});
+  ASSERT_TRUE(mobile.step.finish);
+  EXPECT_EQ(mobile.step.finish->cause.reason, ErrorReason::unauthenticated);
 }
 
 TEST(EvaluationMachine, says_why_the_types_cannot_be_listed) {

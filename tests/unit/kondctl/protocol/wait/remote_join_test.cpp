@@ -32,8 +32,10 @@ struct GuestServer {
   std::vector<std::string> sent = {};    // "POST", "GET", ...
   std::vector<std::string> targets = {};
   Duration elapsed{0};
+  std::optional<Error> error = {};  // the result of every request
 
-  kube::Response execute(const kube::Request& request) {
+  Result<kube::Response> execute(const kube::Request& request) {
+    if (error) return *error;
     sent.emplace_back(to_string(request.method));
     targets.push_back(request.target);
     if (gone_at && elapsed >= *gone_at) {
@@ -99,6 +101,16 @@ WaitRequest to_join() {
 json denied(const std::string& reason, const std::string& message) {
   const json condition = {{"type", "Granted"}, {"status", "False"}, {"reason", reason}, {"message", message}};
   return {{"phase", "Denied"}, {"conditions", json::array({condition})}};
+}
+
+TEST(RemoteJoin, keeps_the_cause_of_a_temporary_refusal_when_its_time_is_over) {
+  for (const ExitCode code : {ExitCode::unreachable, ExitCode::timed_out}) {
+    MachineSettings settings;
+    if (code == ExitCode::timed_out) settings.deadline = MonoTime{seconds{1005}};
+    const WaitOutcome outcome = GuestServer{.error = temporary_refusal}.run(to_join(), settings);
+    EXPECT_EQ(outcome.code, code);
+    EXPECT_EQ(outcome.cause.reason, ErrorReason::unauthenticated) << outcome.message;
+  }
 }
 
 TEST(RemoteJoin, is_done_when_the_primitive_counts_the_claim) {

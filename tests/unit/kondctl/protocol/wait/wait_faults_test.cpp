@@ -41,6 +41,27 @@ TEST(WaitFaults, the_eventful_course_has_every_request) {
   EXPECT_EQ(world.sent, eventful);
 }
 
+TEST(WaitFaults, keeps_the_cause_of_a_temporary_refusal_when_its_time_is_over) {
+  for (const Do what : {Do::join, Do::join_and_wait}) {
+    WaitWorld world(what);
+    if (what == Do::join_and_wait) world.settings.deadline = world.start + seconds{5};
+    world.errors["POST"] = temporary_refusal;
+    const WaitOutcome outcome = world.run();
+    EXPECT_EQ(outcome.code, what == Do::join ? ExitCode::unreachable : ExitCode::timed_out);
+    EXPECT_EQ(outcome.cause.reason, ErrorReason::unauthenticated) << outcome.message;
+  }
+}
+
+TEST(WaitFaults, forgets_the_cause_of_a_refusal_that_is_over) {
+  WaitWorld world(Do::join_and_wait);
+  world.settings.deadline = world.start + seconds{20};
+  world.errors["POST"] = temporary_refusal;
+  world.at(seconds{2}, [](WaitWorld& w) { w.errors.clear(); });
+  const WaitOutcome outcome = world.run();
+  EXPECT_EQ(outcome.code, ExitCode::timed_out);
+  EXPECT_EQ(outcome.cause.reason, ErrorReason::none) << outcome.message;
+}
+
 // Whatever is lost once, or answered by a server that is not well, it has joined once in the end and is served.
 TEST(WaitFaults, joins_once_whatever_goes_wrong_for_a_while) {
   std::vector<std::function<void(WaitWorld&, int)>> troubles;
