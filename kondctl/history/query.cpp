@@ -85,7 +85,7 @@ Error summary_refusal(const core::KindDeclaration& kind) {
   const bool has_grants = kind.mode == core::Mode::granted;
   return {Errc::bad_config, fmt::format("--summary counts the units that are held, but {} {}: omit --summary to see {}",
                                         kind.names.plural, has_grants ? "use their units up" : "have no holders",
-                                        has_grants ? "each grant" : "when it opened or failed")};
+                                        has_grants ? "each grant" : "each opening or failure")};
 }
 
 Result<HistoryQuery> parse_history_query(std::string_view object, const HistoryOptions& flags,
