@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include <fmt/format.h>
+#include <string_view>
 #include <utility>
 
 namespace konductor::core {
@@ -45,6 +46,20 @@ std::vector<json> with_binding(const std::string& name, json policy, const char*
   return {admission_object("ValidatingAdmissionPolicy", name, std::move(policy)),
           admission_object("ValidatingAdmissionPolicyBinding", name,
                            {{"policyName", name}, {"validationActions", json::array({action})}})};
+}
+
+std::vector<json> mutating_with_binding(const std::string& name, json policy) {
+  policy["reinvocationPolicy"] = "IfNeeded";
+  return {admission_object("MutatingAdmissionPolicy", name, std::move(policy)),
+          admission_object("MutatingAdmissionPolicyBinding", name, {{"policyName", name}})};
+}
+
+std::string with_mutating_version(std::string documents, const std::string& version) {
+  // The printer sorts the fields, and escapes the line breaks in strings. So only the head of a document can match.
+  constexpr std::string_view head = "/v1\nkind: MutatingAdmissionPolicy";
+  for (auto at = documents.find(head); at != std::string::npos; at = documents.find(head, at + 1))
+    documents.replace(at + 1, head.find('\n') - 1, version);
+  return documents;
 }
 
 json named(const char* name, const std::string& expression) {

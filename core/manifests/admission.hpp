@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-/// Builders of ValidatingAdmissionPolicy objects, their bindings, and CEL expressions.
+/// Builders of admission policies, their bindings, and CEL expressions.
 namespace konductor::core {
 
 /// CEL: the UID of the Pod that the request's token is bound to. It is empty for other tokens and users.
@@ -20,6 +20,12 @@ nlohmann::json admission_object(const char* kind, const std::string& name, nlohm
 
 /// Returns a ValidatingAdmissionPolicy and its binding for all namespaces. `action` is "Deny" or "Warn".
 std::vector<nlohmann::json> with_binding(const std::string& name, nlohmann::json policy, const char* action);
+
+/// Returns a MutatingAdmissionPolicy and its binding for all namespaces. The API server may run the policy twice.
+std::vector<nlohmann::json> mutating_with_binding(const std::string& name, nlohmann::json policy);
+
+/// Gives the mutating policies and bindings in the result of to_yaml_documents() this version of their API.
+std::string with_mutating_version(std::string documents, const std::string& version);
 
 nlohmann::json named(const char* name, const std::string& expression);  // a variable or a match condition
 

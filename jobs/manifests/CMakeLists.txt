@@ -1,6 +1,7 @@
 konductor_library(jobs_manifests
   SOURCES
     confinement.cpp
+    gating_policy.cpp
     hint_parts.cpp
     installation.cpp
     job_guards.cpp
@@ -9,14 +10,17 @@ konductor_library(jobs_manifests
     job_roles.cpp
     key_table.cpp
     pod_hints.cpp
+    pod_label.cpp
     pod_manifests.cpp
     pod_policy.cpp
     restore_rules.cpp
+    rule_manifests.cpp
     spelling_hints.cpp
     template_hints.cpp
     workload_cel.cpp
   HEADERS
     confinement.hpp
+    gating_policy.hpp
     hint_parts.hpp
     installation.hpp
     job_guards.hpp
@@ -25,9 +29,11 @@ konductor_library(jobs_manifests
     job_roles.hpp
     key_table.hpp
     pod_hints.hpp
+    pod_label.hpp
     pod_manifests.hpp
     pod_policy.hpp
     restore_rules.hpp
+    rule_manifests.hpp
     spelling_hints.hpp
     template_hints.hpp
     workload_cel.hpp

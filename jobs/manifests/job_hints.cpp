@@ -6,6 +6,7 @@
 #include "jobs/manifests/job_guards.hpp"
 #include "jobs/manifests/spelling_hints.hpp"
 #include "jobs/manifests/workload_cel.hpp"
+#include "jobs/workloads/imposed.hpp"
 #include "jobs/workloads/workload_table.hpp"
 
 #include <nlohmann/json.hpp>
@@ -38,8 +39,10 @@ json hint_variables() {
       {core::named("job", "object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object)"),
        core::named("place", "object.kind == 'CronJob' ? 'spec.jobTemplate.metadata' : 'metadata'"),
        core::named("labels", cel_job_labels("variables.job")),
-       core::named("hasGate", fmt::format("request.resource.group == 'batch' && {}.exists(g, {})",
-                                          cel_gates("variables.job.?spec.?template"), cel_is_our_gate("g"))),
+       core::named("hasGate",
+                   fmt::format("request.resource.group == 'batch' && ({}.exists(g, {}) || "
+                               "variables.job.?spec.?template.?metadata.?labels[?'{}'].hasValue())",
+                               cel_gates("variables.job.?spec.?template"), cel_is_our_gate("g"), pod_gate_label)),
        core::named("notes", "variables.job.?metadata.?annotations.orValue({})"),
        // In the templates of a framework the keys can be meant for its Jobs or Pods.
        core::named(

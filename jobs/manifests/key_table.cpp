@@ -5,6 +5,7 @@
 #include "jobs/claims/requirements.hpp"
 #include "jobs/manifests/job_guards.hpp"
 #include "jobs/workloads/annotation_values.hpp"
+#include "jobs/workloads/imposed.hpp"
 #include "jobs/workloads/keys.hpp"
 #include "jobs/workloads/pod.hpp"
 #include "kube/values/json_fields.hpp"
@@ -34,6 +35,7 @@ std::vector<KeyRow> rows_without_plugins() {
   const std::string lists = "Wait for what the annotations list.";
   std::vector<KeyRow> rows = {
       {Form::label, On::job, {wait_label}, "\"true\"", lists},
+      {Form::label, On::pod, {pod_gate_label}, "KIND.NAME|wait", "An optional policy adds this scheduling gate."},
       {Form::scheduling_gate, On::pod, {wait_gate}, "", lists},
       annotation_row(On::both, for_annotation, "KIND/[NAMESPACE/]NAME[=NUMBER][,FIELD=VALUE], ...",
                      "The primitives to take. Needs `wait`."),
@@ -53,6 +55,8 @@ std::vector<KeyRow> rows_without_plugins() {
       output_row(On::both, token_annotation,
                  "On Pods: fencing tokens, separated by commas, ordered by kind and name. The Job's come first."),
       output_row(On::job, suspends_jobs_annotation, "On a CronJob: a policy suspends its new Jobs."),
+      output_row(On::pod, std::string(imposed_prefix) + "RULE", "A rule's scheduling gate, and its terms."),
+      output_row(On::pod, malformed_label_gate, "The scheduling gate for a malformed `pod-gate`."),
       output_row(On::pod, opened_annotation, "When the gates opened.")};
   for (const char* key : output_annotations)
     if (std::ranges::none_of(rows, [key](const KeyRow& row) { return row.keys.front() == key; }))

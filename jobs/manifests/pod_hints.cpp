@@ -2,8 +2,10 @@
 
 #include "core/manifests/admission.hpp"
 #include "jobs/manifests/hint_parts.hpp"
+#include "jobs/manifests/pod_label.hpp"
 #include "jobs/manifests/spelling_hints.hpp"
 #include "jobs/manifests/workload_cel.hpp"
+#include "jobs/workloads/imposed.hpp"
 #include "jobs/workloads/keys.hpp"
 #include "jobs/workloads/pod.hpp"
 
@@ -37,12 +39,17 @@ json types_with_pods() {
   return {{"resourceRules", std::move(rules)}};
 }
 
+/// CEL: the metadata `m` has the pod_gate_label, or an annotation with its key.
+std::string names_pod_label() {
+  return fmt::format("m.?labels[?'{0}'].hasValue() || m.?annotations[?'{0}'].hasValue()", pod_gate_label);
+}
+
 /// The match condition, which is all that an ordinary Pod costs. It skips owned Pods, whose template was checked.
 json may_mean_to_wait() {
   const auto has_our_annotation = any_key("m.?annotations", fmt::format("k.startsWith('{}')", prefix));
-  const auto test =
-      fmt::format("has({}.spec.schedulingGates) || (request.resource.group != 'batch' ? {} : places.exists(m, {}))",
-                  requested_pod, has_key_like_ours(), has_our_annotation);
+  const auto test = fmt::format(
+      "has({}.spec.schedulingGates) || (request.resource.group != 'batch' ? {} : places.exists(m, {} || {}))",
+      requested_pod, has_key_like_ours(), has_our_annotation, names_pod_label());
   return core::named("has-a-gate-or-our-key",
                      "!(object.kind == 'Pod' && has(dyn(object).metadata.ownerReferences)) && " +
                          is_small_and(native_metadata(), test));
@@ -58,6 +65,7 @@ std::string gates_for_labels(const char* labels) {
 /// The CEL variables for pod_hint_checks(). with_spelling_hints() adds labelKeys, noteKeys, onlyOnPods and onlyOnJobs,
 /// which list our keys, and `maps`, which lists the object's maps of labels and annotations.
 /// - notes, ownerNotes: the annotations of the Pod and of its owner; place: the path of the Pod template
+/// - gateNames: the author's gates, and not those of rules; labelGate: a list of the gate for the Pod label, if any
 /// - ours, misspelled, unknown: gates with our domain, with a typo, and of a kind that is not installed
 /// - idle: our annotations on the Pod, useless without a gate; stray: those in a wrong map; forJobs: those for Jobs
 /// - lacking: gates that should replace a label of Konductor; twice: gates that ask for what the Job holds already
@@ -81,13 +89,17 @@ json pod_hint_variables() {
       core::named("jobLabels", cel_job_labels("variables.owner")),
       core::named("jobAsks", "variables.isJob && " + cel_asks("variables.jobLabels")),
       core::named("kinds", fmt::format("variables.labelKeys.filter(k, k != '{}').map(k, k.split('/')[1])", wait_label)),
-      core::named("gateNames", cel_gates("variables.pod")),
+      core::named("labelGate",
+                  fmt::format("variables.pod.?metadata.?labels[?'{}'].hasValue() ? [{}] : []", pod_gate_label,
+                              cel_gate_of_label(fmt::format("variables.pod.metadata.labels['{}']", pod_gate_label)))),
+      core::named("gateNames", fmt::format("{}.filter(g, !g.startsWith('{}')) + variables.labelGate",
+                                           cel_gates("variables.pod"), imposed_prefix)),
       core::named("ours", fmt::format("variables.gateNames.filter(g, {})", is_ours)),
       core::named("misspelled",
-                  fmt::format("variables.gateNames.filter(g, {} ? g.startsWith('{}') && g != '{}' : "
+                  fmt::format("variables.gateNames.filter(g, {} ? g.startsWith('{}') && !(g in ['{}', '{}']) : "
                               "g.split('/')[0].contains('konductor') || g.startsWith('sync.conductor.') || "
                               "variables.kinds.exists(k, g.startsWith(k + '.sync.')))",
-                              is_ours, prefix, wait_gate)),
+                              is_ours, prefix, wait_gate, malformed_label_gate)),
       core::named("unknown", fmt::format("variables.ours.filter(g, !g.startsWith('{0}') && "
                                          "!(g.split('.{0}')[0] in variables.kinds))",
                                          prefix)),
@@ -124,7 +136,19 @@ json pod_hint_checks() {
       hint("size(variables.unknown) == 0",
            "'the scheduling gate ' + variables.unknown[0] + ' names no kind that is installed, so it stays closed. "
            "The kinds are ' + variables.kinds.join(', ')"),
-      hint("size(variables.ours) == 0 || " + may_start("''", "'pods'"),
+      hint(fmt::format("!('{}' in variables.ours)", malformed_label_gate),
+           fmt::format("'the label {} is neither KIND.NAME nor wait, so its scheduling gate never opens. The kinds are "
+                       "' + variables.kinds.join(', ')",
+                       pod_gate_label)),
+      hint(fmt::format("size(variables.labelGate) == 0 || {} && {}", cel_has_pod_label_policy(),
+                       may_start("''", "'pods'")),
+           fmt::format("'the label {} has no effect without konductor pods and the policies of `konductor manifests "
+                       "--pod-label`, so these Pods do not wait. See docs/impose.md'",
+                       pod_gate_label)),
+      hint(fmt::format("size(variables.labelGate) > 0 || !{}.exists(m, {})", native_metadata(), names_pod_label()),
+           fmt::format("'{} has no effect where it stands: move it to ' + variables.place + 'metadata.labels'",
+                       pod_gate_label)),
+      hint("variables.ours == variables.labelGate || " + may_start("''", "'pods'"),
            "'konductor pods is not installed, so the scheduling gate ' + variables.ours[0] + ' stays closed. To "
            "install it, see docs/install.md#let-pods-wait'"),
       hint("variables.isGated || size(variables.idle) == 0",
@@ -143,9 +167,12 @@ json pod_hint_checks() {
            "variables.forJobs[0] + ' is only for Jobs that wait by a label. Remove it: `kondctl explain pod` lists the "
            "annotations of Pods'"),
       hint("size(variables.lacking) == 0",
-           "'a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit. "
-           "Write ' + variables.place + 'spec.schedulingGates: [{name: ' + variables.lacking[0][0] + '}] instead: see "
-           "docs/pods.md'"),
+           fmt::format(
+               "'a label {0}KIND limits only Jobs and other batch workloads, so these Pods run without the limit. "
+               "Write ' + variables.place + 'spec.schedulingGates: [{{name: ' + variables.lacking[0][0] + '}}] "
+               "instead, or the Pod label {1}: ' + variables.lacking[0][0].replace('{0}', '') + '. See "
+               "docs/pods.md'",
+               prefix, pod_gate_label)),
       hint("!variables.jobAsks || size(variables.twice) == 0",
            "'this Job asks for the same object as the scheduling gate ' + variables.twice[0] + ' of its Pods. So they "
            "may wait for ever for what their Job holds. Remove the label of the Job, or the gate'"),

@@ -7,6 +7,7 @@
 #include "core/manifests/yaml_printer.hpp"
 #include "jobs/manifests/job_roles.hpp"
 #include "jobs/manifests/pod_policy.hpp"
+#include "jobs/manifests/rule_manifests.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -56,6 +57,7 @@ std::string pod_manifests(std::span<const core::KindDeclaration> kinds) {
   std::vector<json> documents;
   documents.push_back(pods_account());
   core::append_objects(documents, pod_policy());
+  core::append_objects(documents, terms_guard());
   for (const auto& plugin_kinds : core::by_plugin(kinds))
     core::append_objects(documents, core::of_plugin(plugin_kinds.front(), {pods_role(plugin_kinds)}));
   core::append_objects(documents, {pods_base_role(), core::aggregating_role(pods_name), pods_binding()});

@@ -5,6 +5,7 @@
 #include "jobs/manifests/hint_parts.hpp"
 #include "jobs/manifests/workload_cel.hpp"
 #include "jobs/workloads/annotation_values.hpp"
+#include "jobs/workloads/imposed.hpp"
 #include "jobs/workloads/keys.hpp"
 
 #include <nlohmann/json.hpp>
@@ -77,14 +78,16 @@ std::string spelling_advice(WaitsBy waits_by) {
 /// Adds the warning about unknown keys that look like Konductor's. It names at most eight of them.
 void add_key_hint(WaitsBy waits_by, json& spec) {
   json& variables = spec["variables"];
-  variables.push_back(core::named("inputKeys", "variables.labelKeys + variables.noteKeys + variables.onlyOnPods"));
+  variables.push_back(core::named(
+      "inputKeys",
+      fmt::format("variables.labelKeys + variables.noteKeys + variables.onlyOnPods + ['{}']", pod_gate_label)));
   // Another domain counts as a mistake only with one of our words. The CEL of Kubernetes 1.31 cannot flatten a list.
   const auto unknown = core::cel_filter(
       "m", "k",
-      fmt::format("{} && !(k in variables.inputKeys) && !(k in variables.outputKeys) && "
+      fmt::format("{} && !(k in variables.inputKeys) && !(k in variables.outputKeys) && !k.startsWith('{}') && "
                   "(k.matches('^([^/]*[.])?konductor[.]io(/|[^/]*$)') || k.matches('konduct|sync[.]conduct') && "
                   "'{}' + k.find('[^/]*$') in variables.inputKeys)",
-                  is_like_ours, prefix));
+                  is_like_ours, imposed_prefix, prefix));
   variables.push_back(core::named(
       "unknownKeys", core::cel_map("variables.maps", "m", unknown + ".join(' ')") + ".join(' ').findAll('[^ ]+')"));
   // The API server drops a message of more than 5 KiB.

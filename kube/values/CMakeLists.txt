@@ -14,6 +14,7 @@ konductor_library(kube_values
     request.cpp
     resource.cpp
     response.cpp
+    selector_text.cpp
     text.cpp
     time.cpp
     warning.cpp
@@ -35,6 +36,7 @@ konductor_library(kube_values
     resource.hpp
     resource_version.hpp
     response.hpp
+    selector_text.hpp
     text.hpp
     time.hpp
     warning.hpp

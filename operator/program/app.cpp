@@ -9,8 +9,11 @@
 #include "core/drivers/watch_health.hpp"
 #include "core/loader/plugin_process.hpp"
 #include "core/loader/plugin_registry.hpp"
+#include "core/manifests/admission.hpp"
 #include "core/manifests/rbac.hpp"
+#include "jobs/manifests/pod_label.hpp"
 #include "jobs/manifests/pod_manifests.hpp"
+#include "jobs/manifests/rule_manifests.hpp"
 #include "jobs/program/jobs_app.hpp"
 #include "jobs/program/type_setup.hpp"
 #include "jobs/workloads/pod.hpp"
@@ -76,6 +79,20 @@ Result<core::PluginRegistry> load(const Options& options, const kube::Environmen
   return registry;
 }
 
+/// Prints a rule, or the policy for the Pod label.
+int print_gating(const Options& options, std::span<const core::KindDeclaration> kinds) {
+  const auto text = options.rule ? jobs::rule_manifests(*options.rule, kinds) : jobs::pod_label_manifests();
+  if (!text) return fail_startup(text.error());
+  // This command knows no cluster, and kubectl's own message advises to install CRDs.
+  std::fprintf(stderr,
+               "konductor: these policies need %s. If kubectl says \"no matches for kind\", see "
+               "docs/impose.md#before-kubernetes-136 for the alternative\n",
+               options.admission_version == "v1"
+                   ? "MutatingAdmissionPolicy of Kubernetes 1.36 or later"
+                   : "the feature gate MutatingAdmissionPolicy and its API v1beta1, which are off by default");
+  return print_result(core::with_mutating_version(*text, options.admission_version));
+}
+
 int print_manifests(const Options& options, const core::PluginRegistry& registry,
                     std::span<const jobs::WorkloadType> types) {
   if (options.plugin) {
@@ -94,9 +111,11 @@ int print_manifests(const Options& options, const core::PluginRegistry& registry
                                                missing->file + ": correct or remove this file"});
   const auto kinds = registry.kinds();
   if (options.pods) return print_result(jobs::pod_manifests(kinds));
-  return print_result(options.guards ? guard_manifests(kinds, *options.guards)
-                      : options.jobs ? jobs::job_manifests(kinds, *options.jobs, types)
-                                     : manifests(kinds));
+  if (options.rule || options.pod_label) return print_gating(options, kinds);
+  if (options.jobs)
+    return print_result(
+        core::with_mutating_version(jobs::job_manifests(kinds, *options.jobs, types), options.admission_version));
+  return print_result(options.guards ? guard_manifests(kinds, *options.guards) : manifests(kinds));
 }
 
 /// Requests of one kind may hang in a webhook. They must leave connections for the other kinds.

@@ -2,6 +2,7 @@
 
 #include "core/observe/resolved_dependency.hpp"
 #include "jobs/workloads/annotation_values.hpp"
+#include "jobs/workloads/imposed.hpp"
 #include "jobs/workloads/pod.hpp"
 #include "jobs/workloads/workload_table.hpp"
 #include "kube/client/elector.hpp"
@@ -130,7 +131,44 @@ struct ManifestFlags {
   std::string jobs;
   bool pods = false;
   std::optional<std::string> plugin;
+  bool imposes = false;
+  jobs::RuleFlags rule;
+  bool pod_label = false;
+  std::optional<std::string> admission_version;
 };
+
+/// Adds --impose, which it returns, and the flags that describe the rule.
+CLI::Option* add_rule(CLI::App& manifests, ManifestFlags& flags) {
+  const auto take_name = [&flags](const std::string& name) {
+    flags.imposes = true;
+    flags.rule.name = name;
+  };
+  auto* impose = manifests.add_option_function<std::string>(
+      "--impose", take_name,
+      "Print a rule with this name instead: admission policies that make the selected Pods wait, from Kubernetes 1.36 "
+      "on");
+  // CLI11 would take an empty value for an absent one.
+  const auto add_text = [&](const char* flag, auto& into, const char* type, const char* help) {
+    const auto take = [&into](const std::string& text) { into = text; };
+    return manifests.add_option_function<std::string>(flag, take, help)->type_name(type)->needs(impose);
+  };
+  auto& rule = flags.rule;
+  impose->needs(add_text("--selector", rule.selector, "SELECTOR", "The labels of the rule's Pods, as for kubectl -l"));
+  impose->needs(add_text("--for", rule.list, "LIST", "What each Pod takes: KIND/[NAMESPACE/]NAME[=NUMBER], ..."));
+  add_text("--namespace-selector", rule.namespace_selector, "SELECTOR", "The labels of their namespaces. Default: all");
+  add_text("--key-from", rule.key_from, "namespace|label:KEY", "Where each Pod gets its key, for a limit per key");
+  auto* until = manifests
+                    .add_option_function<std::string>(
+                        "--until", [&rule](const std::string& /*value*/) { rule.until_ready = true; },
+                        "Release when the Pod is ready, and also limit Pods with restartPolicy Always")
+                    ->check(CLI::IsMember({"Ready"}, CLI::ignore_case))
+                    ->needs(impose);
+  add_text("--ready-timeout", rule.ready_timeout, "DURATION", "Release anyway, so long after the Pod's gates opened")
+      ->needs(until);
+  manifests.add_flag("--services", rule.services, "Also limit Pods with restartPolicy Always, for as long as they run")
+      ->needs(impose);
+  return impose->type_name("RULE");
+}
 
 CLI::App* add_manifests(CLI::App& app, ManifestFlags& flags) {
   auto* manifests = app.add_subcommand(
@@ -158,13 +196,27 @@ CLI::App* add_manifests(CLI::App& app, ManifestFlags& flags) {
           ->check(CLI::IsMember({"role", "workloads", "suspension", "velero"}))
           ->excludes(guards)
           ->excludes(plugin);
+  auto* pods =
+      manifests
+          ->add_flag(
+              "--pods", flags.pods,
+              "Print what `konductor pods` needs instead: its service account, its role, and the admission policy "
+              "that confines it")
+          ->excludes(guards)
+          ->excludes(plugin)
+          ->excludes(jobs);
+  auto* impose = add_rule(*manifests, flags);
+  auto* label = manifests->add_flag("--pod-label", flags.pod_label,
+                                    fmt::format("Print admission policies instead that turn the Pod label {} into a "
+                                                "scheduling gate, from Kubernetes 1.36 on",
+                                                jobs::pod_gate_label));
+  for (auto* other : {plugin, guards, jobs, pods, impose}) label->excludes(other);
+  for (auto* other : {plugin, guards, jobs, pods}) impose->excludes(other);
   manifests
-      ->add_flag("--pods", flags.pods,
-                 "Print what `konductor pods` needs instead: its service account, its role, and the admission policy "
-                 "that confines it")
-      ->excludes(guards)
-      ->excludes(plugin)
-      ->excludes(jobs);
+      ->add_option("--admission-version", flags.admission_version,
+                   "API version of MutatingAdmissionPolicy, for --impose, --pod-label and --jobs suspension. "
+                   "Kubernetes 1.34 and 1.35 can turn on v1beta1. Default: v1")
+      ->check(CLI::IsMember({"v1", "v1beta1"}));
   return manifests;
 }
 
@@ -178,6 +230,11 @@ Result<void> parse_flags(const ManifestFlags& flags, Options& options) {
   if (flags.jobs == "workloads") options.jobs = jobs::JobManifests::workloads;
   if (flags.jobs == "suspension") options.jobs = jobs::JobManifests::suspension;
   if (flags.jobs == "velero") options.jobs = jobs::JobManifests::velero;
+  if (flags.imposes) options.rule = flags.rule;
+  options.pod_label = flags.pod_label;
+  if (flags.admission_version && !flags.imposes && !flags.pod_label && flags.jobs != "suspension")
+    return usage_error("--admission-version needs --impose, --pod-label or --jobs suspension");
+  options.admission_version = flags.admission_version.value_or(options.admission_version);
   return {};
 }
 

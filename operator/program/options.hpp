@@ -3,6 +3,7 @@
 #include "core/drivers/controller_options.hpp"
 #include "core/manifests/guards.hpp"
 #include "jobs/manifests/job_manifests.hpp"
+#include "jobs/manifests/rule_manifests.hpp"
 #include "kube/client/clock.hpp"
 #include "kube/values/error.hpp"
 
@@ -39,6 +40,9 @@ struct Options : core::ControllerOptions {
   std::optional<jobs::JobManifests> jobs;   // for Task::manifests: print what `konductor jobs` needs instead
   bool pods = false;                        // for Task::manifests: print what `konductor pods` needs instead
   std::optional<std::string> plugin;        // for Task::manifests: print only what this plugin needs
+  std::optional<jobs::RuleFlags> rule;      // for Task::manifests: print this rule instead
+  bool pod_label = false;                   // for Task::manifests: print the policy for the Pod label instead
+  std::string admission_version = "v1";     // for Task::manifests: the API version of mutating policies
   std::string stage_from;                   // for `konductor stage`
   std::string stage_to;                     // for `konductor stage`
 };

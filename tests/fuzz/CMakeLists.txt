@@ -25,7 +25,7 @@ target_include_directories(konductor_fuzz_semaphore PUBLIC ${PROJECT_SOURCE_DIR}
 target_link_libraries(konductor_fuzz_semaphore PUBLIC konductor::core_decision konductor::core_loader konductor::semaphore PRIVATE nlohmann_json::nlohmann_json konductor_warnings)
 
 foreach(name base64 exec_credential json_path jwt kubeconfig kuberc line_splitter object_meta proxy proxy_handshake response
-    server_url warning watch_event)
+    selector_text server_url warning watch_event)
   konductor_fuzzer(${name} LINK konductor::kube_config)
 endforeach()
 foreach(name elector watch_machine)

@@ -26,5 +26,6 @@ konductor_test(NAME unit_jobs_program
     manifests/confinement_test.cpp
     manifests/job_manifests_test.cpp
     manifests/key_table_test.cpp
+    manifests/rule_manifests_test.cpp
     program/watch_advice_test.cpp
   LINK konductor::jobs_program konductor::jobs_manifests konductor::core_loader yaml-cpp::yaml-cpp)

@@ -18,6 +18,7 @@ konductor_test(NAME unit_kube
     values/request_test.cpp
     values/resource_test.cpp
     values/response_test.cpp
+    values/selector_text_test.cpp
     values/text_test.cpp
     values/time_test.cpp
     values/warning_test.cpp

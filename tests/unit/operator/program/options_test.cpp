@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace konductor::engine {
@@ -35,6 +36,37 @@ TEST(Options, do_not_repeat_a_kubeconfig_that_the_shell_has_split_into_words) {
     EXPECT_THAT(options.error().detail, testing::Not(testing::HasSubstr("SECRET")));
   }
   EXPECT_THAT(parse({"--kubeconfig", "/a", "extra"}).error().detail, testing::HasSubstr("extra"));
+}
+
+TEST(Options, take_a_rule_as_it_is_typed) {
+  const auto options = parse({"manifests", "--impose=r", "--selector", "a in (b, c)", "--for=x/y", "--until=ready",
+                              "--key-from", "", "--admission-version=v1beta1"});
+  ASSERT_TRUE(options);
+  const auto rule = options->rule.value_or(jobs::RuleFlags{});
+  EXPECT_EQ(rule.name, "r");
+  EXPECT_EQ(rule.selector, "a in (b, c)");
+  EXPECT_TRUE(rule.until_ready);
+  EXPECT_EQ(rule.key_from, "") << "an empty variable of the shell must not turn the key off";
+  EXPECT_EQ(options->admission_version, "v1beta1");
+}
+
+TEST(Options, refuse_flags_of_a_rule_that_would_have_no_effect) {
+  const std::vector<std::pair<std::vector<const char*>, const char*>> cases = {
+      {{"manifests", "--impose=r", "--for=x/y"}, "--impose requires --selector"},
+      {{"manifests", "--impose=r", "--selector=a"}, "--impose requires --for"},
+      {{"manifests", "--selector=a"}, "--selector requires --impose"},
+      {{"manifests", "--pod-label", "--services"}, "--services requires --impose"},
+      {{"manifests", "--impose=r", "--selector=a", "--for=x/y", "--ready-timeout=1m"}, "requires --until"},
+      {{"manifests", "--impose=r", "--selector=a", "--for=x/y", "--until=Done"}, "Ready"},
+      {{"manifests", "--impose=r", "--selector=a", "--for=x/y", "--pods"}, "excludes"},
+      {{"manifests", "--pod-label", "--jobs=role"}, "excludes"},
+      {{"manifests", "--pod-label", "--admission-version=v1alpha1"}, "v1beta1"},
+      {{"manifests", "--pods", "--admission-version=v1"}, "--admission-version needs"}};
+  for (const auto& [words, cause] : cases) {
+    const auto options = parse(words);
+    ASSERT_FALSE(options) << cause;
+    EXPECT_THAT(options.error().detail, testing::HasSubstr(cause));
+  }
 }
 
 TEST(Options, take_the_times_of_the_election) {

@@ -1,0 +1,19 @@
+#pragma once
+
+#include <string>
+
+/// The optional admission policy that turns the pod_gate_label of a new Pod into a scheduling gate.
+namespace konductor::jobs {
+
+inline constexpr const char* pod_label_name = "konductor-pod-label";  // of the policies, their bindings, and a role
+
+/// Returns the output of `konductor manifests --pod-label` as YAML documents.
+std::string pod_label_manifests();
+
+/// CEL: the gate for this value of the label, which is a CEL string. It may be the malformed_label_gate.
+std::string cel_gate_of_label(const std::string& value);
+
+/// CEL for the hints, with the variables of with_key_variables(): pod_label_manifests() are installed.
+std::string cel_has_pod_label_policy();
+
+}  // namespace konductor::jobs
