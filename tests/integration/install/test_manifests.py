@@ -74,7 +74,7 @@ def test_the_pattern_that_stands_for_an_enum_takes_only_its_values(world: World,
 
 def test_the_policy_of_pods_is_applied_before_any_right() -> None:
     kinds = re.findall(r"^kind: (\w+)", (MANIFESTS / "pods/role.yaml").read_text(), re.MULTILINE)
-    assert kinds[:4] == ["ServiceAccount", "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding", "ClusterRole"]
+    assert kinds[:6] == ["ServiceAccount", *2 * ["ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding"], "ClusterRole"]
 
 
 def test_scraped_metrics_keep_the_namespace_of_their_object(world: World) -> None:

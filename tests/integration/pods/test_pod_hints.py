@@ -5,6 +5,7 @@ import json
 
 from harness.credentials import default_token
 from harness.gated_pods import gated_pod, pods_account
+from harness.imposed import IMPOSED, POD_LABEL, enforcing, printed_policies
 from harness.jobs import LABEL, Object
 from harness.pipelines import PREFIX
 from harness.type_checks import type_warnings
@@ -33,7 +34,17 @@ def workload(kind: str, *gates: str, on_pod: Object | None = None, **metadata: O
     return merged(owner, {"apiVersion": "apps/v1" if kind in APPS else "batch/v1", "kind": kind, "metadata": {"name": "case"}})
 
 
+def labelled(kind: str, value: str, *gates: str, **more: Object) -> Object:
+    """Its Pods have the Pod label."""
+    path = {"Pod": "", "CronJob": "spec.jobTemplate.spec.template."}.get(kind, "spec.template.")
+    return merged(workload(kind, *gates, **more), nested(path + "metadata.labels", {POD_LABEL: value}))
+
+
 RIGHT = [
+    workload("Pod", IMPOSED + "r", on_pod={IMPOSED + "r": "key=a, semaphore/q"}),
+    *(labelled(kind, "semaphore.q", on_pod={**UNTIL, **PERMITS}) for kind in KINDS),
+    *(labelled(kind, "wait", on_pod=FOR) for kind in KINDS),
+    merged(labelled("Job", "semaphore.q"), nested("spec.template.metadata.labels", {"a": None})),  # the Job inherits the label
     *(workload(kind, on_pod=WRITTEN, annotations=WRITTEN, labels={PREFIX + "run-uid": "1"}) for kind in KINDS),
     *(workload(kind) for kind in KINDS),
     *(workload(kind, "kueue.x-k8s.io/admission", "example.com/konductor") for kind in KINDS),
@@ -44,6 +55,14 @@ RIGHT = [
 ]
 # An object, and words of its only warning.
 WRONG = [
+    *((labelled(kind, "semaphore"), "neither KIND.NAME nor wait") for kind in ("Pod", "CronJob")),
+    (labelled("Deployment", "semafore.q"), "names no kind that is installed"),
+    (labelled("Job", "semaphore.q", labels={LABEL: "q"}), "the same object"),
+    *((workload(kind, labels={POD_LABEL: "semaphore.q"}), "move it to spec.template.metadata.labels") for kind in ("Deployment", "Job")),
+    (workload("Pod", on_pod={POD_LABEL: "semaphore.q"}), "move it to metadata.labels"),
+    (workload("Deployment", labels={PREFIX + "pod-gate": "semaphore.q"}), f"did you mean {POD_LABEL}?"),
+    (workload("Deployment", labels={LABEL: "q"}), f"or the Pod label {POD_LABEL}: semaphore.q"),
+    (workload("Pod", IMPOSED + "r", on_pod=UNTIL), "until has no effect on a Pod without a scheduling gate"),
     *((workload(kind, "semaphore.konductor.io/q"), "never opens the scheduling gate semaphore.konductor.io/q") for kind in KINDS),
     (workload("Pod", "semaphore.sync.conductor.io/q", on_pod=UNTIL), "write KIND.sync.konductor.io/NAME"),
     (workload("Pod", LABEL), "write KIND.sync.konductor.io/NAME"),
@@ -86,8 +105,13 @@ def test_kubectl_warns_of_a_pod_that_would_not_wait_as_meant(world: World, ns: s
     wait_for("it warns of the missing program", lambda: "konductor pods is not installed" in "".join(warnings(workload("Pod", GATE))))
     with pods_account(world):
         wait_for("it knows of the program", lambda: not warnings(workload("Pod", GATE)))
-        assert warnings(*RIGHT) == []
-        for body, words in WRONG:
-            said = warnings(body)
-            assert len(said) == 1 and words in said[0], (body, said)
-        assert not type_warnings(world, "konductor-pods", "konductor-pod-hints", "konductor-job-hints", "konductor-template-hints")
+        said = warnings(labelled("Deployment", "semaphore.q"))
+        assert len(said) == 1 and "--pod-label" in said[0]
+        with enforcing(world, printed_policies(world, "--pod-label")):
+            wait_for("it knows of the label's policy", lambda: not warnings(labelled("Deployment", "semaphore.q")))
+            assert warnings(*RIGHT) == []
+            for body, words in WRONG:
+                said = warnings(body)
+                assert len(said) == 1 and words in said[0], (body, said)
+            assert not type_warnings(world, "konductor-pods", "konductor-pods-terms", "konductor-pod-label", "konductor-pod-hints",
+                                     "konductor-job-hints", "konductor-template-hints")
