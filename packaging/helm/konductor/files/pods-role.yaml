@@ -93,6 +93,50 @@ spec:
   validationActions:
   - Deny
 ---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-pods-terms
+spec:
+  failurePolicy: Ignore
+  matchConditions:
+  - expression: has(oldObject.spec.schedulingGates)
+    name: is-gated
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - ""
+      apiVersions:
+      - v1
+      operations:
+      - UPDATE
+      resources:
+      - pods
+      scope: "*"
+  validations:
+  - expression: "size(variables.changed) == 0"
+    messageExpression: "'the annotation ' + variables.changed[0] + ' has the terms of a rule, and cannot change while the Pod waits for that rule. To get other terms, change the rule and create the Pod again'"
+    reason: Forbidden
+  variables:
+  - expression: "oldObject.?spec.?schedulingGates.orValue([]).map(g, optional.of(optional.none().orValue(g)).hasValue(), string(g.name)).filter(g, optional.of(optional.none().orValue(g)).hasValue() && (g.startsWith('imposed.sync.konductor.io/') && object.metadata.?annotations[?g] != oldObject.metadata.?annotations[?g]))"
+    name: changed
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-pods-terms
+spec:
+  policyName: konductor-pods-terms
+  validationActions:
+  - Deny
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

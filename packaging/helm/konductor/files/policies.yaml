@@ -1033,7 +1033,7 @@ spec:
     name: onlyOnJobs
   - expression: "['sync.konductor.io/ready-timeout', 'sync.konductor.io/until']"
     name: onlyOnPods
-  - expression: "['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/suspends-jobs', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/suspends-jobs', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))"
+  - expression: "['imposed.sync.konductor.io/RULE', 'sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/malformed-pod-gate', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/suspends-jobs', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['imposed.sync.konductor.io/RULE', 'sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/malformed-pod-gate', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/suspends-jobs', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))"
     name: outputKeys
   - expression: "(['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'] + variables.declared.filter(r, 'job-kinds' in r.resources && !(r.resourceNames[0] in ['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'])).map(r, string(r.resourceNames[0]))).map(n, n.split(',')) + variables.labelKeys.map(k, [k.split('/')[1]])"
     name: kindNames
@@ -1049,7 +1049,7 @@ spec:
     name: place
   - expression: "size(variables.job.?metadata.?labels.orValue({})) > 0 ? variables.job.metadata.labels : variables.job.?spec.?template.?metadata.?labels.orValue({})"
     name: labels
-  - expression: "request.resource.group == 'batch' && variables.job.?spec.?template.?spec.?schedulingGates.orValue([]).map(g, optional.of(optional.none().orValue(g)).hasValue(), string(g.name)).exists(g, ('.' + g).contains('.sync.konductor.io/'))"
+  - expression: "request.resource.group == 'batch' && (variables.job.?spec.?template.?spec.?schedulingGates.orValue([]).map(g, optional.of(optional.none().orValue(g)).hasValue(), string(g.name)).exists(g, ('.' + g).contains('.sync.konductor.io/')) || variables.job.?spec.?template.?metadata.?labels[?'konductor.io/pod-gate'].hasValue())"
     name: hasGate
   - expression: "variables.job.?metadata.?annotations.orValue({})"
     name: notes
@@ -1081,9 +1081,9 @@ spec:
     name: begun
   - expression: "[]"
     name: similar
-  - expression: "variables.labelKeys + variables.noteKeys + variables.onlyOnPods"
+  - expression: "variables.labelKeys + variables.noteKeys + variables.onlyOnPods + ['konductor.io/pod-gate']"
     name: inputKeys
-  - expression: "variables.maps.map(m, optional.of(optional.none().orValue(m)).hasValue(), m.filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.contains('onduct') && !(k in variables.inputKeys) && !(k in variables.outputKeys) && (k.matches('^([^/]*[.])?konductor[.]io(/|[^/]*$)') || k.matches('konduct|sync[.]conduct') && 'sync.konductor.io/' + k.find('[^/]*$') in variables.inputKeys))).join(' ')).join(' ').findAll('[^ ]+')"
+  - expression: "variables.maps.map(m, optional.of(optional.none().orValue(m)).hasValue(), m.filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.contains('onduct') && !(k in variables.inputKeys) && !(k in variables.outputKeys) && !k.startsWith('imposed.sync.konductor.io/') && (k.matches('^([^/]*[.])?konductor[.]io(/|[^/]*$)') || k.matches('konduct|sync[.]conduct') && 'sync.konductor.io/' + k.find('[^/]*$') in variables.inputKeys))).join(' ')).join(' ').findAll('[^ ]+')"
     name: unknownKeys
   - expression: "['sync.konductor.io/after'].map(k, variables.maps.filter(m, optional.of(optional.none().orValue(m)).hasValue() && (k in m)).map(m, string(m[k])).join(',')).join(',').lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+', 1000).filter(i, i.matches('^[a-z][a-z0-9.-]*/')).filter(i, optional.of(optional.none().orValue(i)).hasValue() && (!i.matches('[=:]') && variables.takenKinds.exists(n, i.split('/')[0] in n)))"
     name: notTaken
@@ -1113,7 +1113,7 @@ metadata:
 spec:
   failurePolicy: Ignore
   matchConditions:
-  - expression: "!(object.kind == 'Pod' && has(dyn(object).metadata.ownerReferences)) && (object.kind == 'CronJob' ? [dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)]).all(o, size(o.?spec.?schedulingGates.orValue([])) <= 100) && [(object.kind == 'CronJob' ? [dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)]).map(o, dyn(o.?metadata.orValue({})))].all(places, places.map(m, optional.of(optional.none().orValue(m)).hasValue(), ['labels', 'annotations', 'labelsFrom'].map(f, dyn(m[?f].orValue(null)) == null ? 0 : size(m[f])).sum()).sum() <= 2000 && (has((object.kind == 'Pod' ? dyn(object) : object.kind == 'CronJob' ? dyn(object).spec.jobTemplate.spec.template : dyn(object).spec.template).spec.schedulingGates) || (request.resource.group != 'batch' ? places.exists(m, ['labels', 'annotations', 'labelsFrom'].exists(f, (size(m[?f].orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.contains('onduct')))) > 0))) : places.exists(m, (size(m.?annotations.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/')))) > 0)))))"
+  - expression: "!(object.kind == 'Pod' && has(dyn(object).metadata.ownerReferences)) && (object.kind == 'CronJob' ? [dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)]).all(o, size(o.?spec.?schedulingGates.orValue([])) <= 100) && [(object.kind == 'CronJob' ? [dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)]).map(o, dyn(o.?metadata.orValue({})))].all(places, places.map(m, optional.of(optional.none().orValue(m)).hasValue(), ['labels', 'annotations', 'labelsFrom'].map(f, dyn(m[?f].orValue(null)) == null ? 0 : size(m[f])).sum()).sum() <= 2000 && (has((object.kind == 'Pod' ? dyn(object) : object.kind == 'CronJob' ? dyn(object).spec.jobTemplate.spec.template : dyn(object).spec.template).spec.schedulingGates) || (request.resource.group != 'batch' ? places.exists(m, ['labels', 'annotations', 'labelsFrom'].exists(f, (size(m[?f].orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.contains('onduct')))) > 0))) : places.exists(m, (size(m.?annotations.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/')))) > 0) || m.?labels[?'konductor.io/pod-gate'].hasValue() || m.?annotations[?'konductor.io/pod-gate'].hasValue()))))"
     name: has-a-gate-or-our-key
   matchConstraints:
     matchPolicy: Equivalent
@@ -1186,7 +1186,13 @@ spec:
     messageExpression: "'Konductor never opens the scheduling gate ' + variables.misspelled[0] + ': write KIND.sync.konductor.io/NAME or sync.konductor.io/wait. The kinds are ' + variables.kinds.join(', ')"
   - expression: "size(variables.unknown) == 0"
     messageExpression: "'the scheduling gate ' + variables.unknown[0] + ' names no kind that is installed, so it stays closed. The kinds are ' + variables.kinds.join(', ')"
-  - expression: "size(variables.ours) == 0 || variables.rules.exists(r, 'patch' in r.verbs && '' in r.apiGroups && 'pods' in r.resources)"
+  - expression: "!('sync.konductor.io/malformed-pod-gate' in variables.ours)"
+    messageExpression: "'the label konductor.io/pod-gate is neither KIND.NAME nor wait, so its scheduling gate never opens. The kinds are ' + variables.kinds.join(', ')"
+  - expression: "size(variables.labelGate) == 0 || variables.declared.exists(r, 'pod-labels' in r.resources) && variables.rules.exists(r, 'patch' in r.verbs && '' in r.apiGroups && 'pods' in r.resources)"
+    messageExpression: "'the label konductor.io/pod-gate has no effect without konductor pods and the policies of `konductor manifests --pod-label`, so these Pods do not wait. See docs/impose.md'"
+  - expression: "size(variables.labelGate) > 0 || !(object.kind == 'CronJob' ? [dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)]).map(o, dyn(o.?metadata.orValue({}))).exists(m, m.?labels[?'konductor.io/pod-gate'].hasValue() || m.?annotations[?'konductor.io/pod-gate'].hasValue())"
+    messageExpression: "'konductor.io/pod-gate has no effect where it stands: move it to ' + variables.place + 'metadata.labels'"
+  - expression: "variables.ours == variables.labelGate || variables.rules.exists(r, 'patch' in r.verbs && '' in r.apiGroups && 'pods' in r.resources)"
     messageExpression: "'konductor pods is not installed, so the scheduling gate ' + variables.ours[0] + ' stays closed. To install it, see docs/install.md#let-pods-wait'"
   - expression: "variables.isGated || size(variables.idle) == 0"
     messageExpression: "'the annotation ' + variables.idle[0] + ' has no effect on a Pod without a scheduling gate: add KIND.sync.konductor.io/NAME or sync.konductor.io/wait to ' + variables.place + 'spec.schedulingGates'"
@@ -1197,7 +1203,7 @@ spec:
   - expression: "size(variables.forJobs) == 0"
     messageExpression: "variables.forJobs[0] + ' is only for Jobs that wait by a label. Remove it: `kondctl explain pod` lists the annotations of Pods'"
   - expression: "size(variables.lacking) == 0"
-    messageExpression: "'a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit. Write ' + variables.place + 'spec.schedulingGates: [{name: ' + variables.lacking[0][0] + '}] instead: see docs/pods.md'"
+    messageExpression: "'a label sync.konductor.io/KIND limits only Jobs and other batch workloads, so these Pods run without the limit. Write ' + variables.place + 'spec.schedulingGates: [{name: ' + variables.lacking[0][0] + '}] instead, or the Pod label konductor.io/pod-gate: ' + variables.lacking[0][0].replace('sync.konductor.io/', '') + '. See docs/pods.md'"
   - expression: "!variables.jobAsks || size(variables.twice) == 0"
     messageExpression: "'this Job asks for the same object as the scheduling gate ' + variables.twice[0] + ' of its Pods. So they may wait for ever for what their Job holds. Remove the label of the Job, or the gate'"
   - expression: "size(variables.unknownKeys) == 0"
@@ -1219,7 +1225,7 @@ spec:
     name: onlyOnJobs
   - expression: "['sync.konductor.io/ready-timeout', 'sync.konductor.io/until']"
     name: onlyOnPods
-  - expression: "['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/suspends-jobs', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/suspends-jobs', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))"
+  - expression: "['imposed.sync.konductor.io/RULE', 'sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/malformed-pod-gate', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/suspends-jobs', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['imposed.sync.konductor.io/RULE', 'sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/malformed-pod-gate', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/suspends-jobs', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))"
     name: outputKeys
   - expression: "(['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'] + variables.declared.filter(r, 'job-kinds' in r.resources && !(r.resourceNames[0] in ['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'])).map(r, string(r.resourceNames[0]))).map(n, n.split(',')) + variables.labelKeys.map(k, [k.split('/')[1]])"
     name: kindNames
@@ -1247,11 +1253,13 @@ spec:
     name: jobAsks
   - expression: "variables.labelKeys.filter(k, k != 'sync.konductor.io/wait').map(k, k.split('/')[1])"
     name: kinds
-  - expression: "variables.pod.?spec.?schedulingGates.orValue([]).map(g, optional.of(optional.none().orValue(g)).hasValue(), string(g.name))"
+  - expression: "variables.pod.?metadata.?labels[?'konductor.io/pod-gate'].hasValue() ? [[string(variables.pod.metadata.labels['konductor.io/pod-gate']).lowerAscii()].map(v, v == 'wait' ? 'sync.konductor.io/wait' : v.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?[.])+[a-z0-9]([-a-z0-9]*[a-z0-9])?$') && !v.startsWith('imposed.') ? v.find('^.*[.]') + 'sync.konductor.io/' + v.find('[^.]*$') : 'sync.konductor.io/malformed-pod-gate')[0]] : []"
+    name: labelGate
+  - expression: "variables.pod.?spec.?schedulingGates.orValue([]).map(g, optional.of(optional.none().orValue(g)).hasValue(), string(g.name)).filter(g, !g.startsWith('imposed.sync.konductor.io/')) + variables.labelGate"
     name: gateNames
   - expression: "variables.gateNames.filter(g, ('.' + g).contains('.sync.konductor.io/'))"
     name: ours
-  - expression: "variables.gateNames.filter(g, ('.' + g).contains('.sync.konductor.io/') ? g.startsWith('sync.konductor.io/') && g != 'sync.konductor.io/wait' : g.split('/')[0].contains('konductor') || g.startsWith('sync.conductor.') || variables.kinds.exists(k, g.startsWith(k + '.sync.')))"
+  - expression: "variables.gateNames.filter(g, ('.' + g).contains('.sync.konductor.io/') ? g.startsWith('sync.konductor.io/') && !(g in ['sync.konductor.io/wait', 'sync.konductor.io/malformed-pod-gate']) : g.split('/')[0].contains('konductor') || g.startsWith('sync.conductor.') || variables.kinds.exists(k, g.startsWith(k + '.sync.')))"
     name: misspelled
   - expression: "variables.ours.filter(g, !g.startsWith('sync.konductor.io/') && !(g.split('.sync.konductor.io/')[0] in variables.kinds))"
     name: unknown
@@ -1271,9 +1279,9 @@ spec:
     name: jobItems
   - expression: "variables.ours.filter(g, g != 'sync.konductor.io/wait' && g in variables.jobItems)"
     name: twice
-  - expression: "variables.labelKeys + variables.noteKeys + variables.onlyOnPods"
+  - expression: "variables.labelKeys + variables.noteKeys + variables.onlyOnPods + ['konductor.io/pod-gate']"
     name: inputKeys
-  - expression: "variables.maps.map(m, optional.of(optional.none().orValue(m)).hasValue(), m.filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.contains('onduct') && !(k in variables.inputKeys) && !(k in variables.outputKeys) && (k.matches('^([^/]*[.])?konductor[.]io(/|[^/]*$)') || k.matches('konduct|sync[.]conduct') && 'sync.konductor.io/' + k.find('[^/]*$') in variables.inputKeys))).join(' ')).join(' ').findAll('[^ ]+')"
+  - expression: "variables.maps.map(m, optional.of(optional.none().orValue(m)).hasValue(), m.filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.contains('onduct') && !(k in variables.inputKeys) && !(k in variables.outputKeys) && !k.startsWith('imposed.sync.konductor.io/') && (k.matches('^([^/]*[.])?konductor[.]io(/|[^/]*$)') || k.matches('konduct|sync[.]conduct') && 'sync.konductor.io/' + k.find('[^/]*$') in variables.inputKeys))).join(' ')).join(' ').findAll('[^ ]+')"
     name: unknownKeys
   - expression: "['sync.konductor.io/after'].map(k, variables.maps.filter(m, optional.of(optional.none().orValue(m)).hasValue() && (k in m)).map(m, string(m[k])).join(',')).join(',').lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+', 1000).filter(i, i.matches('^[a-z][a-z0-9.-]*/')).filter(i, optional.of(optional.none().orValue(i)).hasValue() && (!i.matches('[=:]') && variables.takenKinds.exists(n, i.split('/')[0] in n)))"
     name: notTaken
@@ -1502,7 +1510,7 @@ spec:
     name: onlyOnJobs
   - expression: "['sync.konductor.io/ready-timeout', 'sync.konductor.io/until']"
     name: onlyOnPods
-  - expression: "['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/suspends-jobs', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/suspends-jobs', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))"
+  - expression: "['imposed.sync.konductor.io/RULE', 'sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/malformed-pod-gate', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/suspends-jobs', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['imposed.sync.konductor.io/RULE', 'sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/malformed-pod-gate', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/suspends-jobs', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))"
     name: outputKeys
   - expression: "(['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'] + variables.declared.filter(r, 'job-kinds' in r.resources && !(r.resourceNames[0] in ['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'])).map(r, string(r.resourceNames[0]))).map(n, n.split(',')) + variables.labelKeys.map(k, [k.split('/')[1]])"
     name: kindNames
@@ -1512,9 +1520,9 @@ spec:
     name: metadata
   - expression: "(variables.metadata.map(m, optional.of(optional.none().orValue(m)).hasValue(), dyn(m.?labels.orValue(null))) + variables.metadata.map(m, optional.of(optional.none().orValue(m)).hasValue(), dyn(m.?annotations.orValue(null))) + variables.metadata.map(m, optional.of(optional.none().orValue(m)).hasValue(), dyn(m.?labelsFrom.orValue(null)))).filter(m, optional.of(optional.none().orValue(m)).hasValue() && (m != null))"
     name: maps
-  - expression: "variables.labelKeys + variables.noteKeys + variables.onlyOnPods"
+  - expression: "variables.labelKeys + variables.noteKeys + variables.onlyOnPods + ['konductor.io/pod-gate']"
     name: inputKeys
-  - expression: "variables.maps.map(m, optional.of(optional.none().orValue(m)).hasValue(), m.filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.contains('onduct') && !(k in variables.inputKeys) && !(k in variables.outputKeys) && (k.matches('^([^/]*[.])?konductor[.]io(/|[^/]*$)') || k.matches('konduct|sync[.]conduct') && 'sync.konductor.io/' + k.find('[^/]*$') in variables.inputKeys))).join(' ')).join(' ').findAll('[^ ]+')"
+  - expression: "variables.maps.map(m, optional.of(optional.none().orValue(m)).hasValue(), m.filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.contains('onduct') && !(k in variables.inputKeys) && !(k in variables.outputKeys) && !k.startsWith('imposed.sync.konductor.io/') && (k.matches('^([^/]*[.])?konductor[.]io(/|[^/]*$)') || k.matches('konduct|sync[.]conduct') && 'sync.konductor.io/' + k.find('[^/]*$') in variables.inputKeys))).join(' ')).join(' ').findAll('[^ ]+')"
     name: unknownKeys
   - expression: "['sync.konductor.io/after'].map(k, variables.maps.filter(m, optional.of(optional.none().orValue(m)).hasValue() && (k in m)).map(m, string(m[k])).join(',')).join(',').lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+', 1000).filter(i, i.matches('^[a-z][a-z0-9.-]*/')).filter(i, optional.of(optional.none().orValue(i)).hasValue() && (!i.matches('[=:]') && variables.takenKinds.exists(n, i.split('/')[0] in n)))"
     name: notTaken
