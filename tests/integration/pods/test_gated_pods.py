@@ -6,52 +6,15 @@ import socket
 
 import pytest
 from harness import kinds
-from harness.gated_pods import gated_pod, opening_gates
+from harness.gated_pods import OURS, Pods, gated_pod, opening_gates
 from harness.gates import gate
 from harness.jobs import NODE, Jobs, job, node_exists, starting_jobs
 from harness.pods import pod_exists
 from harness.teams import ALL
 from harness.world import wait_for
 
-OURS, WAIT = "sync.konductor.io/", "sync.konductor.io/wait"
+WAIT = OURS + "wait"
 LATER = "LastQuotaGate"
-
-
-class Pods:
-    def __init__(self, world, ns, process=None):
-        self.api, self.ns, self.process = world.api, ns, process
-
-    def primitive(self, kind, name, **spec):
-        self.api.create(self.ns, kind.plural, kind.primitive(name, **spec))
-
-    def create(self, name, *needs, **notes):
-        """A need is KIND/NAME, or the full name of a gate."""
-        gates = [need if "." in need else need.replace("/", f".{OURS}") for need in needs]
-        annotations = {OURS + key.strip("_").replace("_", "-"): value for key, value in notes.items()}
-        self.api.create(self.ns, "pods", gated_pod(name, *gates, annotations=annotations))
-
-    def note(self, name, key):
-        return self.api.get(self.ns, "pods", name)["metadata"].get("annotations", {}).get(OURS + key, "")
-
-    def is_open(self, name):
-        return "schedulingGates" not in self.api.get(self.ns, "pods", name)["spec"]
-
-    def opens(self, *names):
-        wait_for(f"the gates of {names} are open", lambda: all(map(self.is_open, names)))
-
-    def waits(self, name, words):
-        wait_for(f"pod {name} says {words!r}", lambda: words in self.note(name, "waiting"))
-        assert not self.is_open(name)
-
-    def has_event(self, name, words):
-        wait_for(f"an Event on pod {name} says {words!r}", lambda: any(
-            one["involvedObject"]["name"] == name and words in f"{one['reason']}: {one['message']}" for one in self.api.list(self.ns, "events")))
-
-    def end(self, name):
-        self.api.end_pod(self.ns, name)
-
-    def holders(self, plural="permits"):
-        return sorted(one["spec"]["holder"] for one in self.api.list(self.ns, plural) if kinds.phase(one) == "Granted")
 
 
 @pytest.fixture
