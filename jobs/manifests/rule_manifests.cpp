@@ -55,10 +55,9 @@ Result<std::string> checked_terms(const RuleFlags& flags, Kinds kinds) {
   if (!plain) return bad_flag("--for", plain.error().detail);
   if (!flags.key_from) return terms;
   const auto keyed = requirements_of_rule(flags.name, "key=key-of-a-pod, " + terms, any_namespace, kinds);
-  if (!keyed) return bad_flag("--key-from", keyed.error().detail);
-  if (std::ranges::equal(*plain, *keyed, {}, &Requirement::fields, &Requirement::fields))
+  if (!keyed || std::ranges::equal(*plain, *keyed, {}, &Requirement::fields, &Requirement::fields))
     return bad_flag("--key-from",
-                    "no item of --for would use the key: its kind takes none, or it has a key of its own. Remove one");
+                    "no item of --for would use the key: its kind takes none, or it has a key of its own");
   return terms;
 }
 

@@ -87,9 +87,8 @@ int print_gating(const Options& options, std::span<const core::KindDeclaration> 
   std::fprintf(stderr,
                "konductor: these policies need %s. If kubectl says \"no matches for kind\", see "
                "docs/impose.md#before-kubernetes-136 for the alternative\n",
-               options.admission_version == "v1"
-                   ? "MutatingAdmissionPolicy of Kubernetes 1.36 or later"
-                   : "the feature gate MutatingAdmissionPolicy and its API v1beta1, which are off by default");
+               options.admission_version == "v1" ? "MutatingAdmissionPolicy of Kubernetes 1.36 or later"
+                                                 : "the beta API of MutatingAdmissionPolicy, which is off by default");
   return print_result(core::with_mutating_version(*text, options.admission_version));
 }
 

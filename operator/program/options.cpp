@@ -163,7 +163,8 @@ CLI::Option* add_rule(CLI::App& manifests, ManifestFlags& flags) {
                         "Release when the Pod is ready, and also limit Pods with restartPolicy Always")
                     ->check(CLI::IsMember({"Ready"}, CLI::ignore_case))
                     ->needs(impose);
-  add_text("--ready-timeout", rule.ready_timeout, "DURATION", "Release anyway, so long after the Pod's gates opened")
+  add_text("--ready-timeout", rule.ready_timeout, "DURATION",
+           "Release anyway, if the Pod is not ready so long after its turn")
       ->needs(until);
   manifests.add_flag("--services", rule.services, "Also limit Pods with restartPolicy Always, for as long as they run")
       ->needs(impose);

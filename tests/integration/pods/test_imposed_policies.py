@@ -7,7 +7,6 @@ from collections.abc import Iterator
 
 import pytest
 import yaml
-
 from harness.credentials import default_token
 from harness.gated_pods import HOME, NAME, gated_pod, pods_account
 from harness.imposed import IMPOSED, POD_LABEL, enforcing, printed_policies
@@ -174,7 +173,7 @@ def test_the_command_refuses_what_no_pod_could_wait_for(world: World) -> None:
         return done.returncode, bool(done.stdout), done.stderr
 
     rule = ("--impose", "r", "--selector", "a=b", "--for")
-    for flags, words in ((("once/a",), "--for: "), (("lease/a", "--until", "Ready"), "until"), (("lease/a", "--key-from", "namespace"), "--key-from: "),
+    for flags, words in ((("once/a",), "--for: "), (("lease/a", "--until", "Ready"), "until"), (("lease/a", "--key-from", "namespace"), "its kind takes none"),
                          (("semaphore/a,key=b", "--key-from", "namespace"), "a key of its own"), (("semaphore/a", "--key-from", "team"), "label:KEY"),
                          (("semaphore/a", "--key-from", "label:a'b"), "cannot be the key of a label")):
         code, printed, said = printing(*rule, *flags)
