@@ -8,6 +8,7 @@ konductor_library(jobs_manifests
     job_hints.cpp
     job_manifests.cpp
     job_roles.cpp
+    job_suspension.cpp
     key_table.cpp
     pod_hints.cpp
     pod_label.cpp
@@ -27,6 +28,7 @@ konductor_library(jobs_manifests
     job_hints.hpp
     job_manifests.hpp
     job_roles.hpp
+    job_suspension.hpp
     key_table.hpp
     pod_hints.hpp
     pod_label.hpp

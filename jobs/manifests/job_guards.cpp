@@ -23,18 +23,11 @@ namespace {
 
 using nlohmann::json;
 
-constexpr const char* suspend_policy = "konductor-jobs-suspend";
-constexpr const char* cron_policy = "konductor-jobs-cron";
-constexpr const char* keep_policy = "konductor-jobs-keep";
 constexpr const char* restored_label = "velero.io/restore-name";  // Velero gives it to each object that it creates
 
 // The API server's type check knows no field of a CRD without a schema. With dyn() it does not warn of them.
 constexpr const char* new_object = "dyn(object)";
 constexpr const char* old_object = "dyn(oldObject)";
-
-json cron_job_rule() {
-  return core::resource_rule({"batch", "v1", "cronjobs"}, {"CREATE", "UPDATE"});
-}
 
 json match(json rules) {
   return {{"resourceRules", std::move(rules)}};
@@ -80,8 +73,7 @@ std::string requested_job(const WorkloadType& type) {
 /// - keepsClaims: it was started, and keeps its claims while suspended; started: Konductor makes this write
 json job_variables(const WorkloadType& type) {
   const bool cron = type.is_batch_job();
-  std::string labelled = cel_asks("variables.labels");
-  if (!type.skip_if_label.empty()) labelled += " && !" + has_any("variables.labels", type.skip_if_label);
+  const std::string labelled = cel_is_labelled(type, "variables.labels");
   std::string asks = "variables.labelled";
   if (type.started_by_kueue) asks += " && !(" + has_key("variables.labels", queue_label) + ")";
   return json::array(
@@ -119,7 +111,7 @@ void check_creation(const WorkloadType& type, json& checks) {
   const auto advice = [&type](const char* prefix) {
     return fmt::format(
         "this {} has a label that makes it wait for its turn: set {}{}. Konductor starts it when its claims are "
-        "granted",
+        "granted. If you cannot set that field, see docs/impose.md, \"Limit Pods that you cannot edit\"",
         type.kind, prefix, hold_setting(type));
   };
   // The API server reports only the first check that fails.
@@ -230,18 +222,6 @@ void check_units(Kinds kinds, const WorkloadType& type, json& checks) {
   forbid_raise("spec.completions", at_once("variables.job"), at_once(old_object));
 }
 
-/// `object` is CEL: the fields that the policy sets.
-json mutating_policy(const char* name, json rule, json conditions, const std::string& object) {
-  return core::admission_object(
-      "MutatingAdmissionPolicy", name,
-      {{"matchConstraints", match(json::array({std::move(rule)}))},
-       {"matchConditions", std::move(conditions)},
-       {"failurePolicy", "Fail"},
-       {"reinvocationPolicy", "IfNeeded"},
-       {"mutations",
-        json::array({{{"patchType", "ApplyConfiguration"}, {"applyConfiguration", {{"expression", object}}}}})}});
-}
-
 }  // namespace
 
 std::vector<std::string> label_keys(Kinds kinds) {
@@ -249,6 +229,14 @@ std::vector<std::string> label_keys(Kinds kinds) {
   for (const auto& kind : kinds)
     for (const auto& name : label_names_of(kind)) keys.push_back(jobs::prefix + name);
   return keys;
+}
+
+std::string cel_is_labelled(const WorkloadType& type, const std::string& labels) {
+  return cel_asks(labels) + (type.skip_if_label.empty() ? "" : " && !" + has_any(labels, type.skip_if_label));
+}
+
+json cron_job_rule() {
+  return core::resource_rule({"batch", "v1", "cronjobs"}, {"CREATE", "UPDATE"});
 }
 
 json workload_rules(std::span<const WorkloadType> types) {
@@ -290,32 +278,6 @@ std::vector<json> plugin_job_guards(Kinds kinds, const WorkloadType& type) {
   objects.front()["spec"]["matchConditions"].push_back(
       core::named("asks-this-plugin", has_any("(" + requested_job(type) + ").?metadata.?labels.orValue({})", keys)));
   return core::of_plugin(kinds.front(), std::move(objects));
-}
-
-std::vector<json> job_suspension() {
-  const std::string labels = "object.metadata.?labels.orValue({})";
-  const auto asks = [](const std::string& map) {
-    return json::array({core::named("asks", fmt::format("{} && !({})", cel_asks(map), has_key(map, queue_label)))});
-  };
-  // A manifest that is applied again still says `suspend: true`. It must not kill the Pods of a Job that runs.
-  const json running_jobs = json::array(
-      {core::named("started", has_key("oldObject.metadata.?annotations.orValue({})", started_annotation)),
-       core::named("again", "object.spec.?suspend.orValue(false) && !oldObject.spec.?suspend.orValue(false)"),
-       core::named("not-meant", "!(" + has_key("object.metadata.?annotations.orValue({})", stop_annotation) + ")"),
-       core::named("not-of-kueue", "!(" + has_key(labels, queue_label) + ")")});
-  const auto& job = default_types().front().resource;
-  std::vector<json> documents = {
-      mutating_policy(suspend_policy, core::resource_rule(job, json::array({"CREATE"})), asks(labels),
-                      "Object{spec: Object.spec{suspend: true}}"),
-      mutating_policy(keep_policy, core::resource_rule(job, json::array({"UPDATE"})), running_jobs,
-                      "Object{spec: Object.spec{suspend: false}}"),
-      // A `suspend` in the template would outlast the label, and then no Job of the CronJob would ever start.
-      mutating_policy(cron_policy, cron_job_rule(), asks("object.spec.jobTemplate.?metadata.?labels.orValue({})"),
-                      fmt::format("Object{{metadata: Object.metadata{{annotations: {{{}: 'true'}}}}}}",
-                                  core::cel_text(suspends_jobs_annotation)))};
-  for (const auto* name : {suspend_policy, keep_policy, cron_policy})
-    documents.push_back(core::admission_object("MutatingAdmissionPolicyBinding", name, {{"policyName", name}}));
-  return documents;
 }
 
 }  // namespace konductor::jobs

@@ -17,6 +17,11 @@ inline constexpr const char* suspends_jobs_annotation = "sync.konductor.io/suspe
 /// Returns the labels that make a Job wait.
 std::vector<std::string> label_keys(std::span<const core::KindDeclaration> kinds);
 
+/// CEL: an object of this type with these labels has claims of its own. A child that inherits the labels has none.
+std::string cel_is_labelled(const WorkloadType& type, const std::string& labels);
+
+nlohmann::json cron_job_rule();  // matches creations and updates of CronJobs
+
 /// Matches creations and updates of these types, and of CronJobs along with Jobs. A type need not be installed.
 nlohmann::json workload_rules(std::span<const WorkloadType> types);
 
@@ -29,8 +34,5 @@ std::vector<nlohmann::json> job_guards(std::span<const core::KindDeclaration> ki
 
 /// Returns job_guards() for the objects with a label of one plugin. `kinds` are all kinds of that plugin.
 std::vector<nlohmann::json> plugin_job_guards(std::span<const core::KindDeclaration> kinds, const WorkloadType& type);
-
-/// Returns admission policies that set `spec.suspend` of Jobs, also those of a CronJob. They need Kubernetes 1.36.
-std::vector<nlohmann::json> job_suspension();
 
 }  // namespace konductor::jobs

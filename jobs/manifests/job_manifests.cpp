@@ -5,6 +5,7 @@
 #include "core/manifests/yaml_printer.hpp"
 #include "jobs/manifests/job_guards.hpp"
 #include "jobs/manifests/job_roles.hpp"
+#include "jobs/manifests/job_suspension.hpp"
 #include "jobs/manifests/restore_rules.hpp"
 #include "jobs/workloads/workload_table.hpp"
 
@@ -18,10 +19,13 @@ std::string job_manifests(std::span<const core::KindDeclaration> unsorted, JobMa
                           std::span<const WorkloadType> types) {
   const auto kinds = core::sorted_by_name(unsorted);
   if (kinds.empty()) return {};
-  if (which == JobManifests::suspension) return core::to_yaml_documents(job_suspension());
   if (which == JobManifests::velero) return core::to_yaml(restore_rules(kinds, types));
-  const bool only_additions = which == JobManifests::workloads;
   std::vector<nlohmann::json> documents;
+  if (which == JobManifests::suspension) {
+    for (const auto& type : types) core::append_objects(documents, job_suspension(type));
+    return core::to_yaml_documents(documents);
+  }
+  const bool only_additions = which == JobManifests::workloads;
   if (!only_additions) {
     for (const auto& plugin_kinds : core::by_plugin(kinds))
       core::append_objects(documents, core::of_plugin(plugin_kinds.front(), {jobs_role(plugin_kinds)}));

@@ -11,7 +11,7 @@ namespace konductor::jobs {
 enum class JobManifests {
   role,        // its role, and a policy for each type
   workloads,   // a role and a policy for each optional type, to install on top of `role`
-  suspension,  // the policies that suspend new Jobs
+  suspension,  // the policies that suspend new objects of each type
   velero       // the rules by which Velero restores Jobs suspended
 };
 

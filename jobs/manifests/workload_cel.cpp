@@ -17,12 +17,6 @@ namespace {
 
 constexpr int max_hinted_templates = 500;
 
-std::string cel_value(const FieldValue& value) {
-  if (const auto* text = std::get_if<std::string>(&value)) return core::cel_text(*text);
-  if (const auto* flag = std::get_if<bool>(&value)) return *flag ? "true" : "false";
-  return "null";
-}
-
 /// CEL: the field at this dotted path, as an optional value.
 std::string cel_field(std::string object, const std::string& path) {
   for (const auto name : std::views::split(path, '.'))
@@ -57,6 +51,12 @@ std::string cel_key_asks() {  // CEL: the label with the key `k` makes a workloa
 }
 
 }  // namespace
+
+std::string cel_value(const FieldValue& value) {
+  if (const auto* text = std::get_if<std::string>(&value)) return core::cel_text(*text);
+  if (const auto* flag = std::get_if<bool>(&value)) return *flag ? "true" : "false";
+  return "null";
+}
 
 std::string cel_has_value(const std::string& object, const std::string& path, const FieldValue& value) {
   return cel_is_one_of(cel_field(object, path), {&value, 1});

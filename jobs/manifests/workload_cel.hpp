@@ -9,6 +9,8 @@
 /// values of the type appear only in string literals, so a field may be called `in` or `namespace`.
 namespace konductor::jobs {
 
+std::string cel_value(const FieldValue& value);  // a literal
+
 /// CEL: the field at this dotted path has the value. A field that is null counts as absent.
 std::string cel_has_value(const std::string& object, const std::string& path, const FieldValue& value);
 

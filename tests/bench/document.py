@@ -32,6 +32,7 @@ HEADLINES = {
     "operator: memory, 10,000 claims": ("the operator's memory with 10,000 claims", True),
     "operator: memory, at most": ("the operator's peak memory with 100,000 claims", True),
     "konductor pods: peak memory after a restart": ("the peak memory of `konductor pods` when it starts beside 5,000 gated and 10,000 other Pods", False),
+    "create a Pod that no rule selects: ten rules / none": ("creating a Pod that none of ten imposed limits selects, against no limits", False),
     "handoff: beside a noisy team / quiet": ("a handoff beside a noisy namespace, against a quiet cluster", False),
     "operator: peak memory beside a noisy team": ("the operator's peak memory beside that namespace", False),
 }

@@ -21,6 +21,7 @@ import overload
 import peers
 import rates
 import results
+import rules
 import scale
 import scraping
 import sdks
@@ -62,6 +63,7 @@ SCENARIOS = {
     "gated-crowd": gated.crowd,
     "finished": finished.finished,
     "hints": hints.hints,
+    "rules": rules.rules,
     "neighbours": neighbours.neighbours,
     "rates": rates.rates,
     "scale": scale.scale,

@@ -21,7 +21,7 @@ from harness.node import (
     span,
     times,
 )
-from harness.node_programs import SYSTEM, jobs_program
+from harness.node_programs import SYSTEM, jobs_program, turn_for_konductor_pods
 from harness.samples import EXAMPLES
 from harness.transitions import History, watched
 from harness.world import ROOT, wait_for
@@ -84,7 +84,7 @@ def check_replicas(world: NodeWorld, ns: str, pods: History) -> None:
 
 @pytest.mark.waits
 def test_the_examples_work_with_the_deployment_of_konductor_pods(world: NodeWorld) -> None:
-    with installed(world), world.namespace(users=False) as ns, watched(world, ns, "pods") as pods:
+    with turn_for_konductor_pods(world), installed(world), world.namespace(users=False) as ns, watched(world, ns, "pods") as pods:
         applied = world.kubectl("apply", "-n", ns, *(f"--filename={EXAMPLES}/gated-{name}.yaml" for name in ("indexes", "deployment")))
         assert applied.stderr == ""
         world.api.create(ns, "pools", POOL.primitive("q", items=["gpu-7"]))

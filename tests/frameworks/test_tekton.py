@@ -13,6 +13,11 @@ from frameworks.runs import (
     task,
     task_run,
 )
+from harness.gated_pods import opening_gates
+from harness.imposed import imposing
+from harness.node import most_granted, span
+from harness.suspension import suspending
+from harness.transitions import watched
 from harness.world import ApiError
 from stage import most_at_once
 
@@ -41,6 +46,34 @@ def test_one_permit_covers_all_tasks_of_a_pipelinerun(runs):
     runs.succeed("first", "alone")
     assert runs.span("first")[1] < runs.span("alone")[0]
     runs.until_no_permit_is_left()
+
+
+def test_a_pipelinerun_waits_by_its_label_alone(runs):
+    """This is what `tkn pipeline start --labels` creates. The TaskRuns inherit the label, and must not be suspended."""
+    runs.create(job("holder", UNTIL_TOLD))
+    runs.at_work("holder")
+    body = pipeline_run("waits", BRIEF, BRIEF)
+    del body["spec"]["status"]
+    with suspending(runs.world, "--workloads=pipelinerun,taskrun"):
+        runs.until("it is accepted", lambda: runs.api.request("POST", f"{runs.collection(body)}?dryRun=All", body, expect_ok=False)[0] == 201)
+        runs.until_waiting(*runs.create(body))
+        runs.end("holder")
+        runs.succeed("waits")
+    assert runs.span("holder")[1] < runs.span("waits")[0]
+    runs.until_no_permit_is_left()
+
+
+def test_the_pods_of_tasks_obey_an_imposed_limit(runs):
+    body = pipeline_run("unchanged", *3 * ["/bin/date +%s%N; sleep 3; /bin/date +%s%N"])
+    del body["metadata"]["labels"], body["spec"]["status"]
+    for one in body["spec"]["pipelineSpec"]["tasks"]:
+        del one["runAfter"]
+    rule = "tasks", "--selector", "app.kubernetes.io/managed-by=tekton-pipelines", "--for", f"semaphore/{runs.ns}/q"
+    with opening_gates(runs.world), imposing(runs.world, *rule), watched(runs.world, runs.ns, "permits") as permits:
+        runs.succeed(*runs.create(body))
+        runs.until_no_permit_is_left()
+    spans = [span(runs.times("unchanged", one)) for one in runs.pods("unchanged")]
+    assert len(spans) == 3 and most_at_once(spans) == 1 == most_granted(permits), spans
 
 
 @pytest.mark.parametrize(("run", "cancel"), RUNS)

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import contextlib
+import fcntl
 from collections.abc import Iterator
 
 from harness.world import ROOT, Operator, World
@@ -21,6 +22,14 @@ def in_the_cluster(world):
     finally:
         world.kubectl("delete", "-f", file, "--timeout=60s", timeout=90, check=False)
         world.konductor.start()
+
+
+@contextlib.contextmanager
+def turn_for_konductor_pods(world: World) -> Iterator[None]:
+    """The tests on a node share one role of `konductor pods`, and each deletes it at its end."""
+    with open(world.cluster_dir / "konductor-pods.lock", "a") as file:
+        fcntl.flock(file, fcntl.LOCK_EX)
+        yield
 
 
 @contextlib.contextmanager

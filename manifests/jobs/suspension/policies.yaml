@@ -32,6 +32,15 @@ spec:
   reinvocationPolicy: IfNeeded
 ---
 apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-suspend
+spec:
+  policyName: konductor-jobs-suspend
+---
+apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicy
 metadata:
   labels:
@@ -67,6 +76,15 @@ spec:
       expression: "Object{spec: Object.spec{suspend: false}}"
     patchType: ApplyConfiguration
   reinvocationPolicy: IfNeeded
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-keep
+spec:
+  policyName: konductor-jobs-keep
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicy
@@ -105,24 +123,756 @@ kind: MutatingAdmissionPolicyBinding
 metadata:
   labels:
     app.kubernetes.io/part-of: konductor
-  name: konductor-jobs-suspend
-spec:
-  policyName: konductor-jobs-suspend
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: MutatingAdmissionPolicyBinding
-metadata:
-  labels:
-    app.kubernetes.io/part-of: konductor
-  name: konductor-jobs-keep
-spec:
-  policyName: konductor-jobs-keep
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: MutatingAdmissionPolicyBinding
-metadata:
-  labels:
-    app.kubernetes.io/part-of: konductor
   name: konductor-jobs-cron
 spec:
   policyName: konductor-jobs-cron
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-suspend-jobsets.jobset.x-k8s.io
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "(size(object.metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) && !('kueue.x-k8s.io/queue-name' in object.metadata.?labels.orValue({}))"
+    name: asks
+  - expression: "!(dyn(dyn(object)[?'spec'][?'suspend'].orValue(null)) == true)"
+    name: may-run
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - jobset.x-k8s.io
+      apiVersions:
+      - v1alpha2
+      operations:
+      - CREATE
+      resources:
+      - jobsets
+      scope: "*"
+  mutations:
+  - jsonPatch:
+      expression: "(dyn(dyn(object)[?'spec'].orValue(null)) == null ? [JSONPatch{op: 'add', path: '/spec', value: {}}] : []) + [JSONPatch{op: 'add', path: '/spec/suspend', value: true}]"
+    patchType: JSONPatch
+  paramKind:
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingAdmissionPolicyBinding
+  reinvocationPolicy: IfNeeded
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-suspend-jobsets.jobset.x-k8s.io
+spec:
+  paramRef:
+    name: konductor-jobs-jobsets.jobset.x-k8s.io
+    parameterNotFoundAction: Allow
+  policyName: konductor-jobs-suspend-jobsets.jobset.x-k8s.io
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-keep-jobsets.jobset.x-k8s.io
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "'sync.konductor.io/started' in oldObject.metadata.?annotations.orValue({})"
+    name: started
+  - expression: "dyn(dyn(object)[?'spec'][?'suspend'].orValue(null)) == true && !(dyn(dyn(oldObject)[?'spec'][?'suspend'].orValue(null)) == true)"
+    name: again
+  - expression: "!('sync.konductor.io/stop' in object.metadata.?annotations.orValue({}))"
+    name: not-meant
+  - expression: "(size(object.metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) && !('kueue.x-k8s.io/queue-name' in object.metadata.?labels.orValue({}))"
+    name: asks
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - jobset.x-k8s.io
+      apiVersions:
+      - v1alpha2
+      operations:
+      - UPDATE
+      resources:
+      - jobsets
+      scope: "*"
+  mutations:
+  - jsonPatch:
+      expression: "(dyn(dyn(object)[?'spec'].orValue(null)) == null ? [JSONPatch{op: 'add', path: '/spec', value: {}}] : []) + [JSONPatch{op: 'add', path: '/spec/suspend', value: false}]"
+    patchType: JSONPatch
+  paramKind:
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingAdmissionPolicyBinding
+  reinvocationPolicy: IfNeeded
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-keep-jobsets.jobset.x-k8s.io
+spec:
+  paramRef:
+    name: konductor-jobs-jobsets.jobset.x-k8s.io
+    parameterNotFoundAction: Allow
+  policyName: konductor-jobs-keep-jobsets.jobset.x-k8s.io
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-suspend-taskruns.tekton.dev
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "(size(object.metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) && !['tekton.dev/pipelineRunUID'].exists(l, l in object.metadata.?labels.orValue({}))"
+    name: asks
+  - expression: "!((dyn(dyn(object)[?'spec'][?'status'].orValue(null)) == 'TaskRunPending' || dyn(dyn(object)[?'spec'][?'status'].orValue(null)) == 'TaskRunCancelled'))"
+    name: may-run
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - tekton.dev
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      resources:
+      - taskruns
+      scope: "*"
+  mutations:
+  - jsonPatch:
+      expression: "(dyn(dyn(object)[?'spec'].orValue(null)) == null ? [JSONPatch{op: 'add', path: '/spec', value: {}}] : []) + [JSONPatch{op: 'add', path: '/spec/status', value: 'TaskRunPending'}]"
+    patchType: JSONPatch
+  paramKind:
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingAdmissionPolicyBinding
+  reinvocationPolicy: IfNeeded
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-suspend-taskruns.tekton.dev
+spec:
+  paramRef:
+    name: konductor-jobs-taskruns.tekton.dev
+    parameterNotFoundAction: Allow
+  policyName: konductor-jobs-suspend-taskruns.tekton.dev
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-keep-taskruns.tekton.dev
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "'sync.konductor.io/started' in oldObject.metadata.?annotations.orValue({})"
+    name: started
+  - expression: "dyn(dyn(object)[?'spec'][?'status'].orValue(null)) == 'TaskRunPending' && !((dyn(dyn(oldObject)[?'spec'][?'status'].orValue(null)) == 'TaskRunPending' || dyn(dyn(oldObject)[?'spec'][?'status'].orValue(null)) == 'TaskRunCancelled'))"
+    name: again
+  - expression: "!('sync.konductor.io/stop' in object.metadata.?annotations.orValue({}))"
+    name: not-meant
+  - expression: "(size(object.metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) && !['tekton.dev/pipelineRunUID'].exists(l, l in object.metadata.?labels.orValue({}))"
+    name: asks
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - tekton.dev
+      apiVersions:
+      - v1
+      operations:
+      - UPDATE
+      resources:
+      - taskruns
+      scope: "*"
+  mutations:
+  - jsonPatch:
+      expression: "[JSONPatch{op: 'remove', path: '/spec/status'}]"
+    patchType: JSONPatch
+  paramKind:
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingAdmissionPolicyBinding
+  reinvocationPolicy: IfNeeded
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-keep-taskruns.tekton.dev
+spec:
+  paramRef:
+    name: konductor-jobs-taskruns.tekton.dev
+    parameterNotFoundAction: Allow
+  policyName: konductor-jobs-keep-taskruns.tekton.dev
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-suspend-pipelineruns.tekton.dev
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "(size(object.metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) && !['tekton.dev/pipelineRunUID'].exists(l, l in object.metadata.?labels.orValue({}))"
+    name: asks
+  - expression: "!((dyn(dyn(object)[?'spec'][?'status'].orValue(null)) == 'CancelledRunFinally' || dyn(dyn(object)[?'spec'][?'status'].orValue(null)) == 'StoppedRunFinally' || dyn(dyn(object)[?'spec'][?'status'].orValue(null)) == 'PipelineRunPending' || dyn(dyn(object)[?'spec'][?'status'].orValue(null)) == 'Cancelled'))"
+    name: may-run
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - tekton.dev
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      resources:
+      - pipelineruns
+      scope: "*"
+  mutations:
+  - jsonPatch:
+      expression: "(dyn(dyn(object)[?'spec'].orValue(null)) == null ? [JSONPatch{op: 'add', path: '/spec', value: {}}] : []) + [JSONPatch{op: 'add', path: '/spec/status', value: 'PipelineRunPending'}]"
+    patchType: JSONPatch
+  paramKind:
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingAdmissionPolicyBinding
+  reinvocationPolicy: IfNeeded
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-suspend-pipelineruns.tekton.dev
+spec:
+  paramRef:
+    name: konductor-jobs-pipelineruns.tekton.dev
+    parameterNotFoundAction: Allow
+  policyName: konductor-jobs-suspend-pipelineruns.tekton.dev
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-keep-pipelineruns.tekton.dev
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "'sync.konductor.io/started' in oldObject.metadata.?annotations.orValue({})"
+    name: started
+  - expression: "dyn(dyn(object)[?'spec'][?'status'].orValue(null)) == 'PipelineRunPending' && !((dyn(dyn(oldObject)[?'spec'][?'status'].orValue(null)) == 'CancelledRunFinally' || dyn(dyn(oldObject)[?'spec'][?'status'].orValue(null)) == 'StoppedRunFinally' || dyn(dyn(oldObject)[?'spec'][?'status'].orValue(null)) == 'PipelineRunPending' || dyn(dyn(oldObject)[?'spec'][?'status'].orValue(null)) == 'Cancelled'))"
+    name: again
+  - expression: "!('sync.konductor.io/stop' in object.metadata.?annotations.orValue({}))"
+    name: not-meant
+  - expression: "(size(object.metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) && !['tekton.dev/pipelineRunUID'].exists(l, l in object.metadata.?labels.orValue({}))"
+    name: asks
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - tekton.dev
+      apiVersions:
+      - v1
+      operations:
+      - UPDATE
+      resources:
+      - pipelineruns
+      scope: "*"
+  mutations:
+  - jsonPatch:
+      expression: "[JSONPatch{op: 'remove', path: '/spec/status'}]"
+    patchType: JSONPatch
+  paramKind:
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingAdmissionPolicyBinding
+  reinvocationPolicy: IfNeeded
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-keep-pipelineruns.tekton.dev
+spec:
+  paramRef:
+    name: konductor-jobs-pipelineruns.tekton.dev
+    parameterNotFoundAction: Allow
+  policyName: konductor-jobs-keep-pipelineruns.tekton.dev
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-suspend-workflows.argoproj.io
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "(size(object.metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0)"
+    name: asks
+  - expression: "!(dyn(dyn(object)[?'spec'][?'suspend'].orValue(null)) == true)"
+    name: may-run
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - argoproj.io
+      apiVersions:
+      - v1alpha1
+      operations:
+      - CREATE
+      resources:
+      - workflows
+      scope: "*"
+  mutations:
+  - jsonPatch:
+      expression: "(dyn(dyn(object)[?'spec'].orValue(null)) == null ? [JSONPatch{op: 'add', path: '/spec', value: {}}] : []) + [JSONPatch{op: 'add', path: '/spec/suspend', value: true}]"
+    patchType: JSONPatch
+  paramKind:
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingAdmissionPolicyBinding
+  reinvocationPolicy: IfNeeded
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-suspend-workflows.argoproj.io
+spec:
+  paramRef:
+    name: konductor-jobs-workflows.argoproj.io
+    parameterNotFoundAction: Allow
+  policyName: konductor-jobs-suspend-workflows.argoproj.io
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-suspend-sparkapplications.sparkoperator.k8s.io
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "(size(object.metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) && !('kueue.x-k8s.io/queue-name' in object.metadata.?labels.orValue({}))"
+    name: asks
+  - expression: "!(dyn(dyn(object)[?'spec'][?'suspend'].orValue(null)) == true)"
+    name: may-run
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sparkoperator.k8s.io
+      apiVersions:
+      - v1beta2
+      operations:
+      - CREATE
+      resources:
+      - sparkapplications
+      scope: "*"
+  mutations:
+  - jsonPatch:
+      expression: "(dyn(dyn(object)[?'spec'].orValue(null)) == null ? [JSONPatch{op: 'add', path: '/spec', value: {}}] : []) + [JSONPatch{op: 'add', path: '/spec/suspend', value: true}]"
+    patchType: JSONPatch
+  paramKind:
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingAdmissionPolicyBinding
+  reinvocationPolicy: IfNeeded
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-suspend-sparkapplications.sparkoperator.k8s.io
+spec:
+  paramRef:
+    name: konductor-jobs-sparkapplications.sparkoperator.k8s.io
+    parameterNotFoundAction: Allow
+  policyName: konductor-jobs-suspend-sparkapplications.sparkoperator.k8s.io
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-keep-sparkapplications.sparkoperator.k8s.io
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "'sync.konductor.io/started' in oldObject.metadata.?annotations.orValue({})"
+    name: started
+  - expression: "dyn(dyn(object)[?'spec'][?'suspend'].orValue(null)) == true && !(dyn(dyn(oldObject)[?'spec'][?'suspend'].orValue(null)) == true)"
+    name: again
+  - expression: "!('sync.konductor.io/stop' in object.metadata.?annotations.orValue({}))"
+    name: not-meant
+  - expression: "(size(object.metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) && !('kueue.x-k8s.io/queue-name' in object.metadata.?labels.orValue({}))"
+    name: asks
+  - expression: "!((dyn(dyn(oldObject)[?'status'][?'applicationState'][?'state'].orValue(null)) == 'COMPLETED' || dyn(dyn(oldObject)[?'status'][?'applicationState'][?'state'].orValue(null)) == 'FAILED'))"
+    name: not-finished
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sparkoperator.k8s.io
+      apiVersions:
+      - v1beta2
+      operations:
+      - UPDATE
+      resources:
+      - sparkapplications
+      scope: "*"
+  mutations:
+  - jsonPatch:
+      expression: "(dyn(dyn(object)[?'spec'].orValue(null)) == null ? [JSONPatch{op: 'add', path: '/spec', value: {}}] : []) + [JSONPatch{op: 'add', path: '/spec/suspend', value: false}]"
+    patchType: JSONPatch
+  paramKind:
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingAdmissionPolicyBinding
+  reinvocationPolicy: IfNeeded
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-keep-sparkapplications.sparkoperator.k8s.io
+spec:
+  paramRef:
+    name: konductor-jobs-sparkapplications.sparkoperator.k8s.io
+    parameterNotFoundAction: Allow
+  policyName: konductor-jobs-keep-sparkapplications.sparkoperator.k8s.io
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-suspend-trainjobs.trainer.kubeflow.org
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "(size(object.metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) && !('kueue.x-k8s.io/queue-name' in object.metadata.?labels.orValue({}))"
+    name: asks
+  - expression: "!(dyn(dyn(object)[?'spec'][?'suspend'].orValue(null)) == true)"
+    name: may-run
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - trainer.kubeflow.org
+      apiVersions:
+      - v1alpha1
+      operations:
+      - CREATE
+      resources:
+      - trainjobs
+      scope: "*"
+  mutations:
+  - jsonPatch:
+      expression: "(dyn(dyn(object)[?'spec'].orValue(null)) == null ? [JSONPatch{op: 'add', path: '/spec', value: {}}] : []) + [JSONPatch{op: 'add', path: '/spec/suspend', value: true}]"
+    patchType: JSONPatch
+  paramKind:
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingAdmissionPolicyBinding
+  reinvocationPolicy: IfNeeded
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-suspend-trainjobs.trainer.kubeflow.org
+spec:
+  paramRef:
+    name: konductor-jobs-trainjobs.trainer.kubeflow.org
+    parameterNotFoundAction: Allow
+  policyName: konductor-jobs-suspend-trainjobs.trainer.kubeflow.org
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-keep-trainjobs.trainer.kubeflow.org
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "'sync.konductor.io/started' in oldObject.metadata.?annotations.orValue({})"
+    name: started
+  - expression: "dyn(dyn(object)[?'spec'][?'suspend'].orValue(null)) == true && !(dyn(dyn(oldObject)[?'spec'][?'suspend'].orValue(null)) == true)"
+    name: again
+  - expression: "!('sync.konductor.io/stop' in object.metadata.?annotations.orValue({}))"
+    name: not-meant
+  - expression: "(size(object.metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) && !('kueue.x-k8s.io/queue-name' in object.metadata.?labels.orValue({}))"
+    name: asks
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - trainer.kubeflow.org
+      apiVersions:
+      - v1alpha1
+      operations:
+      - UPDATE
+      resources:
+      - trainjobs
+      scope: "*"
+  mutations:
+  - jsonPatch:
+      expression: "(dyn(dyn(object)[?'spec'].orValue(null)) == null ? [JSONPatch{op: 'add', path: '/spec', value: {}}] : []) + [JSONPatch{op: 'add', path: '/spec/suspend', value: false}]"
+    patchType: JSONPatch
+  paramKind:
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingAdmissionPolicyBinding
+  reinvocationPolicy: IfNeeded
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-keep-trainjobs.trainer.kubeflow.org
+spec:
+  paramRef:
+    name: konductor-jobs-trainjobs.trainer.kubeflow.org
+    parameterNotFoundAction: Allow
+  policyName: konductor-jobs-keep-trainjobs.trainer.kubeflow.org
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-suspend-pytorchjobs.kubeflow.org
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "(size(object.metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) && !('kueue.x-k8s.io/queue-name' in object.metadata.?labels.orValue({}))"
+    name: asks
+  - expression: "!(dyn(dyn(object)[?'spec'][?'runPolicy'][?'suspend'].orValue(null)) == true)"
+    name: may-run
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - kubeflow.org
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      resources:
+      - pytorchjobs
+      scope: "*"
+  mutations:
+  - jsonPatch:
+      expression: "(dyn(dyn(object)[?'spec'].orValue(null)) == null ? [JSONPatch{op: 'add', path: '/spec', value: {}}] : []) + (dyn(dyn(object)[?'spec'][?'runPolicy'].orValue(null)) == null ? [JSONPatch{op: 'add', path: '/spec/runPolicy', value: {}}] : []) + [JSONPatch{op: 'add', path: '/spec/runPolicy/suspend', value: true}]"
+    patchType: JSONPatch
+  paramKind:
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingAdmissionPolicyBinding
+  reinvocationPolicy: IfNeeded
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-suspend-pytorchjobs.kubeflow.org
+spec:
+  paramRef:
+    name: konductor-jobs-pytorchjobs.kubeflow.org
+    parameterNotFoundAction: Allow
+  policyName: konductor-jobs-suspend-pytorchjobs.kubeflow.org
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-keep-pytorchjobs.kubeflow.org
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "'sync.konductor.io/started' in oldObject.metadata.?annotations.orValue({})"
+    name: started
+  - expression: "dyn(dyn(object)[?'spec'][?'runPolicy'][?'suspend'].orValue(null)) == true && !(dyn(dyn(oldObject)[?'spec'][?'runPolicy'][?'suspend'].orValue(null)) == true)"
+    name: again
+  - expression: "!('sync.konductor.io/stop' in object.metadata.?annotations.orValue({}))"
+    name: not-meant
+  - expression: "(size(object.metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) && !('kueue.x-k8s.io/queue-name' in object.metadata.?labels.orValue({}))"
+    name: asks
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - kubeflow.org
+      apiVersions:
+      - v1
+      operations:
+      - UPDATE
+      resources:
+      - pytorchjobs
+      scope: "*"
+  mutations:
+  - jsonPatch:
+      expression: "(dyn(dyn(object)[?'spec'].orValue(null)) == null ? [JSONPatch{op: 'add', path: '/spec', value: {}}] : []) + (dyn(dyn(object)[?'spec'][?'runPolicy'].orValue(null)) == null ? [JSONPatch{op: 'add', path: '/spec/runPolicy', value: {}}] : []) + [JSONPatch{op: 'add', path: '/spec/runPolicy/suspend', value: false}]"
+    patchType: JSONPatch
+  paramKind:
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingAdmissionPolicyBinding
+  reinvocationPolicy: IfNeeded
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-keep-pytorchjobs.kubeflow.org
+spec:
+  paramRef:
+    name: konductor-jobs-pytorchjobs.kubeflow.org
+    parameterNotFoundAction: Allow
+  policyName: konductor-jobs-keep-pytorchjobs.kubeflow.org
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-suspend-mpijobs.kubeflow.org
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "(size(object.metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) && !('kueue.x-k8s.io/queue-name' in object.metadata.?labels.orValue({}))"
+    name: asks
+  - expression: "!(dyn(dyn(object)[?'spec'][?'runPolicy'][?'suspend'].orValue(null)) == true)"
+    name: may-run
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - kubeflow.org
+      apiVersions:
+      - v2beta1
+      operations:
+      - CREATE
+      resources:
+      - mpijobs
+      scope: "*"
+  mutations:
+  - jsonPatch:
+      expression: "(dyn(dyn(object)[?'spec'].orValue(null)) == null ? [JSONPatch{op: 'add', path: '/spec', value: {}}] : []) + (dyn(dyn(object)[?'spec'][?'runPolicy'].orValue(null)) == null ? [JSONPatch{op: 'add', path: '/spec/runPolicy', value: {}}] : []) + [JSONPatch{op: 'add', path: '/spec/runPolicy/suspend', value: true}]"
+    patchType: JSONPatch
+  paramKind:
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingAdmissionPolicyBinding
+  reinvocationPolicy: IfNeeded
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-suspend-mpijobs.kubeflow.org
+spec:
+  paramRef:
+    name: konductor-jobs-mpijobs.kubeflow.org
+    parameterNotFoundAction: Allow
+  policyName: konductor-jobs-suspend-mpijobs.kubeflow.org
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-keep-mpijobs.kubeflow.org
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "'sync.konductor.io/started' in oldObject.metadata.?annotations.orValue({})"
+    name: started
+  - expression: "dyn(dyn(object)[?'spec'][?'runPolicy'][?'suspend'].orValue(null)) == true && !(dyn(dyn(oldObject)[?'spec'][?'runPolicy'][?'suspend'].orValue(null)) == true)"
+    name: again
+  - expression: "!('sync.konductor.io/stop' in object.metadata.?annotations.orValue({}))"
+    name: not-meant
+  - expression: "(size(object.metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) && !('kueue.x-k8s.io/queue-name' in object.metadata.?labels.orValue({}))"
+    name: asks
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - kubeflow.org
+      apiVersions:
+      - v2beta1
+      operations:
+      - UPDATE
+      resources:
+      - mpijobs
+      scope: "*"
+  mutations:
+  - jsonPatch:
+      expression: "(dyn(dyn(object)[?'spec'].orValue(null)) == null ? [JSONPatch{op: 'add', path: '/spec', value: {}}] : []) + (dyn(dyn(object)[?'spec'][?'runPolicy'].orValue(null)) == null ? [JSONPatch{op: 'add', path: '/spec/runPolicy', value: {}}] : []) + [JSONPatch{op: 'add', path: '/spec/runPolicy/suspend', value: false}]"
+    patchType: JSONPatch
+  paramKind:
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingAdmissionPolicyBinding
+  reinvocationPolicy: IfNeeded
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-keep-mpijobs.kubeflow.org
+spec:
+  paramRef:
+    name: konductor-jobs-mpijobs.kubeflow.org
+    parameterNotFoundAction: Allow
+  policyName: konductor-jobs-keep-mpijobs.kubeflow.org

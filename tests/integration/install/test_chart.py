@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from harness.helm import KUBERNETES, SYSTEM, Helm, helms
-from harness.manifests import EVERYTHING, MANIFESTS, install_yaml, kustomized, objects
+from harness.manifests import EVERYTHING, MANIFESTS, install_yaml, kustomized, loaded, objects
 from harness.samples import by_name, pod_monitor
 from harness.world import ROOT, World, until_established, wait_for
 
@@ -86,6 +86,11 @@ def test_jobs_is_the_component_of_that_name(world: World) -> None:
         assert not {*added} & {*helm.objects(CHART)}
         suspending = helm.template(CHART, "--set=jobs=true", "--api-versions=admissionregistration.k8s.io/v1/MutatingAdmissionPolicy")
         assert "konductor-jobs-suspend" in suspending
+        beta = loaded(helm.template(CHART, "--set=jobs=true,workloads={taskrun}", "--api-versions=admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy"))
+        component = loaded((MANIFESTS / "jobs/suspension/policies.yaml").read_text())
+        assert {key: one for key, one in beta.items() if key[0].startswith("Mutating")} == {
+            key: {**one, "apiVersion": "admissionregistration.k8s.io/v1beta1"} for key, one in component.items()
+            if "." not in key[1] or "-jobsets." in key[1] or "-taskruns." in key[1]}
 
 
 @pytest.mark.long

@@ -1,29 +1,18 @@
-"""Jobs whose manifests leave `suspend` out: policies set it. They need a Kubernetes that `make verify` runs these tests on."""
+"""Jobs whose manifests leave `suspend` out: policies set it."""
 from __future__ import annotations
 
-import contextlib
 import functools
 import json
-import os
-from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
 from harness.jobs import LABEL, Jobs, Object, job, starting_jobs
-from harness.world import BUILD, World, wait_for
-from programs import kubernetes_folder, version
+from harness.suspension import needs_mutating_policies, suspending
+from harness.world import World, wait_for
 
-FIRST = (1, 36)  # with MutatingAdmissionPolicy in v1
+pytestmark = [needs_mutating_policies(), pytest.mark.usefixtures("job_policies")]
+
 QUEUE = "kueue.x-k8s.io/queue-name"
-Test = Callable[[World], None]
-
-
-def needs_mutating_policies(test: Test) -> Test:
-    """Skips the test on a Kubernetes that is too old for them."""
-    release = version(kubernetes_folder(os.environ.get("KONDUCTOR_KUBERNETES", "")))
-    major, minor = release.lstrip("v").split(".")[:2]
-    reason = f"needs Kubernetes {FIRST[0]}.{FIRST[1]}, and this is {release}"
-    return pytest.mark.skipif((int(major), int(minor)) < FIRST, reason=reason)(test)
 
 
 def manifest(name: str, labels: dict[str, str] | None = None, **spec: Any) -> Object:
@@ -34,30 +23,12 @@ def manifest(name: str, labels: dict[str, str] | None = None, **spec: Any) -> Ob
     return body
 
 
-@contextlib.contextmanager
-def suspending(jobs: Jobs) -> Iterator[None]:
-    """The policies, as the program prints them. The API server takes a moment to apply and to forget them."""
-    world = jobs.world
-    printed = world.run(str(BUILD / "bin/konductor"), "manifests", "--jobs", "suspension", "--plugin-dir", str(world.plugins)).stdout
-    path = f"{world.api.path(jobs.ns, 'jobs')}?dryRun=All"
-    # The policy that checks Jobs refuses this one while nobody suspends it.
-    answer = lambda: world.api.request("POST", path, manifest("dry"), expect_ok=False)[0]
-    world.kubectl("apply", "-f", "-", input=printed)
-    try:
-        wait_for("new Jobs are suspended", lambda: answer() == 201, 60)
-        yield
-    finally:
-        world.kubectl("delete", "-f", "-", input=printed)
-        wait_for("new Jobs are no longer suspended", lambda: answer() == 403, 60)
-
-
 # The labels of new Jobs, and whether the policy suspends them.
 SUSPENDED = {"first": ({LABEL: "q"}, True), "next": ({LABEL: "q"}, True), "plain": ({}, False), "queued": ({LABEL: "q", QUEUE: "x"}, False)}
 
 
-@needs_mutating_policies
 def test_jobs_with_our_label_wait_without_suspend_in_their_manifest(world: World) -> None:
-    with starting_jobs(world) as jobs, suspending(jobs):
+    with starting_jobs(world) as jobs, suspending(world):
         for name, (labels, suspended) in SUSPENDED.items():
             made = world.api.create(jobs.ns, "jobs", manifest(name, labels))
             assert made["spec"]["suspend"] is suspended, f"{name}: {made['spec']}"
@@ -69,13 +40,12 @@ def test_jobs_with_our_label_wait_without_suspend_in_their_manifest(world: World
         jobs.pod("next")
 
 
-@needs_mutating_policies
 def test_a_cronjob_needs_no_suspend_and_its_jobs_wait_while_it_has_the_label(world: World) -> None:
     def cron_job(labels: dict[str, str]) -> str:
         template = {"metadata": {"labels": labels}, "spec": manifest("any")["spec"]}
         return json.dumps({"apiVersion": "batch/v1", "kind": "CronJob", "metadata": {"name": "c"}, "spec": {"schedule": "0 0 1 1 *", "jobTemplate": template}})
 
-    with starting_jobs(world) as jobs, suspending(jobs):
+    with starting_jobs(world) as jobs, suspending(world):
         kubectl = functools.partial(world.kubectl, "-n", jobs.ns)
         jobs.create(manifest("first"))
         jobs.pod("first")
@@ -105,9 +75,8 @@ def ends_with(jobs: Jobs, name: str, pod: Object) -> None:
     wait_for(f"job {name} has finished", lambda: jobs.api.get(jobs.ns, "jobs", name)["status"].get("succeeded"), 60)
 
 
-@needs_mutating_policies
 def test_a_manifest_without_suspend_can_be_applied_again(world: World) -> None:
-    with starting_jobs(world) as jobs, suspending(jobs):
+    with starting_jobs(world) as jobs, suspending(world):
         for way, flags in enumerate(((), ("--server-side",), ("--server-side", "--force-conflicts"))):
             runs, waits = f"runs-{way}", f"waits-{way}"
             apply(jobs, manifest(runs), *flags)
@@ -121,9 +90,8 @@ def test_a_manifest_without_suspend_can_be_applied_again(world: World) -> None:
             ends_with(jobs, waits, jobs.pod(waits))
 
 
-@needs_mutating_policies
 def test_a_manifest_with_suspend_that_is_applied_again_does_not_stop_the_running_job(world: World) -> None:
-    with starting_jobs(world) as jobs, suspending(jobs):
+    with starting_jobs(world) as jobs, suspending(world):
         apply(jobs, manifest("a", suspend=True))
         pod = jobs.pod("a")
         dry = f"{jobs.api.path(jobs.ns, 'jobs', 'a')}?dryRun=All"

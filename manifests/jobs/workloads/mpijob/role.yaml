@@ -58,7 +58,7 @@ spec:
     message: "this MPIJob was restored as it ran, and would start without waiting for its turn. Restore it with spec.runPolicy.suspend: true: give `velero restore create --resource-modifier-configmap` the rules that `konductor manifests --jobs velero --workloads mpijob` prints. See docs/backup.md"
     reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.idle"
-    message: "this MPIJob has a label that makes it wait for its turn: set spec.runPolicy.suspend: true. Konductor starts it when its claims are granted"
+    message: "this MPIJob has a label that makes it wait for its turn: set spec.runPolicy.suspend: true. Konductor starts it when its claims are granted. If you cannot set that field, see docs/impose.md, \"Limit Pods that you cannot edit\""
     reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || ((dyn(variables.job[?'spec'][?'runPolicy'][?'cleanPodPolicy'].orValue(null)) == 'Running' || dyn(variables.job[?'spec'][?'runPolicy'][?'cleanPodPolicy'].orValue(null)) == 'All'))"
     message: "this MPIJob cannot wait for its turn: spec.runPolicy.cleanPodPolicy must be Running or All"

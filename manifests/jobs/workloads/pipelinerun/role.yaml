@@ -64,7 +64,7 @@ spec:
     message: "this PipelineRun was restored as it ran, and would start without waiting for its turn. Restore it with spec.status: PipelineRunPending: give `velero restore create --resource-modifier-configmap` the rules that `konductor manifests --jobs velero --workloads pipelinerun` prints. See docs/backup.md"
     reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.idle"
-    message: "this PipelineRun has a label that makes it wait for its turn: set spec.status: PipelineRunPending. Konductor starts it when its claims are granted"
+    message: "this PipelineRun has a label that makes it wait for its turn: set spec.status: PipelineRunPending. Konductor starts it when its claims are granted. If you cannot set that field, see docs/impose.md, \"Limit Pods that you cannot edit\""
     reason: Forbidden
   - expression: "!variables.asks || variables.isNew || !variables.wasIdle || variables.idle || variables.started || variables.keepsClaims || !((dyn(variables.job[?'spec'][?'status'].orValue(null)) == 'CancelledRunFinally' || dyn(variables.job[?'spec'][?'status'].orValue(null)) == 'StoppedRunFinally'))"
     message: "this PipelineRun waits for its turn, and a graceful cancel would start it too early: its cleanup would run, in spec.pipelineSpec.finally or in what it refers to. To end it without a Pod, set spec.status: Cancelled"

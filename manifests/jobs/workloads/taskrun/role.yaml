@@ -58,7 +58,7 @@ spec:
     message: "this TaskRun was restored as it ran, and would start without waiting for its turn. Restore it with spec.status: TaskRunPending: give `velero restore create --resource-modifier-configmap` the rules that `konductor manifests --jobs velero --workloads taskrun` prints. See docs/backup.md"
     reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.idle"
-    message: "this TaskRun has a label that makes it wait for its turn: set spec.status: TaskRunPending. Konductor starts it when its claims are granted"
+    message: "this TaskRun has a label that makes it wait for its turn: set spec.status: TaskRunPending. Konductor starts it when its claims are granted. If you cannot set that field, see docs/impose.md, \"Limit Pods that you cannot edit\""
     reason: Forbidden
   - expression: "!variables.asks || variables.isNew || !variables.wasIdle || variables.idle || variables.started || variables.keepsClaims"
     message: "this TaskRun waits for its turn, and this change of spec.status would start it too early. Keep spec.status: TaskRunPending in your manifest. To start it at once, remove its label too"

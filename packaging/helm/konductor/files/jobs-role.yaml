@@ -313,7 +313,7 @@ spec:
     message: "this Job was restored as it ran, and would start without waiting for its turn. Restore it with spec.suspend: true: give `velero restore create --resource-modifier-configmap` the rules that `konductor manifests --jobs velero` prints. See docs/backup.md"
     reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.idle || object.kind == 'CronJob' && 'sync.konductor.io/suspends-jobs' in object.metadata.?annotations.orValue({})"
-    messageExpression: "object.kind == 'CronJob' ? 'this Job has a label that makes it wait for its turn: set spec.jobTemplate.spec.suspend: true. Konductor starts it when its claims are granted' : 'this Job has a label that makes it wait for its turn: set spec.suspend: true. Konductor starts it when its claims are granted'"
+    messageExpression: "object.kind == 'CronJob' ? 'this Job has a label that makes it wait for its turn: set spec.jobTemplate.spec.suspend: true. Konductor starts it when its claims are granted. If you cannot set that field, see docs/impose.md, \"Limit Pods that you cannot edit\"' : 'this Job has a label that makes it wait for its turn: set spec.suspend: true. Konductor starts it when its claims are granted. If you cannot set that field, see docs/impose.md, \"Limit Pods that you cannot edit\"'"
     reason: Forbidden
   - expression: "!variables.asks || variables.isNew || !variables.wasIdle || variables.idle || variables.started || variables.keepsClaims"
     message: "this Job waits for its turn, and spec.suspend: false would start it too early. Keep spec.suspend: true in your manifest. To start it at once, remove its label too"
@@ -405,7 +405,7 @@ spec:
     message: "this JobSet was restored as it ran, and would start without waiting for its turn. Restore it with spec.suspend: true: give `velero restore create --resource-modifier-configmap` the rules that `konductor manifests --jobs velero` prints. See docs/backup.md"
     reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.idle"
-    message: "this JobSet has a label that makes it wait for its turn: set spec.suspend: true. Konductor starts it when its claims are granted"
+    message: "this JobSet has a label that makes it wait for its turn: set spec.suspend: true. Konductor starts it when its claims are granted. If you cannot set that field, see docs/impose.md, \"Limit Pods that you cannot edit\""
     reason: Forbidden
   - expression: "!variables.asks || variables.isNew || !variables.wasIdle || variables.idle || variables.started || variables.keepsClaims"
     message: "this JobSet waits for its turn, and spec.suspend: false would start it too early. Keep spec.suspend: true in your manifest. To start it at once, remove its label too"

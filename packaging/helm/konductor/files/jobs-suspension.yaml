@@ -32,6 +32,15 @@ spec:
   reinvocationPolicy: IfNeeded
 ---
 apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-suspend
+spec:
+  policyName: konductor-jobs-suspend
+---
+apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicy
 metadata:
   labels:
@@ -67,6 +76,15 @@ spec:
       expression: "Object{spec: Object.spec{suspend: false}}"
     patchType: ApplyConfiguration
   reinvocationPolicy: IfNeeded
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-keep
+spec:
+  policyName: konductor-jobs-keep
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicy
@@ -105,24 +123,106 @@ kind: MutatingAdmissionPolicyBinding
 metadata:
   labels:
     app.kubernetes.io/part-of: konductor
-  name: konductor-jobs-suspend
-spec:
-  policyName: konductor-jobs-suspend
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: MutatingAdmissionPolicyBinding
-metadata:
-  labels:
-    app.kubernetes.io/part-of: konductor
-  name: konductor-jobs-keep
-spec:
-  policyName: konductor-jobs-keep
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: MutatingAdmissionPolicyBinding
-metadata:
-  labels:
-    app.kubernetes.io/part-of: konductor
   name: konductor-jobs-cron
 spec:
   policyName: konductor-jobs-cron
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-suspend-jobsets.jobset.x-k8s.io
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "(size(object.metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) && !('kueue.x-k8s.io/queue-name' in object.metadata.?labels.orValue({}))"
+    name: asks
+  - expression: "!(dyn(dyn(object)[?'spec'][?'suspend'].orValue(null)) == true)"
+    name: may-run
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - jobset.x-k8s.io
+      apiVersions:
+      - v1alpha2
+      operations:
+      - CREATE
+      resources:
+      - jobsets
+      scope: "*"
+  mutations:
+  - jsonPatch:
+      expression: "(dyn(dyn(object)[?'spec'].orValue(null)) == null ? [JSONPatch{op: 'add', path: '/spec', value: {}}] : []) + [JSONPatch{op: 'add', path: '/spec/suspend', value: true}]"
+    patchType: JSONPatch
+  paramKind:
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingAdmissionPolicyBinding
+  reinvocationPolicy: IfNeeded
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-suspend-jobsets.jobset.x-k8s.io
+spec:
+  paramRef:
+    name: konductor-jobs-jobsets.jobset.x-k8s.io
+    parameterNotFoundAction: Allow
+  policyName: konductor-jobs-suspend-jobsets.jobset.x-k8s.io
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-keep-jobsets.jobset.x-k8s.io
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "'sync.konductor.io/started' in oldObject.metadata.?annotations.orValue({})"
+    name: started
+  - expression: "dyn(dyn(object)[?'spec'][?'suspend'].orValue(null)) == true && !(dyn(dyn(oldObject)[?'spec'][?'suspend'].orValue(null)) == true)"
+    name: again
+  - expression: "!('sync.konductor.io/stop' in object.metadata.?annotations.orValue({}))"
+    name: not-meant
+  - expression: "(size(object.metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) && !('kueue.x-k8s.io/queue-name' in object.metadata.?labels.orValue({}))"
+    name: asks
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - jobset.x-k8s.io
+      apiVersions:
+      - v1alpha2
+      operations:
+      - UPDATE
+      resources:
+      - jobsets
+      scope: "*"
+  mutations:
+  - jsonPatch:
+      expression: "(dyn(dyn(object)[?'spec'].orValue(null)) == null ? [JSONPatch{op: 'add', path: '/spec', value: {}}] : []) + [JSONPatch{op: 'add', path: '/spec/suspend', value: false}]"
+    patchType: JSONPatch
+  paramKind:
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingAdmissionPolicyBinding
+  reinvocationPolicy: IfNeeded
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-keep-jobsets.jobset.x-k8s.io
+spec:
+  paramRef:
+    name: konductor-jobs-jobsets.jobset.x-k8s.io
+    parameterNotFoundAction: Allow
+  policyName: konductor-jobs-keep-jobsets.jobset.x-k8s.io

@@ -1,9 +1,6 @@
 {{- if .Values.jobs }}
 {{- /* The objects of manifests/jobs. */ -}}
 {{ include "konductor.file" (list . "jobs-role") }}
-{{- if .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/MutatingAdmissionPolicy" }}
-{{- include "konductor.file" (list . "jobs-suspension") }}
-{{- end }}
 {{- $workloads := list }}
 {{- range .Values.workloads }}
 {{- $workloads = append $workloads (lower .) | uniq }}
@@ -20,6 +17,13 @@
 {{- fail (printf "workloads cannot turn on %q: its types are %s. Job and JobSet are always on" . (join ", " $known)) }}
 {{- end }}
 {{ $objects }}
+{{- end }}
+{{- with $version := include "konductor.admissionVersionIfAny" . }}
+{{- $policies := include "konductor.file" (list $ "jobs-suspension") }}
+{{- range $workloads }}
+{{- $policies = print $policies (include "konductor.file" (list $ (printf "suspension/%s" .))) }}
+{{- end }}
+{{ regexReplaceAll "(?m)^(apiVersion: admissionregistration.k8s.io)/v1$" $policies (print "${1}/" $version) }}
 {{- end }}
 {{- with .Values.workloadTypes }}
 ---

@@ -5,6 +5,7 @@
 #include "core/manifests/rbac.hpp"
 #include "jobs/manifests/job_guards.hpp"
 #include "jobs/manifests/job_roles.hpp"
+#include "jobs/manifests/job_suspension.hpp"
 #include "jobs/manifests/workload_cel.hpp"
 #include "jobs/workloads/workload_table.hpp"
 #include "operator/program/manifests.hpp"
@@ -68,12 +69,13 @@ TEST(JobManifests, are_a_role_and_policies_in_a_fixed_order) {
                   "ValidatingAdmissionPolicy konductor-jobs", "ValidatingAdmissionPolicyBinding konductor-jobs",
                   "ValidatingAdmissionPolicy konductor-jobs-jobsets.jobset.x-k8s.io",
                   "ValidatingAdmissionPolicyBinding konductor-jobs-jobsets.jobset.x-k8s.io"));
-  EXPECT_THAT(names(JobManifests::suspension),
-              ElementsAre("MutatingAdmissionPolicy konductor-jobs-suspend",
-                          "MutatingAdmissionPolicy konductor-jobs-keep", "MutatingAdmissionPolicy konductor-jobs-cron",
-                          "MutatingAdmissionPolicyBinding konductor-jobs-suspend",
-                          "MutatingAdmissionPolicyBinding konductor-jobs-keep",
-                          "MutatingAdmissionPolicyBinding konductor-jobs-cron"));
+  std::vector<std::string> suspension;
+  for (const std::string name :
+       {"suspend", "keep", "cron", "suspend-jobsets.jobset.x-k8s.io", "keep-jobsets.jobset.x-k8s.io"}) {
+    suspension.push_back("MutatingAdmissionPolicy konductor-jobs-" + name);
+    suspension.push_back("MutatingAdmissionPolicyBinding konductor-jobs-" + name);
+  }
+  EXPECT_EQ(names(JobManifests::suspension), suspension);
   EXPECT_EQ(job_manifests({}, JobManifests::role, jobs::default_types()), "");
 }
 
@@ -103,7 +105,7 @@ TEST(JobManifests, keep_names_and_values_of_a_row_in_string_literals) {
 }
 
 TEST(JobManifests, let_kueue_suspend_a_job_again) {
-  EXPECT_THAT(job_suspension().at(1)["spec"]["matchConditions"].dump(),
+  EXPECT_THAT(job_suspension(jobs::default_types().front()).at(2)["spec"]["matchConditions"].dump(),
               HasSubstr("!('kueue.x-k8s.io/queue-name' in object.metadata"));
 }
 

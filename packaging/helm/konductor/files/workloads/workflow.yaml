@@ -58,7 +58,7 @@ spec:
     message: "this Workflow was restored as it ran, and would start without waiting for its turn. Restore it with spec.suspend: true: give `velero restore create --resource-modifier-configmap` the rules that `konductor manifests --jobs velero --workloads workflow` prints. See docs/backup.md"
     reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.idle"
-    message: "this Workflow has a label that makes it wait for its turn: set spec.suspend: true. Konductor starts it when its claims are granted"
+    message: "this Workflow has a label that makes it wait for its turn: set spec.suspend: true. Konductor starts it when its claims are granted. If you cannot set that field, see docs/impose.md, \"Limit Pods that you cannot edit\""
     reason: Forbidden
   - expression: "!variables.asks || variables.isNew || !variables.wasIdle || variables.idle || variables.started || variables.keepsClaims"
     message: "this Workflow waits for its turn, and spec.suspend: false would start it too early. Keep spec.suspend: true in your manifest. To start it at once, remove its label too"
