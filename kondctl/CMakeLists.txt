@@ -293,6 +293,8 @@ konductor_library(kondctl_check
     check/objects.cpp
     check/permissions.cpp
     check/report.cpp
+    check/rule_checks.cpp
+    check/rules.cpp
   HEADERS
     check/controllers.hpp
     check/evidence.hpp
@@ -300,6 +302,7 @@ konductor_library(kondctl_check
     check/objects.hpp
     check/permissions.hpp
     check/report.hpp
+    check/rules.hpp
   LINK konductor::kondctl_views konductor::jobs_manifests
   LINK_PRIVATE nlohmann_json::nlohmann_json)
 

@@ -16,6 +16,8 @@ namespace konductor::kondctl {
 /// Checks the mandatory admission policies. Guards are the optional ones, which protect the claims of others.
 [[nodiscard]] CheckLines check_policies(const Evidence& evidence);
 [[nodiscard]] CheckLines check_guards(const Evidence& evidence);
+/// Returns at least one line for each rule that imposes a limit on Pods, and none if no rule is known.
+[[nodiscard]] CheckLines check_rules(const Evidence& evidence);
 
 /// Returns all lines of `kondctl check`. It ends early if a failure would only cause more failures.
 [[nodiscard]] CheckLines evaluate_checks(const Evidence& evidence);

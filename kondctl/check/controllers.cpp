@@ -143,4 +143,8 @@ CheckLines check_controllers(const Evidence& evidence) {
   return lines;
 }
 
+CheckLine check_pods_controller(const Evidence& evidence) {
+  return check_controller(evidence, controllers.back());
+}
+
 }  // namespace konductor::kondctl

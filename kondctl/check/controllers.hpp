@@ -17,5 +17,6 @@ namespace konductor::kondctl {
 
 /// Checks that the operator, `konductor jobs` and `konductor pods` have a leader and ready replicas.
 [[nodiscard]] CheckLines check_controllers(const Evidence& evidence);
+[[nodiscard]] CheckLine check_pods_controller(const Evidence& evidence);
 
 }  // namespace konductor::kondctl

@@ -35,6 +35,17 @@ struct ObjectLists {
   JsonResponse unanswered;  // claims without a status; an empty list unless the kind grants
 };
 
+/// What concerns the rules that impose limits on Pods. Without a rule, only `policies` is read.
+struct RuleEvidence {
+  JsonResponse policies = Error{};  // MutatingAdmissionPolicies
+  JsonResponse bindings = Error{};  // of these policies
+  JsonResponse role = Error{};      // the ClusterRole without which no rule acts
+  JsonResponse namespaces = Error{};
+  JsonResponse unscheduled_pods = Error{};
+  std::map<std::string, JsonResponse> primitives;  // by to_string() of a requirement: those of that name
+  std::map<std::string, JsonResponse> trials;      // by the name of a policy: the response to trial_pod()
+};
+
 /// Everything that `kondctl check` reads from the cluster. The checks are pure functions of this struct.
 struct Evidence {
   std::string own_version;
@@ -64,6 +75,7 @@ struct Evidence {
   std::string objects_ns;  // empty: all namespaces
   std::vector<ObjectLists> objects;
 
+  RuleEvidence rules;
   std::optional<TriedClaim> tried;
 };
 

@@ -17,6 +17,8 @@ struct CheckLine {
   CheckStatus status = CheckStatus::not_checked;
   std::string message;
   std::string fix = {};  // set for each failure and warning
+
+  bool operator==(const CheckLine&) const = default;
 };
 using CheckLines = std::vector<CheckLine>;
 

@@ -4,6 +4,7 @@
 #include "kondctl/check/controllers.hpp"
 #include "kondctl/check/objects.hpp"
 #include "kondctl/check/permissions.hpp"
+#include "kondctl/check/rules.hpp"
 #include "kondctl/client/elections.hpp"
 #include "kondctl/protocol/create/claim_name.hpp"
 #include "kondctl/protocol/create/claim_owner.hpp"
@@ -103,6 +104,34 @@ void read_objects(EvidenceReader& read, const Session& session, Evidence& eviden
   }
 }
 
+void read_primitives_of(const PodRule& rule, EvidenceReader& read, Evidence& evidence) {
+  const auto requirements = requirements_in(rule, evidence);
+  if (!requirements) return;
+  for (const jobs::Requirement& requirement : *requirements)
+    if (const std::string name = to_string(requirement); !evidence.rules.primitives.contains(name))
+      evidence.rules.primitives.emplace(name, read.list(requirement.kind->primitive_resource(), requirement.ns,
+                                                        "metadata.name=" + requirement.primitive));
+}
+
+void read_rules(EvidenceReader& read, Session& session, Evidence& evidence) {
+  const std::string version = admission_version_in(evidence.discovery);
+  if (version.empty()) return;
+  RuleEvidence& seen = evidence.rules;
+  seen.policies = read(list_mutating(version, "mutatingadmissionpolicies"), "list mutating admission policies");
+  if (!seen.policies || pod_rules_in(evidence).empty()) return;
+  seen.bindings = read(list_mutating(version, "mutatingadmissionpolicybindings"), "list their bindings");
+  seen.role = read(jobs::get_cluster_role(core::pods_lock_name), "get the ClusterRole of `konductor pods`");
+  seen.namespaces = read(list_namespace_labels(), "list namespaces");
+  seen.unscheduled_pods = read(list_unscheduled_pods(), "list Pods");
+  const std::vector<PodRule> rules = pod_rules_in(evidence);
+  for (const PodRule& rule : rules) read_primitives_of(rule, read, evidence);
+  session.client->on_warning({});  // warnings about a Pod that the user has not written would confuse
+  for (const PodRule& rule : rules)
+    if (const auto request = trial_pod(rule, evidence))
+      seen.trials.emplace(rule.object_name, read(*request, "create a Pod in a dry run"));
+  session.client->on_warning([&console = session.console](const std::string& text) { console.warning(text); });
+}
+
 /// Releases its claim at the grant.
 class TrialCall : public ClaimCall {
  public:
@@ -158,6 +187,7 @@ void gather_evidence(Session& session, const CheckOptions& options, Evidence& ev
   read_controllers(read, session, evidence);
   read_permissions(read, session, options, evidence);
   read_objects(read, session, evidence);
+  read_rules(read, session, evidence);
   if (options.trial) evidence.tried = try_claim(session, *options.trial);
 }
 

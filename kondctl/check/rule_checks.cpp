@@ -1,0 +1,218 @@
+// Checks that each rule gates the Pods that it selects, and that these Pods can start.
+#include "core/manifests/rbac.hpp"
+#include "jobs/claims/requirements.hpp"
+#include "jobs/claims/watched_primitive.hpp"
+#include "jobs/workloads/imposed.hpp"
+#include "kondctl/check/all_checks.hpp"
+#include "kondctl/check/controllers.hpp"
+#include "kondctl/check/evidence.hpp"
+#include "kondctl/check/report.hpp"
+#include "kondctl/check/rules.hpp"
+#include "kondctl/commands/missing_kinds.hpp"
+#include "kondctl/why/graph/wording.hpp"
+#include "kube/values/annotation.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <fmt/format.h>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace konductor::kondctl {
+namespace {
+
+constexpr const char* rules_check = "rules";
+constexpr const char* apply_rule_again = "apply the chart, or the command of docs/impose.md, again";
+constexpr const char* older_clusters = "see docs/impose.md#before-kubernetes-136";
+constexpr std::chrono::seconds policy_delay{5};  // the API server loads new policies once a second
+
+/// Returns "namespace a", or "namespaces a, b, c and 7 more".
+std::string some_namespaces(std::vector<std::string> names) {
+  const std::size_t all = names.size();
+  names.resize(std::min<std::size_t>(all, 3));
+  return (all == 1 ? "namespace " : "namespaces ") + join_with_and(std::move(names), all);
+}
+
+/// Returns why the rule gates no Pod.
+std::optional<CheckLine> problem_of_policy(const Evidence& evidence, const PodRule& rule) {
+  const auto fails = [](const std::string& why, const std::string& fix) {
+    return CheckLine{rules_check, CheckStatus::failed, "no Pod is limited, because " + why, fix};
+  };
+  const RuleEvidence& seen = evidence.rules;
+  if (items_of(evidence.discovery).empty())
+    return CheckLine{rules_check, CheckStatus::not_checked, "kondctl cannot list the APIs of this cluster"};
+  if (admission_version_in(evidence.discovery).empty())
+    return fails("the API server does not serve MutatingAdmissionPolicy", older_clusters);
+  for (const JsonResponse* list : {&seen.policies, &seen.bindings})
+    if (!*list) return line_for_error(rules_check, list->error());
+  if (rule.policy == nullptr) return fails("the MutatingAdmissionPolicy is missing", apply_rule_again);
+  if (!rule.has_binding) return fails("the MutatingAdmissionPolicyBinding is missing", apply_rule_again);
+  if (is_not_found(seen.role))
+    return fails(fmt::format("the ClusterRole {} does not exist", core::pods_lock_name),
+                 "install `konductor pods`, as docs/install.md#let-pods-wait says");
+  if (!seen.role) return line_for_error(rules_check, seen.role.error());
+  if (!seen.namespaces) return line_for_error(rules_check, seen.namespaces.error());
+  if (selected_namespaces(rule, evidence).empty())
+    return CheckLine{rules_check, CheckStatus::warning, "no namespace is selected, so no Pod is limited",
+                     "label a namespace, or correct the selector of namespaces"};
+  const auto trial = seen.trials.find(rule.object_name);
+  if (trial == seen.trials.end() || !trial->second || has_gate_of(rule, **trial->second)) return std::nullopt;
+  if (time_at(*rule.policy, "metadata.creationTimestamp") > evidence.now - policy_delay)
+    return CheckLine{rules_check, CheckStatus::not_checked, "the API server has not loaded the policy yet"};
+  return fails("the API server does not apply the policy: a dry run of a selected Pod got no scheduling gate",
+               fmt::format("turn on its feature gate and its admission plugin MutatingAdmissionPolicy, or {}. If you "
+                           "have edited the policy, {}",
+                           older_clusters, apply_rule_again));
+}
+
+/// Returns a line if nothing opens the gates. If that is not known, the line "pods" says so.
+std::optional<CheckLine> problem_of_program(const Evidence& evidence) {
+  const CheckLine pods = check_pods_controller(evidence);
+  const bool is_down = pods.status == CheckStatus::failed || pods.status == CheckStatus::off;
+  const bool may_be_down = pods.status == CheckStatus::warning && lease_of_leader(evidence, core::pods_lock_name).empty();
+  if (!is_down && !may_be_down) return std::nullopt;
+  return CheckLine{rules_check, is_down ? CheckStatus::failed : CheckStatus::warning,
+                   "no selected Pod starts while `konductor pods` is not running",
+                   "start it, or remove the rules as docs/operate/uninstall.md#uninstall-konductor-pods says"};
+}
+
+CheckLine line_for_terms(const Evidence& evidence, const Error& error) {
+  if (evidence.discovery && !MissingKinds(**evidence.discovery, evidence.kinds).empty())
+    return {rules_check, CheckStatus::not_checked, "this kondctl lacks a plugin of the cluster: " + error.detail};
+  return {rules_check, CheckStatus::failed, "no selected Pod starts: " + error.detail,
+          "correct the rule and apply it again. Then delete the Pods that wait for it"};
+}
+
+bool has_waiting_pod(const Evidence& evidence, const PodRule& rule, const std::string& ns) {
+  const std::string annotation = std::string(jobs::imposed_prefix) + rule.name;
+  return std::ranges::any_of(items_of(evidence.rules.unscheduled_pods), [&](const nlohmann::json& pod) {
+    return kube::text_at(pod, "metadata.namespace") == ns && !kube::annotation_at(pod, annotation).empty();
+  });
+}
+
+/// The primitives that have the name of a requirement, by their namespace.
+using Namesakes = std::map<std::string, jobs::WatchedPrimitive::State>;
+
+/// For a requirement with a namespace: one primitive must allow all selected namespaces.
+std::optional<CheckLine> problem_of_shared(const Evidence& evidence, const PodRule& rule,
+                                           const jobs::Requirement& requirement, const Namesakes& namesakes) {
+  const auto primitive = namesakes.find(requirement.ns);
+  if (primitive == namesakes.end())
+    return CheckLine{rules_check, CheckStatus::failed,
+                     fmt::format("no selected Pod starts, because {} does not exist", to_string(requirement)),
+                     "create it, or correct the rule"};
+  auto guests = selected_namespaces(rule, evidence);
+  guests.erase(requirement.ns);
+  std::vector<std::string> refused;
+  for (const auto& [ns, labels] : guests)
+    if (!primitive->second.allowed.includes(&labels)) refused.push_back(ns);
+  if (refused.empty()) return std::nullopt;
+  const auto without_pods =
+      std::ranges::stable_partition(refused, [&](const auto& ns) { return has_waiting_pod(evidence, rule, ns); });
+  const bool fails = refused.size() == guests.size() || without_pods.size() < refused.size();
+  return CheckLine{
+      rules_check, fails ? CheckStatus::failed : CheckStatus::warning,
+      fmt::format("{} does not allow {}, so no selected Pod starts there", to_string(requirement),
+                  some_namespaces(refused)),
+      "extend its spec.allowedNamespaces, or give the rule a selector of namespaces"};
+}
+
+/// For a requirement without a namespace. Most namespaces never have a selected Pod, so they need no primitive.
+CheckLine check_namesakes(const Evidence& evidence, const PodRule& rule, const jobs::Requirement& requirement,
+                          const Namesakes& namesakes) {
+  const auto selected = selected_namespaces(rule, evidence);
+  std::vector<std::string> lacking;
+  for (const auto& [ns, labels] : selected)
+    if (!namesakes.contains(ns)) lacking.push_back(ns);
+  const std::size_t having = selected.size() - lacking.size();
+  if (having > 0) std::erase_if(lacking, [&](const auto& ns) { return !has_waiting_pod(evidence, rule, ns); });
+  if (lacking.empty())
+    return {rules_check, CheckStatus::ok,
+            fmt::format("{} exists in {} of {} selected namespaces", to_string(requirement), having, selected.size())};
+  return {rules_check, CheckStatus::failed,
+          fmt::format("{} does not exist in {}, so no selected Pod starts there", to_string(requirement),
+                      some_namespaces(lacking)),
+          "create it in each namespace, or write KIND/NAMESPACE/NAME in the rule for one limit that all share"};
+}
+
+std::optional<CheckLine> check_primitive(const Evidence& evidence, const PodRule& rule,
+                                         const jobs::Requirement& requirement) {
+  const auto list = evidence.rules.primitives.find(to_string(requirement));
+  if (list == evidence.rules.primitives.end()) return std::nullopt;
+  if (!list->second && !is_not_found(list->second) && list->second.error().code != Errc::not_installed)
+    return line_for_error(rules_check, list->second.error());
+  const auto selected = selected_namespaces(rule, evidence);
+  Namesakes namesakes;
+  for (const nlohmann::json& object : items_of(list->second)) {
+    jobs::Requirement found = requirement;
+    found.ns = kube::text_at(object, "metadata.namespace");
+    if (requirement.ns.empty() ? !selected.contains(found.ns) : found.ns != requirement.ns) continue;
+    namesakes[found.ns] = jobs::parse_watched_primitive(object, *requirement.kind).state;
+    if (namesakes[found.ns].needs_renewals && requirement.is_held())
+      return CheckLine{rules_check, CheckStatus::failed,
+                       fmt::format("{} has lifetime: TTL, so no Pod can wait for it", to_string(found)),
+                       "remove its spec.lifetime"};
+  }
+  if (requirement.ns.empty()) return check_namesakes(evidence, rule, requirement, namesakes);
+  return problem_of_shared(evidence, rule, requirement, namesakes);
+}
+
+/// Returns the rule's problems, and lines that are ok with details for its summary.
+CheckLines findings_of(const Evidence& evidence, const PodRule& rule) {
+  if (auto problem = problem_of_policy(evidence, rule)) return {std::move(*problem)};
+  CheckLines lines;
+  if (auto problem = problem_of_program(evidence)) lines.push_back(std::move(*problem));
+  if (const auto requirements = requirements_in(rule, evidence); !requirements)
+    lines.push_back(line_for_terms(evidence, requirements.error()));
+  else
+    for (const jobs::Requirement& requirement : *requirements)
+      if (auto line = check_primitive(evidence, rule, requirement)) lines.push_back(std::move(*line));
+  if (!rule.name.empty() && evidence.policies && evidence.bindings &&
+      !installation_in(evidence).enforces(rule.object_name))
+    lines.push_back({rules_check, CheckStatus::warning,
+                     "the ValidatingAdmissionPolicy or its binding is missing, so nothing reports Pods that pass",
+                     apply_rule_again});
+  const auto trial = evidence.rules.trials.find(rule.object_name);
+  if (trial != evidence.rules.trials.end() && !trial->second)
+    lines.push_back({rules_check, CheckStatus::ok,
+                     "not tried with a Pod: " + line_for_error({}, trial->second.error()).message});
+  return lines;
+}
+
+CheckLine summary_of(const PodRule& rule, const CheckLines& details) {
+  std::string text = rule.name.empty() ? "it becomes a scheduling gate" : rule.terms;
+  if (!rule.key_from.empty()) text += ", key from " + rule.key_from;
+  for (const CheckLine& detail : details) text += "; " + detail.message;
+  return {rules_check, CheckStatus::ok, text};
+}
+
+}  // namespace
+
+CheckLines check_rules(const Evidence& evidence) {
+  CheckLines lines;
+  std::vector<std::vector<std::string>> subjects;  // of each line: rules with the same problem share one
+  for (const PodRule& rule : pod_rules_in(evidence)) {
+    CheckLines found = findings_of(evidence, rule);
+    const auto is_ok = [](const CheckLine& line) { return line.status == CheckStatus::ok; };
+    if (std::ranges::all_of(found, is_ok))
+      found = {summary_of(rule, found)};
+    else
+      std::erase_if(found, is_ok);
+    for (const CheckLine& line : found) {
+      const auto same = static_cast<std::size_t>(std::ranges::find(lines, line) - lines.begin());
+      if (same == lines.size()) lines.push_back(line);
+      subjects.resize(lines.size());
+      subjects[same].push_back(rule.name.empty() ? fmt::format("label {}", jobs::pod_gate_label) : rule.name);
+    }
+  }
+  for (std::size_t i = 0; i < lines.size(); ++i) lines[i].message.insert(0, join_with_and(subjects[i]) + ": ");
+  return lines;
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,153 @@
+#include "kondctl/check/rules.hpp"
+
+#include "jobs/workloads/imposed.hpp"
+#include "jobs/workloads/pod.hpp"
+#include "kondctl/commands/missing_kinds.hpp"
+#include "kube/values/annotation.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <map>
+#include <string_view>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+constexpr const char* admission_group = "admissionregistration.k8s.io";
+constexpr std::string_view rule_object_prefix = "konductor-imposed-";
+constexpr const char* pod_label_object = "konductor-pod-label";
+constexpr const char* terms_annotation = "sync.konductor.io/terms";
+constexpr const char* key_from_annotation = "sync.konductor.io/key-from";
+constexpr const char* trial_word = "kondctl-check";
+
+kube::Request list_metadata(const char* plural, const char* field_selector) {
+  kube::ListOptions options;
+  options.field_selector = field_selector;
+  options.limit = 0;  // all in one response
+  options.metadata_only = true;
+  return kube::list({"", "v1", plural}, "", options);
+}
+
+/// The API server has validated the selector. An absent one selects everything.
+kube::LabelSelector selector_of(const PodRule& rule, const std::string& field) {
+  const auto* selector =
+      rule.policy == nullptr ? nullptr : kube::find_path(*rule.policy, "spec.matchConstraints." + field);
+  if (selector == nullptr) return {};
+  const auto parsed = kube::parse_label_selector(*selector);
+  return parsed ? *parsed : kube::LabelSelector{};
+}
+
+std::optional<kube::Labels> labels_of_trial(const PodRule& rule) {
+  using Operator = kube::LabelSelector::Operator;
+  const kube::LabelSelector selector = selector_of(rule, "objectSelector");
+  kube::Labels labels;
+  if (rule.name.empty()) labels.emplace(jobs::pod_gate_label, "wait");
+  if (const std::string_view label = "label:"; rule.key_from.starts_with(label))
+    labels.emplace(rule.key_from.substr(label.size()), trial_word);
+  for (const auto& [key, op, values] : selector.requirements) {
+    if (op == Operator::in) labels[key] = values.front();
+    if (op == Operator::exists) labels.emplace(key, trial_word);
+  }
+  return selector.matches(labels) ? std::optional(labels) : std::nullopt;
+}
+
+}  // namespace
+
+std::vector<PodRule> pod_rules_in(const Evidence& evidence) {
+  std::map<std::string, PodRule> found;
+  for (const JsonResponse* list : {&evidence.policies, &evidence.rules.policies}) {
+    for (const nlohmann::json& policy : items_of(*list)) {
+      const std::string& name = kube::text_at(policy, "metadata.name");
+      if (name != pod_label_object && !name.starts_with(rule_object_prefix)) continue;
+      const auto binds = [&](const nlohmann::json& binding) {
+        return kube::text_at(binding, "spec.policyName") == name;
+      };
+      found[name] = {.name = name == pod_label_object ? "" : name.substr(rule_object_prefix.size()),
+                     .object_name = name,
+                     .terms = std::string(kube::annotation_at(policy, terms_annotation)),
+                     .key_from = std::string(kube::annotation_at(policy, key_from_annotation)),
+                     .policy = list == &evidence.policies ? nullptr : &policy,
+                     .has_binding = std::ranges::any_of(items_of(evidence.rules.bindings), binds)};
+    }
+  }
+  std::vector<PodRule> rules;
+  rules.reserve(found.size());
+  for (auto& [name, rule] : found) rules.push_back(std::move(rule));
+  return rules;
+}
+
+Result<std::vector<jobs::Requirement>> requirements_in(const PodRule& rule, const Evidence& evidence) {
+  if (rule.name.empty()) return std::vector<jobs::Requirement>{};
+  return jobs::requirements_of_rule(rule.name, (rule.key_from.empty() ? "" : "key=any, ") + rule.terms, /*ns=*/"",
+                                    evidence.kinds);
+}
+
+std::map<std::string, kube::Labels> selected_namespaces(const PodRule& rule, const Evidence& evidence) {
+  const kube::LabelSelector selector = selector_of(rule, "namespaceSelector");
+  std::map<std::string, kube::Labels> selected;
+  for (const nlohmann::json& ns : items_of(evidence.rules.namespaces)) {
+    const std::string& name = kube::text_at(ns, "metadata.name");
+    if (name == "kube-public" || name == "kube-node-lease") continue;
+    if (!kube::text_at(ns, "metadata.deletionTimestamp").empty()) continue;
+    kube::Labels labels;
+    if (const auto* stored = kube::find_path(ns, "metadata.labels"))
+      for (const auto& label : stored->items()) labels.emplace(label.key(), kube::text_at(label.value(), ""));
+    if (selector.matches(labels)) selected.emplace(name, std::move(labels));
+  }
+  return selected;
+}
+
+std::string admission_version_in(const JsonResponse& discovery) {
+  for (const nlohmann::json& group : items_of(discovery)) {
+    if (kube::text_at(group, "metadata.name") != admission_group) continue;
+    for (const nlohmann::json& version : elements_at(group, "versions"))
+      for (const nlohmann::json& type : elements_at(version, "resources"))
+        if (kube::text_at(type, "resource") == "mutatingadmissionpolicies") return kube::text_at(version, "version");
+  }
+  return {};
+}
+
+kube::Request list_mutating(const std::string& version, const char* plural) {
+  kube::ListOptions options;
+  options.label_selector = "app.kubernetes.io/part-of=konductor";
+  options.limit = 0;  // all in one response
+  return kube::list({admission_group, version, plural}, "", options);
+}
+
+kube::Request list_namespace_labels() {
+  return list_metadata("namespaces", "");
+}
+
+kube::Request list_unscheduled_pods() {
+  return list_metadata("pods", "spec.nodeName=,status.phase=Pending");
+}
+
+std::optional<kube::Request> trial_pod(const PodRule& rule, const Evidence& evidence) {
+  const auto namespaces = selected_namespaces(rule, evidence);
+  const auto labels = labels_of_trial(rule);
+  if (!rule.has_binding || namespaces.empty() || !labels) return std::nullopt;
+  // It passes the Pod Security Standard "restricted".
+  auto pod = nlohmann::json::parse(R"({"apiVersion": "v1", "kind": "Pod", "spec": {
+      "restartPolicy": "Never",
+      "securityContext": {"runAsNonRoot": true, "seccompProfile": {"type": "RuntimeDefault"}},
+      "containers": [{"name": "main", "image": "konductor.io/konductor:dev",
+                      "securityContext": {"allowPrivilegeEscalation": false, "capabilities": {"drop": ["ALL"]}}}]}})");
+  pod["metadata"] = {{"generateName", std::string(trial_word) + "-"}, {"labels", *labels}};
+  kube::Request request =
+      kube::create({"", "v1", "pods"}, namespaces.contains(evidence.ns) ? evidence.ns : namespaces.begin()->first, pod);
+  request.target += "?dryRun=All";
+  return request;
+}
+
+bool has_gate_of(const PodRule& rule, const nlohmann::json& pod) {
+  const std::string wanted = rule.name.empty() ? jobs::wait_gate : std::string(jobs::imposed_prefix) + rule.name;
+  const nlohmann::json* spec = kube::find_field(pod, "spec");
+  return spec != nullptr && std::ranges::any_of(elements_at(*spec, "schedulingGates"), [&](const nlohmann::json& gate) {
+           return kube::text_at(gate, "name") == wanted;
+         });
+}
+
+}  // namespace konductor::kondctl

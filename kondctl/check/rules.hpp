@@ -1,0 +1,45 @@
+#pragma once
+
+#include "jobs/claims/requirements.hpp"
+#include "kondctl/check/evidence.hpp"
+#include "kube/values/label_selector.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+/// Finds the rules of jobs/workloads/imposed.hpp in the Evidence, and composes the requests about them.
+namespace konductor::kondctl {
+
+/// A rule, or the policy for the label of Pods. Its pointers are valid as long as the Evidence.
+struct PodRule {
+  std::string name;         // empty: the policy for the label
+  std::string object_name;  // of its policies and bindings
+  std::string terms;
+  std::string key_from;
+  const nlohmann::json* policy = nullptr;  // the MutatingAdmissionPolicy; null: only its twin is known
+  bool has_binding = false;
+};
+
+/// Returns each rule of which the mutating policy or its validating twin exists.
+[[nodiscard]] std::vector<PodRule> pod_rules_in(const Evidence& evidence);
+
+/// A requirement without a namespace means a primitive in each selected namespace.
+[[nodiscard]] Result<std::vector<jobs::Requirement>> requirements_in(const PodRule& rule, const Evidence& evidence);
+
+/// Returns the selected namespaces, without those in which nobody creates Pods.
+[[nodiscard]] std::map<std::string, kube::Labels> selected_namespaces(const PodRule& rule, const Evidence& evidence);
+
+/// Returns the version in which the API server serves MutatingAdmissionPolicy, or an empty string.
+[[nodiscard]] std::string admission_version_in(const JsonResponse& discovery);
+[[nodiscard]] kube::Request list_mutating(const std::string& version, const char* plural);
+[[nodiscard]] kube::Request list_namespace_labels();
+[[nodiscard]] kube::Request list_unscheduled_pods();
+
+/// Returns a dry run that creates a Pod which the rule selects, or nothing if there is no such Pod. Nothing else shows
+/// whether policies apply: an API server without the feature gate or the admission plugin still stores and lists them.
+[[nodiscard]] std::optional<kube::Request> trial_pod(const PodRule& rule, const Evidence& evidence);
+/// Returns whether the response to trial_pod() has the rule's gate.
+[[nodiscard]] bool has_gate_of(const PodRule& rule, const nlohmann::json& pod);
+
+}  // namespace konductor::kondctl

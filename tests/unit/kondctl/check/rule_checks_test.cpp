@@ -1,0 +1,224 @@
+#include "core/manifests/rbac.hpp"
+#include "kondctl/check/all_checks.hpp"
+#include "kondctl/check/evidence.hpp"
+#include "kondctl/check/report.hpp"
+#include "kondctl/check/rules.hpp"
+#include "kube/values/error.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/time.hpp"
+#include "tests/unit/kondctl/widgets.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
+
+#include <chrono>
+#include <initializer_list>
+#include <memory>
+#include <string>
+
+namespace konductor::kondctl::rule_checks_test {
+namespace {
+
+using nlohmann::json;
+using ::testing::HasSubstr;
+
+Error refusal() {
+  return {Errc::forbidden, "forbidden"};
+}
+
+JsonResponse parsed(const char* text) {
+  return std::make_shared<const json>(json::parse(text));
+}
+
+JsonResponse no_items() {
+  return parsed(R"({"items": []})");
+}
+
+void set(JsonResponse& response, const char* pointer, const json& value) {
+  json changed = response ? **response : json::object();
+  changed[json::json_pointer(pointer)] = value;
+  response = std::make_shared<const json>(changed);
+}
+
+void add_policy(Evidence& seen, const std::string& name, const char* terms) {
+  const json policy = {{"metadata", {{"name", name}, {"annotations", {{"sync.konductor.io/terms", terms}}}}},
+                       {"spec", {{"policyName", name}}}};
+  for (JsonResponse* list : {&seen.policies, &seen.bindings, &seen.rules.policies, &seen.rules.bindings})
+    set(*list, "/items/-", policy);
+}
+
+/// The rule "backups" selects the namespaces a, b and platform. Its Widget allows all.
+Evidence with_a_rule() {
+  Evidence seen;
+  seen.kinds = {test::widget_kind()};
+  seen.now = kube::WallTime{std::chrono::hours{1000}};
+  seen.discovery = parsed(R"({"items": [{"metadata": {"name": "admissionregistration.k8s.io"}, "versions": [
+      {"version": "v1", "resources": []}, {"version": "v1beta1", "resources": [{"resource": "mutatingadmissionpolicies"}]}]}]})");
+  seen.policies = seen.bindings = seen.rules.policies = seen.rules.bindings = seen.deployments = no_items();
+  add_policy(seen, "konductor-imposed-backups", "widget/platform/w=1");
+  JsonResponse lease = parsed(R"({"spec": {"holderIdentity": "a", "leaseDurationSeconds": 15}})");
+  set(lease, "/spec/renewTime", kube::to_rfc3339(seen.now));
+  seen.elections.emplace(core::pods_lock_name, lease);
+  seen.rules.role = parsed("{}");
+  seen.rules.namespaces = parsed(R"({"items": [
+      {"metadata": {"name": "a", "labels": {"team": "a"}}}, {"metadata": {"name": "b"}}, {"metadata": {"name": "platform"}},
+      {"metadata": {"name": "kube-public"}}, {"metadata": {"name": "old", "deletionTimestamp": "x"}}]})");
+  seen.rules.primitives.emplace("widget platform/w", parsed(R"({"items": [
+      {"metadata": {"namespace": "platform"}, "spec": {"allowedNamespaces": {"from": "All"}}}]})"));
+  seen.rules.trials.emplace("konductor-imposed-backups",
+                            parsed(R"({"spec": {"schedulingGates": [{"name": "imposed.sync.konductor.io/backups"}]}})"));
+  return seen;
+}
+
+JsonResponse& widgets(Evidence& seen) {
+  return seen.rules.primitives.begin()->second;
+}
+
+JsonResponse& trial(Evidence& seen) {
+  return seen.rules.trials.begin()->second;
+}
+
+void set_terms(Evidence& seen, const char* terms) {
+  set(seen.rules.policies, "/items/0/metadata/annotations/sync.konductor.io~1terms", terms);
+}
+
+void select_team(Evidence& seen, const char* team) {
+  set(seen.rules.policies, "/items/0/spec/matchConstraints/namespaceSelector/matchLabels/team", team);
+}
+
+void allow_team_a(Evidence& seen) {
+  set(widgets(seen), "/items/0/spec/allowedNamespaces",
+      json::parse(R"({"from": "Selector", "selector": {"matchLabels": {"team": "a"}}})"));
+}
+
+void add_waiting_pod(Evidence& seen, const char* ns, const std::string& rule = "backups") {
+  set(seen.rules.unscheduled_pods, "/items/-",
+      {{"metadata", {{"namespace", ns}, {"annotations", {{"imposed.sync.konductor.io/" + rule, "x"}}}}}});
+}
+
+void name_no_namespace(Evidence& seen) {
+  set_terms(seen, "widget/w");
+  seen.rules.primitives = {{"widget w", widgets(seen)}};
+}
+
+struct RuleCase {
+  void (*change)(Evidence&);
+  const char* statuses;  // of all lines
+  const char* words;
+};
+
+void expect_lines(std::initializer_list<RuleCase> cases) {
+  for (const RuleCase& one : cases) {
+    Evidence seen = with_a_rule();
+    one.change(seen);
+    const CheckLines lines = check_rules(seen);
+    const json report = report_json(lines);
+    std::string statuses;
+    for (const json& line : report["checks"]) {
+      statuses += (statuses.empty() ? "" : " ") + kube::text_at(line, "status");
+      EXPECT_EQ(line.contains("fix"), line["status"] == "Failed" || line["status"] == "Warning") << line;
+    }
+    EXPECT_EQ(statuses, one.statuses) << one.words;
+    EXPECT_THAT(report_text(lines, false), HasSubstr(one.words));
+  }
+}
+
+TEST(RuleChecks, list_each_rule_and_the_policy_for_the_label) {
+  expect_lines({{[](Evidence&) {}, "Passed", "backups: widget/platform/w=1\n"},
+                {[](Evidence& e) { e.policies = e.rules.policies = no_items(); }, "", ""},
+                {[](Evidence& e) { add_policy(e, "konductor-jobs-suspend", ""); }, "Passed", ""},
+                {[](Evidence& e) { add_policy(e, "konductor-pod-label", ""); }, "Passed Passed",
+                 "label konductor.io/pod-gate: it becomes"}});
+}
+
+TEST(RuleChecks, fail_if_no_pod_is_gated) {
+  expect_lines(
+      {{[](Evidence& e) { set(e.discovery, "/items/0/versions/1", {}); }, "Failed", "#before-kubernetes-136"},
+       {[](Evidence& e) { e.rules.policies = no_items(); }, "Failed", "MutatingAdmissionPolicy is missing"},
+       {[](Evidence& e) { e.rules.bindings = no_items(); }, "Failed", "MutatingAdmissionPolicyBinding is missing"},
+       {[](Evidence& e) { e.bindings = no_items(); }, "Warning", "ValidatingAdmissionPolicy or its binding"},
+       {[](Evidence& e) {
+          add_policy(e, "konductor-imposed-scans", "");
+          e.rules.role = Error{Errc::not_found, ""};
+        },
+        "Failed", "backups and scans: no Pod is limited, because the ClusterRole konductor-pods"},
+       {[](Evidence& e) { select_team(e, "z"); }, "Warning", "no namespace is selected"},
+       {[](Evidence& e) { trial(e) = parsed("{}"); }, "Failed", "feature gate"},
+       {[](Evidence& e) {
+          trial(e) = parsed("{}");
+          set(e.rules.policies, "/items/0/metadata/creationTimestamp", kube::to_rfc3339(e.now));
+        },
+        "NotChecked", "not loaded the policy yet"}});
+}
+
+TEST(RuleChecks, fail_if_gated_pods_cannot_start) {
+  expect_lines(
+      {{[](Evidence& e) { e.now += std::chrono::hours{1}; }, "Failed", "`konductor pods` is not running"},
+       {[](Evidence& e) { set_terms(e, "gadget/g"); }, "Failed", "gadget/g"},
+       {[](Evidence& e) { widgets(e) = no_items(); }, "Failed", "widget platform/w does not exist"},
+       {[](Evidence& e) { widgets(e) = Error{Errc::not_installed, ""}; }, "Failed", "does not exist"},
+       {[](Evidence& e) { set(widgets(e), "/items/0/spec/lifetime", "TTL"); }, "Failed", "remove its spec.lifetime"},
+       {[](Evidence& e) { set(widgets(e), "/items/0/spec", {}); }, "Failed", "not allow namespaces a and b,"},
+       {allow_team_a, "Warning", "not allow namespace b,"},
+       {[](Evidence& e) {
+          allow_team_a(e);
+          add_waiting_pod(e, "b");
+        },
+        "Failed", "not allow namespace b,"},
+       {[](Evidence& e) {
+          allow_team_a(e);
+          select_team(e, "a");
+        },
+        "Passed", ""}});
+}
+
+TEST(RuleChecks, want_a_primitive_of_its_own_only_in_a_namespace_with_waiting_pods) {
+  expect_lines({{[](Evidence& e) {
+                   name_no_namespace(e);
+                   add_waiting_pod(e, "platform");
+                   add_waiting_pod(e, "a", "another-rule");
+                 },
+                 "Passed", "widget w exists in 1 of 3 selected namespaces"},
+                {[](Evidence& e) {
+                   name_no_namespace(e);
+                   add_waiting_pod(e, "b");
+                 },
+                 "Failed", "widget w does not exist in namespace b,"},
+                {[](Evidence& e) {
+                   name_no_namespace(e);
+                   select_team(e, "a");
+                 },
+                 "Failed", "does not exist in namespace a,"}});
+}
+
+TEST(RuleChecks, raise_no_alarm_for_what_the_user_may_not_read) {
+  expect_lines({{[](Evidence& e) { e.policies = e.rules.policies = refusal(); }, "", ""},
+                {[](Evidence& e) { e.policies = e.bindings = refusal(); }, "Passed", ""},
+                {[](Evidence& e) { e.discovery = no_items(); }, "NotChecked", "APIs"},
+                {[](Evidence& e) { e.rules.policies = refusal(); }, "NotChecked", "backups: forbidden"},
+                {[](Evidence& e) { e.rules.bindings = refusal(); }, "NotChecked", ""},
+                {[](Evidence& e) { e.rules.role = refusal(); }, "NotChecked", ""},
+                {[](Evidence& e) { e.rules.namespaces = refusal(); }, "NotChecked", ""},
+                {[](Evidence& e) { widgets(e) = refusal(); }, "NotChecked", ""},
+                {[](Evidence& e) { e.elections.at(core::pods_lock_name) = refusal(); }, "Passed", ""},
+                {[](Evidence& e) { trial(e) = refusal(); }, "Passed", "not tried with a Pod: forbidden"}});
+}
+
+TEST(RuleChecks, try_a_pod_that_the_rule_selects_in_a_dry_run) {
+  Evidence seen = with_a_rule();
+  select_team(seen, "a");
+  set(seen.rules.policies, "/items/0/metadata/annotations/sync.konductor.io~1key-from", "label:repo");
+  set(seen.rules.policies, "/items/0/spec/matchConstraints/objectSelector", json::parse(R"({
+      "matchLabels": {"app": "mover"},
+      "matchExpressions": [{"key": "job", "operator": "Exists"}, {"key": "urgent", "operator": "DoesNotExist"}]})"));
+  const auto request = trial_pod(pod_rules_in(seen).front(), seen).value_or(kube::Request{});
+  EXPECT_EQ(request.target, "/api/v1/namespaces/a/pods?dryRun=All");
+  EXPECT_EQ(json::parse(request.body)["metadata"]["labels"],
+            json::parse(R"({"app": "mover", "job": "kondctl-check", "repo": "kondctl-check"})"));
+  set(seen.rules.policies, "/items/0/spec/matchConstraints/objectSelector/matchLabels/urgent", "yes");
+  EXPECT_FALSE(trial_pod(pod_rules_in(seen).front(), seen));
+}
+
+}  // namespace
+}  // namespace konductor::kondctl::rule_checks_test
