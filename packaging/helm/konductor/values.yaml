@@ -78,6 +78,17 @@ workloadTypes: ""
 # true: also runs `konductor pods`, which opens the scheduling gates of Pods when they have what these gates ask for. It has as many replicas.
 # To run it with settings, write these instead of true:
 #   laterGates: [example.com/quota] # scheduling gates of other controllers that open only after Konductor's
+#   enabled: true # false turns it off, and keeps laterGates
+#   label: true # the Pod label konductor.io/pod-gate becomes a scheduling gate. This and `rules` need Kubernetes 1.36
+#   rules: # limits on Pods that do not ask for them, as by `konductor manifests --impose`: docs/impose.md
+#   - name: backups
+#     selector: {matchLabels: {app.kubernetes.io/created-by: volsync}} # of Pods
+#     for: semaphore/platform/backups
+#     namespaceSelector: {matchLabels: {stage: production}} # this and the following fields are optional
+#     keyFrom: namespace # or label:KEY
+#     until: Ready # release when the Pod is ready
+#     readyTimeout: 10m # with `until`: release anyway after this time
+#     services: true # without `until`: also limit Pods with restartPolicy Always
 pods: {}
 
 # The version of MutatingAdmissionPolicy: v1 or v1beta1. Empty: Helm asks the cluster. Set it for `helm template`, which asks none.

@@ -15,3 +15,9 @@
   "pods.rules and pods.label need MutatingAdmissionPolicy, which this cluster does not serve. It is on from Kubernetes 1.36. "
   "For older clusters see docs/impose.md#before-kubernetes-136. `helm template` asks no cluster: add --set admissionVersion=v1") }}
 {{- end }}
+
+{{- /* Gives the mutating policies and bindings that version. It takes a list: the chart, and objects as toYaml prints them. */ -}}
+{{- define "konductor.inAdmissionVersion" -}}
+{{- $head := "\napiVersion: admissionregistration.k8s.io/%s\nkind: MutatingAdmissionPolicy" }}
+{{- last . | replace (printf $head "v1") (printf $head (include "konductor.admissionVersion" (first .))) }}
+{{- end }}
