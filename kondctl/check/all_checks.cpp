@@ -74,8 +74,8 @@ CheckLines evaluate_checks(const Evidence& evidence) {
     lines.push_back({"others", CheckStatus::not_checked, "fix the failure above first"});
     return lines;
   }
-  for (const auto check :
-       {check_schemas, check_roles, check_policies, check_guards, check_controllers, check_rules, check_plugins, check_objects})
+  for (const auto check : {check_schemas, check_roles, check_policies, check_guards, check_controllers, check_rules,
+                           check_plugins, check_objects})
     for (CheckLine& line : check(evidence)) lines.push_back(std::move(line));
   lines.push_back(check_permissions(evidence));
   if (evidence.tried) lines.push_back(check_try(*evidence.tried));

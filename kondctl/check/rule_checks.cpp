@@ -1,4 +1,4 @@
-// Checks that each rule gates the Pods that it selects, and that these Pods can start.
+// Checks that each rule makes the Pods that it selects wait, and that these Pods can start.
 #include "core/manifests/rbac.hpp"
 #include "jobs/claims/requirements.hpp"
 #include "jobs/claims/watched_primitive.hpp"
@@ -39,7 +39,7 @@ std::string some_namespaces(std::vector<std::string> names) {
   return (all == 1 ? "namespace " : "namespaces ") + join_with_and(std::move(names), all);
 }
 
-/// Returns why the rule gates no Pod.
+/// Returns why the rule limits no Pod.
 std::optional<CheckLine> problem_of_policy(const Evidence& evidence, const PodRule& rule) {
   const auto fails = [](const std::string& why, const std::string& fix) {
     return CheckLine{rules_check, CheckStatus::failed, "no Pod is limited, because " + why, fix};
@@ -71,11 +71,12 @@ std::optional<CheckLine> problem_of_policy(const Evidence& evidence, const PodRu
                            older_clusters, apply_rule_again));
 }
 
-/// Returns a line if nothing opens the gates. If that is not known, the line "pods" says so.
+/// Returns a line if nothing starts the Pods. If that is not known, the line "pods" says so.
 std::optional<CheckLine> problem_of_program(const Evidence& evidence) {
   const CheckLine pods = check_pods_controller(evidence);
   const bool is_down = pods.status == CheckStatus::failed || pods.status == CheckStatus::off;
-  const bool may_be_down = pods.status == CheckStatus::warning && lease_of_leader(evidence, core::pods_lock_name).empty();
+  const bool may_be_down =
+      pods.status == CheckStatus::warning && lease_of_leader(evidence, core::pods_lock_name).empty();
   if (!is_down && !may_be_down) return std::nullopt;
   return CheckLine{rules_check, is_down ? CheckStatus::failed : CheckStatus::warning,
                    "no selected Pod starts while `konductor pods` is not running",
@@ -116,11 +117,10 @@ std::optional<CheckLine> problem_of_shared(const Evidence& evidence, const PodRu
   const auto without_pods =
       std::ranges::stable_partition(refused, [&](const auto& ns) { return has_waiting_pod(evidence, rule, ns); });
   const bool fails = refused.size() == guests.size() || without_pods.size() < refused.size();
-  return CheckLine{
-      rules_check, fails ? CheckStatus::failed : CheckStatus::warning,
-      fmt::format("{} does not allow {}, so no selected Pod starts there", to_string(requirement),
-                  some_namespaces(refused)),
-      "extend its spec.allowedNamespaces, or give the rule a selector of namespaces"};
+  return CheckLine{rules_check, fails ? CheckStatus::failed : CheckStatus::warning,
+                   fmt::format("{} does not allow {}, so no selected Pod starts there", to_string(requirement),
+                               some_namespaces(refused)),
+                   "extend its spec.allowedNamespaces, or give the rule a selector of namespaces"};
 }
 
 /// For a requirement without a namespace. Most namespaces never have a selected Pod, so they need no primitive.
@@ -173,15 +173,14 @@ CheckLines findings_of(const Evidence& evidence, const PodRule& rule) {
   else
     for (const jobs::Requirement& requirement : *requirements)
       if (auto line = check_primitive(evidence, rule, requirement)) lines.push_back(std::move(*line));
-  if (!rule.name.empty() && evidence.policies && evidence.bindings &&
-      !installation_in(evidence).enforces(rule.object_name))
+  if (evidence.policies && evidence.bindings && !installation_in(evidence).enforces(rule.object_name))
     lines.push_back({rules_check, CheckStatus::warning,
                      "the ValidatingAdmissionPolicy or its binding is missing, so nothing reports Pods that pass",
                      apply_rule_again});
   const auto trial = evidence.rules.trials.find(rule.object_name);
   if (trial != evidence.rules.trials.end() && !trial->second)
-    lines.push_back({rules_check, CheckStatus::ok,
-                     "not tried with a Pod: " + line_for_error({}, trial->second.error()).message});
+    lines.push_back(
+        {rules_check, CheckStatus::ok, "not tried with a Pod: " + line_for_error({}, trial->second.error()).message});
   return lines;
 }
 

@@ -1,5 +1,7 @@
 #include "kondctl/check/rules.hpp"
 
+#include "jobs/manifests/pod_label.hpp"
+#include "jobs/manifests/rule_manifests.hpp"
 #include "jobs/workloads/imposed.hpp"
 #include "jobs/workloads/pod.hpp"
 #include "kondctl/commands/missing_kinds.hpp"
@@ -17,10 +19,6 @@ namespace konductor::kondctl {
 namespace {
 
 constexpr const char* admission_group = "admissionregistration.k8s.io";
-constexpr std::string_view rule_object_prefix = "konductor-imposed-";
-constexpr const char* pod_label_object = "konductor-pod-label";
-constexpr const char* terms_annotation = "sync.konductor.io/terms";
-constexpr const char* key_from_annotation = "sync.konductor.io/key-from";
 constexpr const char* trial_word = "kondctl-check";
 
 kube::Request list_metadata(const char* plural, const char* field_selector) {
@@ -57,18 +55,19 @@ std::optional<kube::Labels> labels_of_trial(const PodRule& rule) {
 }  // namespace
 
 std::vector<PodRule> pod_rules_in(const Evidence& evidence) {
+  const std::string_view prefix = jobs::rule_objects_prefix;
   std::map<std::string, PodRule> found;
   for (const JsonResponse* list : {&evidence.policies, &evidence.rules.policies}) {
     for (const nlohmann::json& policy : items_of(*list)) {
       const std::string& name = kube::text_at(policy, "metadata.name");
-      if (name != pod_label_object && !name.starts_with(rule_object_prefix)) continue;
+      if (name != jobs::pod_label_name && !name.starts_with(prefix)) continue;
       const auto binds = [&](const nlohmann::json& binding) {
         return kube::text_at(binding, "spec.policyName") == name;
       };
-      found[name] = {.name = name == pod_label_object ? "" : name.substr(rule_object_prefix.size()),
+      found[name] = {.name = name == jobs::pod_label_name ? "" : name.substr(prefix.size()),
                      .object_name = name,
-                     .terms = std::string(kube::annotation_at(policy, terms_annotation)),
-                     .key_from = std::string(kube::annotation_at(policy, key_from_annotation)),
+                     .terms = std::string(kube::annotation_at(policy, jobs::rule_terms_annotation)),
+                     .key_from = std::string(kube::annotation_at(policy, jobs::rule_key_annotation)),
                      .policy = list == &evidence.policies ? nullptr : &policy,
                      .has_binding = std::ranges::any_of(items_of(evidence.rules.bindings), binds)};
     }
@@ -90,7 +89,7 @@ std::map<std::string, kube::Labels> selected_namespaces(const PodRule& rule, con
   std::map<std::string, kube::Labels> selected;
   for (const nlohmann::json& ns : items_of(evidence.rules.namespaces)) {
     const std::string& name = kube::text_at(ns, "metadata.name");
-    if (name == "kube-public" || name == "kube-node-lease") continue;
+    if (name == evidence.operator_ns || name == "kube-public" || name == "kube-node-lease") continue;
     if (!kube::text_at(ns, "metadata.deletionTimestamp").empty()) continue;
     kube::Labels labels;
     if (const auto* stored = kube::find_path(ns, "metadata.labels"))
@@ -145,8 +144,8 @@ std::optional<kube::Request> trial_pod(const PodRule& rule, const Evidence& evid
 bool has_gate_of(const PodRule& rule, const nlohmann::json& pod) {
   const std::string wanted = rule.name.empty() ? jobs::wait_gate : std::string(jobs::imposed_prefix) + rule.name;
   const nlohmann::json* spec = kube::find_field(pod, "spec");
-  return spec != nullptr && std::ranges::any_of(elements_at(*spec, "schedulingGates"), [&](const nlohmann::json& gate) {
-           return kube::text_at(gate, "name") == wanted;
+  return spec != nullptr && std::ranges::any_of(elements_at(*spec, "schedulingGates"), [&](const nlohmann::json& one) {
+           return kube::text_at(one, "name") == wanted;
          });
 }
 

@@ -27,7 +27,7 @@ struct PodRule {
 /// A requirement without a namespace means a primitive in each selected namespace.
 [[nodiscard]] Result<std::vector<jobs::Requirement>> requirements_in(const PodRule& rule, const Evidence& evidence);
 
-/// Returns the selected namespaces, without those in which nobody creates Pods.
+/// Returns the selected namespaces, without Konductor's own and those in which nobody creates Pods.
 [[nodiscard]] std::map<std::string, kube::Labels> selected_namespaces(const PodRule& rule, const Evidence& evidence);
 
 /// Returns the version in which the API server serves MutatingAdmissionPolicy, or an empty string.
@@ -39,7 +39,7 @@ struct PodRule {
 /// Returns a dry run that creates a Pod which the rule selects, or nothing if there is no such Pod. Nothing else shows
 /// whether policies apply: an API server without the feature gate or the admission plugin still stores and lists them.
 [[nodiscard]] std::optional<kube::Request> trial_pod(const PodRule& rule, const Evidence& evidence);
-/// Returns whether the response to trial_pod() has the rule's gate.
+/// Returns whether the response to trial_pod() has the rule's scheduling gate.
 [[nodiscard]] bool has_gate_of(const PodRule& rule, const nlohmann::json& pod);
 
 }  // namespace konductor::kondctl

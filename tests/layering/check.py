@@ -83,7 +83,7 @@ PASSES_ENVIRONMENT_ON = "core/loader/plugin_child.cpp"  # unread, to a plugin's 
 # that only a kind has: the names of their claims, their plurals, and a literal that is only the name.
 KINDS = re.compile(r"(?i:semaphore|permit|barrier|arrival|\bgates?\b|rwlock|ratelimit|\bonces\b|\b(leaserequest|onceclaim|poolclaim))|"
                    r'"([Oo]nce|[Pp]ools?|lease)"|\b([Aa]n?|[Tt]he|kind) (Once|Pool)\b')
-KIND_WORDS_ALLOWED = re.compile(r"permitted|permits? (?:the|it|us)\b|permission|scheduling gates?|--later-gates", re.I)
+KIND_WORDS_ALLOWED = re.compile(r"permitted|permits? (?:the|it|us)\b|permission|(?:scheduling|feature) gates?|--later-gates", re.I)
 # In jobs/ the plain word means a Pod's scheduling gate. The kind is "Gate", or a literal or a path that begins with its name.
 SCHEDULING_GATE = re.compile(r'(?<!")\bgates?\b(?!/|\.sync)')
 CO_AWAIT_BAD = re.compile(r"co_await[^;]*[{?]|[{?][^;{}]*co_await|\[[^\]]*\]\s*\(.*co_await")

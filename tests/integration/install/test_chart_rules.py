@@ -5,7 +5,13 @@ import subprocess
 import pytest
 from harness.gated_pods import gated_pod
 from harness.helm import KUBERNETES, Helm
-from harness.imposed import ADMISSION, IMPOSED, POD_LABEL, admission_version, printed_policies
+from harness.imposed import (
+    ADMISSION,
+    IMPOSED,
+    POD_LABEL,
+    admission_version,
+    printed_policies,
+)
 from harness.manifests import loaded
 from harness.typist import Typist, commands_below
 from harness.world import BUILD, ROOT, World, wait_for

@@ -4,7 +4,13 @@ import json
 import pytest
 from harness.credentials import default_token, user
 from harness.gated_pods import gated_pod, pods_account
-from harness.imposed import ADMISSION, admission_version, enforcing, imposing, printed_policies
+from harness.imposed import (
+    ADMISSION,
+    admission_version,
+    enforcing,
+    imposing,
+    printed_policies,
+)
 from harness.kinds import semaphore
 from harness.world import World, wait_for
 
@@ -33,13 +39,13 @@ def test_check_leads_from_a_new_rule_to_one_that_works(world: World, ns: str) ->
             world.api.create(ns, "semaphores", semaphore("shared", 1))
             assert "does not allow namespace default," in rule_lines(world)
             world.kubectl("patch", "semaphore/shared", "-n", ns, "--type=merge", "-p", '{"spec":{"allowedNamespaces":{"from":"All"}}}')
-            assert world.kondctl("ratelimit", "create", "own", "-n", "default", "--rate=1/s").returncode == 0
+            assert world.kondctl("ratelimit", "create", "own", "-n", "default", "--limit=1").returncode == 0
             try:
                 with world.operator("pods", "--leader-elect", "--leader-elect-namespace=konductor-system", log_name="pods.log"):
                     until_says("Passed backups")
                     assert rule_lines(world).splitlines() == [
-                        f"Passed backups: semaphore/{ns}/shared, ratelimit/own, key from label:repo; "
-                        "ratelimit own exists in 1 of 2 selected namespaces",
+                        (f"Passed backups: semaphore/{ns}/shared, ratelimit/own, key from label:repo; "
+                        "ratelimit own exists in 1 of 2 selected namespaces"),
                         "Passed label konductor.io/pod-gate: it becomes a scheduling gate"]
                     assert not world.api.list("default", "pods")
                     pod = gated_pod("mover", restartPolicy="Never")

@@ -52,6 +52,7 @@ void add_policy(Evidence& seen, const std::string& name, const char* terms) {
 Evidence with_a_rule() {
   Evidence seen;
   seen.kinds = {test::widget_kind()};
+  seen.operator_ns = "locks";
   seen.now = kube::WallTime{std::chrono::hours{1000}};
   seen.discovery = parsed(R"({"items": [{"metadata": {"name": "admissionregistration.k8s.io"}, "versions": [
       {"version": "v1", "resources": []}, {"version": "v1beta1", "resources": [{"resource": "mutatingadmissionpolicies"}]}]}]})");
@@ -63,11 +64,13 @@ Evidence with_a_rule() {
   seen.rules.role = parsed("{}");
   seen.rules.namespaces = parsed(R"({"items": [
       {"metadata": {"name": "a", "labels": {"team": "a"}}}, {"metadata": {"name": "b"}}, {"metadata": {"name": "platform"}},
-      {"metadata": {"name": "kube-public"}}, {"metadata": {"name": "old", "deletionTimestamp": "x"}}]})");
+      {"metadata": {"name": "kube-public"}}, {"metadata": {"name": "locks"}},
+      {"metadata": {"name": "old", "deletionTimestamp": "x"}}]})");
   seen.rules.primitives.emplace("widget platform/w", parsed(R"({"items": [
       {"metadata": {"namespace": "platform"}, "spec": {"allowedNamespaces": {"from": "All"}}}]})"));
-  seen.rules.trials.emplace("konductor-imposed-backups",
-                            parsed(R"({"spec": {"schedulingGates": [{"name": "imposed.sync.konductor.io/backups"}]}})"));
+  seen.rules.trials.emplace(
+      "konductor-imposed-backups",
+      parsed(R"({"spec": {"schedulingGates": [{"name": "imposed.sync.konductor.io/backups"}]}})"));
   return seen;
 }
 
