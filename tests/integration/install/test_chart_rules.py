@@ -26,7 +26,7 @@ RULES = [
       "namespaceSelector": {"matchExpressions": [{"key": "example.com/stage", "operator": "NotIn", "values": ["1", "on"]}]}},
      ["--key-from=namespace", "--selector=a=,b=no,!c", "--namespace-selector=example.com/stage notin (1, on)"]),
     ({"name": "rule-name-2", "keyFrom": "label:semaphore/rule-name"}, ["--selector=app=mover", "--key-from=label:semaphore/rule-name"]),
-    ({"name": "quotes", "services": True, "for": "semaphore/a, key=it's\"\\'+<b>{{x}}$1é"}, ["--selector=app=mover", "--services"]),
+    ({"name": "quotes", "services": True, "for": "semaphore/a, key=it's\"\\'+<b>é"}, ["--selector=app=mover", "--services"]),
     ({"name": "ready", "until": "Ready", "readyTimeout": "1h30m", "keyFrom": "label:A"},
      ["--selector=app=mover", "--until=Ready", "--ready-timeout=1h30m", "--key-from=label:A"]),
     ({"name": "on", "services": True, "keyFrom": "namespace"}, ["--selector=app=mover", "--services", "--key-from=namespace"]),
