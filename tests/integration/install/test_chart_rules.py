@@ -100,7 +100,7 @@ def test_no_pod_is_gated_after_the_uninstall(helm: Helm) -> None:
 
         def install() -> None:
             administrator.types(f"helm upgrade --install konductor {CHART} -n locks --create-namespace -f {values}")
-            by_hand = printed_policies(cluster, "--impose=by-hand", "--selector=app=mover", "--for=semaphore/a")
+            by_hand = printed_policies(helm.world, "--impose=by-hand", "--selector=app=mover", "--for=semaphore/a")
             cluster.kubectl("apply", "--server-side", "-f", "-", input=by_hand)
             until_new_pods_get(all_gates)
 

@@ -41,13 +41,13 @@ def test_check_leads_from_a_new_rule_to_one_that_works(world: World, ns: str) ->
             world.kubectl("patch", "semaphore/shared", "-n", ns, "--type=merge", "-p", '{"spec":{"allowedNamespaces":{"from":"All"}}}')
             assert world.kondctl("ratelimit", "create", "own", "-n", "default", "--limit=1").returncode == 0
             try:
-                with world.operator("pods", "--leader-elect", "--leader-elect-namespace=konductor-system", log_name="pods.log"):
+                with world.operator("pods", "--allow-unconfined", "--leader-elect", "--leader-elect-namespace=konductor-system", log_name="pods.log"):
                     until_says("Passed backups")
                     assert rule_lines(world).splitlines() == [
                         (f"Passed backups: semaphore/{ns}/shared, ratelimit/own, key from label:repo; "
                         "ratelimit own exists in 1 of 2 selected namespaces"),
                         "Passed label konductor.io/pod-gate: it becomes a scheduling gate"]
-                    assert not world.api.list("default", "pods")
+                    assert "kondctl-check" not in world.kubectl("get", "pods", "-A", "-o", "name").stdout
                     pod = gated_pod("mover", restartPolicy="Never")
                     pod["metadata"]["labels"] = {"app": "mover", "repo": "a"}
                     world.api.create(ns, "pods", pod)
