@@ -229,12 +229,14 @@ konductor_library(kondctl_views
     why/graph/facts.cpp
     why/graph/gated_pods.cpp
     why/graph/graph.cpp
+    why/graph/imposed_rules.cpp
     why/graph/inventory.cpp
     why/graph/leadership.cpp
     why/graph/lookup.cpp
     why/graph/dependency_links.cpp
     why/graph/owner_links.cpp
     why/graph/pod_facts.cpp
+    why/graph/pod_labels.cpp
     why/graph/primitive_node.cpp
     why/graph/refused_starts.cpp
     why/graph/remarks.cpp

@@ -1,9 +1,11 @@
 // Describes cycles of the wait-for graph, and suggests how to break a deadlock.
 #include "kondctl/why/advice/queue_fixes.hpp"
 #include "kondctl/why/advice/wait_analysis.hpp"
+#include "kondctl/why/graph/imposed_rules.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
+#include <iterator>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -32,25 +34,45 @@ std::vector<LinkId> links_within(const Graph& graph, const std::vector<NodeId>& 
   return links;
 }
 
+/// Returns the claim with which a Pod below the holder waits at its scheduling gate for what the holder has.
+const Link* gate_claim_below(const Graph& graph, const Link& held) {
+  std::set<NodeId> seen;
+  for (std::vector<LinkId> next = graph.open_links<ChildLink>(held.to); !next.empty();) {
+    const NodeId child = graph.links[next.back()].to;
+    next.pop_back();
+    if (!seen.insert(child).second) continue;
+    const auto waits = graph.link_between(child, held.from);
+    if (waits && graph.links[*waits].claim().is_of_gate) return &graph.links[*waits];
+    std::ranges::copy(graph.open_links<ChildLink>(child), std::back_inserter(next));
+  }
+  return nullptr;
+}
+
 /// Returns a fix if work requests a primitive twice, once through a scheduling gate. A restart alone would not help.
 std::optional<Fix> fix_for_double_request(const Graph& graph, const std::vector<LinkId>& links) {
   for (const LinkId id : links) {
     const Link& held = graph.links[id];
     if (!held.is<HoldLink>()) continue;
-    const Node& holder = graph.nodes[held.to];
-    if (held.claim().is_of_gate && graph.link_between(held.to, held.from))
+    const ObjectRef& holder = graph.nodes[held.to].ref;
+    const std::string primitive = graph.subject(held.from);
+    if (held.claim().is_of_gate && graph.link_between(held.to, held.from)) {
+      const bool is_imposed = held.claim().imposed.has_value();
       return deletion_fix(
-          holder.ref, fmt::format("The Pod holds {} by its scheduling gate, and a process in it asks again. Remove one "
-                                  "of the two from the manifest, and then delete the Pod",
-                                  graph.subject(held.from)));
-    for (const LinkId runs : graph.open_links<ChildLink>(held.to)) {
-      const auto waits = graph.link_between(graph.links[runs].to, held.from);
-      if (!waits || !graph.links[*waits].claim().is_of_gate) continue;
-      return deletion_fix(
-          holder.ref, fmt::format("{} holds {} by a label, and its Pods ask again by a scheduling gate. Keep only one "
-                                  "of the two. Delete it, and create it again",
-                                  graph.label(held.to), graph.subject(held.from)));
+          holder, fmt::format("The Pod holds {} by {}, and a process in it asks again. Remove {} from "
+                              "the manifest, and then delete the Pod",
+                              primitive, is_imposed ? "the " + name_rules(rules_of(held)) : "its scheduling gate",
+                              is_imposed ? "that request" : "one of the two"));
     }
+    const Link* waits = gate_claim_below(graph, held);
+    if (waits == nullptr) continue;
+    const std::string again = waits->claim().imposed
+                                  ? fmt::format(
+                                        "the {} makes its Pods ask again. Remove {} from its labels and annotations: "
+                                        "the limit still holds for its Pods",
+                                        name_rules(rules_of(*waits)), primitive)
+                                  : "its Pods ask again by a scheduling gate. Keep only one of the two";
+    return deletion_fix(holder, fmt::format("{} holds {} by a label, and {}. Delete it, and create it again",
+                                            graph.label(holder), primitive, again));
   }
   return std::nullopt;
 }
@@ -86,7 +108,7 @@ std::string describe_cycle(const Graph& graph, const std::vector<NodeId>& cycle)
     }
     const char* verb = link.is<HoldLink>() ? "is held by" : link.is<ChildLink>() ? "runs" : "waits for";
     const std::string subject = continues ? ", which" : (text.empty() ? "" : "; ") + graph.subject(link.from);
-    text += fmt::format("{} {} {}", subject, verb, graph.subject(link.to));
+    text += fmt::format("{} {} {}{}", subject, verb, graph.subject(link.to), by_rules(link));
     const Node& to = graph.nodes[link.to];  // processes of one user have the same name, so add the claim
     if (link.is<HoldLink>() && to.id != id_of(to.ref) && to.ref.type == holder_type)
       text += " (claim " + shell_quoted(link.claim().object.name) + ")";

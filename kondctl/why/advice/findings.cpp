@@ -238,21 +238,22 @@ std::vector<Finding> problems_in(const Graph& graph, const Subgraph& scope, std:
 }
 
 template <class Concerns>
-void append_expired_holders(const Graph& graph, const Concerns& concerns, std::vector<Finding>& found) {
-  std::ranges::copy_if(graph.expired_holders, std::back_inserter(found),
+void append_uncounted_work(const Graph& graph, const Concerns& concerns, std::vector<Finding>& found) {
+  std::ranges::copy_if(graph.uncounted_work, std::back_inserter(found),
                        [&concerns](const Finding& finding) { return std::ranges::any_of(finding.nodes, concerns); });
 }
 
-void append_expired_at_home(const Graph& graph, std::vector<Finding>& found) {
-  append_expired_holders(graph, [&graph](NodeId id) { return graph.concerns_home(id); }, found);
+void append_uncounted_at_home(const Graph& graph, std::vector<Finding>& found) {
+  append_uncounted_work(graph, [&graph](NodeId id) { return graph.concerns_home(id); }, found);
 }
 
 /// Returns the nearest remark of each reason.
 std::vector<Finding> remarks_in(const Graph& graph, const Subgraph& scope) {
   std::vector<Finding> found;
   std::set<std::string> reasons;
-  for (const LinkId id : scope.links) {
-    const NodeId worker = graph.links[id].from;
+  std::vector<NodeId> workers = {scope.nodes.front()};  // the subject may have no links
+  for (const LinkId id : scope.links) workers.push_back(graph.links[id].from);
+  for (const NodeId worker : workers) {
     if (!graph.nodes[worker].is<WorkerNode>()) continue;
     for (const Cause& remark : graph.nodes[worker].as<WorkerNode>().remarks)
       if (reasons.insert(remark.reason).second) found.push_back({remark, {worker}});
@@ -287,7 +288,7 @@ std::vector<Finding> findings_for(const Graph& graph, const Subject& subject, ku
   std::vector<Finding> found = problems_in(graph, scope, max_findings, now);
   if (auto idle = idle_holders_in(graph, scope, now); !idle.empty()) found.push_back(std::move(idle.front().second));
   if (found.empty()) found = normal_waits_in(graph, scope, now);
-  append_expired_holders(graph, [&scope](NodeId id) { return scope.contains[id]; }, found);
+  append_uncounted_work(graph, [&scope](NodeId id) { return scope.contains[id]; }, found);
   std::ranges::move(remarks_in(graph, scope), std::back_inserter(found));
   if (found.size() > max_findings) found.resize(max_findings);
   return protect_unfinished_work(graph, std::move(found));
@@ -318,7 +319,7 @@ std::vector<Finding> root_causes_in(const Graph& graph, kube::WallTime now) {
     by_replicas->cause.blocked_workers = consequences.workers_behind({id});
     found.push_back(std::move(*by_replicas));
   }
-  append_expired_at_home(graph, found);
+  append_uncounted_at_home(graph, found);
   std::ranges::stable_sort(found, std::greater{}, [](const Finding& finding) {
     return std::pair(is_about_program(finding.cause), finding.nodes.size() + finding.cause.blocked_workers.size());
   });
@@ -337,7 +338,7 @@ std::vector<Finding> alerts_of(const Graph& graph, kube::WallTime now) {
   for (const NodeId id : all.nodes) add_unanswered(graph.nodes[id].cause, id);
   for (const Link& link : graph.links) add_unanswered(link.cause, link.from);
   check_programs(graph, all, /*needs_operator=*/true, found);
-  append_expired_at_home(graph, found);
+  append_uncounted_at_home(graph, found);
   return protect_unfinished_work(graph, std::move(found));
 }
 

@@ -11,7 +11,8 @@ inline constexpr const char* deadlock_reason = "Deadlock";
 /// Returns whether the cause describes a normal wait or a remark, and nothing is broken.
 [[nodiscard]] inline bool is_harmless(const Cause& cause) {
   return cause.reason == "InUse" || cause.reason == "InProgress" || cause.reason == "NotFollowed" ||
-         cause.reason == priority_class_reason || cause.reason == awaits_rollout_reason;
+         cause.reason == priority_class_reason || cause.reason == awaits_rollout_reason ||
+         cause.reason == imposed_reason;
 }
 
 /// Returns the links with which the chains begin: the paths from the subject through all that it waits for.

@@ -1,7 +1,7 @@
 // Explains waits in which nothing is broken: a primitive is in use, or awaited work is still running.
-#include "jobs/workloads/pod.hpp"
 #include "kondctl/why/advice/queue_fixes.hpp"
 #include "kondctl/why/advice/wait_analysis.hpp"
+#include "kondctl/why/graph/imposed_rules.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -43,10 +43,8 @@ std::string unblocking_event(const Graph& graph, const Link& waits, const std::v
   const auto enough =
       std::ranges::find_if(holders, [&](LinkId id) { return graph.links[id].claim().units >= lacking; });
   if (enough == holders.end()) return fmt::format(", and the queue moves when holders have freed {} units", lacking);
-  const Link& held = graph.links[*enough];
-  const bool holds_until_ready = held.claim().is_of_gate && graph.nodes[held.to].is_managed();
-  return holds_until_ready ? ", and the queue moves when a holder is ready"
-                           : ", and the queue moves when a holder ends";
+  return graph.links[*enough].as<HoldLink>().is_until_ready ? ", and the queue moves when a holder is ready"
+                                                            : ", and the queue moves when a holder ends";
 }
 
 /// `holders` are the HoldLinks that block `waits` and whose workers do not wait.
@@ -75,9 +73,7 @@ Cause held_by_replicas(const Graph& graph, const Link& held, std::vector<Fix> fi
                 [&](const Fix& fix) { return !has_limit_fix || fix.ended_worker || fix.effect == Fix::Effect::none; });
   fixes.push_back(hint("If a rollout waits for this, let it end an old Pod first, by maxUnavailable: 1"));
   if (graph.nodes[held.from].kind()->limits_starts)
-    fixes.push_back(
-        hint(fmt::format("If only starts need a limit, give the Pods and their template the annotation {}: Ready",
-                         jobs::until_annotation)));
+    fixes.push_back(limit_only_starts(held, "the Pods and their template"));
   return {"HeldByReplicas",
           fmt::format("{} is held by replicas such as {}, which do not end by themselves. The queue moves only when a "
                       "rollout or a scale-down ends one",

@@ -149,8 +149,10 @@ QueueAdvice advise_on_queue(const Graph& graph, LinkId id, const std::vector<Lin
   QueueAdvice advice{forecast ? waiter_in_the_way(graph, link, *forecast) : graph.waiter_ahead_of(link), {}};
   if (forecast && forecast->unchanged().is_served) return advice;  // the operator is about to grant it
   if (forecast) {
-    const auto priority =
-        waits_as_long_alone(graph, link, now) ? std::nullopt : priority_that_helps(graph, link, *forecast);
+    const bool has_fixed_priority = link.claim().imposed.has_value();  // the Pod's annotation does not apply
+    const auto priority = has_fixed_priority || waits_as_long_alone(graph, link, now)
+                              ? std::nullopt
+                              : priority_that_helps(graph, link, *forecast);
     if (priority) advice.fixes.push_back(priority_fix(graph, link, *forecast, *priority));
     const bool is_raised = priority && advice.fixes.back().effect == Fix::Effect::changes;  // it preempts nobody
     if (auto fix = limit_fix(graph, link, *forecast, is_raised ? priority : std::nullopt))

@@ -5,7 +5,7 @@ import {nodeOf} from "./picture.js";
 import {href, hrefOfView} from "./route.js";
 import {label} from "./words.js";
 
-const HARMLESS = ["InUse", "InProgress", "NotFollowed", "PriorityClassIgnored", "WaitsForRollout"];
+const HARMLESS = ["InUse", "InProgress", "NotFollowed", "PriorityClassIgnored", "WaitsForRollout", "Imposed"];
 
 export function whyView(state) {
   const {picture, route, why} = state;

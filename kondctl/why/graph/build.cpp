@@ -74,6 +74,7 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
     add_dependencies(graph, cluster, id, cluster.primitive_at(graph.nodes[id])->dependencies);
   add_owners(graph, cluster, workers);
   add_expired_holders(graph, cluster);
+  if (workers == Workers::all) find_ignored_labels(graph, cluster);
   evaluate_progress(graph, cluster);
   find_work_that_must_finish(graph, cluster);
   advise_on_missing(graph);
@@ -88,6 +89,7 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   for (const Finding& rollout : graph.stuck_rollouts)
     for (const NodeId id : rollout.nodes) graph.nodes[id].is_deadlocked = true;
   mark_duplicates(graph, cluster);
+  add_rules(graph, cluster);
   add_remarks(graph, cluster);
   if (const auto* warnings = inventory.catalogue().plugin_warnings)
     graph.hidden.insert(graph.hidden.end(), warnings->begin(), warnings->end());

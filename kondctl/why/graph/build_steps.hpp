@@ -56,8 +56,10 @@ void add_dependencies(Graph& graph, const Snapshot& cluster, NodeId id,
                       std::vector<core::DependencyStatus> dependencies);
 /// Adds failing and orphaned Pods. Then links each waiting worker and failing Pod to its controllers, up to the top.
 void add_owners(Graph& graph, const Snapshot& cluster, Workers workers);
-/// Fills Graph::expired_holders, and adds the nodes of these Pods.
+/// Adds the Pods whose claim has expired to Graph::uncounted_work, and adds their nodes.
 void add_expired_holders(Graph& graph, const Snapshot& cluster);
+/// Adds the Pods that have a label of Konductor but no claim to Graph::uncounted_work. It needs Workers::all.
+void find_ignored_labels(Graph& graph, const Snapshot& cluster);
 /// Sets WorkerNode::is_seen_working and WorkerNode::symptom, and the cause of a running worker that cannot end.
 void evaluate_progress(Graph& graph, const Snapshot& cluster);
 void find_work_that_must_finish(Graph& graph, const Snapshot& cluster);  // fills Graph::must_finish
@@ -69,6 +71,8 @@ void advise_on_missing(Graph& graph);
                                                        const WhatIf& what_if);
 /// Groups the gated Pods of an owner that wait in the same way. The first in the queue stands for its group.
 void mark_duplicates(Graph& graph, const Snapshot& cluster);
-void add_remarks(Graph& graph, const Snapshot& cluster);  // sets WorkerNode::remarks of the workers that wait
+/// Sets WorkerNode::rules of Pods and their owners, and gives them a remark that explains the rules.
+void add_rules(Graph& graph, const Snapshot& cluster);
+void add_remarks(Graph& graph, const Snapshot& cluster);  // adds to WorkerNode::remarks of the workers that wait
 
 }  // namespace konductor::kondctl

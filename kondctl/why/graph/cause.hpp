@@ -78,6 +78,7 @@ inline constexpr const char* not_running_reason = "PodNotRunning";
 inline constexpr const char* sidecar_reason = "SidecarRunning";  // the work in a Pod has ended, but a sidecar runs on
 inline constexpr const char* other_gate_reason = "OtherGate";    // a Pod also has another controller's scheduling gate
 inline constexpr const char* priority_class_reason = "PriorityClassIgnored";  // only in WorkerNode::remarks
+inline constexpr const char* imposed_reason = "Imposed";                      // only in WorkerNode::remarks
 inline constexpr const char* awaits_rollout_reason = "WaitsForRollout";       // only in WorkerNode::remarks
 
 }  // namespace konductor::kondctl

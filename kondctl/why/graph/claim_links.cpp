@@ -5,6 +5,7 @@
 #include "kondctl/protocol/create/claim_codec.hpp"
 #include "kondctl/tables/claim_order.hpp"
 #include "kondctl/why/graph/build_steps.hpp"
+#include "kondctl/why/graph/imposed_rules.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 
@@ -56,7 +57,11 @@ std::vector<Fix> fixes_for_refusal(const Graph& graph, const Link& link, const s
         fmt::format("If the name is correct, add {} to spec.allowedNamespaces", kube::one_line(link.claim().object.ns)),
         graph.edit_command(link.to))};
   }
-  return {waiter.is_managed_workload() ? safe_fix("Ask for less", graph.edit_command(link.from)) : hint("Ask for less"),
+  Fix less =
+      waiter.is_managed_workload() ? safe_fix("Ask for less", graph.edit_command(link.from)) : hint("Ask for less");
+  if (link.claim().imposed)
+    less = ask_owner_of(rules_of(link), "If the Pod's manifest does not ask for so much,", "to ask for less");
+  return {std::move(less),
           owners_decision(fmt::format("A higher {} protects less. To raise it", primitive.kind()->facts.limit_word),
                           graph.edit_command(link.to))};
 }
@@ -90,7 +95,7 @@ LinkClaim link_claim(const ClaimRecord& record, const Node& primitive, std::int6
   const core::KindDeclaration& kind = *primitive.kind();
   const std::string_view value = core::identity_of(claim, kind);
   const std::string key = value.empty() ? std::string{} : kind.identity_field + " " + kube::one_line(value);
-  return {claim.metadata.name, bounded(units), key, record.is_of_gate};
+  return {claim.metadata.name, bounded(units), key, record.is_of_gate, record.imposed};
 }
 
 void add_hold(Graph& graph, const Snapshot& cluster, NodeId primitive, const ClaimRecord& record) {

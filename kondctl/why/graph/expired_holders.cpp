@@ -88,7 +88,7 @@ void add_expired_holders(Graph& graph, const Snapshot& cluster) {
     }
     std::vector<NodeId> nodes = {id};
     nodes.insert(nodes.end(), workers.begin(), workers.end());
-    graph.expired_holders.push_back({std::move(*cause), std::move(nodes)});
+    graph.uncounted_work.push_back({std::move(*cause), std::move(nodes)});
   }
 }
 

@@ -4,7 +4,9 @@
 #include "jobs/claims/managed_claim.hpp"
 #include "jobs/claims/pod_rules.hpp"
 #include "jobs/workloads/annotation_values.hpp"
+#include "jobs/workloads/imposed.hpp"
 #include "jobs/workloads/keys.hpp"
+#include "jobs/workloads/pod.hpp"
 #include "jobs/workloads/workload_rows.hpp"
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/protocol/create/claim_codec.hpp"
@@ -35,6 +37,12 @@ std::optional<Incarnation> workload_of(const json& claim, const Catalogue& catal
   const std::string type = kind_group.empty() ? jobs::default_types().front().singular
                                               : type_name_of(kind_group.substr(0, dot), group, catalogue);
   return Incarnation{{type, text_at(claim, "metadata.namespace"), name}, uid};
+}
+
+std::optional<jobs::Imposition> imposition_on(const json& claim, const core::KindDeclaration& kind) {
+  if (kube::annotation_at(claim, jobs::imposed_by_annotation).empty()) return std::nullopt;  // saves a second parse
+  auto managed = jobs::parse_managed_claim(claim, kind, jobs::pod_types());
+  return managed ? std::move(managed->imposed) : std::nullopt;
 }
 
 /// Splits "REASON: MESSAGE". If the message begins with the name of a required primitive, it is about that primitive.
@@ -140,6 +148,13 @@ std::vector<std::string> creators_of(const json& pod, const Catalogue& catalogue
   return creators;
 }
 
+std::vector<std::string> rules_in_gates(const jobs::Workload& pod) {
+  std::vector<std::string> rules;
+  for (const std::string& gate_name : pod.scheduling_gates)
+    if (const auto rule = jobs::rule_in(gate_name)) rules.emplace_back(*rule);
+  return rules;
+}
+
 DeploymentFacts read_deployment(const json& object) {
   const auto number = [&object](std::string_view path) { return kube::integer_at(object, path).value_or(0); };
   const bool replaces = number("status.replicas") > number("status.updatedReplicas") &&
@@ -181,7 +196,7 @@ std::optional<ClaimRecord> read_claim(const json& object, const core::KindDeclar
   if (!view) return std::nullopt;
   return ClaimRecord{std::move(*view), workload_of(object, catalogue),
                      /*inside=*/parse_enclosing(kube::entry_at(object, "metadata.annotations", enclosing_annotation)),
-                     /*is_of_gate=*/!kube::label_at(object, jobs::pod_uid_label).empty()};
+                     /*is_of_gate=*/!kube::label_at(object, jobs::pod_uid_label).empty(), imposition_on(object, kind)};
 }
 
 std::optional<WorkloadFacts> read_workload(const json& object, const jobs::WorkloadType& type,
@@ -192,7 +207,8 @@ std::optional<WorkloadFacts> read_workload(const json& object, const jobs::Workl
   auto needs = jobs::requirements_of(*job, catalogue.kinds);
   // Save memory: other tools keep whole manifests in annotations, and the inventory has every workload.
   std::erase_if(job->annotations, [](const auto& annotation) {
-    return !annotation.first.starts_with(jobs::prefix) && annotation.first != jobs::admission_annotation;
+    return !annotation.first.starts_with(jobs::prefix) && !jobs::rule_in(annotation.first) &&
+           annotation.first != jobs::admission_annotation;
   });
   WaitingNote note = parse_waiting_note(job->annotation(jobs::waiting_annotation), needs);
   std::string failure = job->finished && !job->succeeded ? failure_of(object, *job, note) : std::string{};

@@ -33,6 +33,7 @@ struct ClaimRecord {
   std::optional<Incarnation> workload;  // set if `konductor jobs` manages the claim for a workload
   std::vector<std::string> inside;      // UIDs of the claims held by each `kondctl run` that started its process
   bool is_of_gate = false;              // `konductor pods` created it for a scheduling gate
+  std::optional<jobs::Imposition> imposed = {};  // the rules that impose it, and their terms
 };
 
 /// The annotation "REASON: MESSAGE", in which `konductor jobs` or `konductor pods` says why a workload waits.
@@ -85,6 +86,9 @@ struct DeploymentFacts {
 /// Returns the workloads that may have created a Pod, according to its labels, which survive orphaning. Each result is
 /// a UID, or id_of() the workload if its type labels Pods only with a name.
 [[nodiscard]] std::vector<std::string> creators_of(const nlohmann::json& pod, const Catalogue& catalogue);
+
+/// Returns the rules whose scheduling gates a Pod has.
+[[nodiscard]] std::vector<std::string> rules_in_gates(const jobs::Workload& pod);
 
 [[nodiscard]] DeploymentFacts read_deployment(const nlohmann::json& object);
 [[nodiscard]] RefusalFacts read_refusal(const nlohmann::json& event);

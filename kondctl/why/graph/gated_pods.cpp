@@ -2,6 +2,7 @@
 #include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/pod.hpp"
 #include "kondctl/why/graph/build_steps.hpp"
+#include "kondctl/why/graph/imposed_rules.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -23,6 +24,15 @@ bool sees_all_claims(const Snapshot& cluster, const std::string& ns) {
          });
 }
 
+std::vector<Fix> fixes_for_unready_holder(const Link& held, const ObjectRef& pod) {
+  if (held.claim().imposed)
+    return {ask_owner_of(rules_of(held), "To give later Pods a deadline,", "to add --ready-timeout"),
+            deletion_fix(pod, "If the queue cannot wait, end the Pod")};
+  return {safe_fix(
+      "Give it a deadline, also in its template",
+      fmt::format("{} {}={}m", kubectl_command("annotate", pod), jobs::ready_timeout_annotation, usual_start.count()))};
+}
+
 /// `held` is the claim that a Pod keeps after its scheduling gates were removed. Reports a Pod that is slow to start.
 void evaluate_opened_pod(Graph& graph, Link& held, const PodFacts& pod, const OpenedPod& opened) {
   Node& node = graph.nodes[held.to];
@@ -34,19 +44,21 @@ void evaluate_opened_pod(Graph& graph, Link& held, const PodFacts& pod, const Op
                                    graph.label(held.to), graph.subject(held.from)),
                        {hint("Read its Events", kubectl_command("describe", node.ref))},
                        /*normal_until=*/opened.since + usual_creation};
-  held.as<HoldLink>().is_of_replica = !opened.holds_until_ready && pod.is_replica();
-  if (!opened.holds_until_ready) return;
+  const auto& imposed = held.claim().imposed;
+  const bool is_until_ready = imposed ? imposed->holds_until_ready : opened.holds_until_ready;
+  const bool has_ready_timeout = imposed ? imposed->ready_timeout.has_value() : opened.has_ready_timeout;
+  held.as<HoldLink>().is_of_replica = !is_until_ready && pod.is_replica();
+  held.as<HoldLink>().is_until_ready = is_until_ready;
+  if (!is_until_ready) return;
   node.as<WorkerNode>().is_managed = true;
   held.message = "until it is ready";
   // A running Pod can get ready while one of its processes waits. An init container that waits prevents that.
-  held.may_end = opened.has_ready_timeout || !is_pending;
-  if (opened.has_ready_timeout || opened.is_ready) return;
+  held.may_end = has_ready_timeout || !is_pending;
+  if (has_ready_timeout || opened.is_ready) return;
   held.cause =
       Cause{"HolderNotReady",
             fmt::format("{} is not ready, and holds {} until it is", graph.label(held.to), graph.subject(held.from)),
-            {safe_fix("Give it a deadline, also in its template",
-                      fmt::format("{} {}={}m", kubectl_command("annotate", node.ref), jobs::ready_timeout_annotation,
-                                  usual_start.count()))},
+            fixes_for_unready_holder(held, node.ref),
             /*normal_until=*/node.cause ? kube::WallTime{} : opened.since + usual_start};
 }
 
@@ -54,8 +66,8 @@ void evaluate_opened_pod(Graph& graph, Link& held, const PodFacts& pod, const Op
 /// created for one Pod alone, so the objects that it lists are compared instead of its name.
 std::string wait_signature(const Graph& graph, NodeId id, const WorkloadFacts& facts) {
   const Node& pod = graph.nodes[id];
-  std::string text =
-      fmt::format("{} {} {}", pod.cause ? pod.cause->reason : "", pod.is_deadlocked, facts.needs.event.message);
+  std::string text = fmt::format("{} {} {} {}", pod.cause ? pod.cause->reason : "", pod.is_deadlocked,
+                                 facts.needs.event.message, jobs::joined(rules_in_gates(facts.job)));
   for (const LinkId waits : graph.open_links(id)) {
     const Link& link = graph.links[waits];
     const Node& awaited = graph.nodes[link.to];

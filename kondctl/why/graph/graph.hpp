@@ -46,8 +46,8 @@ struct Graph {
   std::vector<IdleClaim> idle_claims;
   std::vector<std::vector<NodeId>> deadlocks;
   std::vector<Finding> stuck_rollouts;
-  /// Pods that still run after their claim has expired. They block no claim. The first node of each is the primitive.
-  std::vector<Finding> expired_holders;
+  /// Pods that run outside of a limit: their claim has expired, or their label has no effect. They block no claim.
+  std::vector<Finding> uncounted_work;
   /// Workers that must not be ended, by id_of(), each with the primitive that awaits the outcome of the work.
   std::unordered_map<std::string, NodeId> must_finish;
   std::vector<std::string> hidden;  // why the graph may be incomplete: forbidden lists, and failing or missing plugins

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "core/model/claim.hpp"
+#include "jobs/claims/requirements.hpp"
 #include "kondctl/why/graph/cause.hpp"
 
 #include <memory>
@@ -13,8 +14,9 @@ namespace konductor::kondctl {
 struct LinkClaim {
   kube::NamespacedName object = {};  // empty: the worker waits without a claim object
   std::int64_t units = 1;
-  std::string key = {};     // the kind's identity_field and its value, as "key eu"; may be empty
-  bool is_of_gate = false;  // `konductor pods` created the claim for a Pod's scheduling gate
+  std::string key = {};                          // the kind's identity_field and its value, as "key eu"; may be empty
+  bool is_of_gate = false;                       // `konductor pods` created the claim for a Pod's scheduling gate
+  std::optional<jobs::Imposition> imposed = {};  // set if rules impose it. The Pod's annotations then do not apply
   /// The claims that are in the way, according to the plugin. Absent if it does not say: then all holders count.
   std::optional<std::vector<LinkId>> blockers = {};
   std::shared_ptr<const core::Claim> stored = {};  // for dry runs; null unless PrimitiveNode::stored is set
@@ -32,7 +34,8 @@ struct WaitLink {
 /// From a primitive to a worker that holds it.
 struct HoldLink {
   LinkClaim claim = {};
-  bool is_of_replica = false;  // the Pod holds until its controller, such as a Deployment, ends it
+  bool is_of_replica = false;   // the Pod holds until its controller, such as a Deployment, ends it
+  bool is_until_ready = false;  // the Pod has left its scheduling gates, and holds until it is ready
 };
 
 /// From a primitive to an object that it observes, or from a failed workload to the primitive that stopped it.

@@ -6,6 +6,7 @@
 #include "kondctl/why/graph/cause.hpp"
 
 #include <memory>
+#include <set>
 #include <variant>
 
 /// The nodes of the wait-for graph.
@@ -26,6 +27,7 @@ struct WorkerNode {
   std::string symptom;              // why it may not be working, as "it has no Pod"; may be empty
   std::optional<NodeId> also_full;  // a primitive that it will request later, and that has no capacity for it
   std::vector<Cause> remarks;       // about settings that may not do what the user expects
+  std::set<std::string> rules;      // because of which it, or one of its Pods, waits or holds
 };
 
 struct PrimitiveNode {

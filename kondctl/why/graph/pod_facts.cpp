@@ -2,6 +2,7 @@
 
 #include "core/decision/description.hpp"
 #include "jobs/workloads/annotation_values.hpp"
+#include "jobs/workloads/imposed.hpp"
 #include "jobs/workloads/pod.hpp"
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/edits/primitive_edit.hpp"
@@ -47,6 +48,12 @@ bool mentions_kondctl(const json& container) {
   const auto has_kondctl = [](const json& arg) { return text_at(arg, "").find("kondctl") != std::string::npos; };
   return std::ranges::any_of(list_at(container, "command"), has_kondctl) ||
          std::ranges::any_of(list_at(container, "args"), has_kondctl);
+}
+
+bool may_run_kondctl(const json& pod) {
+  const auto runs = [](const json& container) { return mentions_kondctl(container) || kondctl_arguments(container); };
+  return std::ranges::any_of(list_at(pod, "spec.containers"), runs) ||
+         std::ranges::any_of(list_at(pod, "spec.initContainers"), runs);
 }
 
 bool may_wait(const ActionOptions& options) {
@@ -134,6 +141,16 @@ void read_ended_containers(const json& pod, PodFacts& facts) {
   if (facts.ended_containers.empty()) facts.other_containers = {};
 }
 
+bool has_rule_until_ready(const jobs::Workload& pod, const Catalogue& catalogue) {
+  const auto is_until_ready = [](const auto& need) { return need.imposed && need.imposed->holds_until_ready; };
+  return std::ranges::any_of(pod.annotations, [&](const auto& annotation) {
+    const auto rule = jobs::rule_in(annotation.first);
+    if (!rule) return false;
+    const auto needs = jobs::requirements_of_rule(*rule, annotation.second, pod.name.ns, catalogue.kinds);
+    return needs && std::ranges::any_of(*needs, is_until_ready);
+  });
+}
+
 void read_scheduling_gates(const json& pod, const Catalogue& catalogue, PodFacts& facts) {
   const bool has_gates = !list_at(pod, "spec.schedulingGates").empty();
   const std::string opened_at(kube::annotation_at(pod, jobs::opened_annotation));  // when Konductor let it start
@@ -147,6 +164,7 @@ void read_scheduling_gates(const json& pod, const Catalogue& catalogue, PodFacts
     const jobs::WaitOptions& options = parsed->needs.options;
     facts.opened = OpenedPod{*since, options.holds_until_ready, options.ready_timeout.has_value(), parsed->job.is_ready,
                              /*claims_to_hold=*/std::ssize(jobs::uids_to_hold(parsed->job))};
+    facts.opened->may_release_early = options.holds_until_ready || has_rule_until_ready(parsed->job, catalogue);
     if (!has_gates) return;
     facts.problem =
         Cause{not_running_reason,
@@ -178,7 +196,11 @@ PodFacts PodReader::read(const json& pod) {
   }
   read_scheduling_gates(pod, catalogue_, facts);
   if (facts.gated) return facts;
-  if (!facts.has_ended()) read_ended_containers(pod, facts);
+  if (!facts.has_ended()) {
+    read_ended_containers(pod, facts);
+    facts.labels = read_pod_labels(pod, catalogue_);
+    if (!facts.labels.empty() && may_run_kondctl(pod)) facts.labels.clear();
+  }
   // The reason SchedulingGated remains until the scheduler has seen that the scheduling gates are gone.
   const json* scheduled = condition_with(pod, "PodScheduled", "False");
   if (scheduled != nullptr && (!facts.opened || text_at(*scheduled, "reason") != "SchedulingGated"))

@@ -2,6 +2,7 @@
 
 #include "kondctl/commands/options.hpp"
 #include "kondctl/why/graph/facts.hpp"
+#include "kondctl/why/graph/pod_labels.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -28,10 +29,11 @@ struct RunningClient {
 /// A Pod whose scheduling gates `konductor pods` has removed.
 struct OpenedPod {
   kube::WallTime since{};          // when it removed them
-  bool holds_until_ready = false;  // it releases its claims when it is ready, not when it ends
+  bool holds_until_ready = false;  // it releases its claims when it is ready, except those that rules impose
   bool has_ready_timeout = false;
   bool is_ready = false;
   std::ptrdiff_t claims_to_hold = 0;  // how many claims it was started with and must keep until it ends
+  bool may_release_early = false;     // its author or one of its rules lets it release claims when it is ready
   bool operator==(const OpenedPod&) const = default;
 };
 
@@ -54,6 +56,7 @@ struct PodFacts {
   /// Null unless the Pod has a scheduling gate of Konductor, or a misspelled one. Compared by address.
   std::shared_ptr<const WorkloadFacts> gated;
   std::optional<OpenedPod> opened;
+  std::vector<PodLabel> labels;  // empty if it is gated, terminates, has ended, or may run kondctl
   bool operator==(const PodFacts&) const = default;
 
   [[nodiscard]] bool is_of_deployment() const { return owner && owner->ref.type == deployment_type; }

@@ -24,6 +24,7 @@ void remark_on_priority_classes(Graph& graph, const Snapshot& cluster, NodeId pr
     const std::string name = class_of(id);
     const NodeId waiter = graph.links[id].from;
     if (name.empty() || !graph.nodes[waiter].is<WorkerNode>()) continue;
+    if (graph.links[id].claim().imposed) continue;  // its author cannot choose a priority
     const WorkloadFacts* workload = cluster.workload_at(graph.nodes[waiter]);
     const ClaimRecord* record = cluster.claim_at(graph, id);
     if (workload != nullptr && workload->needs.options.priority) continue;   // it has chosen a priority

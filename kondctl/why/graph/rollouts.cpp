@@ -1,7 +1,7 @@
 // Finds rolling updates in a deadlock: the new Pods wait behind a scheduling gate for a primitive that the old Pods
 // hold, and Kubernetes ends no old Pod before a new one is ready. what_if() is a dry run of the primitive's plugin.
-#include "jobs/workloads/pod.hpp"
 #include "kondctl/why/graph/build_steps.hpp"
+#include "kondctl/why/graph/imposed_rules.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -52,7 +52,7 @@ std::vector<LinkId> lasting_holders(const Graph& graph, const Snapshot& cluster,
   std::vector<LinkId> holders = graph.open_links<HoldLink>(primitive);
   std::erase_if(holders, [&](LinkId id) {
     const PodFacts* pod = cluster.pod_at(graph.nodes[graph.links[id].to]);
-    const bool holds_for_life = pod != nullptr && pod->opened && !pod->opened->holds_until_ready;
+    const bool holds_for_life = pod != nullptr && pod->opened && !graph.links[id].as<HoldLink>().is_until_ready;
     if (!graph.links[id].claim().is_of_gate || !holds_for_life) return true;
     const auto owner = rollouts.find(owner_id_of(pod));
     return owner == rollouts.end() || owner->second.ends_a_pod();
@@ -60,12 +60,14 @@ std::vector<LinkId> lasting_holders(const Graph& graph, const Snapshot& cluster,
   return holders;
 }
 
-Cause cause_of_rollout(const Graph& graph, NodeId id, NodeId primitive, const Rollout& rollout) {
+/// `waits` is the claim of a new Pod.
+Cause cause_of_rollout(const Graph& graph, NodeId id, const Link& waits, const Rollout& rollout) {
+  const NodeId primitive = waits.to;
   const DeploymentFacts& deployment = rollout.deployment;
   const std::string fact = fmt::format(
-      "the rollout of {} is in a deadlock: its new Pods wait for {}, which its old Pods hold. Kubernetes ends no old "
+      "the rollout of {} is in a deadlock: its new Pods wait for {}{}, which its old Pods hold. Kubernetes ends no old "
       "Pod, because",
-      graph.label(id), graph.subject(primitive));
+      graph.label(id), graph.subject(primitive), by_rules(waits));
   const ObjectRef& ref = graph.nodes[id].ref;
   const std::string patch = kubectl_command("patch", ref) + " -p ";
   const bool all_run = rollout.started == deployment.replicas;
@@ -83,9 +85,7 @@ Cause cause_of_rollout(const Graph& graph, NodeId id, NodeId primitive, const Ro
       fmt::format("A higher limit protects less. It needs room for {} Pods, also for their key if they have one",
                   deployment.replicas + 1),
       graph.edit_command(primitive)));
-  cause.fixes.push_back(
-      hint(fmt::format("If only starts need a limit, give the old Pods and the template the annotation {}: Ready",
-                       jobs::until_annotation)));
+  cause.fixes.push_back(limit_only_starts(waits, "the old Pods and the template"));
   return cause;
 }
 
@@ -113,7 +113,7 @@ std::vector<Finding> find_stuck_rollouts(const Graph& graph, const Snapshot& clu
     const auto deployment = graph.ids.find(name);
     if (!rollout.deployment.is_rolling || rollout.ends_a_pod() || deployment == graph.ids.end()) continue;
     std::set<NodeId> involved = {deployment->second};
-    std::optional<NodeId> full_primitive;  // stays set only if old Pods block the new ones at every primitive
+    std::optional<LinkId> blocked;  // stays set only if old Pods block the new ones at every primitive
     for (const auto& [primitive, waiting] : gate_claims_of(graph, cluster, deployment->second)) {
       std::vector<LinkId> links = lasting_holders(graph, cluster, rollouts, primitive);
       std::vector<NodeId> old_pods;
@@ -123,16 +123,16 @@ std::vector<Finding> find_stuck_rollouts(const Graph& graph, const Snapshot& clu
       links.insert(links.end(), waiting.begin(), waiting.end());
       // It is a deadlock only if the new Pods are blocked with these holders, and would be granted without them.
       if (old_pods.empty() || !what_if(primitive, links).empty() || what_if(primitive, waiting).empty()) {
-        full_primitive.reset();
+        blocked.reset();
         break;
       }
-      full_primitive = primitive;
+      blocked = waiting.front();
       involved.insert(old_pods.begin(), old_pods.end());
       for (const LinkId link : waiting) involved.insert(graph.links[link].from);
     }
-    if (full_primitive)
-      found.push_back(
-          {cause_of_rollout(graph, deployment->second, *full_primitive, rollout), {involved.begin(), involved.end()}});
+    if (blocked)
+      found.push_back({cause_of_rollout(graph, deployment->second, graph.links[*blocked], rollout),
+                       {involved.begin(), involved.end()}});
   }
   return found;
 }

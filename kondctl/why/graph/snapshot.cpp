@@ -40,6 +40,20 @@ const Inventory::Facts* Snapshot::facts_of(const ObjectRef& worker) const {
   return facts != nullptr ? facts : listed_in(listing_for(worker), {worker.ns, worker.name});
 }
 
+std::vector<ObjectRef> Snapshot::owners_above(const ObjectRef& worker) const {
+  constexpr std::size_t max_owner_depth = 5;  // owner references can form a cycle
+  std::vector<ObjectRef> owners;
+  while (owners.size() < max_owner_depth) {
+    const Inventory::Facts* facts = facts_of(owners.empty() ? worker : owners.back());
+    const auto* pod = std::get_if<PodFacts>(facts);
+    const auto* workload = std::get_if<WorkloadFacts>(facts);
+    const auto* owner = pod != nullptr ? &pod->owner : workload != nullptr ? &workload->owner : nullptr;
+    if (owner == nullptr || !*owner) break;
+    owners.push_back((*owner)->ref);
+  }
+  return owners;
+}
+
 const PodFacts* Snapshot::pod_at(const Node& node) const {
   const bool is_pod = node.is<WorkerNode>() && node.ref.type == pod_type && node.presence == Node::Presence::exists;
   return is_pod ? std::get_if<PodFacts>(facts_of(node.ref)) : nullptr;

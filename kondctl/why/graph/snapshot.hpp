@@ -7,6 +7,7 @@
 #include <functional>
 #include <string_view>
 #include <unordered_map>
+#include <vector>
 
 namespace konductor::kondctl {
 
@@ -21,6 +22,7 @@ struct Snapshot {
 
   [[nodiscard]] const Inventory::Listing* listing_for(const ObjectRef& worker) const;
   [[nodiscard]] const Inventory::Facts* facts_of(const ObjectRef& worker) const;
+  [[nodiscard]] std::vector<ObjectRef> owners_above(const ObjectRef& worker) const;  // its controllers, nearest first
   [[nodiscard]] const PodFacts* pod_at(const Node& node) const;
   [[nodiscard]] const WorkloadFacts* workload_at(const Node& node) const;  // of a workload or a gated Pod
   [[nodiscard]] const PrimitiveFacts* primitive_at(const Node& node) const;

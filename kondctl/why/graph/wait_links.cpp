@@ -63,9 +63,9 @@ Fix fix_for_refusal(const WorkloadFacts& facts) {
   const jobs::Requirement& need = facts.needs.all[*facts.note.requirement];
   ObjectRef ref = primitive_of(need, facts.job);
   ref.type = kube::to_string(need.kind->primitive_resource());
-  return owners_decision(
-      fmt::format("Change the Pod's request, or the {}. The Pod then continues by itself", need.kind->display_name()),
-      kubectl_command("edit", ref));
+  return owners_decision(fmt::format("Change {}the {}. The Pod then continues by itself",
+                                     need.imposed ? "" : "the Pod's request, or ", need.kind->display_name()),
+                         kubectl_command("edit", ref));
 }
 
 /// Explains a workload without a claim by its note: the annotation in which its controller says why it waits.
@@ -109,6 +109,9 @@ bool follow_first(Graph& graph, NodeId id, const WorkloadFacts& facts, const job
   wait = {.claim = wait.claim, .is_nested = wait.is_nested};  // without its position
   wait.claim.object = {};
   wait.claim.stored.reset();
+  const auto need = std::ranges::find(facts.needs.all, graph.nodes[link.to].ref,
+                                      [&facts](const auto& one) { return primitive_of(one, facts.job); });
+  wait.claim.imposed = need == facts.needs.all.end() ? std::nullopt : need->imposed;
   graph.connect(std::move(link));
   return true;
 }
@@ -172,7 +175,7 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
       continue;
     } else if (!grants || stages[i] == jobs::RequirementStage::next ||
                graph.nodes[primitive].presence == Node::Presence::missing) {
-      Link link{id, primitive, WaitLink{.claim = {.units = need->units}}, /*is_met=*/met[i]};
+      Link link{id, primitive, WaitLink{.claim = {.units = need->units, .imposed = need->imposed}}, /*is_met=*/met[i]};
       link.since = waiting_since(job);
       if (grants) link.message = "it has not asked yet";
       graph.connect(std::move(link));

@@ -18,21 +18,6 @@ struct NamedPod {
   const PodFacts* facts = nullptr;
 };
 
-/// Returns the controllers above a worker, the nearest first.
-std::vector<ObjectRef> owners_above(const Snapshot& cluster, const ObjectRef& worker) {
-  constexpr std::size_t max_owner_depth = 5;  // owner references can form a cycle
-  std::vector<ObjectRef> owners;
-  while (owners.size() < max_owner_depth) {
-    const Inventory::Facts* facts = cluster.facts_of(owners.empty() ? worker : owners.back());
-    const auto* pod = std::get_if<PodFacts>(facts);
-    const auto* workload = std::get_if<WorkloadFacts>(facts);
-    const auto* owner = pod != nullptr ? &pod->owner : workload != nullptr ? &workload->owner : nullptr;
-    if (owner == nullptr || !*owner) break;
-    owners.push_back((*owner)->ref);
-  }
-  return owners;
-}
-
 /// These proxies and agents serve the other containers of their Pod, and never end by themselves.
 bool is_known_sidecar(std::string_view container) {
   constexpr std::array<std::string_view, 12> names{
@@ -134,7 +119,7 @@ void evaluate_progress(Graph& graph, const Snapshot& cluster) {
   cluster.each_pod([&](const kube::NamespacedName& name, const PodFacts& facts) {
     if (facts.has_ended()) return;
     const ObjectRef pod{pod_type, name.ns, name.name};
-    std::vector<ObjectRef> workers = owners_above(cluster, pod);
+    std::vector<ObjectRef> workers = cluster.owners_above(pod);
     workers.push_back(pod);
     for (const ObjectRef& worker : workers)
       if (const auto id = graph.find(worker)) pods[*id].push_back({pod, &facts});
@@ -161,7 +146,7 @@ void find_work_that_must_finish(Graph& graph, const Snapshot& cluster) {
     const ObjectRef& holder = graph.nodes[held.to].ref;
     holders.emplace(id_of(holder), held.from);
     graph.must_finish.emplace(id_of(holder), held.from);
-    for (const ObjectRef& owner : owners_above(cluster, holder)) graph.must_finish.emplace(id_of(owner), held.from);
+    for (const ObjectRef& owner : cluster.owners_above(holder)) graph.must_finish.emplace(id_of(owner), held.from);
     if (const auto* record = cluster.claim_at(graph, id); record != nullptr && record->workload)
       holders.emplace(record->workload->uid, held.from);
   }
@@ -170,7 +155,7 @@ void find_work_that_must_finish(Graph& graph, const Snapshot& cluster) {
     if (!node.is<WorkerNode>()) continue;
     const PodFacts* pod = cluster.pod_at(node);
     std::vector<std::string> above = pod != nullptr ? pod->orphan_of : std::vector<std::string>{};
-    for (const ObjectRef& owner : owners_above(cluster, node.ref)) above.push_back(id_of(owner));
+    for (const ObjectRef& owner : cluster.owners_above(node.ref)) above.push_back(id_of(owner));
     for (const std::string& owner_id : above)
       if (holders.contains(owner_id)) graph.must_finish.emplace(id_of(node.ref), holders.at(owner_id));
   }

@@ -1,8 +1,10 @@
 // Builds the node of a workload, a Pod or a process: its state, and why it has failed or cannot start.
 #include "jobs/workloads/annotation_values.hpp"
+#include "jobs/workloads/imposed.hpp"
 #include "jobs/workloads/pod.hpp"
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/why/graph/build_steps.hpp"
+#include "kondctl/why/graph/imposed_rules.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -14,13 +16,19 @@ namespace {
 std::string plugin_missing_for(const WorkloadFacts& facts, const Catalogue& catalogue) {
   const jobs::Workload& job = facts.job;
   if (catalogue.missing.empty()) return {};
-  std::vector<std::string> names;  // of the kinds that its labels, scheduling gates and annotation name
+  std::vector<std::string> names;  // of the kinds that its labels, scheduling gates and annotations name
   for (const auto& [key, value] : job.labels)
     if (key.starts_with(jobs::prefix)) names.push_back(key.substr(key.find('/') + 1));
-  for (const std::string& gate_name : job.scheduling_gates)
-    if (const auto name = jobs::parse_gate_name(gate_name)) names.emplace_back(name->kind);
-  for (const std::string& item : jobs::split_list(job.annotation(jobs::for_annotation)))
-    names.push_back(item.substr(0, item.find('/')));
+  std::vector<std::string> lists = {jobs::for_annotation};
+  for (const std::string& gate_name : job.scheduling_gates) {
+    if (jobs::rule_in(gate_name))
+      lists.push_back(gate_name);  // the annotation with the rule's terms has the same name
+    else if (const auto name = jobs::parse_gate_name(gate_name))
+      names.emplace_back(name->kind);
+  }
+  for (const std::string& key : lists)
+    for (const std::string& item : jobs::split_list(job.annotation(key)))
+      names.push_back(item.substr(0, item.find('/')));
   for (const std::string& type : names)
     if (auto missing = catalogue.missing.sentence_about(type);
         !missing.empty() && kind_named(catalogue.kinds, type) == nullptr)
@@ -79,10 +87,26 @@ Fix how_to_correct_pod(const WorkloadFacts& facts, const ObjectRef& pod) {
       kubectl_command("edit", pod));
 }
 
+/// Returns the rules of a gated Pod whose terms cannot be read, or cannot be met by any Pod.
+Rules invalid_rules_of(const jobs::Workload& pod, const Catalogue& catalogue) {
+  Rules rules = rules_in_gates(pod);
+  std::erase_if(rules, [&](const std::string& rule) {
+    const std::string_view terms = pod.annotation(std::string(jobs::imposed_prefix) + rule);
+    return jobs::requirements_of_rule(rule, terms, pod.name.ns, catalogue.kinds).has_value();
+  });
+  return rules;
+}
+
 /// Returns why a gated Pod requests nothing. `subject` names it in the message.
-Cause why_gated(const WorkloadFacts& facts, const ObjectRef& ref, const std::string& subject) {
+Cause why_gated(const WorkloadFacts& facts, const ObjectRef& ref, const std::string& subject,
+                const Catalogue& catalogue) {
   const auto& event = facts.needs.event;
   const std::string fact = subject + " cannot start" + after_colon(event.message);
+  if (const Rules invalid = event.warning ? invalid_rules_of(facts.job, catalogue) : Rules{}; !invalid.empty())
+    return {jobs::invalid_request,
+            fact,
+            {ask_owner_of(invalid, "The Pod's manifest is not the cause, so", "to correct it"),
+             deletion_fix(ref, "The Pod keeps the old terms. So afterwards delete it, and create it again")}};
   if (event.warning) return {jobs::invalid_request, fact, {how_to_correct_pod(facts, ref)}};
   const auto& all = facts.job.scheduling_gates;
   const auto foreign =
@@ -164,7 +188,7 @@ Node gated_node(Node node, const std::string& label, const WorkloadFacts& facts,
   node.since = waiting_since(facts.job);
   node.as<WorkerNode>().is_managed = !facts.needs.all.empty();
   if (node.is_managed()) return node;
-  node.cause = why_plugin_is_missing(facts, label, catalogue).value_or(why_gated(facts, node.ref, label));
+  node.cause = why_plugin_is_missing(facts, label, catalogue).value_or(why_gated(facts, node.ref, label, catalogue));
   return node;
 }
 

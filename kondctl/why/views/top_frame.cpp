@@ -1,6 +1,7 @@
 #include "kondctl/why/views/top_frame.hpp"
 
 #include "kondctl/tables/table.hpp"
+#include "kondctl/why/graph/imposed_rules.hpp"
 #include "kondctl/why/views/why_report.hpp"
 #include "kube/values/text.hpp"
 
@@ -145,12 +146,12 @@ class Frame {
                 const std::string& text = link.message.empty() && !is_held ? graph_.nodes[link.to].state : link.message;
                 if (!is_held) return {short_label(link.to), text};
                 return {short_label(link.to), std::to_string(link.claim().units), age_of(link.since, live_.now),
-                        graph_.waits(link.to) ? "waits itself" : text};
+                        after_rules(link, graph_.waits(link.to) ? "waits itself" : text)};
               });
     add_table(lines, {"WAITING", "PLACE", "AGE", "WHY"}, node.queue(), node.as<PrimitiveNode>().waiting,
               height - std::min(height, lines.size()), [this](const Link& link) -> Row {
                 return {short_label(link.from), link.position() == 0 ? "-" : std::to_string(link.position()),
-                        age_of(link.since, live_.now), graph_.why_unmet(link)};
+                        age_of(link.since, live_.now), after_rules(link, graph_.why_unmet(link))};
               });
     return lines;
   }

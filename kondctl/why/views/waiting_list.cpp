@@ -1,6 +1,7 @@
 #include "kondctl/why/views/waiting_list.hpp"
 
 #include "kondctl/tables/table.hpp"
+#include "kondctl/why/graph/imposed_rules.hpp"
 #include "kondctl/why/views/why_report.hpp"
 
 #include <nlohmann/json.hpp>
@@ -54,10 +55,12 @@ std::string as_table(const std::vector<Waiting>& all, const Graph& graph, kube::
     const Node& worker = graph.nodes[waiting.worker];
     const Link* link = waiting.link ? &graph.links[*waiting.link] : nullptr;
     const std::string& base_ns = graph.home.empty() ? worker.ref.ns : graph.home;
-    rows.push_back({worker.ref.ns, label_in(base_ns, worker.ref),
-                    link == nullptr ? "" : label_in(base_ns, graph.nodes[link->to].ref),
-                    link == nullptr ? "" : graph.position_text(*link), age_of(since_of(waiting, graph), now),
-                    (worker.is_deadlocked ? "deadlock: " : "") + message_of(waiting, graph)});
+    const std::string message = message_of(waiting, graph);
+    rows.push_back(
+        {worker.ref.ns, label_in(base_ns, worker.ref),
+         link == nullptr ? "" : label_in(base_ns, graph.nodes[link->to].ref),
+         link == nullptr ? "" : graph.position_text(*link), age_of(since_of(waiting, graph), now),
+         (worker.is_deadlocked ? "deadlock: " : "") + (link == nullptr ? message : after_rules(*link, message))});
   }
   if (!graph.home.empty())
     for (Row& row : rows) row.erase(row.begin());  // the column NAMESPACE
@@ -78,6 +81,7 @@ json as_json(const std::vector<Waiting>& all, const Graph& graph) {
                      {"queueLength", has_position ? json(graph.nodes[link->to].as<PrimitiveNode>().positions) : json()},
                      {"since", since ? json(kube::to_rfc3339(*since)) : json()},
                      {"message", message_of(waiting, graph)},
+                     {"rules", link == nullptr ? rules_of(graph, waiting.worker) : rules_of(*link)},
                      {"deadlocked", worker.is_deadlocked}});
   }
   return {{"items", std::move(items)}, {"hidden", graph.hidden}};

@@ -1,5 +1,6 @@
 #include "kondctl/why/views/why_report.hpp"
 
+#include "kondctl/why/graph/imposed_rules.hpp"
 #include "kondctl/why/views/waiting_list.hpp"
 
 #include <nlohmann/json.hpp>
@@ -81,7 +82,9 @@ class ChainBuilder {
     for (std::size_t i = 0; i < std::min(primitive.queue.size(), max_children); ++i) {
       const Link& link = graph_.links[primitive.queue[i]];
       queue.children.push_back(
-          {graph_.label(link.from) + has_waited(link.since) + after_colon(position_of(link)), link.from, {}});
+          {graph_.label(link.from) + by_rules(link) + has_waited(link.since) + after_colon(position_of(link)),
+           link.from,
+           {}});
     }
     if (!queue.children.empty()) count_rest(queue, primitive.waiting);
     if (primitive.waiting > 0) root.children.push_back(std::move(queue));
@@ -130,7 +133,7 @@ class ChainBuilder {
     if (waits != links.end()) {
       const Link& link = graph_.links[*waits];
       const bool is_missing = graph_.nodes[link.to].presence == Node::Presence::missing;
-      return subject + has_waited(links.size() == 1 && !node.is_managed() ? link.since : node.since) +
+      return subject + by_rules(link) + has_waited(links.size() == 1 && !node.is_managed() ? link.since : node.since) +
              after_colon(is_missing ? "" : position_of(link));
     }
     if (node.state.empty()) return subject + after_colon(message);
@@ -147,7 +150,7 @@ class ChainBuilder {
       std::string facts;
       for (const std::string& fact :
            {link.claim().key, link.claim().units > 1 ? fmt::format("{} units", link.claim().units) : "",
-            age_of(link.since, now_), link.message})
+            age_of(link.since, now_), name_rules(rules_of(link)), link.message})
         facts += (facts.empty() || fact.empty() ? "" : ", ") + fact;
       named.push_back(graph_.label(link.to) + (facts.empty() ? "" : " (" + facts + ")"));
     }
@@ -257,17 +260,20 @@ std::string as_text(const WhyReport& report, const Graph& graph, bool colours) {
 
 json as_json(const WhyReport& report, const Graph& graph) {
   const NodeId subject = *report.chain.node;
-  return {{"object", object_of(graph.nodes[subject])},
-          {"waits", graph.waits(subject)},
-          {"chain", json_of_line(report.chain, graph)},
-          {"causes", causes_of(report.findings, graph)},
-          {"hidden", graph.hidden}};
+  return {{"object", object_of(graph.nodes[subject])},   {"waits", graph.waits(subject)},
+          {"rules", rules_of(graph, subject)},           {"chain", json_of_line(report.chain, graph)},
+          {"causes", causes_of(report.findings, graph)}, {"hidden", graph.hidden}};
 }
 
 ProblemReport problem_report(const Graph& graph, kube::WallTime now) {
   std::set<NodeId> waiting;
-  for (const Waiting& entry : find_waiting(graph, {})) waiting.insert(entry.worker);
-  return {waiting.size(), root_causes_in(graph, now)};
+  std::set<std::string> rules;
+  for (const Waiting& entry : find_waiting(graph, {})) {
+    waiting.insert(entry.worker);
+    const Rules imposing = entry.link ? rules_of(graph.links[*entry.link]) : rules_of(graph, entry.worker);
+    rules.insert(imposing.begin(), imposing.end());
+  }
+  return {waiting.size(), root_causes_in(graph, now), {rules.begin(), rules.end()}};
 }
 
 std::string as_text(const ProblemReport& report, const Graph& graph, bool colours) {
@@ -279,12 +285,16 @@ std::string as_text(const ProblemReport& report, const Graph& graph, bool colour
                                        graph.home.empty() ? "-A" : "-n " + shell_quoted(graph.home));
   std::vector<ReportLine> lines;
   add_findings(report.findings, graph, colours, lines);
+  if (!report.rules.empty())
+    lines.insert(lines.end(), {ReportLine{}, ReportLine{fmt::format("Pods are SchedulingGated because of the {}. {}.",
+                                                                    name_rules(report.rules), what_a_rule_is)}});
   return head + join_lines(lines) + (report.waiting == 0 ? "" : list);
 }
 
 json as_json(const ProblemReport& report, const Graph& graph) {
   return {{"namespace", graph.home},
           {"waiting", report.waiting},
+          {"rules", report.rules},
           {"causes", causes_of(report.findings, graph)},
           {"hidden", graph.hidden}};
 }

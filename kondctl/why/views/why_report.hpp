@@ -41,6 +41,7 @@ struct ReportLine {
 struct ProblemReport {
   std::size_t waiting = 0;  // the number of waiting workers
   std::vector<Finding> findings;
+  std::vector<std::string> rules;  // because of which some of them wait
 };
 
 [[nodiscard]] ProblemReport problem_report(const Graph& graph, kube::WallTime now);

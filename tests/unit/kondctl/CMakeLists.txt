@@ -77,6 +77,7 @@ konductor_test(NAME unit_kondctl_views
     why/expired_holders_test.cpp
     why/gated_pods_test.cpp
     why/graph_world.cpp
+    why/imposed_test.cpp
     why/live_views_test.cpp
     why/run_with_test.cpp
     why/why_test.cpp

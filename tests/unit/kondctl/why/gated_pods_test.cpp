@@ -1,3 +1,4 @@
+#include "gated_world.hpp"
 #include "graph_world.hpp"
 #include "jobs/claims/managed_claim.hpp"
 #include "jobs/workloads/pod.hpp"
@@ -21,18 +22,6 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using Strings = std::vector<std::string>;
 
-constexpr const char* db_gate = "widget.sync.konductor.io/db";
-
-void annotate(json& pod, const jobs::StringMap& annotations) {
-  for (const auto& [key, value] : annotations) pod["metadata"]["annotations"][jobs::prefix + key] = value;
-}
-
-json& gated(json& pod, const Strings& gates = {db_gate}) {
-  pod["status"] = R"({"phase": "Pending", "conditions": [{"type": "PodScheduled", "status": "False"}]})"_json;
-  for (const std::string& gate : gates) pod["spec"]["schedulingGates"].push_back({{"name", gate}});
-  return pod;
-}
-
 json& gate_waiter(GraphWorld& world, const std::string& name, const std::string& of_job = {}) {
   world.waits("pod/" + name, "db")["metadata"]["labels"][jobs::pod_uid_label] = "uid-" + name;
   return gated(world.pod(name, of_job));
@@ -42,14 +31,6 @@ json& gate_holder(GraphWorld& world, const std::string& name) {
   world.holds("pod/" + name, "db")["metadata"]["labels"][jobs::pod_uid_label] = "uid-" + name;
   json& pod = world.pod(name);
   annotate(pod, {{"opened-at", "2024-01-15T10:20:00Z"}});
-  return pod;
-}
-
-json& replica(json& pod, const std::string& deployment = "web") {
-  pod["metadata"]["labels"]["pod-template-hash"] = "5f";
-  pod["metadata"]["ownerReferences"] =
-      R"([{"apiVersion": "apps/v1", "kind": "ReplicaSet", "uid": "rs", "controller": true}])"_json;
-  pod["metadata"]["ownerReferences"][0]["name"] = deployment + "-5f";
   return pod;
 }
 

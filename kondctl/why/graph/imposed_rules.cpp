@@ -1,0 +1,101 @@
+#include "kondctl/why/graph/imposed_rules.hpp"
+
+#include "jobs/workloads/imposed.hpp"
+#include "jobs/workloads/pod.hpp"
+#include "kondctl/why/graph/build_steps.hpp"
+#include "kube/values/text.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <iterator>
+#include <set>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+constexpr std::size_t max_rules_named = 5;
+
+/// Gives the Pod and its owners these rules. Each keeps the first remark, so an owner has one for all of its Pods.
+void attribute_rules(Graph& graph, const Snapshot& cluster, NodeId pod, const Rules& rules, const std::string& fact) {
+  std::vector<NodeId> workers = {pod};
+  for (const ObjectRef& owner : cluster.owners_above(graph.nodes[pod].ref))
+    if (const auto id = graph.find(owner)) workers.push_back(*id);
+  for (const NodeId id : workers) {
+    auto* worker = std::get_if<WorkerNode>(&graph.nodes[id].role);
+    if (worker == nullptr) continue;
+    if (worker->rules.empty())
+      worker->remarks.push_back({imposed_reason,
+                                 fmt::format("{}. {}, whatever their manifests say", fact, what_a_rule_is),
+                                 {ask_owner_of(rules, "If the limit does not suit this work,", "to change it")}});
+    worker->rules.insert(rules.begin(), rules.end());
+  }
+}
+
+}  // namespace
+
+std::string name_rules(const Rules& rules) {
+  if (rules.empty()) return {};
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < std::min(rules.size(), max_rules_named); ++i) names.push_back(shell_quoted(rules[i]));
+  return (rules.size() == 1 ? "rule " : "rules ") + join_with_and(std::move(names), rules.size());
+}
+
+const Rules& rules_of(const Link& link) {
+  static const Rules none;
+  const auto& imposed = link.claim().imposed;
+  return imposed ? imposed->rules : none;
+}
+
+Rules rules_of(const Graph& graph, NodeId node) {
+  const Node& subject = graph.nodes[node];
+  if (subject.is<WorkerNode>()) return {subject.as<WorkerNode>().rules.begin(), subject.as<WorkerNode>().rules.end()};
+  std::set<std::string> all;
+  for (const auto* links : {&subject.links, &subject.queue()})
+    for (const LinkId id : *links) std::ranges::copy(rules_of(graph.links[id]), std::inserter(all, all.end()));
+  return {all.begin(), all.end()};
+}
+
+std::string after_rules(const Link& link, const std::string& text) {
+  const std::string rules = name_rules(rules_of(link));
+  return rules + (rules.empty() || text.empty() ? "" : ": ") + text;
+}
+
+std::string by_rules(const Link& link) {
+  return rules_of(link).empty() ? "" : " (" + name_rules(rules_of(link)) + ")";
+}
+
+Fix ask_owner_of(const Rules& rules, std::string_view condition, std::string_view request) {
+  std::string command = "kubectl get mutatingadmissionpolicy";
+  for (std::size_t i = 0; i < std::min(rules.size(), max_rules_named); ++i)
+    command += " " + shell_quoted("konductor-imposed-" + rules[i]);
+  return hint(
+      fmt::format("{} ask the owner of the {} {}. An administrator can read it", condition, name_rules(rules), request),
+      command + " -o yaml");
+}
+
+Fix limit_only_starts(const Link& link, std::string_view pods) {
+  constexpr const char* condition = "If only starts need a limit,";
+  if (link.claim().imposed) return ask_owner_of(rules_of(link), condition, "to add --until Ready, for later Pods");
+  return hint(fmt::format("{} give {} the annotation {}: Ready", condition, pods, jobs::until_annotation));
+}
+
+void add_rules(Graph& graph, const Snapshot& cluster) {
+  for (NodeId id = 0; id < graph.nodes.size(); ++id) {  // first the Pods that wait: they matter more to their owner
+    const PodFacts* pod = cluster.pod_at(graph.nodes[id]);
+    const Rules rules = pod != nullptr && pod->gated ? rules_in_gates(pod->gated->job) : Rules{};
+    if (rules.empty()) continue;
+    attribute_rules(graph, cluster, id, rules,
+                    fmt::format("{} is SchedulingGated until its turn, because the {} gave it the scheduling gate {}{}",
+                                graph.label(id), name_rules(rules), jobs::imposed_prefix,
+                                rules.size() == 1 ? kube::one_line(rules.front()) : "RULE"));
+  }
+  for (const Link& link : graph.links) {
+    if (!link.is<HoldLink>() || rules_of(link).empty()) continue;
+    attribute_rules(graph, cluster, link.to, rules_of(link),
+                    fmt::format("{} holds {} because of the {}", graph.label(link.to), graph.subject(link.from),
+                                name_rules(rules_of(link))));
+  }
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,187 @@
+#include "kondctl/why/graph/pod_labels.hpp"
+
+#include "core/model/claim_list.hpp"
+#include "jobs/workloads/annotation_values.hpp"
+#include "jobs/workloads/imposed.hpp"
+#include "jobs/workloads/keys.hpp"
+#include "jobs/workloads/pod.hpp"
+#include "kondctl/why/graph/build_steps.hpp"
+#include "kube/values/annotation.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <map>
+#include <set>
+#include <string_view>
+#include <tuple>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+constexpr const char* wait_value = "wait";  // of the pod_gate_label: the Pod waits for what its annotations list
+
+/// `items` are "KIND/NAME" or "KIND/NAMESPACE/NAME", with their options.
+std::vector<LabelledPrimitive> primitives_listed(const std::vector<std::string>& items, const std::string& ns,
+                                                 const Catalogue& catalogue) {
+  std::vector<LabelledPrimitive> primitives;
+  for (const core::ListedClaim& item : core::parse_claim_list(items, catalogue.kinds)) {
+    const std::size_t slash = item.path.find('/');
+    if (item.kind != nullptr)
+      primitives.push_back(
+          {item.kind, {slash == std::string::npos ? ns : item.path.substr(0, slash), item.path.substr(slash + 1)}});
+  }
+  return primitives;
+}
+
+/// Decides whether a label of a Pod has had no effect. If in doubt, it assumes that the label has worked.
+class LabelJudge {
+ public:
+  LabelJudge(const Graph& graph, const Snapshot& cluster) : cluster_(cluster) {
+    for (const Link& link : graph.links) {
+      if (!link.has_claim_object()) continue;
+      const Node& worker = graph.nodes[link.worker()];
+      claims_.emplace(id_of(worker.ref), graph.nodes[link.primitive()].id);
+      if (worker.presence == Node::Presence::unknown && worker.is_managed_workload())
+        unread_claims_.emplace(worker.ref.ns, graph.nodes[link.primitive()].id);
+    }
+  }
+
+  [[nodiscard]] bool is_ignored(const ObjectRef& ref, const PodFacts& pod, const PodLabel& label) const {
+    std::vector<ObjectRef> workers = cluster_.owners_above(ref);
+    const bool is_of_jobs = label.key != jobs::pod_gate_label;
+    const auto has_label = [&](const ObjectRef& owner) {
+      const auto* workload = std::get_if<WorkloadFacts>(cluster_.facts_of(owner));
+      return workload != nullptr && workload->job.labels.contains(label.key);
+    };
+    // The workload has passed its label down, and find_missing_claims() judges it. An orphan's workload is gone.
+    if (is_of_jobs && (std::ranges::any_of(workers, has_label) || !pod.orphan_of.empty())) return false;
+    const bool has_unread_owner = is_of_jobs && !workers.empty() && !is_owner_of_pods(workers.back()) &&
+                                  cluster_.facts_of(workers.back()) == nullptr;
+    const bool may_have_waited = has_unread_owner || pod.opened;  // then only a claim that it must still hold is proof
+    if (label.primitives.empty()) return !may_have_waited;
+    workers.push_back(ref);
+    return std::ranges::any_of(label.primitives, [&](const LabelledPrimitive& primitive) {
+      const core::KindDeclaration& kind = *primitive.kind;
+      const bool grants = kind.mode == core::Mode::granted;
+      const bool is_kept = grants && !kind.consumes() && !(pod.opened && pod.opened->may_release_early);
+      if ((may_have_waited && !is_kept) || (grants && !cluster_.sees_claims(kind, ref.ns))) return false;
+      const std::string id = id_of({kind.display_name(), primitive.name.ns, primitive.name.name});
+      if (has_unread_owner && unread_claims_.contains({ref.ns, id})) return false;
+      return std::ranges::none_of(workers, [&](const ObjectRef& one) { return claims_.contains({id_of(one), id}); });
+    });
+  }
+
+ private:
+  const Snapshot& cluster_;
+  std::set<std::pair<std::string, std::string>> claims_;         // id_of() a worker, and of a primitive that it claims
+  std::set<std::pair<std::string, std::string>> unread_claims_;  // of workloads that kondctl cannot read, by namespace
+};
+
+/// The Pods of one namespace that have the same ignored label.
+struct LabelGroup {
+  std::vector<NodeId> pods;
+  std::set<NodeId> related;        // their owners, and the primitives that the label names
+  std::optional<NodeId> workload;  // an owner on which the label of Jobs would work
+};
+
+std::vector<Fix> fixes_for_label(const Graph& graph, const std::string& key, const std::string& value,
+                                 const LabelGroup& group) {
+  std::vector<Fix> fixes;
+  if (key == jobs::pod_gate_label) {
+    fixes.push_back(hint("Ask an administrator to install that policy, and create the Pods again. To print it",
+                         "konductor manifests --pod-label"));
+    fixes.push_back(hint("If you can edit their manifest, write a scheduling gate instead: see docs/pods.md"));
+  } else {
+    const bool is_list = key == jobs::wait_label;
+    const std::string kind = key.substr(key.find('/') + 1);
+    if (group.workload)
+      fixes.push_back(hint(fmt::format("To let all of {} wait, give the label to it, and create it again suspended",
+                                       graph.label(*group.workload))));
+    fixes.push_back(hint(fmt::format("If you can edit their manifest, write spec.schedulingGates: [{{name: {}}}]",
+                                     is_list ? jobs::wait_gate : kind + "." + jobs::prefix + value)));
+    fixes.push_back(hint(fmt::format("If you can set only labels, write {}: {}. An administrator must allow that label",
+                                     jobs::pod_gate_label, is_list ? wait_value : kind + "." + value)));
+  }
+  fixes.push_back(hint("Or ask an administrator to limit such Pods by a rule: see docs/impose.md"));
+  return fixes;
+}
+
+Finding finding_for_label(const Graph& graph, const std::string& key, const std::string& value, LabelGroup group) {
+  constexpr std::size_t max_named = 3;
+  std::vector<std::string> named;
+  for (std::size_t i = 0; i < std::min(group.pods.size(), max_named); ++i) named.push_back(graph.label(group.pods[i]));
+  const bool is_one = group.pods.size() == 1;
+  Cause cause{
+      "RunsWithoutClaim",
+      fmt::format("{} {} the label {}={}, but no claim, so {} without the limit. That label works only {}",
+                  join_with_and(std::move(named), group.pods.size()), is_one ? "has" : "have", key, value,
+                  is_one ? "it runs" : "they run",
+                  key == jobs::pod_gate_label ? "through an optional admission policy, on new Pods without nodeName"
+                                              : "on Jobs and other batch workloads, not on Pods"),
+      fixes_for_label(graph, key, value, group)};
+  group.pods.insert(group.pods.end(), group.related.begin(), group.related.end());
+  return {std::move(cause), std::move(group.pods)};
+}
+
+void add_to_group(const Graph& graph, const Snapshot& cluster, NodeId pod, const PodLabel& label, LabelGroup& group) {
+  group.pods.push_back(pod);
+  for (const auto& [kind, name] : label.primitives)
+    if (const auto id = graph.find({kind->display_name(), name.ns, name.name})) group.related.insert(*id);
+  for (const ObjectRef& owner : cluster.owners_above(graph.nodes[pod].ref)) {
+    const auto id = graph.find(owner);
+    if (id) group.related.insert(*id);
+    if (id && std::get_if<WorkloadFacts>(cluster.facts_of(owner)) != nullptr) group.workload = id;
+  }
+}
+
+}  // namespace
+
+std::vector<PodLabel> read_pod_labels(const nlohmann::json& pod, const Catalogue& catalogue) {
+  const nlohmann::json* all = kube::find_path(pod, "metadata.labels");
+  if (all == nullptr || !all->is_object()) return {};
+  std::vector<PodLabel> labels;
+  for (const auto& entry : all->items()) {
+    const std::string& key = entry.key();
+    if (key != jobs::pod_gate_label && !key.starts_with(jobs::prefix)) continue;
+    const std::string& value = kube::text_at(entry.value(), "");
+    std::vector<std::string> items;
+    if (key == jobs::wait_label || (key == jobs::pod_gate_label && value == wait_value)) {
+      items = jobs::split_list(kube::annotation_at(pod, jobs::for_annotation));
+    } else if (key == jobs::pod_gate_label) {
+      if (const auto dot = value.rfind('.'); dot != std::string::npos)
+        items = {std::string(value).replace(dot, 1, "/")};
+    } else if (const std::string kind = key.substr(key.find('/') + 1);
+               core::kind_named(catalogue.kinds, kind) != nullptr) {
+      items = {fmt::format("{}/{}", kind, value)};
+    } else {
+      continue;  // such as a label that Konductor has written
+    }
+    labels.push_back(
+        {key, kube::one_line(value), primitives_listed(items, kube::text_at(pod, "metadata.namespace"), catalogue)});
+  }
+  return labels;
+}
+
+void find_ignored_labels(Graph& graph, const Snapshot& cluster) {
+  const LabelJudge judge(graph, cluster);
+  std::map<std::tuple<std::string, std::string, std::string>, LabelGroup> groups;  // by namespace, key and value
+  cluster.each_pod([&](const kube::NamespacedName& name, const PodFacts& pod) {
+    const ObjectRef ref{pod_type, name.ns, name.name};
+    const auto id = pod.labels.empty() ? std::nullopt : graph.find(ref);
+    if (!id) return;
+    const std::optional<Cause>& cause = graph.nodes[*id].cause;
+    if (cause && cause->reason == "RunsWithoutClaim") return;  // it had a scheduling gate, and has lost its claim
+    for (const PodLabel& label : pod.labels)
+      if (judge.is_ignored(ref, pod, label))
+        add_to_group(graph, cluster, *id, label, groups[{name.ns, label.key, label.value}]);
+  });
+  for (auto& [label, group] : groups)
+    graph.uncounted_work.push_back(finding_for_label(graph, std::get<1>(label), std::get<2>(label), std::move(group)));
+}
+
+}  // namespace konductor::kondctl
