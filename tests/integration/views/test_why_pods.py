@@ -217,3 +217,33 @@ def test_kondctl_in_a_gated_pod_leaves_the_claim_of_the_gate_alone(world, scene)
         assert run.wait(30) == 0
     assert scene.q.claims() + lock.claims() == before
     assert "If pod/p is still running, delete it" in scene.q.kondctl("release", "--claim", before[0]["metadata"]["name"]).stderr
+
+
+def test_views_name_the_rule_that_a_pod_waits_for(world, scene):
+    """The test does what the policy of a rule would."""
+    rule = "imposed.sync.konductor.io/backups"
+    scene.api.create(scene.ns, "pods", gated_pod("first", rule, annotations={rule: "until=Ready, semaphore/q"}))
+    until_open(scene, "first")
+    for name, terms in (("second", "semaphore/q"), ("lost", f"semaphore/{scene.system}/none")):
+        scene.api.create(scene.ns, "pods", gated_pod(name, rule, annotations={rule: terms}))
+    wait_for("the second Pod has a place", lambda: scene.waiting()["pod/second"]["place"])
+    second = scene.why("pod/second", "InUse").says("when a holder is ready")
+    assert "the rule backups gave it the scheduling gate" in second.text
+    for answer in (second, scene.why("pod/first", "Imposed"), scene.why("pod/lost", "NotFound")):
+        assert answer.json["rules"] == ["backups"]
+    assert scene.kondctl("top", "--once", "--filter", "semaphore/q").stdout.count("rule backups") == 2
+    with dashboard(world, "-n", scene.ns) as served:
+        (q,) = (node for node in json.loads(served.request("state").body)["nodes"] if node["name"] == "q")
+        assert [claim["traits"] for claim in q["holders"] + q["queue"]] == [["rule backups"]] * 2
+
+
+def test_why_names_pods_that_run_with_a_label_but_without_a_claim(scene):
+    create(scene, "counted", Q)
+    until_open(scene, "counted")
+    for name in ("task-1", "task-2"):
+        scene.running_pod(name)
+    for name in ("counted", "task-1", "task-2"):
+        scene.api.patch(scene.ns, "pods", name, {"metadata": {"labels": {PREFIX + "semaphore": "q"}}})
+    for target in ("", "semaphore/q", "pod/task-2"):
+        answer = scene.why(target, "RunsWithoutClaim").says("without the limit", Q, "konductor.io/pod-gate: semaphore.q")
+        assert (answer.reasons, answer.culprits) == (["RunsWithoutClaim"], {"pod/task-1", "pod/task-2", "semaphore/q"})
