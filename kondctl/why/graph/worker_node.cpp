@@ -87,14 +87,20 @@ Fix how_to_correct_pod(const WorkloadFacts& facts, const ObjectRef& pod) {
       kubectl_command("edit", pod));
 }
 
-/// Returns the rules of a gated Pod whose terms cannot be read, or cannot be met by any Pod.
-Rules invalid_rules_of(const jobs::Workload& pod, const Catalogue& catalogue) {
-  Rules rules = rules_in_gates(pod);
-  std::erase_if(rules, [&](const std::string& rule) {
-    const std::string_view terms = pod.annotation(std::string(jobs::imposed_prefix) + rule);
-    return jobs::requirements_of_rule(rule, terms, pod.name.ns, catalogue.kinds).has_value();
-  });
-  return rules;
+jobs::Workload without_rules(jobs::Workload pod) {
+  std::erase_if(pod.scheduling_gates, [](const auto& gate_name) { return jobs::rule_in(gate_name).has_value(); });
+  pod.suspended = jobs::other_gates(pod).size() < pod.scheduling_gates.size();
+  return pod;
+}
+
+/// The request of a gated Pod is invalid. If it would be valid without its rules, then a rule must change.
+std::vector<Fix> fixes_for_invalid_pod(const WorkloadFacts& facts, const ObjectRef& ref, const Catalogue& catalogue) {
+  const Rules rules = rules_in_gates(facts.job);
+  if (rules.empty() || !facts.job.too_large.empty() ||
+      jobs::requirements_of(without_rules(facts.job), catalogue.kinds).event.warning)
+    return {how_to_correct_pod(facts, ref)};
+  return {ask_owner_of(rules, "No change of the Pod corrects a rule, so", "to correct it"),
+          deletion_fix(ref, "The Pod keeps the old terms. So afterwards delete it, and create it again")};
 }
 
 /// Returns why a gated Pod requests nothing. `subject` names it in the message.
@@ -102,16 +108,13 @@ Cause why_gated(const WorkloadFacts& facts, const ObjectRef& ref, const std::str
                 const Catalogue& catalogue) {
   const auto& event = facts.needs.event;
   const std::string fact = subject + " cannot start" + after_colon(event.message);
-  if (const Rules invalid = event.warning ? invalid_rules_of(facts.job, catalogue) : Rules{}; !invalid.empty())
-    return {jobs::invalid_request,
-            fact,
-            {ask_owner_of(invalid, "The Pod's manifest is not the cause, so", "to correct it"),
-             deletion_fix(ref, "The Pod keeps the old terms. So afterwards delete it, and create it again")}};
-  if (event.warning) return {jobs::invalid_request, fact, {how_to_correct_pod(facts, ref)}};
+  if (event.warning) return {jobs::invalid_request, fact, fixes_for_invalid_pod(facts, ref, catalogue)};
   const auto& all = facts.job.scheduling_gates;
   const auto foreign =
       std::ranges::find_if(all, [](const auto& gate_name) { return !jobs::parse_gate_name(gate_name); });
-  if (foreign == all.end() || facts.job.has_annotation(jobs::stop_annotation)) return why_stopped(ref, subject);
+  // The annotations of a Pod apply only beside a scheduling gate that its author wrote.
+  const bool is_stopped = facts.job.has_annotation(jobs::stop_annotation) && without_rules(facts.job).suspended;
+  if (foreign == all.end() || is_stopped) return why_stopped(ref, subject);
   // Remove the scheduling gate by name. A patch by index would remove Konductor's if the user ran it twice.
   const std::string patch = R"({"spec":{"schedulingGates":[{"$patch":"delete","name":")" + *foreign + R"("}]}})";
   return {other_gate_reason,
