@@ -40,6 +40,7 @@ json& selected(json& pod, const std::string& terms = "widget/db") {
 json& imposed_on(json& claim, const std::string& pod) {
   claim["metadata"]["labels"][jobs::pod_uid_label] = "uid-" + pod;
   claim["metadata"]["annotations"][jobs::imposed_by_annotation] = "backups";
+  claim["spec"]["lifetime"] = "Pod";
   return claim;
 }
 
