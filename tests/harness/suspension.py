@@ -5,9 +5,10 @@ import contextlib
 import os
 
 import pytest
+from programs import kubernetes_folder, version
+
 from harness.imposed import enforcing, printed_policies
 from harness.world import World
-from programs import kubernetes_folder, version
 
 FIRST = (1, 34)  # with MutatingAdmissionPolicy in v1beta1
 

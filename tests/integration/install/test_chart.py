@@ -10,7 +10,14 @@ from pathlib import Path
 
 import pytest
 from harness.helm import KUBERNETES, SYSTEM, Helm, helms
-from harness.manifests import EVERYTHING, MANIFESTS, install_yaml, kustomized, loaded, objects
+from harness.manifests import (
+    EVERYTHING,
+    MANIFESTS,
+    install_yaml,
+    kustomized,
+    loaded,
+    objects,
+)
 from harness.samples import by_name, pod_monitor
 from harness.world import ROOT, World, until_established, wait_for
 

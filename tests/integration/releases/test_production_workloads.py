@@ -7,10 +7,28 @@ import os
 from collections.abc import Iterator
 
 import pytest
-from harness.controllers import QUEUE, JobSet, MPIJob, PipelineRun, PyTorchJob, SparkApplication, TaskRun, Workflow
+from harness.controllers import (
+    QUEUE,
+    JobSet,
+    MPIJob,
+    PipelineRun,
+    PyTorchJob,
+    SparkApplication,
+    TaskRun,
+    Workflow,
+)
 from harness.jobs import LABEL, Jobs, Object, jobs_user, policies
 from harness.suspension import needs_mutating_policies, suspending
-from harness.workloads import Workload, install, merged, nested, own_semaphore, team, uninstall, until_guarded
+from harness.workloads import (
+    Workload,
+    install,
+    merged,
+    nested,
+    own_semaphore,
+    team,
+    uninstall,
+    until_guarded,
+)
 from harness.world import World, wait_for
 
 pytestmark = needs_mutating_policies()
