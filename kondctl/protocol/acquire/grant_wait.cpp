@@ -256,7 +256,6 @@ GrantWait::Next GrantWait::on_refusal() {
   }
   ClaimOutcome outcome = outcome_of_refusal(request, view(), context_.occupancy.holders);
   outcome.retry_after_s = claim.status.retry_after_s;
-  if (outcome.cause.reason == ErrorReason::none) outcome.cause = view().cause();
   if (!request.wait && !request.keeps_denied_claim) return GiveUp{std::move(outcome)};
   return outcome;
 }
