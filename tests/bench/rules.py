@@ -1,7 +1,8 @@
 """What imposed limits cost the Pods that they do not select."""
 import contextlib
+from statistics import geometric_mean, median
 
-from figures import latency, ratio
+from figures import RATIO, Figure, latency
 from harness.credentials import default_token
 from harness.gated_pods import pods_account
 from harness.imposed import enforcing, printed_policies
@@ -25,14 +26,15 @@ def rules(rig: Rig) -> None:
         # The Pod has this label, with another value.
         policies = "".join(printed_policies(second, "--impose", f"r{number}", "--selector", f"app.kubernetes.io/name=r{number}", "--for", "semaphore/q")
                            for number in range(RULES))
-        ruled, without = [], []
+        ratios, without = [], []
         for block in range(BLOCKS):
             side = block % 2
             with enforcing(servers[side], policies):
-                measured = in_turns(servers, plural, body, blocks=1, rounds=rig.claims or ROUNDS)
-            ruled += measured[side]
-            without += measured[1 - side]
-        # Each server has the rules in one half of a pair of blocks.
-        ruled, without = ([one + other for one, other in zip(blocks[::2], blocks[1::2])] for blocks in (ruled, without))
-        rig.add(*latency("rules", "create a Pod without rules", [ms for block in without for ms in block]),
-                ratio("rules", "create a Pod that no rule selects: ten rules / none", ruled, without, 1.05))
+                times = [one for one, in in_turns(servers, plural, body, blocks=1, rounds=rig.claims or ROUNDS)]
+            # The two requests of a turn meet the same load, so their ratio does not drift with the machine.
+            ratios.append(median(ruled / plain for ruled, plain in zip(times[side], times[1 - side])))
+            without += times[1 - side]
+    pairs = [geometric_mean(pair) for pair in zip(ratios[::2], ratios[1::2])]
+    rig.add(*latency("rules", "create a Pod without rules", without),
+            Figure("rules", "create a Pod that no rule selects: ten rules / none", geometric_mean(ratios), RATIO, 2, 1.05,
+                   note=f"blocks {min(pairs):.2f} to {max(pairs):.2f}"))
