@@ -63,7 +63,7 @@ Result<std::string> checked_terms(const RuleFlags& flags, Kinds kinds) {
 
 /// Puts the key in front of the terms that a Pod gets. Returns the key's source, as the rule_key_annotation has it.
 Result<std::string> add_pod_key(std::string_view key_from, Gating& gating) {
-  const std::string source = kube::in_lower_case(key_from);
+  std::string source = kube::in_lower_case(key_from);
   if (source == "namespace") {
     gating.annotation = "'key=' + request.namespace + ', ' + " + gating.annotation;
     return source;
