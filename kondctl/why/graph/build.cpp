@@ -31,6 +31,13 @@ std::vector<LinkId> resolved_among(const Graph& graph, const Snapshot& cluster, 
   return resolved;
 }
 
+/// A primitive's status counts the claims that the user may not list, and its queue the waits without a claim.
+void count_waiters(Graph& graph) {
+  for (Node& node : graph.nodes)
+    if (auto* primitive = std::get_if<PrimitiveNode>(&node.role))
+      primitive->waiting = std::max(primitive->waiting, primitive->queue.size());
+}
+
 }  // namespace
 
 /// Adds primitives, then claims, waits without a claim, dependencies and owners. Then it looks for deadlocks.
@@ -78,9 +85,7 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   evaluate_progress(graph, cluster);
   find_work_that_must_finish(graph, cluster);
   advise_on_missing(graph);
-  for (Node& node : graph.nodes)
-    if (auto* primitive = std::get_if<PrimitiveNode>(&node.role))
-      primitive->waiting = std::max(primitive->waiting, primitive->queue.size());
+  count_waiters(graph);
   const WhatIf what_if = [&](NodeId id, const auto& links) { return resolved_among(graph, cluster, id, links); };
   graph.deadlocks = find_deadlocks(graph, what_if);
   for (const auto& deadlock : graph.deadlocks)
