@@ -189,7 +189,7 @@ std::string advice_on_item(std::string_view item, const Workload& workload, Kind
   if (item.find('=') <= item.find('/')) return "An option must follow the KIND/NAME that it is for";
   std::string advice;
   for (const auto& kind : kinds)
-    if (!kind.for_job.word.empty())
+    if (!kind.for_job.word.empty() && workload.has_annotation(for_annotation))  // else the list is a rule's
       advice = fmt::format("To wait for a Job or another object, move it to the annotation {}{}. ", prefix,
                            kind.for_job.word);
   return fmt::format("{}For another kind, give its plugin to `konductor {}`", advice, workload.type->program());
