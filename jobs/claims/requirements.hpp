@@ -11,7 +11,6 @@
 #include <optional>
 #include <span>
 #include <string>
-#include <string_view>
 #include <vector>
 
 /// What a workload (a Job or a Pod) must wait for. By its `mode` a kind grants claims ("granted"), opens when it has
@@ -117,10 +116,5 @@ struct Requirements {
 
 /// Sorts as Requirements::all is sorted.
 void sort_for_acquisition(std::vector<Requirement>& requirements, const Workload& workload);
-
-/// Returns what a rule with these terms requires of a Pod in the namespace `ns`. The terms are settings NAME=VALUE, and
-/// then a list as in the for_annotation: "key=team-a, until=Ready, KIND/platform/backups=1". An error is for users.
-[[nodiscard]] Result<std::vector<Requirement>> requirements_of_rule(std::string_view rule, std::string_view terms,
-                                                                    const std::string& ns, Kinds kinds);
 
 }  // namespace konductor::jobs

@@ -40,8 +40,7 @@ json selecting_spec(const Gating& gating, const char* failure_policy) {
           // The parameter is only a switch. It must be of a built-in kind: without its CRD a policy refuses Pods.
           {"paramKind", {{"apiVersion", "rbac.authorization.k8s.io/v1"}, {"kind", "ClusterRole"}}},
           {"matchConstraints",
-           {{"namespaceSelector", kube::selector_json(gating.namespaces)},
-            {"objectSelector", kube::selector_json(gating.pods)},
+           {{"objectSelector", kube::selector_json(gating.pods)},
             {"resourceRules", json::array({core::resource_rule(pod_type().resource, json::array({"CREATE"}))})}}},
           {"matchConditions", json::array({core::named("is-outside-konductor", is_outside_konductor())})}};
 }
@@ -96,9 +95,14 @@ std::vector<json> gating_policies(Gating gating) {
                             "It has spec.nodeName, so it cannot have a scheduling gate. Use a nodeSelector"});
   auto objects = gate_adder(gating);
   core::append_objects(objects, warning_twin(gating));
-  for (json& object : objects)
-    if (object["spec"].contains("policyName"))
-      object["spec"]["paramRef"] = {{"name", pods_name}, {"parameterNotFoundAction", "Allow"}};
+  for (json& object : objects) {
+    if (!object["spec"].contains("policyName")) continue;
+    object["spec"]["paramRef"] = {{"name", pods_name}, {"parameterNotFoundAction", "Allow"}};
+    // The API server parses a policy's selectors again for each request, but a binding's only if its policy matches.
+    object["spec"]["matchResources"] = {{"matchPolicy", "Equivalent"},
+                                        {"namespaceSelector", kube::selector_json(gating.namespaces)},
+                                        {"objectSelector", json::object()}};
+  }
   return objects;
 }
 

@@ -89,6 +89,16 @@ json job_keys_role(std::span<const core::KindDeclaration> kinds) {
   return core::adding_to({jobs_installed_name}, core::cluster_role("konductor-job-keys", std::move(rules)));
 }
 
+json announcing_role(const char* policy) {
+  json rules = json::array();
+  core::allow_named(rules, core::api_group, "policies", json::array({policy}), json::array({"declare"}));
+  return core::adding_to({jobs_installed_name}, core::cluster_role(policy, std::move(rules)));
+}
+
+std::string is_announced(const char* policy) {
+  return fmt::format("variables.declared.exists(r, 'policies' in r.resources && '{}' in r.resourceNames)", policy);
+}
+
 json with_key_variables(std::span<const core::KindDeclaration> kinds, const json& more) {
   auto own = declared_by(kinds);
   const auto known = [&own](const char* resource) { return with_declared(own[resource], resource); };

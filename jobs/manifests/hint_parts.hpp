@@ -28,6 +28,10 @@ std::string any_key(const std::string& map, const std::string& test);
 /// Returns a ClusterRole that allows nothing. Its rules only tell the hints the labels and annotations of these kinds.
 nlohmann::json job_keys_role(std::span<const core::KindDeclaration> kinds);
 
+/// Returns a ClusterRole that allows nothing. It tells the hints that the optional policy of this name is installed.
+nlohmann::json announcing_role(const char* policy);
+std::string is_announced(const char* policy);  // CEL, with the variables of with_key_variables()
+
 /// Returns CEL variables about these kinds and the kinds of each installed job_keys_role(), followed by `more`:
 /// - labelKeys, noteKeys: the keys of the labels, and of the annotations ("notes"), that users write on Jobs
 /// - onlyOnJobs, onlyOnPods: Konductor's annotations that apply only to Jobs, or only to Pods

@@ -1,6 +1,7 @@
 #include "jobs/manifests/job_suspension.hpp"
 
 #include "core/manifests/admission.hpp"
+#include "jobs/manifests/hint_parts.hpp"
 #include "jobs/manifests/job_guards.hpp"
 #include "jobs/manifests/workload_cel.hpp"
 #include "jobs/workloads/keys.hpp"
@@ -21,7 +22,6 @@ namespace {
 
 using nlohmann::json;
 
-constexpr const char* suspend_policy = "konductor-jobs-suspend";
 constexpr const char* keep_policy = "konductor-jobs-keep";
 constexpr const char* cron_policy = "konductor-jobs-cron";
 
@@ -140,6 +140,7 @@ std::vector<json> job_suspension(const WorkloadType& type) {
     }
     all.insert(all.end(), objects.begin(), objects.end());
   }
+  if (type.is_batch_job()) all.push_back(announcing_role(suspend_policy));
   return all;
 }
 

@@ -140,7 +140,7 @@ json pod_hint_checks() {
            fmt::format("'the label {} is neither KIND.NAME nor wait, so its scheduling gate never opens. The kinds are "
                        "' + variables.kinds.join(', ')",
                        pod_gate_label)),
-      hint(fmt::format("size(variables.labelGate) == 0 || {} && {}", cel_has_pod_label_policy(),
+      hint(fmt::format("size(variables.labelGate) == 0 || {} && {}", is_announced(pod_label_name),
                        may_start("''", "'pods'")),
            fmt::format("'the label {} has no effect without konductor pods and the policies of `konductor manifests "
                        "--pod-label`, so these Pods do not wait. See docs/impose.md'",

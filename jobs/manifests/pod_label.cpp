@@ -1,10 +1,8 @@
 #include "jobs/manifests/pod_label.hpp"
 
-#include "core/manifests/role_rules.hpp"
 #include "core/manifests/yaml_printer.hpp"
-#include "core/model/kind.hpp"
 #include "jobs/manifests/gating_policy.hpp"
-#include "jobs/manifests/job_roles.hpp"
+#include "jobs/manifests/hint_parts.hpp"
 #include "jobs/workloads/imposed.hpp"
 #include "jobs/workloads/keys.hpp"
 #include "jobs/workloads/pod.hpp"
@@ -13,24 +11,8 @@
 #include <nlohmann/json.hpp>
 
 #include <fmt/format.h>
-#include <utility>
 
 namespace konductor::jobs {
-namespace {
-
-using nlohmann::json;
-
-constexpr const char* declared_pod_labels = "pod-labels";  // a made-up resource
-
-/// Returns a ClusterRole that allows nothing. It tells the hints that the label works.
-json pod_label_role() {
-  json rules = json::array();
-  core::allow_named(rules, core::api_group, declared_pod_labels, json::array({pod_gate_label}),
-                    json::array({"declare"}));
-  return core::adding_to({jobs_installed_name}, core::cluster_role(pod_label_name, std::move(rules)));
-}
-
-}  // namespace
 
 std::string pod_label_manifests() {
   auto objects =
@@ -38,7 +20,7 @@ std::string pod_label_manifests() {
                        .subject = fmt::format("what its label {} names", pod_gate_label),
                        .pods = {{{pod_gate_label, kube::LabelSelector::Operator::exists, {}}}},
                        .gate = cel_gate_of_label(fmt::format("object.metadata.labels['{}']", pod_gate_label))});
-  objects.push_back(pod_label_role());
+  objects.push_back(announcing_role(pod_label_name));
   return core::to_yaml_documents(objects);
 }
 
@@ -49,10 +31,6 @@ std::string cel_gate_of_label(const std::string& value) {
       "[string({0}).lowerAscii()].map(v, v == 'wait' ? '{1}' : v.matches('^({2}[.])+{2}$') && "
       "!v.startsWith('imposed.') ? v.find('^.*[.]') + '{3}' + v.find('[^.]*$') : '{4}')[0]",
       value, wait_gate, "[a-z0-9]([-a-z0-9]*[a-z0-9])?", prefix, malformed_label_gate);
-}
-
-std::string cel_has_pod_label_policy() {
-  return fmt::format("variables.declared.exists(r, '{}' in r.resources)", declared_pod_labels);
 }
 
 }  // namespace konductor::jobs

@@ -13,7 +13,4 @@ std::string pod_label_manifests();
 /// CEL: the gate for this value of the label, which is a CEL string. It may be the malformed_label_gate.
 std::string cel_gate_of_label(const std::string& value);
 
-/// CEL for the hints, with the variables of with_key_variables(): pod_label_manifests() are installed.
-std::string cel_has_pod_label_policy();
-
 }  // namespace konductor::jobs

@@ -2,7 +2,7 @@
 
 #include "core/manifests/admission.hpp"
 #include "core/manifests/yaml_printer.hpp"
-#include "jobs/claims/requirements.hpp"
+#include "jobs/claims/imposed_limits.hpp"
 #include "jobs/manifests/gating_policy.hpp"
 #include "jobs/manifests/workload_cel.hpp"
 #include "jobs/workloads/annotation_values.hpp"

@@ -13,7 +13,6 @@
 /// The admission policies of a rule, which imposes a limit on Pods: see jobs/workloads/imposed.hpp.
 namespace konductor::jobs {
 
-inline constexpr const char* rule_objects_prefix = "konductor-imposed-";  // the rule's name follows
 inline constexpr const char* rule_name_label = "sync.konductor.io/rule";
 /// On both policies of a rule: its terms without the key, and "namespace" or "label:KEY" if it has a key.
 inline constexpr const char* rule_terms_annotation = "sync.konductor.io/terms";

@@ -2,6 +2,7 @@
 
 #include "core/manifests/admission.hpp"
 #include "jobs/manifests/hint_parts.hpp"
+#include "jobs/manifests/job_suspension.hpp"
 #include "jobs/manifests/spelling_hints.hpp"
 #include "jobs/manifests/workload_cel.hpp"
 #include "jobs/workloads/keys.hpp"
@@ -79,9 +80,8 @@ std::vector<Mistake> argo_mistakes() {
       "the scheduling gate KIND.sync.konductor.io/NAME in its podSpecPatch: see docs/frameworks/argo.md";
   const std::string scheduled = "(" + for_runs("spec") + " || " + for_runs("spec.workflowSpec") + ")";
   return {{templates, label_in({"metadata.labels"}) + " || " + for_runs("spec"),
-           "`argo submit --from` and the UI run this template without Konductor's limit, because they cannot suspend "
-           "the Workflow. Submit a Workflow that has the label, spec.suspend: true and spec.workflowTemplateRef: see "
-           "docs/frameworks/argo.md"},
+           "`argo submit --from` and the UI run this template without Konductor's limit. Each Workflow needs the label "
+           "from its creation, and spec.suspend: true or a policy that sets it: see docs/frameworks/argo.md"},
           {templates, for_pods("spec"), step_warning},
           {{type("workflows")}, for_pods("spec"), step_warning, /*only_on_create=*/true},
           {{type("cronworkflows")}, for_pods("spec.workflowSpec"), step_warning},
@@ -95,7 +95,9 @@ std::vector<Mistake> argo_mistakes() {
            "a label of Konductor on a CronWorkflow does not limit its Workflows. Move it to "
            "spec.workflowMetadata.labels, and set spec.workflowSpec.suspend: true"},
           {{type("cronworkflows")},
-           scheduled + " && !" + field_is("spec.workflowSpec.suspend", true),
+           // The policy that suspends new Workflows does not see the labels that Argo adds later.
+           fmt::format("({} || {} && !{}) && !{}", for_runs("spec.workflowSpec"), for_runs("spec"),
+                       is_announced(suspend_policy), field_is("spec.workflowSpec.suspend", true)),
            "the Workflows of this CronWorkflow cannot wait for their turn: set spec.workflowSpec.suspend: true"},
           {{type("cronworkflows")},
            scheduled + " && " + field_is("spec.concurrencyPolicy", std::string("Replace")),
@@ -107,7 +109,7 @@ std::vector<Mistake> other_mistakes() {
   const kube::Resource spark{"sparkoperator.k8s.io", "v1beta2", "scheduledsparkapplications"};
   const std::string own_label = label_in({"metadata.labels"});
   return {{{spark},
-           own_label + " && !" + field_is("spec.template.suspend", true),
+           own_label + " && !" + field_is("spec.template.suspend", true) + " && !" + is_announced(suspend_policy),
            "the applications of this schedule cannot wait for their turn: set spec.template.suspend: true"},
           {{spark},
            "!" + own_label + " && " + label_in({"spec.template.driver.labels", "spec.template.executor.labels"}),

@@ -9,6 +9,9 @@ namespace konductor::jobs {
 
 inline constexpr std::string_view imposed_prefix = "imposed.sync.konductor.io/";
 
+/// The policies and bindings of a rule are called so, and the rule's name follows.
+inline constexpr const char* rule_objects_prefix = "konductor-imposed-";
+
 /// On a claim of a Pod: the rules that impose it, separated by commas.
 inline constexpr const char* imposed_by_annotation = "sync.konductor.io/imposed-by";
 

@@ -52,7 +52,7 @@ std::optional<CheckLine> problem_of_policy(const Evidence& evidence, const PodRu
   for (const JsonResponse* list : {&seen.policies, &seen.bindings})
     if (!*list) return line_for_error(rules_check, list->error());
   if (rule.policy == nullptr) return fails("the MutatingAdmissionPolicy is missing", apply_rule_again);
-  if (!rule.has_binding) return fails("the MutatingAdmissionPolicyBinding is missing", apply_rule_again);
+  if (rule.binding == nullptr) return fails("the MutatingAdmissionPolicyBinding is missing", apply_rule_again);
   if (is_not_found(seen.role))
     return fails(fmt::format("the ClusterRole {} does not exist", core::pods_lock_name),
                  "install `konductor pods`, as docs/install.md#let-pods-wait says");

@@ -1,5 +1,6 @@
 #include "kondctl/check/rules.hpp"
 
+#include "jobs/claims/imposed_limits.hpp"
 #include "jobs/manifests/pod_label.hpp"
 #include "jobs/manifests/rule_manifests.hpp"
 #include "jobs/workloads/imposed.hpp"
@@ -30,9 +31,8 @@ kube::Request list_metadata(const char* plural, const char* field_selector) {
 }
 
 /// The API server has validated the selector. An absent one selects everything.
-kube::LabelSelector selector_of(const PodRule& rule, const std::string& field) {
-  const auto* selector =
-      rule.policy == nullptr ? nullptr : kube::find_path(*rule.policy, "spec.matchConstraints." + field);
+kube::LabelSelector selector_at(const nlohmann::json* object, const char* path) {
+  const auto* selector = object == nullptr ? nullptr : kube::find_path(*object, path);
   if (selector == nullptr) return {};
   const auto parsed = kube::parse_label_selector(*selector);
   return parsed ? *parsed : kube::LabelSelector{};
@@ -40,7 +40,7 @@ kube::LabelSelector selector_of(const PodRule& rule, const std::string& field) {
 
 std::optional<kube::Labels> labels_of_trial(const PodRule& rule) {
   using Operator = kube::LabelSelector::Operator;
-  const kube::LabelSelector selector = selector_of(rule, "objectSelector");
+  const kube::LabelSelector selector = selector_at(rule.policy, "spec.matchConstraints.objectSelector");
   kube::Labels labels;
   if (rule.name.empty()) labels.emplace(jobs::pod_gate_label, "wait");
   if (const std::string_view label = "label:"; rule.key_from.starts_with(label))
@@ -64,12 +64,14 @@ std::vector<PodRule> pod_rules_in(const Evidence& evidence) {
       const auto binds = [&](const nlohmann::json& binding) {
         return kube::text_at(binding, "spec.policyName") == name;
       };
+      const auto bindings = items_of(evidence.rules.bindings);
+      const auto binding = std::ranges::find_if(bindings, binds);
       found[name] = {.name = name == jobs::pod_label_name ? "" : name.substr(prefix.size()),
                      .object_name = name,
                      .terms = std::string(kube::annotation_at(policy, jobs::rule_terms_annotation)),
                      .key_from = std::string(kube::annotation_at(policy, jobs::rule_key_annotation)),
                      .policy = list == &evidence.policies ? nullptr : &policy,
-                     .has_binding = std::ranges::any_of(items_of(evidence.rules.bindings), binds)};
+                     .binding = binding == bindings.end() ? nullptr : &*binding};
     }
   }
   std::vector<PodRule> rules;
@@ -85,7 +87,7 @@ Result<std::vector<jobs::Requirement>> requirements_in(const PodRule& rule, cons
 }
 
 std::map<std::string, kube::Labels> selected_namespaces(const PodRule& rule, const Evidence& evidence) {
-  const kube::LabelSelector selector = selector_of(rule, "namespaceSelector");
+  const kube::LabelSelector selector = selector_at(rule.binding, "spec.matchResources.namespaceSelector");
   std::map<std::string, kube::Labels> selected;
   for (const nlohmann::json& ns : items_of(evidence.rules.namespaces)) {
     const std::string& name = kube::text_at(ns, "metadata.name");
@@ -127,7 +129,7 @@ kube::Request list_unscheduled_pods() {
 std::optional<kube::Request> trial_pod(const PodRule& rule, const Evidence& evidence) {
   const auto namespaces = selected_namespaces(rule, evidence);
   const auto labels = labels_of_trial(rule);
-  if (!rule.has_binding || namespaces.empty() || !labels) return std::nullopt;
+  if (rule.binding == nullptr || namespaces.empty() || !labels) return std::nullopt;
   // It passes the Pod Security Standard "restricted".
   auto pod = nlohmann::json::parse(R"({"apiVersion": "v1", "kind": "Pod", "spec": {
       "restartPolicy": "Never",

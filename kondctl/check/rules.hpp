@@ -17,8 +17,8 @@ struct PodRule {
   std::string object_name;  // of its policies and bindings
   std::string terms;
   std::string key_from;
-  const nlohmann::json* policy = nullptr;  // the MutatingAdmissionPolicy; null: only its twin is known
-  bool has_binding = false;
+  const nlohmann::json* policy = nullptr;   // the MutatingAdmissionPolicy; null: only its twin is known
+  const nlohmann::json* binding = nullptr;  // of that policy; null: it is missing
 };
 
 /// Returns each rule of which the mutating policy or its validating twin exists.

@@ -192,7 +192,7 @@ CLI::App* add_manifests(CLI::App& app, ManifestFlags& flags) {
           ->add_option("--jobs", flags.jobs,
                        "Print what `konductor jobs` needs instead. role: its role, and a policy for each type. "
                        "workloads: a role and a policy for each type that you add to an installation. "
-                       "suspension: policies that suspend new Jobs, from Kubernetes 1.36 on. "
+                       "suspension: policies that suspend new Jobs and other workloads, from Kubernetes 1.36 on. "
                        "velero: resource modifiers that restore running Jobs as waiting ones")
           ->check(CLI::IsMember({"role", "workloads", "suspension", "velero"}))
           ->excludes(guards)

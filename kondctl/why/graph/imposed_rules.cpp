@@ -68,7 +68,7 @@ std::string by_rules(const Link& link) {
 Fix ask_owner_of(const Rules& rules, std::string_view condition, std::string_view request) {
   std::string command = "kubectl get mutatingadmissionpolicy";
   for (std::size_t i = 0; i < std::min(rules.size(), max_rules_named); ++i)
-    command += " " + shell_quoted("konductor-imposed-" + rules[i]);
+    command += " " + shell_quoted(jobs::rule_objects_prefix + rules[i]);
   return hint(
       fmt::format("{} ask the owner of the {} {}. An administrator can read it", condition, name_rules(rules), request),
       command + " -o yaml");

@@ -1,6 +1,7 @@
 #include "kondctl/why/graph/pod_facts.hpp"
 
 #include "core/decision/description.hpp"
+#include "jobs/claims/imposed_limits.hpp"
 #include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/imposed.hpp"
 #include "jobs/workloads/pod.hpp"

@@ -127,6 +127,23 @@ metadata:
 spec:
   policyName: konductor-jobs-cron
 ---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-jobs-installed: "true"
+  name: konductor-jobs-suspend
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resourceNames:
+  - konductor-jobs-suspend
+  resources:
+  - policies
+  verbs:
+  - declare
+---
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicy
 metadata:

@@ -4,6 +4,7 @@ from __future__ import annotations
 import json
 
 from harness.jobs import LABEL, Object, job
+from harness.suspension import suspending
 from harness.workloads import Workload, install, merged, nested, uninstall
 from harness.world import World, wait_for
 
@@ -89,5 +90,9 @@ def test_kubectl_warns_of_a_label_that_would_not_limit_the_work(world: World, ns
             if words:
                 said = warnings((kind, fields))
                 assert len(said) == 1 and words in said[0], (kind, fields, said)
+        schedules = ("CronWorkflow", FOR_RUNS), ("ScheduledSparkApplication", OWN)
+        assert len(warnings(*schedules)) == 2
+        with suspending(world):
+            wait_for("a policy suspends their runs, so they need no warning", lambda: warnings(*schedules) == [])
     finally:
         uninstall(world, *CUSTOM.values())

@@ -15,13 +15,7 @@ spec:
     name: has-no-node
   matchConstraints:
     matchPolicy: Equivalent
-    namespaceSelector:
-      matchExpressions:
-      - key: kubernetes.io/metadata.name
-        operator: NotIn
-        values:
-        - kube-system
-        - konductor-system
+    namespaceSelector: {}
     objectSelector:
       matchExpressions:
       - key: konductor.io/pod-gate
@@ -52,6 +46,16 @@ metadata:
     app.kubernetes.io/part-of: konductor
   name: konductor-pod-label
 spec:
+  matchResources:
+    matchPolicy: Equivalent
+    namespaceSelector:
+      matchExpressions:
+      - key: kubernetes.io/metadata.name
+        operator: NotIn
+        values:
+        - kube-system
+        - konductor-system
+    objectSelector: {}
   paramRef:
     name: konductor-pods
     parameterNotFoundAction: Allow
@@ -70,13 +74,7 @@ spec:
     name: is-outside-konductor
   matchConstraints:
     matchPolicy: Equivalent
-    namespaceSelector:
-      matchExpressions:
-      - key: kubernetes.io/metadata.name
-        operator: NotIn
-        values:
-        - kube-system
-        - konductor-system
+    namespaceSelector: {}
     objectSelector:
       matchExpressions:
       - key: konductor.io/pod-gate
@@ -105,6 +103,16 @@ metadata:
     app.kubernetes.io/part-of: konductor
   name: konductor-pod-label
 spec:
+  matchResources:
+    matchPolicy: Equivalent
+    namespaceSelector:
+      matchExpressions:
+      - key: kubernetes.io/metadata.name
+        operator: NotIn
+        values:
+        - kube-system
+        - konductor-system
+    objectSelector: {}
   paramRef:
     name: konductor-pods
     parameterNotFoundAction: Allow
@@ -124,8 +132,8 @@ rules:
 - apiGroups:
   - sync.konductor.io
   resourceNames:
-  - konductor.io/pod-gate
+  - konductor-pod-label
   resources:
-  - pod-labels
+  - policies
   verbs:
   - declare

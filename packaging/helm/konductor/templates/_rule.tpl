@@ -65,8 +65,10 @@ manifests/update writes a skeleton for each shape of a rule. The schema allows o
 {{- $object := fromYaml . | toJson | replace "rule-name" $rule.name | replace "KEY_LABEL" (last $key) | fromJson }}
 {{- with $object.spec.matchConstraints }}
 {{- $_ := set .objectSelector "matchExpressions" $pods }}
-{{- $_ := set .namespaceSelector "matchExpressions" (concat $namespaces .namespaceSelector.matchExpressions) }}
 {{- $_ := set $object.metadata.annotations "sync.konductor.io/terms" $terms }}
+{{- end }}
+{{- with $object.spec.matchResources }}
+{{- $_ := set .namespaceSelector "matchExpressions" (concat $namespaces .namespaceSelector.matchExpressions) }}
 {{- end }}
 {{- range $object.spec.mutations }}
 {{- $inCel := $terms | replace "\\" "\\\\" | replace "'" "\\'" }}

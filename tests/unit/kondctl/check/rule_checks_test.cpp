@@ -87,7 +87,7 @@ void set_terms(Evidence& seen, const char* terms) {
 }
 
 void select_team(Evidence& seen, const char* team) {
-  set(seen.rules.policies, "/items/0/spec/matchConstraints/namespaceSelector/matchLabels/team", team);
+  set(seen.rules.bindings, "/items/0/spec/matchResources/namespaceSelector/matchLabels/team", team);
 }
 
 void allow_team_a(Evidence& seen) {

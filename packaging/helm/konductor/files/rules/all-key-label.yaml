@@ -21,13 +21,7 @@ spec:
     name: has-a-key
   matchConstraints:
     matchPolicy: Equivalent
-    namespaceSelector:
-      matchExpressions:
-      - key: kubernetes.io/metadata.name
-        operator: NotIn
-        values:
-        - kube-system
-        - konductor-system
+    namespaceSelector: {}
     objectSelector:
       matchExpressions:
       - key: any
@@ -59,6 +53,16 @@ metadata:
     sync.konductor.io/rule: rule-name
   name: konductor-imposed-rule-name
 spec:
+  matchResources:
+    matchPolicy: Equivalent
+    namespaceSelector:
+      matchExpressions:
+      - key: kubernetes.io/metadata.name
+        operator: NotIn
+        values:
+        - kube-system
+        - konductor-system
+    objectSelector: {}
   paramRef:
     name: konductor-pods
     parameterNotFoundAction: Allow
@@ -81,13 +85,7 @@ spec:
     name: is-outside-konductor
   matchConstraints:
     matchPolicy: Equivalent
-    namespaceSelector:
-      matchExpressions:
-      - key: kubernetes.io/metadata.name
-        operator: NotIn
-        values:
-        - kube-system
-        - konductor-system
+    namespaceSelector: {}
     objectSelector:
       matchExpressions:
       - key: any
@@ -117,6 +115,16 @@ metadata:
     sync.konductor.io/rule: rule-name
   name: konductor-imposed-rule-name
 spec:
+  matchResources:
+    matchPolicy: Equivalent
+    namespaceSelector:
+      matchExpressions:
+      - key: kubernetes.io/metadata.name
+        operator: NotIn
+        values:
+        - kube-system
+        - konductor-system
+    objectSelector: {}
   paramRef:
     name: konductor-pods
     parameterNotFoundAction: Allow

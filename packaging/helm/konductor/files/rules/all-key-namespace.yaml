@@ -19,13 +19,7 @@ spec:
     name: has-no-node
   matchConstraints:
     matchPolicy: Equivalent
-    namespaceSelector:
-      matchExpressions:
-      - key: kubernetes.io/metadata.name
-        operator: NotIn
-        values:
-        - kube-system
-        - konductor-system
+    namespaceSelector: {}
     objectSelector:
       matchExpressions:
       - key: any
@@ -57,6 +51,16 @@ metadata:
     sync.konductor.io/rule: rule-name
   name: konductor-imposed-rule-name
 spec:
+  matchResources:
+    matchPolicy: Equivalent
+    namespaceSelector:
+      matchExpressions:
+      - key: kubernetes.io/metadata.name
+        operator: NotIn
+        values:
+        - kube-system
+        - konductor-system
+    objectSelector: {}
   paramRef:
     name: konductor-pods
     parameterNotFoundAction: Allow
@@ -79,13 +83,7 @@ spec:
     name: is-outside-konductor
   matchConstraints:
     matchPolicy: Equivalent
-    namespaceSelector:
-      matchExpressions:
-      - key: kubernetes.io/metadata.name
-        operator: NotIn
-        values:
-        - kube-system
-        - konductor-system
+    namespaceSelector: {}
     objectSelector:
       matchExpressions:
       - key: any
@@ -115,6 +113,16 @@ metadata:
     sync.konductor.io/rule: rule-name
   name: konductor-imposed-rule-name
 spec:
+  matchResources:
+    matchPolicy: Equivalent
+    namespaceSelector:
+      matchExpressions:
+      - key: kubernetes.io/metadata.name
+        operator: NotIn
+        values:
+        - kube-system
+        - konductor-system
+    objectSelector: {}
   paramRef:
     name: konductor-pods
     parameterNotFoundAction: Allow

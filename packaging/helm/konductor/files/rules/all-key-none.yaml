@@ -18,13 +18,7 @@ spec:
     name: has-no-node
   matchConstraints:
     matchPolicy: Equivalent
-    namespaceSelector:
-      matchExpressions:
-      - key: kubernetes.io/metadata.name
-        operator: NotIn
-        values:
-        - kube-system
-        - konductor-system
+    namespaceSelector: {}
     objectSelector:
       matchExpressions:
       - key: any
@@ -56,6 +50,16 @@ metadata:
     sync.konductor.io/rule: rule-name
   name: konductor-imposed-rule-name
 spec:
+  matchResources:
+    matchPolicy: Equivalent
+    namespaceSelector:
+      matchExpressions:
+      - key: kubernetes.io/metadata.name
+        operator: NotIn
+        values:
+        - kube-system
+        - konductor-system
+    objectSelector: {}
   paramRef:
     name: konductor-pods
     parameterNotFoundAction: Allow
@@ -77,13 +81,7 @@ spec:
     name: is-outside-konductor
   matchConstraints:
     matchPolicy: Equivalent
-    namespaceSelector:
-      matchExpressions:
-      - key: kubernetes.io/metadata.name
-        operator: NotIn
-        values:
-        - kube-system
-        - konductor-system
+    namespaceSelector: {}
     objectSelector:
       matchExpressions:
       - key: any
@@ -113,6 +111,16 @@ metadata:
     sync.konductor.io/rule: rule-name
   name: konductor-imposed-rule-name
 spec:
+  matchResources:
+    matchPolicy: Equivalent
+    namespaceSelector:
+      matchExpressions:
+      - key: kubernetes.io/metadata.name
+        operator: NotIn
+        values:
+        - kube-system
+        - konductor-system
+    objectSelector: {}
   paramRef:
     name: konductor-pods
     parameterNotFoundAction: Allow

@@ -20,13 +20,7 @@ spec:
     name: will-end
   matchConstraints:
     matchPolicy: Equivalent
-    namespaceSelector:
-      matchExpressions:
-      - key: kubernetes.io/metadata.name
-        operator: NotIn
-        values:
-        - kube-system
-        - konductor-system
+    namespaceSelector: {}
     objectSelector:
       matchExpressions:
       - key: any
@@ -58,6 +52,16 @@ metadata:
     sync.konductor.io/rule: rule-name
   name: konductor-imposed-rule-name
 spec:
+  matchResources:
+    matchPolicy: Equivalent
+    namespaceSelector:
+      matchExpressions:
+      - key: kubernetes.io/metadata.name
+        operator: NotIn
+        values:
+        - kube-system
+        - konductor-system
+    objectSelector: {}
   paramRef:
     name: konductor-pods
     parameterNotFoundAction: Allow
@@ -79,13 +83,7 @@ spec:
     name: is-outside-konductor
   matchConstraints:
     matchPolicy: Equivalent
-    namespaceSelector:
-      matchExpressions:
-      - key: kubernetes.io/metadata.name
-        operator: NotIn
-        values:
-        - kube-system
-        - konductor-system
+    namespaceSelector: {}
     objectSelector:
       matchExpressions:
       - key: any
@@ -115,6 +113,16 @@ metadata:
     sync.konductor.io/rule: rule-name
   name: konductor-imposed-rule-name
 spec:
+  matchResources:
+    matchPolicy: Equivalent
+    namespaceSelector:
+      matchExpressions:
+      - key: kubernetes.io/metadata.name
+        operator: NotIn
+        values:
+        - kube-system
+        - konductor-system
+    objectSelector: {}
   paramRef:
     name: konductor-pods
     parameterNotFoundAction: Allow
