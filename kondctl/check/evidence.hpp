@@ -41,7 +41,7 @@ struct RuleEvidence {
   JsonResponse bindings = Error{};  // of these policies
   JsonResponse role = Error{};      // the ClusterRole without which no rule acts
   JsonResponse namespaces = Error{};
-  JsonResponse unscheduled_pods = Error{};
+  std::map<std::string, JsonResponse> pods;        // by the name of a policy: the response to list_selected_pods()
   std::map<std::string, JsonResponse> primitives;  // by to_string() of a requirement: those of that name
   std::map<std::string, JsonResponse> trials;      // by the name of a policy: the response to trial_pod()
 };

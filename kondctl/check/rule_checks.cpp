@@ -3,6 +3,8 @@
 #include "jobs/claims/requirements.hpp"
 #include "jobs/claims/watched_primitive.hpp"
 #include "jobs/workloads/imposed.hpp"
+#include "jobs/workloads/keys.hpp"
+#include "jobs/workloads/pod.hpp"
 #include "kondctl/check/all_checks.hpp"
 #include "kondctl/check/controllers.hpp"
 #include "kondctl/check/evidence.hpp"
@@ -12,6 +14,8 @@
 #include "kondctl/why/graph/wording.hpp"
 #include "kube/values/annotation.hpp"
 #include "kube/values/json_fields.hpp"
+#include "kube/values/resource.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -20,7 +24,9 @@
 #include <fmt/format.h>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -90,11 +96,56 @@ CheckLine line_for_terms(const Evidence& evidence, const Error& error) {
           "correct the rule and apply it again. Then delete the Pods that wait for it"};
 }
 
-bool has_waiting_pod(const Evidence& evidence, const PodRule& rule, const std::string& ns) {
-  const std::string annotation = std::string(jobs::imposed_prefix) + rule.name;
-  return std::ranges::any_of(items_of(evidence.rules.unscheduled_pods), [&](const nlohmann::json& pod) {
-    return kube::text_at(pod, "metadata.namespace") == ns && !kube::annotation_at(pod, annotation).empty();
-  });
+struct SelectedPod {
+  kube::NamespacedName name;
+  bool has_terms = false;    // the rule has given it a scheduling gate
+  bool was_opened = false;   // its scheduling gates are open
+  std::string_view waiting;  // why it waits, as "REASON: MESSAGE"
+};
+
+std::vector<SelectedPod> selected_pods(const Evidence& evidence, const PodRule& rule) {
+  const auto list = evidence.rules.pods.find(rule.object_name);
+  if (list == evidence.rules.pods.end()) return {};
+  const auto namespaces = selected_namespaces(rule, evidence);
+  const std::string terms = std::string(jobs::imposed_prefix) + rule.name;
+  std::vector<SelectedPod> pods;
+  for (const nlohmann::json& pod : items_of(list->second))
+    if (const std::string& ns = kube::text_at(pod, "metadata.namespace"); namespaces.contains(ns))
+      pods.push_back({{ns, kube::text_at(pod, "metadata.name")},
+                      !kube::annotation_at(pod, terms).empty(),
+                      !kube::annotation_at(pod, jobs::opened_annotation).empty(),
+                      kube::annotation_at(pod, jobs::waiting_annotation)});
+  return pods;
+}
+
+std::set<std::string> namespaces_with_waiting_pods(const Evidence& evidence, const PodRule& rule) {
+  std::set<std::string> namespaces;
+  for (const SelectedPod& pod : selected_pods(evidence, rule))
+    if (pod.has_terms && !pod.was_opened) namespaces.insert(pod.name.ns);
+  return namespaces;
+}
+
+/// Returns what only the Pods show: a primitive that denies them, terms from before a correction, and skipped Pods.
+std::optional<CheckLine> check_selected_pods(const Evidence& evidence, const PodRule& rule) {
+  std::vector<SelectedPod> stuck;
+  std::vector<SelectedPod> skipped;
+  for (const SelectedPod& pod : selected_pods(evidence, rule)) {
+    const std::string_view reason = pod.waiting.substr(0, pod.waiting.find(':'));
+    if (!pod.has_terms) skipped.push_back(pod);
+    if (pod.has_terms && !pod.was_opened && !reason.empty() && reason != jobs::waiting_reason) stuck.push_back(pod);
+  }
+  const auto name_pods = [](const std::vector<SelectedPod>& pods) {
+    return "pod " + join_with_and({to_string(pods.front().name)}, pods.size());
+  };
+  if (!stuck.empty())
+    return CheckLine{
+        rules_check, CheckStatus::warning,
+        fmt::format("{} cannot start: {}", name_pods(stuck), kube::one_line(stuck.front().waiting)),
+        fmt::format("run `kondctl why pod/{} -n {}`. If you correct the rule, delete the Pods that have its old terms",
+                    stuck.front().name.name, stuck.front().name.ns)};
+  if (skipped.empty()) return std::nullopt;
+  return CheckLine{rules_check, CheckStatus::ok,
+                   fmt::format("it does not limit {}: see docs/impose.md#what-a-rule-does-not-do", name_pods(skipped))};
 }
 
 /// The primitives that have the name of a requirement, by their namespace.
@@ -114,8 +165,9 @@ std::optional<CheckLine> problem_of_shared(const Evidence& evidence, const PodRu
   for (const auto& [ns, labels] : guests)
     if (!primitive->second.allowed.includes(&labels)) refused.push_back(ns);
   if (refused.empty()) return std::nullopt;
+  const auto with_pods = namespaces_with_waiting_pods(evidence, rule);
   const auto without_pods =
-      std::ranges::stable_partition(refused, [&](const auto& ns) { return has_waiting_pod(evidence, rule, ns); });
+      std::ranges::stable_partition(refused, [&](const auto& ns) { return with_pods.contains(ns); });
   const bool fails = refused.size() == guests.size() || without_pods.size() < refused.size();
   return CheckLine{rules_check, fails ? CheckStatus::failed : CheckStatus::warning,
                    fmt::format("{} does not allow {}, so no selected Pod starts there", to_string(requirement),
@@ -131,7 +183,8 @@ CheckLine check_namesakes(const Evidence& evidence, const PodRule& rule, const j
   for (const auto& [ns, labels] : selected)
     if (!namesakes.contains(ns)) lacking.push_back(ns);
   const std::size_t having = selected.size() - lacking.size();
-  if (having > 0) std::erase_if(lacking, [&](const auto& ns) { return !has_waiting_pod(evidence, rule, ns); });
+  const auto with_pods = namespaces_with_waiting_pods(evidence, rule);
+  if (having > 0) std::erase_if(lacking, [&](const auto& ns) { return !with_pods.contains(ns); });
   if (lacking.empty())
     return {rules_check, CheckStatus::ok,
             fmt::format("{} exists in {} of {} selected namespaces", to_string(requirement), having, selected.size())};
@@ -173,6 +226,8 @@ CheckLines findings_of(const Evidence& evidence, const PodRule& rule) {
   else
     for (const jobs::Requirement& requirement : *requirements)
       if (auto line = check_primitive(evidence, rule, requirement)) lines.push_back(std::move(*line));
+  if (std::ranges::count(lines, CheckStatus::failed, &CheckLine::status) == 0)
+    if (auto line = check_selected_pods(evidence, rule)) lines.push_back(std::move(*line));
   if (evidence.policies && evidence.bindings && !installation_in(evidence).enforces(rule.object_name))
     lines.push_back({rules_check, CheckStatus::warning,
                      "the ValidatingAdmissionPolicy or its binding is missing, so nothing reports Pods that pass",

@@ -8,6 +8,7 @@
 #include "kondctl/commands/missing_kinds.hpp"
 #include "kube/values/annotation.hpp"
 #include "kube/values/json_fields.hpp"
+#include "kube/values/selector_text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -22,8 +23,9 @@ namespace {
 constexpr const char* admission_group = "admissionregistration.k8s.io";
 constexpr const char* trial_word = "kondctl-check";
 
-kube::Request list_metadata(const char* plural, const char* field_selector) {
+kube::Request list_metadata(const char* plural, const char* field_selector, std::string label_selector = {}) {
   kube::ListOptions options;
+  options.label_selector = std::move(label_selector);
   options.field_selector = field_selector;
   options.limit = 0;  // all in one response
   options.metadata_only = true;
@@ -38,9 +40,13 @@ kube::LabelSelector selector_at(const nlohmann::json* object, const char* path) 
   return parsed ? *parsed : kube::LabelSelector{};
 }
 
+kube::LabelSelector pod_selector_of(const PodRule& rule) {
+  return selector_at(rule.policy, "spec.matchConstraints.objectSelector");
+}
+
 std::optional<kube::Labels> labels_of_trial(const PodRule& rule) {
   using Operator = kube::LabelSelector::Operator;
-  const kube::LabelSelector selector = selector_at(rule.policy, "spec.matchConstraints.objectSelector");
+  const kube::LabelSelector selector = pod_selector_of(rule);
   kube::Labels labels;
   if (rule.name.empty()) labels.emplace(jobs::pod_gate_label, "wait");
   if (const std::string_view label = "label:"; rule.key_from.starts_with(label))
@@ -122,8 +128,8 @@ kube::Request list_namespace_labels() {
   return list_metadata("namespaces", "");
 }
 
-kube::Request list_unscheduled_pods() {
-  return list_metadata("pods", "spec.nodeName=,status.phase=Pending");
+kube::Request list_selected_pods(const PodRule& rule) {
+  return list_metadata("pods", "status.phase!=Succeeded,status.phase!=Failed", to_string(pod_selector_of(rule)));
 }
 
 std::optional<kube::Request> trial_pod(const PodRule& rule, const Evidence& evidence) {

@@ -34,7 +34,8 @@ struct PodRule {
 [[nodiscard]] std::string admission_version_in(const JsonResponse& discovery);
 [[nodiscard]] kube::Request list_mutating(const std::string& version, const char* plural);
 [[nodiscard]] kube::Request list_namespace_labels();
-[[nodiscard]] kube::Request list_unscheduled_pods();
+/// Lists the metadata of the Pods that have the labels of the rule and have not ended, in all namespaces.
+[[nodiscard]] kube::Request list_selected_pods(const PodRule& rule);
 
 /// Returns a dry run that creates a Pod which the rule selects, or nothing if there is no such Pod. Nothing else shows
 /// whether policies apply: an API server without the feature gate or the admission plugin still stores and lists them.

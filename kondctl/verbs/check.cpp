@@ -122,9 +122,12 @@ void read_rules(EvidenceReader& read, Session& session, Evidence& evidence) {
   seen.bindings = read(list_mutating(version, "mutatingadmissionpolicybindings"), "list their bindings");
   seen.role = read(jobs::get_cluster_role(core::pods_lock_name), "get the ClusterRole of `konductor pods`");
   seen.namespaces = read(list_namespace_labels(), "list namespaces");
-  seen.unscheduled_pods = read(list_unscheduled_pods(), "list Pods");
   const std::vector<PodRule> rules = pod_rules_in(evidence);
-  for (const PodRule& rule : rules) read_primitives_of(rule, read, evidence);
+  for (const PodRule& rule : rules) {
+    read_primitives_of(rule, read, evidence);
+    if (rule.policy != nullptr && !rule.name.empty())
+      seen.pods.emplace(rule.object_name, read(list_selected_pods(rule), "list Pods"));
+  }
   session.client->on_warning({});  // warnings about a Pod that the user has not written would confuse
   for (const PodRule& rule : rules)
     if (const auto request = trial_pod(rule, evidence))

@@ -7,6 +7,8 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <utility>
 #include <vector>
 
@@ -86,6 +88,18 @@ Result<LabelSelector> parse_selector_text(std::string_view text) {
     selector.requirements.push_back(std::move(*requirement));
   }
   return selector;
+}
+
+std::string to_string(const LabelSelector& selector) {
+  std::vector<std::string> parts;
+  for (const auto& [key, op, values] : selector.requirements) {
+    if (values.empty())
+      parts.push_back((op == LabelSelector::Operator::exists ? "" : "!") + key);
+    else
+      parts.push_back(
+          fmt::format("{} {} ({})", key, op == LabelSelector::Operator::in ? "in" : "notin", fmt::join(values, ",")));
+  }
+  return fmt::format("{}", fmt::join(parts, ","));
 }
 
 nlohmann::json selector_json(const LabelSelector& selector) {

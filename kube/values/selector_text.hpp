@@ -15,6 +15,9 @@ namespace konductor::kube {
 /// an Error, and so are < and >, which a LabelSelector cannot express. The Error's detail is for users.
 Result<LabelSelector> parse_selector_text(std::string_view text);
 
+/// Returns the selector as parse_selector_text() and the API server read it.
+std::string to_string(const LabelSelector& selector);
+
 /// Returns the selector for an object's spec, as matchExpressions.
 nlohmann::json selector_json(const LabelSelector& selector);
 

@@ -1,6 +1,7 @@
 #include "kondctl/why/graph/facts.hpp"
 
 #include "core/decision/description.hpp"
+#include "jobs/claims/imposed_limits.hpp"
 #include "jobs/claims/managed_claim.hpp"
 #include "jobs/claims/pod_rules.hpp"
 #include "jobs/workloads/annotation_values.hpp"
@@ -51,7 +52,8 @@ WaitingNote parse_waiting_note(std::string_view text, const jobs::Requirements& 
   WaitingNote note{std::string(text), std::string(text.substr(0, colon)),
                    std::string(colon == std::string_view::npos ? "" : kube::trimmed(text.substr(colon + 1)))};
   for (std::size_t i = 0; i < needs.all.size() && !note.message.empty() && !note.requirement; ++i) {
-    const std::string name = to_string(needs.all[i]);
+    const auto& imposed = needs.all[i].imposed;
+    const std::string name = (imposed ? to_string(*imposed) + ": " : "") + to_string(needs.all[i]);
     const bool is_shared = !needs.all[i].is_own();  // "own": Konductor creates the primitive for this workload alone
     if (is_shared && (note.message.starts_with(name + ":") || note.message.starts_with(name + " ")))
       note.requirement = i;

@@ -74,6 +74,7 @@ TEST(JobManifests, are_a_role_and_policies_in_a_fixed_order) {
        {"suspend", "keep", "cron", "suspend-jobsets.jobset.x-k8s.io", "keep-jobsets.jobset.x-k8s.io"}) {
     suspension.push_back("MutatingAdmissionPolicy konductor-jobs-" + name);
     suspension.push_back("MutatingAdmissionPolicyBinding konductor-jobs-" + name);
+    if (name == "cron") suspension.emplace_back("ClusterRole konductor-jobs-suspend");
   }
   EXPECT_EQ(names(JobManifests::suspension), suspension);
   EXPECT_EQ(job_manifests({}, JobManifests::role, jobs::default_types()), "");

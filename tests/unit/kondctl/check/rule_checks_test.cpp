@@ -95,9 +95,11 @@ void allow_team_a(Evidence& seen) {
       json::parse(R"({"from": "Selector", "selector": {"matchLabels": {"team": "a"}}})"));
 }
 
-void add_waiting_pod(Evidence& seen, const char* ns, const std::string& rule = "backups") {
-  set(seen.rules.unscheduled_pods, "/items/-",
-      {{"metadata", {{"namespace", ns}, {"annotations", {{"imposed.sync.konductor.io/" + rule, "x"}}}}}});
+void add_waiting_pod(Evidence& seen, const char* ns, const std::string& rule = "backups",
+                     const char* why = "Waiting: w") {
+  const json annotations = {{"imposed.sync.konductor.io/" + rule, "x"}, {"sync.konductor.io/waiting", why}};
+  set(seen.rules.pods.emplace("konductor-imposed-backups", no_items()).first->second, "/items/-",
+      {{"metadata", {{"name", "p"}, {"namespace", ns}, {"annotations", annotations}}}});
 }
 
 void name_no_namespace(Evidence& seen) {
@@ -193,6 +195,17 @@ TEST(RuleChecks, want_a_primitive_of_its_own_only_in_a_namespace_with_waiting_po
                    select_team(e, "a");
                  },
                  "Failed", "does not exist in namespace a,"}});
+}
+
+TEST(RuleChecks, name_pods_that_cannot_start_and_pods_that_pass) {
+  expect_lines({{[](Evidence& e) { add_waiting_pod(e, "a"); }, "Passed", "w=1\n"},
+                {[](Evidence& e) { add_waiting_pod(e, "locks", "another-rule"); }, "Passed", "w=1\n"},
+                {[](Evidence& e) { add_waiting_pod(e, "a", "another-rule"); }, "Passed", "it does not limit pod a/p"},
+                {[](Evidence& e) {
+                   add_waiting_pod(e, "a", "backups", "ExceedsLimit: 5 of 1");
+                   add_waiting_pod(e, "b", "backups", "NotFound: w");
+                 },
+                 "Warning", "pod a/p and 1 more cannot start: ExceedsLimit: 5 of 1"}});
 }
 
 TEST(RuleChecks, raise_no_alarm_for_what_the_user_may_not_read) {

@@ -26,6 +26,7 @@ TEST(SelectorText, means_what_it_means_to_kubectl) {
     const auto selector = parse_selector_text(text);
     ASSERT_TRUE(selector) << text;
     EXPECT_EQ(selector->requirements, requirements) << text;
+    EXPECT_EQ(parse_selector_text(to_string(*selector)).value(), *selector) << text;
     EXPECT_EQ(parse_label_selector(selector_json(*selector)).value(), *selector) << text;
   }
 }
