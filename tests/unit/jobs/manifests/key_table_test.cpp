@@ -29,9 +29,10 @@ TEST(KeyTable, has_both_names_of_a_foreign_kind_and_no_gate_that_a_pod_cannot_us
   kinds[0].group = "example.com";
   kinds[1].names = {"Chore", "chores", "chore", ""};
   kinds[1].holders_report = true;
-  EXPECT_THAT(keys_in_table(kinds, KeyRow::Form::label),
-              ::testing::UnorderedElementsAre("sync.konductor.io/bell", "sync.konductor.io/bell.example.com",
-                                              "sync.konductor.io/chore", "sync.konductor.io/wait", "konductor.io/pod-gate"));
+  EXPECT_THAT(
+      keys_in_table(kinds, KeyRow::Form::label),
+      ::testing::UnorderedElementsAre("sync.konductor.io/bell", "sync.konductor.io/bell.example.com",
+                                      "sync.konductor.io/chore", "sync.konductor.io/wait", "konductor.io/pod-gate"));
   EXPECT_THAT(keys_in_table(kinds, KeyRow::Form::scheduling_gate),
               ::testing::UnorderedElementsAre("bell.sync.konductor.io/NAME", "bell.example.com.sync.konductor.io/NAME",
                                               "sync.konductor.io/wait"));
