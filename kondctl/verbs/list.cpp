@@ -48,6 +48,7 @@ void print(Session& session, std::vector<KindObjects> listed, const ListScope& s
 
 std::string no_objects_message(const Session& session, const ListScope& scope) {
   std::vector<std::string> plurals;
+  plurals.reserve(scope.kinds.size());
   for (const KindDeclaration* kind : scope.kinds) plurals.push_back(kind->names.plural);
   return "no " + joined(plurals) + (scope.all_namespaces ? " in any namespace" : " in namespace " + session.ns());
 }
