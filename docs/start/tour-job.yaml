@@ -9,8 +9,14 @@ spec:
   template:
     spec:
       restartPolicy: Never
+      securityContext:
+        runAsNonRoot: true
+        seccompProfile: {type: RuntimeDefault}
       containers:
         - name: main
           image: example.com/work:1 # the demo loads this image into its node
           imagePullPolicy: Never
           command: [echo, the Job runs]
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: ["ALL"]}

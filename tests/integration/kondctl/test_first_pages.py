@@ -50,11 +50,15 @@ def recipe(heading: str) -> list[str]:
     return commands_of(section)
 
 
-def test_the_quick_start_prints_what_it_shows(world: World, ns: str, shell: Terminal) -> None:
-    install, turns = (ROOT / "docs/start/quick-start.md").read_text().split("\n## Let three Jobs take turns\n")
-    overlay, = re.findall(r"kubectl apply --server-side -k (\S+)", install)
+def test_the_first_pages_install_in_one_way_that_has_all_three_programs(world: World) -> None:
+    pages = [(ROOT / page).read_text() for page in ("README.md", "docs/start/quick-start.md", "docs/install.md")]
+    overlay, = {re.search(r"kubectl apply --server-side -k (\S+)", page)[1] for page in pages}
     installed = yaml.load_all(world.kubectl("kustomize", str(ROOT / overlay)).stdout, yaml.CBaseLoader)
     assert {one["metadata"]["name"] for one in installed if one["kind"] == "Deployment"} == {"konductor", "konductor-jobs", "konductor-pods"}
+
+
+def test_the_quick_start_prints_what_it_shows(world: World, ns: str, shell: Terminal) -> None:
+    _, turns = (ROOT / "docs/start/quick-start.md").read_text().split("\n## Let three Jobs take turns\n")
     jobs = Jobs(world, ns)
     *first_steps, wait, clean_up = steps_of(turns)
     with ready_for_jobs(world, ns):
