@@ -3,6 +3,9 @@
 #include "core/decision/claim_view.hpp"
 #include "core/decision/decision.hpp"
 #include "core/decision/description.hpp"
+#include "core/decision/turns.hpp"
+#include "core/model/released_messages.hpp"
+#include "core/model/unknown_field.hpp"
 #include "kondctl/protocol/acquire/occupancy.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
@@ -14,6 +17,7 @@
 #include <fmt/format.h>
 #include <limits>
 #include <memory>
+#include <set>
 
 namespace konductor::kondctl {
 namespace {
@@ -48,10 +52,14 @@ std::string describe_blockers(const core::Blockers& blockers, core::AllClaims cl
   return "; " + held_by(names, !blockers.is_cut);
 }
 
-}  // namespace
+struct LocalDecision {
+  core::Plan plan;
+  std::vector<const core::Claim*> claims;  // by Verdict::claim; null: a pending grant whose claim was not passed in
+};
 
-std::optional<DryRunVerdicts> dry_run(std::span<const core::Claim* const> claims, const core::KindDeclaration& kind,
-                                      const core::Primitive& primitive, kube::WallTime now) {
+std::optional<LocalDecision> decide_locally(std::span<const core::Claim* const> claims,
+                                            const core::KindDeclaration& kind, const core::Primitive& primitive,
+                                            kube::WallTime now) {
   if (!kind.decide) return std::nullopt;
   core::ClaimView view;
   std::map<std::string_view, const core::Claim*> by_key;
@@ -61,35 +69,83 @@ std::optional<DryRunVerdicts> dry_run(std::span<const core::Claim* const> claims
   }
   view.set_default_priority(primitive.name, core::default_priority(kind, primitive));
   const core::Ledger no_grants;  // a ledger is the operator's record of grants in the primitive's status
+  const core::Ledger& ledger = primitive.ledger ? *primitive.ledger : no_grants;
+  const auto& by_age = view.of(primitive.name);
+  const auto ordered = primitive.takes_turns && kind.offers_fairness() ? core::in_turn(by_age, ledger.served) : by_age;
   constexpr auto unlimited = std::numeric_limits<std::uint32_t>::max();
-  const auto decision = core::decide({.kind = kind,
-                                      .primitive = primitive,
-                                      .claims = view.of(primitive.name),
-                                      .ledger = primitive.ledger ? *primitive.ledger : no_grants,
-                                      .max_grants = unlimited,
-                                      .max_claims = unlimited,
-                                      .now = core::plan_time(primitive, now),
-                                      .observed = {},
-                                      .may_be_served = [](const core::KnownClaim&) { return true; },
-                                      .deadline = [](const core::KnownClaim&) { return std::int64_t{0}; }});
+  auto decision = core::decide({.kind = kind,
+                                .primitive = primitive,
+                                .claims = ordered,
+                                .ledger = ledger,
+                                .max_grants = unlimited,
+                                .max_claims = unlimited,
+                                .now = core::plan_time(primitive, now),
+                                .observed = {},
+                                .may_be_served = [](const core::KnownClaim&) { return true; },
+                                .deadline = [](const core::KnownClaim&) { return std::int64_t{0}; }});
+  if (!decision) return std::nullopt;
+  LocalDecision local{std::move(decision->plan), {}};
+  for (const core::KnownClaim* known : decision->claims)
+    local.claims.push_back(known == nullptr ? nullptr : by_key.at(known->claim.metadata.key));
+  return local;
+}
+
+/// Returns whether the operator leaves the claim out of the plugin's input.
+bool is_left_out(const core::Claim& claim) {
+  const std::string& reason = claim.status.reason;
+  return claim.status.phase == core::Phase::pending &&
+         (claim.metadata.deleting || reason == core::not_available || reason == core::unknown_field);
+}
+
+/// The operator keeps the reason of a claim up to date. If kondctl's verdict has another reason, it may rest on less
+/// knowledge or on another version of the plugin, so the result is empty.
+std::string confirmed_message(const core::Claim& claim, const core::Verdict& verdict) {
+  if (verdict.kind != core::VerdictKind::wait || core::reason_of(&verdict) != claim.status.reason) return {};
+  if (!verdict.message.empty()) return verdict.message;
+  return core::is_only_queued(claim) ? core::default_wait_message : claim.status.reason;
+}
+
+}  // namespace
+
+std::optional<DryRunVerdicts> dry_run(std::span<const core::Claim* const> claims, const core::KindDeclaration& kind,
+                                      const core::Primitive& primitive, kube::WallTime now) {
+  const auto decision = decide_locally(claims, kind, primitive, now);
   if (!decision) return std::nullopt;
   DryRunVerdicts verdicts;
-  for (const core::Verdict& verdict : decision->plan.verdicts) {
-    const core::KnownClaim* known = decision->claims[verdict.claim];
-    if (known != nullptr) verdicts.emplace_back(by_key.at(known->claim.metadata.key), verdict.kind);
-  }
+  for (const core::Verdict& verdict : decision->plan.verdicts)
+    if (const core::Claim* claim = decision->claims[verdict.claim]) verdicts.emplace_back(claim, verdict.kind);
   return verdicts;
 }
 
-QueueOrder::QueueOrder(std::span<const core::Claim* const> claims, const core::KindDeclaration& kind,
-                       const core::Primitive& primitive, kube::WallTime now) {
-  for (const auto& [claim, verdict] : dry_run(claims, kind, primitive, now).value_or(DryRunVerdicts{}))
-    positions_.emplace(claim->metadata.key, positions_.size());
+PresentQueue::PresentQueue(std::span<const core::Claim* const> claims, const core::KindDeclaration& kind,
+                           core::Primitive primitive, kube::WallTime now) {
+  std::vector<const core::Claim*> shown(claims.begin(), claims.end());
+  std::erase_if(shown, [](const core::Claim* claim) { return is_left_out(*claim); });
+  if (primitive.ledger && !primitive.ledger->pending.empty()) {
+    // The ledger can still list a grant whose claim has ended. The plugin would take it for an unknown holder.
+    std::set<std::string_view> uids;
+    for (const core::Claim* claim : shown) uids.insert(claim->metadata.uid);
+    std::erase_if(primitive.ledger->pending, [&uids](const auto& grant) { return !uids.contains(grant.uid); });
+  }
+  const auto decision = decide_locally(shown, kind, primitive, now);
+  if (!decision) return;
+  const core::Plan& plan = decision->plan;
+  const bool has_whole_input = plan.dependencies.empty();  // a dry run shows the plugin no other objects
+  for (const core::Verdict& verdict : plan.verdicts)
+    if (const core::Claim* claim = decision->claims[verdict.claim])
+      entries_.emplace(claim->metadata.key,
+                       Entry{entries_.size(), has_whole_input ? confirmed_message(*claim, verdict) : std::string{}});
+  if (plan.look_again_at) valid_until_ = kube::WallTime{kube::Duration{*plan.look_again_at}};
 }
 
-std::size_t QueueOrder::of(const core::Claim& claim) const {
-  const auto found = positions_.find(claim.metadata.key);
-  return found == positions_.end() ? std::numeric_limits<std::size_t>::max() : found->second;
+std::size_t PresentQueue::position_of(const core::Claim& claim) const {
+  const auto found = entries_.find(claim.metadata.key);
+  return found == entries_.end() ? std::numeric_limits<std::size_t>::max() : found->second.position;
+}
+
+std::string PresentQueue::message_of(const core::Claim& claim) const {
+  const auto found = entries_.find(claim.metadata.key);
+  return found == entries_.end() ? std::string{} : found->second.message;
 }
 
 void sort_by_plugin_order(GroupedClaims& claims, const core::KindDeclaration& kind, const nlohmann::json& primitive,
@@ -97,11 +153,13 @@ void sort_by_plugin_order(GroupedClaims& claims, const core::KindDeclaration& ki
   if (kind.mode != core::Mode::granted || !kind.decide || claims.waiting.empty()) return;
   const auto parsed = core::parse_primitive(std::make_shared<const nlohmann::json>(primitive));
   if (!parsed) return;
-  const QueueOrder order(live_claims(claims), kind, *parsed, now);
-  for (ListedClaim& shown : claims.waiting)
+  const PresentQueue queue(live_claims(claims), kind, *parsed, now);
+  for (ListedClaim& shown : claims.waiting) {
+    shown.present_message = queue.message_of(shown.view.claim);
     if (auto& spec = shown.view.claim.spec; spec.by_default) spec.priority = core::default_priority(kind, *parsed);
+  }
   std::ranges::stable_sort(claims.waiting, {},
-                           [&order](const ListedClaim& shown) { return order.of(shown.view.claim); });
+                           [&queue](const ListedClaim& shown) { return queue.position_of(shown.view.claim); });
 }
 
 std::string describe_queue_position(const nlohmann::json& list, const core::KindDeclaration& kind,

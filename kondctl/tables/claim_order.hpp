@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-/// Computes the order of a queue in kondctl, by running the plugin's decision locally. Nothing is written.
+/// Computes a queue's order and messages in kondctl, by running the plugin's decision locally. Nothing is written.
 namespace konductor::kondctl {
 
 using DryRunVerdicts = std::vector<std::pair<const core::Claim*, core::VerdictKind>>;
@@ -25,19 +25,30 @@ using DryRunVerdicts = std::vector<std::pair<const core::Claim*, core::VerdictKi
                                                     const core::KindDeclaration& kind, const core::Primitive& primitive,
                                                     kube::WallTime now);
 
-/// The queue position of each claim by dry_run(), as a sort key. Claims without a verdict come last.
-class QueueOrder {
+/// A queue as the plugin sees it now, by one dry run. `claims` are the holders and the waiting claims.
+class PresentQueue {
  public:
-  QueueOrder(std::span<const core::Claim* const> claims, const core::KindDeclaration& kind,
-             const core::Primitive& primitive, kube::WallTime now);
-  [[nodiscard]] std::size_t of(const core::Claim& claim) const;
+  PresentQueue() = default;  // knows no claim
+  PresentQueue(std::span<const core::Claim* const> claims, const core::KindDeclaration& kind, core::Primitive primitive,
+               kube::WallTime now);
+  /// Returns a sort key. Claims without a verdict come last.
+  [[nodiscard]] std::size_t position_of(const core::Claim& claim) const;
+  /// Returns the message that the operator would write on the claim now, or an empty string if kondctl cannot know it.
+  /// The result is only right if the queue was made from all claims of the primitive.
+  [[nodiscard]] std::string message_of(const core::Claim& claim) const;
+  [[nodiscard]] kube::WallTime valid_until() const { return valid_until_; }  // time alone can change a message then
 
  private:
-  std::map<std::string, std::size_t> positions_;  // by the claim's "namespace/name"
+  struct Entry {
+    std::size_t position = 0;
+    std::string message;
+  };
+  std::map<std::string, Entry> entries_;  // by the claim's "namespace/name"
+  kube::WallTime valid_until_ = kube::WallTime::max();
 };
 
-/// Sorts the waiting claims into the order in which the plugin would serve them now. Claims without a verdict keep the
-/// default order: priority, age, name. So do all claims if the plugin cannot decide.
+/// Sorts the waiting claims into the order in which the plugin would serve them now, and sets their present_message.
+/// Claims without a verdict keep the default order: priority, age, name. So do all claims if the plugin cannot decide.
 void sort_by_plugin_order(GroupedClaims& claims, const core::KindDeclaration& kind, const nlohmann::json& primitive,
                           kube::WallTime now);
 

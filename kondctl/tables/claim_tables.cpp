@@ -1,5 +1,8 @@
 #include "kondctl/tables/claim_tables.hpp"
 
+#include "core/model/readiness.hpp"
+#include "core/model/released_messages.hpp"
+#include "core/model/unknown_field.hpp"
 #include "core/model/wait_verdict.hpp"
 #include "kondctl/tables/table.hpp"
 #include "kube/values/json_fields.hpp"
@@ -95,7 +98,27 @@ std::string ttl_of(const core::Claim& claim) {
   return has_ttl ? kube::to_string(kube::Duration{claim.status.granted_ttl}) : std::string{};
 }
 
+// The operator words these messages itself, and writes that of an excess again whenever it changes.
+bool has_current_message(const std::string& reason, const core::KindDeclaration& kind) {
+  return reason == core::exceeds_limit || reason == core::not_available || reason == core::unknown_field ||
+         reason == core::grants_withheld || reason == core::units_reserved ||
+         reason == kind.names.kind + core::not_found_suffix;
+}
+
 }  // namespace
+
+std::string as_last_known(const std::string& text) {
+  return text.ends_with(core::default_wait_message) ? text : "last known reason: " + text;
+}
+
+std::string why_claim_waits(const ClaimSnapshot& view, const core::KindDeclaration& kind,
+                            const std::string& present_message) {
+  if (!view.has_status) return "no operator has answered yet";
+  std::string stored = kube::one_line(view.why(), max_reason_bytes);
+  if (has_current_message(view.claim.status.reason, kind)) return stored;
+  if (!present_message.empty()) return kube::one_line(present_message, max_reason_bytes);
+  return view.message.empty() ? stored : as_last_known(stored);
+}
 
 kube::NamespacedName name_of(const json& object) {
   return {text_at(object, "metadata.namespace"), text_at(object, "metadata.name")};
@@ -138,7 +161,8 @@ std::string holders_table(const GroupedClaims& claims, const core::KindDeclarati
   return render_with_optional_units(rows, kind, /*units_column=*/2);
 }
 
-std::string queue_table(const GroupedClaims& claims, const core::KindDeclaration& kind, kube::WallTime now) {
+std::string queue_table(const GroupedClaims& claims, const core::KindDeclaration& kind, kube::WallTime now,
+                        bool has_all) {
   if (claims.waiting.empty()) return "no claims are waiting\n";
   std::vector<Row> rows{{"WAITING", "PLACE", "CLAIM", column_title(kind.units_field), "PRIORITY", "AGE", "WHY"}};
   std::size_t position = 0;
@@ -146,11 +170,10 @@ std::string queue_table(const GroupedClaims& claims, const core::KindDeclaration
     const core::Claim& claim = shown.view.claim;
     // A claim that exceeds the limit is skipped, so it has no position.
     const bool in_line = claim.status.reason != core::exceeds_limit;
-    rows.push_back(
-        {kube::one_line(claim.spec.holder, max_holder_bytes), in_line ? std::to_string(++position) : "-",
-         shown.view.shown_name(), std::to_string(claim.spec.units), std::to_string(claim.spec.priority),
-         age(text_at(*shown.object, "metadata.creationTimestamp"), now),
-         shown.view.has_status ? kube::one_line(shown.view.why(), max_reason_bytes) : "no operator has answered yet"});
+    rows.push_back({kube::one_line(claim.spec.holder, max_holder_bytes), in_line ? std::to_string(++position) : "-",
+                    shown.view.shown_name(), std::to_string(claim.spec.units), std::to_string(claim.spec.priority),
+                    age(text_at(*shown.object, "metadata.creationTimestamp"), now),
+                    why_claim_waits(shown.view, kind, has_all ? shown.present_message : std::string{})});
   }
   add_kind_columns(rows, claims.waiting, kind);
   return render_with_optional_units(rows, kind, /*units_column=*/3);

@@ -15,7 +15,15 @@ namespace konductor::kondctl {
 struct ListedClaim {  // a claim from a LIST response: parsed, and as JSON
   ClaimSnapshot view;
   std::shared_ptr<const nlohmann::json> object;
+  std::string present_message = {};  // see PresentQueue::message_of()
 };
+
+/// Marks a text that quotes the stored message of a waiting claim, unless that is the one which fits every wait.
+[[nodiscard]] std::string as_last_known(const std::string& text);
+/// Returns why a claim waits for its grant. The operator writes a plugin's message only when the reason changes, so
+/// this prefers `present_message`, which is empty if it is not known. The result is safe to print.
+[[nodiscard]] std::string why_claim_waits(const ClaimSnapshot& view, const core::KindDeclaration& kind,
+                                          const std::string& present_message);
 
 [[nodiscard]] kube::NamespacedName name_of(const nlohmann::json& object);
 
@@ -32,8 +40,9 @@ struct GroupedClaims {
 [[nodiscard]] std::string holders_table(const GroupedClaims& claims, const core::KindDeclaration& kind,
                                         kube::WallTime now);
 /// Shows each waiting claim with its current position. The position in a claim's own status may be stale.
+/// `has_all` is false if the primitive may have claims that the user cannot list.
 [[nodiscard]] std::string queue_table(const GroupedClaims& claims, const core::KindDeclaration& kind,
-                                      kube::WallTime now);
+                                      kube::WallTime now, bool has_all = true);
 /// Shows how the last claims ended, and why. Empty if none has ended.
 [[nodiscard]] std::string ended_claims_table(const GroupedClaims& claims, kube::WallTime now);
 

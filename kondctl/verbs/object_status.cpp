@@ -97,8 +97,8 @@ std::string as_text(const json& object, const ObjectClaims& claims, const core::
     const std::string holders =
         claims.own_namespace_only ? status_holders_table(object, kind, now) : holders_table(*claims.granted, kind, now);
     const bool waits = !claims.own_namespace_only || !claims.granted->waiting.empty();
-    return "\n" + holders + (waits ? "\n" + queue_table(*claims.granted, kind, now) : std::string{}) +
-           (ended.empty() ? "" : "\n") + ended;
+    const std::string queue = queue_table(*claims.granted, kind, now, /*has_all=*/!claims.own_namespace_only);
+    return "\n" + holders + (waits ? "\n" + queue : std::string{}) + (ended.empty() ? "" : "\n") + ended;
   }
   if (claims.counted) return "\n" + counted_claims_table(*claims.counted, kind, object, now);
   const std::string first = status_holders_table(object, kind, now);

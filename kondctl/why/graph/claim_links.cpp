@@ -1,6 +1,7 @@
 // Turns claim objects into links: a HoldLink for each grant, and a WaitLink for each claim in a queue. A reserved claim
 // has units set aside for it until its owner is ready to start, so it counts as a holder. Begin at add_claims().
 #include "core/decision/description.hpp"
+#include "core/model/released_messages.hpp"
 #include "core/model/unknown_field.hpp"
 #include "kondctl/protocol/create/claim_codec.hpp"
 #include "kondctl/tables/claim_order.hpp"
@@ -34,17 +35,19 @@ std::int64_t bounded(std::int64_t units) {
   return std::clamp<std::int64_t>(units, 0, std::numeric_limits<std::int32_t>::max());
 }
 
-/// Sorts the waiting claims into the order in which the plugin would grant them.
-void order_as_served(Claims& waiting, const Claims& holding, const core::KindDeclaration& kind,
-                     const PrimitiveFacts* facts, kube::WallTime now) {
+/// Sorts the waiting claims into the order in which the plugin would grant them, and returns its view of the queue.
+PresentQueue order_as_served(Claims& waiting, const Claims& holding, const core::KindDeclaration& kind,
+                             const PrimitiveFacts* facts, kube::WallTime now) {
   std::ranges::sort(waiting, core::served_before,
                     [](const ClaimRecord* record) -> const Claim& { return record->view.claim; });
-  if (facts == nullptr || waiting.size() < 2) return;
+  if (facts == nullptr || waiting.empty()) return {};
   std::vector<const Claim*> claims;
   for (const auto& group : {holding, waiting})
     for (const ClaimRecord* record : group) claims.push_back(&record->view.claim);
-  const QueueOrder order(claims, kind, facts->primitive, now);
-  std::ranges::stable_sort(waiting, {}, [&order](const ClaimRecord* record) { return order.of(record->view.claim); });
+  PresentQueue queue(claims, kind, facts->primitive, now);
+  std::ranges::stable_sort(waiting, {},
+                           [&queue](const ClaimRecord* record) { return queue.position_of(record->view.claim); });
+  return queue;
 }
 
 std::vector<Fix> fixes_for_refusal(const Graph& graph, const Link& link, const std::string& reason) {
@@ -110,15 +113,17 @@ void add_hold(Graph& graph, const Snapshot& cluster, NodeId primitive, const Cla
   graph.connect(std::move(link));
 }
 
-LinkId add_wait(Graph& graph, const Snapshot& cluster, NodeId primitive, const ClaimRecord& record) {
+LinkId add_wait(Graph& graph, const Snapshot& cluster, NodeId primitive, const ClaimRecord& record,
+                std::string message) {
   const Claim& claim = record.view.claim;
   const NodeId waiter = add_owner_of(graph, cluster, record);
-  const Node& node = graph.nodes[primitive];
+  const bool is_generic = message == core::default_wait_message || message == claim.status.reason;
   Link link{waiter, primitive,
-            WaitLink{.claim = link_claim(record, node, claim.spec.units), .is_only_queued = is_only_queued(claim)}};
+            WaitLink{.claim = link_claim(record, graph.nodes[primitive], claim.spec.units),
+                     .is_only_queued = is_only_queued(claim),
+                     .has_own_message = !is_only_queued(claim) || !is_generic}};
   link.since = from_microseconds(claim.metadata.created);
-  const bool is_unanswered = !record.view.has_status && node.kind()->mode == core::Mode::granted;
-  link.message = is_unanswered ? "no operator has answered yet" : kube::one_line(record.view.why(), max_message_bytes);
+  link.message = std::move(message);
   return graph.connect(std::move(link));
 }
 
@@ -196,7 +201,8 @@ void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
     (core::holds(status.phase) || status.is_reserved ? holding : waiting).push_back(record);
   }
   std::ranges::sort(holding, {}, [](const ClaimRecord* record) { return record->view.claim.status.token; });
-  order_as_served(waiting, holding, kind, facts, cluster.now);
+  const PresentQueue queue = order_as_served(waiting, holding, kind, facts, cluster.now);
+  graph.valid_until = std::min(graph.valid_until, queue.valid_until());
   for (const ClaimRecord* record : holding) add_hold(graph, cluster, id, *record);
 
   const bool is_shared = facts == nullptr || core::may_be_held_elsewhere(facts->primitive);
@@ -210,7 +216,8 @@ void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
     if (!node.cause && count > 0) node.cause = why_hidden(cluster, node, kind.claim_resource(), ns);
   }
   for (const ClaimRecord* record : waiting) {
-    Link& link = graph.links[add_wait(graph, cluster, id, *record)];
+    const std::string present = sees_all ? queue.message_of(record->view.claim) : std::string{};
+    Link& link = graph.links[add_wait(graph, cluster, id, *record, why_claim_waits(record->view, kind, present))];
     link.cause = cause_of_wait(graph, link, record->view);
     const bool is_skipped = link.cause && record->view.has_status;  // the operator passes over a refused claim
     if (sees_all && facts != nullptr && !is_skipped)
@@ -249,7 +256,7 @@ void add_counted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
     if (has_passed || pod_is_gone)
       graph.idle_claims.push_back(idle_claim(*graph.nodes[id].kind(), record->view));
     else
-      add_wait(graph, cluster, id, *record);
+      add_wait(graph, cluster, id, *record, kube::one_line(record->view.why(), max_message_bytes));
   }
 }
 

@@ -26,7 +26,8 @@ struct LinkClaim {
 struct WaitLink {
   LinkClaim claim = {};
   std::size_t position = 0;                       // in the queue, from 1; 0: it has none, or kondctl cannot know it
-  bool is_only_queued = false;                    // Link::message says no more than that the claim is in the queue
+  bool is_only_queued = false;                    // the claim has only the generic reason
+  bool has_own_message = false;                   // Link::message says more than that the claim is in the queue
   bool is_nested = false;                         // the waiter runs inside work that holds the same primitive
   std::optional<kube::WallTime> granted_at = {};  // when the passing of time alone will grant the claim
 };

@@ -3,6 +3,7 @@
 // this workload alone. A workload "is held" while it is suspended or gated.
 #include "jobs/claims/claim_step.hpp"
 #include "jobs/claims/demand.hpp"
+#include "kondctl/tables/claim_tables.hpp"
 #include "kondctl/why/graph/build_steps.hpp"
 #include "kube/values/text.hpp"
 
@@ -69,7 +70,7 @@ Fix fix_for_refusal(const WorkloadFacts& facts) {
 }
 
 /// Explains a workload without a claim by its note: the annotation in which its controller says why it waits.
-void apply_waiting_note(Graph& graph, NodeId id, const WorkloadFacts& facts) {
+void apply_waiting_note(Graph& graph, const Snapshot& cluster, NodeId id, const WorkloadFacts& facts) {
   const jobs::Workload& job = facts.job;
   Node& node = graph.nodes[id];
   const WaitingNote& note = facts.note;
@@ -82,8 +83,13 @@ void apply_waiting_note(Graph& graph, NodeId id, const WorkloadFacts& facts) {
                        /*fixes=*/{},
                        /*normal_until=*/waiting_since(job) + reply_grace};
   } else if (note.reason == jobs::waiting_reason) {  // a normal wait
-    for (const LinkId link : waits)
-      if (!graph.links[link].message.empty()) graph.links[link].message = kube::one_line(note.message);
+    const std::string message = kube::one_line(note.message);
+    for (const LinkId wait : waits) {
+      Link& link = graph.links[wait];
+      if (link.message.empty()) continue;
+      // The workload may have a claim that the user cannot list. The note then quotes the message of that claim.
+      link.message = cluster.sees_claims(*graph.nodes[link.to].kind(), job.name.ns) ? message : as_last_known(message);
+    }
   } else if (waits.empty() || !graph.nodes[graph.links[waits.front()].to].cause) {  // no primitive shows why
     if (note.reason != "Deadlock" && note.reason != "NotFound")                     // kondctl finds these two itself
       node.cause = Cause{kube::one_line(note.reason),
@@ -183,7 +189,7 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
       note_if_full(graph, id, primitive, *need);
     }
   }
-  if (!graph.nodes[id].cause) apply_waiting_note(graph, id, facts);
+  if (!graph.nodes[id].cause) apply_waiting_note(graph, cluster, id, facts);
 }
 
 void add_waits(Graph& graph, const Snapshot& cluster, const kube::NamespacedName& pod, const PodFacts& facts) {

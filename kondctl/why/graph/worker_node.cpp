@@ -43,10 +43,13 @@ std::optional<Cause> why_plugin_is_missing(const WorkloadFacts& facts, const std
   const std::string missing = seems_wrong ? plugin_missing_for(facts, catalogue) : "";
   if (missing.empty()) return std::nullopt;
   const std::string note = after_colon(facts.note.text);
-  return Cause{"PluginMissing",
-               fmt::format("{} cannot be explained, because {}{}", subject, missing,
-                           note.empty() ? "" : fmt::format(". `konductor {}` says{}", facts.job.type->program(), note)),
-               {hint(missing_plugin_advice)}};
+  // The note about a normal wait quotes the message of a claim, which may be out of date.
+  const char* verb = facts.note.reason == jobs::waiting_reason ? "said earlier" : "says";
+  return Cause{
+      "PluginMissing",
+      fmt::format("{} cannot be explained, because {}{}", subject, missing,
+                  note.empty() ? "" : fmt::format(". `konductor {}` {}{}", facts.job.type->program(), verb, note)),
+      {hint(missing_plugin_advice)}};
 }
 
 Cause why_stopped(const ObjectRef& ref, const std::string& subject) {

@@ -120,7 +120,7 @@ class ChainBuilder {
     std::string text = "place " + graph_.position_text(link);
     if (wait.granted_at) text += ", its turn comes in " + age_of(now_, *wait.granted_at);
     if (const auto ahead = graph_.waiter_ahead_of(link)) text += ", behind " + graph_.label(graph_.links[*ahead].from);
-    if (!wait.is_only_queued && !wait.granted_at) return text + ", " + link.message;
+    if (wait.has_own_message && !wait.granted_at) return text + ", " + link.message;
     return wait.claim.units > 1 ? fmt::format("{}, asks for {}", text, wait.claim.units) : text;
   }
 

@@ -41,7 +41,6 @@ def scene(kinds, world, monkeypatch):
         for name in ("bad", "good"):
             made.api.create(made.ns, "lamps", lamp(name))
             made.api.create(made.ns, "switches", switch(name))
-        made.api.create(made.ns, "switches", switch("bad") | {"metadata": {"name": "second"}})  # views ask only for the order of several
         made.load = load
         yield made
 

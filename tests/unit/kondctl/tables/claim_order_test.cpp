@@ -104,6 +104,100 @@ TEST(ClaimOrder, shows_the_plugin_who_holds_and_what_time_it_is) {
   EXPECT_EQ(time, now.time_since_epoch().count());
 }
 
+json ticket_with_reason(const std::string& name, const std::string& reason, const std::string& message) {
+  json claim = ticket(name, 0);
+  const json condition = {{"type", "Granted"}, {"status", "False"}, {"reason", reason}, {"message", message}};
+  claim["status"] = {{"phase", "Pending"}, {"conditions", json::array({condition})}};
+  return claim;
+}
+
+/// Returns the column WHY of the first waiting claim.
+std::string why_first_waits(std::vector<json> tickets, const core::KindDeclaration& kind,
+                            const json& primitive = widget, bool has_all = true) {
+  auto claims = sorted_claims(std::move(tickets), kind, {"team", "q"});
+  sort_by_plugin_order(claims, kind, primitive, now);
+  const std::string table = queue_table(claims, kind, now, has_all);
+  const std::size_t start = table.find('\n') + 1 + table.find("WHY");
+  return table.substr(start, table.find('\n', start) - start);
+}
+
+TEST(PresentReason, replaces_the_stored_message_or_marks_it) {
+  const auto waits = [](const char* reason, const char* message) {
+    core::Plan plan;
+    plan.verdicts.push_back({0, core::VerdictKind::wait, reason, message});
+    return plan;
+  };
+  core::Plan granting = waits("Step", "new");
+  granting.verdicts[0].kind = core::VerdictKind::grant;
+  core::Plan observing = waits("Step", "new");
+  observing.dependencies.emplace_back();
+  const Error failure{Errc::timeout, "it hangs"};
+  struct Case {
+    std::string reason;
+    std::string stored;
+    Result<core::Plan> plan;
+    std::string shown;
+  };
+  const std::vector<Case> cases = {{"Step", "old", waits("Step", "new"), "new"},
+                                   {"Step", "old", waits("Step", "\x1b[2J"), "\\x1b[2J"},
+                                   {"Step", "old", waits("Step", ""), "Step"},
+                                   {"Waiting", "old", waits("Waiting", ""), "its turn has not come"},
+                                   {"Step", "old", waits("Other", "new"), "last known reason: old"},
+                                   {"Step", "old", granting, "last known reason: old"},
+                                   {"Step", "old", observing, "last known reason: old"},
+                                   {"Step", "old", core::Plan{}, "last known reason: old"},
+                                   {"Step", "old", failure, "last known reason: old"},
+                                   {"ImageNotFound", "old", failure, "last known reason: old"},
+                                   {"Waiting", "its turn has not come", failure, "its turn has not come"},
+                                   {"ExceedsLimit", "too much", waits("ExceedsLimit", ""), "too much"},
+                                   {"GrantsWithheld", "until noon", granting, "until noon"},
+                                   {"WidgetNotFound", "there is none", failure, "there is none"}};
+  for (const Case& one : cases) {
+    auto kind = widget_kind();
+    kind.decide = [&one](const core::Observation&) { return one.plan; };
+    EXPECT_EQ(why_first_waits({ticket_with_reason("a", one.reason, one.stored)}, kind), one.shown)
+        << "case " << &one - cases.data();
+  }
+}
+
+/// Tells each claim how many claims the plugin sees.
+core::KindDeclaration counting_kind() {
+  auto kind = widget_kind();
+  kind.decide = [](const core::Observation& seen) -> Result<core::Plan> {
+    core::Plan plan;
+    for (std::size_t i = 0; i < seen.claims.size(); ++i)
+      plan.verdicts.push_back({i, core::VerdictKind::wait, "Step", "one of " + std::to_string(seen.claims.size())});
+    return plan;
+  };
+  return kind;
+}
+
+TEST(PresentReason, rests_on_the_claims_that_the_operator_shows_to_the_plugin) {
+  json deleted = ticket_with_reason("deleted", "Step", "old");
+  deleted["metadata"]["deletionTimestamp"] = "2024-01-15T10:29:20Z";
+  const std::vector<json> tickets = {ticket_with_reason("a", "Step", "old"), ticket_with_reason("b", "Step", "old"),
+                                     ticket_with_reason("c", "UnknownField", "new field"),
+                                     ticket_with_reason("d", "NotAvailable", "not allowed"), deleted};
+  EXPECT_EQ(why_first_waits(tickets, counting_kind()), "one of 2");
+  json with_ended_grant = widget;
+  with_ended_grant["status"]["ledger"] = core::to_json(core::Ledger{3, "4", {{"team/gone", "uid-gone", 1, 3, "4"}}});
+  EXPECT_EQ(why_first_waits(tickets, counting_kind(), with_ended_grant), "one of 2");
+  EXPECT_EQ(why_first_waits(tickets, counting_kind(), widget, /*has_all=*/false), "last known reason: old");
+}
+
+TEST(ClaimOrder, lets_namespaces_take_turns_as_the_operator_does) {
+  json away = ticket("z", 0);
+  away["metadata"]["namespace"] = "team-b";
+  away["spec"]["namespace"] = "team";
+  json fair = widget;
+  fair["spec"]["fairness"] = "Namespace";
+  away["metadata"]["creationTimestamp"] = "2024-01-15T10:29:30Z";
+  const auto kind = counting_kind();
+  auto claims = sorted_claims({ticket("a", 0), ticket("b", 0), away}, kind, {"team", "q"});
+  sort_by_plugin_order(claims, kind, fair, now);
+  EXPECT_THAT(names(claims), ElementsAre("a", "z", "b"));
+}
+
 TEST(ClaimOrder, names_the_place_in_line) {
   auto held = ticket("held", 9);
   held["status"] = {{"phase", "Granted"}, {"token", 4}, {"units", 1}};

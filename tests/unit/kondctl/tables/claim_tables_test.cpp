@@ -29,8 +29,8 @@ TEST(ClaimTables, show_the_place_of_each_waiter_as_it_is_now) {
   EXPECT_EQ(queue_table(claims, kind, now),
             "WAITING   PLACE   CLAIM   SIZE   PRIORITY   AGE   WHY\n"
             "h-huge    -       huge    2      5          45s   too much\n"
-            "h-first   1       first   2      3          45s   12 ahead\n"
-            "h-late    2       late    2      0          45s   9 ahead\n"
+            "h-first   1       first   2      3          45s   last known reason: 12 ahead\n"
+            "h-late    2       late    2      0          45s   last known reason: 9 ahead\n"
             "h-new     3       new     2      -1         45s   no operator has answered yet\n");
   EXPECT_EQ(holders_table(claims, kind, now), "nobody holds it\n");
 }
@@ -88,8 +88,8 @@ TEST(ClaimTables, show_claims_of_other_namespaces_and_not_those_of_other_primiti
       sorted_claims({away, other, leaving, ticket("home", 0, "Waiting", "2 ahead")}, kind, {"team", "q"});
   EXPECT_EQ(queue_table(claims, kind, now),
             "WAITING   PLACE   CLAIM         SIZE   PRIORITY   AGE   WHY\n"
-            "h-away    1       team-b/away   2      3          45s   1 ahead\n"
-            "h-home    2       home          2      0          45s   2 ahead\n");
+            "h-away    1       team-b/away   2      3          45s   last known reason: 1 ahead\n"
+            "h-home    2       home          2      0          45s   last known reason: 2 ahead\n");
 }
 
 TEST(ClaimTables, have_no_column_for_units_where_each_claim_is_one) {
@@ -103,7 +103,7 @@ TEST(ClaimTables, have_no_column_for_units_where_each_claim_is_one) {
             "h-a       a       15s     in 4m45s   5m    3\n");
   EXPECT_EQ(queue_table(claims, kind, now),
             "WAITING   PLACE   CLAIM   PRIORITY   AGE   WHY\n"
-            "h-b       1       b       7          45s   a holds it\n");
+            "h-b       1       b       7          45s   last known reason: a holds it\n");
   const json widget = {{"status", {{"holders", {{{"name", "team/a"}, {"holder", "h-a"}, {"units", 1}}}}}}};
   EXPECT_EQ(status_holders_table(widget, kind, now), "HELD BY   CLAIM    SINCE\nh-a       team/a\n");
 }

@@ -16,14 +16,17 @@ using kube::ViewEvent;
 using nlohmann::json;
 
 Result<core::Plan> serve_in_order(const core::Observation& seen) {
-  std::int64_t free = json::parse(seen.spec)["size"];
+  const json spec = json::parse(seen.spec);
+  std::int64_t free = spec["size"];
   for (const auto& claim : seen.claims) free -= claim.state == core::ClaimState::waiting ? 0 : claim.units;
   core::Plan plan;
   for (std::size_t i = 0; i < seen.claims.size(); ++i) {
     if (seen.claims[i].state != core::ClaimState::waiting) continue;
     free -= seen.claims[i].units;
-    plan.verdicts.push_back({i, free >= 0 ? core::VerdictKind::grant : core::VerdictKind::wait, {}, {}});
+    plan.verdicts.push_back(
+        {i, free >= 0 ? core::VerdictKind::grant : core::VerdictKind::wait, "Waiting", spec.value("notice", "")});
   }
+  if (spec.contains("notice")) plan.look_again_at = seen.now + 5'000'000;
   return plan;
 }
 

@@ -10,8 +10,9 @@
 
 namespace konductor::kondctl::test {
 
-/// The namespace `team` as a viewer's watches would show it. A widget serves its tickets in order, up to spec.size. A
-/// mobile waits for the Jobs of spec.threads. Objects can be changed through the results, until graph() is called.
+/// The namespace `team` as a viewer's watches would show it. A widget serves its tickets in order, up to spec.size. Its
+/// message is spec.notice, for 5 s. A mobile waits for the Jobs of spec.threads. Objects can be changed through the
+/// results, until graph() is called.
 class GraphWorld {
  public:
   nlohmann::json& widget(const std::string& name, int size);

@@ -296,6 +296,38 @@ TEST(Why, keeps_the_text_of_others_out_of_the_terminal_and_of_commands) {
                                            HasSubstr("delete job '$(it'\\''s)' -n team")));
 }
 
+/// The plugin's message has changed since the operator wrote it, and `konductor jobs` quoted it.
+GraphWorld with_outdated_message(const std::string& allowed_namespaces = "Same") {
+  GraphWorld world;
+  json& spec = world.widget("db", 1)["spec"];
+  spec["notice"] = "step 2 runs";
+  spec["allowedNamespaces"]["from"] = allowed_namespaces;
+  world.holds("ann", "db");
+  world.job("load", "widget/db")["metadata"]["annotations"]["sync.konductor.io/waiting"] =
+      "Waiting: widget db: step 1 runs";
+  world.waits("job/load", "db")["status"]["conditions"][0]["message"] = "step 1 runs";
+  return world;
+}
+
+TEST(Why, shows_the_present_reason) {
+  const GraphWorld world = with_outdated_message();
+  EXPECT_THAT(world.why("job/load"), AllOf(HasSubstr("place 1 of 1, step 2 runs\n"), Not(HasSubstr("step 1"))));
+  const Graph graph = world.graph();
+  EXPECT_EQ(as_json(find_waiting(graph, {}), graph)["items"][0]["message"], "step 2 runs");
+  EXPECT_EQ(graph.valid_until, now + std::chrono::seconds{5});
+}
+
+TEST(Why, marks_the_stored_reason_if_other_namespaces_may_have_claims) {
+  EXPECT_THAT(with_outdated_message("All").why("job/load"),
+              AllOf(HasSubstr("last known reason: step 1 runs"), Not(HasSubstr("step 2"))));
+}
+
+TEST(Why, marks_the_annotation_of_a_job_whose_claim_is_hidden) {
+  GraphWorld world = with_outdated_message();
+  world.forbid("tickets");
+  EXPECT_THAT(world.why("job/load"), HasSubstr("last known reason: widget db: step 1 runs"));
+}
+
 TEST(WaitingList, has_jobs_without_a_claim_and_without_a_need) {
   GraphWorld world = pipeline();
   world.job("wrong", "widget/A!");
