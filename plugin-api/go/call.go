@@ -1,0 +1,129 @@
+package plugin
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"path"
+	"reflect"
+	"runtime"
+	"slices"
+	"strings"
+
+	"konductor.io/plugin/internal/host"
+	"konductor.io/plugin/internal/schema"
+)
+
+// caller calls a kind's functions with the host's values.
+type caller[Spec, Fields, State, Status any] struct {
+	kind           Kind[Spec, Fields, State, Status]
+	fields, status schema.Object
+}
+
+func (c caller[Spec, Fields, State, Status]) read(in *host.Input) (*Primitive[Spec, Fields, State, Status], error) {
+	p := &Primitive[Spec, Fields, State, Status]{
+		Namespace: in.Namespace, Name: in.Name, UID: in.UID, Created: in.Created, Now: in.Now,
+		Claims: make([]Claim[Fields], len(in.Claims)),
+	}
+	if err := decode("spec", in.Spec, &p.Spec); err != nil {
+		return nil, err
+	}
+	if err := decode("state", in.State, &p.State); err != nil {
+		return nil, err
+	}
+	for i, from := range in.Claims {
+		p.Claims[i] = Claim[Fields]{
+			position: position(i), UID: from.UID, Key: from.Key, Holder: from.Holder,
+			Holds: from.Holds, Revoked: from.Revoked, Unknown: from.Holds && from.Created.IsZero(), NoWait: from.NoWait,
+			Units: int(from.Units), Priority: int(from.Priority), Token: from.Token,
+			Created: from.Created, GrantedAt: from.GrantedAt, Deadline: from.Deadline,
+			Outcome: Outcome(from.Outcome), Given: from.Given,
+		}
+		c.fields.Fill(reflect.ValueOf(&p.Claims[i].Fields).Elem(), from.Fields)
+	}
+	return p, nil
+}
+
+func (c caller[Spec, Fields, State, Status]) decide(in *host.Input) (_ *host.Plan, err error) {
+	defer catch("Decide", &err)
+	p, err := c.read(in)
+	if err != nil {
+		return nil, err
+	}
+	before, err := encode("state", &p.State)
+	if err != nil {
+		return nil, err
+	}
+	d := Decision{grantsLeft: in.MaxGrants}
+	if err := c.kind.Decide(p, &d); err != nil {
+		return nil, err
+	}
+	state, err := encode("state", &p.State)
+	if err != nil {
+		return nil, err
+	}
+	// An unchanged state is not written, so it keeps the fields of a newer version of the plugin.
+	if !bytes.Equal(state, before) {
+		d.plan.State = state
+	}
+	status, err := encode("status", &p.Status)
+	if err != nil {
+		return nil, err
+	}
+	if d.plan.Status, err = c.status.MergePatch(status); err != nil {
+		return nil, err
+	}
+	if !slices.ContainsFunc(d.plan.Conditions, func(given host.Condition) bool { return given.Type == "Ready" }) {
+		d.Condition("Ready", true, "Serving", "serves its claims")
+	}
+	return &d.plan, nil
+}
+
+func (c caller[Spec, Fields, State, Status]) describe(question *host.Question) (_ *host.Facts, err error) {
+	defer catch("Describe", &err)
+	p, err := c.read(&question.Input)
+	if err != nil {
+		return nil, err
+	}
+	if err := decode("status", question.Status, &p.Status); err != nil {
+		return nil, err
+	}
+	f := Facts{HasClaims: question.HasClaims, Value: question.Value, now: question.Now}
+	if err := c.kind.Describe(p, &f); err != nil {
+		return nil, err
+	}
+	return &f.stated, nil
+}
+
+func decode(what string, text []byte, into any) error {
+	if len(text) == 0 {
+		return nil
+	}
+	if err := json.Unmarshal(text, into); err != nil {
+		return fmt.Errorf("cannot read the %s: %w", what, err)
+	}
+	return nil
+}
+
+func encode(what string, value any) ([]byte, error) {
+	text, err := json.Marshal(value)
+	if err != nil {
+		return nil, fmt.Errorf("cannot write the %s: %w", what, err)
+	}
+	return text, nil
+}
+
+// catch must be deferred. It turns a panic into an error that names the line, which outlasts the operator's log.
+func catch(function string, err *error) {
+	value := recover()
+	if value == nil {
+		return
+	}
+	callers := make([]uintptr, 16)
+	frames := runtime.CallersFrames(callers[:runtime.Callers(2, callers)])
+	frame, more := frames.Next()
+	for more && (strings.HasPrefix(frame.Function, "runtime.") || strings.HasPrefix(frame.Function, "internal/")) {
+		frame, more = frames.Next()
+	}
+	*err = host.Panic(fmt.Sprintf("%s has panicked at %s:%d: %v", function, path.Base(frame.File), frame.Line, value))
+}

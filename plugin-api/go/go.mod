@@ -1,0 +1,3 @@
+module konductor.io/plugin
+
+go 1.24.0
