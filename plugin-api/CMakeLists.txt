@@ -59,3 +59,6 @@ install(DIRECTORY cmake/ DESTINATION ${package_dir} COMPONENT dev)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/konductor-plugin-apiConfigVersion.cmake DESTINATION ${package_dir} COMPONENT dev)
 install(FILES README.md DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME plugin-api.md COMPONENT dev)
 install(DIRECTORY template/ DESTINATION ${CMAKE_INSTALL_DOCDIR}/plugin-template COMPONENT dev)
+# go/abi finds the headers by a path relative to this directory, and the template's go.mod names it.
+install(DIRECTORY go/ DESTINATION share/konductor/go COMPONENT dev PATTERN *_test.go EXCLUDE)
+install(DIRECTORY template-go/ DESTINATION ${CMAKE_INSTALL_DOCDIR}/plugin-template-go COMPONENT dev)

@@ -47,7 +47,7 @@ konductor_package(dev konductor-plugin-dev
   SUMMARY "Headers and template to write plugins for Konductor"
   DESCRIPTION
     "A plugin brings a new kind of synchronization primitive to Konductor. This"
-    "package has the C and C++ headers, a CMake package and a template.")
+    "package has the C and C++ headers, a Go module, a CMake package and templates.")
 konductor_package(konductor konductor
   ANY_MACHINE
   SECTION metapackages

@@ -1,8 +1,9 @@
 # konductor_package_plugin(NAME SUMMARY text DESCRIPTION line... CONTACT "name <address>" LICENSE spdx-expression
 #                          [CHANGELOG file] [COPYRIGHT file] [LICENSE_FILE file])
 #
-# Installs a plugin of konductor_add_plugin, and lets CPack make the Debian package and the RPM konductor-plugin-NAME.
-# Their version, and the hosts that they need, are those of KONDUCTOR_PLUGIN in the plugin's sources.
+# Installs a plugin of konductor_add_plugin or konductor_add_go_plugin, and lets CPack make the Debian package and the RPM
+# konductor-plugin-NAME. Their version, and the hosts that they need, are those of KONDUCTOR_PLUGIN or plugin.New in the
+# plugin's sources.
 #
 # The program KONDCTL (default: kondctl in PATH) writes the manual page. Both packages have the file COPYRIGHT, and the
 # RPM also has LICENSE_FILE. CPack's settings are in the current build directory, so call this once in a directory.
@@ -16,11 +17,18 @@ function(konductor_package_plugin name)
       message(FATAL_ERROR "konductor_package_plugin(${name}): ${required} is missing")
     endif()
   endforeach()
-  konductor_read_declaration(${name} version minor)
   set(component plugin-${name})
   set(package konductor-plugin-${name})
 
-  install(TARGETS ${name} LIBRARY DESTINATION lib/konductor/1 COMPONENT ${component})
+  get_target_property(go_sources ${name} KONDUCTOR_GO_SOURCES)
+  if(go_sources)
+    konductor_read_go_version(${name} "${go_sources}" version)
+    set(minor 4) # MinMinor in go/internal/host
+    install(IMPORTED_RUNTIME_ARTIFACTS ${name} LIBRARY DESTINATION lib/konductor/1 COMPONENT ${component})
+  else()
+    konductor_read_declaration(${name} version minor)
+    install(TARGETS ${name} LIBRARY DESTINATION lib/konductor/1 COMPONENT ${component})
+  endif()
   konductor_install_manual(${name} ${component})
   set(CPACK_KONDUCTOR_CHANGES "Version ${version}.")
   if(arg_CHANGELOG)
@@ -66,6 +74,20 @@ function(konductor_read_declaration name version_variable minor_variable)
   endforeach()
   message(FATAL_ERROR "konductor_package_plugin(${name}): cannot find the plugin's version in ${sources}. "
     "Begin a line there like this, with literal values: KONDUCTOR_PLUGIN(\"${name}\", \"1.0.0\", 4,")
+endfunction()
+
+function(konductor_read_go_version name sources version_variable)
+  set(gap "[ \t\r\n]*")
+  foreach(source IN LISTS sources)
+    file(READ ${source} text)
+    if(text MATCHES "\\.New\\(${gap}\"${name}\",${gap}\"([0-9][^\"]*)\"")
+      set(${version_variable} ${CMAKE_MATCH_1} PARENT_SCOPE)
+      set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${source})
+      return()
+    endif()
+  endforeach()
+  message(FATAL_ERROR "konductor_package_plugin(${name}): cannot find the plugin's version in ${sources}. "
+    "Declare it there with this name, and with literal values: plugin.New(\"${name}\", \"1.0.0\",")
 endfunction()
 
 # The page is written during the installation, so that a plugin builds without kondctl.

@@ -38,6 +38,23 @@ function(konductor_add_plugin name)
   set_property(TARGET ${name} APPEND PROPERTY LINK_DEPENDS ${version_script})
 endfunction()
 
+# konductor_add_go_plugin(NAME)
+#
+# NAME.so of the Go package in the current directory, in lib/konductor/1 of the build tree, and its tests for CTest.
+function(konductor_add_go_plugin name)
+  find_program(KONDUCTOR_GO go HINTS ENV GOROOT PATH_SUFFIXES bin REQUIRED)
+  set(directory ${PROJECT_BINARY_DIR}/lib/konductor/1)
+  # Go itself knows what has changed.
+  add_custom_target(${name}_go ALL COMMAND ${KONDUCTOR_GO} run konductor.io/plugin/cmd/build-plugin -o ${directory}
+    WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} BYPRODUCTS ${directory}/${name}.so VERBATIM)
+  add_test(NAME ${name}_test COMMAND ${KONDUCTOR_GO} test ./... WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+
+  file(GLOB sources CONFIGURE_DEPENDS *.go)
+  list(FILTER sources EXCLUDE REGEX "_test\\.go$")
+  add_library(${name} MODULE IMPORTED)
+  set_target_properties(${name} PROPERTIES IMPORTED_LOCATION ${directory}/${name}.so KONDUCTOR_GO_SOURCES "${sources}")
+endfunction()
+
 function(konductor_embed_schemas name)
   set(constants "")
   foreach(file IN LISTS ARGN)

@@ -1,0 +1,97 @@
+package plugin
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"konductor.io/plugin/internal/host"
+)
+
+type none = struct{}
+
+func kindOf[Spec, Fields, State, Status any](verbs ...Verb) Kind[Spec, Fields, State, Status] {
+	return Kind[Spec, Fields, State, Status]{Group: "example.com", Primitive: Resource{Kind: "GPUPool"}, Verbs: verbs,
+		Decide: func(*Primitive[Spec, Fields, State, Status], *Decision) error { return nil }}
+}
+
+func compile(t *testing.T, kind AnyKind) host.Kind {
+	t.Helper()
+	compiled, err := kind.Compile()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return compiled
+}
+
+func TestWrongDeclarationsNameTheirCause(t *testing.T) {
+	type undocumented struct {
+		A int `json:"a"`
+	}
+	type nanoseconds struct {
+		A time.Duration `json:"a" doc:"a"`
+	}
+	type table struct {
+		A map[string]int `json:"a" doc:"a"`
+	}
+	type tree struct {
+		A []tree `json:"a" doc:"a"`
+	}
+	type wrongBound struct {
+		A int `json:"a" doc:"a" min:"one"`
+	}
+	type forgetful struct{ Inner []struct{ count int } }
+	for want, kind := range map[string]AnyKind{
+		"undocumented.A: export the field, and give it the tags": kindOf[undocumented, none, none, none](),
+		"nanoseconds.A: use plugin.Duration":                     kindOf[nanoseconds, none, none, none](),
+		"table.A: a claim's field is":                            kindOf[none, table, none, none](),
+		"table.A: use a slice":                                   kindOf[none, none, none, table](),
+		"contains itself":                                        kindOf[tree, none, none, none](),
+		"wrongBound.A: tag min":                                  kindOf[wrongBound, none, none, none](),
+		"count: export the field":                                kindOf[none, none, forgetful, none](),
+		"int is no struct":                                       kindOf[none, none, int, none](),
+		"verb run: Fields has no":                                kindOf[none, none, none, none](Verb{Name: "run", Action: Run, Flags: []string{"a"}}),
+		"Decide is missing":                                      Kind[none, none, none, none]{},
+	} {
+		if _, err := kind.Compile(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("the error is %v, want %q", err, want)
+		}
+	}
+}
+
+func TestTagsBecomeSchemaAndFlags(t *testing.T) {
+	type spec struct {
+		MaxSize int32  `json:"maxSize" min:"1" doc:"maxSize is the size."`
+		Mode    string `json:"mode" enum:"A B" default:"A" doc:"m"`
+	}
+	flags := []string{"maxSize"}
+	kind := compile(t, kindOf[spec, none, none, none](Verb{Action: Create, Flags: flags}, Verb{Action: Set, Flags: flags}))
+	schema := `{"properties":{"maxSize":{"description":"maxSize is the size.","format":"int32","minimum":1,"type":"integer"},` +
+		`"mode":{"default":"A","description":"m","enum":["A","B"],"type":"string"}},"required":["maxSize"]}`
+	if kind.Primitive.SpecSchema != schema || kind.PrimitiveField != "gpuPool" {
+		t.Errorf("the schema is %s, and the field %s", kind.Primitive.SpecSchema, kind.PrimitiveField)
+	}
+	flag := host.Flag{Field: host.Field{Path: "spec.maxSize", Type: host.Integer},
+		Name: "max-size", Placeholder: "N", Help: "The size", Required: true, Minimum: 1, Maximum: 1<<31 - 1}
+	if kind.Commands[0].Flags[0] != flag || kind.Commands[1].Flags[0].Required {
+		t.Errorf("the commands are %+v", kind.Commands)
+	}
+}
+
+func TestDecisionClearsOmittedStatusAndKeepsUnchangedState(t *testing.T) {
+	type inner struct {
+		B int `json:"b,omitempty" doc:"b"`
+	}
+	type status struct {
+		A     string `json:"a,omitempty" doc:"a"`
+		Inner inner  `json:"inner" doc:"inner"`
+	}
+	kind := compile(t, kindOf[none, none, inner, status]())
+	plan, err := kind.Decide(&host.Input{State: []byte(`{"b": 1, "newer": 2}`)})
+	if err != nil || plan.State != nil || string(plan.Status) != `{"a":null,"inner":{"b":null}}` {
+		t.Errorf("the plan is %+v, and the error %v", plan, err)
+	}
+	if _, err := kind.Decide(&host.Input{State: []byte(`{"b": "one"}`)}); err == nil {
+		t.Error("an unreadable state was taken for zero")
+	}
+}
