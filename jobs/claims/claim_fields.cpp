@@ -3,78 +3,203 @@
 #include "core/model/identity.hpp"
 #include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/keys.hpp"
+#include "jobs/workloads/pod.hpp"
+#include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
+#include "kube/values/time.hpp"
 
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <charconv>
 #include <fmt/format.h>
 
 namespace konductor::jobs {
 namespace {
 
-struct Settable {  // a field of a claim's spec that annotations can set
-  std::string name;
-  std::string for_all;                                // key of the annotation for all kinds
-  std::string for_kind;                               // key of the annotation for one kind
-  const std::vector<std::string>* choices = nullptr;  // the allowed values; empty: any string
-};
+using core::KindDeclaration;
+using core::ValueType;
+using nlohmann::json;
 
-std::vector<Settable> settable_fields(const core::KindDeclaration& kind) {
-  constexpr std::string_view spec = "spec.";
-  std::vector<Settable> all;
-  if (kind.mode != core::Mode::granted) return all;
-  for (const auto& field : kind.claim_fields) {
-    if (field.type != core::ValueType::string || !field.path.starts_with(spec)) continue;
-    const std::string name = field.path.substr(spec.size());
-    // A workload may set only fields in the plugin's own schema, not those that Konductor gives every claim.
-    const bool is_of_plugin = kind.claim_spec_schema.find('"' + name + '"') != std::string::npos;
-    if (is_of_plugin && !core::is_reserved_key(name))
-      all.push_back({name, prefix + name, prefix + kind.display_name() + "-" + name, &field.choices});
+constexpr std::string_view spec_prefix = "spec.";
+
+bool is_number(const core::FieldDeclaration& field) {
+  return field.type == ValueType::integer || field.type == ValueType::duration;
+}
+
+/// Returns whether the ordinary way to claim has a flag for this number, and narrows the field to that flag's range.
+/// That way is the command for `run`. A number of another verb can make a claim mean something that no limit covers.
+bool take_range_of_flags(const KindDeclaration& kind, SettableField& field) {
+  const auto run = std::ranges::find(kind.commands, core::Action::run, &core::CommandDeclaration::action);
+  for (const auto& command : kind.commands) {
+    const bool claims = command.action == core::Action::acquire || command.action == core::Action::hold;
+    if (run == kind.commands.end() ? !claims : &command != &*run) continue;  // without `run`, all verbs must have it
+    const auto* flag = command.flag_for(field.declared->path);
+    if (flag == nullptr) return false;
+    if (flag->type != field.declared->type) continue;
+    field.minimum = std::max(field.minimum, flag->minimum);
+    field.maximum = std::min(field.maximum, flag->maximum);
   }
-  return all;
+  return true;
+}
+
+/// Drops the numbers that are not the plugin's own, and notes what the schema demands of the other fields.
+void apply_schema(const std::string& text, std::vector<SettableField>& fields) {
+  // This runs for each look at a workload, so it parses only a schema that has something to say.
+  const bool has_numbers = std::ranges::any_of(fields, [](const auto& field) { return is_number(*field.declared); });
+  if (fields.empty() || (!has_numbers && text.find("\"required\"") == std::string::npos)) return;
+  const json schema = json::parse(text, nullptr, /*allow_exceptions=*/false);
+  const auto own = [&schema](const SettableField& field) {
+    return kube::find_path(schema, "properties." + field.name);
+  };
+  std::erase_if(fields, [&own](const auto& field) { return is_number(*field.declared) && own(field) == nullptr; });
+  const json* required = kube::find_field(schema, "required");
+  for (SettableField& field : fields) {
+    const json* property = own(field);
+    if (property == nullptr) continue;
+    field.is_required = required != nullptr && kube::find_field(*property, "default") == nullptr &&
+                        std::find(required->begin(), required->end(), json(field.name)) != required->end();
+    field.minimum = std::max(field.minimum, kube::integer_at(*property, "minimum").value_or(field.minimum));
+    field.maximum = std::min(field.maximum, kube::integer_at(*property, "maximum").value_or(field.maximum));
+  }
+}
+
+/// Returns whether the kind reads the annotation of this name as something else than a number of its claim.
+bool has_other_use(const KindDeclaration& kind, const std::string& name) {
+  const auto is_string = [path = std::string(spec_prefix) + name](const auto& field) {
+    return field.type == ValueType::string && field.path == path;
+  };
+  return name == kind.units_field || name == kind.wait.round_field || name == kind.for_job.word ||
+         name == kind.given_word || std::ranges::any_of(kind.claim_fields, is_string);
+}
+
+/// Returns the key of the annotation that sets the field on this workload, whether or not the workload has it.
+const std::string& key_on(const Workload& workload, const SettableField& field,
+                          std::span<const KindDeclaration* const> named) {
+  const auto uses_key = [&field](const KindDeclaration* kind) { return has_other_use(*kind, field.name); };
+  const bool is_taken = field.for_all.empty() || (is_number(*field.declared) && std::ranges::any_of(named, uses_key));
+  return is_taken || workload.has_annotation(field.for_kind) ? field.for_kind : field.for_all;
+}
+
+std::string allowed_values(const SettableField& field) {
+  const ValueType type = field.declared->type;
+  if (!is_number(*field.declared))
+    return field.declared->choices.empty() ? "a string" : joined(field.declared->choices, " or ");
+  const SettableField unlimited;
+  const bool has_minimum = field.minimum != unlimited.minimum;
+  const bool has_maximum = field.maximum != unlimited.maximum;
+  std::string text = type == ValueType::integer ? "a whole number" : "a duration";
+  if (has_minimum) text += (has_maximum ? " from " : " of at least ") + number_text(type, field.minimum);
+  if (has_maximum) text += (has_minimum ? " to " : " of at most ") + number_text(type, field.maximum);
+  return type == ValueType::duration && !has_minimum && !has_maximum ? text + " such as 5m" : text;
 }
 
 /// Validates and normalizes the value. An error completes a sentence that begins with the field's name.
-Result<std::string> value_for(const Settable& field, std::string_view text, const core::KindDeclaration& kind) {
+Result<std::string> value_for(const SettableField& field, std::string_view text, const KindDeclaration& kind) {
+  const auto& declared = *field.declared;
   if (field.name == kind.identity_field) {  // the claim's key, such as "customer-42"
     if (auto why = core::why_unexpanded(text); !why.empty()) return Error{Errc::invalid, std::move(why)};
     text = core::stored_text(text);
     if (auto why = core::why_not_identity(text); !why.empty()) return Error{Errc::invalid, std::move(why)};
   }
-  if (field.choices->empty()) return std::string(text);
-  for (const auto& choice : *field.choices)
-    if (kube::in_lower_case(choice) == kube::in_lower_case(text)) return choice;
-  for (const auto& choice : *field.choices)
-    if (kube::is_same_name(choice, text)) return choice;
-  return Error{Errc::invalid, fmt::format("is {}: write {}", kube::quoted(text), joined(*field.choices, " or "))};
+  if (is_number(declared)) {
+    const auto number = parse_number_text(declared.type, text);
+    if (number && *number >= field.minimum && *number <= field.maximum) return number_text(declared.type, *number);
+  } else if (declared.choices.empty()) {
+    return std::string(text);
+  } else {
+    for (const auto& choice : declared.choices)
+      if (kube::in_lower_case(choice) == kube::in_lower_case(text)) return choice;
+    for (const auto& choice : declared.choices)
+      if (kube::is_same_name(choice, text)) return choice;
+  }
+  return Error{Errc::invalid, fmt::format("is {}: write {}", kube::quoted(text), allowed_values(field))};
+}
+
+/// Returns the value that the annotation `key` gives the field, if it gives one.
+Result<std::optional<std::string>> annotated(const Workload& workload, const std::string& key,
+                                             const SettableField& field, const KindDeclaration& kind) {
+  using Value = std::optional<std::string>;
+  if (!workload.has_annotation(key)) {
+    if (workload.labels.contains(key)) return Error{Errc::invalid, key + " must be an annotation, not a label"};
+    return Value{};
+  }
+  const auto text = kube::trimmed(workload.annotation(key));
+  if (key == field.for_kind && text.empty()) return Value{};  // this kind opts out of the annotation for all kinds
+  auto value = value_for(field, text, kind);
+  if (!value) return Error{Errc::invalid, fmt::format("annotation {} {}", key, value.error().detail)};
+  return Value{std::move(*value)};
 }
 
 }  // namespace
 
-std::vector<std::string> field_annotations(const core::KindDeclaration& kind) {
-  std::vector<std::string> keys;
-  for (const auto& field : settable_fields(kind)) keys.insert(keys.end(), {field.for_all, field.for_kind});
-  return keys;
-}
-
-Result<StringMap> fields_of(const Workload& workload, const core::KindDeclaration& kind) {
-  StringMap fields;
-  for (const auto& field : settable_fields(kind)) {
-    const bool is_for_kind = workload.has_annotation(field.for_kind);
-    const std::string& key = is_for_kind ? field.for_kind : field.for_all;
-    if (!workload.has_annotation(key)) {
-      if (workload.labels.contains(key)) return Error{Errc::invalid, key + " must be an annotation, not a label"};
+std::vector<SettableField> settable_fields(const KindDeclaration& kind) {
+  std::vector<SettableField> all;
+  if (kind.mode != core::Mode::granted) return all;
+  for (const auto& declared : kind.claim_fields) {
+    if (!declared.path.starts_with(spec_prefix)) continue;
+    const std::string name = declared.path.substr(spec_prefix.size());
+    SettableField field{&declared, name, prefix + name, prefix + kind.display_name() + "-" + name};
+    // A workload may set only fields in the plugin's own schema, not those that Konductor gives every claim.
+    if (kind.claim_spec_schema.find('"' + name + '"') == std::string::npos) continue;
+    if (is_number(declared)) {
+      if (name == kind.wait.round_field || !take_range_of_flags(kind, field)) continue;
+      if (core::is_reserved_key(name) || field.for_all == until_annotation) field.for_all.clear();
+    } else if (declared.type != ValueType::string || core::is_reserved_key(name)) {
       continue;
     }
-    const auto text = kube::trimmed(workload.annotation(key));
-    if (is_for_kind && text.empty()) continue;  // this kind opts out of the annotation for all kinds
-    auto value = value_for(field, text, kind);
-    if (!value) return Error{Errc::invalid, fmt::format("annotation {} {}", key, value.error().detail)};
-    fields.emplace(field.name, std::move(*value));
+    all.push_back(std::move(field));
+  }
+  apply_schema(kind.claim_spec_schema, all);
+  return all;
+}
+
+const core::FieldDeclaration* number_field(const KindDeclaration& kind, std::string_view name) {
+  const auto found = std::ranges::find_if(kind.claim_fields, [name](const auto& field) {
+    return is_number(field) && field.path.starts_with(spec_prefix) &&
+           std::string_view(field.path).substr(spec_prefix.size()) == name;
+  });
+  return found == kind.claim_fields.end() ? nullptr : &*found;
+}
+
+std::optional<std::int64_t> parse_number_text(ValueType type, std::string_view text) {
+  if (type == ValueType::duration) {
+    const auto duration = kube::parse_duration_with_days(kube::in_lower_case(text));
+    return duration ? std::optional<std::int64_t>(duration->count()) : std::nullopt;
+  }
+  if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
+  std::int64_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  return error == std::errc{} && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
+}
+
+std::string number_text(ValueType type, std::int64_t number) {
+  return type == ValueType::duration ? kube::to_string(kube::Duration{number}) : std::to_string(number);
+}
+
+Result<StringMap> fields_of(const Workload& workload, const Requirement& requirement,
+                            std::span<const KindDeclaration* const> named) {
+  StringMap fields;
+  for (const auto& field : settable_fields(*requirement.kind)) {
+    const std::string& key = key_on(workload, field, named);
+    const auto of_annotation = annotated(workload, key, field, *requirement.kind);
+    if (!of_annotation) return of_annotation.error();
+    std::optional<std::string> value = *of_annotation;
+    const auto of_item = requirement.fields.find(field.name);
+    const bool is_in_item = of_item != requirement.fields.end();
+    if (is_in_item) value = of_item->second.empty() ? std::nullopt : std::optional(of_item->second);
+    if (value) fields.emplace(field.name, *value);
+    if (value || !field.is_required) continue;
+    const std::string place = is_in_item ? fmt::format("{}= in the annotation {}", field.name, for_annotation)
+                                         : fmt::format("the annotation {}", key);
+    return Error{Errc::invalid, fmt::format("{} needs the field {}: set {} to {}", to_string(requirement), field.name,
+                                            place, allowed_values(field))};
   }
   return fields;
 }
 
 Result<std::pair<std::string, std::string>> item_field(const core::ListedOption::Spelling& option,
-                                                       const core::KindDeclaration& kind) {
+                                                       const KindDeclaration& kind) {
   std::vector<std::string> names;
   for (const auto& field : settable_fields(kind)) {
     names.push_back(field.name + "=VALUE");

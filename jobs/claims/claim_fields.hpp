@@ -1,21 +1,43 @@
 #pragma once
 
 #include "core/model/claim_list.hpp"
-#include "jobs/workloads/workload.hpp"
+#include "jobs/claims/requirements.hpp"
 #include "kube/values/error.hpp"
 
+#include <cstdint>
+#include <limits>
+#include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
-/// Annotations of a workload set string fields in the spec of its claims. sync.konductor.io/FIELD applies to all kinds
-/// that have the field. sync.konductor.io/KIND-FIELD overrides it for one kind; an empty value leaves the field unset.
+/// Annotations of a workload set fields in the spec of its claims. sync.konductor.io/FIELD applies to all kinds that
+/// have the field. sync.konductor.io/KIND-FIELD overrides it for one kind; an empty value leaves the field unset.
+/// A "number" is an integer or a duration. Requirement::fields has it as number_text() spells it.
 namespace konductor::jobs {
 
-/// Returns two annotation keys for each such field of the kind: the key for all kinds, then the key for this kind.
-[[nodiscard]] std::vector<std::string> field_annotations(const core::KindDeclaration& kind);
+/// A field of a claim's spec that a workload can set: a string, or a number that `kondctl run --with` can set.
+struct SettableField {
+  const core::FieldDeclaration* declared = nullptr;  // points into the kind
+  std::string name;
+  std::string for_all;   // key of the annotation for all kinds; empty: Konductor uses that key itself
+  std::string for_kind;  // key of the annotation for one kind
+  bool is_required = false;
+  std::int64_t minimum = std::numeric_limits<std::int64_t>::min();  // of a number; microseconds for a duration
+  std::int64_t maximum = std::numeric_limits<std::int64_t>::max();
+};
 
-/// Returns the fields that the workload's annotations set in a claim of this kind. An error is meant for users.
-[[nodiscard]] Result<StringMap> fields_of(const Workload& workload, const core::KindDeclaration& kind);
+[[nodiscard]] std::vector<SettableField> settable_fields(const core::KindDeclaration& kind);
+
+/// Returns the declaration of the field `name` of the claim's spec if that is a number, else null.
+[[nodiscard]] const core::FieldDeclaration* number_field(const core::KindDeclaration& kind, std::string_view name);
+[[nodiscard]] std::optional<std::int64_t> parse_number_text(core::ValueType type, std::string_view text);
+[[nodiscard]] std::string number_text(core::ValueType type, std::int64_t number);
+
+/// Returns the fields of the requirement's claim: those of its list item, and else those of the workload's annotations.
+/// `named` has the kinds of all the workload's requirements. An error is meant for users.
+[[nodiscard]] Result<StringMap> fields_of(const Workload& workload, const Requirement& requirement,
+                                          std::span<const core::KindDeclaration* const> named);
 
 /// Parses one FIELD=VALUE of the list sync.konductor.io/for. It overrides both annotations, even if VALUE is empty.
 [[nodiscard]] Result<std::pair<std::string, std::string>> item_field(const core::ListedOption::Spelling& option,

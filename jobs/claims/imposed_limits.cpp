@@ -1,6 +1,7 @@
 #include "jobs/claims/imposed_limits.hpp"
 
 #include "core/model/identity.hpp"
+#include "jobs/claims/claim_fields.hpp"
 #include "jobs/claims/pod_rules.hpp"
 #include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/imposed.hpp"
@@ -66,18 +67,45 @@ Workload as_authored(Workload pod, Kinds kinds, std::vector<std::string>& overru
   return pod;
 }
 
-/// Removes the fields in which the two differ, except for the key. Their claim then has the kind's default, and a kind
-/// makes its safest value the default: a lock is exclusive unless a claim says otherwise.
-void keep_common_fields(Requirement& into, const Requirement& other) {
-  std::erase_if(into.fields, [&](const auto& field) {
-    const auto found = other.fields.find(field.first);
-    return field.first != into.kind->identity_field && (found == other.fields.end() || found->second != field.second);
-  });
+std::string value_of(const Requirement& requirement, const std::string& field) {  // empty: it has none
+  const auto found = requirement.fields.find(field);
+  return found == requirement.fields.end() ? "" : found->second;
 }
 
-std::string key_of(const Requirement& requirement) {  // empty: it has none
-  const auto found = requirement.fields.find(requirement.kind->identity_field);
-  return found == requirement.fields.end() ? "" : found->second;
+std::string key_of(const Requirement& requirement) {
+  return value_of(requirement, requirement.kind->identity_field);
+}
+
+/// Why a Pod with rules cannot wait. `why` is empty if it can.
+struct Refusal {
+  std::string why;
+  const char* advice = "Ask the cluster's administrators to correct the rule, and then create the Pod again";
+};
+
+/// Merges the fields of `other`, which the author or an earlier rule asks for, into those of a rule. Not the key.
+Refusal merge_fields(Requirement& rule, const Requirement& other, std::vector<std::string>& overruled) {
+  for (const SettableField& field : settable_fields(*rule.kind)) {
+    const std::string ours = value_of(rule, field.name);
+    const std::string theirs = value_of(other, field.name);
+    if (field.name == rule.kind->identity_field || ours == theirs) continue;
+    if (field.declared->type == core::ValueType::string && !field.is_required) {
+      // A kind makes its safest choice the default: a lock is exclusive unless a claim says otherwise.
+      rule.fields.erase(field.name);
+    } else if (theirs.empty()) {
+      continue;
+    } else if (!other.imposed && !field.is_required) {  // the default of a number may be less than the rule demands
+      overruled.push_back(fmt::format("{}={} for {}", field.name, theirs, to_string(rule)));
+    } else if (ours.empty()) {
+      rule.fields.emplace(field.name, theirs);
+    } else {  // with either value, the Pod might start before the other one allows it
+      Refusal refusal{fmt::format("a Pod takes {} once, but this rule sets {} to {}, and {} to {}", to_string(rule),
+                                  field.name, kube::quoted(ours), other.imposed ? to_string(*other.imposed) : "the Pod",
+                                  kube::quoted(theirs))};
+      if (!other.imposed) refusal.advice = "Give the Pod the rule's value, or ask the cluster's administrators";
+      return refusal;
+    }
+  }
+  return {};
 }
 
 /// Returns the terms of two requests for one claim: it is released when both would release it.
@@ -89,8 +117,8 @@ Imposition strictest(Imposition lhs, const Imposition& rhs) {
   return lhs;
 }
 
-/// Adds a rule's requirement to those of the author and of other rules. Returns an error message, or "".
-std::string add_imposed(Requirement added, const Imposition& terms, Requirements& all) {
+/// Adds a rule's requirement to those of the author and of other rules.
+Refusal add_imposed(Requirement added, const Imposition& terms, Requirements& all) {
   const auto same = std::ranges::find_if(all.all, [&added](const Requirement& other) {
     return other.kind == added.kind && other.ns == added.ns && other.primitive == added.primitive;
   });
@@ -98,7 +126,7 @@ std::string add_imposed(Requirement added, const Imposition& terms, Requirements
     const auto rival =
         std::ranges::find(all.all, added.kind->given_word, [](const auto& other) { return other.kind->given_word; });
     if (!added.kind->given_word.empty() && rival != all.all.end())
-      return fmt::format("a Pod cannot have both {} and {}", to_string(added), to_string(*rival));
+      return {fmt::format("a Pod cannot have both {} and {}", to_string(added), to_string(*rival))};
     all.all.push_back(std::move(added));
     return {};
   }
@@ -109,12 +137,12 @@ std::string add_imposed(Requirement added, const Imposition& terms, Requirements
   }
   if (!other_key.empty() && other_key != key_of(added)) {
     if (same->imposed)
-      return fmt::format("a Pod takes {} once, but {} gives it another key", to_string(added),
-                         to_string(*same->imposed));
+      return {
+          fmt::format("a Pod takes {} once, but {} gives it another key", to_string(added), to_string(*same->imposed))};
     all.overruled.push_back(fmt::format("the key {} for {}", kube::quoted(other_key), to_string(added)));
   }
   if (!same->imposed && all.options.priority) all.overruled.push_back("the priority for " + to_string(added));
-  keep_common_fields(added, *same);
+  if (auto refusal = merge_fields(added, *same, all.overruled); !refusal.why.empty()) return refusal;
   added.units = std::max(added.units, same->units);
   added.round = std::max(added.round, same->round);
   added.imposed = strictest(
@@ -123,17 +151,17 @@ std::string add_imposed(Requirement added, const Imposition& terms, Requirements
   return {};
 }
 
-/// Adds the requirements of the rule that has this scheduling gate. Returns an error message, or "".
-std::string add_rule(const std::string& gate, std::string_view rule, const Workload& pod, Kinds kinds,
-                     Requirements& all) {
+/// Adds the requirements of the rule that has this scheduling gate.
+Refusal add_rule(const std::string& gate, std::string_view rule, const Workload& pod, Kinds kinds, Requirements& all) {
   if (!pod.has_annotation(gate))
-    return fmt::format("rule {}: the Pod has its scheduling gate, but lacks the annotation {}", rule, gate);
+    return {fmt::format("rule {}: the Pod has its scheduling gate, but lacks the annotation {}", rule, gate)};
   const auto imposed = requirements_of_rule(rule, pod.annotation(gate), pod.name.ns, kinds);
-  if (!imposed) return imposed.error().detail;
-  std::string why = why_pod_cannot_have(pod, *imposed, /*options=*/{});
+  if (!imposed) return {imposed.error().detail};
+  Refusal refusal{why_pod_cannot_have(pod, *imposed, /*options=*/{})};
   for (const Requirement& requirement : *imposed)
-    if (why.empty() && requirement.imposed) why = add_imposed(requirement, *requirement.imposed, all);
-  return why.empty() ? why : fmt::format("rule {}: {}", rule, why);
+    if (refusal.why.empty() && requirement.imposed) refusal = add_imposed(requirement, *requirement.imposed, all);
+  if (!refusal.why.empty()) refusal.why = fmt::format("rule {}: {}", rule, refusal.why);
+  return refusal;
 }
 
 }  // namespace
@@ -167,8 +195,13 @@ Result<std::vector<Requirement>> requirements_of_rule(std::string_view rule, std
           fmt::format("a Pod cannot wait for {}, because Konductor cannot end a Pod whose work is done already",
                       to_string(requirement)));
     std::erase_if(requirement.fields, [](const auto& field) { return field.second.empty(); });  // "key=" means none
+    for (const SettableField& field : settable_fields(*requirement.kind))
+      if (field.is_required && !requirement.fields.contains(field.name))
+        return refusal(
+            fmt::format("{0} needs the field {1}: add ,{1}=VALUE to its item", to_string(requirement), field.name));
     requirement.imposed = imposition;
-    if (const auto why = add_imposed(std::move(requirement), imposition, checked); !why.empty()) return refusal(why);
+    if (const auto why = add_imposed(std::move(requirement), imposition, checked).why; !why.empty())
+      return refusal(why);
   }
   return std::move(checked.all);
 }
@@ -184,8 +217,8 @@ Requirements requirements_under_rules(const Workload& pod, Kinds kinds) {
   result.overruled = std::move(overruled);
   for (const std::string& gate : pod.scheduling_gates) {
     const auto rule = rule_in(gate);
-    if (const auto why = rule ? add_rule(gate, *rule, pod, kinds, result) : ""; !why.empty())
-      return invalid(why + ". Ask the cluster's administrators to correct the rule, and then create the Pod again");
+    if (const auto refusal = rule ? add_rule(gate, *rule, pod, kinds, result) : Refusal{}; !refusal.why.empty())
+      return invalid(refusal.why + ". " + refusal.advice);
   }
   if (auto event = other_gates_event(pod)) return {{}, std::move(*event), result.options};
   sort_for_acquisition(result.all, pod);

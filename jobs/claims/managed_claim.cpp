@@ -1,5 +1,6 @@
 #include "jobs/claims/managed_claim.hpp"
 
+#include "jobs/claims/claim_fields.hpp"
 #include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/imposed.hpp"
 #include "jobs/workloads/pod.hpp"
@@ -69,6 +70,48 @@ std::optional<Imposition> read_imposition(const json& claim) {
 
 bool has_same_terms(const std::optional<Imposition>& lhs, const std::optional<Imposition>& rhs) {
   return lhs && rhs ? lhs->holds_until_ready == rhs->holds_until_ready : !lhs && !rhs;
+}
+
+/// Writes the fields into the spec, and into the job_fields_annotation, because the spec also gets defaults. There a
+/// number is never a string, so releases before 0.6.0 skip it. A duration is in microseconds, an unset number is null.
+void write_fields(const Requirement& requirement, json& claim) {
+  json record = json::object();
+  for (const SettableField& field : settable_fields(*requirement.kind))
+    if (field.declared->type != core::ValueType::string) record[field.name] = nullptr;
+  for (const auto& [name, value] : requirement.fields) {
+    const auto* number = number_field(*requirement.kind, name);
+    record[name] = number == nullptr ? json(value) : json(parse_number_text(number->type, value).value_or(0));
+    claim["spec"][name] = number != nullptr && number->type == core::ValueType::integer ? record[name] : json(value);
+  }
+  if (!record.empty()) claim["metadata"]["annotations"][job_fields_annotation] = record.dump();
+}
+
+/// Reads a job_fields_annotation. An unset number becomes the empty string.
+StringMap read_fields(const std::string& annotation, const core::KindDeclaration& kind) {
+  StringMap fields;
+  const json record = json::parse(annotation, nullptr, /*allow_exceptions=*/false);
+  for (const auto& [name, value] : record.items()) {
+    if (fields.size() > kind.claim_fields.size()) break;
+    if (value.is_string())
+      fields.emplace(fingerprint(name), fingerprint(value.get_ref<const std::string&>()));
+    else if (const auto* number = number_field(kind, name))
+      fields.emplace(name, value.is_number_integer() ? number_text(number->type, value.get<std::int64_t>()) : "");
+  }
+  return fields;
+}
+
+/// A claim that does not record a number was created when workloads could not set it. It matches any value, so that an
+/// upgrade takes no grant and no queue position away.
+bool has_same_fields(const StringMap& recorded, const Requirement& requirement) {
+  const auto is_number = [&](const std::string& name) { return number_field(*requirement.kind, name) != nullptr; };
+  const auto is_recorded = [&](const auto& wanted) {
+    const auto found = recorded.find(wanted.first);
+    return found == recorded.end() ? is_number(wanted.first) : found->second == fingerprint(wanted.second);
+  };
+  const auto is_wanted = [&](const auto& field) {
+    return requirement.fields.contains(field.first) || (field.second.empty() && is_number(field.first));
+  };
+  return std::ranges::all_of(requirement.fields, is_recorded) && std::ranges::all_of(recorded, is_wanted);
 }
 
 void link_to_workload(json& claim, const Workload& workload, const Requirement& requirement) {
@@ -145,12 +188,8 @@ std::optional<ManagedClaim> parse_managed_claim(const json& object, const core::
   if (managed.type == nullptr) return std::nullopt;
   if (const auto priority = annotations.find(priority_annotation); priority != annotations.end())
     managed.workload_priority = parse_integer(priority->second);
-  if (const auto fields = annotations.find(job_fields_annotation); fields != annotations.end()) {
-    const json all = json::parse(fields->second, nullptr, /*allow_exceptions=*/false);
-    for (const auto& [name, value] : all.items())
-      if (value.is_string() && managed.workload_fields.size() <= kind.claim_fields.size())
-        managed.workload_fields.emplace(fingerprint(name), fingerprint(value.get_ref<const std::string&>()));
-  }
+  if (const auto fields = annotations.find(job_fields_annotation); fields != annotations.end())
+    managed.workload_fields = read_fields(fields->second, kind);
   if (const json* granted = kube::condition_of(object, "Granted")) managed.message = kube::text_at(*granted, "message");
   return managed;
 }
@@ -176,13 +215,9 @@ std::string primitive_of(const ManagedClaim& managed) {
 bool is_for(const ManagedClaim& managed, const Requirement& requirement) {
   const auto& primitive = managed.claim.spec.primitive;
   const bool same_ns = requirement.ns.empty() ? !managed.claim.crosses_namespaces() : primitive.ns == requirement.ns;
-  const auto is_same = [](const auto& stored, const auto& wanted) {
-    return stored.first == wanted.first && stored.second == fingerprint(wanted.second);
-  };
   return managed.kind == requirement.kind && same_ns && primitive.name == requirement.primitive &&
          managed.claim.spec.units == requirement.units && managed.round == requirement.round &&
-         std::ranges::equal(managed.workload_fields, requirement.fields, is_same) &&
-         has_same_terms(managed.imposed, requirement.imposed);
+         has_same_fields(managed.workload_fields, requirement) && has_same_terms(managed.imposed, requirement.imposed);
 }
 
 const ManagedClaim* claim_for(const Requirement& requirement, const Claims& claims) {
@@ -232,12 +267,7 @@ kube::Request create_claim(const Workload& workload, const Requirement& requirem
   link_to_workload(object, workload, requirement);
   if (options.priority && !requirement.imposed && kind.mode == core::Mode::granted)
     set_priority(object, options.priority);
-  if (!requirement.fields.empty()) {
-    json fields = json::object();
-    for (const auto& [name, value] : requirement.fields) fields[name] = value;
-    object["spec"].update(fields);
-    object["metadata"]["annotations"][job_fields_annotation] = fields.dump();
-  }
+  write_fields(requirement, object);
   core::describe_work(object, intent, requirement.work);
   if (requirement.is_overtaken) object["metadata"]["annotations"][core::overtaken_annotation] = "true";
   // The owner ties the claim to this UID. Otherwise it could count for a deleted primitive that had the same name.

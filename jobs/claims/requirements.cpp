@@ -299,16 +299,15 @@ void read_rounds(const Workload& workload, ParseState& state) {
 
 /// Reads the fields of the workload's claims, and refuses grants that this workload could not use.
 void read_grants(const Workload& workload, ParseState& state) {
+  std::vector<const KindDeclaration*> named;
+  for (const auto& requirement : state.requirements)
+    if (std::ranges::count(named, requirement.kind) == 0) named.push_back(requirement.kind);
   for (auto& requirement : state.requirements) {
     const auto& kind = *requirement.kind;
-    auto fields = fields_of(workload, kind);
+    auto fields = fields_of(workload, requirement, named);
     if (!fields) return state.refuse(fields.error().detail);
     requirement.shares_identity =
         fields->contains(kind.identity_field) && !requirement.fields.contains(kind.identity_field);
-    for (const auto& [name, value] : requirement.fields) {  // the fields of a list item override the annotations
-      fields->erase(name);
-      if (!value.empty()) fields->emplace(name, value);
-    }
     requirement.fields = std::move(*fields);
     const auto conflicts = [&](const Requirement& other) {
       return &other != &requirement && ((kind.holders_report && other.kind->holders_report) ||

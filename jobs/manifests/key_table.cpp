@@ -14,7 +14,6 @@
 
 #include <algorithm>
 #include <fmt/format.h>
-#include <string_view>
 #include <utility>
 
 namespace konductor::jobs {
@@ -64,22 +63,28 @@ std::vector<KeyRow> rows_without_plugins() {
   return rows;
 }
 
+std::string syntax_of(const core::FieldDeclaration& field) {
+  if (field.type == core::ValueType::integer) return "NUMBER";
+  if (field.type == core::ValueType::duration) return "DURATION";
+  return field.choices.empty() ? "STRING" : joined(field.choices, "|");
+}
+
 void add_field_rows(const core::KindDeclaration& kind, On on, std::vector<KeyRow>& rows) {
-  const auto keys = field_annotations(kind);  // for each field: the key for all kinds, then the key for this one
-  for (std::size_t i = 0; i + 1 < keys.size(); i += 2) {
-    const std::string name = keys[i].substr(std::string_view(prefix).size());
-    const auto field = std::ranges::find(kind.claim_fields, "spec." + name, &core::FieldDeclaration::path);
-    const bool has_choices = field != kind.claim_fields.end() && !field->choices.empty();
-    const std::string value = has_choices ? joined(field->choices, "|") : "STRING";
+  for (const SettableField& field : settable_fields(kind)) {
+    const std::string& name = field.name;
+    const std::string value = syntax_of(*field.declared);
     const nlohmann::json crd = core::claim_crd(kind);
     const std::string path = fmt::format("schema.openAPIV3Schema.properties.spec.properties.{}.description", name);
     // The sentences after the first are rules for claims, which differ from those for annotations.
     std::string about = kube::text_at(crd["spec"]["versions"][0], path);
     if (const auto end = about.find(". "); end != std::string::npos) about.resize(end + 1);
     if (about.empty()) about = fmt::format("spec.{} of the claim.", name);
-    rows.push_back(annotation_row(on, keys[i], value, fmt::format("{}: {}", kind.names.kind, about)));
-    rows.push_back(
-        annotation_row(on, keys[i + 1], value, fmt::format("Overrides `{}` for one kind; empty means none.", name)));
+    about = fmt::format("{}: {}{}", kind.names.kind, about, field.is_required ? " Required." : "");
+    if (!field.for_all.empty()) {
+      rows.push_back(annotation_row(on, field.for_all, value, about));
+      about = fmt::format("Overrides `{}` for one kind; empty means none.", name);
+    }
+    rows.push_back(annotation_row(on, field.for_kind, value, about));
   }
 }
 

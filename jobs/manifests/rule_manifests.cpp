@@ -52,9 +52,10 @@ Result<std::string> checked_terms(const RuleFlags& flags, Kinds kinds) {
 
   const std::string any_namespace = "(any)";  // equal to no namespace in the list
   const auto plain = requirements_of_rule(flags.name, terms, any_namespace, kinds);
+  const auto keyed = requirements_of_rule(flags.name, "key=key-of-a-pod, " + terms, any_namespace, kinds);
+  if (flags.key_from && keyed && !plain) return terms;  // a kind requires the key
   if (!plain) return bad_flag("--for", plain.error().detail);
   if (!flags.key_from) return terms;
-  const auto keyed = requirements_of_rule(flags.name, "key=key-of-a-pod, " + terms, any_namespace, kinds);
   if (!keyed || std::ranges::equal(*plain, *keyed, {}, &Requirement::fields, &Requirement::fields))
     return bad_flag("--key-from",
                     "no item of --for would use the key: its kind takes none, or it has a key of its own");

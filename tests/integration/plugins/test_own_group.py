@@ -10,6 +10,7 @@ from harness.gates import gate, shown
 from harness.guards import OK, REFUSED, Cast, outcome
 from harness.jobs import Jobs, job
 from harness.kinds import SEMAPHORE
+from harness.lanterns import readers
 from harness.plugin_dirs import folder, put
 from harness.pods import pod_exists
 from harness.world import BUILD, World, wait_for
@@ -67,9 +68,12 @@ def a_lantern_serves_users_gates_and_jobs(cast: Cast, plugins: Path) -> None:
     shown(world, ns, phase="Open")
 
     jobs = Jobs(world, ns)
-    jobs.create(job("reads", {"sync.konductor.io/lantern": "desk"}))
+    jobs.create(job("reads", {"sync.konductor.io/lantern": "desk"}, {"sync.konductor.io/lux": "501"}))
     waiting = lambda: world.api.get(ns, "jobs", "reads")["metadata"].get("annotations", {}).get("sync.konductor.io/waiting", "")
+    wait_for(lambda: f"the Job is told the range: {waiting()}", lambda: 'lux is "501": write a whole number from 1 to 500' in waiting())
+    world.api.patch(ns, "jobs", "reads", {"metadata": {"annotations": {"sync.konductor.io/lux": "300"}}})
     wait_for(lambda: f"the Job waits for the lantern: {waiting()}", lambda: "desk" in waiting())
+    assert [one["spec"]["lux"] for one in wait_for("its Reader waits", lambda: readers(world, ns, "Pending"))] == [300]
     assert not jobs.pods("reads")
     kondctl(world, plugins, "-n", ns, "lantern", "leave", "desk", "--holder=first", kubeconfig=as_ci)
     jobs.succeed("reads")

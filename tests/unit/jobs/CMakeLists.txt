@@ -1,6 +1,7 @@
 konductor_test(NAME unit_jobs
   SOURCES
     controller/explanation_test.cpp
+    claims/claim_fields_test.cpp
     claims/grants_test.cpp
     claims/imposed_limits_test.cpp
     job_bench.cpp
