@@ -25,6 +25,7 @@ set(headers
   include/konductor/time.hpp
   include/konductor/detail/json_scanner.hpp
   include/konductor/detail/test_facts.hpp
+  include/konductor/detail/test_objects.hpp
   include/konductor/detail/test_runner.hpp
   include/konductor/detail/test_values.hpp)
 

@@ -14,6 +14,18 @@ bool names_the_object_that_it_waits_for() {
          facts.dependencies[0].object_name == "load";
 }
 
+bool asks_for_its_object_and_opens_by_it() {
+  World world(*konductor_plugin_v1.kinds[0], R"({"conditions": [{"for": "configmap/switch:{.data.on}=yes"}]})");
+  const std::vector<Need> needs = world.decide().needs;
+  if (needs.size() != 1 || needs[0].object_name != "switch") return false;
+  TestObject& object = world.show(needs[0].id, R"({"{.data.on}": ["yes"]})");
+  if (world.step().shown("phase") != "Waiting") return false;  // it had not asked before
+  object.state = KONDUCTOR_UNSYNCED;
+  if (world.step().shown("phase") != "Waiting") return false;
+  object.state = KONDUCTOR_PRESENT;
+  return world.step().shown("phase") == "Open";
+}
+
 bool is_available_by_its_stored_phase() {
   World world(*konductor_plugin_v1.kinds[0], R"({"conditions": [{"for": "job/load"}]})");
   world.status = R"({"phase": "Open"})";
@@ -39,6 +51,7 @@ bool drops_only_the_subject_of_a_message() {
 int main() {
   return run_tests({
       {"names the object that it waits for", names_the_object_that_it_waits_for},
+      {"asks for its object, and opens by it", asks_for_its_object_and_opens_by_it},
       {"is available by its stored phase", is_available_by_its_stored_phase},
       {"drops only the subject of a message", drops_only_the_subject_of_a_message},
   });

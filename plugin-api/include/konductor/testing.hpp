@@ -16,12 +16,12 @@
 ///     world.ask("second").set("spec.mode", "Read");
 ///     const Decision decision = world.step();
 ///     assert(decision.granted() == Names{"first"} && decision.of("second").reason == "Waiting");
-/// TestClaim, Decision, Description and run_tests are in detail/test_*.hpp. A World applies no schema, so it fills in
-/// no defaults. It always shows all claims, observes no objects, and ends no claim by its TTL. `kondctl plugin verify`
-/// checks the output against the host's rules.
+/// TestClaim, TestObject, Decision, Description and run_tests are in detail/test_*.hpp. A World applies no schema, so
+/// it fills in no defaults. It always shows all claims, and ends no claim by its TTL. `kondctl plugin verify` checks
+/// the output against the host's rules.
 namespace konductor::plugin::testing {
 
-/// One primitive and its claims.
+/// One primitive, its claims, and the objects that it observes.
 class World {
  public:
   /// `kind` must outlive the World.
@@ -32,6 +32,12 @@ class World {
   std::string status = "{}";                 // JSON; apply() merges into it
   std::int64_t now = 1'800'000'000'000'000;  // microseconds; only the test moves it
   std::uint32_t max_grants = 128;
+  std::string primitive_name = "test";  // also its UID
+  std::string namespace_name = "default";
+  std::int64_t generation = 1;
+  std::int64_t created = 0;
+  std::vector<Need> needs;        // what the last decision asked to observe; apply() sets them
+  std::list<TestObject> objects;  // a decision sees those for `needs`; a need without any is KONDUCTOR_ABSENT
 
   /// Makes a waiting claim that is younger than all others. The reference is valid until the claim is released.
   TestClaim& ask(std::string name) {
@@ -51,6 +57,16 @@ class World {
   void release(const std::string& name) {
     const TestClaim* gone = &claim(name);
     claims_.remove_if([gone](const TestClaim& test_claim) { return &test_claim == gone; });
+  }
+
+  /// Adds a present object for the need with this id. As with a host, only a decision after the one that asked sees it.
+  /// `json` has the need's fields as its keys. The reference is valid until the object is removed from `objects`.
+  TestObject& show(std::string need_id, std::string json = "{}") {
+    TestObject& made = objects.emplace_back();
+    made.need_id = std::move(need_id);
+    made.uid = "uid-" + std::to_string(++last_uid_);
+    made.json = std::move(json);
+    return made;
   }
 
   /// Calls the kind's decide. Changes nothing. Throws std::out_of_range if a claim sets a field that is not declared.
@@ -93,6 +109,7 @@ class World {
   std::list<TestClaim> claims_;
   std::int64_t last_created_ = 0;
   std::int64_t last_token_ = 0;
+  std::int64_t last_uid_ = 0;
 };
 
 // ---------------------------------------------------------------- implementation
@@ -119,9 +136,10 @@ std::int32_t World::with_input(const std::vector<const TestClaim*>& order, Call 
   konductor_input input{};
   input.struct_size = sizeof(input);
   input.max_grants = max_grants;
-  input.namespace_name = str("default");
-  input.name = input.uid = str("test");
-  input.generation = 1;
+  input.namespace_name = str(namespace_name);
+  input.name = input.uid = str(primitive_name);
+  input.generation = generation;
+  input.created = created;
   input.spec = str(spec);
   input.state = str(state);
   input.now = now;
@@ -133,7 +151,15 @@ std::int32_t World::with_input(const std::vector<const TestClaim*>& order, Call 
 inline Decision World::decide() const {
   detail::Recorder recorder{in_order(), {}};
   const konductor_sink sink = recorder.sink();
-  const auto call = [&](const konductor_input& input) { return kind_->decide(&input, &sink); };
+  const std::vector<konductor_observed> answers = detail::answers_to(needs, objects);
+  std::vector<const konductor_observed*> pointers;
+  pointers.reserve(answers.size());
+  for (const konductor_observed& answer : answers) pointers.push_back(&answer);
+  const auto call = [&](konductor_input input) {
+    input.observed = pointers.data();
+    input.observed_count = pointers.size();
+    return kind_->decide(&input, &sink);
+  };
   recorder.decision.is_understood = with_input(recorder.claims, call) == 0;
   return std::move(recorder.decision);
 }
@@ -157,6 +183,7 @@ inline void World::apply(const Decision& decision) {
   const bool is_state_stored = !decision.state || *decision.state == state;
   if (decision.state) state = *decision.state;
   status = detail::merged(status, decision.status);
+  needs = decision.needs;
   for (const Verdict& verdict : decision.verdicts) carry_out(verdict, is_state_stored);
   if (decision.granted().size() >= max_grants) return;  // the next decision may grant more
   for (TestClaim& test_claim : claims_) {

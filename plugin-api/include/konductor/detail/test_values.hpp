@@ -1,6 +1,7 @@
 #pragma once
 
 #include <konductor/claim.hpp>
+#include <konductor/detail/test_objects.hpp>
 #include <konductor/json.hpp>
 
 #include <algorithm>
@@ -83,6 +84,7 @@ struct Decision {
   std::map<std::string, Condition> conditions;  // by type
   std::vector<std::string> events;              // each as "Reason: message"
   std::optional<std::int64_t> look_again_at;
+  std::vector<Need> needs;  // what it asks to observe
 
   /// The claims with a verdict of this kind or of `other`, in the order of the verdicts.
   [[nodiscard]] Names with(konductor_verdict_kind kind, konductor_verdict_kind other = 0) const {
@@ -154,10 +156,6 @@ struct ShownClaim {
   konductor_claim raw{};
 };
 
-inline std::string text(konductor_str from) {
-  return std::string(view(from));
-}
-
 inline std::string name_at(const std::vector<const TestClaim*>& claims, std::size_t index) {
   return index < claims.size() ? claims[index]->name : "at the index " + std::to_string(index);
 }
@@ -189,7 +187,7 @@ struct Recorder {
                         konductor_str message) noexcept {
       of(self).conditions[text(type)] = {status, text(reason), text(message)};
     };
-    made.need = [](void* /*self*/, const konductor_need* /*need*/) noexcept {};
+    made.need = [](void* self, const konductor_need* need) noexcept { of(self).needs.push_back(copy_of(*need)); };
     made.look_again_at = [](void* self, std::int64_t time) noexcept {
       of(self).look_again_at = std::min(time, of(self).look_again_at.value_or(time));
     };

@@ -4,27 +4,19 @@
 #include "kube/values/json_path.hpp"
 #include "tests/unit/plugins/vtable.hpp"
 
-#include <konductor/claim.hpp>
+#include <konductor/testing.hpp>
 #include <konductor/text.hpp>
 
 #include <gtest/gtest.h>
+
+#include <algorithm>
 
 namespace konductor::gate_test {
 namespace {
 
 using nlohmann::json;
-using plugin::str;
-using plugin::view;
-
-/// A need that outlives the call.
-struct Need {
-  std::string id;
-  std::string object;  // as World::objects is keyed
-  std::string name;
-  std::string kind;
-  std::vector<std::string> fields;
-  bool operator==(const Need&) const = default;
-};
+using plugin::testing::Decision;
+using plugin::testing::Need;
 
 struct Type {
   std::string_view names;  // the first one is its kind
@@ -75,106 +67,60 @@ json projected(const Object& object, const Need& need) {
   return shown;
 }
 
-struct Recorder {
-  Shown shown;
-  std::vector<Need> needs;
-};
-
-Recorder& self(void* context) {
-  return *static_cast<Recorder*>(context);
+/// Returns the key in World::objects.
+std::string key_of(const Need& need) {
+  return (need.plural.empty() ? need.kind : need.plural) + "/" +
+         (need.namespace_name.empty() ? "" : need.namespace_name + "/") + need.object_name + need.label_selector +
+         need.owner;
 }
 
-void on_need(void* context, const konductor_need* need) noexcept {
-  const std::string type(view(need->plural.size == 0 ? need->kind : need->plural));
-  const std::string name(view(need->object_name));
-  const std::string ns(view(need->namespace_name));
-  EXPECT_LE(need->field_count, 64U) << "a host refuses this need";
-  std::vector<std::string> fields;
-  for (std::size_t i = 0; i < need->field_count; ++i) fields.emplace_back(view(need->fields[i]));
-  self(context).needs.push_back({std::string(view(need->id)),
-                                 type + "/" + (ns.empty() ? "" : ns + "/") + name +
-                                     std::string(view(need->label_selector)) + std::string(view(need->owner)),
-                                 name, std::string(view(need->kind)), fields});
-}
-
-konductor_sink recording(Recorder& recorder) {
-  konductor_sink sink{};
-  sink.struct_size = sizeof(sink);
-  sink.context = &recorder;
-  sink.verdict = [](void*, std::size_t, const konductor_verdict*) noexcept { ADD_FAILURE() << "a Gate has no claims"; };
-  sink.state = [](void* context, konductor_str text) noexcept { self(context).shown.state = view(text); };
-  sink.status = [](void* context, konductor_str text) noexcept {
-    self(context).shown.status = json::parse(view(text));
-  };
-  sink.condition = [](void* context, konductor_str type, konductor_condition_status status, konductor_str reason,
-                      konductor_str message) noexcept {
-    self(context).shown.conditions[std::string(view(type))] = {
-        {"status", status == KONDUCTOR_TRUE}, {"reason", view(reason)}, {"message", view(message)}};
-  };
-  sink.need = on_need;
-  sink.look_again_at = [](void* context, std::int64_t time) noexcept { self(context).shown.look_again_at = time; };
-  sink.event = [](void* context, konductor_event_type, konductor_str reason, konductor_str) noexcept {
-    self(context).shown.events.emplace_back(view(reason));
-  };
-  return sink;
+bool is_same(const Need& lhs, const Need& rhs) {
+  return lhs.id == rhs.id && key_of(lhs) == key_of(rhs) && lhs.fields == rhs.fields;
 }
 
 /// One call, with the answers to what was asked for before.
-Recorder call(const World& world, const std::vector<Need>& asked) {
-  struct Answer {
-    std::string name;
-    std::string json;
-  };
-  std::vector<Answer> texts;
-  std::vector<konductor_observed> answers;
+Decision call(const World& world, const std::vector<Need>& asked) {
+  plugin::testing::World gate(kind(), world.spec.dump());
+  gate.primitive_name = world.name;
+  gate.namespace_name = world.ns;
+  gate.generation = world.generation;
+  gate.state = world.state;
+  gate.now = world.now;
+  gate.created = world.created;
+  gate.needs = asked;
   const std::vector<Object> none = {answer(KONDUCTOR_ABSENT)};
   for (const Need& need : asked) {
-    const auto found = world.objects.find(need.object);
+    EXPECT_LE(need.fields.size(), 64U) << "a host refuses this need";
+    const auto found = world.objects.find(key_of(need));
+    const Type type = type_of(need.kind);
     for (const Object& object : found == world.objects.end() ? none : found->second) {
-      texts.push_back({object.name.empty() ? need.name : object.name, projected(object, need).dump()});
-      const Type type = type_of(need.kind);
-      const bool has_status = object.is_whole && !object.fields.value("status", json::object()).empty();
-      answers.push_back({sizeof(konductor_observed),
-                         object.state,
-                         str(need.id),
-                         {},
-                         str(object.uid),
-                         {},
-                         str(object.message),
-                         str(type.group),
-                         str(type.names),
-                         type.has_status ? 1 : 0,
-                         has_status ? 1 : 0,
-                         KONDUCTOR_NOT_ASKED,
-                         0,
-                         {},
-                         {},
-                         {},
-                         0});
+      auto& shown = gate.show(need.id, projected(object, need).dump());
+      shown.state = object.state;
+      shown.name = object.name;
+      shown.uid = object.uid;
+      shown.message = object.message;
+      shown.type_group = type.group;
+      shown.type_kind = type.names;
+      shown.type_has_status = type.has_status;
+      shown.has_status = object.is_whole && !object.fields.value("status", json::object()).empty();
     }
   }
-  std::vector<const konductor_observed*> pointers;
-  for (std::size_t i = 0; i < answers.size(); ++i) {
-    answers[i].object_name = str(texts[i].name);
-    answers[i].json = str(texts[i].json);
-    pointers.push_back(&answers[i]);
-  }
-  const std::string spec = world.spec.dump();
-  konductor_input input{};
-  input.struct_size = sizeof(input);
-  input.name = str(world.name);
-  input.namespace_name = str(world.ns);
-  input.generation = world.generation;
-  input.spec = str(spec);
-  input.state = str(world.state);
-  input.now = world.now;
-  input.created = world.created;
-  input.observed = pointers.data();
-  input.observed_count = pointers.size();
-  Recorder recorder;
-  const konductor_sink sink = recording(recorder);
-  recorder.shown.returned = kind().decide(&input, &sink);
-  return recorder;
+  return gate.decide();
+}
+
+Shown shown_by(const Decision& decision) {
+  EXPECT_TRUE(decision.verdicts.empty()) << "a Gate has no claims";
+  Shown shown;
+  shown.returned = decision.is_understood ? 0 : 1;
+  shown.status = json::parse(decision.status);
+  shown.state = decision.state;
+  shown.look_again_at = decision.look_again_at;
+  for (const auto& [type, condition] : decision.conditions)
+    shown.conditions[type] = {
+        {"status", condition.status == KONDUCTOR_TRUE}, {"reason", condition.reason}, {"message", condition.message}};
+  for (const Need& need : decision.needs) shown.needs.push_back(key_of(need));
+  for (const std::string& event : decision.events) shown.events.push_back(event.substr(0, event.find(':')));
+  return shown;
 }
 
 }  // namespace
@@ -202,17 +148,16 @@ const konductor_kind& kind() {
 }
 
 Shown decide(World& world) {
-  Recorder last = call(world, {});
+  Decision last = call(world, {});
   for (int round = 0; round < 5; ++round) {
-    Recorder next = call(world, last.needs);
-    const bool same = next.needs == last.needs;
+    Decision next = call(world, last.needs);
+    const bool same = std::ranges::equal(next.needs, last.needs, is_same);
     last = std::move(next);
     if (same) break;
     EXPECT_LT(round, 4) << "it never stops asking for something new";
   }
-  if (last.shown.state) world.state = *last.shown.state;
-  for (const Need& need : last.needs) last.shown.needs.push_back(need.object);
-  return last.shown;
+  if (last.state) world.state = *last.state;
+  return shown_by(last);
 }
 
 }  // namespace konductor::gate_test
