@@ -12,6 +12,7 @@
 #include "kondctl/commands/name_flags.hpp"
 #include "kondctl/commands/retry_after.hpp"
 #include "kondctl/commands/stdio_flags.hpp"
+#include "kondctl/commands/with_flag.hpp"
 #include "kondctl/os/file.hpp"
 #include "kondctl/os/full_screen.hpp"
 #include "kondctl/os/program.hpp"
@@ -33,6 +34,7 @@
 #include <iostream>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <sstream>
 #include <string_view>
@@ -54,9 +56,19 @@ auto directories_for(const PluginOptions& plugin_options) {
                                   variable("KONDUCTOR_PLUGIN_DIR"), kube::executable_path());
 }
 
-Result<core::PluginRegistry> load_if_needed(const PluginOptions& plugin_options) {
+Result<core::PluginRegistry> load_if_needed(const PluginOptions& plugin_options, std::set<std::string> wanted = {}) {
   if (!plugin_options.needs_plugins) return core::PluginRegistry{};
-  return core::load_plugins(directories_for(plugin_options), kube::thread_now);
+  return core::load_plugins(directories_for(plugin_options), kube::thread_now, std::move(wanted));
+}
+
+// Returns the word before the verb, and the kinds of --with. Without a verb it returns none.
+std::set<std::string> named_kinds(const PluginOptions& plugin_options, std::span<const std::string> args) {
+  if (plugin_options.kind.empty()) return {};
+  std::set<std::string> kinds = {plugin_options.kind};
+  for (const std::string& value : given_to("--with", args))
+    for (const core::ListedClaim& claim : claims_in_flag(value, /*kinds=*/{}))
+      kinds.insert(kube::in_lower_case(claim.text.substr(0, claim.text.find('/'))));
+  return kinds;
 }
 
 /// The plugins, and the command line as parsed with their kinds.
@@ -68,9 +80,9 @@ struct LoadedCommandLine {
   PluginOptions plugin_options;
 };
 
-// Returns whether the plugin of the named kind is enough. Usage errors, help and `-v` mention all plugins. A kind that
-// observes other objects may need their plugins, and so may the deadlock search of a wait inside another `run`.
-bool needs_only_one_plugin(const CommandLine& line) {
+// Returns whether the plugins of the named kinds are enough. Usage errors, help and `-v` mention all plugins. A kind
+// that observes other objects may need their plugins, and so may the deadlock search of a wait inside another `run`.
+bool needs_only_named_kinds(const CommandLine& line) {
   const auto* invocation = std::get_if<Invocation>(&line);
   const ActionOptions* options = invocation == nullptr ? nullptr : invocation->if_action();
   return options != nullptr && options->kind->mode != core::Mode::observed && invocation->global.verbosity == 0 &&
@@ -84,7 +96,7 @@ bool may_fill_screen(std::span<const std::string> args) {
 }
 
 // Loads plugins and parses the arguments. Each plugin takes about a millisecond to load, so this first tries with only
-// the plugin of the named kind.
+// the plugins of the named kinds.
 Result<LoadedCommandLine> load_and_parse(const std::vector<std::string>& args, const std::string& program) {
   PluginOptions plugin_options = parse_plugin_options(args);
   // `plugin verify` loads only the file that it is given.
@@ -105,10 +117,10 @@ Result<LoadedCommandLine> load_and_parse(const std::vector<std::string>& args, c
     result.plugin_options = plugin_options;
     return result;
   };
-  if (auto plugin = core::load_plugin_of(plugin_options.kind, directories_for(plugin_options), kube::thread_now)) {
-    LoadedCommandLine single = parse_with(std::move(*plugin));
-    if (needs_only_one_plugin(single.line)) return single;
-  }
+  auto named = load_if_needed(plugin_options, named_kinds(plugin_options, args));
+  if (!named) return named.error();
+  if (auto parsed = parse_with(std::move(*named)); !parsed.plugins.is_partial || needs_only_named_kinds(parsed.line))
+    return parsed;
   auto plugins = load_if_needed(plugin_options);
   if (!plugins) return plugins.error();
   return parse_with(std::move(*plugins));

@@ -9,6 +9,7 @@ konductor_library(core_loader
     facts_sink.cpp
     foreign_code.cpp
     dependency_check.cpp
+    memory_watch.cpp
     path_walk.cpp
     child_timeout.cpp
     plugin_child.cpp
@@ -19,6 +20,7 @@ konductor_library(core_loader
     schema_check.cpp
     sink.cpp
     trial_open.cpp
+    wire_declaration.cpp
     wire_facts.cpp
     wire_input.cpp
     wire_output.cpp
@@ -33,6 +35,7 @@ konductor_library(core_loader
     foreign_code.hpp
     abi_struct.hpp
     memory_budget.hpp
+    memory_watch.hpp
     dependency_check.hpp
     path_walk.hpp
     child_timeout.hpp
@@ -45,9 +48,10 @@ konductor_library(core_loader
     sink.hpp
     trial_open.hpp
     wire.hpp
+    wire_declaration.hpp
     wire_facts.hpp
     wire_input.hpp
     wire_output.hpp
   LINK konductor::core_manifests konductor::plugin_api
-  LINK_PRIVATE nlohmann_json::nlohmann_json ${CMAKE_DL_LIBS})
+  LINK_PRIVATE nlohmann_json::nlohmann_json Threads::Threads ${CMAKE_DL_LIBS})
 target_compile_definitions(konductor_core_loader PRIVATE BOOST_DLL_USE_STD_FS)

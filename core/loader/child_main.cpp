@@ -1,5 +1,7 @@
 #include "core/loader/abi_struct.hpp"
 #include "core/loader/facts_sink.hpp"
+#include "core/loader/memory_budget.hpp"
+#include "core/loader/memory_watch.hpp"
 #include "core/loader/plugin_child.hpp"
 #include "core/loader/plugin_process.hpp"
 #include "core/loader/wire_facts.hpp"
@@ -59,8 +61,8 @@ void on_crash(int signal_number) {
   std::raise(signal_number);
 }
 
-/// Makes the child exit with child_out_of_memory at its memory limit. Otherwise the parent would see an ordinary crash,
-/// or a spec that the plugin does not understand.
+/// Makes the child exit with child_out_of_memory if the kernel refuses an allocation. Otherwise the parent would see an
+/// ordinary crash, or a spec that the plugin does not understand.
 void report_lack_of_memory() {
   std::set_new_handler([] { ::_exit(child_out_of_memory); });
   for (const int signal_number : {SIGSEGV, SIGABRT}) {
@@ -97,13 +99,16 @@ bool is_parents_library(const std::string& file) {
 
 /// Opens the file that the parent has checked, even if its path was replaced, and returns its kinds.
 Result<std::vector<konductor_kind>> open_parents_library(const std::string& file) {
+  const auto memory = MemoryBudget::for_child(used_memory(own_process));
+  if (memory && !limit_own_memory(memory->limit()))
+    return Error{Errc::unavailable, "the system allows no further thread"};
   // Prefer the path, because only then does the dynamic loader find libraries next to the plugin.
   const bool by_name = is_parents_library(file);
   const auto path = by_name ? file : "/proc/self/fd/" + std::to_string(child_library);
   void* const library = ::dlopen(path.c_str(), RTLD_NOW | RTLD_LOCAL);
   const void* const symbol = library == nullptr ? nullptr : ::dlsym(library, plugin_symbol);
   if (symbol == nullptr) {
-    const char* const why = ::dlerror();  // NOLINT(concurrency-mt-unsafe): the child has one thread
+    const char* const why = ::dlerror();  // NOLINT(concurrency-mt-unsafe): glibc has a buffer for each thread
     return Error{Errc::unavailable, why != nullptr ? why : file + " cannot be opened"};
   }
   if (by_name && !is_parents_library(file)) return Error{Errc::unavailable, file + " is being replaced"};
@@ -132,7 +137,9 @@ int serve_parent(const std::vector<konductor_kind>& kinds, const MonoClock& cloc
   std::string buffer;
   InputReader inputs;
   SinkRecorder recorder;
+  auto memory = MemoryBudget::for_child(used_memory(own_process));
   for (MessageSize size = 0; read_from_parent(&size, sizeof(size));) {
+    if (memory && memory->note_input(size) && !limit_own_memory(memory->limit())) return 1;
     if (request.size() < size) request.resize(size);
     if (!read_from_parent(request.data(), size)) break;
     WireReader from({request.data(), size});

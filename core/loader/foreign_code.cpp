@@ -25,7 +25,8 @@ void send_output_to(int file) {
 
 }  // namespace
 
-ForeignCode::ForeignCode() : output_(::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1)) {
+ForeignCode::ForeignCode()
+    : output_(::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1)), is_nested_(is_in_foreign_code) {
   // The static registers both handlers only once.
   [[maybe_unused]] static const int once = std::atexit(refuse_foreign_exit) + std::at_quick_exit(refuse_foreign_exit);
   if (output_ >= 0) divert_output();
@@ -33,10 +34,28 @@ ForeignCode::ForeignCode() : output_(::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, STD
 }
 
 ForeignCode::~ForeignCode() {
-  is_in_foreign_code = false;
+  is_in_foreign_code = is_nested_;
   if (output_ < 0) return;
   send_output_to(output_);
   ::close(output_);
+}
+
+InheritanceGuard::InheritanceGuard() {
+  for (std::size_t i = 0; i < limits_.size(); ++i) ::getrlimit(static_cast<int>(i), &limits_[i]);
+  for (std::size_t i = 1; i < actions_.size(); ++i) ::sigaction(static_cast<int>(i), nullptr, &actions_[i]);
+  ::pthread_sigmask(SIG_SETMASK, nullptr, &blocked_);
+}
+
+InheritanceGuard::~InheritanceGuard() {
+  for (std::size_t i = 0; i < limits_.size(); ++i) ::setrlimit(static_cast<int>(i), &limits_[i]);
+  // Other handlers stay, because a runtime needs them and exec() resets them.
+  for (std::size_t i = 1; i < actions_.size(); ++i) {
+    struct sigaction now{};
+    ::sigaction(static_cast<int>(i), nullptr, &now);
+    if ((now.sa_handler == SIG_IGN) != (actions_[i].sa_handler == SIG_IGN))
+      ::sigaction(static_cast<int>(i), &actions_[i], nullptr);
+  }
+  ::pthread_sigmask(SIG_SETMASK, &blocked_, nullptr);
 }
 
 void divert_output() {

@@ -8,14 +8,13 @@ namespace konductor::core {
 
 inline constexpr std::size_t mebibyte = std::size_t{1} << 20U;
 
-/// The memory limit of a plugin's child process. Sizes are bytes of private writable memory, as RLIMIT_DATA counts
-/// them. The limit grows with the largest input so far, because a correct plugin needs memory in proportion.
+/// The memory limit of a plugin's child process. Sizes are bytes, as used_memory() counts them. The limit grows with
+/// the largest input so far, because a correct plugin needs memory in proportion.
 class MemoryBudget {
  public:
-  /// `at_start` is the child's size with its plugin loaded, or 0 if unknown. Returns nothing if the size is unknown or
-  /// meaningless: a sanitizer maps terabytes, and delays the reuse of freed memory.
+  /// `at_start` is the child's size with its plugin loaded. Returns nothing if that is 0, which means unknown.
   static std::optional<MemoryBudget> for_child(std::size_t at_start) {
-    if (at_start == 0 || at_start > 65536 * mebibyte) return std::nullopt;
+    if (at_start == 0) return std::nullopt;
     return MemoryBudget(at_start);
   }
 
@@ -26,7 +25,7 @@ class MemoryBudget {
     return is_larger;
   }
 
-  [[nodiscard]] std::size_t limit() const { return base() + during_call; }  // an allocation beyond it fails
+  [[nodiscard]] std::size_t limit() const { return base() + during_call; }  // beyond it the child ends itself
   /// Returns whether a child that has this size between two calls must be replaced.
   [[nodiscard]] bool is_outgrown_by(std::size_t size) const { return size > base() + between_calls; }
 

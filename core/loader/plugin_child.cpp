@@ -1,6 +1,7 @@
 #include "core/loader/plugin_child.hpp"
 
 #include "core/loader/abi_adapter.hpp"
+#include "core/loader/memory_watch.hpp"
 #include "kube/values/text.hpp"
 
 #include <algorithm>
@@ -14,8 +15,6 @@
 #include <functional>
 #include <poll.h>
 #include <spawn.h>
-#include <sstream>
-#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -65,25 +64,19 @@ std::string proc_text(pid_t process, std::string_view name) {
   return {text.data(), static_cast<std::size_t>(std::max<ssize_t>(got, 0))};
 }
 
+/// A process sleeps only if all its threads do: the first may wait for a runtime's thread that gets no processor time.
 ProcessSample sample_of(pid_t process) {
-  return parse_process_stat(proc_text(process, "stat"), ::sysconf(_SC_CLK_TCK));
-}
-
-/// Returns the bytes of data and stack, or 0.
-std::size_t memory_of(pid_t process) {
-  constexpr int data_field = 6;  // see proc(5)
-  std::istringstream fields(proc_text(process, "statm"));
-  std::size_t pages = 0;
-  for (int i = 0; i < data_field; ++i) fields >> pages;
-  return fields ? pages * static_cast<std::size_t>(::sysconf(_SC_PAGESIZE)) : 0;
-}
-
-/// qemu-user ignores RLIMIT_DATA. There, only end_if_grown() limits a child.
-void limit_memory(pid_t process, std::size_t bytes) {
-  rlimit limit{};
-  if (::getrlimit(RLIMIT_DATA, &limit) != 0) return;
-  limit.rlim_cur = std::min<rlim_t>(limit.rlim_cur, bytes);
-  ::prlimit(process, RLIMIT_DATA, &limit, nullptr);
+  const auto parse = [process](const std::string& name) {
+    return parse_process_stat(proc_text(process, name), ::sysconf(_SC_CLK_TCK));
+  };
+  ProcessSample sample = parse("stat");
+  std::error_code failed;
+  for (std::filesystem::directory_iterator thread(fmt::format("/proc/{}/task", process), failed), end;
+       sample.state == 'S' && !failed && thread != end; thread.increment(failed)) {
+    const char state = parse("task/" + thread->path().filename().string() + "/stat").state;
+    if (state == 'R' || state == 'D') sample.state = state;
+  }
+  return sample;
 }
 
 std::string ending_text(int status, const std::optional<MemoryBudget>& memory) {
@@ -183,7 +176,7 @@ std::string PluginChild::end() {
 }
 
 std::optional<std::size_t> PluginChild::end_if_grown() {
-  const std::size_t size = memory_of(pid_);
+  const std::size_t size = used_memory(pid_);
   if (!memory_ || !memory_->is_outgrown_by(size)) return std::nullopt;
   end();
   return size;
@@ -213,14 +206,14 @@ Result<void> PluginChild::start(std::optional<int> output) {
   ChildTimeout timeout;
   const auto greeting = receive(timeout);
   if (!greeting) return cannot_start("the start " + greeting.error().detail);
-  memory_ = MemoryBudget::for_child(memory_of(pid_));
+  memory_ = MemoryBudget::for_child(used_memory(pid_));
   if (greeting->empty()) return {};  // otherwise it is the child's error message
   end();
   return cannot_start(kube::one_line(*greeting, /*limit=*/500));
 }
 
 Result<std::string_view> PluginChild::call(std::string_view request) {
-  if (memory_ && memory_->note_input(request.size())) limit_memory(pid_, memory_->limit());
+  if (memory_) memory_->note_input(request.size());  // as the child does in its own MemoryBudget
   ChildTimeout timeout;
   if (const auto sent = send(request, timeout); !sent) return sent.error();
   return receive(timeout);

@@ -19,7 +19,6 @@ namespace konductor::core {
 inline constexpr const char* child_argument = "--decide-for-parent";
 inline constexpr int child_socket = 3;
 inline constexpr int child_library = 4;
-inline constexpr int child_out_of_memory = 212;  // an exit code
 using MessageSize = std::uint64_t;
 
 /// The parent's handle on the child process of one plugin. All calls block. Only one thread may use it.

@@ -7,6 +7,7 @@
 #include "core/loader/foreign_code.hpp"
 #include "core/loader/path_walk.hpp"
 #include "core/loader/trial_open.hpp"
+#include "core/loader/wire_declaration.hpp"
 
 #include <boost/dll/shared_library.hpp>
 
@@ -16,11 +17,14 @@
 #include <dlfcn.h>
 #include <fmt/format.h>
 #include <fstream>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <span>
 #include <system_error>
 #include <unistd.h>
 #include <utility>
+#include <variant>
 #include <vector>
 
 namespace konductor::core {
@@ -153,12 +157,52 @@ Result<PluginNote> check_before_opening(const fs::path& file) {
   auto note = read_note(std::as_bytes(std::span(*bytes)));
   if (!note) return refused_file(file, note.error().detail);
   if (auto why = why_note_does_not_fit(*note, file); !why.empty()) return refused_file(file, why);
-  if (!note->has_constructors && note->needed_library.empty()) return note;
-  auto failure = open_in_child(file.string(), constructor_limit);
-  if (!failure) return note;
-  if (failure->is_in_constructor && !note->needed_library.empty())
-    failure->message += "; the constructor may be in a library that the plugin needs, such as " + note->needed_library;
-  return refused_file(file, failure->message);
+  return note;
+}
+
+Result<PluginDeclaration> declare_here(const fs::path& file, const PluginNote& note, const MonoClock& clock) {
+  const auto plugin = open(file);
+  if (!plugin) return plugin.error();
+  if (auto why = why_symbol_differs(**plugin, note); !why.empty()) return refused_file(file, why);
+  auto declaration = declare_plugin(**plugin, clock);
+  if (!declaration) return refused_file(file, "is refused: " + declaration.error().detail);
+  return declaration;
+}
+
+/// Gives the kinds functions that open the library in this process at their first call.
+void open_at_first_call(PluginDeclaration& plugin, const fs::path& file,
+                        const std::function<Result<PluginDeclaration>()>& declare) {
+  const auto opened = std::make_shared<std::optional<Result<PluginDeclaration>>>();
+  for (std::size_t i = 0; i < plugin.kinds.size(); ++i) {
+    const auto deferred = [&](auto function_of) {
+      return [opened, declare, file, i, function_of](const auto& input) {
+        using Outcome = decltype(function_of(KindDeclaration{})(input));
+        if (!*opened) opened->emplace(declare());
+        const Result<PluginDeclaration>& here = **opened;
+        if (!here) return Outcome(here.error());
+        if (i < here->kinds.size() && function_of(here->kinds[i])) return function_of(here->kinds[i])(input);
+        return Outcome(refused_file(file, "was replaced after it was loaded"));
+      };
+    };
+    KindDeclaration& kind = plugin.kinds[i];
+    kind.decide = deferred(std::mem_fn(&KindDeclaration::decide));
+    if (kind.facts.describe)
+      kind.facts.describe = deferred([](const KindDeclaration& of) -> const auto& { return of.facts.describe; });
+  }
+}
+
+Result<PluginDeclaration> declare_in_child(const fs::path& file, const PluginNote& note, const MonoClock& clock) {
+  const auto declare = [file, note, clock] { return declare_here(file, note, clock); };
+  auto found = open_in_child(file.string(), constructor_limit, [&declare] { return write_declaration(declare()); });
+  if (auto* failure = std::get_if<OpenFailure>(&found)) {
+    if (failure->is_in_constructor && !note.needed_library.empty())
+      failure->message += "; the constructor may be in a library that the plugin needs, such as " + note.needed_library;
+    return refused_file(file, failure->message);
+  }
+  auto declaration = read_declaration(std::get<std::string>(found));
+  if (!declaration) return refused_file(file, "has ended or damaged the process that read its declarations");
+  if (*declaration) open_at_first_call(**declaration, file, declare);
+  return std::move(*declaration);
 }
 
 }  // namespace
@@ -168,11 +212,9 @@ Result<LoadedPlugin> load_plugin(const fs::path& file, const PluginDirectory& di
   if (!resolved) return resolved.error();
   const auto note = check_before_opening(*resolved);
   if (!note) return note.error();
-  const auto plugin = open(*resolved);
-  if (!plugin) return plugin.error();
-  if (auto why = why_symbol_differs(**plugin, *note); !why.empty()) return refused_file(*resolved, why);
-  auto declaration = declare_plugin(**plugin, clock);
-  if (!declaration) return refused_file(*resolved, "is refused: " + declaration.error().detail);
+  const bool runs_code = note->has_constructors || !note->needed_library.empty();
+  auto declaration = runs_code ? declare_in_child(*resolved, *note, clock) : declare_here(*resolved, *note, clock);
+  if (!declaration) return declaration.error();
   return LoadedPlugin{resolved->string(), std::move(*declaration)};
 }
 

@@ -35,6 +35,10 @@ class RemotePlugin {
         settings_(settings),
         child_(plugin.file, settings.is_client ? PluginChild::Compare::time : PluginChild::Compare::content) {}
 
+  void warn(std::string message, bool is_failure = true) const {
+    settings_.warn({name_, std::move(message), is_failure});
+  }
+
   /// Returns whether calls must be made in this process from now on.
   [[nodiscard]] bool must_call_in_process() const { return settings_.is_client && start_failed_; }
 
@@ -135,7 +139,8 @@ class RemotePlugin {
     if (first || first.error().code != Errc::plugin_incompatible) return first;
     auto second = call_child();
     if (second)
-      settings_.warn(fmt::format("plugin {}: a call {}, but succeeded in a new process", name_, first.error().detail));
+      warn(fmt::format("plugin {}: a call {}, but succeeded in a new process", name_, first.error().detail),
+           /*is_failure=*/false);
     return second;
   }
 
@@ -150,9 +155,9 @@ class RemotePlugin {
     }
     auto response = child_.call(request_.bytes());
     if (const auto size = response ? child_.end_if_grown() : std::nullopt)
-      settings_.warn(
-          fmt::format("plugin {}: its process has grown to {} MiB, and was replaced; the plugin may leak memory", name_,
-                      *size / mebibyte));
+      warn(fmt::format("plugin {}: its process has grown to {} MiB, and was replaced; the plugin may leak memory",
+                       name_, *size / mebibyte),
+           /*is_failure=*/false);
     return response;
   }
 
@@ -179,19 +184,19 @@ class RemotePlugin {
 /// Wraps `in_child`, and logs its failures, because many callers ignore them. Falls back to `in_process`, the same
 /// function of the plugin in this process, if no child can be started.
 template <class Function>
-Function supervised(Function in_child, Function in_process, const std::shared_ptr<RemotePlugin>& remote,
-                    const ChildSettings& settings) {
-  return [in_child = std::move(in_child), in_process = std::move(in_process), remote, warn = settings.warn,
+Function supervised(Function in_child, Function in_process, const std::shared_ptr<RemotePlugin>& remote) {
+  return [in_child = std::move(in_child), in_process = std::move(in_process), remote,
           warned = std::make_shared<std::set<Errc>>()](const auto& argument) {
     if (!remote->must_call_in_process()) {
       auto result = in_child(argument);
       if (result || result.error().code == Errc::invalid) return result;
       if (!remote->must_call_in_process()) {  // again, because this call may have failed to start the child
-        if (warned->insert(result.error().code).second) warn(result.error().detail);
+        if (warned->insert(result.error().code).second) remote->warn(result.error().detail);
         return result;
       }
-      warn(result.error().detail + "; the plugin now runs in this process, which ends if the plugin crashes");
+      remote->warn(result.error().detail + "; the plugin now runs in this process, which ends if the plugin crashes");
     }
+    const InheritanceGuard inheritance;
     const ForeignCode call;
     return in_process(argument);
   };
@@ -208,10 +213,10 @@ void decide_in_children(PluginRegistry& registry, const ChildSettings& settings)
       const auto call = [remote, index, subject](const konductor_input& input, const konductor_sink& sink) {
         return remote->decide(index, subject, input, sink);
       };
-      kind.decide = supervised(adapt_call(call, kind, subject), kind.decide, remote, settings);
+      kind.decide = supervised(adapt_call(call, kind, subject), kind.decide, remote);
       if (kind.facts.describe) {
         auto describe = adapt_describe(std::bind_front(&RemotePlugin::describe, remote, index), kind, subject);
-        kind.facts.describe = supervised(std::move(describe), kind.facts.describe, remote, settings);
+        kind.facts.describe = supervised(std::move(describe), kind.facts.describe, remote);
       }
       ++index;
     }

@@ -9,9 +9,15 @@
 
 namespace konductor::core {
 
+struct PluginWarning {
+  std::string plugin;
+  std::string message;     // names the plugin
+  bool is_failure = true;  // false: the call has succeeded, but its child was replaced
+};
+
 struct ChildSettings {
   /// Gets a warning for each child that was replaced, and for a kind's first failure with each error code.
-  std::function<void(const std::string& message)> warn;
+  std::function<void(const PluginWarning&)> warn;
   /// A monotonic clock. If it is set, each child is restarted only a few times a second.
   MonoClock elapsed = {};
   /// True in kondctl, which does not call a kind again after a hang, because a user is waiting. It also runs in any

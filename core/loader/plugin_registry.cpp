@@ -1,9 +1,10 @@
 #include "core/loader/plugin_registry.hpp"
 
 #include "core/loader/declaration_check.hpp"
-#include "kube/values/names.hpp"
 
 #include <algorithm>
+#include <functional>
+#include <map>
 #include <set>
 #include <string_view>
 #include <system_error>
@@ -66,6 +67,22 @@ bool is_named_for_its_kind(const LoadedPlugin& plugin) {
                              [&](const auto& kind) { return kind.names.singular == plugin.declaration.name; });
 }
 
+using TriedFiles = std::map<fs::path, Result<LoadedPlugin>>;
+
+/// Loads KIND.so for the wanted kinds, until one lacks its kind. Returns whether no other file is needed. A kind of
+/// another group does not count, because it may have to yield its name to another file.
+bool load_named_files(const std::set<std::string>& wanted, std::span<const fs::path> files,
+                      const std::function<Result<LoadedPlugin>(const fs::path&)>& load, TriedFiles& tried) {
+  for (const std::string& name : wanted) {
+    const auto file = std::ranges::find(files, fs::path(name), &fs::path::stem);
+    if (file == files.end()) return false;
+    const auto& plugin = tried.emplace(*file, load(*file)).first->second;
+    const auto is_wanted = [&name](const auto& kind) { return kind.names.singular == name && kind.group == api_group; };
+    if (!plugin || std::ranges::none_of(plugin->declaration.kinds, is_wanted)) return false;
+  }
+  return true;
+}
+
 /// Makes paths comparable: "/a/b", "/a/b/" and "/a/./b" all become "/a/b/".
 fs::path with_slash(const fs::path& directory) {
   return (directory / "").lexically_normal();
@@ -80,16 +97,23 @@ std::vector<KindDeclaration> PluginRegistry::kinds() const {
   return all;
 }
 
-Result<PluginRegistry> load_plugins(std::span<const PluginDirectory> directories, const MonoClock& clock) {
+Result<PluginRegistry> load_plugins(std::span<const PluginDirectory> directories, const MonoClock& clock,
+                                    std::set<std::string> wanted) {
+  const bool wants_all = wanted.empty();
   PluginRegistry registry;
   std::set<std::string> singulars;
   for (const auto& directory : directories) {
     const auto files = libraries_in(directory.path);
     if (!files) return files.error();
     if (files->empty()) registry.empty.push_back(directory.path.string());
+    const auto load = [&](const fs::path& file) { return load_plugin(file, directory, clock); };
+    TriedFiles tried;
+    const bool has_enough = !wants_all && load_named_files(wanted, *files, load, tried);
+    registry.is_partial = registry.is_partial || (has_enough && tried.size() < files->size());
     std::vector<std::pair<std::string, LoadedPlugin>> opened;
     for (const auto& file : *files) {
-      auto plugin = load_plugin(file, directory, clock);
+      if (has_enough && !tried.contains(file)) continue;
+      auto plugin = tried.contains(file) ? std::move(tried.at(file)) : load(file);
       if (plugin) {
         opened.emplace_back(file.string(), std::move(*plugin));
       } else {
@@ -109,6 +133,8 @@ Result<PluginRegistry> load_plugins(std::span<const PluginDirectory> directories
     }
     assign_singular_names(std::span(registry.loaded).subspan(earlier), singulars);
     std::ranges::sort(std::span(registry.loaded).subspan(earlier), {}, &LoadedPlugin::file);
+    for (const auto& plugin : registry.loaded)
+      for (const auto& kind : plugin.declaration.kinds) wanted.erase(kind.display_name());
   }
   return registry;
 }
@@ -137,23 +163,6 @@ std::vector<PluginDirectory> plugin_directories(std::span<const std::string> fla
     }
   }
   return directories;
-}
-
-std::optional<PluginRegistry> load_plugin_of(const std::string& kind, std::span<const PluginDirectory> directories,
-                                             const MonoClock& clock) {
-  if (directories.size() != 1 || !kube::is_resource_name(kind)) return std::nullopt;
-  auto plugin = load_plugin(directories.front().path / (kind + ".so"), directories.front(), clock);
-  if (!plugin) return std::nullopt;
-  // A kind of another group may have to yield its name to a plugin that is not loaded here.
-  const auto is_of_kind = [&kind](const KindDeclaration& declared) {
-    return declared.names.singular == kind && declared.group == api_group;
-  };
-  if (std::ranges::none_of(plugin->declaration.kinds, is_of_kind)) return std::nullopt;
-  PluginRegistry registry;
-  registry.loaded.push_back(std::move(*plugin));
-  std::set<std::string> singulars;
-  assign_singular_names(registry.loaded, singulars);
-  return registry;
 }
 
 }  // namespace konductor::core

@@ -4,7 +4,7 @@
 #include "kube/values/error.hpp"
 
 #include <filesystem>
-#include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -22,6 +22,7 @@ struct PluginRegistry {
   std::vector<LoadedPlugin> loaded;    // in the order of directories, and then of file names
   std::vector<RefusedPlugin> refused;  // all other plugins still work
   std::vector<std::string> empty;      // directories without any *.so
+  bool is_partial = false;             // some files were left out, because they cannot have a wanted kind
 
   [[nodiscard]] std::vector<KindDeclaration> kinds() const;
 };
@@ -31,17 +32,15 @@ struct PluginRegistry {
 /// Within one directory, the plugin that is named after its kind wins, and otherwise the first file.
 /// Kinds of different groups may share a singular name; all but one then have `yields_name`. The earlier directory
 /// keeps the name, and within one directory the kind of sync.konductor.io.
-Result<PluginRegistry> load_plugins(std::span<const PluginDirectory> directories, const MonoClock& clock);
+/// A program that needs only some kinds names them in `wanted`. Loading then ends with the directory in which the last
+/// of them is found. There it loads only their files KIND.so, if each has its kind in sync.konductor.io.
+Result<PluginRegistry> load_plugins(std::span<const PluginDirectory> directories, const MonoClock& clock,
+                                    std::set<std::string> wanted = {});
 
 /// Returns the directories of --plugin-dir, else those in KONDUCTOR_PLUGIN_DIR (colon-separated), else
 /// ../lib/konductor/1 relative to the program. Those of --trust-plugin-dir are appended, or marked if already listed.
 std::vector<PluginDirectory> plugin_directories(std::span<const std::string> flags,
                                                 std::span<const std::string> trusted, std::string_view environment,
                                                 const std::filesystem::path& executable);
-
-/// Loads only KIND.so, as a fast path for programs that need no other kind. Returns nothing if load_plugins() might
-/// choose another plugin: there are several directories, or KIND.so does not have this kind in sync.konductor.io.
-std::optional<PluginRegistry> load_plugin_of(const std::string& kind, std::span<const PluginDirectory> directories,
-                                             const MonoClock& clock);
 
 }  // namespace konductor::core

@@ -1,8 +1,12 @@
 #include "core/loader/trial_open.hpp"
 
+#include "core/loader/memory_budget.hpp"
+#include "core/loader/memory_watch.hpp"
+
 #include <array>
 #include <cerrno>
 #include <csignal>
+#include <cstdio>
 #include <cstring>
 #include <dlfcn.h>
 #include <exception>
@@ -11,13 +15,14 @@
 #include <string_view>
 #include <sys/wait.h>
 #include <system_error>
+#include <tuple>
 #include <unistd.h>
 
 namespace konductor::core {
 namespace {
 
 // The child's report is one of these marks, or else the message about a constructor's exception.
-constexpr std::string_view opened_mark = "+";
+constexpr std::string_view opened_mark = "+";   // the result of `inspect` follows
 constexpr std::string_view dlerror_mark = "-";  // the text of dlerror() follows
 
 void report(int to, std::string_view text) {
@@ -44,11 +49,13 @@ int child_report = -1;  // only in the child: its terminate handler writes here
   ::_exit(1);
 }
 
-// Loads the library and exits at once, so that no untrusted code runs after its constructors.
-[[noreturn]] void open_and_exit(const char* file, int report_to) {
-  const int null = ::open("/dev/null", O_RDWR | O_CLOEXEC);
-  for (int standard = 0; standard <= 2; ++standard)
-    if (null < 0 || ::dup2(null, standard) < 0) ::close(standard);
+// Loads the library, reports on it and exits at once, so that none of its destructors runs.
+[[noreturn]] void open_and_exit(const char* file, int report_to, const std::function<std::string()>& inspect) {
+  const int null = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
+  if (null < 0 || ::dup2(null, STDIN_FILENO) < 0) ::close(STDIN_FILENO);
+  if (::dup2(STDERR_FILENO, STDOUT_FILENO) < 0) ::close(STDOUT_FILENO);
+  if (const auto memory = MemoryBudget::for_child(used_memory(own_process)))
+    std::ignore = limit_own_memory(memory->limit());  // without a thread for that, only the time is limited
   for (int signal : {SIGABRT, SIGSEGV, SIGBUS, SIGILL, SIGFPE}) ::signal(signal, SIG_DFL);
   child_report = report_to;
   std::set_terminate(&report_exception);
@@ -56,21 +63,23 @@ int child_report = -1;  // only in the child: its terminate handler writes here
   void* (*const volatile open_library)(const char*, int) = ::dlopen;
   try {
     if (open_library(file, RTLD_NOW | RTLD_LOCAL) != nullptr) {
-      report(report_to, opened_mark);
+      const std::string found = inspect();
+      std::fflush(stdout);
+      report(report_to, std::string(opened_mark) + found);
       ::_exit(0);
     }
   } catch (...) {
     report_exception();
   }
   report(report_to, dlerror_mark);
-  report(report_to, ::dlerror());  // NOLINT(concurrency-mt-unsafe): a forked child has one thread
+  report(report_to, ::dlerror());  // NOLINT(concurrency-mt-unsafe): glibc has a buffer for each thread
   ::_exit(1);
 }
 
 /// Returns everything that the child writes until it ends, or an empty string on timeout.
 std::string read_report(int from, std::chrono::milliseconds limit) {
   std::string text;
-  std::array<char, 512> buffer{};
+  std::array<char, 16384> buffer{};
   pollfd waiting{from, POLLIN, 0};
   while (::poll(&waiting, 1, static_cast<int>(limit.count())) > 0) {
     const auto got = ::read(from, buffer.data(), buffer.size());
@@ -93,14 +102,16 @@ std::string signal_text(int signal) {
 
 }  // namespace
 
-std::optional<OpenFailure> open_in_child(const std::string& file, std::chrono::milliseconds limit) {
+std::variant<std::string, OpenFailure> open_in_child(const std::string& file, std::chrono::milliseconds limit,
+                                                     const std::function<std::string()>& inspect) {
   std::array<int, 2> ends{};
   if (::pipe2(ends.data(), O_CLOEXEC) != 0)
     return OpenFailure{"cannot be tried: pipe: " + std::generic_category().message(errno), /*is_in_constructor=*/false};
+  std::fflush(stdout);  // otherwise the child would print what is buffered too
   const pid_t child = ::fork();
   if (child == 0) {
     ::close(ends[0]);
-    open_and_exit(file.c_str(), ends[1]);
+    open_and_exit(file.c_str(), ends[1], inspect);
   }
   ::close(ends[1]);
   if (child < 0) {
@@ -109,9 +120,9 @@ std::optional<OpenFailure> open_in_child(const std::string& file, std::chrono::m
   }
   auto text = read_report(ends[0], limit);
   ::close(ends[0]);
-  if (text == opened_mark) {
+  if (text.starts_with(opened_mark)) {
     wait_for(child);
-    return std::nullopt;
+    return text.substr(opened_mark.size());
   }
   ::kill(child, SIGKILL);
   const int status = wait_for(child);
@@ -120,6 +131,8 @@ std::optional<OpenFailure> open_in_child(const std::string& file, std::chrono::m
   if (!text.empty()) return OpenFailure{std::move(text)};
   if (WIFSIGNALED(status) && WTERMSIG(status) != SIGKILL)
     return OpenFailure{"has a static constructor that crashes (" + signal_text(WTERMSIG(status)) + ")"};
+  if (WIFEXITED(status) && WEXITSTATUS(status) == child_out_of_memory)
+    return OpenFailure{"has a static constructor that runs out of memory"};
   if (WIFEXITED(status)) return OpenFailure{"has a static constructor that ends the process"};
   return OpenFailure{"has a static constructor that runs longer than " + std::to_string(limit.count()) + " ms"};
 }

@@ -1,8 +1,9 @@
 #pragma once
 
 #include <chrono>
-#include <optional>
+#include <functional>
 #include <string>
+#include <variant>
 
 namespace konductor::core {
 
@@ -11,8 +12,10 @@ struct OpenFailure {
   bool is_in_constructor = true;
 };
 
-/// Loads a shared library in a child process, where its static constructors may throw, crash, exit or hang. Returns
-/// nothing on success. It forks, so call it before any thread starts.
-std::optional<OpenFailure> open_in_child(const std::string& file, std::chrono::milliseconds limit);
+/// Loads a shared library in a child process, where its static constructors may throw, crash, exit, hang or start
+/// threads. The child then calls `inspect`, whose result this returns. All that the library prints goes to standard
+/// error. It forks, so call it before any thread starts.
+std::variant<std::string, OpenFailure> open_in_child(const std::string& file, std::chrono::milliseconds limit,
+                                                     const std::function<std::string()>& inspect);
 
 }  // namespace konductor::core

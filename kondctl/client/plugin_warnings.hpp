@@ -1,35 +1,36 @@
 #pragma once
 
+#include "core/loader/plugin_process.hpp"
 #include "kondctl/client/console.hpp"
 #include "kube/values/text.hpp"
 
-#include <algorithm>
+#include <map>
+#include <set>
 #include <string>
-#include <vector>
 
 namespace konductor::kondctl {
 
-/// Collects the first few distinct warnings about plugins that have hung or crashed in this process.
+/// Keeps one warning for each plugin that has hung, crashed or leaked: its first failure, or else its first warning.
 class PluginWarnings {
  public:
   /// Prints each later warning at once. `console` must outlive all calls of plugins.
   void print_on(Console& console) { console_ = &console; }
 
-  void add(const std::string& message) {
-    constexpr std::size_t max_warnings = 5;
+  void add(const core::PluginWarning& warning) {
     constexpr std::size_t max_bytes = 1000;
-    const std::string line =
-        kube::one_line(message, max_bytes) + "; see \"A plugin hangs or crashes\" in docs/troubleshooting.md";
-    if (all_.size() == max_warnings || std::ranges::count(all_, line) > 0) return;
-    all_.push_back(line);
+    const bool is_new = warning.is_failure ? failed_.insert(warning.plugin).second : !all_.contains(warning.plugin);
+    if (!is_new) return;
+    const std::string& line = all_[warning.plugin] =
+        kube::one_line(warning.message, max_bytes) + "; see \"A plugin hangs or crashes\" in docs/troubleshooting.md";
     if (console_ != nullptr) console_->note("warning: " + line);
   }
 
-  [[nodiscard]] const std::vector<std::string>& all() const { return all_; }
+  [[nodiscard]] const std::map<std::string, std::string>& all() const { return all_; }  // by plugin
 
  private:
   Console* console_ = nullptr;
-  std::vector<std::string> all_;
+  std::map<std::string, std::string> all_;
+  std::set<std::string> failed_;
 };
 
 }  // namespace konductor::kondctl

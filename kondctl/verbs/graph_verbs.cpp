@@ -29,7 +29,7 @@ Result<std::vector<jobs::WorkloadType>> workload_types(const std::vector<std::st
 }  // namespace
 
 ExitCode with_catalogue(Session& session, const GraphScope& scope, std::span<const core::KindDeclaration> kinds,
-                        const std::vector<std::string>& plugin_warnings,
+                        const std::map<std::string, std::string>& plugin_warnings,
                         const std::function<ExitCode(const Catalogue&)>& command) {
   if (kinds.empty()) return overview(session, {}, kinds);  // reports that no plugin is loaded
   const auto types = workload_types(scope.type_files);

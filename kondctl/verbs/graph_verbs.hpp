@@ -17,7 +17,7 @@ ExitCode dashboard(Session& session, const DashboardOptions& options, const Cata
 
 /// Runs `command` with a catalogue of the loaded kinds, the built-in workload types, and those of --workload-types.
 ExitCode with_catalogue(Session& session, const GraphScope& scope, std::span<const core::KindDeclaration> kinds,
-                        const std::vector<std::string>& plugin_warnings,
+                        const std::map<std::string, std::string>& plugin_warnings,
                         const std::function<ExitCode(const Catalogue&)>& command);
 
 /// Returns an empty inventory for the command's namespace, or for all namespaces with -A.

@@ -89,7 +89,7 @@ ExitCode verify_plugin(const PluginVerifyOptions& options, Format format, std::s
   }
   Verification result;
   std::string warning;  // about a leak, or a crash that did not recur in a new process
-  const core::ChildSettings settings{[&warning](const std::string& message) { warning = message; }};
+  const core::ChildSettings settings{[&warning](const core::PluginWarning& given) { warning = given.message; }};
   if (const auto plugins = load_in_child(options.file, trusted, settings)) {
     result = verify_kinds(plugins->kinds(), static_cast<std::uint64_t>(*seed), options.spec);
     if (result.faults.empty() && !warning.empty()) result = {/*passed=*/{}, /*faults=*/{warning}, /*notes=*/{}};

@@ -9,6 +9,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <set>
+
 namespace konductor::kondctl {
 namespace {
 
@@ -27,6 +29,23 @@ void note_gaps(Session& session, const Graph& graph) {
   for (const Finding& alert : alerts_of(graph, session.client->server_now())) session.console.note(alert.cause.message);
   if (graph.operator_leader.state == Leadership::State::unknown)
     session.console.note(operator_leader_warning(graph.operator_leader));
+}
+
+/// Removes the warnings about plugins whose kinds the subject does not wait for, directly or not.
+void drop_unrelated_warnings(Graph& graph, const Subject& subject, const Catalogue& catalogue) {
+  if (catalogue.plugin_warnings == nullptr) return;
+  auto unrelated = *catalogue.plugin_warnings;
+  std::vector<NodeId> next = {subject.node};
+  if (subject.claim) next.insert(next.end(), {graph.links[*subject.claim].from, graph.links[*subject.claim].to});
+  for (std::set<NodeId> seen; !next.empty() && !unrelated.empty();) {
+    const NodeId node = next.back();
+    next.pop_back();
+    if (!seen.insert(node).second) continue;
+    for (const core::KindDeclaration& kind : catalogue.kinds)
+      if (kind.display_name() == graph.nodes[node].ref.type) unrelated.erase(kind.plugin_name);
+    for (const LinkId link : graph.open_links(node)) next.push_back(graph.links[link].to);
+  }
+  for (const auto& [plugin, warning] : unrelated) std::erase(graph.hidden, warning);
 }
 
 template <class Report>
@@ -60,6 +79,7 @@ ExitCode why(Session& session, const WhyOptions& options, const Catalogue& catal
     Graph graph = build_graph(inventory, Workers::all, now);
     const auto subject = find_subject(graph, *query, inventory);
     if (!subject) return report(session.console, subject.error());
+    drop_unrelated_warnings(graph, *subject, catalogue);
     return print_report(session, why_report(graph, *subject, now), graph);
   });
 }

@@ -276,7 +276,7 @@ class App final : public core::ControllerProcess {
 Result<void> run_controller(const Options& options, core::PluginRegistry& registry,
                             std::vector<jobs::WorkloadType> types, const kube::Environment& environment) {
   const core::BackgroundLog log;
-  const auto warn = [](const std::string& sentence) { spdlog::warn("{}", sentence); };
+  const auto warn = [](const core::PluginWarning& warning) { spdlog::warn("{}", warning.message); };
   core::decide_in_children(registry, {.warn = warn, .elapsed = kube::mono_now, .output = log.plugin_output()});
   if (options.task == Task::run) return App(options, registry).run(environment);
   if (options.task == Task::pods) {

@@ -97,7 +97,7 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   add_rules(graph, cluster);
   add_remarks(graph, cluster);
   if (const auto* warnings = inventory.catalogue().plugin_warnings)
-    graph.hidden.insert(graph.hidden.end(), warnings->begin(), warnings->end());
+    for (const auto& [plugin, warning] : *warnings) graph.hidden.push_back(warning);
   return graph;
 }
 

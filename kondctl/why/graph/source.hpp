@@ -8,6 +8,7 @@
 #include "kube/values/resource.hpp"
 
 #include <compare>
+#include <map>
 #include <span>
 #include <string>
 #include <vector>
@@ -18,7 +19,7 @@ namespace konductor::kondctl {
 struct Catalogue {
   std::span<const core::KindDeclaration> kinds;
   std::span<const jobs::WorkloadType> types;
-  const std::vector<std::string>* plugin_warnings = nullptr;  // grows when a call of a plugin fails
+  const std::map<std::string, std::string>* plugin_warnings = nullptr;  // by plugin; grows when a call of one fails
   MissingKinds missing = {};  // kinds of the cluster for which this kondctl has no plugin
 };
 

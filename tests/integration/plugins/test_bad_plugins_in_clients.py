@@ -18,6 +18,7 @@ from harness.world import BUILD, wait_for
 
 PREFIX = "sync.konductor.io/"
 DEATHS = {"crash": "crashed (Aborted)", "exit": "ended its process with exit code 0", "allocate": "ran out of memory (its limit is ", "hang": "hangs"}
+LINKER = re.search(r"/\S+/ld-linux\S+", Path("/proc/self/maps").read_text())[0]
 
 
 @pytest.fixture(scope="module")
@@ -61,11 +62,18 @@ def test_views_go_on_and_name_the_plugin(scene, bad, words):
     sentence = f"plugin {bad}: kind Lamp: {words.format(scene.ns + '/bad')}"
     for line in (("top", "--once"), ("status", "--waiting"), ("why", "job/unrelated")):
         done = scene.kondctl(*line)
-        assert re.search("semaphore[/ ]q", done.stdout) and sentence in done.stdout + done.stderr, done
+        assert re.search("semaphore[/ ]q", done.stdout) and (sentence in done.stdout + done.stderr) == (line[0] != "why"), done
     with dashboard(scene.world, "-n", scene.ns) as served:
         assert sentence in served.get("state")["hidden"][0]
     done = scene.kondctl("status", "lamp", "bad")
     assert "bad" in done.stdout and (sentence in done.stderr) == ("decision" in words), done
+
+
+def test_why_names_a_plugin_once_for_what_waits_for_its_kind(scene):
+    scene.load("both-crash")
+    scene.create(job("lit", {PREFIX + "lamp": "bad"}))
+    for target in ((), ("lamp/bad",), ("switch/bad",), ("job/lit",)):
+        assert scene.kondctl("why", *target).stdout.count("plugin both-crash") == 1, target
 
 
 def test_other_objects_of_the_kind_are_still_described(scene):
@@ -109,8 +117,7 @@ def test_a_wait_outlives_the_process_of_its_plugin(scene, world, how):
 def test_kondctl_calls_the_plugin_itself_if_it_can_start_no_child(scene, world):
     """If the dynamic linker is started as the program, /proc/self/exe is the linker."""
     scene.load("prints")
-    linker = re.search(r"/\S+/ld-linux\S+", Path("/proc/self/maps").read_text())[0]
-    start = linker, str(BUILD / "bin/kondctl"), "--plugin-dir", str(world.plugins), "--kubeconfig", str(world.kubeconfig), "-n", scene.ns
+    start = LINKER, str(BUILD / "bin/kondctl"), "--plugin-dir", str(world.plugins), "--kubeconfig", str(world.kubeconfig), "-n", scene.ns
     done = world.run(*start, "status", "--waiting", "-o", "json")
     assert "now runs in this process" in json.loads(done.stdout)["hidden"][0] and "noise of a call" in done.stderr
     assert world.run(*start, "dawn", "wait", "--for", "exit", check=False).returncode == 1
@@ -157,6 +164,27 @@ def test_run_is_not_disturbed_by_the_process_of_a_plugin(scene, world, operator)
         done = world.run(*run, *run, "sh", "-c", script, check=False)
         assert (done.returncode, done.stderr) == (7, "") and not scene.api.list(scene.ns, "permits")
         assert not any(Path("/proc", pid).exists() for pid in done.stdout.split())
+
+
+def test_a_runtime_is_no_leak_and_changes_nothing_that_a_command_inherits(scene, world):
+    """The plugin reserves 768 MiB, raises the limit of open files, catches SIGPIPE and blocks SIGUSR2."""
+    def inherited(*start):
+        return world.run("sh", "-c", 'ulimit -Sn 512; trap "" PIPE; exec "$@"', "sh", *start,
+                         "grep", "-hE", "^(SigIgn|SigBlk|Max)", "/proc/self/status", "/proc/self/limits")
+
+    scene.load("runtime")
+    scene.api.create(scene.ns, "lamps", lamp("free"))
+    scene.primitive("other")
+    kondctl = str(BUILD / "bin/kondctl"), "--plugin-dir", str(world.plugins), "--kubeconfig", str(world.kubeconfig), "-n", scene.ns
+    expected = inherited().stdout
+    with world.operator() as operator:
+        for start in ((*kondctl, "lamp", "run", "free", "--wait"), (*kondctl, "gate", "wait", "--for", "lamp/free"),
+                      (LINKER, *kondctl, "gate", "wait", "--for", "lamp/free")):
+            done = inherited(*start, "--timeout", "30s", "--")
+            assert done.stdout == expected and "the runtime starts" in done.stderr, start
+        done = inherited(*kondctl, "--plugin-dir", str(BUILD / "tests/bad-plugins"), "semaphore", "run", "q", "--with", "semaphore/other", "--wait", "--")
+        assert done.stdout == expected and "the runtime starts" not in done.stderr
+        assert not [line for line in operator.lines if "plugin runtime:" in line]
 
 
 def test_a_process_that_leaks_is_replaced_and_its_kind_goes_on(scene, world):

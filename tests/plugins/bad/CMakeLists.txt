@@ -23,6 +23,7 @@ konductor_bad_plugin(small-kind BREAK KIND_SIZE=64)
 konductor_bad_plugin(throws BREAK CONSTRUCTOR_THROWS ALSO constructor.cpp)
 konductor_bad_plugin(exits BREAK CONSTRUCTOR_EXITS ALSO constructor.cpp)
 konductor_bad_plugin(crashes BREAK CONSTRUCTOR_CRASHES ALSO constructor.cpp)
+konductor_bad_plugin(hoards BREAK CONSTRUCTOR_ALLOCATES ALSO constructor.cpp)
 konductor_bad_plugin(slow BREAK DECIDE=decide_slowly)
 konductor_bad_plugin(endless BREAK DECIDE=decide_endlessly)
 konductor_bad_plugin(spins BREAK DECIDE=decide_busily)
@@ -35,10 +36,13 @@ konductor_bad_plugin(leaks BREAK DECIDE=decide_and_leak)
 konductor_bad_plugin(greedy BREAK DECIDE=decide_greedily)
 set(minor_4 NOTE_MINOR=4 SYMBOL_MINOR=4)
 konductor_bad_plugin(facts-crash BREAK DESCRIBE=decide_through_null ${minor_4})
+konductor_bad_plugin(both-crash BREAK DECIDE=decide_through_null DESCRIBE=decide_through_null ${minor_4})
 konductor_bad_plugin(facts-quit BREAK DESCRIBE=decide_to_exit ${minor_4})
 konductor_bad_plugin(facts-spin BREAK DESCRIBE=decide_busily ${minor_4})
 konductor_bad_plugin(generous BREAK DECIDE=decide_for_three DESCRIBE=decide_nothing ${minor_4})
 konductor_bad_plugin(prints BREAK DECIDE=decide_aloud DESCRIBE=decide_aloud CONSTRUCTOR_PRINTS ${minor_4} ALSO constructor.cpp)
+konductor_bad_plugin(runtime BREAK RUNTIME DECIDE=decide_in_runtime DESCRIBE=decide_in_runtime ${minor_4}) # not bad
+target_link_libraries(runtime PRIVATE Threads::Threads)
 konductor_bad_plugin(lamp) # not bad: named for its kind, which the others bring too
 konductor_bad_plugin(foreign-lamp BREAK GROUP="lamps.example.com" NOTE_MINOR=3 SYMBOL_MINOR=3) # not bad: the same kind in another group
 

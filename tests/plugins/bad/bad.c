@@ -2,13 +2,17 @@
  *
  * BAD_NAME: the plugin's name. NOTE_MAJOR, NOTE_MINOR, NOTE_NAME, SYMBOL_MINOR, SYMBOL_NAME: facts to lie about.
  * WITHOUT_NOTE and WITHOUT_SYMBOL leave them out. DECIDE: the decision to break. GROUP: the kind's API group.
- * DESCRIBE: a decision that it also makes when it states its facts. */
+ * DESCRIBE: a decision that it also makes when it states its facts. RUNTIME: it imitates the runtime of Go. */
 #include <konductor/plugin.h>
 
+#include <pthread.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <time.h>
+#include <unistd.h>
 
 #ifndef NOTE_MINOR
 #define NOTE_MINOR 0
@@ -42,6 +46,7 @@ int32_t decide_for_three(const konductor_input* input, const konductor_sink* sin
 int32_t decide_aloud(const konductor_input* input, const konductor_sink* sink);
 int32_t decide_and_leak(const konductor_input* input, const konductor_sink* sink);
 int32_t decide_greedily(const konductor_input* input, const konductor_sink* sink);
+int32_t decide_in_runtime(const konductor_input* input, const konductor_sink* sink);
 
 int32_t decide_nothing(const konductor_input* input, const konductor_sink* sink) {
   (void)input;
@@ -145,8 +150,10 @@ int32_t decide_aloud(const konductor_input* input, const konductor_sink* sink) {
 
 static void lose_mebibytes(size_t count) {
   static char* volatile lost;
-  lost = malloc(count << 20U);
-  *(volatile char*)lost = 1;
+  for (; count > 0; --count) {
+    lost = malloc(1U << 20U);
+    memset(lost, 1, 1U << 20U);
+  }
 }
 
 int32_t decide_and_leak(const konductor_input* input, const konductor_sink* sink) {
@@ -159,6 +166,42 @@ int32_t decide_greedily(const konductor_input* input, const konductor_sink* sink
   lose_mebibytes(is_good(input) ? 1 : 700);
   return 0;
 }
+
+#ifdef RUNTIME
+static void on_signal(int number) {
+  (void)number;
+}
+
+__attribute__((constructor)) static void start_runtime(void) {
+  fputs("the runtime starts\n", stderr);
+  signal(SIGPIPE, on_signal);
+  sigset_t blocked;
+  sigemptyset(&blocked);
+  sigaddset(&blocked, SIGUSR2);
+  pthread_sigmask(SIG_BLOCK, &blocked, NULL);
+  struct rlimit files;
+  getrlimit(RLIMIT_NOFILE, &files);
+  files.rlim_cur = files.rlim_max;
+  setrlimit(RLIMIT_NOFILE, &files);
+}
+
+static void* stay_idle(void* unused) {
+  (void)unused;
+  for (;;) pause();
+}
+
+/* Its first call reserves a heap, and starts a thread for each of 64 cores. It uses hardly any of that memory. */
+int32_t decide_in_runtime(const konductor_input* input, const konductor_sink* sink) {
+  static void* volatile heap;
+  if (heap == NULL) {
+    if ((heap = malloc(256U << 20U)) == NULL) abort();
+    pthread_t thread;
+    for (int core = 0; core < 64; ++core)
+      if (pthread_create(&thread, NULL, stay_idle, NULL) != 0) abort();
+  }
+  return sink == NULL ? 0 : grant_up_to(1, input, sink);
+}
+#endif
 
 #ifdef DESCRIBE
 static int32_t describe(const konductor_question* question, const konductor_facts_sink* sink) {

@@ -1,8 +1,8 @@
 // Added to bad.c: code that runs inside dlopen, and what it does wrong.
-#include <cstdio>
 #include <cstdlib>
 #include <iostream>
 #include <stdexcept>
+#include <vector>
 
 namespace {
 
@@ -14,9 +14,10 @@ struct Constructor {
     std::exit(0);
 #elif defined(CONSTRUCTOR_CRASHES)
     std::abort();
+#elif defined(CONSTRUCTOR_ALLOCATES)
+    static const std::vector<char> hoard(std::size_t{700} << 20U, 'x');
 #elif defined(CONSTRUCTOR_PRINTS)
     std::cout << "noise of a constructor\n";
-    std::atexit([] { std::puts("noise at the end"); });
 #endif
   }
 };

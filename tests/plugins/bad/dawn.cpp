@@ -3,6 +3,7 @@
 #include <konductor/facts.hpp>
 #include <konductor/plugin.hpp>
 
+#include <cstdio>
 #include <cstdlib>
 #include <string>
 
@@ -15,9 +16,13 @@ void misbehave(std::string_view spec) {
   if (says("crash")) std::abort();
   if (says("exit")) std::exit(0);
   static char* volatile lost = nullptr;
-  if (says("allocate")) lost = new char[std::size_t{700} << 20U];
+  if (says("allocate")) lost = new char[std::size_t{700} << 20U]();
   while (says("hang") && lost == nullptr) {
   }
+}
+
+[[gnu::destructor]] void say_goodbye() {
+  std::puts("noise at the end");
 }
 
 Answer decide(const Input& input, const Sink& /*sink*/) {

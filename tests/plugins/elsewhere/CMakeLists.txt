@@ -11,6 +11,9 @@ add_test(NAME PluginElsewhere.verify_passes_good_plugins_and_names_each_fault
 set_tests_properties(PluginElsewhere.primitives_need_only_the_installed_package
   PluginElsewhere.verify_passes_good_plugins_and_names_each_fault PROPERTIES LABELS lint)
 
+add_executable(many_decisions many_decisions.cpp)
+target_link_libraries(many_decisions PRIVATE konductor::kondctl_verify konductor_warnings)
+
 # The template compiles without a warning.
 add_library(plugin_template OBJECT ${PROJECT_SOURCE_DIR}/plugin-api/template/lantern.cpp)
 target_link_libraries(plugin_template PRIVATE konductor::plugin_api konductor_warnings)

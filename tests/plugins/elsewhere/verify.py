@@ -8,7 +8,7 @@ from pathlib import Path
 
 BUILD = Path(sys.argv[1])
 BAD = BUILD / "tests/bad-plugins"
-NOT_BAD = {"lamp", "foreign-lamp", "prints"}
+NOT_BAD = {"lamp", "foreign-lamp", "prints", "runtime"}
 SENTENCES = {
     "wrong-major": "has plugin ABI 7, expected 1",
     "other-draft": "has plugin ABI draft 0",
@@ -21,6 +21,7 @@ SENTENCES = {
     "throws": "has a static constructor that throws",
     "exits": "has a static constructor that ends",
     "crashes": "has a static constructor that crashes",
+    "hoards": "has a static constructor that runs out of memory",
     "needs-aborting": "a library that the plugin needs",
     "slow": "more than 1",
     "spins": "more than 1 s of processor time",
@@ -30,6 +31,7 @@ SENTENCES = {
     "quits": "ended its process with exit code 0",
     "out-of-range": "gives a verdict on claim 1000000000",
     "facts-crash": "describe crashed",
+    "both-crash": "crashed",
     "facts-quit": "describe ended its process",
     "facts-spin": "describe hangs",
     "generous": "decide grants beyond its limit",
@@ -53,7 +55,7 @@ def main() -> int:
     bad = [file for file in sorted(BAD.glob("*.so")) if file.stem not in NOT_BAD]
     assert product and {file.stem for file in bad} == set(SENTENCES), {file.stem for file in bad} ^ set(SENTENCES)
     if "-fsanitize=" in (BUILD / "CMakeCache.txt").read_text():  # a child has no limit of memory there
-        bad = [file for file in bad if file.stem not in ("leaks", "greedy")]
+        bad = [file for file in bad if file.stem not in ("leaks", "greedy", "hoards")]
     minimal = BUILD / "tests/plugins/minimal/minimal.so"
     cases = [
         *(((1, SENTENCES[file.stem]), file) for file in bad),

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include <set>
+#include <string>
 #include <vector>
 
 namespace konductor::core {
@@ -12,34 +14,43 @@ using testing::PluginFolder;
 
 const MonoClock no_time = [] { return kube::MonoTime{}; };
 
-TEST(KindPlugin, is_the_only_one_that_is_loaded) {
+TEST(KindPlugin, is_loaded_with_only_the_files_that_could_take_its_name) {
+  PluginFolder own, other, foreign, misnamed;
+  own.copy_bad("lamp");
+  own.copy_bad("no-note");
+  own.copy(PLUGIN_DIR "/once.so", "once.so");
+  other.copy(MINIMAL_PLUGIN, "minimal.so");
+  foreign.copy(BAD_PLUGINS "/elsewhere/lamp.so", "lamp.so");  // of another group
+  foreign.copy(MINIMAL_PLUGIN, "minimal.so");
+  misnamed.copy_bad("garbage");  // its kind is Lamp
+  struct Case {
+    const PluginFolder* first;
+    const PluginFolder* second;
+    std::set<std::string> wanted;
+    const char* outcome;
+  };
+  for (const Case& one :
+       {Case{&own, &other, {"lamp"}, "lamp partial"}, Case{&own, &other, {"lamp", "once"}, "lamp once partial"},
+        Case{&other, &own, {"lamp"}, "minimal lamp partial"}, Case{&misnamed, &own, {"lamp"}, "garbage partial"},
+        Case{&foreign, &own, {"lamp"}, "lamp minimal partial"},
+        Case{&own, &other, {"lamp", "hook"}, "lamp once minimal complete"},
+        Case{&other, &own, {"minimal"}, "minimal lamp once complete"},
+        Case{&own, &other, {"../lamp"}, "lamp once minimal complete"},
+        Case{&own, &other, {}, "lamp once minimal complete"}}) {
+    const std::vector<PluginDirectory> folders = {{one.first->path()}, {one.second->path()}};
+    const auto registry = load_plugins(folders, no_time, one.wanted);
+    ASSERT_TRUE(registry);
+    std::string outcome;
+    for (const auto& plugin : registry->loaded) outcome += plugin.declaration.name + " ";
+    EXPECT_EQ(outcome + (registry->is_partial ? "partial" : "complete"), one.outcome);
+  }
+}
+
+TEST(KindPlugin, does_not_hide_a_missing_directory) {
   PluginFolder folder;
   folder.copy_bad("lamp");
-  folder.copy(MINIMAL_PLUGIN, "minimal.so");
-  const std::vector<PluginDirectory> folders = {{folder.path()}};
-  const auto registry = load_plugin_of("lamp", folders, no_time);
-  ASSERT_TRUE(registry);
-  ASSERT_EQ(registry->kinds().size(), 1U);
-  EXPECT_EQ(registry->kinds()[0].names.singular, "lamp");
-}
-
-TEST(KindPlugin, is_nothing_if_it_is_of_another_group_and_may_have_to_yield_its_name) {
-  PluginFolder folder;
-  folder.copy(BAD_PLUGINS "/elsewhere/lamp.so", "lamp.so");
-  const std::vector<PluginDirectory> folders = {{folder.path()}};
-  EXPECT_FALSE(load_plugin_of("lamp", folders, no_time));
-}
-
-TEST(KindPlugin, is_nothing_if_another_plugin_may_serve_the_kind) {
-  PluginFolder folder, other;
-  folder.copy_bad("garbage");  // its kind is Lamp
-  folder.copy(MINIMAL_PLUGIN, "minimal.so");
-  other.copy_bad("lamp");
-  const std::vector<PluginDirectory> one = {{folder.path()}}, both = {{folder.path()}, {other.path()}};
-  EXPECT_FALSE(load_plugin_of("lamp", one, no_time)) << "no plugin has this name";
-  EXPECT_FALSE(load_plugin_of("minimal", one, no_time)) << "the plugin has this name, but no kind has";
-  EXPECT_FALSE(load_plugin_of("lamp", both, no_time)) << "the other directory comes first";
-  for (const char* const word : {"", "../lamp", "--help", "Lamp"}) EXPECT_FALSE(load_plugin_of(word, one, no_time));
+  const std::vector<PluginDirectory> folders = {{folder.path()}, {folder.path() / "absent"}};
+  EXPECT_FALSE(load_plugins(folders, no_time, {"lamp"}));
 }
 
 }  // namespace

@@ -22,9 +22,8 @@ TEST(MemoryBudget, follows_the_largest_input) {
   }
 }
 
-TEST(MemoryBudget, is_left_out_without_sizes_and_under_a_sanitizer) {
+TEST(MemoryBudget, is_left_out_without_sizes) {
   EXPECT_FALSE(MemoryBudget::for_child(0));
-  EXPECT_FALSE(MemoryBudget::for_child(mebibyte * mebibyte));
 }
 
 }  // namespace

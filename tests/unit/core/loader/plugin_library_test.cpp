@@ -1,5 +1,6 @@
 #include "core/loader/plugin_library.hpp"
 
+#include "core/loader/wire_declaration.hpp"
 #include "plugin_folder.hpp"
 
 #include <gmock/gmock.h>
@@ -111,6 +112,32 @@ TEST(PluginLibrary, can_open_others_after_one_whose_constructor_throws) {
     EXPECT_EQ(reason_of(good, {folder.path()}), "");
   }
   EXPECT_EQ(::dlopen("/nowhere.so", RTLD_NOW), nullptr) << "the loader itself still answers";
+}
+
+TEST(PluginLibrary, opens_a_plugin_with_constructors_here_only_for_a_call) {
+  PluginFolder folder;
+  const auto file = folder.copy_bad("prints");
+  const auto is_open = [&file] { return ::dlopen(file.c_str(), RTLD_NOW | RTLD_NOLOAD) != nullptr; };
+  const auto loaded = load_plugin(file, {folder.path()}, of_thread);
+  ASSERT_TRUE(loaded) << loaded.error().detail;
+  const KindDeclaration& kind = loaded->declaration.kinds.at(0);
+  EXPECT_EQ(kind.commands.at(0).verb, "run");
+  EXPECT_FALSE(is_open());
+  EXPECT_TRUE(kind.decide({}));
+  EXPECT_TRUE(is_open());
+}
+
+TEST(PluginLibrary, sends_declarations_unchanged_and_refuses_a_part_of_them) {
+  const auto loaded = load_plugin(PLUGIN_DIR "/semaphore.so", {PLUGIN_DIR, true}, of_thread);
+  ASSERT_TRUE(loaded) << loaded.error().detail;
+  const std::string bytes = write_declaration(loaded->declaration);
+  const auto received = read_declaration(bytes);
+  ASSERT_TRUE(received && *received);
+  EXPECT_EQ(write_declaration(*received), bytes);
+  EXPECT_EQ((*received)->kinds.at(0).spec_schema, loaded->declaration.kinds.at(0).spec_schema);
+  EXPECT_TRUE((*received)->kinds.at(0).facts.describe);
+  EXPECT_FALSE(read_declaration(bytes.substr(0, bytes.size() - 1)));
+  EXPECT_EQ(read_declaration(write_declaration(Error{Errc::invalid, "why"})).value().error().detail, "why");
 }
 
 TEST(PluginLibrary, refuses_files_that_are_no_plugins) {
