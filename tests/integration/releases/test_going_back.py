@@ -1,4 +1,4 @@
-"""docs/operate/upgrade.md, "Roll back": its table has all that the release lacks, and its command finds what uses it."""
+"""docs/reference/older-releases.md, "Prepare for 0.1.0": its table has all that the release lacks, and its command finds what uses it."""
 import json
 import re
 
@@ -60,7 +60,7 @@ def what_is_newer(world: World) -> set[str]:
 
 
 def test_the_documented_command_finds_all_that_the_former_release_lacks(world: World) -> None:
-    section = (ROOT / "docs/operate/upgrade.md").read_text().partition("\n## Roll back\n")[2].partition("\n## ")[0]
+    section = (ROOT / "docs/reference/older-releases.md").read_text().partition("\n## Prepare for 0.1.0\n")[2].partition("\n## ")[0]
     command, = re.findall(r"^```\n(kubectl get .*?)\n```$", section, re.MULTILINE | re.DOTALL)
     assert what_is_newer(world) == NEWER.keys()
     unnamed = [what for what in NEWER if not re.search(rf"^\|.*\b{what.partition(' ')[0]}\b", section, re.MULTILINE)]
