@@ -7,6 +7,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
+import pytest
 from harness.jobs import Jobs, job
 from harness.plugin_dirs import children_of, folder, put
 from harness.pods import pod_exists
@@ -14,6 +15,7 @@ from harness.world import BUILD, ROOT, World, wait_for
 
 STEPS, CARS = "steps.example.com", "cars.example.com"
 DEFINITIONS = f"sequences.{STEPS}", f"sequencesteps.{STEPS}", *(f"{plural}.{CARS}" for plural in ("carparks", "entries", "traps", "visits"))
+LARGE_NODE = {"GOMAXPROCS": "64"}
 
 
 def offline(directory: Path, *command: str | Path, **variables: str) -> str:
@@ -86,13 +88,15 @@ def the_steps_go_on(user: User, jobs: Jobs) -> None:
     assert "migrated" in user.step(1, "echo migrated")
 
 
-def values_and_panics_cross_the_boundary(user: User) -> None:
+def values_cross_the_boundary(user: User) -> None:
     user.create("CarPark", "carparks", "mall", bays=["north"])
     assert "it is on floor -2" in user.kondctl("carpark", "set", "mall", "--floor=-2")
     assert "wide true, 2 cars" in user.kondctl("carpark", "run", "mall", "--wide", "--cars=2", "--", "true", expect=None)
     towed = user.kondctl("carpark", "run", "mall", "--plate=X1", "--max-stay=1s", "--", "sh", "-c", "echo in $KONDUCTOR_BAY; exec sleep 60", expect=None)
     assert "in north" in towed and "X1 has stayed 1s" in towed, towed
 
+
+def a_panic_is_shown(user: User) -> None:
     user.kondctl("trap", "create", "cellar", "--open")
     user.create("Visit", "visits", "mouse", trap="cellar", holder="mouse")
     shown = lambda: user.world.kubectl("-n", user.ns, "get", f"traps.{CARS}", "cellar", "-o", "jsonpath={.status.conditions}").stdout
@@ -114,8 +118,16 @@ def test_go_plugins_serve_kondctl_and_jobs(world: World, ns: str) -> None:
         undo.enter_context(world.operator("jobs", plugin_dir=plugins, log_name="jobs.log"))
         with world.operator(plugin_dir=plugins):
             a_job_waits_for_a_failed_step(user, jobs)
-        operator = undo.enter_context(world.operator(plugin_dir=plugins))
+        operator = undo.enter_context(world.operator(plugin_dir=plugins, env=LARGE_NODE))
         the_steps_go_on(user, jobs)
+        values_cross_the_boundary(user)
         child = children_of(operator.process.pid)["garage.so"]
-        values_and_panics_cross_the_boundary(user)
+        a_panic_is_shown(user)
         assert children_of(operator.process.pid)["garage.so"] == child, "a panic must not end the plugin's process"
+        assert not [line for line in operator.lines if "was replaced" in line or "new process" in line]
+
+
+@pytest.mark.long
+def test_no_child_is_replaced_in_100000_decisions(tmp_path: Path) -> None:
+    shown = offline(tmp_path, "many_decisions", build_template(tmp_path), "100000", **LARGE_NODE)
+    assert "no child was replaced" in shown
