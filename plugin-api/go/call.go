@@ -54,7 +54,7 @@ func (c caller[Spec, Fields, State, Status]) decide(in *host.Input) (_ *host.Pla
 	if err != nil {
 		return nil, err
 	}
-	d := Decision{grantsLeft: in.MaxGrants}
+	d := Decision{grantsLeft: in.MaxGrants, now: in.Now}
 	if err := c.kind.Decide(p, &d); err != nil {
 		return nil, err
 	}

@@ -1,11 +1,13 @@
 package plugin
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 	"time"
 
 	"konductor.io/plugin/internal/host"
+	"konductor.io/plugin/internal/schema"
 )
 
 type none = struct{}
@@ -48,7 +50,7 @@ func TestWrongDeclarationsNameTheirCause(t *testing.T) {
 		"table.A: use a slice":                                   kindOf[none, none, none, table](),
 		"contains itself":                                        kindOf[tree, none, none, none](),
 		"wrongBound.A: tag min":                                  kindOf[wrongBound, none, none, none](),
-		"count: export the field":                                kindOf[none, none, forgetful, none](),
+		"forgetful.Inner.count: export the field":                kindOf[none, none, forgetful, none](),
 		"int is no struct":                                       kindOf[none, none, int, none](),
 		"verb run: Fields has no":                                kindOf[none, none, none, none](Verb{Name: "run", Action: Run, Flags: []string{"a"}}),
 		"Decide is missing":                                      Kind[none, none, none, none]{},
@@ -56,6 +58,42 @@ func TestWrongDeclarationsNameTheirCause(t *testing.T) {
 		if _, err := kind.Compile(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("the error is %v, want %q", err, want)
 		}
+	}
+}
+
+// These types are made at run time, because go vet refuses some of them.
+func TestWrongTagsAreNotIgnored(t *testing.T) {
+	for _, c := range []struct {
+		value      any
+		tags, want string
+	}{
+		{0, `minimum:"1"`, "tag minimum: there are only"},
+		{0, `min: "1" max:"3"`, "tag min: write it as"},
+		{0, `min:"1" default:"0"`, "outside of the tags"},
+		{0, `default:"1.5"`, "tag default"},
+		{Duration{}, `max:"1h" default:"5h"`, "outside of the tags"},
+		{"", `enum:"A B" default:"C"`, "not in the tag enum"},
+		{"", `max:"1" default:"ab"`, "outside of the tags"},
+		{false, `default:"1"`, "tag default"},
+	} {
+		field := reflect.StructField{Name: "A", Type: reflect.TypeOf(c.value), Tag: reflect.StructTag(`json:"a" doc:"a" ` + c.tags)}
+		if _, err := schema.Of(reflect.StructOf([]reflect.StructField{field}), schema.Spec); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("for %s the error is %v, want %q", c.tags, err, c.want)
+		}
+	}
+	twins := []reflect.StructField{{Name: "A", Type: reflect.TypeFor[int]()}, {Name: "B", Type: reflect.TypeFor[int](), Tag: `json:"A"`}}
+	if schema.CheckState(reflect.StructOf(twins)) == nil {
+		t.Error("a state may have two fields with one JSON name")
+	}
+}
+
+func TestDeadlineThatHasPassedHidesNoLaterOne(t *testing.T) {
+	d := Decision{now: time.Unix(10, 0)}
+	for _, seconds := range []int64{9, 10, 12, 11} {
+		d.LookAgainAt(time.Unix(seconds, 0))
+	}
+	if d.plan.LookAgainAt.Unix() != 11 {
+		t.Errorf("it looks again at %v", d.plan.LookAgainAt)
 	}
 }
 

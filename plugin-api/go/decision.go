@@ -70,6 +70,7 @@ func (p position) index() int { return int(p) }
 type Decision struct {
 	plan       host.Plan
 	grantsLeft int
+	now        time.Time
 }
 
 func (d *Decision) give(claim AnyClaim, verdict host.Verdict) {
@@ -96,7 +97,7 @@ func (d *Decision) Wait(claim AnyClaim, reason, message string) {
 	d.give(claim, host.Verdict{Kind: host.Wait, Reason: reason, Message: message})
 }
 
-// Deny refuses a waiting claim for good.
+// Deny refuses a waiting claim for good. kondctl fails. A Job stays suspended, and makes a new claim after 10 minutes.
 func (d *Decision) Deny(claim AnyClaim, reason, message string) {
 	d.give(claim, host.Verdict{Kind: host.Deny, Reason: reason, Message: message})
 }
@@ -132,11 +133,15 @@ func (d *Decision) Warning(reason, message string) {
 	d.plan.Events = append(d.plan.Events, host.Event{Warning: true, Reason: reason, Message: message})
 }
 
-// LookAgainAt requests another decision at this time, even if nothing changes. The earliest time counts, except zero.
-func (d *Decision) LookAgainAt(at time.Time) { d.plan.LookAgainAt = earliest(d.plan.LookAgainAt, at) }
+// LookAgainAt requests another decision at this time, even if nothing changes. The earliest time after Now counts.
+func (d *Decision) LookAgainAt(at time.Time) {
+	if at.After(d.now) {
+		d.plan.LookAgainAt = earliest(d.plan.LookAgainAt, at)
+	}
+}
 
 func earliest(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
+	if a.IsZero() || b.Before(a) {
 		return b
 	}
 	return a

@@ -5,6 +5,7 @@ package sequence
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -79,6 +80,8 @@ func decide(s *sequence, d *plugin.Decision) error {
 		}
 	}
 
+	// kondctl shows the queue in the order of the verdicts.
+	slices.SortStableFunc(s.Claims, func(a, b plugin.Claim[fields]) int { return a.Fields.Step - b.Fields.Step })
 	next := s.State.Done + 1
 	for _, claim := range s.Claims {
 		switch step := claim.Fields.Step; {
@@ -91,8 +94,8 @@ func decide(s *sequence, d *plugin.Decision) error {
 			busy = true
 		case step == next:
 			s.Status.Waiting++
-			d.Wait(claim, "Busy", fmt.Sprintf("step %d is next, but another claim comes first", step))
-		case s.State.Failed:
+			d.Wait(claim, "Busy", fmt.Sprintf("step %d is next, but the present holder has not left yet", step))
+		case s.State.Failed && !busy:
 			s.Status.Waiting++
 			d.Wait(claim, "StepFailed", fmt.Sprintf("step %d has failed, and must run again and succeed first", next))
 		default:
@@ -118,6 +121,11 @@ func decide(s *sequence, d *plugin.Decision) error {
 func applyReset(s *sequence) {
 	if !s.Spec.Since.IsZero() && !s.Spec.Since.Equal(s.State.Since) {
 		s.State = state{Since: s.Spec.Since, Recorded: s.State.Recorded}
+		for _, claim := range s.Claims {
+			if claim.Holds {
+				s.State.Recorded = claim.UID // it began before the reset, so its outcome does not count
+			}
+		}
 	}
 }
 

@@ -38,6 +38,7 @@ func TestFailedStepCanRunAgain(t *testing.T) {
 
 	second := world.Ask("second try", fields{Step: 1})
 	world.Settle()
+	world.Expect("deploy", plugintest.Waiting, "EarlierStep")
 	second.Outcome = plugin.Succeeded
 	world.Settle()
 	world.Expect("deploy", plugintest.Granted, "")
@@ -80,6 +81,18 @@ func TestResetForgetsSuccessWhoseHolderIsStillThere(t *testing.T) {
 		t.Fatal(err)
 	}
 	world.Spec.Since = world.Now
+	world.Ask("after", fields{Step: 1})
+	world.Settle()
+	world.Expect("after", plugintest.Granted, "")
+}
+
+func TestResetForgetsStepThatStillRuns(t *testing.T) {
+	world := plugintest.New(t, kind, spec{Steps: 2})
+	before := world.Ask("before", fields{Step: 1})
+	world.Settle()
+	world.Spec.Since = world.Now
+	world.Settle()
+	before.Outcome = plugin.Succeeded
 	world.Ask("after", fields{Step: 1})
 	world.Settle()
 	world.Expect("after", plugintest.Granted, "")

@@ -36,6 +36,7 @@ const notUnderstood = 1
 
 //export konductor_go_decide
 func konductor_go_decide(kind C.size_t, input *C.konductor_input, sink *C.konductor_sink) C.int32_t {
+	defer freeGarbage()
 	in := readInput(input)
 	plan, err := kinds[kind].Decide(&in)
 	if err != nil {
@@ -48,6 +49,7 @@ func konductor_go_decide(kind C.size_t, input *C.konductor_input, sink *C.konduc
 
 //export konductor_go_describe
 func konductor_go_describe(kind C.size_t, question *C.konductor_question, sink *C.konductor_facts_sink) C.int32_t {
+	defer freeGarbage()
 	facts, err := kinds[kind].Describe(&host.Question{Input: readInput(question.input),
 		HasClaims: question.has_claims != 0, Status: []byte(text(question.status)), Value: text(question.value)})
 	if errors.As(err, new(host.Panic)) {

@@ -3,6 +3,7 @@ package garage
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"konductor.io/plugin"
@@ -113,6 +114,9 @@ var trapDoor = plugin.Kind[trap, struct{}, struct{}, struct{}]{
 	Claim:     plugin.Resource{Kind: "Visit", Doc: "A Visit asks for a Trap."},
 	Verbs:     []plugin.Verb{{Name: "create", Action: plugin.Create, Flags: []string{"open"}, Summary: "Create a Trap"}},
 	Decide: func(p *plugin.Primitive[trap, struct{}, struct{}, struct{}], d *plugin.Decision) error {
+		if len(p.Claims) == 7 { // kondctl plugin verify must not take this garbage for a leak
+			d.Event("Crowded", strings.Clone(strings.Repeat("x", 40<<20)[:1]))
+		}
 		for _, claim := range p.Claims {
 			if !claim.Holds && d.Grant(claim) && p.Spec.Open && claim.Holder == "mouse" {
 				*floor++

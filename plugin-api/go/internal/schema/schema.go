@@ -9,7 +9,6 @@ import (
 	"math"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -34,7 +33,7 @@ type Field struct {
 	Name, Doc string
 	Required  bool
 	Scalar    host.Type // 0: no flag or claim can have this type
-	Min, Max  int64     // of an integer, or of a Duration in microseconds
+	Min, Max  int64     // of an integer, of a Duration in microseconds, or of a string's length
 	Enum      []string
 
 	index  int // in its struct
@@ -83,6 +82,9 @@ func (r reader) object(of reflect.Type) (Object, error) {
 func (r reader) field(from reflect.StructField) (Field, error) {
 	name, options, _ := strings.Cut(from.Tag.Get("json"), ",")
 	field := Field{Name: name, Doc: from.Tag.Get("doc"), column: from.Tag.Get("column")}
+	if err := checkTags(from.Tag); err != nil {
+		return field, err
+	}
 	if !from.IsExported() || name == "" || field.Doc == "" {
 		return field, errors.New(`export the field, and give it the tags json:"NAME" and doc:"DESCRIPTION"`)
 	}
@@ -128,7 +130,7 @@ func (r reader) describe(of reflect.Type, field *Field) (err error) {
 	case encodesItself(of):
 		return fmt.Errorf("%s has its own encoding, whose schema is unknown", of)
 	case kind == reflect.String:
-		schema["type"], field.Scalar = "string", host.String
+		schema["type"], field.Scalar, field.Max = "string", host.String, math.MaxInt64
 	case kind == reflect.Bool:
 		schema["type"], field.Scalar = "boolean", host.Boolean
 	case kind == reflect.Int32:
@@ -160,65 +162,6 @@ func (r reader) describe(of reflect.Type, field *Field) (err error) {
 func encodesItself(of reflect.Type) bool {
 	pointer := reflect.PointerTo(of)
 	return pointer.Implements(reflect.TypeFor[json.Marshaler]()) || pointer.Implements(reflect.TypeFor[encoding.TextMarshaler]())
-}
-
-// constrain applies the tags min, max, enum and default.
-func (f *Field) constrain(tags reflect.StructTag) error {
-	for _, bound := range []struct {
-		tag   string
-		value *int64
-	}{{"min", &f.Min}, {"max", &f.Max}} {
-		text, ok := tags.Lookup(bound.tag)
-		if !ok {
-			continue
-		}
-		value, err := strconv.ParseInt(text, 10, 64)
-		switch {
-		case f.Scalar == host.Duration:
-			var duration time.Duration
-			duration, err = time.ParseDuration(text)
-			value = duration.Microseconds()
-		case f.Scalar == host.Integer || f.schema["type"] == "number":
-			f.schema[bound.tag+"imum"] = value
-		case f.Scalar == host.String:
-			f.schema[bound.tag+"Length"] = value
-		case f.schema["type"] == "array":
-			f.schema[bound.tag+"Items"] = value
-		default:
-			err = errors.New("this type has no range")
-		}
-		if err != nil {
-			return fmt.Errorf("tag %s: %w", bound.tag, err)
-		}
-		*bound.value = value
-	}
-	if f.Enum = strings.Fields(tags.Get("enum")); len(f.Enum) > 0 {
-		if f.Scalar != host.String {
-			return errors.New("tag enum: only a string has it")
-		}
-		f.schema["enum"] = f.Enum
-	}
-	if text, ok := tags.Lookup("default"); ok && f.schema["type"] == "string" {
-		f.schema["default"] = text
-	} else if ok {
-		if !json.Valid([]byte(text)) {
-			return fmt.Errorf("tag default: %q is no JSON value", text)
-		}
-		f.schema["default"] = json.RawMessage(text)
-	}
-	return nil
-}
-
-func durationRule(minimum, maximum int64, hasMaximum bool) map[string]string {
-	low, high := time.Duration(minimum)*time.Microsecond, time.Duration(maximum)*time.Microsecond
-	// CEL alone would also take forms that the host does not read, such as "+1s".
-	rule := fmt.Sprintf("self.matches('^([0-9]+([.][0-9]+)?(ns|us|ms|s|m|h))+$') && duration(self) >= duration('%s')", low)
-	message := fmt.Sprintf("must be a duration such as 1h30m, of at least %s", low)
-	if hasMaximum {
-		rule += fmt.Sprintf(" && duration(self) <= duration('%s')", high)
-		message += fmt.Sprintf(" and at most %s", high)
-	}
-	return map[string]string{"rule": rule, "message": message}
 }
 
 func (o Object) addTo(schema map[string]any) {
@@ -266,37 +209,4 @@ func (o Object) Columns(prefix string) []host.Column {
 		columns = append(columns, field.nested.Columns(prefix+field.Name+".")...)
 	}
 	return columns
-}
-
-// CheckState refuses a state that is no JSON object, or that would silently lose a field after each decision.
-func CheckState(of reflect.Type) error {
-	if of.Kind() != reflect.Struct {
-		return fmt.Errorf("%s is no struct", of)
-	}
-	return checkStored(of, map[reflect.Type]bool{})
-}
-
-func checkStored(of reflect.Type, seen map[reflect.Type]bool) error {
-	if seen[of] || encodesItself(of) {
-		return nil
-	}
-	seen[of] = true
-	switch of.Kind() {
-	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
-		return checkStored(of.Elem(), seen)
-	case reflect.Struct:
-		for i := range of.NumField() {
-			field := of.Field(i)
-			if field.Tag.Get("json") == "-" {
-				continue
-			}
-			if !field.IsExported() && !field.Anonymous {
-				return fmt.Errorf("%s.%s: export the field, or the next decision has forgotten it", of.Name(), field.Name)
-			}
-			if err := checkStored(field.Type, seen); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
 }
