@@ -9,6 +9,8 @@ namespace konductor::core {
 
 struct Claim;
 
+inline constexpr std::chrono::minutes default_keep_terminal{10};  // the operator then deletes a claim that has ended
+
 /// How long a claim holds, by spec.lifetime of the claim or of its primitive.
 enum class ClaimLifetime {
   unspecified,    // absent, or a value of a later release

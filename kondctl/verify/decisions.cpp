@@ -122,7 +122,11 @@ class DecisionChecker {
   std::optional<World::Change> step(World& world) {
     const auto plan = decide(world);
     std::string why = plan_error(world, plan);
-    if (why.empty()) return world.apply(*plan);
+    if (why.empty()) {
+      const World::Change change = world.apply(*plan);
+      if (change.affects_next_decision() || plan->look_again_at.value_or(world.now()) >= world.now()) return change;
+      why = "decide changes nothing, and asks to look again at a time that has passed, so the operator would spin";
+    }
     fail(world, std::move(why));
     return std::nullopt;
   }
@@ -137,7 +141,7 @@ class DecisionChecker {
         return fail(world,
                     "decide grants more when it sees its own result: it must count holders, and grant all "
                     "that it can at once");
-      if (change->grants == 0 && !change->ends_claim && !change->holder_or_dependency && !change->state) return true;
+      if (!change->affects_next_decision()) return true;
       may_grant = change->grants == world.max_grants() || change->ends_claim || change->holder_or_dependency;
     }
     return fail(world, "decide never comes to rest: each decision changes the state or the needs again");

@@ -24,6 +24,10 @@ class World {
     bool holder_or_dependency = false;  // a holder was revoked, or the dependencies have changed
     bool state = false;                 // the JSON that the plugin keeps between decisions
     bool status = false;
+
+    [[nodiscard]] bool affects_next_decision() const {
+      return grants > 0 || ends_claim || holder_or_dependency || state;
+    }
   };
 
   World(const core::KindDeclaration& kind, std::string spec, std::uint32_t max_grants);  // `kind` must outlive it
@@ -43,6 +47,7 @@ class World {
   [[nodiscard]] Result<core::Usage> usage() const;
 
   [[nodiscard]] std::int64_t grants() const { return last_token_; }  // all so far
+  [[nodiscard]] std::int64_t now() const { return now_; }
   [[nodiscard]] const std::string& spec() const { return spec_; }
   [[nodiscard]] const std::string& state() const { return state_; }
   [[nodiscard]] std::uint32_t max_grants() const { return max_grants_; }

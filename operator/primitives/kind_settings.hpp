@@ -30,7 +30,7 @@ struct KindSettings {
   std::vector<std::string> cluster_types;  // cluster-scoped types that decisions may see, as in the flag
   bool keeps_history = false;              // the caller calls take_history() after each work()
   kube::Duration default_ttl = core::default_claim_ttl;
-  kube::Duration keep_terminal = std::chrono::minutes{10};          // an ended claim is deleted after this time
+  kube::Duration keep_terminal = core::default_keep_terminal;       // an ended claim is deleted after this time
   kube::Duration status_interval = std::chrono::milliseconds{300};  // min. pause between writes of mere counts
   kube::Duration retry_first = std::chrono::milliseconds{50};       // first pause after a failed request
   kube::Duration retry_max = std::chrono::seconds{5};

@@ -1,11 +1,13 @@
 // Links for waits without a claim object. They follow from annotations of workloads, and from command lines in Pods.
 // A requirement (`need`) is one primitive that a workload asks for. It is "own" if Konductor creates the primitive for
 // this workload alone. A workload "is held" while it is suspended or gated.
+#include "core/model/claim_lifetime.hpp"
 #include "jobs/claims/claim_step.hpp"
 #include "jobs/claims/demand.hpp"
 #include "kondctl/tables/claim_tables.hpp"
 #include "kondctl/why/graph/build_steps.hpp"
 #include "kube/values/text.hpp"
+#include "kube/values/time.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -59,11 +61,15 @@ std::string queue_key(const WorkloadFacts& facts, bool is_throttled = false) {
 }
 
 Fix fix_for_refusal(const WorkloadFacts& facts) {
-  if (!facts.job.type->is_pod() || !facts.note.requirement)
+  if (!facts.note.requirement)
     return hint("Read its Events", kubectl_command("describe", incarnation_of(facts.job).ref));
   const jobs::Requirement& need = facts.needs.all[*facts.note.requirement];
   ObjectRef ref = primitive_of(need, facts.job);
   ref.type = kube::to_string(need.kind->primitive_resource());
+  if (!facts.job.type->is_pod())
+    return owners_decision(fmt::format("Change the request, or the {}. After a denial the workload asks again in {}",
+                                       need.kind->display_name(), kube::to_string(core::default_keep_terminal)),
+                           kubectl_command("edit", ref));
   return owners_decision(fmt::format("Change {}the {}. The Pod then continues by itself",
                                      need.imposed ? "" : "the Pod's request, or ", need.kind->display_name()),
                          kubectl_command("edit", ref));
@@ -95,7 +101,7 @@ void apply_waiting_note(Graph& graph, const Snapshot& cluster, NodeId id, const 
       node.cause = Cause{kube::one_line(note.reason),
                          graph.label(id) + " cannot start" + after_colon(note.text),
                          {fix_for_refusal(facts)}};
-    if (node.cause && job.type->is_pod() && !waits.empty())
+    if (node.cause && (job.type->is_pod() || note.requirement) && !waits.empty())
       graph.links[waits.front()].message = "refused: " + node.cause->reason;
   }
 }

@@ -192,6 +192,11 @@ TEST(VerifyDecisions, finds_a_state_or_status_that_never_comes_to_rest) {
   EXPECT_THAT(report_with(shows_time).fault, HasSubstr("with time alone"));
 }
 
+TEST(VerifyDecisions, finds_a_deadline_that_stays_in_the_past) {
+  const auto late = [](const Observation& seen, Plan& plan) { plan.look_again_at = seen.now - 1; };
+  EXPECT_THAT(report_with(late).fault, HasSubstr("a time that has passed"));
+}
+
 TEST(VerifyDecisions, finds_a_status_that_does_not_fit) {
   const auto fault_of = [](const std::string& status) {
     return report_with([&status](const Observation&, Plan& plan) { plan.status = status; }).fault;

@@ -211,6 +211,17 @@ TEST(Why, takes_a_waiting_annotation_without_a_message) {
   EXPECT_THAT(world.why("job/load"), StartsWith("job/load has waited"));
 }
 
+TEST(Why, says_that_a_job_was_denied_and_when_it_asks_again) {
+  GraphWorld world;
+  world.widget("db", 1);
+  json& job = world.job("load", "widget/db");
+  job["spec"]["suspend"] = true;
+  job["metadata"]["annotations"]["sync.konductor.io/waiting"] = "TooLate: widget db: it is closed";
+  const std::string why = world.why("job/load");
+  EXPECT_THAT(why, HasSubstr("refused: TooLate"));
+  EXPECT_THAT(why, HasSubstr("asks again in 10m"));
+}
+
 TEST(Why, suggests_a_role_binding_if_no_kind_can_be_listed) {
   const auto sources = sources_of(GraphWorld::catalogue().kinds.front(), "team");
   Inventory inventory(GraphWorld::catalogue(), "team", sources);
