@@ -156,8 +156,9 @@ def job_policies(cluster):
 def world(cluster, request):
     """The cluster, with an empty `dir` for the files of this test."""
     with turn_of(request.node):
-        folder = cluster.new_dir()
+        outer, folder = cluster.dir, cluster.new_dir()
         yield cluster
+        cluster.dir = outer  # for fixtures with a wider scope
         shutil.rmtree(folder, ignore_errors=True)
 
 
