@@ -1,4 +1,5 @@
 #include "core/loader/sink.hpp"
+#include "core/loader/wire_declaration.hpp"
 #include "core/loader/wire_facts.hpp"
 #include "core/loader/wire_input.hpp"
 #include "core/loader/wire_output.hpp"
@@ -29,6 +30,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 
   if (const auto facts = core::read_facts(bytes, 3))
     expect(core::read_facts(core::write_facts(facts), 3).value() == *facts, "facts stay the same");
+  if (const auto declaration = core::read_declaration(bytes)) {
+    const std::string written = core::write_declaration(*declaration);
+    expect(core::write_declaration(core::read_declaration(written).value()) == written, "a declaration stays the same");
+  }
 
   const std::vector<core::ClaimFacts> claims(3);
   core::Observation observation;
