@@ -169,19 +169,25 @@ Result<PluginDeclaration> declare_here(const fs::path& file, const PluginNote& n
   return declaration;
 }
 
+/// A library that a child has read, and that this process may not have opened yet.
+struct LazyLibrary {
+  fs::path file;
+  PluginNote note;
+  MonoClock clock;
+  std::optional<Result<PluginDeclaration>> opened;
+};
+
 /// Gives the kinds functions that open the library in this process at their first call.
-void open_at_first_call(PluginDeclaration& plugin, const fs::path& file,
-                        const std::function<Result<PluginDeclaration>()>& declare) {
-  const auto opened = std::make_shared<std::optional<Result<PluginDeclaration>>>();
+void open_at_first_call(PluginDeclaration& plugin, const std::shared_ptr<LazyLibrary>& library) {
   for (std::size_t i = 0; i < plugin.kinds.size(); ++i) {
     const auto deferred = [&](auto function_of) {
-      return [opened, declare, file, i, function_of](const auto& input) {
+      return [library, i, function_of](const auto& input) {
         using Outcome = decltype(function_of(KindDeclaration{})(input));
-        if (!*opened) opened->emplace(declare());
-        const Result<PluginDeclaration>& here = **opened;
+        if (!library->opened) library->opened.emplace(declare_here(library->file, library->note, library->clock));
+        const Result<PluginDeclaration>& here = *library->opened;
         if (!here) return Outcome(here.error());
         if (i < here->kinds.size() && function_of(here->kinds[i])) return function_of(here->kinds[i])(input);
-        return Outcome(refused_file(file, "was replaced after it was loaded"));
+        return Outcome(refused_file(library->file, "was replaced after it was loaded"));
       };
     };
     KindDeclaration& kind = plugin.kinds[i];
@@ -192,8 +198,8 @@ void open_at_first_call(PluginDeclaration& plugin, const fs::path& file,
 }
 
 Result<PluginDeclaration> declare_in_child(const fs::path& file, const PluginNote& note, const MonoClock& clock) {
-  const auto declare = [file, note, clock] { return declare_here(file, note, clock); };
-  auto found = open_in_child(file.string(), constructor_limit, [&declare] { return write_declaration(declare()); });
+  const auto declare = [&] { return write_declaration(declare_here(file, note, clock)); };
+  auto found = open_in_child(file.string(), constructor_limit, declare);
   if (auto* failure = std::get_if<OpenFailure>(&found)) {
     if (failure->is_in_constructor && !note.needed_library.empty())
       failure->message += "; the constructor may be in a library that the plugin needs, such as " + note.needed_library;
@@ -201,7 +207,8 @@ Result<PluginDeclaration> declare_in_child(const fs::path& file, const PluginNot
   }
   auto declaration = read_declaration(std::get<std::string>(found));
   if (!declaration) return refused_file(file, "has ended or damaged the process that read its declarations");
-  if (*declaration) open_at_first_call(**declaration, file, declare);
+  if (*declaration)
+    open_at_first_call(**declaration, std::make_shared<LazyLibrary>(LazyLibrary{file, note, clock, {}}));
   return std::move(*declaration);
 }
 

@@ -83,6 +83,29 @@ bool load_named_files(const std::set<std::string>& wanted, std::span<const fs::p
   return true;
 }
 
+/// Adds the plugins of one directory, each with its file's name. Those that conflict with earlier ones are refused.
+void add_directory(std::vector<std::pair<std::string, LoadedPlugin>> opened, PluginRegistry& registry,
+                   std::set<std::string>& singulars) {
+  // Plugins that are named after their kind come first, so that another file in the directory cannot displace them.
+  std::ranges::stable_partition(opened, is_named_for_its_kind, &std::pair<std::string, LoadedPlugin>::second);
+  const auto earlier = registry.loaded.size();
+  for (auto& [file, plugin] : opened) {
+    if (auto why = conflict_error(registry, plugin.declaration); !why.empty()) {
+      const bool replaced = is_replaced_by(std::span(registry.loaded).first(earlier), plugin.declaration);
+      registry.refused.push_back({file, file + " is refused: " + why, replaced});
+    } else {
+      registry.loaded.push_back(std::move(plugin));
+    }
+  }
+  assign_singular_names(std::span(registry.loaded).subspan(earlier), singulars);
+  std::ranges::sort(std::span(registry.loaded).subspan(earlier), {}, &LoadedPlugin::file);
+}
+
+void erase_loaded(std::set<std::string>& kinds, const PluginRegistry& registry) {
+  for (const auto& plugin : registry.loaded)
+    for (const auto& kind : plugin.declaration.kinds) kinds.erase(kind.display_name());
+}
+
 /// Makes paths comparable: "/a/b", "/a/b/" and "/a/./b" all become "/a/b/".
 fs::path with_slash(const fs::path& directory) {
   return (directory / "").lexically_normal();
@@ -120,21 +143,8 @@ Result<PluginRegistry> load_plugins(std::span<const PluginDirectory> directories
         registry.refused.push_back({file.string(), plugin.error().detail});
       }
     }
-    // Plugins that are named after their kind come first, so that another file in the directory cannot displace them.
-    std::ranges::stable_partition(opened, is_named_for_its_kind, &std::pair<std::string, LoadedPlugin>::second);
-    const auto earlier = registry.loaded.size();
-    for (auto& [file, plugin] : opened) {
-      if (auto why = conflict_error(registry, plugin.declaration); !why.empty()) {
-        const bool replaced = is_replaced_by(std::span(registry.loaded).first(earlier), plugin.declaration);
-        registry.refused.push_back({file, file + " is refused: " + why, replaced});
-      } else {
-        registry.loaded.push_back(std::move(plugin));
-      }
-    }
-    assign_singular_names(std::span(registry.loaded).subspan(earlier), singulars);
-    std::ranges::sort(std::span(registry.loaded).subspan(earlier), {}, &LoadedPlugin::file);
-    for (const auto& plugin : registry.loaded)
-      for (const auto& kind : plugin.declaration.kinds) wanted.erase(kind.display_name());
+    add_directory(std::move(opened), registry, singulars);
+    erase_loaded(wanted, registry);
   }
   return registry;
 }

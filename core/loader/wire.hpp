@@ -66,7 +66,7 @@ class WireReader {
       value = static_cast<Integer>(sum);
       return;
     }
-    value = Integer{};
+    value = Integer{};  // NOLINT(bugprone-invalid-enum-default-initialization): the caller sees failed()
     fail();
   }
 

@@ -66,8 +66,9 @@ std::string unknown_below(const json& value, const json& known, const json* serv
       const auto rest = unknown_below(value[i], *schema, keyword_of(served, "items"), read);
       if (!rest.empty()) return fmt::format("[{}]{}", i, rest);
     }
-  } else if (const json* choices = kube::find_field(known, "enum"); choices != nullptr && !value.is_null()) {
-    if (std::count(choices->begin(), choices->end(), value) == 0) return ": " + value.dump();
+  } else if (const json* choices = kube::find_field(known, "enum");
+             choices != nullptr && !value.is_null() && std::count(choices->begin(), choices->end(), value) == 0) {
+    return ": " + value.dump();
   }
   return {};
 }

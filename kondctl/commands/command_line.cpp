@@ -180,6 +180,19 @@ Result<void> take_identity(const core::FlagDeclaration& flag, const std::string&
   return {};
 }
 
+Result<void> take_values(const core::FlagDeclaration& flag, const std::vector<std::string>& texts, bool sets_claim_spec,
+                         ActionOptions& options) {
+  const std::string& schema = sets_claim_spec ? options.kind->claim_spec_schema : options.kind->spec_schema;
+  for (const std::string& text : texts) {
+    const auto value = parse_flag_of(*options.command, flag, enum_spelling(schema, flag, text));
+    if (!value) return value.error();
+    const auto ok = sets_claim_spec ? check_length(*options.kind, flag, "--" + flag.name, text) : Result<void>{};
+    if (!ok) return ok;
+    options.fields.push_back({flag.path, *value});
+  }
+  return {};
+}
+
 // `flag` is --retry-after, or null. Another flag sets the same field, and the user must give exactly one of the two.
 Result<void> take_retry_after(const RawCommandLine& raw, const core::FlagDeclaration* flag, ActionOptions& options) {
   if (flag == nullptr) return {};
@@ -202,17 +215,10 @@ Result<void> take_declared_flags(const RawCommandLine& raw, ActionOptions& optio
     const auto given = raw.declared_flags.find(flag.name);
     if (given == raw.declared_flags.end()) continue;
     if (&flag == retry_after || !choice_of(schema, flag).empty()) continue;  // see take_retry_after(), take_choices()
-    if (sets_claim_spec && flag.path == "spec." + options.kind->identity_field) {
-      if (const auto ok = take_identity(flag, given->second.front(), options); !ok) return ok;
-      continue;
-    }
-    for (const std::string& text : given->second) {
-      const auto value = parse_flag_of(*options.command, flag, enum_spelling(schema, flag, text));
-      if (!value) return value.error();
-      const auto ok = sets_claim_spec ? check_length(*options.kind, flag, "--" + flag.name, text) : Result<void>{};
-      if (!ok) return ok;
-      options.fields.push_back({flag.path, *value});
-    }
+    const auto ok = sets_claim_spec && flag.path == "spec." + options.kind->identity_field
+                        ? take_identity(flag, given->second.front(), options)
+                        : take_values(flag, given->second, sets_claim_spec, options);
+    if (!ok) return ok;
   }
   return take_choices(raw, schema, options);
 }

@@ -16,7 +16,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   seen.version = seen.caller = seen.discovery = seen.crds = seen.policies = seen.bindings = seen.deployments = answer;
   for (const char* name : jobs::checked_roles) seen.roles.emplace(name, answer);
   for (const char* name : kondctl::controller_names) seen.elections.emplace(name, answer);
-  seen.rules = {answer, answer, answer, answer, answer, {}, {}};
+  seen.rules.policies = seen.rules.bindings = seen.rules.role = seen.rules.namespaces = answer;
   seen.reviews.emplace(jobs::Permission{}, answer);
   seen.objects.push_back({seen.kinds.front(), answer, answer});
   const kondctl::CheckLines lines = kondctl::evaluate_checks(seen);

@@ -299,6 +299,7 @@ class Pair {
 
 /// SIM_TIMES=5 runs five times as many seeds.
 Reached compare(const Shape& shape, std::uint64_t seeds) {
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): the simulation has one thread
   if (const char* times = std::getenv("SIM_TIMES")) seeds *= std::strtoull(times, nullptr, 10);
   Reached reached;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {

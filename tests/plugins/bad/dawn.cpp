@@ -14,7 +14,7 @@ using namespace konductor::plugin;
 void misbehave(std::string_view spec) {
   const auto says = [spec](const char* word) { return spec.find(word) != std::string_view::npos; };
   if (says("crash")) std::abort();
-  if (says("exit")) std::exit(0);
+  if (says("exit")) std::exit(0);  // NOLINT(concurrency-mt-unsafe): this is the fault
   static char* volatile lost = nullptr;
   if (says("allocate")) lost = new char[std::size_t{700} << 20U]();
   while (says("hang") && lost == nullptr) {

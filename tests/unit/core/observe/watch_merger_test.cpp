@@ -32,7 +32,7 @@ class LaggingWatches {
         break;
       case 2: log_.push_back(target); break;
       default:
-        if (!running_.empty()) advance(std::next(running_.begin(), draw(running_.size()))->first);
+        if (!running_.empty()) advance(WatchTarget(std::next(running_.begin(), draw(running_.size()))->first));
     }
     reconcile();
   }
@@ -76,7 +76,7 @@ class LaggingWatches {
     return from;
   }
 
-  void advance(const WatchTarget target) {
+  void advance(const WatchTarget& target) {
     Watch& watch = running_.at(target);
     if (has_faults_ && draw(12) == 0) {
       watch = {};
