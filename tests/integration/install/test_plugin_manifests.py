@@ -60,8 +60,11 @@ def answer_to(world: World, body: dict) -> str:
     return world.kubectl("-n", NS, "create", "--dry-run=server", "-f", "-", input=json.dumps(body), check=False).stderr
 
 
-def refuses_an_early_start(world: World) -> bool:
-    return "set spec.suspend: true" in answer_to(world, job("early", AT_THE_DESK, suspend=False))
+def prevents_an_early_start(world: World) -> bool:
+    """The Job is refused, or the component `suspension` of the chart suspends it."""
+    early = job("early", AT_THE_DESK, suspend=False)
+    status, answer = world.api.request("POST", f"/apis/batch/v1/namespaces/{NS}/jobs?dryRun=All", early, expect_ok=False)
+    return answer["spec"]["suspend"] if status == 201 else "set spec.suspend: true" in answer["message"]
 
 
 def install(world: World, source: Path, helm_version: int | None) -> None:
@@ -99,7 +102,7 @@ def test_a_third_partys_kind_outlasts_the_upgrade_from_0_3_0(world: World, helm_
             status, said = bob.request("DELETE", f"{lights(NS, 'readers')}/{held['name']}", expect_ok=False)
             assert status == 403 and "names user ann" in said["message"], said
             until_it_waits(cluster, NS, "reads")
-            assert refuses_an_early_start(cluster) and not jobs.pods()
+            assert prevents_an_early_start(cluster) and not jobs.pods()
 
         with programs(cluster, former.konductor, plugins):
             holder = undo.enter_context(Client([former.program, "--plugin-dir", plugins, "--kubeconfig", user(cluster, "ann"), "-n", NS,
@@ -120,7 +123,7 @@ def test_a_third_partys_kind_outlasts_the_upgrade_from_0_3_0(world: World, helm_
         with programs(cluster, former.konductor, plugins):
             jobs.create(job("after-going-back", AT_THE_DESK))
             jobs.succeed("after-going-back")
-            assert refuses_an_early_start(cluster)
+            assert prevents_an_early_start(cluster)
 
 
 @pytest.mark.long
@@ -151,7 +154,7 @@ def test_the_operator_names_the_command_that_a_plugin_lacks(world: World) -> Non
     with empty_cluster(world) as cluster, contextlib.ExitStack() as undo:
         apply(cluster, install_yaml(world, guards="warn", component="jobs"))
         without = versions()
-        wait_for("no Job starts just because the plugin is missing", lambda: refuses_an_early_start(cluster))
+        wait_for("no Job starts just because the plugin is missing", lambda: prevents_an_early_start(cluster))
         wait_for("its label is unknown", lambda: "does not know the key" in answer_to(cluster, job("reads", AT_THE_DESK)))
         operator = Operator(cluster, plugin_dir=with_lantern(world), kubeconfig=account(cluster, "konductor")).start(ready=False)
         undo.callback(operator.kill)
