@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import time
 from collections.abc import Iterator
 
 import pytest
@@ -198,6 +199,13 @@ def test_rules_that_outlive_konductor_refuse_and_gate_no_pod(world: World) -> No
         assert made[0] != 201 or len(made[1]["spec"].get("schedulingGates", [])) == 2, "a restart lets no Pod pass"
         return made[0] == 201
 
+    def remaining_crds() -> dict[str, object]:
+        """After a conflict the API server finalizes a CRD again only when it changes, or after five minutes. So this changes them."""
+        path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+        crds = {one["metadata"]["name"]: one["status"]["conditions"] for one in other.api.request("GET", path)["items"]}
+        other.kubectl("annotate", "crd", "--all", "--overwrite", f"seen={time.time()}", check=False)
+        return crds
+
     with world.another_cluster(other.cluster_dir, timeout=120):
         installed = other.attach().apply_manifests()
         until_accounts_exist(other, "default", "kube-system")
@@ -205,7 +213,8 @@ def test_rules_that_outlive_konductor_refuse_and_gate_no_pod(world: World) -> No
             with pods_account(other):
                 restart()
                 wait_for("the rule acts after a restart", is_gated)
-            other.kubectl("delete", "-f", "-", input=installed, timeout=300)
+            other.kubectl("delete", "--wait=false", "-f", "-", input=installed, timeout=120)
+            wait_for(lambda: f"the CRDs are gone: {remaining_crds()}", lambda: not remaining_crds(), timeout=120)
             restart()
             for ns in ("default", "kube-system"):
                 assert admitted(other, ns, body) == admitted(other, ns, pod({})) == ([], {})
