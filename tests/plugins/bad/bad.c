@@ -186,8 +186,8 @@ __attribute__((constructor)) static void start_runtime(void) {
 }
 
 static void* stay_idle(void* unused) {
-  (void)unused;
-  for (;;) pause();
+  while (pause() < 0) continue;
+  return unused;
 }
 
 /* Its first call reserves a heap, and starts a thread for each of 64 cores. It uses hardly any of that memory. */
