@@ -95,6 +95,8 @@ def test_jobs_is_the_component_of_that_name(world: World) -> None:
         assert "konductor-jobs-suspend" in suspending
         beta = loaded(helm.template(CHART, "--set=jobs=true,workloads={taskrun}", "--api-versions=admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy"))
         component = loaded((MANIFESTS / "jobs/suspension/policies.yaml").read_text())
+        role = ("ClusterRole", "konductor-jobs-suspend")
+        assert beta[role] == component.pop(role)
         assert {key: one for key, one in beta.items() if key[0].startswith("Mutating")} == {
             key: {**one, "apiVersion": "admissionregistration.k8s.io/v1beta1"} for key, one in component.items()
             if "." not in key[1] or "-jobsets." in key[1] or "-taskruns." in key[1]}
