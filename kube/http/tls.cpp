@@ -103,7 +103,8 @@ void join_warm_up() {
 
 void start_openssl() {
   // TLS fetches its ciphers from the providers. The legacy table of all ciphers is a tenth of OpenSSL's start.
-  OPENSSL_init_crypto(OPENSSL_INIT_NO_ADD_ALL_CIPHERS, nullptr);
+  // Without NO_ATEXIT, an exit() of the main thread would free OpenSSL while this thread uses it.
+  OPENSSL_init_crypto(OPENSSL_INIT_NO_ADD_ALL_CIPHERS | OPENSSL_INIT_NO_ATEXIT, nullptr);
   SSL_CTX_free(SSL_CTX_new(TLS_client_method()));
 }
 
