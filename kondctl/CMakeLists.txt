@@ -123,6 +123,7 @@ konductor_library(kondctl_terminal
     commands/command_tree.cpp
     commands/completion.cpp
     commands/completion_script.cpp
+    commands/declared_flags.cpp
     commands/example.cpp
     commands/flag_value.cpp
     commands/help_page.cpp
@@ -158,6 +159,7 @@ konductor_library(kondctl_terminal
     commands/command_tree.hpp
     commands/command_tree_impl.hpp
     commands/completion.hpp
+    commands/declared_flags.hpp
     commands/example.hpp
     commands/flag_value.hpp
     commands/help_page.hpp

@@ -1,22 +1,21 @@
 // Turns the arguments into typed options. parse_command_line() expands shortcuts, cuts off the user's command after
 // `--`, and lets CLI11 match the rest into a RawCommandLine of strings. Then each take_*() function validates some of
-// these flags and stores their values. A "declared" flag comes from a kind's plugin, and sets a spec field.
+// these flags and stores their values.
 #include "kondctl/commands/command_line.hpp"
 
 #include "kondctl/commands/arguments.hpp"
 #include "kondctl/commands/check_flags.hpp"
 #include "kondctl/commands/command_tree.hpp"
+#include "kondctl/commands/declared_flags.hpp"
 #include "kondctl/commands/flag_value.hpp"
 #include "kondctl/commands/name_flags.hpp"
 #include "kondctl/commands/object_name.hpp"
-#include "kondctl/commands/retry_after.hpp"
 #include "kondctl/commands/stdio_flags.hpp"
 #include "kondctl/commands/suggestion.hpp"
 #include "kondctl/commands/unknown_command.hpp"
 #include "kondctl/commands/view_flags.hpp"
 #include "kondctl/commands/with_flag.hpp"
 #include "kondctl/commands/work_created.hpp"
-#include "kondctl/edits/primitive_edit.hpp"
 #include "kube/values/resource.hpp"
 #include "kube/values/text.hpp"
 #include "kube/values/time.hpp"
@@ -24,7 +23,6 @@
 #include <algorithm>
 #include <array>
 #include <fmt/format.h>
-#include <map>
 #include <utility>
 
 namespace konductor::kondctl {
@@ -41,7 +39,6 @@ constexpr IntegerRange stop_grace_range{0, one_hour_us};
 constexpr IntegerRange leftover_grace_range{0, one_year_us};
 constexpr IntegerRange exit_code_range{0, 255};
 constexpr std::size_t max_holder_length = 253;
-constexpr std::int64_t first_round = 1;
 
 Result<void> take_format(const std::string& text, Format& format) {
   constexpr std::array<std::pair<std::string_view, Format>, 5> formats{{{"table", Format::table},
@@ -150,155 +147,6 @@ Result<void> take_claim_flags(const RawCommandLine& raw, ClaimOptions& claim) {
   return take_claim_names(raw, claim);
 }
 
-bool writes_primitive(Action action) {
-  return action == Action::create || action == Action::set;
-}
-
-// Takes boolean flags that each select one value of an enum field, such as --left for "Left".
-Result<void> take_choices(const RawCommandLine& raw, const std::string& schema, ActionOptions& options) {
-  std::map<std::string, std::string> chosen;  // field path to flag name
-  for (const core::FlagDeclaration& flag : options.command->flags) {
-    const std::string choice = raw.has_declared(flag.name) ? choice_of(schema, flag) : std::string{};
-    if (choice.empty()) continue;
-    const auto is_on = parse_declared_flag(flag, raw.declared(flag.name));
-    if (!is_on) return is_on.error();
-    if (*is_on != "true") continue;
-    if (const auto [other, is_first] = chosen.emplace(flag.path, flag.name); !is_first)
-      return Error{Errc::bad_config, fmt::format("--{} and --{} exclude each other", other->second, flag.name)};
-    options.fields.push_back({flag.path, kube::quoted(choice)});
-  }
-  return {};
-}
-
-// Takes the flag that tells a holder's claims on one primitive apart, such as --key.
-Result<void> take_identity(const core::FlagDeclaration& flag, const std::string& text, ActionOptions& options) {
-  const auto identity = parse_identity(flag.name, text);
-  const auto value = identity ? parse_declared_flag(flag, *identity) : identity;
-  if (!value) return value.error();
-  options.claim.identity = *identity;
-  options.fields.push_back({flag.path, *value});
-  return {};
-}
-
-Result<void> take_values(const core::FlagDeclaration& flag, const std::vector<std::string>& texts, bool sets_claim_spec,
-                         ActionOptions& options) {
-  const std::string& schema = sets_claim_spec ? options.kind->claim_spec_schema : options.kind->spec_schema;
-  for (const std::string& text : texts) {
-    const auto value = parse_flag_of(*options.command, flag, enum_spelling(schema, flag, text));
-    if (!value) return value.error();
-    const auto ok = sets_claim_spec ? check_length(*options.kind, flag, "--" + flag.name, text) : Result<void>{};
-    if (!ok) return ok;
-    options.fields.push_back({flag.path, *value});
-  }
-  return {};
-}
-
-// `flag` is --retry-after, or null. Another flag sets the same field, and the user must give exactly one of the two.
-Result<void> take_retry_after(const RawCommandLine& raw, const core::FlagDeclaration* flag, ActionOptions& options) {
-  if (flag == nullptr) return {};
-  const std::string& other = options.command->flag_for(flag->path)->name;
-  if (raw.has_declared(other) == raw.has_declared(flag->name))
-    return Error{Errc::bad_config, fmt::format("give either --{} or --{} (see --help)", other, flag->name)};
-  if (raw.has_declared(flag->name)) options.claim.retry_after = raw.declared(flag->name);
-  return {};
-}
-
-Result<void> take_declared_flags(const RawCommandLine& raw, ActionOptions& options) {
-  if (options.command == nullptr) return {};
-  options.fields = options.command->fixed;
-  const bool sets_claim_spec =
-      !writes_primitive(options.action) && options.action != Action::evaluate && options.action != Action::reset;
-  const std::string& schema = sets_claim_spec ? options.kind->claim_spec_schema : options.kind->spec_schema;
-  const core::FlagDeclaration* retry_after = retry_after_flag(*options.kind, *options.command);
-  if (const auto ok = take_retry_after(raw, retry_after, options); !ok) return ok;
-  for (const core::FlagDeclaration& flag : options.command->flags) {
-    const auto given = raw.declared_flags.find(flag.name);
-    if (given == raw.declared_flags.end()) continue;
-    if (&flag == retry_after || !choice_of(schema, flag).empty()) continue;  // see take_retry_after(), take_choices()
-    const auto ok = sets_claim_spec && flag.path == "spec." + options.kind->identity_field
-                        ? take_identity(flag, given->second.front(), options)
-                        : take_values(flag, given->second, sets_claim_spec, options);
-    if (!ok) return ok;
-  }
-  return take_choices(raw, schema, options);
-}
-
-// For `create` and `set`: turns --ttl, --priority and --lifetime into spec fields, and checks that none is missing.
-Result<void> take_primitive_flags(ActionOptions& options) {
-  if (!writes_primitive(options.action)) return {};
-  if (options.claim.ttl) options.fields.push_back({"spec.ttl", kube::quoted(kube::to_string(*options.claim.ttl))});
-  if (options.claim.priority) options.fields.push_back({"spec.priority", std::to_string(*options.claim.priority)});
-  if (const auto lifetime = to_string(options.claim.lifetime); !lifetime.empty())
-    options.fields.push_back({"spec.lifetime", kube::quoted(lifetime)});
-  if (options.action == Action::create) {
-    const auto missing = find_missing_flag(*options.kind, *options.command, options.fields);
-    return missing ? Error{Errc::bad_config, missing->sentence} : Result<void>{};
-  }
-  if (!options.fields.empty()) return {};
-  std::vector<std::string> flags;
-  flags.reserve(options.command->flags.size());
-  for (const core::FlagDeclaration& flag : options.command->flags) flags.push_back("--" + flag.name);
-  for (const std::string& field : host_fields(*options.kind))
-    if (std::ranges::find(flags, "--" + field) == flags.end()) flags.push_back("--" + field);
-  return Error{Errc::bad_config, "nothing to set: give at least one of " + joined(flags)};
-}
-
-// `evaluate` needs either the name of a primitive, or flags that make up a spec, but not both.
-Result<void> check_name_or_conditions(const RawCommandLine& raw, const ActionOptions& options) {
-  if (options.action != Action::evaluate) return {};
-  const std::string& kind = options.kind->names.singular;
-  std::vector<std::string> missing;
-  for (const core::FlagDeclaration& flag : options.command->flags) {
-    const bool given = raw.has_declared(flag.name);
-    if (given && !raw.name.empty())
-      return Error{Errc::bad_config,
-                   fmt::format("--{} cannot be used with a name: the {} {} has its own conditions. If {} is not a {}, "
-                               "put it into --{} (see --help)",
-                               flag.name, kind, raw.name, raw.name, kind, flag.name)};
-    if (flag.required && !given) missing.push_back("--" + flag.name);
-  }
-  if (!raw.name.empty()) return {};
-  if (missing.empty() && !raw.declared_flags.empty()) return {};
-  return Error{Errc::bad_config, fmt::format("give the name of a {}, or say with flags what to wait for{}", kind,
-                                             (missing.empty() ? "" : ": " + joined(missing)))};
-}
-
-const core::FlagDeclaration* flag_for_field(const ActionOptions& options, const std::string& field) {
-  if (options.command == nullptr || field.empty()) return nullptr;
-  return options.command->flag_for("spec." + field);
-}
-
-// Takes the participant, the name under which a worker joins or leaves, from its flag or else from the environment.
-Result<void> take_participant(const RawCommandLine& raw, const std::string& from_environment, ActionOptions& options) {
-  const core::FlagDeclaration* flag = flag_for_field(options, options.kind->participant_field);
-  const bool has_participant = options.action == Action::join || options.action == Action::release;
-  if (!has_participant || flag == nullptr) return {};
-  options.claim.participant_flag = "--" + flag->name;
-  if (raw.has_declared(flag->name)) {
-    options.claim.participant = raw.declared(flag->name);
-    if (!options.claim.participant.empty()) return {};
-    return Error{Errc::bad_config, "--" + flag->name + " must not be empty"};
-  }
-  if (from_environment.empty()) return {};
-  const auto value = parse_declared_flag(*flag, from_environment);
-  if (!value) return value.error();
-  if (const auto ok = check_length(*options.kind, *flag, participant_variable, from_environment); !ok) return ok;
-  options.claim.participant = from_environment;
-  options.fields.push_back({flag->path, *value});
-  return {};
-}
-
-// Takes the round to join or to wait for, if the kind's primitives open again and again in numbered rounds.
-Result<void> take_round(const RawCommandLine& raw, ActionOptions& options) {
-  const core::FlagDeclaration* flag = flag_for_field(options, options.kind->wait.round_field);
-  if (flag == nullptr || !raw.has_declared(flag->name)) return {};
-  const auto round =
-      parse_integer_flag(flag->name, raw.declared(flag->name), {std::max(flag->minimum, first_round), flag->maximum});
-  if (!round) return round.error();
-  options.claim.round = *round;
-  return {};
-}
-
 Result<void> take_action(const RawCommandLine& raw, const std::string& participant, ActionOptions& options) {
   options.kind = raw.kind;
   options.command = raw.command;
@@ -314,10 +162,7 @@ Result<void> take_action(const RawCommandLine& raw, const std::string& participa
   if (const auto ok = take_claim_flags(raw, options.claim); !ok) return ok;
   // `hold --stdio` reports "busy" and "done" as different events, so its caller may try without waiting.
   options.claim.wait = options.claim.wait || (options.kind->always_waits && !raw.stdio);
-  if (const auto ok = take_declared_flags(raw, options); !ok) return ok;
-  if (const auto ok = take_primitive_flags(options); !ok) return ok;
-  if (const auto ok = take_round(raw, options); !ok) return ok;
-  if (const auto ok = take_participant(raw, participant, options); !ok) return ok;
+  if (const auto ok = take_declared_flags(raw, participant, options); !ok) return ok;
   return normalize_names(options);
 }
 
