@@ -13,12 +13,16 @@ IMPOSED = "imposed.sync.konductor.io/"
 POD_LABEL = "konductor.io/pod-gate"
 
 
+def served_versions(world: World) -> list[str]:
+    """Of MutatingAdmissionPolicy, the best first. Before Kubernetes 1.34 there is none."""
+    return [version for version in ("v1", "v1beta1")
+            if world.api.request("GET", f"/apis/{ADMISSION}/{version}/mutatingadmissionpolicies", expect_ok=False)[0] == 200]
+
+
 def admission_version(world: World) -> str:
-    """The version in which this cluster serves MutatingAdmissionPolicy."""
-    for version in ("v1", "v1beta1"):
-        if world.api.request("GET", f"/apis/{ADMISSION}/{version}/mutatingadmissionpolicies", expect_ok=False)[0] == 200:
-            return version
-    raise AssertionError("this cluster serves no MutatingAdmissionPolicy")
+    versions = served_versions(world)
+    assert versions, "this cluster serves no MutatingAdmissionPolicy"
+    return versions[0]
 
 
 def printed_policies(world: World, *flags: str) -> str:

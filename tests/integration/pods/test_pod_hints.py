@@ -5,7 +5,13 @@ import json
 
 from harness.credentials import default_token
 from harness.gated_pods import gated_pod, pods_account
-from harness.imposed import IMPOSED, POD_LABEL, enforcing, printed_policies
+from harness.imposed import (
+    IMPOSED,
+    POD_LABEL,
+    enforcing,
+    printed_policies,
+    served_versions,
+)
 from harness.jobs import LABEL, Object
 from harness.pipelines import PREFIX
 from harness.type_checks import type_warnings
@@ -101,17 +107,23 @@ def test_kubectl_warns_of_a_pod_that_would_not_wait_as_meant(world: World, ns: s
         said = world.kubectl("-n", ns, "create", "--dry-run=server", "--validate=false", "-f", "-", input="\n".join(map(json.dumps, bodies))).stderr
         return [line for line in said.splitlines() if "-hints" in line and "konductor jobs is not installed" not in line]
 
+    def check(right: list[Object], wrong: list[tuple[Object, str]]) -> None:
+        assert warnings(*right) == []
+        for body, words in wrong:
+            said = warnings(body)
+            assert len(said) == 1 and words in said[0], (body, said)
+        assert not type_warnings(world, "konductor-pods", "konductor-pods-terms", "konductor-pod-hints", "konductor-job-hints", "konductor-template-hints")
+
     default_token(world, ns)
     wait_for("it warns of the missing program", lambda: "konductor pods is not installed" in "".join(warnings(workload("Pod", GATE))))
     with pods_account(world):
         wait_for("it knows of the program", lambda: not warnings(workload("Pod", GATE)))
         said = warnings(labelled("Deployment", "semaphore.q"))
         assert len(said) == 1 and "--pod-label" in said[0]
+        if not served_versions(world):
+            check([body for body in RIGHT if POD_LABEL not in str(body)], [(body, words) for body, words in WRONG if POD_LABEL not in str(body)])
+            return
         with enforcing(world, printed_policies(world, "--pod-label")):
             wait_for("it knows of the label's policy", lambda: not warnings(labelled("Deployment", "semaphore.q")))
-            assert warnings(*RIGHT) == []
-            for body, words in WRONG:
-                said = warnings(body)
-                assert len(said) == 1 and words in said[0], (body, said)
-            assert not type_warnings(world, "konductor-pods", "konductor-pods-terms", "konductor-pod-label", "konductor-pod-hints",
-                                     "konductor-job-hints", "konductor-template-hints")
+            check(RIGHT, WRONG)
+            assert not type_warnings(world, "konductor-pod-label")
