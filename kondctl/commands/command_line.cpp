@@ -11,7 +11,6 @@
 #include "kondctl/commands/name_flags.hpp"
 #include "kondctl/commands/object_name.hpp"
 #include "kondctl/commands/stdio_flags.hpp"
-#include "kondctl/commands/suggestion.hpp"
 #include "kondctl/commands/unknown_command.hpp"
 #include "kondctl/commands/view_flags.hpp"
 #include "kondctl/commands/with_flag.hpp"
