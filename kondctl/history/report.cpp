@@ -359,7 +359,7 @@ std::string namespace_of_claim(const core::HistoryLine& line) {
 }
 
 bool HistoryReport::is_complete() const {
-  return covered && covered->gaps.empty() && covered->to >= now &&
+  return covered && covered->gaps.empty() && covered->to >= now && unread.empty() &&
          (!query.has_start() || covered->from <= query.from) && why_present_unknown.empty();
 }
 

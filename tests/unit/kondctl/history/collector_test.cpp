@@ -142,6 +142,16 @@ TEST(History, a_live_log_reaches_the_present_only_if_it_keeps_up) {
   EXPECT_LE(reach({wall(500), {holding_since(300)}, {}}), wall(100)) << "a grant is missing";
 }
 
+TEST(History, is_incomplete_beside_an_unread_log_even_if_the_clock_lags) {
+  const Replica leader("a", true, 100);
+  for (const std::int64_t now : {99, 500}) {
+    Reading reading{.present = {wall(now), {}, {}}, .is_live = true};
+    EXPECT_TRUE(reading.of(leader.text).is_complete()) << now;
+    reading.unread = {"the kubelet does not answer"};
+    EXPECT_FALSE(reading.of(leader.text).is_complete()) << now;
+  }
+}
+
 TEST(History, any_order_of_lines_gives_the_holders_of_a_moment) {
   for (unsigned seed = 0; seed < 10; ++seed) {
     std::mt19937 random(seed);

@@ -83,6 +83,7 @@ struct Reading {
   kondctl::PresentClaims present = {wall(1'000'000), {}, "no cluster"};
   bool is_live = false;
   std::size_t piece = 4096;  // bytes
+  std::vector<std::string> unread = {};
 
   [[nodiscard]] kondctl::HistoryReport of(std::string_view text) const {
     kondctl::HistoryCollector collector(query);
@@ -90,7 +91,7 @@ struct Reading {
     for (std::size_t at = 0; at < text.size(); at += piece) EXPECT_TRUE(reader.feed(text.substr(at, piece)));
     reader.finish();
     collector.end_log(is_live);
-    return std::move(collector).report(present, {});
+    return std::move(collector).report(present, unread);
   }
 };
 
