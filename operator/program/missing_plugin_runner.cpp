@@ -36,6 +36,11 @@ constexpr auto after_failure = std::chrono::minutes{1};
 constexpr auto scan_interval = std::chrono::minutes{10};
 constexpr int page_size = 100;  // small, because grants wait while a page is parsed
 
+/// Removes from `probes` each entry that `earlier` has too, with the same UID.
+void forget(const std::map<std::string, std::string>& earlier, std::map<std::string, std::string>& probes) {
+  std::erase_if(probes, [&earlier](const auto& probe) { return std::ranges::count(earlier, probe) > 0; });
+}
+
 }  // namespace
 
 MissingPluginRunner::MissingPluginRunner(const asio::any_io_executor& executor, kube::KubeClient& client,
@@ -55,7 +60,10 @@ asio::awaitable<void> MissingPluginRunner::run() {
     leads = may_lead_();
     kube::Duration pause = settling_time;
     if (has_led && leads) {  // this process was the leader both before and after the last pause
+      const auto earlier_probes = probed_uids_;
       const auto done = co_await scan_all();
+      // A complete scan evaluates each earlier probe. A probe that is left belongs to a type that no longer exists.
+      if (done) forget(earlier_probes, probed_uids_);
       if (!done && done.error().detail != logged_error_) spdlog::warn("{}", done.error().detail);
       logged_error_ = done ? std::string{} : done.error().detail;
       pause = done ? kube::Duration{scan_interval} : kube::Duration{after_failure};

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import contextlib
+import time
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -9,6 +10,7 @@ from typing import Any
 import pytest
 from harness.checks import ready
 from harness.plugin_dirs import folder, put, with_other_plugins
+from harness.requests_seen import requests_seen
 from harness.world import BUILD, Operator, World, wait_for
 
 THIRD_PARTY = BUILD / "tests/plugins/minimal/minimal.so"
@@ -70,3 +72,22 @@ def test_an_operator_without_the_plugin_says_nothing_if_another_has_it(world: Wo
             assert now["observedGeneration"] == 1 and "notReady" not in now and ready({"status": now})["reason"] != "NoPlugin", now
         finally:
             other.kill()
+
+
+@pytest.mark.long
+def test_scans_slow_down_again_if_the_crd_is_deleted_just_after_the_probe(world: World) -> None:
+    """A scan follows 10 s after a probe. Without an open probe, the next scan is due only after ten minutes."""
+    with hooks(world, "deleted-after-probe") as plugins, world.namespace() as ns, requests_seen(world) as (kubeconfig, seen):
+        with world.operator(plugin_dir=plugins):
+            hook_is_served(world, ns, "h")
+
+        def scans() -> int:
+            return sum(path.partition("?")[0] == "/apis/sync.konductor.io/v1" for _, path in seen)
+
+        with world.operator(kubeconfig=kubeconfig):
+            wait_for("the probe is sent", lambda: status(world, ns, "h")["observedGeneration"] != 1, 60)
+            world.kubectl("delete", "crd", "hooks.sync.konductor.io")
+            before = scans()
+            wait_for("the scan after the probe", lambda: scans() > before, 60)
+            time.sleep(15)
+            assert scans() == before + 1
