@@ -26,6 +26,13 @@ std::string to_variable_name(std::string name) {
   return name;
 }
 
+/// Returns the variable for the value of a grant, without its prefix: "ITEM" for the word "item". If kondctl needs that
+/// name itself, only the variable that all kinds share is set. Refusing such a plugin would break a released one.
+std::string given_variable_of(const core::KindDeclaration& kind) {
+  const bool is_taken = kind.given_word == "held" || kind.given_word == "guard";
+  return is_taken ? "GIVEN" : to_variable_name(kind.given_word);
+}
+
 /// Returns how long before the end of a claim with this TTL the command is killed.
 Duration kill_margin(Duration ttl) {
   // stop_times() counts back from an expiry. Any expiry gives the same margin, and the grace period does not affect it.
@@ -76,7 +83,7 @@ std::vector<std::string> grant_variables(std::span<const GrantedClaim> claims, c
                                                {"NAMESPACE", main_request.primitive.ns}};
   // `given` is what the primitive has assigned, such as a device. The kind's own word for it names a second variable.
   if (const std::string& given = main.grant.given; !given.empty()) {
-    values[to_variable_name(main_request.kind->given_word)] = given;
+    values[given_variable_of(*main_request.kind)] = given;
     values["GIVEN"] = given;
   }
   // Two variables tell a nested kondctl which claims are held around it: `held` has their UIDs, and `callers` their
@@ -95,7 +102,7 @@ std::vector<std::string> grant_variables(std::span<const GrantedClaim> claims, c
     values.emplace("GIVEN" + suffix, grant.given);
     // emplace() does not overwrite, so this variable keeps the value of `main`, or else of the first claim that has
     // one.
-    values.emplace(to_variable_name(request.kind->given_word), grant.given);
+    values.emplace(given_variable_of(*request.kind), grant.given);
   }
   std::vector<std::string> variables = {std::string(enclosing_variable) + "=" + enclosing_list(held),
                                         std::string(callers_variable) + "=" + enclosing_list(callers)};

@@ -93,5 +93,20 @@ TEST(JointGrant, gives_the_command_all_tokens) {
                             "KONDUCTOR_TOKEN_WIDGET_TEAM_A__DB=1", "KONDUCTOR_HELD=outer,first,second"}));
 }
 
+TEST(JointGrant, does_not_let_the_word_of_a_kind_replace_a_variable_of_kondctl) {
+  const auto variables_for = [](const char* given_word) {
+    auto kind = with_kinds.front();
+    kind.given_word = given_word;
+    std::vector<GrantedClaim> claims(1);
+    claims[0].request.kind = &kind;
+    claims[0].grant.given = "value";
+    return grant_variables(claims, claims[0], "team");
+  };
+  EXPECT_THAT(variables_for("seat"), IsSupersetOf({"KONDUCTOR_GIVEN=value", "KONDUCTOR_SEAT=value"}));
+  EXPECT_THAT(variables_for("held"), testing::Contains("KONDUCTOR_GIVEN=value"));
+  EXPECT_THAT(variables_for("held"), testing::Not(testing::Contains("KONDUCTOR_HELD=value")));
+  EXPECT_THAT(variables_for("guard"), testing::Not(testing::Contains("KONDUCTOR_GUARD=value")));
+}
+
 }  // namespace
 }  // namespace konductor::kondctl::test
