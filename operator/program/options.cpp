@@ -282,9 +282,7 @@ void add_pods(CLI::App& app, Options& options, const CLI::Option* metrics) {
   pods->add_flag("--allow-unconfined", options.allow_unconfined,
                  "Start even if no admission policy confines this user's permission to patch Pods");
   const auto take_gates = [&options](const std::vector<std::string>& lists) {
-    // Empty values at the start are skipped, so that they do not become empty names.
-    const auto first = std::ranges::find_if(lists, [](const std::string& list) { return !list.empty(); });
-    options.later_gates = jobs::split_list(fmt::to_string(fmt::join(first, lists.end(), ", ")));
+    options.later_gates = jobs::split_list(fmt::to_string(fmt::join(lists, ",")));
   };
   pods->add_option_function<std::vector<std::string>>(
           "--later-gates", take_gates,

@@ -144,6 +144,8 @@ TEST(Options, take_later_gates_of_other_controllers_only) {
   EXPECT_THAT(parse({"pods", "--later-gates", " Quota, example.com/a,\n", "--later-gates=b"})->later_gates,
               testing::ElementsAre("Quota", "example.com/a", "b"));
   EXPECT_TRUE(parse({"pods", "--later-gates", ""})->later_gates.empty());
+  EXPECT_THAT(parse({"pods", "--later-gates", "a", "--later-gates", "", "--later-gates", "b, ,c"})->later_gates,
+              testing::ElementsAre("a", "b", "c"));
   for (const char* list : {"a;b", "example.com/*", "a,widget.sync.konductor.io/w"})
     EXPECT_THAT(parse({"pods", "--later-gates", list}).error().detail, testing::HasSubstr("spec.schedulingGates"));
   EXPECT_FALSE(parse({"jobs", "--later-gates=a"}));
