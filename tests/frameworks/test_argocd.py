@@ -144,7 +144,11 @@ def test_a_migration_runs_before_each_release_and_its_failure_stops_the_release(
 
 def until_wave_waits(app, kind, name):
     app.until_operation("Running", f"waiting for healthy state of sync.konductor.io/{kind}/{name}")
-    app.until(f"the operator has seen {name}", lambda _: app.api.get(app.runs.ns, f"{kind.lower()}s", name)["status"].get("phase") == "Waiting")
+
+    def is_waiting(_):  # after an earlier wave, Argo CD writes that message before it creates the object
+        phases = {one["metadata"]["name"]: one.get("status", {}).get("phase") for one in app.api.list(app.runs.ns, f"{kind.lower()}s")}
+        return phases.get(name) == "Waiting"
+    app.until(f"the operator has seen {name}", is_waiting)
 
     def is_shown(status):
         app.refresh()  # Argo CD ignores an update of a status that changes only the message of its health
