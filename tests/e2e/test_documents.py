@@ -20,6 +20,7 @@ from stage import most_at_once
 # What runs this test, what this machine lacks, what test_install.py types, and what would change this machine: tests/packages does that in a root.
 LEFT_OUT = re.compile(r"make (unit|test|verify)\b|helm |sudo ")
 # No Docker engine and no kind run here: buildah builds, and the test cluster imports.
+# Syft is the real program. It gets no network, because it would look for a newer version of itself.
 STAND_INS = """docker() {{ {buildah} "$1" --layers --isolation chroot --pull-never "${{@:2}}"; }}
 kind() {{
   local archive=$3
@@ -29,6 +30,7 @@ kind() {{
   fi
   tests/cluster/cluster image --dir {cluster} "$archive"
 }}
+syft() {{ SYFT_CHECK_FOR_APP_UPDATE=false unshare --net "$(packaging/setup --syft)/bin/syft" "$@"; }}
 eval "$(tests/cluster/cluster env --dir {cluster})"
 """
 # What packages.md says with PREFIX. The commands before it have uninstalled Konductor.
