@@ -62,7 +62,8 @@ asio::awaitable<void> MissingPluginRunner::run() {
     if (has_led && leads) {  // this process was the leader both before and after the last pause
       const auto earlier_probes = probed_uids_;
       const auto done = co_await scan_all();
-      // A complete scan evaluates each earlier probe. A probe that is left belongs to a type that no longer exists.
+      // scan_type() removes the probe of each type that it visits. If a successful scan has not removed an earlier
+      // probe, the API server no longer lists that type.
       if (done) forget(earlier_probes, probed_uids_);
       if (!done && done.error().detail != logged_error_) spdlog::warn("{}", done.error().detail);
       logged_error_ = done ? std::string{} : done.error().detail;
