@@ -33,6 +33,8 @@ constexpr std::size_t max_opening = 8;  // connections that are being opened at 
 /// it reports the attempt's specific error instead of the queue's timeout.
 constexpr Duration connect_grace = std::chrono::seconds{1};
 constexpr Duration prepare_timeout = std::chrono::seconds{10};
+constexpr std::size_t kept_for_requests = 2;  // idle connections that do not count as a surplus
+constexpr Duration just_used = std::chrono::seconds{5};
 
 }  // namespace
 
@@ -119,7 +121,7 @@ asio::awaitable<Result<ConnectionPool::Loan>> ConnectionPool::wait_in_queue(Wait
 
 ConnectionPool::Loan ConnectionPool::borrow_for_stream(bool takes_idle) {
   // A stream does not take an idle connection away from a request that waits.
-  if (takes_idle && waiters_.empty()) {
+  if (waiters_.empty() && (takes_idle || has_surplus())) {
     if (auto idle = take_idle(/*counts_to_limit=*/false)) return std::move(*idle);
   }
   return {shared_from_this(), make_connection(), /*counts_to_limit=*/false};
@@ -156,6 +158,15 @@ std::optional<ConnectionPool::Loan> ConnectionPool::take_idle(bool counts_to_lim
   Loan loan(shared_from_this(), std::move(idle.connection), counts_to_limit);
   loan.reused_ = idle.reused;
   return loan;
+}
+
+/// A controller lists many types at once when it starts, and then watches each of them. If each watch opened another
+/// connection, the controller would hold twice as many as it needs, with about 100 KB of buffers for each.
+///
+/// The connection must have been used a moment ago. An older one may lead to a server that has died since, and a stream
+/// waits much longer than a request before it gives up.
+bool ConnectionPool::has_surplus() const {
+  return idle_.size() > kept_for_requests && mono_now() - idle_.back().since < just_used;
 }
 
 void ConnectionPool::wake_first() {

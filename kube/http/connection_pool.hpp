@@ -52,8 +52,9 @@ class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
 
   /// Waits in the queue, and returns an open connection.
   boost::asio::awaitable<Result<Loan>> borrow(MonoTime until);
-  /// Returns a connection for a long stream, at once and outside of the limit. With `takes_idle` it may be an idle one.
-  /// Otherwise it is not open yet, so it is not usable(): the caller opens it with names().
+  /// Returns a connection for a long stream, at once and outside of the limit. It may be an idle one with `takes_idle`,
+  /// or if a burst of requests has just left a surplus. Otherwise it is not open yet, so it is not usable(): the caller
+  /// opens it with names().
   Loan borrow_for_stream(bool takes_idle);
   /// Opens a connection for a later request, unless one is idle or being opened. If that fails, the later request opens
   /// one by itself, and reports the error.
@@ -77,6 +78,7 @@ class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
   };
   std::optional<Loan> take_idle(bool counts_to_limit);
   boost::asio::awaitable<Result<Loan>> wait_in_queue(Waiter& waiter);
+  [[nodiscard]] bool has_surplus() const;
   void wake_first();
   void open_for_waiters();
   void start_opening(const std::shared_ptr<Waiter>& requester, MonoTime until);

@@ -2,10 +2,12 @@
 #include "tests/support/run_coroutine.hpp"
 #include "tests/support/scripted_server.hpp"
 
+#include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <exception>
 #include <memory>
 #include <optional>
 #include <string>
@@ -114,6 +116,25 @@ TEST_F(KeptConnection, carries_no_stream_otherwise) {
   EXPECT_TRUE(stream().has_value());
   EXPECT_EQ(bytes_, "a");
   EXPECT_EQ(server_->connections(), 2U);
+}
+
+TEST_F(KeptConnection, carries_a_stream_if_a_burst_of_requests_has_left_a_surplus) {
+  const ConnectionScript answers = {ReadRequest{}, answer(200, "ok"), ReadRequest{}, answer(200, "ok")};
+  connect_to({answers, answers, answers, answers});
+  kube::Request request;
+  request.target = "/api";
+  std::size_t answered = 0;
+  const auto count = [&answered](const std::exception_ptr&, const Result<kube::Response>& response) {
+    if (response) ++answered;
+  };
+  for (int i = 0; i < 3; ++i) boost::asio::co_spawn(context_, transport_->send(request, "", 5s), count);
+  while (answered < 3 && context_.run_one_for(10s) != 0) {
+  }
+  ASSERT_EQ(server_->connections(), 3U);
+  EXPECT_TRUE(stream().has_value());
+  EXPECT_EQ(server_->connections(), 3U);
+  EXPECT_TRUE(stream().has_value());
+  EXPECT_EQ(server_->connections(), 4U) << "the requests keep two connections";
 }
 
 TEST_F(KeptConnection, is_opened_for_an_expected_stream_beside_the_second_request) {
