@@ -36,11 +36,6 @@ constexpr auto after_failure = std::chrono::minutes{1};
 constexpr auto scan_interval = std::chrono::minutes{10};
 constexpr int page_size = 100;  // small, because grants wait while a page is parsed
 
-/// Removes from `probes` each entry that `earlier` has too, with the same UID.
-void forget(const std::map<std::string, std::string>& earlier, std::map<std::string, std::string>& probes) {
-  std::erase_if(probes, [&earlier](const auto& probe) { return std::ranges::count(earlier, probe) > 0; });
-}
-
 }  // namespace
 
 MissingPluginRunner::MissingPluginRunner(const asio::any_io_executor& executor, kube::KubeClient& client,
@@ -60,18 +55,16 @@ asio::awaitable<void> MissingPluginRunner::run() {
     leads = may_lead_();
     kube::Duration pause = settling_time;
     if (has_led && leads) {  // this process was the leader both before and after the last pause
-      const auto earlier_probes = probed_uids_;
+      // A probe counts only for the next scan. If that scan cannot list the type, a later scan sends another probe.
+      earlier_probes_ = std::exchange(probes_, {});
       const auto done = co_await scan_all();
-      // scan_type() removes the probe of each type that it visits. If a successful scan has not removed an earlier
-      // probe, the API server no longer lists that type.
-      if (done) forget(earlier_probes, probed_uids_);
       if (!done && done.error().detail != logged_error_) spdlog::warn("{}", done.error().detail);
       logged_error_ = done ? std::string{} : done.error().detail;
       pause = done ? kube::Duration{scan_interval} : kube::Duration{after_failure};
-      if (!probed_uids_.empty()) pause = probe_timeout;
+      if (!probes_.empty()) pause = probe_timeout;
     } else {
       served_by_others_.clear();
-      probed_uids_.clear();
+      probes_.clear();
     }
     if (stopped_) break;
     timer_.expires_after(pause);
@@ -119,8 +112,7 @@ asio::awaitable<Result<void>> MissingPluginRunner::scan_type(const UnservedType&
   const auto objects = co_await list(type);
   if (!objects) co_return objects.error();
   // The UID is empty if the previous scan has sent no probe. `step.objects` is empty for the action `leave`.
-  const auto step = no_plugin_step(*objects, probed_uids_[type.name()]);
-  probed_uids_.erase(type.name());
+  const auto step = no_plugin_step(*objects, earlier_probes_[type.name()]);
   if (step.action == Action::leave) {
     served_by_others_.insert(type.name());
     spdlog::info("there is no plugin for {}, but another operator serves it", type.kind);
@@ -134,7 +126,7 @@ asio::awaitable<Result<void>> MissingPluginRunner::scan_type(const UnservedType&
     const auto response = co_await send(request, operation);
     // One accepted probe is enough.
     if (response && probes) {
-      probed_uids_[type.name()] = object->uid;
+      probes_[type.name()] = object->uid;
       break;
     }
     if (response) ++written;

@@ -43,8 +43,10 @@ class MissingPluginRunner {
   const std::set<std::string> served_;
   std::function<bool()> may_lead_;
   kube::BootTimer timer_;
-  std::set<std::string> served_by_others_;          // names of CRDs; cleared when the leadership ends
-  std::map<std::string, std::string> probed_uids_;  // by CRD: UID of the object that got the probe
+  std::set<std::string> served_by_others_;  // names of CRDs; cleared when the leadership ends
+  // By CRD: the UID of the object that got a probe in the latest scan, and in the scan before that one.
+  std::map<std::string, std::string> probes_;
+  std::map<std::string, std::string> earlier_probes_;
   std::string logged_error_;
   bool stopped_ = false;
 };
