@@ -326,10 +326,7 @@ Result<void> check_grants(const KindDeclaration& kind) {
   if (word.empty()) return {};
   if (!std::ranges::all_of(word, [](char c) { return c >= 'a' && c <= 'z'; }))
     return bad_declaration(fmt::format("given_word: \"{}\" is not a word of lower-case letters", word));
-  // These words would collide with the environment variables KONDUCTOR_CLAIM, KONDUCTOR_PRIMITIVE and
-  // KONDUCTOR_NAMESPACE.
-  const bool is_variable = word == "claim" || word == "primitive" || word == "namespace";
-  if (is_variable || is_reserved_key(word))
+  if (is_set_for_every_grant(word) || is_reserved_key(word))
     return bad_declaration(fmt::format("given_word: \"{}\" is reserved by the host", word));
   return {};
 }

@@ -1,5 +1,6 @@
 #include "kondctl/protocol/hold/granted_claims.hpp"
 
+#include "core/model/reserved_keys.hpp"
 #include "kondctl/protocol/create/enclosing.hpp"
 #include "kondctl/protocol/hold/stop_machine.hpp"
 #include "kondctl/protocol/machine/advice.hpp"
@@ -27,10 +28,9 @@ std::string to_variable_name(std::string name) {
 }
 
 /// Returns the variable for the value of a grant, without its prefix: "ITEM" for the word "item". If kondctl needs that
-/// name itself, only the variable that all kinds share is set. Refusing such a plugin would break a released one.
+/// variable itself, only the variable that all kinds share is set.
 std::string given_variable_of(const core::KindDeclaration& kind) {
-  const bool is_taken = kind.given_word == "held" || kind.given_word == "guard";
-  return is_taken ? "GIVEN" : to_variable_name(kind.given_word);
+  return core::is_internal_to_kondctl(kind.given_word) ? "GIVEN" : to_variable_name(kind.given_word);
 }
 
 /// Returns how long before the end of a claim with this TTL the command is killed.
