@@ -18,6 +18,7 @@
 #include <openssl/x509v3.h>
 
 #include <chrono>
+#include <cstdint>
 #include <ctime>
 #include <fmt/format.h>
 #include <pthread.h>
@@ -294,7 +295,7 @@ class TlsStream::Impl {
 
   std::shared_ptr<TlsContext> context;
   std::variant<Direct, Nested> stream;
-  bool has_read = false;  // the first read has started, after which the session ticket is kept
+  std::uint64_t reads = 0;  // how many have started
 };
 
 namespace {
@@ -342,8 +343,6 @@ asio::awaitable<error_code> TlsStream::handshake(const std::string& host) {
   TlsContext& tls = *impl_->context;
   std::string name = tls.server_name.empty() ? host : tls.server_name;
   if (name.ends_with('.')) name.pop_back();  // certificates omit the final dot of an FQDN, and SNI forbids it
-  // Asio sets a mode that allocates a buffer of 17 KB for each record. That is an eighth of the cost of a busy watch.
-  SSL_ctrl(native, SSL_CTRL_CLEAR_MODE, SSL_MODE_RELEASE_BUFFERS, nullptr);
   // Tell OpenSSL which IP address or DNS name the server's certificate must have. Only a DNS name is sent as SNI.
   bool is_name_set = false;
   if (is_ip_literal(name)) {
@@ -361,8 +360,12 @@ asio::awaitable<error_code> TlsStream::handshake(const std::string& host) {
 }
 
 asio::awaitable<std::pair<error_code, std::size_t>> TlsStream::read_some(std::span<char> buffer) {
-  SessionTicket* const ticket = impl_->has_read ? nullptr : &impl_->context->ticket;
-  impl_->has_read = true;
+  ++impl_->reads;
+  // Asio sets a mode that frees OpenSSL's two buffers of 17 KB after each record. That keeps a quiet connection small,
+  // but it is an eighth of the cost of a busy watch. So a connection keeps its buffers when it has proved busy.
+  constexpr std::uint64_t busy_reads = 16;
+  if (impl_->reads == busy_reads) SSL_ctrl(impl_->native(), SSL_CTRL_CLEAR_MODE, SSL_MODE_RELEASE_BUFFERS, nullptr);
+  SessionTicket* const ticket = impl_->reads == 1 ? &impl_->context->ticket : nullptr;
   return std::visit([buffer, ticket](auto& stream) { return read_from(stream, buffer, ticket); }, impl_->stream);
 }
 
