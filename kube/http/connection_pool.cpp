@@ -120,6 +120,7 @@ asio::awaitable<Result<ConnectionPool::Loan>> ConnectionPool::wait_in_queue(Wait
 }
 
 ConnectionPool::Loan ConnectionPool::borrow_for_stream(bool takes_idle) {
+  drop_stale();  // so that stale connections do not count as a surplus
   // A stream does not take an idle connection away from a request that waits.
   if (waiters_.empty() && (takes_idle || has_surplus())) {
     if (auto idle = take_idle(/*counts_to_limit=*/false)) return std::move(*idle);
@@ -149,9 +150,14 @@ void ConnectionPool::close() {
   for (const auto& waiter : waiters_) waiter->timer.cancel();
 }
 
-std::optional<ConnectionPool::Loan> ConnectionPool::take_idle(bool counts_to_limit) {
+/// Closes the connections that have been idle for too long, and those that the server has closed.
+void ConnectionPool::drop_stale() {
   const auto oldest = mono_now() - max_idle;
   std::erase_if(idle_, [oldest](const Idle& idle) { return idle.since < oldest || !idle.connection->usable(); });
+}
+
+std::optional<ConnectionPool::Loan> ConnectionPool::take_idle(bool counts_to_limit) {
+  drop_stale();
   if (closed_ || idle_.empty() || (counts_to_limit && lent_count_ >= limit_.at(mono_now()))) return std::nullopt;
   Idle idle = std::move(idle_.back());
   idle_.pop_back();

@@ -76,6 +76,7 @@ class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
     MonoTime since;
     bool reused;  // becomes Loan::reused()
   };
+  void drop_stale();
   std::optional<Loan> take_idle(bool counts_to_limit);
   boost::asio::awaitable<Result<Loan>> wait_in_queue(Waiter& waiter);
   [[nodiscard]] bool has_surplus() const;

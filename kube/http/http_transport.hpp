@@ -22,8 +22,10 @@ struct TransportSettings {
   std::size_t max_connections = 32;               // streams have connections of their own
   std::size_t max_body = std::size_t{64} << 20U;  // limit for the body of a response, in bytes
   std::string user_agent = "konductor";
-  std::string path_prefix;         // path in the server's URL, without a slash at the end
-  bool streams_take_idle = false;  // a stream may reuse the idle connection of an earlier request
+  std::string path_prefix;  // path in the server's URL, without a slash at the end
+  /// Set this if a stream may take any idle connection of an earlier request. Otherwise it takes one only if a burst of
+  /// requests has just left a surplus.
+  bool streams_take_idle = false;
   /// Set this if a stream, such as a watch, will soon run beside the requests. The transport opens a spare connection
   /// for it in advance. It does so at the second request, because the first one's TLS session can be resumed by then.
   bool expects_stream = false;

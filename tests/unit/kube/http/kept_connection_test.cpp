@@ -37,6 +37,19 @@ class KeptConnection : public testing::Test {
     request.target = "/api";
     return run(context_, transport_->send(request, "", 5s));
   }
+  void get_at_once(std::size_t requests) {
+    kube::Request request;
+    request.target = "/api";
+    std::size_t finished = 0;
+    const auto count = [&finished](const std::exception_ptr&, const Result<kube::Response>& response) {
+      EXPECT_TRUE(response.has_value());
+      ++finished;
+    };
+    for (std::size_t i = 0; i < requests; ++i)
+      boost::asio::co_spawn(context_, transport_->send(request, "", 5s), count);
+    while (finished < requests && context_.run_one_for(10s) != 0) {
+    }
+  }
   Result<void> stream() {
     StreamSink sink;
     sink.on_response = [](const kube::Response&) {};
@@ -121,20 +134,22 @@ TEST_F(KeptConnection, carries_no_stream_otherwise) {
 TEST_F(KeptConnection, carries_a_stream_if_a_burst_of_requests_has_left_a_surplus) {
   const ConnectionScript answers = {ReadRequest{}, answer(200, "ok"), ReadRequest{}, answer(200, "ok")};
   connect_to({answers, answers, answers, answers});
-  kube::Request request;
-  request.target = "/api";
-  std::size_t answered = 0;
-  const auto count = [&answered](const std::exception_ptr&, const Result<kube::Response>& response) {
-    if (response) ++answered;
-  };
-  for (int i = 0; i < 3; ++i) boost::asio::co_spawn(context_, transport_->send(request, "", 5s), count);
-  while (answered < 3 && context_.run_one_for(10s) != 0) {
-  }
+  get_at_once(3);
   ASSERT_EQ(server_->connections(), 3U);
   EXPECT_TRUE(stream().has_value());
   EXPECT_EQ(server_->connections(), 3U);
   EXPECT_TRUE(stream().has_value());
   EXPECT_EQ(server_->connections(), 4U) << "the requests keep two connections";
+}
+
+TEST_F(KeptConnection, is_no_part_of_a_surplus_once_the_server_has_closed_it) {
+  const ConnectionScript closes = {ReadRequest{}, answer(200, "ok"), Close{}};
+  const ConnectionScript answers = {ReadRequest{}, answer(200, "ok"), ReadRequest{}, answer(200, "ok")};
+  connect_to({closes, answers, answers, answers});
+  get_at_once(3);
+  ASSERT_EQ(server_->connections(), 3U);
+  EXPECT_TRUE(stream().has_value());
+  EXPECT_EQ(server_->connections(), 4U) << "the requests keep the two connections that are still open";
 }
 
 TEST_F(KeptConnection, is_opened_for_an_expected_stream_beside_the_second_request) {
