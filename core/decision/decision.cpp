@@ -274,6 +274,10 @@ PhaseChange denial_of(const Verdict* verdict) {
 
 Ledger with_grants(Ledger ledger, const Decision& decision, std::uint64_t primitive_rv,
                    const ClaimView::Ordered& claims) {
+  // The tokens continue from the last token, or from a floor that grows with `primitive_rv`. So they also grow if the
+  // primitive was deleted and created again (tokens.hpp). Take the base before `seen` is raised below, because the
+  // floor of the first grant relies on `seen` still being the primitive's first version.
+  auto token = token_base(ledger, primitive_rv);
   // Holders that exist before the first grant come from a deleted primitive of this name, so this ledger never listed
   // them. `seen` is the resourceVersion that a cache must reach before a decision. Raise it to the version of these
   // holders, so that no later decision overlooks them.
@@ -282,9 +286,6 @@ Ledger with_grants(Ledger ledger, const Decision& decision, std::uint64_t primit
       if (holds(known->claim.status.phase) &&
           known->claim.metadata.rv > kube::parse_resource_version(ledger.seen).value_or(0))
         ledger.seen = known->claim.metadata.resource_version;
-  // The tokens continue from the last token, or from a floor that grows with `primitive_rv`. So they also grow if the
-  // primitive was deleted and created again (tokens.hpp).
-  auto token = token_base(ledger, primitive_rv);
   for (const auto& verdict : decision.plan.verdicts) {
     if (!is_grant(verdict) || decision.claims[verdict.claim] == nullptr) continue;
     const Claim& claim = decision.claims[verdict.claim]->claim;

@@ -128,5 +128,24 @@ TEST(Decision, names_who_was_not_served_and_what_was_said_of_it) {
   EXPECT_EQ(decision->unserved[0].second->reason, "LimitReached");
 }
 
+TEST(Decision, first_tokens_on_large_versions_stay_behind_the_versions_although_a_former_holder_has_renewed) {
+  // After the primitive's first version, each of the three waiting claims is written once, and then a holder of a
+  // deleted primitive of this name renews its claim. So the write that records the grants has the version first + 5.
+  constexpr std::uint64_t first = 1'752'013'134'641'247'019;
+  constexpr std::int64_t token_of_first = 6'363'699'153'068'634'923;
+  Table table({{.name = "a", .rv = first + 1},
+               {.name = "b", .rv = first + 2},
+               {.name = "c", .rv = first + 3},
+               {.name = "former", .rv = first + 4, .status = test::granted(1)}},
+              {.limit = 4});
+  const Ledger initial{0, std::to_string(first), {}};
+  const Ledger next =
+      with_grants(initial, table.decide(initial).value(), first + 4, table.view.of(table.primitive.name));
+  ASSERT_EQ(next.pending.size(), 3U);
+  EXPECT_EQ(next.pending.front().token, token_of_first + 1);
+  EXPECT_EQ(next.last_token, token_of_first + 3);
+  EXPECT_EQ(next.seen, std::to_string(first + 4)) << "no later decision may overlook the former holder";
+}
+
 }  // namespace
 }  // namespace konductor::core
