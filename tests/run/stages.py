@@ -104,7 +104,13 @@ class Stages:
         """Returns the exit code, the CPU seconds, and the line that the command printed last."""
         with subprocess.Popen(command, cwd=ROOT, env={**os.environ, **(env or {})}, text=True, errors="replace",
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
-            last = self.show(process.stdout or ())
+            try:
+                last = self.show(process.stdout or ())
+            except KeyboardInterrupt:
+                process.terminate()  # REAP passes this signal on, unless Ctrl-C has already reached the command
+                # Read to the end. With a closed pipe, the command would die before it has stopped its clusters.
+                self.show(process.stdout or ())
+                raise
             return *wait_for_exit(process), last
 
     def run(self, name: str, *command: str, writes_junit: bool = False, is_test: bool = True, env: Mapping[str, str] | None = None) -> bool:
