@@ -3,14 +3,11 @@
 import asyncio
 import contextlib
 import functools
-import sys
 
 import pytest
 from same_rules import PATIENCE, is_lost
 
 import kondctl
-
-counts_cancellations = pytest.mark.skipif(sys.version_info < (3, 11), reason="needs Task.uncancel")
 
 
 def in_loop(test):
@@ -104,7 +101,6 @@ async def test_wait_for_stays_a_timeout_and_releases(queue):
     assert queue.holders == 0
 
 
-@counts_cancellations
 @in_loop
 async def test_timeout_at_the_moment_of_a_loss_stays_a_timeout(queue):
     with pytest.raises(TimeoutError):
@@ -116,7 +112,6 @@ async def test_timeout_at_the_moment_of_a_loss_stays_a_timeout(queue):
     await assert_not_cancelled()
 
 
-@counts_cancellations
 @in_loop
 async def test_loss_passes_an_inner_timeout_and_task_group(queue):
     with pytest.raises(kondctl.Lost):
@@ -127,7 +122,6 @@ async def test_loss_passes_an_inner_timeout_and_task_group(queue):
     await assert_not_cancelled()
 
 
-@counts_cancellations
 @in_loop
 async def test_loss_in_one_task_of_a_group_ends_the_group(queue):
     @kondctl.semaphore("q")

@@ -176,7 +176,7 @@ def test_generator_in_a_collected_cycle_holds_its_claim_during_its_cleanup(queue
     next(cycle[0])
     del cycle
     gc.collect()
-    assert holders == [1] or queue.holders == 1  # Python 3.10 does not collect it
+    assert holders == [1]
 
 
 def test_exit_that_was_only_looked_at_releases_nothing(queue):

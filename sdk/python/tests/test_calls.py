@@ -3,7 +3,6 @@
 import asyncio
 import contextlib
 import enum
-import sys
 
 import pytest
 from same_rules import enter
@@ -156,7 +155,6 @@ def test_lead_stops_work_that_swallows_every_exception(fake):
     assert runs[0] == runs[1] < runs[2]
 
 
-@pytest.mark.skipif(sys.version_info < (3, 11), reason="has no TaskGroup")
 def test_loss_after_a_handled_failure_of_a_task_group_is_still_a_loss(fake):
     leader = fake.lease("leader")
 
@@ -175,7 +173,6 @@ def test_loss_after_a_handled_failure_of_a_task_group_is_still_a_loss(fake):
         asyncio.run(work())
 
 
-@pytest.mark.skipif(sys.version_info < (3, 11), reason="a task does not count its cancellations")
 def test_task_that_cleans_up_after_a_cancellation_stays_cancelled_if_it_then_loses_the_claim(fake):
     leader = fake.lease("leader")
 

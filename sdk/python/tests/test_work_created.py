@@ -1,13 +1,13 @@
 """The forms of `work_created`, which are those of the flag and a datetime."""
 
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 import pytest
 
 import kondctl
 from kondctl._work_created import work_time
 
-NOW = datetime(2024, 1, 15, 10, 30, tzinfo=timezone.utc)
+NOW = datetime(2024, 1, 15, 10, 30, tzinfo=UTC)
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,7 @@ from __future__ import annotations
 import threading
 from collections.abc import Callable
 from types import FrameType
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Self
 
 from . import _nesting
 from ._call import Call
@@ -16,8 +16,6 @@ from ._held import Held
 from ._with_statement import never_skipped
 
 if TYPE_CHECKING:
-    from typing_extensions import Self
-
     from ._canceller import Canceller
 
 

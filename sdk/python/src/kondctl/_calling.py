@@ -6,12 +6,10 @@ import contextlib
 import contextvars
 import inspect
 from collections.abc import Callable, Iterator
-from typing import Any, TypeVar
+from typing import Any
 
 from ._errors import UsageError
 from ._held import Held
-
-R = TypeVar("R")
 
 _current: contextvars.ContextVar[Held] = contextvars.ContextVar("kondctl.current")
 
@@ -36,7 +34,7 @@ def as_current(held: Held) -> Iterator[None]:
         _current.reset(token)
 
 
-def refuse_lazy(function: Callable[..., Any], result: R) -> R:
+def refuse_lazy[R](function: Callable[..., Any], result: R) -> R:
     """Another decorator can hide that a function is async, or a generator."""
     if inspect.iscoroutine(result):
         result.close()

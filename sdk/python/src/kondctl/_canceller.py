@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import sys
 from collections.abc import Callable
 
 from ._call import Call
@@ -20,7 +19,7 @@ class Canceller:
         self._call = call
         self._task = task
         self._loop = task.get_loop()
-        self._cancels_at_entry = self._cancels_before_ours = _cancels_of(task)
+        self._cancels_at_entry = self._cancels_before_ours = task.cancelling()
         self._loss: str | None = None
         self._has_cancelled = False
         self._is_watching = True
@@ -38,7 +37,7 @@ class Canceller:
         self.stop_watching()
         if not self._has_cancelled:
             return False
-        if sys.version_info >= (3, 11) and self._task.uncancel() > self._cancels_before_ours:
+        if self._task.uncancel() > self._cancels_before_ours:
             return False
         # Before Python 3.13, a TaskGroup whose child has failed leaves the count too high. So the error must tell.
         if self._cancels_before_ours > self._cancels_at_entry and not _has_only_cancels_for(self._loss, error):
@@ -51,8 +50,8 @@ class Canceller:
         if not self._is_watching:
             return
         self._loss = self._call.loss()
-        if self._loss and _cancels_of(self._task) != self._cancels_before_ours:
-            self._cancels_before_ours = _cancels_of(self._task)
+        if self._loss and self._task.cancelling() != self._cancels_before_ours:
+            self._cancels_before_ours = self._task.cancelling()
             self._loop.call_soon(self._look)  # the task gets the other cancellation first, with its own message
         elif self._loss:
             self.stop_watching()
@@ -68,13 +67,6 @@ class Canceller:
             if self._timer:
                 self._timer.cancel()
             self._unwatch()
-
-
-def _cancels_of(task: asyncio.Task[object]) -> int:
-    if sys.version_info >= (3, 11):
-        return task.cancelling()
-    else:
-        return 0  # a task does not count them
 
 
 def _has_only_cancels_for(loss: str | None, error: BaseException | None) -> bool:

@@ -7,9 +7,9 @@ import sys
 import time
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator
-from typing import Any, Protocol, TypeAlias
+from typing import Any, Protocol
 
-Event: TypeAlias = dict[str, Any]
+type Event = dict[str, Any]
 """A line of docs/stdio.md. Verbs that hold nothing have only `waiting` and `ended`, which may have a `result`.
 
 `unserved` is the only event of a kondctl that is too old to be shared.

@@ -8,7 +8,7 @@ import inspect
 import sys
 from collections.abc import Awaitable, Callable, Coroutine
 from types import FrameType
-from typing import Any, ParamSpec, TypeVar, cast, overload
+from typing import Any, cast, overload
 
 from . import _leading, _status
 from ._block import Acquired, Block
@@ -19,9 +19,6 @@ from ._held import Held
 from ._keys import with_keys
 from ._open_blocks import OpenBlocks, is_cleanup
 from ._with_statement import never_skipped
-
-P = ParamSpec("P")
-R = TypeVar("R")
 
 
 class _Reusable:
@@ -124,10 +121,10 @@ class _Reusable:
 class Claim(_Reusable):
     """Use it by `with`, by `async with`, or as a decorator. Each use asks for a claim of its own."""
 
-    def __call__(self, function: Callable[P, R]) -> Callable[P, R]:
+    def __call__[**P, R](self, function: Callable[P, R]) -> Callable[P, R]:
         return self._decorate(function, skips_if_done=False)
 
-    def lead(self, work: Callable[[Held], R] | Callable[[], R]) -> R:
+    def lead[R](self, work: Callable[[Held], R] | Callable[[], R]) -> R:
         """Waits for the claim, and calls `work`. After a loss it waits again. Otherwise it ends as `work` does.
 
         The work stops by `Held.check` or `Held.sleep`. For an `async def`, await the result: see `lead_async`.
@@ -137,7 +134,7 @@ class Claim(_Reusable):
             return cast(R, _leading.lead_async(self._command, work))
         return _leading.lead(self._command, work)
 
-    async def lead_async(self, work: Callable[[Held], Awaitable[R]] | Callable[[], Awaitable[R]]) -> R:
+    async def lead_async[R](self, work: Callable[[Held], Awaitable[R]] | Callable[[], Awaitable[R]]) -> R:
         """As `lead`. A loss cancels the work."""
         return await _leading.lead_async(self._command, work)
 
@@ -146,10 +143,12 @@ class Once(_Reusable):
     """As a Claim. If the work is done already, a block raises AlreadyDone, and a decorated function returns None."""
 
     @overload
-    def __call__(self, function: Callable[P, Coroutine[Any, Any, R]]) -> Callable[P, Coroutine[Any, Any, R | None]]: ...
+    def __call__[**P, R](
+        self, function: Callable[P, Coroutine[Any, Any, R]]
+    ) -> Callable[P, Coroutine[Any, Any, R | None]]: ...
     @overload
-    def __call__(self, function: Callable[P, R]) -> Callable[P, R | None]: ...
-    def __call__(self, function: Callable[P, Any]) -> Callable[P, Any]:
+    def __call__[**P, R](self, function: Callable[P, R]) -> Callable[P, R | None]: ...
+    def __call__[**P](self, function: Callable[P, Any]) -> Callable[P, Any]:
         return self._decorate(function, skips_if_done=True)
 
 

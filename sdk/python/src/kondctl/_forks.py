@@ -2,12 +2,9 @@
 
 import os
 from collections.abc import Callable
-from typing import TypeVar
-
-T = TypeVar("T")
 
 
-def per_process(make: Callable[[], T]) -> Callable[[], T]:
+def per_process[T](make: Callable[[], T]) -> Callable[[], T]:
     """Returns a function that gives this process's value. It checks the process ID: a fork in C runs no hook.
 
     The value is made at its first use. So a lock is that of gevent, also if gevent has patched after our import.

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from datetime import datetime, timezone
-from typing import TYPE_CHECKING, Any, Literal
+from datetime import UTC, datetime
+from typing import Any, Literal, Unpack
 
 from ._child import log
 from ._claim import Claim, Once
@@ -21,9 +21,6 @@ from ._command import (
 )
 from ._errors import UsageError
 from ._work_created import work_time
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 _NO_KEY: Any = object()  # unlike None, it cannot come from a variable that is not set
 
@@ -63,7 +60,7 @@ def semaphore(
     If newer work of a key displaces older work, give `work_created`, such as the time of a commit.
     A retry then does not count as newer, and raises Refused.
     """
-    created = None if work_created is None else work_time(work_created, datetime.now(timezone.utc))
+    created = None if work_created is None else work_time(work_created, datetime.now(UTC))
     if created and key is None:
         raise UsageError("work_created orders the work of one key: give the key too")
     return Claim(_hold("semaphore", name, {"permits": permits, "key": key, "work-created": created}, options))

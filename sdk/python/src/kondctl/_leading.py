@@ -6,7 +6,6 @@ import inspect
 import threading
 import time
 from collections.abc import Awaitable, Callable
-from typing import TypeVar
 
 from ._block import Block
 from ._calling import as_current, refuse_lazy
@@ -14,8 +13,6 @@ from ._child import log
 from ._command import Command
 from ._errors import Error, Lost, Unreachable
 from ._held import Held
-
-R = TypeVar("R")
 
 _FIRST_PAUSE, _LONGEST_PAUSE = 1.0, 30.0  # seconds after a failed request
 
@@ -40,7 +37,7 @@ class _Leading(Held):
             raise
 
 
-def lead(command: Command, work: Callable[..., R]) -> R:
+def lead[R](command: Command, work: Callable[..., R]) -> R:
     start, pause = _starter(work), 0.0
     while True:
         block = Block(command)
@@ -53,7 +50,7 @@ def lead(command: Command, work: Callable[..., R]) -> R:
         time.sleep(pause := _next_pause(block, pause))
 
 
-async def lead_async(command: Command, work: Callable[..., Awaitable[R]]) -> R:
+async def lead_async[R](command: Command, work: Callable[..., Awaitable[R]]) -> R:
     import asyncio  # only programs that use it pay for the import
 
     start, pause = _starter(work), 0.0
@@ -71,7 +68,7 @@ async def lead_async(command: Command, work: Callable[..., Awaitable[R]]) -> R:
         await asyncio.sleep(pause := _next_pause(block, pause))
 
 
-def _starter(work: Callable[..., R]) -> Callable[[Held], R]:
+def _starter[R](work: Callable[..., R]) -> Callable[[Held], R]:
     """Raises TypeError now, and not when this process has become the leader."""
     signature = inspect.signature(work)
     try:
@@ -82,7 +79,7 @@ def _starter(work: Callable[..., R]) -> Callable[[Held], R]:
     return work
 
 
-def _awaitable(work: object, result: Awaitable[R]) -> Awaitable[R]:
+def _awaitable[R](work: object, result: Awaitable[R]) -> Awaitable[R]:
     """Only the call shows it, because a plain function may return a coroutine."""
     if not inspect.isawaitable(result):
         name = getattr(work, "__qualname__", work)

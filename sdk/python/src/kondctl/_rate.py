@@ -12,7 +12,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import timedelta
-from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar, cast
+from typing import Any, Unpack, cast
 
 from . import _status
 from ._call import report_async, run
@@ -33,12 +33,6 @@ from ._errors import Busy, Timeout, UsageError
 from ._keys import with_keys
 from ._rate_line import Ticket, drop_stocks, line_for
 from ._retry_after import parse_retry_after, seconds_from
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
-
-P = ParamSpec("P")
-R = TypeVar("R")
 
 _LONGEST_SLEEP = 3600.0  # seconds; timers refuse infinity
 _LARGEST_CHARGE = 1_000_000_000
@@ -144,7 +138,7 @@ class RateLimit:
     async def __aexit__(self, *_error: object) -> None:
         """As `__exit__`."""
 
-    def __call__(self, function: Callable[P, R]) -> Callable[P, R]:
+    def __call__[**P, R](self, function: Callable[P, R]) -> Callable[P, R]:
         if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
             raise _would_run_later(function)
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 from ._command import seconds_in
 
@@ -43,4 +43,4 @@ def _date(text: str) -> datetime:
     if not re.search(r":\d\d (GMT|UTC|[+-]?\d{4})$", text.upper()):  # the library takes an unknown zone for UTC
         raise ValueError(text)
     date = email.utils.parsedate_to_datetime(text)
-    return date.replace(tzinfo=date.tzinfo or timezone.utc)
+    return date.replace(tzinfo=date.tzinfo or UTC)

@@ -12,7 +12,7 @@ import threading
 from collections import deque
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 from ._child import Event, log, now
 from ._errors import NotInstalled, UsageError
@@ -23,7 +23,7 @@ from ._remarks import Remarks, ended, parse
 if TYPE_CHECKING:
     from asyncio import AbstractEventLoop
 
-Waker: TypeAlias = Callable[[], object]
+type Waker = Callable[[], object]
 
 _LONGEST_LINE = 65536  # bytes
 _TOO_OLD = re.compile(r'there is no (kind "serve"|flag "--parent-pid")')

@@ -83,7 +83,7 @@ def _claim_status(claim: dict[str, Any]) -> ClaimStatus:
         mode=spec["mode"].lower() if "mode" in spec else None,
         units=state.get("units") or spec.get("permits") or spec.get("count") or 1,
         priority=spec.get("priority"),
-        since=datetime.fromisoformat(since.replace("Z", "+00:00")),
+        since=datetime.fromisoformat(since),
         token=state.get("token"),
         items=state["given"].split(",") if state.get("given") else [],
         reason=granted[0].get("message", "") if granted and state.get("phase") != "Granted" else "",

@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from typing import Unpack
 
 from . import _status
 from ._call import Call
 from ._claim import waiting_as
 from ._command import WINDOW, Command, Connection, Duration, refuse_unknown
 from ._errors import Busy
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 
 @dataclass(frozen=True)

@@ -12,14 +12,12 @@ import functools
 import sys
 import weakref
 from collections.abc import Awaitable, Callable
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
-F = TypeVar("F", bound=Callable[..., Any])
-
-_LOOKUPS = {"SETUP_WITH", "BEFORE_WITH", "BEFORE_ASYNC_WITH", "LOAD_SPECIAL"}  # the instructions of Python 3.10 to 3.14
+_LOOKUP = "LOAD_SPECIAL"  # the instruction by which a `with` statement looks `__exit__` up
 
 
-def never_skipped(method: F) -> F:
+def never_skipped[F: Callable[..., Any]](method: F) -> F:
     """For `__exit__` and `__aexit__`. The object's `_fallback(frame)` gives what is called unless the method returns."""
     return cast(F, _Descriptor(method))
 
@@ -30,7 +28,7 @@ class _Descriptor:
 
     def __get__(self, manager: Any, owner: type | None = None) -> object:
         bound, frame = self._method.__get__(manager, owner), sys._getframe().f_back
-        if manager is None or frame is None or dis.opname[frame.f_code.co_code[frame.f_lasti]] not in _LOOKUPS:
+        if manager is None or frame is None or dis.opname[frame.f_code.co_code[frame.f_lasti]] != _LOOKUP:
             return bound
         statement = _Statement(bound, manager._fallback(frame))
         # A traceback keeps the arguments of its frames alive, and a partial is not among them.

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import re
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 from ._errors import UsageError
 
-_EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 _CLOCK_SKEW = timedelta(minutes=1)
 _UNIX = re.compile(r"@?(\d{10})(?:(\d{3})|\.(\d*))?")  # other numbers are more likely those of builds
 _DATED = re.compile(r"(\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)(?:\.(\d+))?\s*(Z|(?:\+0000 )?UTC|([+-]\d\d)(?::?([0-5]\d))?)?")
@@ -25,7 +25,7 @@ def work_time(value: datetime | float | str, now: datetime) -> str:
     elif created > now + _CLOCK_SKEW:
         why = f"is in the future; it is {now.isoformat(timespec='seconds')} now"
     else:
-        return created.astimezone(timezone.utc).isoformat()
+        return created.astimezone(UTC).isoformat()
     raise UsageError(f"work_created {value!r} {why}")
 
 

@@ -200,7 +200,7 @@ class WaitingJobTrigger(BaseTrigger):
         """The last known state while the API server does not answer: its outage must not end a Job that works."""
         try:
             job = await self._hook.get_job_status(self.name, self.namespace)
-        except (async_client.ApiException, ClientError, asyncio.TimeoutError) as error:
+        except (TimeoutError, async_client.ApiException, ClientError) as error:
             status = getattr(error, "status", None)
             if status == HTTPStatus.NOT_FOUND:
                 return _State("gone", "it was deleted before Airflow saw its end")

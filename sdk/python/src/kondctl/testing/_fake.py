@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any, Self
 
 from .. import _call
 from .._command import WINDOW, Command, Duration, duration
@@ -23,11 +23,6 @@ from ._rules import (
 )
 from ._waits import FakeBarrier, FakeGate, Waiters, wait_for_gates
 from ._window import FakeWindow
-
-if TYPE_CHECKING:
-    from typing_extensions import Self
-
-T = TypeVar("T")
 
 
 class Fake:
@@ -109,7 +104,7 @@ class Fake:
     def _queue(self, kind: str, name: str, rules: Rules) -> FakeQueue:
         return self._create(kind, name, FakeQueue(rules, self._lock))
 
-    def _create(self, kind: str, name: str, created: T) -> T:
+    def _create[T](self, kind: str, name: str, created: T) -> T:
         with self._lock:
             if self._objects.setdefault((kind, self._full_name(name)), created) is not created:
                 raise UsageError(f"{kind} {name} exists already")

@@ -6,7 +6,7 @@ import itertools
 import json
 import math
 import threading
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 from .._child import now
 from .._errors import Busy, Lost, Refused, Timeout, UsageError
@@ -21,7 +21,7 @@ _claims = itertools.count(1)
 
 
 def _timestamp() -> str:
-    return datetime.now(timezone.utc).isoformat()
+    return datetime.now(UTC).isoformat()
 
 
 class FakeQueue:
