@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(konductor VERSION 0.7.0 LANGUAGES C CXX)
 
 # A plugin of somebody else gets this project by FetchContent. It needs only the plugin API, and no warnings about it.
@@ -9,17 +9,18 @@ endif()
 
 option(KONDUCTOR_BUILD_TESTS "Build the test suites" ON)
 option(KONDUCTOR_BUILD_FAULTS "With the tests, build a simulation for each deliberate fault" OFF)
-option(KONDUCTOR_PORTABLE "Programs that run on distributions with another yaml-cpp, spdlog or fmt than this one" OFF)
+option(KONDUCTOR_PORTABLE "Programs that run on distributions with another libstdc++, yaml-cpp, spdlog or fmt than this one" OFF)
 option(KONDUCTOR_BUILD_FUZZERS "Build the fuzz targets (clang only): the preset fuzz" OFF)
 option(CMAKE_UNITY_BUILD "Compile several sources of a library as one file" ON)
 if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
   set_property(CACHE CMAKE_BUILD_TYPE PROPERTY VALUE Release)
 endif()
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
-set(CMAKE_C_STANDARD 11)
+set(CMAKE_C_STANDARD 23)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # there are no modules, and a scanned source cannot be part of a unity build
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 24)
 # A deliberate fault replaces functions when it is linked. So the compiler must not inline them into their callers.
 if(KONDUCTOR_BUILD_FAULTS)

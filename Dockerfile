@@ -4,11 +4,15 @@
 #   docker build --target operator -t konductor.io/operator:dev .
 #   docker build --target cli -t konductor.io/cli:dev .
 ARG BASE=docker.io/library/debian:12
+ARG MICROMAMBA=docker.io/mambaorg/micromamba:debian12
+
+FROM ${MICROMAMBA} AS micromamba
 
 FROM ${BASE} AS build
+COPY --from=micromamba /bin/micromamba /usr/local/bin/micromamba
 WORKDIR /src
-COPY packaging/setup packaging/setup
-RUN packaging/setup --image
+COPY packaging/install-toolchain packaging/setup packaging/
+RUN packaging/install-toolchain && packaging/setup --image
 COPY . .
 # How many compilers run at once. Default: one for each processor, as far as the memory allows.
 ARG JOBS

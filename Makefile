@@ -11,7 +11,7 @@ help: ## this list
 	@sed -n 's/^\([a-z0-9-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 18
 
 setup: ## install all that development needs (Debian packages, Go); the other targets install only what they need
-	@packaging/setup --test --sanitizers --faults --lint --clang --coverage
+	@packaging/setup --test --sanitizers --faults --lint --clang
 
 build: ## release build: build/bin/konductor, build/bin/kondctl, build/lib/konductor/1/*.so
 	@packaging/setup
@@ -111,7 +111,7 @@ docs: ## the manual as a site with search, in build/site; fails at a broken link
 
 format: ## clang-format in place
 	@packaging/setup --lint
-	@git ls-files -co --exclude-standard '*.cpp' '*.hpp' '*.h' '*.c' | xargs clang-format-19 -i
+	@git ls-files -co --exclude-standard '*.cpp' '*.hpp' '*.h' '*.c' | xargs clang-format-22 -i
 
 clean: ## remove what was built
 	@rm -rf build dist compile_commands.json

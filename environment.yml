@@ -1,15 +1,16 @@
 # All that `make demo` and `make test` need, for any Linux and without root.
-# packaging/setup makes this environment with micromamba, mamba or conda, if it cannot install Debian's packages.
+# packaging/setup makes this environment with micromamba, mamba or conda, if it cannot install Debian's packages,
+# or if the machine's compiler, CMake or Python is too old.
 name: konductor
 channels:
   - conda-forge
   - nodefaults
 dependencies:
   # The build
-  - gcc
-  - gxx
+  - gcc >=16
+  - gxx >=16
   - binutils
-  - cmake >=3.25
+  - cmake >=4.4
   - ninja
   - make
   - ccache
@@ -20,17 +21,11 @@ dependencies:
   - spdlog >=1.15
   - fmt
   - cli11
-  # The test cluster
-  - python 3.13.*  # for the newest, pyyaml often has no compiled parser yet
-  - pyyaml
-  - go-nocgo >=1.26
+  # The scripts. packaging/setup installs Go and the packages for Python from PyPI.
+  - python 3.14.*  # as in .python-version
   # The tests
   - gtest
   - gmock
-  - pytest
-  - pytest-xdist
-  - pytest-timeout
-  - pytest-rerunfailures
   - git
   - jq
   - curl

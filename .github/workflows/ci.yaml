@@ -22,9 +22,9 @@ jobs:
       matrix:
         targets: [test sdks lint, faults, integration, browser e2e short-chaos, sanitizers]
     container:
-      image: debian:12
+      image: mambaorg/micromamba:debian12
       # The tests start a Kubernetes node. Under cgroup v2 its Pods get no controllers below the container's own group.
-      options: --privileged --init --cgroupns=host
+      options: --user root --privileged --init --cgroupns=host
       volumes: [/tmp] # containerd cannot keep its overlays on the container's own overlay
     env:
       XDG_CACHE_HOME: /cache
@@ -36,6 +36,7 @@ jobs:
       with:
         fetch-depth: 0 # the lint asks which files the first release had
         persist-credentials: false
+    - run: packaging/install-toolchain
     - name: Cache Kubernetes and the other tools
       uses: actions/cache@v4
       with:

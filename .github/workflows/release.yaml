@@ -11,7 +11,9 @@ jobs:
   release:
     runs-on: ubuntu-latest
     timeout-minutes: 90
-    container: debian:12
+    container:
+      image: mambaorg/micromamba:debian12
+      options: --user root
     env:
       REGISTRY: ${{ vars.REGISTRY }} # HOST/PATH
     steps:
@@ -21,6 +23,7 @@ jobs:
       with:
         persist-credentials: false
     - run: git config --global --add safe.directory "$PWD"
+    - run: packaging/install-toolchain
     - run: make release REGISTRY="$REGISTRY"
     - uses: actions/upload-artifact@v4
       with:

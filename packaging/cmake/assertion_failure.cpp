@@ -6,8 +6,8 @@
 #include <poll.h>
 #include <unistd.h>
 
-// libstdc++ calls this function when one of its assertions fails. The library has the function only since
-// GLIBCXX_3.4.30, and RHEL 9 has an older version. So each program and each plugin contains this definition.
+// libstdc++ calls this function when one of its assertions fails. The library's own definition would block
+// if nobody reads stderr. So each program and each plugin contains this definition.
 // NOLINTBEGIN(bugprone-reserved-identifier,bugprone-std-namespace-modification,readability-identifier-naming)
 namespace std {
 

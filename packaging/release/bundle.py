@@ -17,6 +17,8 @@ from system_files import (
     Failure,
     authorities,
     debian_packages,
+    gcc_runtime,
+    gcc_version,
     libraries,
     machine_of,
     output_of,
@@ -45,7 +47,7 @@ def with_own_loader(program: Path) -> tuple[bytes, Path]:
     raise Failure(f"{program} names no dynamic loader that {LOADER} can replace. Link it dynamically, with glibc.")
 
 
-def notices(shared: list[str]) -> dict[str, Path | bytes]:
+def notices(shared: list[str], machine: str) -> dict[str, Path | bytes]:
     """By their file names. Only Debian's packages tell where their notices are, and small systems delete them."""
     found: dict[str, Path | bytes] = {"konductor.copyright": HERE / "copyright", "Apache-2.0": HERE.parents[1] / "LICENSE"}
     if packages := sorted(set(debian_packages([*shared, str(CA_DIRECTORY)]).values())):
@@ -53,24 +55,28 @@ def notices(shared: list[str]) -> dict[str, Path | bytes]:
         found |= {f"{name}.copyright": Path("/usr/share/doc", name, "copyright") for name in names}
         found |= {name: Path("/usr/share/common-licenses", name) for name in LICENCES}
         line = "${Package} ${Version}: apt-get source ${source:Package}=${source:Version}\n"
-        found["sources.txt"] = output_of("dpkg-query", "--show", f"--showformat={line}", *packages).encode()
+        of_gcc = f"libstdc++ and libgcc: the sources of GCC {gcc_version(machine)}, from https://gcc.gnu.org/releases.html\n"
+        found["sources.txt"] = (output_of("dpkg-query", "--show", f"--showformat={line}", *packages) + of_gcc).encode()
     return {name: notice for name, notice in found.items() if isinstance(notice, bytes) or notice.exists()}
 
 
 def bundle(kondctl: Path, plugins: list[Path]) -> Tree:
     tree = Tree()
+    machine = machine_of(kondctl)
     program, loader = with_own_loader(kondctl)
-    tree.add("konductor/bin/kondctl", static_program(HERE / "launcher.c", machine_of(kondctl)), 0o755)
+    tree.add("konductor/bin/kondctl", static_program(HERE / "launcher.c", machine), 0o755)
     tree.add("konductor/libexec/kondctl", program, 0o755)
     tree.add(LOADER, loader, 0o755)
     shared = [name for name, file in libraries([kondctl, *plugins]).items() if file != loader.resolve()]
     libc = next(Path(name) for name in shared if name.endswith("/libc.so.6"))
     for library in [*map(libc.with_name, PARTS_OF_GLIBC), *map(Path, shared)]:
         tree.add(f"konductor/lib/{library.name}", library)
+    for name, content in gcc_runtime(machine).items():
+        tree.add(f"konductor/lib/{name}", content)
     for plugin in plugins:
         tree.add(f"konductor/lib/konductor/1/{plugin.name}", plugin)
     tree.add("konductor/share/ca-certificates.crt", authorities())
-    for name, notice in notices(shared).items():
+    for name, notice in notices(shared, machine).items():
         tree.add(f"konductor/share/licenses/{name}", notice)
     return tree
 

@@ -1,5 +1,5 @@
 # CPack runs this before plugin-api/cmake/package_documents.cmake, for the documents that only kondctl has.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 set(share ${CPACK_TEMPORARY_INSTALL_DIRECTORY}/kondctl/usr/share)
 
 # kubectl's names for kondctl have its page.

@@ -1,4 +1,4 @@
-"""What images and the bundle take from this machine: shared libraries, CAs, and its C compiler."""
+"""What images and the bundle take from this machine: shared libraries, CAs, and its compiler."""
 
 import os
 import platform
@@ -11,6 +11,7 @@ import tempfile
 from pathlib import Path
 
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}  # the names of Debian and of images, by those of `uname -m`
+GCC_RUNTIME = ("libgcc_s.so.1", "libstdc++.so.6")
 CA_DIRECTORY = Path("/usr/share/ca-certificates/mozilla")
 
 
@@ -36,7 +37,7 @@ def machine_of(program: Path) -> str:
 
 
 def libraries(programs: list[Path]) -> dict[str, Path]:
-    """The shared libraries of all programs, by the names that the loader looks for."""
+    """The shared libraries of all programs, by the names that the loader looks for. Those of gcc_runtime() are left out."""
     machine = machine_of(programs[0])
     # ldd asks the loader too, but only that of this machine.
     loader = ["ldd"] if machine == platform.machine() else [f"qemu-{machine}", f"/lib/ld-linux-{machine}.so.1", "--list"]
@@ -46,7 +47,8 @@ def libraries(programs: list[Path]) -> dict[str, Path]:
         if absent := re.findall(r"^\s*(\S+) => not found", text, re.MULTILINE):
             raise Failure(f"{program} needs {', '.join(absent)}, which this machine does not have.")
         for path in re.findall(r"^\s*(?:\S+ => )?(/\S+) \(0x", text, re.MULTILINE):
-            found[path] = Path(path).resolve()
+            if Path(path).name not in GCC_RUNTIME:
+                found[path] = Path(path).resolve()
     return found
 
 
@@ -69,6 +71,26 @@ def authorities() -> bytes:
     if of_python := ssl.get_default_verify_paths().cafile:
         return Path(of_python).read_bytes()
     raise Failure("this machine has no CAs: packaging/setup --image installs them (package ca-certificates).")
+
+
+def tool_for(machine: str, name: str) -> str:
+    """The name of this program of GCC or binutils, for a build for that machine."""
+    return name if machine == platform.machine() else f"{machine}-linux-gnu-{name}"
+
+
+def gcc_version(machine: str) -> str:
+    return output_of(tool_for(machine, "g++"), "-dumpfullversion").strip()
+
+
+def gcc_runtime(machine: str) -> dict[str, bytes]:
+    """The compiler's shared libraries by their names, stripped. A release does not load them, but plugins of others may."""
+    found = {}
+    with tempfile.TemporaryDirectory() as folder:
+        for name in GCC_RUNTIME:
+            library = output_of(tool_for(machine, "g++"), f"-print-file-name={name}").strip()
+            output_of(tool_for(machine, "strip"), "-o", Path(folder, name), library)
+            found[name] = Path(folder, name).read_bytes()
+    return found
 
 
 def static_program(source: Path, machine: str) -> bytes:

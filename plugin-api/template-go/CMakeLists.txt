@@ -1,5 +1,5 @@
 # Only the packages need CMake. `go test` and `go tool build-plugin` work without it.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(sequence LANGUAGES C)
 
 find_package(konductor-plugin-api 1.5 REQUIRED)

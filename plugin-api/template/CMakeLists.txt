@@ -1,8 +1,9 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(lantern LANGUAGES C CXX)
 
-set(CMAKE_CXX_STANDARD 17)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 
 # The plugin API comes from a git repository of Konductor, or from the installed package konductor-plugin-dev. Keep the
 # one that you use.
@@ -15,6 +16,8 @@ else()
 endif()
 
 konductor_add_plugin(lantern SOURCES lantern.cpp)
+# With its own copy of the C++ library, the plugin also loads on a system whose library is older than your compiler.
+target_link_options(lantern PRIVATE -static-libstdc++ -static-libgcc)
 
 enable_testing()
 add_executable(lantern_test lantern_test.cpp lantern.cpp)

@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(gate LANGUAGES CXX) # entry.cpp has the version
 if(PROJECT_IS_TOP_LEVEL)
   find_package(konductor-plugin-api 1.4 REQUIRED COMPONENTS official)

@@ -1,8 +1,7 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(ratelimit LANGUAGES CXX) # entry.cpp has the version
 if(PROJECT_IS_TOP_LEVEL)
   find_package(konductor-plugin-api 1.5 REQUIRED COMPONENTS official)
 endif()
 
-set(CMAKE_CXX_STANDARD 17) # as a third party's plugin
 konductor_official_plugin(ratelimit SOURCES buckets.cpp codec.cpp decide.cpp describe.cpp)

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Writes the plot, and the tables of four pages, from results.json. Each table stands between two marks; the rest of a page is prose."""
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """One client as a process of its own: asks, holds, renews, releases, again and again, until SIGTERM; may be killed at any time.
 
 Its one argument is JSON (see Client). Each section that it enters is written to the log of the semaphore, each question

@@ -19,7 +19,7 @@ from harness.world import BUILD, ROOT
 LIMIT = 30_000_000
 PARTS = {"usr/lib/konductor/1/semaphore.so", "etc/passwd", "etc/group", "tmp", "etc/ssl/certs/ca-certificates.crt", "usr/lib/ssl/cert.pem"}
 FOR_SCANNERS = {"etc/os-release", "usr/lib/os-release",
-                *(f"var/lib/dpkg/status.d/{name}" for name in ("base-files", "ca-certificates", "libc6", "libgcc-s1", "libssl3", "libstdc++6"))}
+                *(f"var/lib/dpkg/status.d/{name}" for name in ("base-files", "ca-certificates", "libc6", "libssl3"))}
 PROGRAMS = {IMAGE: {"konductor", "kondctl"}, OPERATOR: {"konductor"}, CLI: {"kondctl"}, SHORT: {"kondctl"}}
 
 
@@ -33,6 +33,7 @@ def test_the_images_are_small_and_have_no_shell(world):
     assert images.keys() == PROGRAMS.keys(), images.keys()
     for image, files in images.items():
         assert PARTS <= files.keys(), PARTS - files.keys()
+        assert {"libgcc_s.so.1", "libstdc++.so.6"} <= {name.rpartition("/")[2] for name in files if name.startswith("lib/")}, "plugins of others need them"
         assert {name.removeprefix("usr/bin/") for name in files if name.startswith("usr/bin/")} == PROGRAMS[image], files.keys()
         assert not [name for name in files if name.rpartition("/")[2] in ("sh", "bash", "dash", "busybox")] and "bin" not in files, files.keys()
         bundle = sum(size for name, size in files.items() if name.startswith("konductor/"))

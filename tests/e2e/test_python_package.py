@@ -25,9 +25,11 @@ NOT_IN_IMAGE = ("dev/", "proc/", "packages/", "root/", "usr/share/", "var/")
 def debian(world, ns):
     """It has a virtual environment, the first example of the manual, and a kubeconfig for a namespace with the example's Semaphore."""
     assert any(PACKAGES.glob("*.whl")), f"there is no wheel in {PACKAGES}: run make package"
-    root = Root("bookworm", PACKAGES, "git", "python3-venv")
+    root = Root("bookworm", PACKAGES, "git", "libffi8")
     with root.folder:
-        root.run("python3", "-m", "venv", "/opt/venv")
+        # Debian's own Python is too old for the package.
+        shutil.copytree(sys.base_prefix, root.path / sys.base_prefix[1:], symlinks=True, ignore=shutil.ignore_patterns("site-packages", "test", "*.a"))
+        root.run(f"{sys.base_prefix}/bin/python3", "-m", "venv", "/opt/venv")
         (root.path / EXAMPLE[1:]).write_text(first_block((ROOT / "docs/sdk/python.md").read_text(), "python"))
         kubeconfig = shutil.copy(world.kubeconfig, root.path / "root/kubeconfig")
         world.run("kubectl", "--kubeconfig", str(kubeconfig), "config", "set-context", "--current", f"--namespace={ns}")

@@ -1,5 +1,7 @@
 """buildah in the place of a Docker engine, and what an image contains."""
 import json
+import shutil
+import ssl
 import subprocess
 import tarfile
 from pathlib import Path
@@ -9,6 +11,7 @@ from root import CACHE
 from harness.world import World
 
 BASE = "docker.io/library/debian:12"
+MICROMAMBA = "docker.io/mambaorg/micromamba:debian12"
 SETTINGS = ("User", "Env", "WorkingDir", "Entrypoint", "Cmd")
 
 
@@ -38,7 +41,7 @@ def base_files() -> Path:
 
 
 class Buildah:
-    """With a store that lives as long as the world, and has the base image. It pulls nothing."""
+    """With a store that lives as long as the world, and has stand-ins for the Dockerfile's two base images. It pulls nothing."""
 
     def __init__(self, world: World) -> None:
         self.world = world
@@ -47,7 +50,12 @@ class Buildah:
         if not store.exists():
             container = self.run("from", "scratch").strip()
             self.run("add", "--quiet", container, str(base_files()), "/")
+            # A proxy between this machine and conda-forge may have a CA of its own.
+            self.run("copy", "--quiet", container, ssl.get_default_verify_paths().cafile, "/usr/local/share/ca-certificates/host.crt")
             self.run("commit", "--quiet", "--rm", container, BASE)
+            container = self.run("from", "scratch").strip()
+            self.run("copy", "--quiet", container, shutil.which("micromamba"), "/bin/micromamba")
+            self.run("commit", "--quiet", "--rm", container, MICROMAMBA)
 
     def run(self, *arguments: str) -> str:
         return self.world.run(*self.command, *arguments, timeout=300).stdout

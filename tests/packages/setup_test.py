@@ -11,6 +11,7 @@ SETUP = pathlib.Path(__file__).resolve().parents[2] / "packaging/setup"
 # More than the packages that it names, which does no harm.
 WORDS = set(re.findall(r"\b[a-z][a-z0-9.+-]*[a-z0-9+]", SETUP.read_text()))
 TOOLS = "bash env grep dirname sed sort tail cut mkdir rm ln touch flock sha256sum apt-get apt-cache dpkg dpkg-query"
+PYTHON = 'echo Python 3.14.0; [ "$2" != venv ] || { mkdir -p "$4/bin"; ln -s "$HOME/bin/true" "$4/bin/pip"; }'
 CONDA = 'echo "$*" >>"$HOME/calls"; mkdir -p "$4/bin"'
 
 
@@ -23,7 +24,7 @@ class Setup(unittest.TestCase):
     def setUp(self):
         """The package `rival` conflicts with runc. Only runc and curl are missing."""
         self.root = root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        for name in ("packaging/setup", "environment.yml", "tests/cluster/tools/etcd/go.mod"):
+        for name in ("packaging/setup", "environment.yml"):
             (root / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(SETUP.parents[1] / name, root / name)
         for folder in ("bin", "etc/apt", "var/lib/apt/lists/partial", "var/cache/apt/archives/partial"):
@@ -38,7 +39,8 @@ class Setup(unittest.TestCase):
 
     def set_up(self, task, libc="2.36", env=None, **programs):
         scripts = {"sudo": '[ "$1" != -n ] || shift; exec "$@"', "true": "", "sleep": "", "go": "echo go1.999", "uname": "echo Linux",
-                   "getconf": f"echo glibc {libc}", **programs}
+                   "getconf": f"echo glibc {libc}", "g++": '[ "$1" = -dumpversion ] && echo 16', "cmake": "echo cmake version 4.10.0", "python3": PYTHON,
+                   **programs}
         root = self.root
         for name, text in scripts.items():
             (root / "bin" / name).write_text(f"#!/bin/sh\n{text}\n")
@@ -55,12 +57,12 @@ class Setup(unittest.TestCase):
 
     def test_adds_the_faster_compiler_if_apt_has_it_and_no_other_is_chosen(self):
         status = self.root / "status"
-        status.write_text(status.read_text().replace("Package: clang-19", "Package: a").replace("Package: lld-19", "Package: b"))
+        status.write_text(status.read_text().replace("Package: clang-22", "Package: a").replace("Package: lld-22", "Package: b"))
         done = self.set_up("--test")
         self.assertEqual((done.returncode, self.changes()), (0, ["Inst curl"]), done.stderr)
         with (self.root / "Packages").open("a") as packages:
-            packages.writelines(stanza(name, f"Filename: {name}.deb", "Size: 1") for name in ("clang-19", "lld-19"))
-        for env, programs, wanted in (({}, {}, ["clang-19", "curl", "lld-19"]), ({"CXX": "g++"}, {}, ["curl"]), ({}, {"curl": ""}, ["clang-19", "lld-19"])):
+            packages.writelines(stanza(name, f"Filename: {name}.deb", "Size: 1") for name in ("clang-22", "lld-22"))
+        for env, programs, wanted in (({}, {}, ["clang-22", "curl", "lld-22"]), ({"CXX": "g++"}, {}, ["curl"]), ({}, {"curl": ""}, ["clang-22", "lld-22"])):
             done = self.set_up("--test", env=env, **programs)
             self.assertEqual((done.returncode, sorted(self.changes())), (0, [f"Inst {name}" for name in wanted]), done.stderr)
 
@@ -81,7 +83,7 @@ class Setup(unittest.TestCase):
     def test_names_all_that_an_old_distribution_lacks_and_both_ways(self):
         done = self.set_up("--test", libc="2.35", jq="")
         self.assertEqual(done.returncode, 2)
-        self.assertRegex(done.stderr, r"\Asetup: .* cmake .* libfmt-dev .* tmux\n  As root: .*\n  Without root: .*micromamba.*\n\Z")
+        self.assertRegex(done.stderr, r"\Asetup: .* ccache .* libfmt-dev .* tmux\n  As root: .*\n  Without root: .*micromamba.*\n\Z")
         self.assertNotRegex(done.stderr, "jq|apt-get")
 
     def test_installs_the_environment_once_and_again_after_a_failure_or_a_change(self):
@@ -93,6 +95,14 @@ class Setup(unittest.TestCase):
         (self.root / "environment.yml").write_text("another")
         self.assertEqual(install(), (0, 3))
         self.assertNotEqual((self.root / "build/environment").resolve(strict=True), first)
+
+    def test_refuses_an_old_compiler_cmake_or_python_unless_it_can_install_the_environment(self):
+        for program, says in (("g++", "15.2.0"), ("cmake", "cmake version 3.25.1"), ("python3", "Python 3.9.2")):
+            done = self.set_up("--image", **{program: f"echo {says}"})
+            self.assertEqual(done.returncode, 2, program)
+            self.assertRegex(done.stderr, r"needs g\+\+ 16, CMake 4.4 and Python 3.14 or later.*\n.*micromamba")
+        done = self.set_up("--image", cmake="echo 3.25.1", conda=CONDA)
+        self.assertEqual((done.returncode, (self.root / "build/environment").is_dir()), (0, True), done.stderr)
 
     def test_says_in_one_line_that_it_needs_linux(self):
         done = self.set_up("--node", uname="echo Darwin")

@@ -21,16 +21,20 @@ TEST(Text, shows_what_would_command_a_terminal) {
   };
   for (const Case& one : {
            Case{"plain text, \xc3\xa4\xe2\x82\xac\xf0\x9f\x94\x92", "plain text, \xc3\xa4\xe2\x82\xac\xf0\x9f\x94\x92"},
-           Case{"two  blanks", "two  blanks"}, Case{"a\x1b]0;title\x07", "a\\x1b]0;title\\x07"},
-           Case{"a\nb\tc\rd", "a\\x0ab\\x09c\\x0dd"}, Case{"\x7f", "\\x7f"},
+           Case{"two  blanks", "two  blanks"},
+           Case{"a\x1b]0;title\x07", "a\\x1b]0;title\\x07"},
+           Case{"a\nb\tc\rd", "a\\x0ab\\x09c\\x0dd"},
+           Case{"\x7f", "\\x7f"},
            Case{"\xc2\x9b"
                 "2J",
                 "\\u009b2J"},                       // C1: CSI as one character
            Case{"\x9b", "\\x9b"},                   // the same as a bare byte
            Case{"a\xe2\x80\xae\x62", "a\\u202eb"},  // right-to-left override
-           Case{"\xe2\x80\xaa\xe2\x80\xad", "\\u202a\\u202d"}, Case{"\xe2\x81\xa6\xe2\x81\xa9", "\\u2066\\u2069"},
+           Case{"\xe2\x80\xaa\xe2\x80\xad", "\\u202a\\u202d"},
+           Case{"\xe2\x81\xa6\xe2\x81\xa9", "\\u2066\\u2069"},
            Case{"\xe2\x80\x8e\xe2\x80\x8f", "\\u200e\\u200f"},
-           Case{"\xe2\x80\xa8\xe2\x80\x8b\xef\xbb\xbf", "\\u2028\\u200b\\ufeff"}, Case{"\xd8\x9c", "\\u061c"},
+           Case{"\xe2\x80\xa8\xe2\x80\x8b\xef\xbb\xbf", "\\u2028\\u200b\\ufeff"},
+           Case{"\xd8\x9c", "\\u061c"},
            Case{"\xe2\x80", "\\xe2\\x80"},           // cut
            Case{"\xc0\xaf", "\\xc0\\xaf"},           // longer than need be
            Case{"\xed\xa0\x80", "\\xed\\xa0\\x80"},  // a surrogate

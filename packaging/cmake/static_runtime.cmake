@@ -1,0 +1,4 @@
+# Links libstdc++ and libgcc into each program and plugin, because the distributions that they run on have older versions
+# than our compiler. Konductor's own plugins also include this file when they are built alone.
+# The symbols of these libraries stay private, so a plugin of a third party that loads the system's libstdc++ uses only that one.
+add_link_options(-static-libstdc++ -static-libgcc LINKER:--exclude-libs,ALL)
