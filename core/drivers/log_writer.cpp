@@ -67,8 +67,7 @@ struct LogWriter::Queue {
 void LogWriter::Queue::run() {
   std::unique_lock lock(mutex);
   while (true) {
-    // This loop avoids wait(), because g++ 12 binds that function to GLIBCXX_3.4.30, which RHEL 9 lacks.
-    while (queued_lines.empty() && !is_closed) has_work.wait_for(lock, std::chrono::hours{1});
+    has_work.wait(lock, [this] { return !queued_lines.empty() || is_closed; });
     if (queued_lines.empty()) return;
     const std::string batch = std::exchange(queued_lines, {});
     const std::uint64_t to_report = std::exchange(unreported, 0);

@@ -10,7 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.regex.Pattern;
 
 /**
- * Holds a permit of a Semaphore through {@code kondctl semaphore hold --stdio}. Needs Java 17 or later, on Linux.
+ * Holds a permit of a Semaphore through {@code kondctl semaphore hold --stdio}. Needs Java 25 or later, on Linux.
  * docs/sdk/any-language.md shows its use, and docs/stdio.md has the events.
  */
 public final class Permit implements AutoCloseable {

@@ -1,4 +1,4 @@
-// Holds a permit of a Semaphore through `kondctl semaphore hold --stdio`. Needs Node.js 18 or later, on Linux.
+// Holds a permit of a Semaphore through `kondctl semaphore hold --stdio`. Needs Node.js 26 or later, on Linux.
 // docs/sdk/any-language.md shows its use, and docs/stdio.md has the events.
 import { spawn } from "node:child_process";
 import { once } from "node:events";

@@ -26,7 +26,7 @@ spec:
     holds them, and says why a Job or Pod waits. It is the program kondctl.
   caveats: |
     The cluster needs Konductor's operator.
-    This machine needs glibc 2.34, libstdc++ and OpenSSL 3.
+    This machine needs glibc 2.34 and OpenSSL 3.
   platforms:
 """
 PLATFORM = """\

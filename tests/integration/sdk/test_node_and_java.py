@@ -13,7 +13,7 @@ from harness.world import ROOT
 
 pytestmark = pytest.mark.long
 HOLDERS = ROOT / "sdk/conformance/holders"
-TYPESCRIPT = ("typescript@5.6.3", "@types/node@18.19.64")
+TYPESCRIPT = ("typescript@7.1.2", "@types/node@26.6.13")
 # Work that gives the event loop no turn, and work that never checks.
 NODE_WORK = {"busy": "for (;;) { await check(); Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50); }",
              "waiting": "await setTimeout(1e6, null, { signal });"}
@@ -22,7 +22,7 @@ NODE_WORK = {"busy": "for (;;) { await check(); Atomics.wait(new Int32Array(new 
 @pytest.fixture(scope="module")
 def examples(tmp_path_factory):
     classes = str(tmp_path_factory.mktemp("classes"))
-    subprocess.run(["javac", "--release", "17", "-Xlint", "-Werror", "-d", classes, EXAMPLES / "Permit.java", HOLDERS / "Holder.java"], check=True)
+    subprocess.run(["javac", "--release", "25", "-Xlint", "-Werror", "-d", classes, EXAMPLES / "Permit.java", HOLDERS / "Holder.java"], check=True)
     return {"node": ["node", str(HOLDERS / "node.mjs")],
             "java": ["env", "LC_ALL=C.UTF-8", "java", "-XX:TieredStopAtLevel=1", "-cp", classes, "Holder"]}
 
