@@ -52,7 +52,8 @@ CheckLine downgrade_on_version_skew(const Evidence& evidence, const KindDeclarat
 }
 
 CheckLines ok_if_empty(const CheckLines& problems, const char* check, const std::string& message) {
-  return problems.empty() ? CheckLines{{check, CheckStatus::ok, message}} : problems;
+  if (!problems.empty()) return problems;
+  return {{check, CheckStatus::ok, message}};
 }
 
 /// A kind has up to two CRDs, and `role` selects that of its primitives or that of its claims.
