@@ -71,7 +71,7 @@ void RequestQueue::send(const FlowKey& flow, Entry entry) {
   if (reply_from_cache(entry)) return;
   // Renewals of waiting claims and deletions go first. Otherwise a slow API server would get more and more new claims.
   const bool has_priority = entry.sending.op == Operation::renew || entry.sending.op == Operation::withdraw;
-  queue_.push_request(flow, has_priority, [this, queued = std::move(entry)]() mutable {
+  queue_.push_request(flow, has_priority, [this, queued = std::move(entry)] mutable {
     if (queued.sender.expired()) return;  // the call has ended while its request was queued
     ++in_flight_;
     kube::run_in_background(session_.io.get_executor(), send_queued(std::move(queued)));

@@ -94,9 +94,8 @@ struct NameLookup::Mailbox {
   void deliver(std::shared_ptr<Query> query, Result<Addresses> outcome) {
     const std::scoped_lock lock(mutex);
     if (!open) return;
-    asio::post(executor, [query = std::move(query), outcome = std::move(outcome)]() mutable {
-      query->finish(std::move(outcome));
-    });
+    asio::post(executor,
+               [query = std::move(query), outcome = std::move(outcome)] mutable { query->finish(std::move(outcome)); });
   }
 };
 
@@ -117,7 +116,7 @@ Result<std::shared_ptr<NameLookup::Query>> NameLookup::start(const std::string& 
   auto query = std::make_shared<Query>();
   query->host = host;
   try {
-    std::thread([mailbox = mailbox_, resolver = resolver_, query]() mutable {
+    std::thread([mailbox = mailbox_, resolver = resolver_, query] mutable {
       auto outcome = resolver(query->host);
       mailbox->deliver(std::move(query), std::move(outcome));
     }).detach();

@@ -124,7 +124,7 @@ void AccessEnforcer::explain_wait(Entry& entry, core::KnownClaim& known, const c
   const core::Claim& claim = known.claim;
   if (use_.kind.mode == core::Mode::counted) return;  // such a claim has no status before it counts
   if (claim.status.reason == why.reason && claim.status.bound_uid == core::no_primitive) return;
-  const auto write = [&]() -> Outbox::ClaimWrite {
+  const auto write = [&] -> Outbox::ClaimWrite {
     return {core::acknowledge(use_.kind, claim, why.reason, why.message, core::no_primitive, now.server)};
   };
   entry.defer_if_unsent(known, use_.outbox.try_write(known, Priority::cleanup, write, now.mono));
@@ -136,7 +136,7 @@ bool AccessEnforcer::bind_after_conflict(Entry& entry, core::KnownClaim& known, 
   const bool had_conflict = !known.notes.last_write.conflict_rv.empty();
   if (use_.kind.mode == core::Mode::counted || !had_conflict || known.claim.status.bound_uid == core::no_primitive)
     return false;
-  const auto write = [&]() -> Outbox::ClaimWrite { return {core::bind_to_none(use_.kind, known.claim)}; };
+  const auto write = [&] -> Outbox::ClaimWrite { return {core::bind_to_none(use_.kind, known.claim)}; };
   entry.defer_if_unsent(known, use_.outbox.try_write(known, Priority::cleanup, write, now.mono));
   return true;
 }
@@ -153,7 +153,7 @@ bool AccessEnforcer::confirm_primitive(Entry& entry, core::KnownClaim& known, ku
       entry.due.add(known, check.retry.not_before);
       return false;
     }
-    const auto attempt = use_.outbox.try_send(Priority::cleanup, [&]() -> Outbox::Draft {
+    const auto attempt = use_.outbox.try_send(Priority::cleanup, [&] -> Outbox::Draft {
       return {SentAccessCheck{entry.name}, kube::get(use_.kind.primitive_resource(), entry.name)};
     });
     if (!attempt.sent()) {

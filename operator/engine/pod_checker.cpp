@@ -48,7 +48,7 @@ void PodChecker::look_up_pod(Entry& entry, core::KnownClaim& known, kube::Now no
     return;
   }
   if (const auto at = pods.next_lookup(claim.spec.pod_uid, now.mono); now.mono < at) return entry.due.add(known, at);
-  const auto attempt = use_.outbox.try_send(Priority::end, [&]() -> Outbox::Draft {
+  const auto attempt = use_.outbox.try_send(Priority::end, [&] -> Outbox::Draft {
     return {SentPodLookup{pod_named_by(claim), claim.spec.pod_uid},
             kube::get({"", "v1", "pods"}, {claim.metadata.name.ns, claim.spec.pod_name})};
   });
@@ -102,7 +102,7 @@ void PodChecker::check_liveness(Entry& entry, core::KnownClaim& known, kube::Now
   }
   if (!liveness.next_poll) liveness.next_poll = now.mono + liveness_interval(entry, claim);
   if (now.mono < *liveness.next_poll) return entry.due.add(known, *liveness.next_poll);
-  const auto attempt = use_.outbox.try_send(Priority::cleanup, [&]() -> Outbox::Draft {
+  const auto attempt = use_.outbox.try_send(Priority::cleanup, [&] -> Outbox::Draft {
     if (liveness.node_is_next)
       return {SentLivenessCheck{claim.metadata.key, claim.metadata.uid, liveness.node, /*is_node=*/true},
               kube::get({"", "v1", "nodes"}, {"", liveness.node})};

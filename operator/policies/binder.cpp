@@ -64,7 +64,7 @@ bool Binder::bind_claims(Entry& entry, const core::Ledger& ledger, kube::Now now
 void Binder::bind(Entry& entry, core::KnownClaim& known, kube::Now now) {
   const auto& uid = entry.primitive->uid;
   if (may_bind(known.claim, use_.reader.claims_rv_at_last_get(entry))) {
-    const auto write = [&]() -> Outbox::ClaimWrite {
+    const auto write = [&] -> Outbox::ClaimWrite {
       const core::PhaseChange waits = core::waiting_of(/*verdict=*/nullptr);
       return {core::acknowledge(use_.kind, known.claim, waits.reason, waits.message, uid, now.server)};
     };

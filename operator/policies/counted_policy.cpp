@@ -87,7 +87,7 @@ void CountedPolicy::bind(Entry& entry, core::KnownClaim& known, kube::Now now) {
   if (!entry.is_live() || claim.status.phase != core::Phase::pending || claim.metadata.deleting) return;
   if (!claim.status.bound_uid.empty() || !use_.terms.admits(claim, &*entry.primitive)) return;
   unbound_[entry].insert(claim.metadata.key);
-  const auto write = [&]() -> Outbox::ClaimWrite {
+  const auto write = [&] -> Outbox::ClaimWrite {
     return {core::record_primitive(use_.kind, claim, entry.primitive->uid)};
   };
   entry.defer_if_unsent(known, use_.outbox.try_write(known, Priority::end, write, now.mono));
@@ -231,7 +231,7 @@ void CountedPolicy::publish_verdict(Entry& entry, core::KnownClaim& known, const
   auto verdict = core::wait_verdict(primitive, wait, round);
   if (verdict.kind == core::WaitVerdict::Kind::waiting) return;
   if (is_surplus) verdict.warning = decided->message;
-  const auto write = [&]() -> Outbox::ClaimWrite {
+  const auto write = [&] -> Outbox::ClaimWrite {
     return {core::publish_verdict(use_.kind, known.claim, verdict, now.server)};
   };
   entry.requeue_if_unsent(known, use_.outbox.try_write(known, Priority::end, write, now.mono));

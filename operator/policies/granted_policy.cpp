@@ -211,7 +211,7 @@ bool GrantedPolicy::publish_grants(Entry& entry, const core::Ledger& ledger, kub
     if (known == nullptr) entry.wait_for_newer_view();
     if (known == nullptr || known->claim.status.phase != core::Phase::pending) continue;
     if (!belongs_to(known->claim, primitive.uid, primitive.created)) continue;  // see binding.hpp
-    const auto write = [&]() -> Outbox::ClaimWrite {
+    const auto write = [&] -> Outbox::ClaimWrite {
       const auto term = use_.terms.term_of(known->claim, entry.primitive);
       return {core::publish_grant(use_.kind, known->claim, grant, term, primitive.uid, now.server)};
     };
@@ -342,7 +342,7 @@ void GrantedPolicy::publish_reservation(Entry& entry, core::KnownClaim& known, c
                                         kube::Now now) {
   const core::Claim& claim = known.claim;
   if (claim.status.is_reserved) return;
-  const auto write = [&]() -> Outbox::ClaimWrite {
+  const auto write = [&] -> Outbox::ClaimWrite {
     return {core::acknowledge(use_.kind, claim, verdict.reason, verdict.message, entry.primitive->uid, now.server)};
   };
   const auto attempt = use_.outbox.try_write(known, Priority::grant, write, now.mono);
@@ -406,7 +406,7 @@ void GrantedPolicy::explain_wait(Entry& entry, core::KnownClaim& known, const co
   if (shows_reason(claim, waits.reason, waits.message)) return;
   const auto at = known.notes.first_seen + explained_after;
   if (now.mono < at) return entry.requeue_at(at);
-  const auto write = [&]() -> Outbox::ClaimWrite {
+  const auto write = [&] -> Outbox::ClaimWrite {
     return {core::acknowledge(use_.kind, claim, waits.reason, waits.message, primitive_uid, now.server)};
   };
   entry.requeue_if_unsent(known, use_.outbox.try_write(known, Priority::cleanup, write, now.mono));
@@ -415,7 +415,7 @@ void GrantedPolicy::explain_wait(Entry& entry, core::KnownClaim& known, const co
 void GrantedPolicy::request_revocation(Entry& entry, core::KnownClaim& known, const core::Verdict& verdict,
                                        kube::Now now) {
   const core::Claim& claim = known.claim;
-  const auto write = [&]() -> Outbox::ClaimWrite {
+  const auto write = [&] -> Outbox::ClaimWrite {
     const core::Revocation revocation{verdict.reason.empty() ? revoking_reason : verdict.reason, verdict.message,
                                       kube::Duration{verdict.grace}};
     return {core::revoke(use_.kind, claim, revocation, now.server),

@@ -129,7 +129,7 @@ void ParticipantFinder::find(Entry& entry, core::KnownClaim& known, kube::Now no
   // Wait while a request about the claim is in flight, or until its back-off is over.
   if (const auto at = known.next_request(); now.mono < at) return entry.due.add(known, at);
   if (search.found) {
-    const auto write = [&]() -> Outbox::ClaimWrite {
+    const auto write = [&] -> Outbox::ClaimWrite {
       return {core::resolve_participant(use_.kind, claim, *search.found, now.server)};
     };
     return entry.defer_if_unsent(known, use_.outbox.try_write(known, Priority::end, write, now.mono));
@@ -164,7 +164,7 @@ void ParticipantFinder::send_lookup(Entry& entry, core::KnownClaim& known, kube:
                                forbidden.message(ns), core::apply_manifests, use_.kind.participant_field),
                    now);
   }
-  const auto attempt = use_.outbox.try_send(Priority::end, [&]() -> Outbox::Draft {
+  const auto attempt = use_.outbox.try_send(Priority::end, [&] -> Outbox::Draft {
     const core::Claim& claim = known.claim;
     const kube::NamespacedName name{ns, job ? job->name : claim.spec.pod_name};
     return {SentParticipantLookup{claim.spec.primitive, claim.metadata.key, claim.metadata.uid, name, job.has_value()},
@@ -185,7 +185,7 @@ void ParticipantFinder::explain(Entry& entry, core::KnownClaim& known, const std
     search.explained = false;
   }
   if (search.explained || known.claim.status.participant_reason == reason) return;
-  const auto write = [&]() -> Outbox::ClaimWrite {
+  const auto write = [&] -> Outbox::ClaimWrite {
     return {core::explain_unresolved(use_.kind, known.claim, reason, message, now.server)};
   };
   const auto attempt = use_.outbox.try_write(known, Priority::cleanup, write, now.mono);

@@ -151,7 +151,7 @@ bool TerminatingNamespaces::look_up(Entry& entry, const std::string& ns, std::in
     entry.requeue_at(check.retry.not_before);
     return true;
   }
-  const auto attempt = use_.outbox.try_send(Priority::grant, [&]() -> Outbox::Draft {
+  const auto attempt = use_.outbox.try_send(Priority::grant, [&] -> Outbox::Draft {
     return {SentNamespaceLookup{entry.name, ns, lookups_ + 1}, lookup_request(ns, check.lists_pods)};
   });
   if (attempt.sent()) {

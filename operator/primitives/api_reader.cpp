@@ -40,7 +40,7 @@ bool ApiReader::reread_after_failure(Entry& entry, kube::Now now) {
 bool ApiReader::get_primitive(Entry& entry, Priority priority, kube::Now now) {
   auto& state = states_[entry];
   if (state.reading) return true;
-  const auto attempt = use_.outbox.try_send(priority, [&]() -> Outbox::Draft {
+  const auto attempt = use_.outbox.try_send(priority, [&] -> Outbox::Draft {
     SentReread sent{entry.name, entry.primitive ? entry.primitive->uid : std::string{}};
     for (const auto* known : use_.claims.of(entry.name))
       sent.claims_rv = std::max(sent.claims_rv, known->claim.metadata.rv);

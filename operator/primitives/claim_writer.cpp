@@ -10,7 +10,7 @@ namespace konductor::engine {
 Attempt ClaimWriter::end(const Entry& entry, core::KnownClaim& known, const core::PhaseChange& ending,
                          Priority priority, kube::Now now) {
   const core::Claim& claim = known.claim;
-  const auto write = [&]() -> Outbox::ClaimWrite {
+  const auto write = [&] -> Outbox::ClaimWrite {
     const auto* primitive = entry.primitive ? &*entry.primitive : nullptr;
     return {core::end_claim(use_.kind, claim, ending, now.server), /*ending=*/true,
             events_for_end(use_.kind, primitive, claim, ending, use_.pods.state(claim.spec.pod_uid))};

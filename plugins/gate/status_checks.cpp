@@ -162,7 +162,7 @@ Finding evaluate_status_condition(const Check& check, const Object& object) {
 }
 
 Finding evaluate_phase(const Check& check, const Object& object) {
-  const auto hint_about_conditions = [&]() -> std::string {  // in case the user meant a status condition
+  const auto hint_about_conditions = [&] -> std::string {  // in case the user meant a status condition
     const auto is_meant = [&](const std::string& type) { return equals_ignore_case(type, check.value); };
     if (std::ranges::any_of(object.texts(condition_types_path), is_meant))
       return "; for the condition write :" + check.value;

@@ -154,7 +154,7 @@ void Rounds::upgrade(Rng& rng) {
   const std::int64_t release = rules_.first_round + rng.between(1, 3);
   for (int i = 0; i < participants_; ++i) come(i, release, scenario_.spread);
   const Duration delay = rng.between(milliseconds{0}, 2 * scenario_.spread);
-  world_.after(delay, [this, release, later = rng.fork(), life = life_]() mutable {
+  world_.after(delay, [this, release, later = rng.fork(), life = life_] mutable {
     if (life != life_ || !turbulent_) return;
     rules_.first_round = std::max(rules_.first_round, release);
     edit(later);

@@ -54,7 +54,7 @@ TEST(Outbox, lets_a_new_leader_end_claims_first_unless_they_are_only_counted) {
 TEST(Outbox, composes_nothing_without_room) {
   Outbox outbox(1, Mode::granted);
   EXPECT_EQ(fill(outbox, Priority::grant), 1);
-  const auto attempt = outbox.try_send(Priority::grant, []() -> Outbox::Draft {
+  const auto attempt = outbox.try_send(Priority::grant, [] -> Outbox::Draft {
     ADD_FAILURE() << "composed";
     return {};
   });
