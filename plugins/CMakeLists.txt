@@ -13,8 +13,7 @@ endforeach()
 # So that package has all that they share.
 set(official ${CMAKE_INSTALL_LIBDIR}/cmake/konductor-plugin-api/official)
 install(FILES alone.cmake official.cmake ${konductor_copyright} ${konductor_license_file} DESTINATION ${official} COMPONENT dev)
-install(FILES ../packaging/cmake/hardening.cmake ../packaging/cmake/assertion_failure.cpp ../packaging/cmake/static_runtime.cmake
-  DESTINATION ${official} COMPONENT dev)
+install(FILES ../packaging/cmake/hardening.cmake ../packaging/cmake/assertion_failure.cpp DESTINATION ${official} COMPONENT dev)
 install(DIRECTORY order DESTINATION ${official} COMPONENT dev)
 
 return(PROPAGATE konductor_plugins konductor_contact konductor_license konductor_copyright konductor_license_file)

@@ -14,7 +14,6 @@ set(CMAKE_UNITY_BUILD ON)
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 12)
 add_library(konductor_warnings INTERFACE)
 include(${CMAKE_CURRENT_LIST_DIR}/hardening.cmake)
-include(${CMAKE_CURRENT_LIST_DIR}/static_runtime.cmake)
 
 set(konductor_copyright ${CMAKE_CURRENT_LIST_DIR}/copyright)
 set(konductor_license_file ${CMAKE_CURRENT_LIST_DIR}/LICENSE)

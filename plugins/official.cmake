@@ -15,6 +15,9 @@ function(konductor_official_plugin name)
   konductor_add_plugin(${name} SOURCES entry.cpp SCHEMAS ${arg_SCHEMAS}
     LINK konductor::${name} konductor_assertion_failure konductor_warnings
     OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/lib/konductor/1)
+  if(KONDUCTOR_PORTABLE OR PROJECT_IS_TOP_LEVEL)
+    konductor_embed_libstdcxx(${name})
+  endif()
 
   konductor_package_plugin(${name}
     SUMMARY "Konductor's ${name}: a plugin for its operator and kondctl"

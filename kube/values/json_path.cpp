@@ -18,12 +18,12 @@ Values follow(const std::vector<json_path::Step>& steps, const json& from);
 bool satisfies(json_path::Comparison comparison, std::partial_ordering order) {
   switch (comparison) {
     case json_path::Comparison::exists: return true;
-    case json_path::Comparison::equal: return order == 0;
-    case json_path::Comparison::unequal: return order != 0;
-    case json_path::Comparison::less: return order < 0;
-    case json_path::Comparison::less_or_equal: return order <= 0;
-    case json_path::Comparison::greater: return order > 0;
-    case json_path::Comparison::greater_or_equal: return order >= 0;
+    case json_path::Comparison::equal: return std::is_eq(order);
+    case json_path::Comparison::unequal: return std::is_neq(order);
+    case json_path::Comparison::less: return std::is_lt(order);
+    case json_path::Comparison::less_or_equal: return std::is_lteq(order);
+    case json_path::Comparison::greater: return std::is_gt(order);
+    case json_path::Comparison::greater_or_equal: return std::is_gteq(order);
   }
   return false;
 }

@@ -1,5 +1,5 @@
 # konductor_yaml_cpp, konductor_fmt and konductor_spdlog: the libraries of other projects whose versions differ between distributions.
-# With KONDUCTOR_PORTABLE a program contains what it uses of them: yaml-cpp as a static library, spdlog and fmt from their headers.
+# With KONDUCTOR_PORTABLE a program contains what it uses of them: libstdc++ and yaml-cpp as static libraries, spdlog and fmt from their headers.
 if(NOT TARGET yaml-cpp::yaml-cpp) # before 0.8
   add_library(yaml-cpp::yaml-cpp ALIAS yaml-cpp)
 endif()
@@ -7,7 +7,10 @@ add_library(konductor_yaml_cpp INTERFACE)
 add_library(konductor_fmt INTERFACE)
 add_library(konductor_spdlog INTERFACE)
 if(KONDUCTOR_PORTABLE)
-  include(${CMAKE_CURRENT_LIST_DIR}/static_runtime.cmake)
+  # The library's symbols stay private, so that a plugin which loads the system's libstdc++ uses only that one. libgcc stays
+  # shared: with two unwinders, the host could not catch what a plugin's constructor throws.
+  string(APPEND CMAKE_EXE_LINKER_FLAGS " -static-libstdc++ -Wl,--exclude-libs,ALL")
+  string(APPEND CMAKE_EXE_LINKER_FLAGS_RELEASE " -Wl,--strip-debug")
   find_library(KONDUCTOR_YAML_CPP_ARCHIVE libyaml-cpp.a REQUIRED)
   target_include_directories(konductor_yaml_cpp SYSTEM INTERFACE $<TARGET_PROPERTY:yaml-cpp::yaml-cpp,INTERFACE_INCLUDE_DIRECTORIES>)
   target_link_libraries(konductor_yaml_cpp INTERFACE ${KONDUCTOR_YAML_CPP_ARCHIVE})

@@ -83,7 +83,7 @@ def gcc_version(machine: str) -> str:
 
 
 def gcc_runtime(machine: str) -> dict[str, bytes]:
-    """The compiler's shared libraries by their names, stripped. A release does not load them, but plugins of others may."""
+    """The compiler's shared libraries by their names, stripped. A release loads only libgcc, but plugins of others may load both."""
     found = {}
     with tempfile.TemporaryDirectory() as folder:
         for name in GCC_RUNTIME:

@@ -47,6 +47,16 @@ function(konductor_add_plugin name)
   set_property(TARGET ${name} APPEND PROPERTY LINK_DEPENDS ${version_script})
 endfunction()
 
+# konductor_embed_libstdcxx(NAME)
+#
+# Links libstdc++ statically into the plugin NAME, which then also loads on a system whose libstdc++ is older than the
+# compiler. The plugin must not pass C++ objects to a shared library.
+function(konductor_embed_libstdcxx name)
+  # Without --gc-sections and --strip-debug, the library's unused code and debug information would be most of the plugin.
+  target_link_options(${name} PRIVATE -static-libstdc++ "LINKER:--script=${CMAKE_CURRENT_FUNCTION_LIST_DIR}/no_exception_pool.ld"
+    LINKER:--gc-sections "$<$<CONFIG:Release>:LINKER:--strip-debug>")
+endfunction()
+
 # konductor_add_go_plugin(NAME)
 #
 # NAME.so of the Go package in the current directory, in lib/konductor/1 of the build tree, and its tests for CTest.

@@ -16,8 +16,7 @@ else()
 endif()
 
 konductor_add_plugin(lantern SOURCES lantern.cpp)
-# With its own copy of the C++ library, the plugin also loads on a system whose library is older than your compiler.
-target_link_options(lantern PRIVATE -static-libstdc++ -static-libgcc)
+konductor_embed_libstdcxx(lantern) # so that the plugin also loads on a system that is older than your compiler
 
 enable_testing()
 add_executable(lantern_test lantern_test.cpp lantern.cpp)

@@ -92,7 +92,8 @@ std::optional<Quantity> parse_quantity(std::string_view text) {  // `text` is al
 std::strong_ordering order_of(const Quantity& lhs, const Quantity& rhs) {
   if (lhs.sign != rhs.sign) return lhs.sign <=> rhs.sign;
   const auto by_magnitude = lhs.exponent != rhs.exponent ? lhs.exponent <=> rhs.exponent : lhs.digits <=> rhs.digits;
-  return lhs.sign < 0 ? 0 <=> by_magnitude : by_magnitude;  // `0 <=> order` reverses the order
+  // `0 <=> order` reverses the order. That 0 is no pointer.
+  return lhs.sign < 0 ? 0 <=> by_magnitude : by_magnitude;  // NOLINT(modernize-use-nullptr)
 }
 
 // ---------------------------------------------------------------- versions

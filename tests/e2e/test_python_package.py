@@ -28,8 +28,8 @@ def debian(world, ns):
     root = Root("bookworm", PACKAGES, "git", "libffi8")
     with root.folder:
         # Debian's own Python is too old for the package.
-        shutil.copytree(sys.base_prefix, root.path / sys.base_prefix[1:], symlinks=True, ignore=shutil.ignore_patterns("site-packages", "test", "*.a"))
-        root.run(f"{sys.base_prefix}/bin/python3", "-m", "venv", "/opt/venv")
+        shutil.copytree(sys.base_prefix, root.path / "opt/python", symlinks=True, ignore=shutil.ignore_patterns("site-packages", "test", "*.a"))
+        root.run("/opt/python/bin/python3", "-m", "venv", "/opt/venv")
         (root.path / EXAMPLE[1:]).write_text(first_block((ROOT / "docs/sdk/python.md").read_text(), "python"))
         kubeconfig = shutil.copy(world.kubeconfig, root.path / "root/kubeconfig")
         world.run("kubectl", "--kubeconfig", str(kubeconfig), "config", "set-context", "--current", f"--namespace={ns}")

@@ -31,6 +31,9 @@ def check_file(file: Path, symbols: Path) -> None:
     assert any(condition in content for condition in ASSERTIONS), f"{file.name} lacks the assertions of libstdc++"
     for library, version in re.findall(r"@(GLIBC|GLIBCXX|CXXABI|OPENSSL)_([\d.]+)", shown):
         assert tuple(map(int, version.split("."))) <= NEWEST[library], f"{file.name} needs {library}_{version}"
+    if file.suffix == ".so":  # with a constructor of its own, each start of kondctl would open it in a child process
+        entries = int(re.findall(r"INIT_ARRAYSZ\) +(\d+)", shown)[0]) // 8
+        assert entries <= (2 if "AArch64" in shown else 1), f"{file.name} has static constructors"  # those of the C runtime and libgcc
     build_id = re.findall(r"Build ID: (\w+)", shown)[0]
     assert (symbols / f"{build_id}.debug").is_file(), f"the archive of symbol tables has none for {file.name}"
 

@@ -89,4 +89,4 @@ def test_java_refuses_a_key_that_its_locale_would_change(examples, tmp_path, cap
 def test_node_has_the_types_of_its_comments(tmp_path):
     subprocess.run(["npm", "install", "--prefix", tmp_path, "--prefer-offline", "--ignore-scripts", "--no-audit", *TYPESCRIPT], check=True)
     subprocess.run(["node_modules/.bin/tsc", "--noEmit", "--allowJs", "--checkJs", "--strict", "--skipLibCheck", "--module", "node16",
-                    "--lib", "es2022", HOLDERS / "node.mjs"], cwd=tmp_path, check=True)
+                    "--lib", "es2022", "--types", "node", HOLDERS / "node.mjs"], cwd=tmp_path, check=True)
