@@ -181,6 +181,10 @@ int serve_parent(const std::vector<konductor_kind>& kinds, const MonoClock& cloc
     recorder.begin(input->claim_count);
     const auto started = clock();
     const auto code = kinds[kind].decide(input, &recorder.c_sink());
+    // A plugin that does not share the host's libstdc++ misses the handler of report_lack_of_memory(). It catches
+    // std::bad_alloc, and answers that it has not understood the spec.
+    constexpr std::int32_t not_understood = 1;
+    if (code == not_understood && errno == ENOMEM) return child_out_of_memory;
     const std::string_view response = recorder.finish({code, clock() - started});
     if (!write_to_parent(response, buffer)) break;
   }

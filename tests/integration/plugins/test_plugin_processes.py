@@ -67,8 +67,9 @@ def quarantine_of(world: World, ns: str, name: str) -> str:
 
 @pytest.mark.parametrize(("bad", "words"), [("null-pointer", "crashed (Segmentation fault)"),
                                             pytest.param("quits", "ended its process with exit code 0", marks=pytest.mark.long),
-                                            pytest.param("greedy", "ran out of memory", marks=pytest.mark.long)],
-                         ids=["null-pointer", "quits", "greedy"])
+                                            pytest.param("greedy", "ran out of memory", marks=pytest.mark.long),
+                                            ("starved", "ran out of memory")],
+                         ids=["null-pointer", "quits", "greedy", "starved"])
 def test_a_plugin_that_dies_stops_only_those_primitives(world: World, bad: str, words: str) -> None:
     """There are more of them than the operator starts processes at once."""
     plugins = folder(world, f"with-{bad}", bad)

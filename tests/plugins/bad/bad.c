@@ -46,6 +46,7 @@ int32_t decide_for_three(const konductor_input* input, const konductor_sink* sin
 int32_t decide_aloud(const konductor_input* input, const konductor_sink* sink);
 int32_t decide_and_leak(const konductor_input* input, const konductor_sink* sink);
 int32_t decide_greedily(const konductor_input* input, const konductor_sink* sink);
+int32_t decide_without_memory(const konductor_input* input, const konductor_sink* sink);
 int32_t decide_in_runtime(const konductor_input* input, const konductor_sink* sink);
 
 int32_t decide_nothing(const konductor_input* input, const konductor_sink* sink) {
@@ -165,6 +166,15 @@ int32_t decide_greedily(const konductor_input* input, const konductor_sink* sink
   (void)sink;
   lose_mebibytes(is_good(input) ? 1 : 700);
   return 0;
+}
+
+/* Gives up if the kernel refuses memory, as a plugin in C++ does when it catches std::bad_alloc. */
+int32_t decide_without_memory(const konductor_input* input, const konductor_sink* sink) {
+  (void)sink;
+  void* const volatile memory = malloc(is_good(input) ? 1 : (size_t)PTRDIFF_MAX);
+  const int32_t code = memory == NULL ? 1 : 0;
+  free(memory);
+  return code;
 }
 
 #ifdef RUNTIME
