@@ -72,6 +72,13 @@ void report_lack_of_memory() {
   exit_if_crash_follows_failed_allocation(child_out_of_memory);  // C plugins seldom check what malloc() returns
 }
 
+/// A plugin that does not share the host's libstdc++ misses the handler of report_lack_of_memory(). Such a plugin
+/// catches std::bad_alloc, and returns the `code` for a spec that it has not understood.
+void exit_if_decision_lacked_memory(std::int32_t code) {
+  constexpr std::int32_t not_understood = 1;
+  if (code == not_understood && errno == ENOMEM) ::_exit(child_out_of_memory);
+}
+
 /// Sets this process up to run the plugin in `file`: its name, its signals, its limits and its output.
 void become_child(const std::string& file) {
   // If the parent has ended before this call, the next read from the socket fails instead.
@@ -181,10 +188,7 @@ int serve_parent(const std::vector<konductor_kind>& kinds, const MonoClock& cloc
     recorder.begin(input->claim_count);
     const auto started = clock();
     const auto code = kinds[kind].decide(input, &recorder.c_sink());
-    // A plugin that does not share the host's libstdc++ misses the handler of report_lack_of_memory(). It catches
-    // std::bad_alloc, and answers that it has not understood the spec.
-    constexpr std::int32_t not_understood = 1;
-    if (code == not_understood && errno == ENOMEM) return child_out_of_memory;
+    exit_if_decision_lacked_memory(code);
     const std::string_view response = recorder.finish({code, clock() - started});
     if (!write_to_parent(response, buffer)) break;
   }

@@ -38,6 +38,7 @@ SENTENCES = {
     "generous": "decide grants beyond its limit",
     "leaks": "may leak memory",
     "greedy": "ran out of memory",
+    "starved": "ran out of memory",
     "garbage": "breaks the contract: state",
 }
 
@@ -56,7 +57,7 @@ def main() -> int:
     bad = [file for file in sorted(BAD.glob("*.so")) if file.stem not in NOT_BAD]
     assert product and {file.stem for file in bad} == set(SENTENCES), {file.stem for file in bad} ^ set(SENTENCES)
     if "-fsanitize=" in (BUILD / "CMakeCache.txt").read_text():  # a child has no limit of memory there
-        bad = [file for file in bad if file.stem not in ("leaks", "greedy", "hoards")]
+        bad = [file for file in bad if file.stem not in ("leaks", "greedy", "hoards", "starved")]
     minimal = BUILD / "tests/plugins/minimal/minimal.so"
     cases = [
         *(((1, SENTENCES[file.stem]), file) for file in bad),
