@@ -70,6 +70,34 @@ def interrupt(process: subprocess.Popen[bytes]) -> None:
 
 
 @contextlib.contextmanager
+def interruption_passed_to(process: subprocess.Popen[str]) -> Iterator[None]:
+    """The first SIGINT or SIGTERM terminates the process, and takes effect here only after the block. A second signal takes effect at once.
+
+    Otherwise KeyboardInterrupt could be raised at any point of the block, such as between reading a line and printing it.
+    """
+    previous = {number: handler for number in (signal.SIGINT, signal.SIGTERM) if (handler := signal.getsignal(number)) != signal.SIG_IGN}
+    received: list[int] = []
+
+    def restore_handlers() -> None:
+        for number, handler in previous.items():
+            signal.signal(number, handler)
+
+    def pass_on(number: int, _frame: object) -> None:
+        received.append(number)
+        restore_handlers()
+        process.terminate()  # REAP passes this signal on, unless Ctrl-C has already reached the command
+
+    for number in previous:
+        signal.signal(number, pass_on)
+    try:
+        yield
+    finally:
+        restore_handlers()
+    if received:
+        signal.raise_signal(received[0])
+
+
+@contextlib.contextmanager
 def in_background(*command: str) -> Iterator[None]:
     """Meanwhile the command runs, on idle time. It must be one that a later stage can go on with."""
     process = start_on_idle_time(command, subprocess.DEVNULL)
@@ -104,13 +132,9 @@ class Stages:
         """Returns the exit code, the CPU seconds, and the line that the command printed last."""
         with subprocess.Popen(command, cwd=ROOT, env={**os.environ, **(env or {})}, text=True, errors="replace",
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
-            try:
+            # Read to the end even after an interruption. With a closed pipe, the command would die before it has stopped its clusters.
+            with interruption_passed_to(process):
                 last = self.show(process.stdout or ())
-            except KeyboardInterrupt:
-                process.terminate()  # REAP passes this signal on, unless Ctrl-C has already reached the command
-                # Read to the end. With a closed pipe, the command would die before it has stopped its clusters.
-                self.show(process.stdout or ())
-                raise
             return *wait_for_exit(process), last
 
     def run(self, name: str, *command: str, writes_junit: bool = False, is_test: bool = True, env: Mapping[str, str] | None = None) -> bool:

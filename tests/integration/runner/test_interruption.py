@@ -14,6 +14,17 @@ for number in (signal.SIGINT, signal.SIGTERM):
     signal.signal(number, signal.default_int_handler)
 Stages().run("interrupted", sys.executable, "-uc", sys.argv[1])
 """
+INTERRUPTED_WHILE_IT_PRINTS = """
+import signal, sys
+from stages import Stages
+class Interrupted(Stages):
+    def say(self, line):
+        if line == "ready":
+            signal.raise_signal(signal.SIGINT)
+        super().say(line)
+signal.signal(signal.SIGINT, signal.default_int_handler)
+Interrupted().run("interrupted", sys.executable, "-uc", sys.argv[1])
+"""
 COMMAND = """
 import signal
 signals = {signal.SIGINT, signal.SIGTERM}
@@ -32,3 +43,9 @@ def test_the_command_gets_one_signal_and_can_still_write(send, number):
         send(runner.pid, number)
         assert runner.stdout.read().splitlines()[-2:] == [f"first signal: {number.name}", "second signal: None"]
     assert runner.returncode != 0
+
+
+def test_no_line_is_lost_if_the_signal_arrives_between_reading_and_printing_it():
+    done = subprocess.run([sys.executable, "-c", INTERRUPTED_WHILE_IT_PRINTS, COMMAND], cwd=ROOT / "tests/run", check=False, capture_output=True, text=True)
+    assert done.stdout.splitlines()[-3:] == ["ready", "first signal: SIGTERM", "second signal: None"]
+    assert done.returncode == -signal.SIGINT
