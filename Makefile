@@ -5,7 +5,7 @@ JOBS ?= $(shell packaging/jobs)
 TESTS := unit test sdks lint faults integration browser e2e short-chaos short-sanitizers sanitizers coverage
 ON_CLUSTER := $(filter test integration browser e2e short-chaos coverage,$(MAKECMDGOALS))
 
-.PHONY: help setup build dev demo $(TESTS) run-tests verify frameworks chaos soak fuzz bench image manifests package release publish docs format clean
+.PHONY: help setup build dev demo $(TESTS) run-tests verify frameworks chaos soak fuzz bench setup-image setup-package image manifests package release publish docs format clean
 
 help: ## this list
 	@sed -n 's/^\([a-z0-9-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 18
@@ -79,8 +79,11 @@ bench: build ## figures against a floor of the same run (ONLY=scenario; DOCS=1 r
 	@packaging/setup --cluster
 	@tests/run/bench $(if $(ONLY),--only '$(ONLY)') $(if $(DOCS),--docs)
 
-image: build ## container images of the release build, without a shell: build/konductor-image.tar, with what is in them (SPDX)
-	@packaging/setup --image
+# These come before the build, so that a machine which cannot make images or packages is refused at once.
+setup-image setup-package: setup-%:
+	@packaging/setup --$*
+
+image: setup-image build ## container images of the release build, without a shell: build/konductor-image.tar, with what is in them (SPDX)
 	@packaging/image
 	@packaging/release/spdx build/konductor-image.tar
 	@cd build && sha256sum konductor-image.* >SHA256SUMS
@@ -88,13 +91,11 @@ image: build ## container images of the release build, without a shell: build/ko
 manifests: ## build/install.yaml, everything for `kubectl apply --server-side`, and build/crds.yaml; REGISTRY=HOST/PATH of your image, GUARDS=warn, WITH=jobs,pods, WORKLOADS=LIST, HINTS=off
 	@packaging/release/manifests build '$(REGISTRY)' '$(GUARDS)' '$(WITH)' '$(WORKLOADS)' '$(HINTS)'
 
-package: $(if $(ARCH)$(PLUGIN),,build) ## Debian packages and RPMs of all parts, an archive that runs from any directory, and the wheel for Python, in build/packages; ARCH=arm64; PLUGIN=NAME: only that plugin
+package: setup-package $(if $(ARCH)$(PLUGIN),,build) ## Debian packages and RPMs of all parts, an archive that runs from any directory, and the wheel for Python, in build/packages; ARCH=arm64; PLUGIN=NAME: only that plugin
 	$(if $(and $(ARCH),$(PLUGIN)),$(error PLUGIN builds only for this machine. make package ARCH=$(ARCH) builds all packages))
-	@packaging/setup --package
 	@$(if $(ARCH),packaging/release/cross $(ARCH),packaging/release/package $(if $(PLUGIN),--plugin '$(PLUGIN)'))
 
-release: manifests build ## dist/ with all that a page of releases needs; REGISTRY=HOST/PATH is where its images will be, DOWNLOADS=URL where its files will be; ARCH=arm64: for that too
-	@packaging/setup --package
+release: setup-package manifests build ## dist/ with all that a page of releases needs; REGISTRY=HOST/PATH is where its images will be, DOWNLOADS=URL where its files will be; ARCH=arm64: for that too
 	@packaging/release/package
 	@$(if $(ARCH),packaging/release/cross $(ARCH))
 	@packaging/release/dist $(or $(REGISTRY),konductor.io) '$(DOWNLOADS)' $(ARCH)

@@ -98,11 +98,21 @@ class Setup(unittest.TestCase):
 
     def test_refuses_an_old_compiler_cmake_or_python_unless_it_can_install_the_environment(self):
         for program, says in (("g++", "15.2.0"), ("cmake", "cmake version 3.25.1"), ("python3", "Python 3.9.2")):
-            done = self.set_up("--image", **{program: f"echo {says}"})
+            done = self.set_up("--unit", **{program: f"echo {says}"})
             self.assertEqual(done.returncode, 2, program)
             self.assertRegex(done.stderr, r"needs g\+\+ 16, CMake 4.4 and Python 3.14 or later.*\n.*micromamba")
-        done = self.set_up("--image", cmake="echo 3.25.1", conda=CONDA)
+        done = self.set_up("--unit", cmake="echo 3.25.1", conda=CONDA)
         self.assertEqual((done.returncode, (self.root / "build/environment").is_dir()), (0, True), done.stderr)
+
+    def test_refuses_to_make_images_or_packages_with_the_environment(self):
+        for task in ("--image", "--package"):
+            done = self.set_up(task, cmake="echo 3.25.1", conda=CONDA)
+            self.assertEqual((done.returncode, (self.root / "calls").exists()), (2, False), task)
+            self.assertIn("packaging/install-toolchain", done.stderr)
+        self.assertEqual(self.set_up("--unit", cmake="echo 3.25.1").returncode, 0)
+        done = self.set_up("--image")
+        self.assertEqual(done.returncode, 2)
+        self.assertIn("make clean", done.stderr)
 
     def test_says_in_one_line_that_it_needs_linux(self):
         done = self.set_up("--node", uname="echo Darwin")
