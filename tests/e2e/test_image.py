@@ -56,6 +56,8 @@ def test_a_list_in_spdx_names_what_is_in_the_images(world):
     contents = {names[one["relatedSpdxElement"]] for one in document["relationships"]
                 if one["relationshipType"] == "CONTAINS" and names[one["spdxElementId"]] == CLI}
     assert {"konductor", "libc6", "libssl3", "libstdc++6", "ca-certificates"} <= contents, contents
+    static = {names[one["relatedSpdxElement"]] for one in document["relationships"] if one["relationshipType"] == "STATIC_LINK"}
+    assert static & {"libstdc++6", "libgcc-s1"} == {"libstdc++6"}, static
     compiled_in = next(package for package in document["packages"] if package["name"] == "libyaml-cpp-dev")
     assert re.search(r"&distro=\w+-[\d.]+&upstream=yaml-cpp$", compiled_in["externalRefs"][0]["referenceLocator"]), compiled_in
 
