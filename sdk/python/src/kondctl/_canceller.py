@@ -39,7 +39,8 @@ class Canceller:
             return False
         if self._task.uncancel() > self._cancels_before_ours:
             return False
-        # Before Python 3.13, a TaskGroup whose child has failed leaves the count too high. So the error must tell.
+        # Code that has caught a cancellation without calling uncancel() leaves the count too high. So only the error
+        # shows whether the other cancellation is still being raised.
         if self._cancels_before_ours > self._cancels_at_entry and not _has_only_cancels_for(self._loss, error):
             return False
         # A block in a generator sees only that the cancelled task closes the generator.
