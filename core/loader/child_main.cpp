@@ -72,11 +72,10 @@ void report_lack_of_memory() {
   exit_if_crash_follows_failed_allocation(child_out_of_memory);  // C plugins seldom check what malloc() returns
 }
 
-/// A plugin that does not share the host's libstdc++ misses the handler of report_lack_of_memory(). Such a plugin
-/// catches std::bad_alloc, and returns the `code` for a spec that it has not understood.
-void exit_if_decision_lacked_memory(std::int32_t code) {
-  constexpr std::int32_t not_understood = 1;
-  if (code == not_understood && errno == ENOMEM) ::_exit(child_out_of_memory);
+/// Call this right after a plugin has answered that it does not understand the spec. A plugin that does not share the
+/// host's libstdc++ misses the handler of report_lack_of_memory(), catches std::bad_alloc, and gives that answer.
+void exit_if_plugin_lacked_memory() {
+  if (errno == ENOMEM) ::_exit(child_out_of_memory);
 }
 
 /// Sets this process up to run the plugin in `file`: its name, its signals, its limits and its output.
@@ -151,7 +150,9 @@ std::optional<std::string> describe_for_parent(const konductor_kind& kind, WireR
   question.input = inputs.read(from);
   const auto* const facts = facts_extension(kind);
   if (question.input == nullptr || facts == nullptr) return std::nullopt;
-  return write_facts(collect_facts(facts->describe, question));
+  const auto collected = collect_facts(facts->describe, question);
+  if (!collected && collected.error().code == Errc::invalid) exit_if_plugin_lacked_memory();
+  return write_facts(collected);
 }
 
 /// Answers requests until the parent closes the socket, and returns the exit code of this process. The code is 1 if a
@@ -188,7 +189,8 @@ int serve_parent(const std::vector<konductor_kind>& kinds, const MonoClock& cloc
     recorder.begin(input->claim_count);
     const auto started = clock();
     const auto code = kinds[kind].decide(input, &recorder.c_sink());
-    exit_if_decision_lacked_memory(code);
+    constexpr std::int32_t not_understood = 1;
+    if (code == not_understood) exit_if_plugin_lacked_memory();
     const std::string_view response = recorder.finish({code, clock() - started});
     if (!write_to_parent(response, buffer)) break;
   }

@@ -53,6 +53,7 @@ def scene(kinds, world, monkeypatch):
     ("overflow", "a decision on {} crashed"),
     ("facts-crash", "describe crashed (Segmentation fault) on {}"),
     ("facts-quit", "describe ended its process with exit code 0 on {}"),
+    ("facts-starved", "describe ran out of memory (its limit is "),
     pytest.param("spins", "a decision on {} hangs", marks=pytest.mark.long),
     pytest.param("endless", "a decision on {} hangs: it slept", marks=pytest.mark.long),
     pytest.param("facts-spin", "describe hangs", marks=pytest.mark.long)], ids=lambda text: "says" if " " in text else text)

@@ -34,6 +34,7 @@ SENTENCES = {
     "facts-crash": "describe crashed",
     "both-crash": "crashed",
     "facts-quit": "describe ended its process",
+    "facts-starved": "describe ran out of memory",
     "facts-spin": "describe hangs",
     "generous": "decide grants beyond its limit",
     "leaks": "may leak memory",
@@ -57,7 +58,7 @@ def main() -> int:
     bad = [file for file in sorted(BAD.glob("*.so")) if file.stem not in NOT_BAD]
     assert product and {file.stem for file in bad} == set(SENTENCES), {file.stem for file in bad} ^ set(SENTENCES)
     if "-fsanitize=" in (BUILD / "CMakeCache.txt").read_text():  # a child has no limit of memory there
-        bad = [file for file in bad if file.stem not in ("leaks", "greedy", "hoards", "starved")]
+        bad = [file for file in bad if file.stem not in ("leaks", "greedy", "hoards", "starved", "facts-starved")]
     minimal = BUILD / "tests/plugins/minimal/minimal.so"
     cases = [
         *(((1, SENTENCES[file.stem]), file) for file in bad),
