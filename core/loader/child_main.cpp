@@ -155,6 +155,18 @@ std::optional<std::string> describe_for_parent(const konductor_kind& kind, WireR
   return write_facts(collected);
 }
 
+/// Calls the kind's `decide`, and returns the response for the parent. The response is valid until `recorder` is used
+/// again.
+std::string_view decide_for_parent(const konductor_kind& kind, const konductor_input& input, SinkRecorder& recorder,
+                                   const MonoClock& clock) {
+  constexpr std::int32_t not_understood = 1;
+  recorder.begin(input.claim_count);
+  const auto started = clock();
+  const auto code = kind.decide(&input, &recorder.c_sink());
+  if (code == not_understood) exit_if_plugin_lacked_memory();
+  return recorder.finish({code, clock() - started});
+}
+
 /// Answers requests until the parent closes the socket, and returns the exit code of this process. The code is 1 if a
 /// request is malformed, or if the memory cannot be limited.
 int serve_parent(const std::vector<konductor_kind>& kinds, const MonoClock& clock) {
@@ -186,12 +198,7 @@ int serve_parent(const std::vector<konductor_kind>& kinds, const MonoClock& cloc
     }
     const auto* const input = inputs.read(from);
     if (input == nullptr) return 1;
-    recorder.begin(input->claim_count);
-    const auto started = clock();
-    const auto code = kinds[kind].decide(input, &recorder.c_sink());
-    constexpr std::int32_t not_understood = 1;
-    if (code == not_understood) exit_if_plugin_lacked_memory();
-    const std::string_view response = recorder.finish({code, clock() - started});
+    const std::string_view response = decide_for_parent(kinds[kind], *input, recorder, clock);
     if (!write_to_parent(response, buffer)) break;
   }
   return 0;
