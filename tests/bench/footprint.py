@@ -118,4 +118,4 @@ def sizes(rig):
             layers = [tarfile.open(fileobj=archive.extractfile(name)) for name in archive.getnames() if name.endswith(".tar")]
             unpacked = sum(entry.size for layer in layers for entry in layer)
         rig.add(Figure("sizes", "size of the image, compressed", tar.stat().st_size / 1e6, "MB", 1),
-                Figure("sizes", "the same, unpacked", unpacked / 1e6, "MB", 1, 55))
+                Figure("sizes", "size of the image, unpacked", unpacked / 1e6, "MB", 1, 55))
