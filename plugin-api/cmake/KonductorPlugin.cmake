@@ -53,7 +53,7 @@ endfunction()
 # compiler. The plugin must not pass C++ objects to a shared library.
 function(konductor_embed_libstdcxx name)
   # Without --gc-sections and --strip-debug, the library's unused code and debug information would be most of the plugin.
-  target_link_options(${name} PRIVATE -static-libstdc++ "LINKER:--script=${CMAKE_CURRENT_FUNCTION_LIST_DIR}/no_exception_pool.ld"
+  target_link_options(${name} PRIVATE -static-libstdc++ "LINKER:--script=${CMAKE_CURRENT_FUNCTION_LIST_DIR}/no_constructors.ld"
     LINKER:--gc-sections "$<$<CONFIG:Release>:LINKER:--strip-debug>")
 endfunction()
 

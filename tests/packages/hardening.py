@@ -21,21 +21,31 @@ BRANCH_PROTECTION = {"X86-64": bytes.fromhex("f30f1efa"), "AArch64": bytes.fromh
 ASSERTIONS = (b"__n < this->size()", b"this->_M_is_engaged()", b"__pos < this->_M_len")
 
 
+def share_of_functions_that_begin_with(instruction: bytes, content: bytes, table: Path) -> float:
+    """Counts only our own functions, because those of the static libstdc++ were compiled with other flags.
+
+    The share is never 1, because the compiler protects only the functions that need it. The address of code is also its offset in the file.
+    """
+    addresses = re.findall(r"(\w+) +\w+ FUNC .*konductor", output_of("env", "LC_ALL=C", "readelf", "--wide", "--syms", table))
+    return sum(content.startswith(instruction, int(address, 16)) for address in addresses) / len(addresses)
+
+
 def check_file(file: Path, symbols: Path) -> None:
     shown = output_of("env", "LC_ALL=C", "readelf", "--wide", "--file-header", "--segments", "--dynamic", "--dyn-syms", "--notes", file)
     missing = [name for name, pattern in EVIDENCE.items() if not re.search(pattern, shown)]
     assert not missing, f"{file.name} lacks {', '.join(missing)}"
     content = file.read_bytes()
-    instruction = next(code for machine, code in BRANCH_PROTECTION.items() if machine in shown)
-    assert content.count(instruction) > 20, f"{file.name} lacks branch protection"  # the C runtime's own functions have a few
     assert any(condition in content for condition in ASSERTIONS), f"{file.name} lacks the assertions of libstdc++"
     for library, version in re.findall(r"@(GLIBC|GLIBCXX|CXXABI|OPENSSL)_([\d.]+)", shown):
         assert tuple(map(int, version.split("."))) <= NEWEST[library], f"{file.name} needs {library}_{version}"
     if file.suffix == ".so":  # with a constructor of its own, each start of kondctl would open it in a child process
         entries = int(re.findall(r"INIT_ARRAYSZ\) +(\d+)", shown)[0]) // 8
-        assert entries <= (2 if "AArch64" in shown else 1), f"{file.name} has static constructors"  # those of the C runtime and libgcc
+        assert entries <= 1, f"{file.name} has static constructors"  # the C runtime adds one entry to every library
     build_id = re.findall(r"Build ID: (\w+)", shown)[0]
-    assert (symbols / f"{build_id}.debug").is_file(), f"the archive of symbol tables has none for {file.name}"
+    table = symbols / f"{build_id}.debug"
+    assert table.is_file(), f"the archive of symbol tables has none for {file.name}"
+    instruction = next(code for machine, code in BRANCH_PROTECTION.items() if machine in shown)
+    assert share_of_functions_that_begin_with(instruction, content, table) > 1 / 3, f"{file.name} lacks branch protection"
 
 
 def check_hardening(packages: Path) -> None:
