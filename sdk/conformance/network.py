@@ -131,6 +131,7 @@ def http_proxy(world: World, kubeconfig: pathlib.Path) -> Iterator[HttpProxy]:
         try:
             yield proxy
         finally:
+            # The thread must still run: asyncio.all_tasks() does not find the tasks of a thread that has exited.
+            asyncio.run_coroutine_threadsafe(fault_proxy.end(proxy, server), loop).result()
             loop.call_soon_threadsafe(loop.stop)
             thread.join()
-            loop.run_until_complete(fault_proxy.end(proxy, server))

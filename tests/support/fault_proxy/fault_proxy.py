@@ -345,11 +345,10 @@ async def end(proxy, server):
     """Ends all of it: what listen() began runs in no task but these."""
     server.close()
     proxy.cut()
-    # A connection that completes its TLS handshake meanwhile starts a new task.
-    while others := asyncio.all_tasks() - {asyncio.current_task()}:
-        for task in others:
-            task.cancel()
-        await asyncio.gather(*others, return_exceptions=True)
+    others = asyncio.all_tasks() - {asyncio.current_task()}
+    for task in others:
+        task.cancel()
+    await asyncio.gather(*others, return_exceptions=True)
 
 
 async def run(args):
