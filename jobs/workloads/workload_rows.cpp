@@ -388,7 +388,7 @@ Result<std::vector<WorkloadType>> append_rows(std::vector<WorkloadType> earlier,
   return earlier;
 }
 
-const WorkloadType* find_workload_type(const std::string& name, std::span<const WorkloadType> types) {
+const WorkloadType* find_workload_type(std::string_view name, std::span<const WorkloadType> types) {
   const std::string lower = kube::in_lower_case(name);
   const auto found = std::ranges::find_if(types, [&lower](const WorkloadType& type) {
     const auto& resource = type.resource;

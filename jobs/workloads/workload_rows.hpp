@@ -5,6 +5,7 @@
 
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace konductor::jobs {
@@ -15,6 +16,6 @@ namespace konductor::jobs {
                                                             std::span<const WorkloadType> others = {});
 
 /// Returns the type with this kind or plural, with or without its group, in any letter case. Null if there is none.
-[[nodiscard]] const WorkloadType* find_workload_type(const std::string& name, std::span<const WorkloadType> types);
+[[nodiscard]] const WorkloadType* find_workload_type(std::string_view name, std::span<const WorkloadType> types);
 
 }  // namespace konductor::jobs

@@ -4,7 +4,7 @@
 Which folder may include which (docs/internals/architecture.md), its namespace, which libraries only some folders know, clocks only in os/ and http/, no
 braces, lambda or ?: in a statement with co_await (g++ 12 destroys temporaries twice), no kind's name outside plugins/,
 files and terminals of kondctl and all environment variables only by these two, JSON only behind its forward header, TLS and HTTP in at most four files.
-No test file is imported. No executable or archive is in git, and generated YAML says so in its first line and in .gitattributes.
+No test file is imported, and no script calls Python's own functions for pidfds. No executable or archive is in git, and generated YAML says so in its first line and in .gitattributes.
 """
 import pathlib
 import re
@@ -90,6 +90,7 @@ KIND_WORDS_ALLOWED = re.compile(r"permitted|permits? (?:the|it|us)\b|permission|
 SCHEDULING_GATE = re.compile(r'(?<!")\bgates?\b(?!/|\.sync)')
 CO_AWAIT_BAD = re.compile(r"co_await[^;]*[{?]|[{?][^;{}]*co_await|\[[^\]]*\]\s*\(.*co_await")
 TEST_IMPORT = re.compile(r"^\s*(?:from|import)\s.*\btest_\w+", re.M)
+PIDFD_FUNCTION = re.compile(r"\b(os|signal)\.pidfd_")
 # The first bytes of ELF, ar, xz, gzip, bzip2, zstd, zip and tar.
 BINARY = re.compile(rb"\x7fELF|!<arch>\n|\xfd7zXZ\0|\x1f\x8b|BZh[1-9]1AY|\x28\xb5\x2f\xfd|PK\x03\x04|.{257}ustar[\0 ][0 ]", re.DOTALL)
 
@@ -113,6 +114,9 @@ def breaches_in_python():
     for path in source_files("tests/integration/*.py", "tests/e2e/*.py", "tests/frameworks/*.py", "tests/harness/*.py", untracked=True):
         if TEST_IMPORT.search((ROOT / path).read_text(encoding="utf-8")):
             yield path, "imports a test file: move the helper to tests/harness"
+    for path in source_files("*.py", untracked=True):
+        if PIDFD_FUNCTION.search((ROOT / path).read_text(encoding="utf-8")):
+            yield path, "some builds of Python lack the functions for pidfds: use tests/cluster/pidfd.py instead"
 
 
 def folder_of(path):

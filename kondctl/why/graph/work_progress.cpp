@@ -101,8 +101,9 @@ bool awaits_first_container(const NamedPod& pod) {
   return facts.pending && facts.pending->kind != jobs::PendingCause::Kind::gated && !facts.opened;
 }
 
-/// For a running workload of which no container has started. Returns nothing if no pending timeout can fail it, unless
-/// the user has reason to expect that one will.
+/// Returns advice about the pending timeout of a running workload of which no container has started. If a Job has the
+/// annotation, but an earlier Pod has turned the timeout off, the advice says so. Returns nothing for all other
+/// workloads that no pending timeout can fail.
 std::optional<Fix> pending_timeout_fix(const WorkloadFacts& facts, const ObjectRef& ref) {
   const jobs::Workload& job = facts.job;
   if (jobs::exemption_from_timeout(job, facts.gates_its_pods)) return std::nullopt;

@@ -24,7 +24,7 @@ using namespace std::chrono_literals;
 constexpr const char* completed_label = "workflows.argoproj.io/completed";
 
 const jobs::WorkloadType& built_in(std::string_view name) {
-  return *jobs::find_workload_type(std::string(name), jobs::built_in_types());
+  return *jobs::find_workload_type(name, jobs::built_in_types());
 }
 
 json granted_for(const jobs::WorkloadType& type, const std::string& uid = "t1") {
