@@ -84,18 +84,20 @@ def gcc_version(machine: str) -> str:
 
 def gcc_runtime(machine: str) -> dict[str, bytes]:
     """The compiler's shared libraries by their names, stripped. A release loads only libgcc, but plugins of others may load both."""
+    # If asked for libstdc++.so.6, a compiler that also searches Debian's directories names Debian's older file.
+    link = Path(output_of(tool_for(machine, "g++"), "-print-file-name=libstdc++.so").strip())
+    directory = link.resolve().parent
     found = {}
     with tempfile.TemporaryDirectory() as folder:
         for name in GCC_RUNTIME:
-            library = output_of(tool_for(machine, "g++"), f"-print-file-name={name}").strip()
-            output_of(tool_for(machine, "strip"), "-o", Path(folder, name), library)
+            output_of(tool_for(machine, "strip"), "-o", Path(folder, name), directory / name)
             found[name] = Path(folder, name).read_bytes()
     return found
 
 
 def static_program(source: Path, machine: str) -> bytes:
     """Compiles one file of C."""
-    compiler = shlex.split(os.environ.get("CC") or "cc") if machine == platform.machine() else [f"{machine}-linux-gnu-gcc"]
+    compiler = shlex.split(os.environ.get("CC") or "cc") if machine == platform.machine() else [tool_for(machine, "gcc")]
     with tempfile.TemporaryDirectory() as folder:
         program = Path(folder, source.stem)
         output_of(*compiler, "-static", "-Os", "-s", "-Wall", "-Wextra", "-Werror", "-Wl,--build-id=none", "-o", program, source)
