@@ -3,6 +3,11 @@
 if(NOT TARGET yaml-cpp::yaml-cpp) # before 0.8
   add_library(yaml-cpp::yaml-cpp ALIAS yaml-cpp)
 endif()
+# Clang 22 refuses the check of format strings that fmt 10 (Debian 13) makes for spdlog's headers, because that check
+# subtracts pointers into two evaluations of one string literal. With this definition, fmt checks format strings when it uses them.
+if(fmt_VERSION_MAJOR EQUAL 10 AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  add_compile_definitions(FMT_CONSTEVAL=)
+endif()
 add_library(konductor_yaml_cpp INTERFACE)
 add_library(konductor_fmt INTERFACE)
 add_library(konductor_spdlog INTERFACE)
