@@ -25,5 +25,6 @@ if readelf -sW "$file" | grep -q ' init_have_lse_atomics$'; then own=16; fi
 size=$(readelf -SW "$file" | awk '/ \.init_array /{for (i = 1; i < NF; ++i) if ($i == "INIT_ARRAY") print $(i + 3)}')
 [ $((0x${size:-0})) -le $own ] || fail "runs constructors: .init_array is 0x$size bytes"
 
-others=$(readelf -d "$file" | sed -n 's/.*(NEEDED).*\[\(.*\)\]/\1/p' | grep -Ev '^lib(stdc\+\+|gcc_s|c|m)\.so' || true)
+# On arm64, the stack protector reads a variable of glibc's loader.
+others=$(readelf -d "$file" | sed -n 's/.*(NEEDED).*\[\(.*\)\]/\1/p' | grep -Ev '^(lib(stdc\+\+|gcc_s|c|m)|ld-linux-aarch64)\.so' || true)
 [ -z "$others" ] || fail "needs $others"
