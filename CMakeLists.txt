@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 4.4)
-project(konductor VERSION 0.7.0 LANGUAGES C CXX)
+project(konductor VERSION 0.8.0 LANGUAGES C CXX)
 
 # A plugin of somebody else gets this project by FetchContent. It needs only the plugin API, and no warnings about it.
 if(NOT PROJECT_IS_TOP_LEVEL)
