@@ -133,6 +133,10 @@ void ConnectionPool::prepare() {
   start_opening(/*requester=*/nullptr, mono_now() + prepare_timeout);
 }
 
+void ConnectionPool::on_failure(const Loan& loan, const Error& error) {
+  if (loan.reused() && error.code == Errc::timeout) idle_.clear();
+}
+
 void ConnectionPool::adapt_to(const Response& response) {
   limit_.on_response(response, lent_count_, mono_now());
 }

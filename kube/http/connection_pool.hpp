@@ -59,6 +59,9 @@ class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
   /// Opens a connection for a later request, unless one is idle or being opened. If that fails, the later request opens
   /// one by itself, and reports the error.
   void prepare();
+  /// Call this if an exchange has failed. A timeout on a reused connection closes the idle connections, because a load
+  /// balancer that has failed over leaves all of them silent, and each would cost another timeout.
+  void on_failure(const Loan& loan, const Error& error);
   /// Lowers the limit for a while if the response says that the server is overloaded.
   void adapt_to(const Response& response);
   [[nodiscard]] NameLookup& names() { return names_; }

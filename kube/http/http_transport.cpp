@@ -277,9 +277,10 @@ asio::awaitable<Result<void>> HttpTransport::Impl::read_response(Connection& con
 
 asio::awaitable<Result<void>> HttpTransport::Impl::exchange(ConnectionPool::Loan& loan, const std::string& text,
                                                             ResponseParser& parser, Duration idle) {
-  auto written = co_await loan.connection().write(text);
-  if (!written) co_return written;
-  co_return co_await read_response(loan.connection(), parser, idle);
+  auto done = co_await loan.connection().write(text);
+  if (done) done = co_await read_response(loan.connection(), parser, idle);
+  if (!done) pool_->on_failure(loan, done.error());
+  co_return done;
 }
 
 asio::awaitable<Result<Response>> HttpTransport::Impl::send(std::shared_ptr<Impl> self, const Request& request,

@@ -32,10 +32,10 @@ class KeptConnection : public testing::Test {
     settings_.streams_take_idle = streams_take_idle;
     transport_.emplace(context_.get_executor(), std::move(where), settings_);
   }
-  Result<kube::Response> get() {
+  Result<kube::Response> get(Duration timeout = 5s) {
     kube::Request request;
     request.target = "/api";
-    return run(context_, transport_->send(request, "", 5s));
+    return run(context_, transport_->send(request, "", timeout));
   }
   void get_at_once(std::size_t requests) {
     kube::Request request;
@@ -140,6 +140,15 @@ TEST_F(KeptConnection, carries_a_stream_if_a_burst_of_requests_has_left_a_surplu
   EXPECT_EQ(server_->connections(), 3U);
   EXPECT_TRUE(stream().has_value());
   EXPECT_EQ(server_->connections(), 4U) << "the requests keep two connections";
+}
+
+TEST_F(KeptConnection, is_dropped_when_another_kept_connection_has_gone_silent) {
+  const ConnectionScript goes_silent = {ReadRequest{}, answer(200, "ok"), Hold{}};
+  connect_to({goes_silent, goes_silent, goes_silent, {ReadRequest{}, answer(200, "new")}});
+  get_at_once(3);
+  ASSERT_EQ(server_->connections(), 3U);
+  EXPECT_EQ(get(20ms).error().code, Errc::timeout);
+  EXPECT_EQ(get().value().body, "new");
 }
 
 TEST_F(KeptConnection, is_no_part_of_a_surplus_once_the_server_has_closed_it) {
