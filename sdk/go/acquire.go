@@ -106,6 +106,7 @@ func (r *request) try(ctx context.Context, c *claim, assumed time.Duration, acce
 	if who.podUID != "" {
 		owners = append(owners, metav1.OwnerReference{APIVersion: "v1", Kind: "Pod", Name: who.podName, UID: types.UID(who.podUID)})
 	}
+	c.promises.Store(who.podUID == "" && r.wait && !r.kind.isConsumed())
 	s, err := c.create(ctx, r.fields, owners)
 	if err != nil {
 		return err
@@ -145,6 +146,7 @@ func (r *request) try(ctx context.Context, c *claim, assumed time.Duration, acce
 		return v
 	})
 	leaveLine()
+	c.promises.Store(false)
 	if err == nil && c.sweepTimer != nil { // after a short timeout the sweep still helps the next call
 		c.sweepTimer.Stop()
 	}
@@ -210,13 +212,14 @@ func (o object) readOnce(ctx context.Context, timeout time.Duration) fields {
 	return nil
 }
 
-// confirm makes sure that at least half of the TTL of a granted claim is left. It renews the claim if necessary.
+// confirm makes sure that at least half of the TTL of a granted claim is left, and that a late grant is confirmed. It
+// renews the claim if necessary.
 func (r *request) confirm(ctx context.Context, c *claim, s *state, since clock.Instant) (*state, clock.Instant, error) {
 	ttl := s.Status.TTL.Duration
 	if ctx.Err() != nil {
 		return nil, 0, interrupted(ctx, nil)
 	}
-	if clock.Now().Sub(since) <= ttl/3 {
+	if clock.Now().Sub(since) <= ttl/3 && !s.needsConfirmation() {
 		return s, since, nil
 	}
 	for range 2 {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -35,6 +36,8 @@ type claim struct {
 
 	origin     *origin     // nil: the claim has no mark
 	sweepTimer *time.Timer // see sweepWhileWaiting
+
+	promises atomic.Bool // the claim waits, and each write must set the confirmsAnnotation
 
 	mu        sync.Mutex
 	renewTime time.Time // of the last renewal that was sent
@@ -85,6 +88,9 @@ func (c *claim) create(ctx context.Context, fields map[string]any, owners []meta
 	for key, value := range c.annotations {
 		_ = unstructured.SetNestedField(manifest.Object, value, "metadata", "annotations", key)
 	}
+	if c.promises.Load() {
+		_ = unstructured.SetNestedField(manifest.Object, neverRenewed, "metadata", "annotations", confirmsAnnotation)
+	}
 	if c.origin != nil {
 		c.origin.writeTo(manifest)
 	}
@@ -115,8 +121,13 @@ func (c *claim) renew(ctx context.Context) update {
 	defer c.api.client.lanes.renewals.enter(ctx)()
 	c.mu.Lock()
 	c.renewTime = nextRenewTime(c.renewTime, time.Now())
-	patch := fmt.Appendf(nil, `{"metadata":{"uid":%q},"spec":{"renewTime":%q}}`, c.uid, timestamp(c.renewTime))
+	renewTime := timestamp(c.renewTime)
 	c.mu.Unlock()
+	promise := ""
+	if c.promises.Load() {
+		promise = fmt.Sprintf(`,"annotations":{%q:%q}`, confirmsAnnotation, renewTime)
+	}
+	patch := fmt.Appendf(nil, `{"metadata":{"uid":%q%s},"spec":{"renewTime":%q}}`, c.uid, promise, renewTime)
 	api, sent := c.target.claims(c.target.client.renewals), clock.Now()
 	s, err := decodeOrAbsent(api.patch(ctx, c.name, patch))
 	return update{state: s, renewed: sent, err: err}

@@ -37,10 +37,16 @@ type metadata struct {
 	Generation        int64       `json:"generation"`
 	CreationTimestamp metav1.Time `json:"creationTimestamp"`
 	DeletionTimestamp string      `json:"deletionTimestamp"`
+	Annotations       annotations `json:"annotations"`
+}
+
+type annotations struct {
+	Confirms string `json:"sync.konductor.io/confirms"`
 }
 
 type spec struct {
-	Reusable bool `json:"reusable"`
+	Reusable  bool   `json:"reusable"`
+	RenewTime string `json:"renewTime"`
 }
 
 type status struct {
