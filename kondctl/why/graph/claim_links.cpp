@@ -119,6 +119,10 @@ void add_hold(Graph& graph, const Snapshot& cluster, NodeId primitive, const Cla
   const std::int64_t units = claim.status.is_reserved ? claim.spec.units : claim.status.held_units;
   const NodeId holder = add_owner_of(graph, cluster, record);
   Link link{primitive, holder, HoldLink{link_claim(record, graph.nodes[primitive], units)}};
+  const PodFacts* pod = cluster.pod_at(graph.nodes[holder]);
+  // A pending Pod may release the claim in a later init container.
+  const bool lasts_with_pod = !record.is_of_gate && claim.status.granted_lifetime == core::ClaimLifetime::pod;
+  link.as<HoldLink>().is_of_replica = lasts_with_pod && pod != nullptr && pod->is_replica() && pod->phase != "Pending";
   link.may_end = claim.status.is_reserved;  // a link that may end is never part of a deadlock
   if (claim.status.is_reserved) link.message = "reserved";
   if (claim.status.granted_time != 0) link.since = from_microseconds(claim.status.granted_time);

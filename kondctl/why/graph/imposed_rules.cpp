@@ -84,6 +84,9 @@ Fix ask_owner_of(const Rules& rules, std::string_view condition, std::string_vie
 Fix limit_only_starts(const Link& link, std::string_view pods) {
   constexpr const char* condition = "If only starts need a limit,";
   if (link.claim().imposed) return ask_owner_of(rules_of(link), condition, "to add --until Ready, for later Pods");
+  if (!link.claim().is_of_gate)
+    return hint(fmt::format("{} let the Pods acquire with --lifetime ttl. The claims then expire while the Pods run",
+                            condition));
   return hint(fmt::format("{} give {} the annotation {}: Ready", condition, pods, jobs::until_annotation));
 }
 

@@ -24,7 +24,7 @@ using Rules = std::vector<std::string>;  // names of rules; they are not safe to
 /// Returns the fix "CONDITION ask the owner of the rule a REQUEST", with a command that shows the rules.
 [[nodiscard]] Fix ask_owner_of(const Rules& rules, std::string_view condition, std::string_view request);
 
-/// Returns how to let such claims end when their Pod is ready. `pods` says which Pods need an annotation for that.
+/// Returns how to let such claims end after their Pod has started. `pods` says which gated Pods need an annotation.
 [[nodiscard]] Fix limit_only_starts(const Link& link, std::string_view pods);
 
 /// Explains rules to a reader who has never heard of them.

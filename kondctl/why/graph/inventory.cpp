@@ -81,8 +81,9 @@ bool Inventory::store_object(const Source& source, const ViewEvent& event, Objec
   // Deployments and Events are only listed once an object needs them. If the graph is about all namespaces, one
   // cluster-wide source serves all objects.
   const std::string& scope = home_.empty() ? home_ : name.ns;
-  // A Pod that waits behind a scheduling gate may be part of a rollout that is stuck.
-  if (pod != nullptr && pod->gated && pod->is_of_deployment()) listings_.try_emplace(deployment_source(scope));
+  // A Pod that waits may be part of a rollout that is stuck.
+  const bool may_wait = pod != nullptr && (pod->gated || pod->may_wait_in_kondctl);
+  if (may_wait && pod->is_of_deployment()) listings_.try_emplace(deployment_source(scope));
   // FailedCreate Events say why a started Job has no Pod.
   const auto* workload = std::get_if<WorkloadFacts>(&*facts);
   const bool lacks_pod =

@@ -256,6 +256,9 @@ PodFacts PodReader::read(const json& pod) {
   if (facts.gated) return facts;
   if (facts.pending) facts.problem = problem_of_pending(pod, *facts.pending, /*had_turn=*/facts.opened.has_value());
   if (!facts.has_ended()) {
+    const json* ready = kube::condition_of(pod, "Ready");
+    facts.is_unready = ready == nullptr || text_at(*ready, "status") != "True";
+    facts.may_wait_in_kondctl = facts.is_unready && may_run_kondctl(pod);
     read_ended_containers(pod, facts);
     facts.has_skipped_rule = runs_despite_rule(pod);
     facts.has_waiting_note = !kube::annotation_at(pod, jobs::waiting_annotation).empty();

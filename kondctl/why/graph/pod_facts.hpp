@@ -51,6 +51,8 @@ struct PodFacts {
   std::optional<Cause> problem;     // its message lacks the Pod's name: "cannot be scheduled: ..."
   bool kondctl_has_failed = false;  // `problem` is the exit of a kondctl container
   bool runs_container = false;
+  bool is_unready = false;           // false also if only its metadata was read
+  bool may_wait_in_kondctl = false;  // it is unready, and the command of a container names kondctl
   std::optional<kube::WallTime> created;
   std::optional<jobs::PendingCause> pending;  // set until a container has started, unless the Pod terminates
   bool has_skipped_rule = false;              // jobs::has_skipped_rule()

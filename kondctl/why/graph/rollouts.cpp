@@ -3,12 +3,13 @@
 #include "kondctl/why/graph/reasons.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <fmt/format.h>
 #include <map>
 #include <set>
 
-// Finds rolling updates in a deadlock: the new Pods wait behind a scheduling gate for a primitive that the old Pods
-// hold, and Kubernetes ends no old Pod before a new one is ready. what_if() is a dry run of the primitive's plugin.
+// Finds rolling updates in a deadlock: the new Pods wait for a primitive that the old Pods hold, and Kubernetes ends no
+// old Pod before a new one is ready. A new Pod waits behind a scheduling gate, or in kondctl.
 //
 // find_stuck_rollouts() is a step of build_graph(), and is declared in build_steps.hpp. what_if(primitive, links) shows
 // the plugin only the claims of these links, and returns those that would no longer wait. So an empty result means that
@@ -20,7 +21,7 @@ namespace {
 
 struct Rollout {
   DeploymentFacts deployment;
-  std::int64_t started = 0;  // its Pods that are neither gated, terminating nor ended
+  std::int64_t started = 0;  // its Pods that are neither held back, terminating nor ended
 
   /// Returns whether Kubernetes will end a started Pod, at the latest when all started Pods are ready.
   [[nodiscard]] bool ends_a_pod() const {
@@ -36,8 +37,20 @@ std::string owner_id_of(const PodFacts* pod) {
   return pod != nullptr && pod->owner ? id_of(pod->owner->ref) : std::string{};
 }
 
+/// Returns whether the Pod does not get ready before it has its grants.
+bool is_held_back(const Graph& graph, const Snapshot& cluster, const ObjectRef& ref, const PodFacts& pod) {
+  if (pod.gated) return true;
+  const auto node = graph.find(ref);
+  if (!node || !pod.is_unready) return false;
+  // A pending Pod waits in an init container. A running Pod may only be starting, and get ready while it waits.
+  constexpr std::chrono::minutes usual_readiness{1};
+  return std::ranges::any_of(graph.open_links<WaitLink>(*node), [&](LinkId id) {
+    return pod.phase == "Pending" || cluster.now - graph.links[id].since.value_or(cluster.now) >= usual_readiness;
+  });
+}
+
 /// Returns all Deployments, because one that does not roll can hold a primitive too. Returns none if none is rolling.
-Rollouts rollouts_in(const Snapshot& cluster) {
+Rollouts rollouts_in(const Graph& graph, const Snapshot& cluster) {
   Rollouts rollouts;
   const auto add = [&](const Source&, const auto& name, const auto& facts) {
     rollouts.emplace(id_of({deployment_type, name.ns, name.name}), Rollout{facts});
@@ -48,8 +61,9 @@ Rollouts rollouts_in(const Snapshot& cluster) {
   for (const Source::Content content : {Source::Content::pods, Source::Content::pod_metadata}) {
     cluster.inventory.each<PodFacts>(content, [&](const Source&, const kube::NamespacedName& name, const PodFacts&) {
       // Metadata does not show a Pod's scheduling gates, but the list of pending Pods does.
-      const auto* pod = std::get_if<PodFacts>(cluster.facts_of({pod_type, name.ns, name.name}));
-      if (pod == nullptr || pod->gated || pod->is_terminating || pod->has_ended()) return;
+      const ObjectRef ref{pod_type, name.ns, name.name};
+      const auto* pod = std::get_if<PodFacts>(cluster.facts_of(ref));
+      if (pod == nullptr || pod->is_terminating || pod->has_ended() || is_held_back(graph, cluster, ref, *pod)) return;
       if (const auto owner = rollouts.find(owner_id_of(pod)); owner != rollouts.end()) ++owner->second.started;
     });
   }
@@ -61,10 +75,8 @@ std::vector<LinkId> lasting_holders(const Graph& graph, const Snapshot& cluster,
                                     NodeId primitive) {
   std::vector<LinkId> holders = graph.open_links<HoldLink>(primitive);
   std::erase_if(holders, [&](LinkId id) {
-    const PodFacts* pod = cluster.pod_at(graph.nodes[graph.links[id].to]);
-    const bool holds_for_life = pod != nullptr && pod->opened && !graph.links[id].as<HoldLink>().is_until_ready;
-    if (!graph.links[id].claim().is_of_gate || !holds_for_life) return true;
-    const auto owner = rollouts.find(owner_id_of(pod));
+    if (!graph.links[id].as<HoldLink>().is_of_replica) return true;
+    const auto owner = rollouts.find(owner_id_of(cluster.pod_at(graph.nodes[graph.links[id].to])));
     return owner == rollouts.end() || owner->second.ends_a_pod();
   });
   return holders;
@@ -102,13 +114,15 @@ Cause cause_of_rollout(const Graph& graph, NodeId id, const Link& waits, const R
   return cause;
 }
 
-/// Returns the waiting claims of an owner's gated Pods, by primitive. Returns none if a Pod is about to start.
-std::map<NodeId, std::vector<LinkId>> gate_claims_of(const Graph& graph, const Snapshot& cluster, NodeId owner) {
+/// Returns the waiting claims of an owner's Pods that are held back, by primitive. Returns none if a Pod is about to
+/// start.
+std::map<NodeId, std::vector<LinkId>> blocked_claims_of(const Graph& graph, const Snapshot& cluster, NodeId owner) {
   std::map<NodeId, std::vector<LinkId>> claims;
   for (const LinkId runs : graph.open_links<ChildLink>(owner)) {
     const NodeId id = graph.links[runs].to;
     const PodFacts* pod = cluster.pod_at(graph.nodes[id]);
-    if (pod == nullptr || !pod->gated || pod->gated->needs.all.empty()) continue;
+    if (pod == nullptr || !is_held_back(graph, cluster, graph.nodes[id].ref, *pod)) continue;
+    if (pod->gated && pod->gated->needs.all.empty()) continue;
     const std::vector<LinkId> waits = graph.open_links(id);
     if (waits.empty()) return {};
     for (const LinkId link : waits)
@@ -122,14 +136,14 @@ std::map<NodeId, std::vector<LinkId>> gate_claims_of(const Graph& graph, const S
 
 /// Returns a finding for each stuck Deployment. If in doubt, it assumes that a rollout continues.
 std::vector<Finding> find_stuck_rollouts(const Graph& graph, const Snapshot& cluster, const WhatIf& what_if) {
-  const Rollouts rollouts = rollouts_in(cluster);
+  const Rollouts rollouts = rollouts_in(graph, cluster);
   std::vector<Finding> found;
   for (const auto& [name, rollout] : rollouts) {
     const auto deployment = graph.ids.find(name);
     if (!rollout.deployment.is_rolling || rollout.ends_a_pod() || deployment == graph.ids.end()) continue;
     std::set<NodeId> involved = {deployment->second};
     std::optional<LinkId> blocked;  // stays set only if old Pods block the new ones at every primitive
-    for (const auto& [primitive, waiting] : gate_claims_of(graph, cluster, deployment->second)) {
+    for (const auto& [primitive, waiting] : blocked_claims_of(graph, cluster, deployment->second)) {
       std::vector<LinkId> links = lasting_holders(graph, cluster, rollouts, primitive);
       std::vector<NodeId> old_pods;
       for (const LinkId held : links)

@@ -306,6 +306,50 @@ TEST(Rollout, is_in_a_deadlock_only_if_no_old_pod_ends_and_no_new_one_starts) {
   }
 }
 
+TEST(Rollout, is_in_a_deadlock_if_the_new_pod_waits_in_kondctl_for_claims_that_last_with_the_old_pods) {
+  struct Case {
+    int replicas;
+    std::string cure;  // empty: no deadlock
+    std::string of_new_pod = R"({"phase": "Pending"})", waits_since = "10:29:55", lifetime = "Pod",
+                old_phase = "Running";
+  };
+  const std::string ready = R"({"conditions": [{"type": "Ready", "status": "True"}]})";
+  const Case cases[] = {{2, R"("maxUnavailable":1)"},
+                        {2, "--lifetime ttl"},
+                        {3, "Recreate"},
+                        {2, "maxUnavailable", "{}", "10:20:00"},
+                        {2, "", "{}"},  // it may only be starting
+                        {2, "", ready, "10:20:00"},
+                        {2, "", R"({"phase": "Pending"})", "10:29:55", "TTL"},
+                        {2, "", R"({"phase": "Pending"})", "10:29:55", "Pod", "Pending"}};
+  for (const Case& one : cases) {
+    GraphWorld world;
+    world.widget("db", 2);
+    world.deployment("web", one.replicas);
+    for (const std::string name : {"old-1", "old-2"}) {
+      world.holds("pod/" + name, "db")["status"]["lifetime"] = one.lifetime;
+      replica(world.pod(name))["status"]["phase"] = one.old_phase;
+    }
+    world.waits("pod/new", "db")["metadata"]["creationTimestamp"] = "2024-01-15T" + one.waits_since + "Z";
+    json& pod = replica(world.pod("new"));
+    pod["spec"]["initContainers"] =
+        R"([{"name": "acquire", "command": ["sh", "-c", "kondctl widget acquire db"]}])"_json;
+    pod["status"].merge_patch(json::parse(one.of_new_pod));
+    EXPECT_EQ(world.reasons("widget/db").at(0) == "RolloutDeadlock", !one.cure.empty()) << "case " << &one - cases;
+    EXPECT_THAT(world.why("deployment/web"), HasSubstr(one.cure));
+  }
+}
+
+TEST(Replicas, that_have_acquired_with_the_lifetime_pod_do_not_end_by_themselves) {
+  GraphWorld world;
+  world.widget("db", 1);
+  world.holds("pod/first", "db")["status"]["lifetime"] = "Pod";
+  replica(world.pod("first"));
+  world.waits("pod/second", "db");
+  replica(world.pod("second"));
+  EXPECT_THAT(world.reasons("pod/second"), ElementsAre("HeldByReplicas"));
+}
+
 TEST(Rollout, gets_nothing_from_a_deployment_at_rest_and_needs_the_right_to_list_deployments) {
   GraphWorld world;
   world.widget("db", 2);
