@@ -12,7 +12,6 @@ konductor_library(kondctl_claim
     protocol/acquire/holder_lookup.cpp
     protocol/hold/granted_claims.cpp
     protocol/hold/multi_claim_machine.cpp
-    protocol/acquire/expiry_warning.cpp
     protocol/acquire/position_lookup.cpp
     protocol/hold/renewals.cpp
     protocol/hold/run_machine.cpp
@@ -31,6 +30,7 @@ konductor_library(kondctl_claim
     protocol/create/claim_name.cpp
     protocol/create/claim_owner.cpp
     protocol/create/claim_search.cpp
+    protocol/create/claim_terms.cpp
     protocol/create/enclosing.cpp
     protocol/create/holder_note.cpp
     protocol/create/claim_creator.cpp
@@ -67,7 +67,6 @@ konductor_library(kondctl_claim
     protocol/acquire/holder_lookup.hpp
     protocol/hold/granted_claims.hpp
     protocol/hold/multi_claim_machine.hpp
-    protocol/acquire/expiry_warning.hpp
     protocol/acquire/position_lookup.hpp
     protocol/hold/renewals.hpp
     protocol/hold/run_machine.hpp
@@ -87,6 +86,7 @@ konductor_library(kondctl_claim
     protocol/create/claim_owner.hpp
     protocol/create/claim_search.hpp
     protocol/create/claim_snapshot.hpp
+    protocol/create/claim_terms.hpp
     protocol/create/enclosing.hpp
     protocol/create/holder_note.hpp
     protocol/create/claim_creator.hpp
@@ -355,6 +355,7 @@ konductor_library(kondctl_os
     os/group_guard.cpp
     os/inherited_state.cpp
     os/input_file.cpp
+    os/lineage.cpp
     os/name_lock.cpp
     os/parent_link.cpp
     os/process_access.cpp
@@ -371,6 +372,7 @@ konductor_library(kondctl_os
     os/group_guard.hpp
     os/inherited_state.hpp
     os/input_file.hpp
+    os/lineage.hpp
     os/name_lock.hpp
     os/parent_link.hpp
     os/process_access.hpp

@@ -6,7 +6,6 @@ metadata:
   name: fail-fast
 spec:
   permits: 2
-  lifetime: Pod # a permit is free when its pod has ended
 ---
 apiVersion: batch/v1
 kind: Job

@@ -5,7 +5,6 @@ metadata:
   name: api-quota
 spec:
   permits: 2
-  lifetime: Pod # a permit is free when its pod has ended
 ---
 apiVersion: batch/v1
 kind: Job

@@ -5,7 +5,6 @@ metadata:
   name: init-container
 spec:
   permits: 2
-  lifetime: Pod # nobody has to renew a permit while its pod works
 ---
 apiVersion: batch/v1
 kind: Job

@@ -27,8 +27,8 @@ spec:
       containers:
         - name: elect
           image: konductor.io/konductor:dev
-          # --keep: Kubernetes stops the sidecar and main at the same time, and main may take longer. The lease is free when the pod has ended.
-          command: ["kondctl", "lease", "hold", "leader-election", "--wait", "--keep", "--stop-grace=5s", "--probe-address=127.0.0.1:8085"]
+          # --stop-grace says that main stops when /readyz fails. So the lease can expire if this node is lost.
+          command: ["kondctl", "lease", "hold", "leader-election", "--wait", "--stop-grace=5s", "--probe-address=127.0.0.1:8085"]
           terminationMessagePolicy: FallbackToLogsOnError # `kubectl describe pod` shows why kondctl failed
           securityContext:
             readOnlyRootFilesystem: true

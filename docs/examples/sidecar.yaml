@@ -32,8 +32,8 @@ spec:
       containers:
         - name: hold
           image: konductor.io/konductor:dev
-          # --keep: Kubernetes stops the sidecar and main at the same time, and main may take longer. The permit is free when the pod has ended.
-          command: ["kondctl", "semaphore", "hold", "sidecar", "--wait", "--keep", "--ttl=60s", "--stop-grace=15s", "--probe-address=:8085"]
+          # --stop-grace says that main stops when /readyz fails. So the permit can expire if this node is lost.
+          command: ["kondctl", "semaphore", "hold", "sidecar", "--wait", "--ttl=60s", "--stop-grace=15s", "--probe-address=:8085"]
           terminationMessagePolicy: FallbackToLogsOnError # `kubectl describe pod` shows why kondctl failed
           securityContext:
             readOnlyRootFilesystem: true

@@ -37,7 +37,7 @@ class Call {
   void start(Host& host);
   /// Passes an event to the machine. Inside of resume() only Woken is allowed; it is delivered after the current step.
   void dispatch(const MachineEvent& event);
-  [[nodiscard]] virtual std::span<const int> signals() const { return termination_signals; }
+  [[nodiscard]] virtual std::vector<int> signals() const { return fatal_signals(); }
   virtual void on_signal(int number);  // by default, passes Signalled to the machine
 
   [[nodiscard]] Session& session() const { return session_; }

@@ -38,7 +38,7 @@ EvaluationDriver::EvaluationDriver(Session& session, EvaluationMachine& machine)
 WaitOutcome EvaluationDriver::run() {
   session_.io.restart();
   boost::asio::signal_set signals(session_.io);
-  catch_signals(signals, termination_signals);
+  catch_signals(signals, fatal_signals());
   signals.async_wait([this](const boost::system::error_code& error, int number) {
     if (!error) signal(number == SIGINT ? Signal::interrupt : Signal::terminate);
   });

@@ -133,7 +133,7 @@ void Session::log_in() {
   const auto& timeout = options.claim.timeout;
   const kube::MonoTime until = timeout ? started + *timeout : kube::MonoTime::max();
   // A signal ends this wait, but stays pending, so that the command handles it afterwards.
-  const PendingSignals signals(io.get_executor(), termination_signals);
+  const PendingSignals signals(io.get_executor(), fatal_signals());
   io.restart();
   boost::asio::co_spawn(io, client->log_in(until), [this](const std::exception_ptr&) { ready_at_ = kube::mono_now(); });
   while (!ready_at_ && !signals.has_arrived() && io.run_one() != 0) {

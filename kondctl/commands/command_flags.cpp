@@ -137,12 +137,13 @@ void CommandTree::Impl::add_kept_claim_flags(CLI::App& app, const Leaf& leaf) {
   if (leaf.kind->offers_lifetime() && !declares(leaf.command, "lifetime"))
     add_host_flag(app, "lifetime", lifetime_values,
                   fmt::format("When the claim ends. pod: when the Pod has ended. ttl: when it is not renewed within "
-                              "its TTL (default: the {}'s lifetime, else ttl)",
+                              "its TTL (default: pod in a Pod, unless the {}'s lifetime is TTL)",
                               leaf.kind->names.singular));
   if (!declares(leaf.command, "confirm-grant"))
-    app.add_flag("--confirm-grant", raw_.confirm_grant,
-                 "With --wait: if kondctl dies while it waits, its grant expires after 45s, and not after the TTL. All "
-                 "processes of this holder need kondctl 0.7.0 or later");
+    app.add_flag(
+        "--confirm-grant", raw_.confirm_grant,
+        "With --wait: if kondctl dies while it waits, its grant expires after 45s, and not after the TTL. This "
+        "is the default for a claim that names no Pod");
 }
 
 void CommandTree::Impl::add_run_flags(CLI::App& app, const Leaf& leaf) {
@@ -166,7 +167,7 @@ void CommandTree::Impl::add_run_flags(CLI::App& app, const Leaf& leaf) {
                  "Send all signals but SIGKILL only to the command's first process, so that it can drain its workers");
   // The command has no --keep if the release reports the work's outcome, or if the grant is used up at once.
   if (leaf.kind->holders_report || leaf.kind->consumes() || declares(leaf.command, "keep")) return;
-  std::string help = "For a claim that `acquire` has made: do not release it after the command";
+  std::string help = "Do not release the claim after the command, even if this command has created it";
   if (!run_once_command_.empty())
     help += fmt::format(". To run a command at most once in each period, use `{}`", run_once_command_);
   app.add_flag("--keep", raw_.keep, help);
@@ -210,8 +211,10 @@ void CommandTree::Impl::add_hold_flags(CLI::App& app) {
                 "Serve HTTP probes at IP:PORT or :PORT. /readyz returns 200 while the claim is held, otherwise 503");
   add_host_flag(app, "stop-grace", "DURATION",
                 "If renewals fail, report the claim as not held this long before it expires (default 10s; less if the "
-                "TTL is short)");
-  app.add_flag("--keep", raw_.keep, "On SIGTERM, do not release the claim: it ends with its Pod, or after its TTL");
+                "TTL is short). Without this flag, the claim of a sidecar does not expire while its Pod exists");
+  app.add_flag("--keep", raw_.keep,
+               "On SIGTERM, do not release the claim: it ends with its Pod, or after its TTL. This is the default for "
+               "a sidecar");
 }
 
 void CommandTree::Impl::add_stdio_flags(CLI::App& app, const CommandDeclaration* command) {

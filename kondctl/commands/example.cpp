@@ -35,7 +35,7 @@ std::string typical_flags(const core::KindDeclaration& kind, Action action) {
   switch (action) {
     case Action::acquire: return wait;
     case Action::run: return wait + " -- sleep 60";
-    case Action::hold: return wait + " --probe-address :8080";
+    case Action::hold: return wait + " --probe-address :8080 --stop-grace 10s";
     case Action::renew:
     case Action::release: return " --claim CLAIM";
     case Action::hand_over: return " --to CLAIM";

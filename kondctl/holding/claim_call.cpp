@@ -38,29 +38,17 @@ void reserve_claim(NameLock& lock, ClaimStep& step, const std::string& ns) {
   step.finish = ClaimOutcome{ExitCode::usage, why, std::nullopt};
 }
 
-/// An adopted claim is one that an earlier command of this holder has created. Returns when this command releases such
-/// a claim, as the end of a message. Empty if it never does.
-std::string_view when_released(const ActionOptions& options) {
-  const HoldingOptions& holding = options.claim.holding;
-  if (options.action == core::Action::acquire) return {};
-  // With --with, one refusal releases all claims, even with --keep.
-  if (holding.keep) return options.with.empty() ? "" : "unless all claims are granted";
-  // Suggest --keep only where it applies. With `holders_report`, the release reports whether the work has succeeded.
-  const bool can_keep = !holding.stdio && !options.kind->holders_report && options.with.empty();
-  return can_keep ? "at the end; --keep leaves it held" : "at the end";
-}
-
 }  // namespace
 
 ClaimCall::ClaimCall(Session& session, ClaimPlan plan) : Call(session), plan_(std::move(plan)) {
   for (RequiredClaim& required : plan_.claims) {
     // `kondctl serve` sets `process` on claims with a random name. They need no lock, which saves a file descriptor.
     const auto lock = required.request.process.empty() ? std::make_shared<NameLock>() : nullptr;
-    required.inspect = [this, lock, ns = required.request.claim.ns,
+    required.inspect = [this, lock, ns = required.request.claim.ns, keeper = required.request.keeper,
                         outer_inspect = std::move(required.inspect)](ClaimStep& step) {
       if (lock) reserve_claim(*lock, step, ns);
       if (outer_inspect) outer_inspect(step);
-      inspect(step, ns);
+      inspect(step, ns, keeper);
     };
   }
 }
@@ -88,7 +76,7 @@ void ClaimCall::start_acquiring() {
 }
 
 /// Sees each step of a claim up to its grant or refusal, and may change the step before the HoldingSession acts on it.
-void ClaimCall::inspect(ClaimStep& step, const std::string& ns) {
+void ClaimCall::inspect(ClaimStep& step, const std::string& ns, Keeper keeper) {
   const ActionOptions& options = session().options;
   // Only `run` and --stdio can skip work that is done already. For other verbs, exit code 0 would look like a grant.
   const bool can_skip_work = options.action == core::Action::run || options.claim.holding.stdio;
@@ -97,10 +85,13 @@ void ClaimCall::inspect(ClaimStep& step, const std::string& ns) {
   if (!step.finish || !step.finish->grant) return;
   const ClaimOutcome::Grant& grant = *step.finish->grant;
   session().console.detail(fmt::format("granted claim {}/{}, token {}", ns, grant.claim, grant.token));
-  const std::string_view release_time = when_released(options);
-  if (grant.adopted && !grant.is_used_up && !release_time.empty())
+  if (!grant.adopted || grant.is_used_up || keeper != Keeper::process || options.claim.holding.keep) return;
+  if (grant.outlasts_command) {
+    step.notes.push_back({fmt::format("uses the claim {}/{} of this holder, and leaves it held", ns, grant.claim)});
+  } else {
     step.notes.push_back(
-        {fmt::format("took over the claim {}/{} of this holder, and releases it {}", ns, grant.claim, release_time)});
+        {fmt::format("took over the claim {}/{} of this holder, and releases it at the end", ns, grant.claim)});
+  }
 }
 
 MachineStep ClaimCall::resume(const MachineEvent& event, Now now) {

@@ -48,7 +48,7 @@ class ClaimCall : public Call {
   MachineStep resume(const MachineEvent& event, Now now) final;
   boost::asio::awaitable<void> acquire_unless_reentrant();
   void start_acquiring();
-  void inspect(ClaimStep& step, const std::string& ns);
+  void inspect(ClaimStep& step, const std::string& ns, Keeper keeper);
   void end_without_grant(ExitCode code);
 
   ClaimPlan plan_;  // its claims move into holding_

@@ -4,7 +4,6 @@
 #include "kondctl/os/signals.hpp"
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <csignal>
 #include <string>
@@ -130,9 +129,10 @@ void CommandCall::end_work(const ReleaseClaim& action) {
   }
 }
 
-std::span<const int> CommandCall::signals() const {
-  static constexpr std::array all{SIGCHLD, SIGCONT, SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2, SIGWINCH};
-  return all;
+std::vector<int> CommandCall::signals() const {
+  std::vector<int> numbers = fatal_signals();
+  numbers.insert(numbers.end(), {SIGCHLD, SIGCONT, SIGWINCH});
+  return numbers;
 }
 
 void CommandCall::on_signal(int number) {
@@ -144,7 +144,7 @@ void CommandCall::on_signal(int number) {
   } else if (was_granted()) {
     WorkProcesses processes = is_termination_signal(number) ? list_processes() : WorkProcesses{};
     resume_run(SignalReceived{number, std::move(processes)});
-  } else if (is_termination_signal(number)) {
+  } else if (number != SIGWINCH) {
     ClaimCall::on_signal(number);  // no command runs yet, so the signal ends the wait for the claims
   }
   dispatch(Woken{});  // runs the claims' machine, and through on_time() sets the timer for the RunMachine's deadline

@@ -21,7 +21,7 @@ class CommandCall : public ClaimCall {
   /// Start `guard` early: it is forked, and would inherit the files and connections that are open by then.
   CommandCall(Session& session, ClaimPlan plan, std::unique_ptr<GroupGuard> guard);
 
-  [[nodiscard]] std::span<const int> signals() const override;
+  [[nodiscard]] std::vector<int> signals() const override;
   void on_signal(int number) override;
   /// Call this after the call has ended. Returns at once, unless kondctl is process 1 and its exit would kill a process
   /// that continues without the claim.

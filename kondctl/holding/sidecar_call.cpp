@@ -59,9 +59,12 @@ std::optional<MonoTime> SidecarCall::on_time(MonoTime now) {
 
 void SidecarCall::on_signal(int number) {
   if (state_ == State::waiting) return ClaimCall::on_signal(number);
-  // Held claims are released, unless --keep is given. In the later states a release is already planned or running.
-  // Ctrl-C then exits without waiting for it, and any other signal starts it at once.
-  const bool skips_release = is_held() ? options_.keep : number == SIGINT;
+  // Kubernetes signals all containers of a Pod at once, and the others can work on after their sidecar has exited.
+  const bool is_sidecar = granted().front().request.keeper == Keeper::sidecar;
+  const bool keeps = options_.keep || (is_sidecar && number != SIGINT);
+  // In the later states a release is already planned or running. Ctrl-C then exits without waiting for it, and any
+  // other signal starts it at once.
+  const bool skips_release = is_held() ? keeps : number == SIGINT;
   if (is_held()) set_state(State::releasing);
   if (skips_release) return end(exit_code());
   release({});

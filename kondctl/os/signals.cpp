@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <csignal>
+#include <ranges>
 #include <sys/signalfd.h>
 #include <utility>
 
@@ -20,6 +21,13 @@ sigset_t not_ignored(std::span<const int> numbers) {
 }
 
 }  // namespace
+
+std::vector<int> fatal_signals() {
+  std::vector<int> numbers{SIGUSR1, SIGUSR2, SIGALRM, SIGSTKFLT, SIGXCPU, SIGXFSZ, SIGVTALRM, SIGPROF, SIGIO, SIGPWR};
+  numbers.append_range(termination_signals);
+  numbers.append_range(std::views::iota(SIGRTMIN, SIGRTMAX + 1));
+  return numbers;
+}
 
 void catch_signals(boost::asio::signal_set& signals, std::span<const int> numbers) {
   const sigset_t handled = not_ignored(numbers);

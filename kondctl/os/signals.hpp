@@ -9,11 +9,16 @@
 #include <csignal>
 #include <functional>
 #include <span>
+#include <vector>
 
 namespace konductor::kondctl {
 
 /// Signals that end a wait or a command.
 inline constexpr std::array<int, 4> termination_signals{SIGINT, SIGTERM, SIGHUP, SIGQUIT};
+
+/// Returns the signals whose default action ends a process, except SIGPIPE and those of a crash. A wait must catch all
+/// of them: an image can name any as its stop signal, and Linux drops a signal for process 1 that has no handler.
+[[nodiscard]] std::vector<int> fatal_signals();
 
 /// Adds `numbers` to `signals`, and unblocks them. Signals that our parent made us ignore stay ignored (nohup, a
 /// background job of a script).

@@ -1,7 +1,6 @@
 // `kondctl KIND acquire`: gets a claim, prints the grant, and exits while the claim stays held.
 #include "kondctl/edits/primitive_edit.hpp"
 #include "kondctl/protocol/acquire/claim_messages.hpp"
-#include "kondctl/protocol/acquire/expiry_warning.hpp"
 #include "kondctl/protocol/machine/advice.hpp"
 #include "kondctl/verbs/claim_verbs.hpp"
 #include "kondctl/verbs/output.hpp"
@@ -80,6 +79,15 @@ Result<void> check_lifetime(const Session& session, const ClaimRequest& request)
                fmt::format("--lifetime pod is not possible: {}. Without it the claim lasts for its TTL", why)};
 }
 
+void warn_of_expiry(Session& session, const ClaimRequest& request, const ClaimOutcome::Grant& grant) {
+  if (session.options.claim.lifetime == core::ClaimLifetime::pod)
+    session.console.note(
+        fmt::format("asked for lifetime Pod, got TTL: spec.lifetime of {} says so", subject_of(request)));
+  const auto expires_at = session.client->server_now() + (grant.lost_at - kube::mono_now());
+  session.console.note(fmt::format("the claim ends at {} (ttl {}) unless it is renewed, even if this Pod still works",
+                                   kube::to_rfc3339(expires_at), kube::to_string(grant.ttl)));
+}
+
 // Releases a claim whose grant could not be printed. The user does not know its name, and so cannot release it.
 ExitCode release_unreported(Session& session, const ClaimRequest& request, const ClaimOutcome::Grant& grant) {
   const KindDeclaration& kind = *session.options.kind;
@@ -134,13 +142,7 @@ ExitCode acquire(Session& session, ClaimPlan plan, const RunClaimCall& run) {
   if (session.console.has_failed()) return release_unreported(session, request, grant);
   if (grant.is_used_up) return ExitCode::done;  // the units are consumed, as with a rate, so nothing can expire
   if (request.pod) {
-    // `lost_at` is the expiry on the monotonic clock. Convert it to the time of the API server.
-    const auto expires_at = session.client->server_now() + (grant.lost_at - kube::mono_now());
-    const auto primitive_name =
-        request.crosses_namespaces() ? kube::to_string(request.primitive) : request.primitive.name;
-    if (const auto warning =
-            find_expiry_warning(*request.kind, primitive_name, grant, session.options.claim.lifetime, expires_at))
-      session.console.note(*warning);
+    if (grant.lifetime != core::ClaimLifetime::pod) warn_of_expiry(session, request, grant);
   } else {
     session.console.note(fmt::format("not in a Pod: only its TTL ({}) or a release frees the claim: {}",
                                      kube::to_string(grant.ttl),

@@ -1,9 +1,11 @@
 #include "kondctl/verbs/claim_target.hpp"
 
 #include "kondctl/commands/command_tree.hpp"
+#include "kondctl/os/lineage.hpp"
 #include "kondctl/protocol/acquire/claim_messages.hpp"
 #include "kondctl/protocol/create/claim_name.hpp"
 #include "kondctl/protocol/create/claim_owner.hpp"
+#include "kondctl/protocol/create/claim_terms.hpp"
 #include "kondctl/protocol/create/enclosing.hpp"
 #include "kondctl/protocol/create/same_holder.hpp"
 #include "kondctl/verbs/output.hpp"
@@ -73,6 +75,13 @@ std::string other_claims_of_holder(Session& session, const ClaimTarget& target, 
   return hint;
 }
 
+// `command` is the main command, also for a claim of --with.
+Keeper keeper_of(const ActionOptions& command, const Identity& identity) {
+  if (command.action == core::Action::acquire) return Keeper::nobody;
+  const bool holds_for_pod = command.action == core::Action::hold && !command.claim.holding.stdio && identity.pod;
+  return holds_for_pod && is_first_process_of_container() ? Keeper::sidecar : Keeper::process;
+}
+
 }  // namespace
 
 Result<ClaimTarget> resolve_claim_target(const Session& session, const ActionOptions& options) {
@@ -84,6 +93,10 @@ Result<ClaimTarget> resolve_claim_target(const Session& session, const ActionOpt
   target.primitive = {options.name_ns.empty() ? session.ns() : options.name_ns, options.name};
   target.claim = {*ns, options.claim.claim};
   target.identity = std::move(*identity);
+  target.keeper = keeper_of(session.options, target.identity);
+  // Processes that pass the same --slot share a claim on purpose.
+  const bool is_for_script = target.keeper == Keeper::nobody && options.claim.slot.empty() && !options.kind->consumes();
+  if (is_for_script && target.identity.pod) target.script = parent_as_script();
   if (target.claim.name.empty()) {
     // Two sorts of claim get a random name, so that no other process finds them: a grant that is used up at once, and a
     // claim of an SDK (--stdio). The SDK can ask for a stable name with --slot, or outside of `serve` with --holder.
@@ -160,8 +173,8 @@ ClaimRequest claim_request_for(const ActionOptions& options, const ClaimTarget& 
   request.pod = target.identity.pod;
   request.container = target.identity.container;
   request.host = target.identity.host;
-  // Except with `acquire`, this process does the work itself, so it must not adopt the claim of another host.
-  request.is_exclusive = options.action != core::Action::acquire;
+  request.keeper = target.keeper;
+  request.script = target.script;
   request.own_only = target.own_only;
   request.reserved_name = target.reserved_name;
   request.user = target.user;
@@ -169,9 +182,10 @@ ClaimRequest claim_request_for(const ActionOptions& options, const ClaimTarget& 
   request.holder = target.identity.holder;
   request.note = options.claim.note;
   request.ttl = options.claim.ttl;
-  // `run` and `hold` stop their work if they cannot renew, so the next holder need not wait for the Pod to end.
-  const bool renews = options.action != core::Action::acquire && options.kind->offers_lifetime();
-  request.lifetime = renews ? core::ClaimLifetime::ttl : options.claim.lifetime;
+  request.lifetime = options.claim.lifetime;
+  // With --stop-grace, the user says that the work stops when /readyz fails. So a lost node need not block the claim.
+  if (target.keeper == Keeper::sidecar && options.claim.holding.stop_grace && options.kind->offers_lifetime())
+    request.lifetime = core::ClaimLifetime::ttl;
   request.priority = options.claim.priority;
   if (request.kind->orders_work) request.work_created = options.claim.work_created;
   request.wait = options.claim.wait;
@@ -186,7 +200,7 @@ ClaimRequest claim_request_for(const ActionOptions& options, const ClaimTarget& 
   // A surrounding `kondctl run` passes the UIDs and the names of its claims in these two environment variables.
   request.enclosing = parse_enclosing(kube::system_environment().variable(enclosing_variable).value_or(""));
   request.callers = parse_enclosing(kube::system_environment().variable(callers_variable).value_or(""));
-  return request;
+  return with_default_terms(std::move(request));
 }
 
 }  // namespace konductor::kondctl

@@ -19,7 +19,9 @@ struct ClaimTarget {
   std::string reserved_name;   // a Pod's fallback name if someone else has taken the derived one; may be empty
   std::string user;            // the API server's name for this user; empty until find_claim() needs it
   bool is_name_taken = false;  // find_claim() has skipped a claim of another Pod or user
-  ProcessMark mark = {};       // labels that show when the holding process has died; may be empty
+  Keeper keeper = Keeper::process;
+  std::string script = {};  // the value of script_annotation; may be empty
+  ProcessMark mark = {};    // labels that show when the holding process has died; may be empty
 };
 
 /// `options` are session.options, or those of an additional claim that the command names with `--with KIND/NAME`.

@@ -4,6 +4,7 @@
 #include "kondctl/commands/work_created.hpp"
 #include "kondctl/holding/command_call.hpp"
 #include "kondctl/holding/parent.hpp"
+#include "kondctl/os/lineage.hpp"
 #include "kondctl/tables/claim_order.hpp"
 #include "kondctl/verbs/claim_target.hpp"
 #include "kondctl/verbs/output.hpp"
@@ -21,6 +22,7 @@ ClaimSettings claim_settings(Session& session, const ActionOptions& options) {
   static_cast<MachineSettings&>(settings) = session.machine_settings();
   // An orphan is a claim whose holding process has died, for example before this container restarted.
   settings.delete_orphans = std::bind_front(&OrphanSweeper::sweep, &session.orphans());
+  settings.state_of_script = state_of_script;
   // A log needs no queue position. The exception is a kind that `closes`, which grants only while it is open: there
   // the log should say when the primitive opens.
   const bool shows_position = session.global.stderr_is_terminal || options.kind->closes;

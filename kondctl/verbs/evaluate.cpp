@@ -17,7 +17,7 @@ ExitCode evaluate(Session& session, std::span<const core::KindDeclaration> kinds
   // A condition may name a kind that the cluster has, but whose plugin this kondctl lacks. The user gets a warning.
   if (condition_wait.has_unknown_types()) {
     // This object blocks the signals during the look-up. A signal stays pending, and the wait handles it later.
-    const PendingSignals signals(session.io.get_executor(), termination_signals);
+    const PendingSignals signals(session.io.get_executor(), fatal_signals());
     condition_wait.warn_of_missing_plugins(find_missing_kinds(session, kinds));
   }
   const WaitOutcome outcome = EvaluationDriver(session, condition_wait.machine()).run();

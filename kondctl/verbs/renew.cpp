@@ -31,10 +31,16 @@ void print_renewed(Session& session, const ClaimTarget& target, const ClaimSnaps
                                  {"ttl", kube::to_string(ttl)},
                                  {"uid", snapshot.claim.metadata.uid},
                                  {"renewTime", snapshot.claim.spec.renew_time}};
-  print_claim(
-      session, target.claim, result,
-      fmt::format("renewed {} {}: claim {}, token {}, for {}\n", kind.names.singular, kube::to_string(target.primitive),
-                  target.claim.name, snapshot.claim.status.token, kube::to_string(ttl)));
+  const std::string subject =
+      fmt::format("{} {}: claim {}, token {}", kind.names.singular, kube::to_string(target.primitive),
+                  target.claim.name, snapshot.claim.status.token);
+  if (snapshot.claim.status.granted_lifetime != core::ClaimLifetime::pod)
+    return print_claim(session, target.claim, result,
+                       fmt::format("renewed {}, for {}\n", subject, kube::to_string(ttl)));
+  print_claim(session, target.claim, result, fmt::format("renewed {}, until its Pod has ended\n", subject));
+  session.console.warning(
+      "renew has no effect, because the claim lasts until its Pod has ended. If the claim should expire when the "
+      "renewals stop, acquire it with --lifetime ttl");
 }
 
 // A renewal counts only if the claim is still granted, and is not being revoked or deleted.

@@ -1,8 +1,11 @@
 """docs/examples/leader-election.yaml as it stands: one of three replicas leads at any time, whatever becomes of the leader."""
 import itertools
+import signal
+import time
 
-from harness.node import Log, state
+from harness.node import Log, processes, send, state
 from harness.samples import EXAMPLES
+from harness.slowness import in_time
 from harness.world import wait_for
 
 NAME = "leader-election"
@@ -49,5 +52,27 @@ def test_one_replica_leads_at_a_time_however_often_the_leader_is_deleted(world, 
         assert transitions == DELETED + 1
     except AssertionError as failure:
         raise AssertionError(f"{failure}\n{world.describe(ns)}") from None
+    finally:
+        replicas.close()
+
+
+def test_the_next_leader_follows_within_the_ttl_when_the_leader_is_cut_off(world, ns):
+    """A frozen sidecar looks to the operator like one on a node that is cut off: its Pod stays, and it renews nothing."""
+    world.kubectl("apply", "-n", ns, "-f", str(EXAMPLES / f"{NAME}.yaml"))
+    replicas = Replicas(world, ns)
+    try:
+        wait_for("one leads, and the others wait", lambda: replicas.terms() and len(world.api.list(ns, "leaserequests")) == 3, PATIENCE, 0.2)
+        ttl = int(world.api.get(ns, "leases", NAME)["spec"]["ttl"].removesuffix("s"))
+        sidecar = processes(world.api.get(ns, "pods", replicas.terms()[0]), "hold", "kondctl")
+        send(signal.SIGSTOP, sidecar)
+        cut = time.monotonic()
+        try:
+            terms = wait_for("the next one leads", lambda: len(found := replicas.terms()) > 1 and found, PATIENCE, 0.2)
+            took = time.monotonic() - cut
+        finally:
+            send(signal.SIGCONT, sidecar)
+        print(f"      the next leader followed after {took:.1f} s, with a TTL of {ttl} s")
+        assert len(terms) == 2, f"two led at once: {terms}"
+        in_time(took < ttl + 2, f"the next leader followed after {took:.1f} s")
     finally:
         replicas.close()

@@ -3,6 +3,7 @@
 #include "core/model/confirmation.hpp"
 #include "kondctl/protocol/create/claim_codec.hpp"
 #include "kondctl/protocol/create/claim_name.hpp"
+#include "kondctl/protocol/create/claim_terms.hpp"
 #include "kube/values/time.hpp"
 #include "tests/sim/oracle.hpp"
 
@@ -99,13 +100,13 @@ kondctl::ClaimRequest SimClient::request() const {
   request.holder = actor_;
   if (plan_.ttl != Duration{0}) request.ttl = plan_.ttl;
   if (plan_.priority != 0) request.priority = plan_.priority;
-  if (plan_.runs && kind_.declaration.offers_lifetime()) request.lifetime = core::ClaimLifetime::ttl;
-  if (plan_.with_pod) request.lifetime = core::ClaimLifetime::pod;
+  if (plan_.runs) request.keeper = kondctl::Keeper::process;
   request.wait = plan_.wait;
   request.confirms_grant = plan_.confirms_grant;
   const Json fields = kind_.claim_spec(plan_.units, choice_);
   for (const auto& [field, value] : fields.items()) request.fields.push_back({"spec." + field, value.dump()});
-  return request;
+  // The other clients state no lifetime, as hand-written claims do.
+  return plan_.runs || plan_.with_pod ? kondctl::with_default_terms(std::move(request)) : request;
 }
 
 void SimClient::ask() {

@@ -44,7 +44,7 @@ struct ClientPlan {
   bool deaf = false;   // the command hears no SIGTERM
   bool fails = false;  // the command exits with 1
   int takes = 1;       // so many grants it uses, one after the other, if they are used up
-  // As after `acquire --lifetime pod`: it works until its Pod ends, and nothing renews its claim or looks at it.
+  // As after `acquire` in a Pod: it works until its Pod ends, and nothing renews its claim or looks at it.
   bool with_pod = false;
   bool confirms_grant = false;              // --confirm-grant
   std::optional<Duration> dies_after = {};  // if it still waits so long after its start, it dies for good

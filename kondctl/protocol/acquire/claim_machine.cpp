@@ -7,6 +7,7 @@
 #include "kondctl/protocol/acquire/withdrawal.hpp"
 #include "kondctl/protocol/create/claim_creator.hpp"
 #include "kondctl/protocol/create/claim_host.hpp"
+#include "kondctl/protocol/create/claim_terms.hpp"
 #include "kondctl/protocol/machine/absence.hpp"
 #include "kondctl/protocol/machine/advice.hpp"
 #include "kondctl/protocol/machine/deadlines.hpp"
@@ -66,8 +67,9 @@ bool is_truncatable(const core::Claim& claim, const core::KindDeclaration& kind)
 }
 
 /// Decides whether to adopt, replace or refuse this holder's existing claim with the requested name.
-ExistingClaim evaluate_existing(const json& object, const ClaimSnapshot& view, const ClaimRequest& request) {
+ExistingClaim evaluate_existing(const json& object, const ClaimSnapshot& view, const ClaimContext& context) {
   using Use = ExistingClaim::Use;
+  const ClaimRequest& request = context.request;
   const core::Claim& claim = view.claim;
   if (core::is_terminal(claim.status.phase)) return {Use::replace, {}, {}};
   const std::string other = other_container(object, request.container);
@@ -81,8 +83,16 @@ ExistingClaim evaluate_existing(const json& object, const ClaimSnapshot& view, c
   // An earlier process may have used this consumed grant. So a crash can waste a grant, but never uses it twice.
   if (claim.is_used_up()) return {Use::replace, {}, {}};
   const std::string differs = difference(object, request);
-  if (differs.empty()) return {Use::adopt, {}, {}};
+  const auto shortfall = find_ttl_shortfall(claim, request, *context.primitive, context.settings.default_ttl);
+  if (differs.empty() && !shortfall) return {Use::adopt, {}, {}};
   if (!core::holds(claim.status.phase)) return {Use::replace, {}, {}};
+  if (differs.empty()) {
+    return {Use::refuse, ExitCode::failed,
+            fmt::format("this holder already holds {} with a ttl of {}, and the ttl of a granted claim cannot be "
+                        "raised to {}. Renew the claim in time, or release it and acquire again: {}",
+                        subject_of(request), kube::to_string(shortfall->existing),
+                        kube::to_string(shortfall->of_new_claim), how_to_release(request))};
+  }
   return {Use::refuse, ExitCode::failed,
           fmt::format("this holder already holds {} with claim {}, which has a different {}: release that claim first, "
                       "or use another --slot or --holder",
@@ -292,8 +302,8 @@ void ClaimMachine::Impl::on_claim(const RequestSlot::Sent& sent, const Result<js
   // such a wait, so this test must come first.
   const bool is_our_earlier_claim = sent.op == Operation::get_existing && context_.other_host_message.empty();
   if (response || response.error().code == Errc::not_found) standby_.end();
-  const auto evaluate = [&request](const json& object, const ClaimSnapshot& view) {
-    return evaluate_existing(object, view, request);
+  const auto evaluate = [this](const json& object, const ClaimSnapshot& view) {
+    return evaluate_existing(object, view, context_);
   };
   ClaimCreator::Next next = creator_.on_response(sent.op, response, request, evaluate);
   if (const auto* claim = std::get_if<OwnClaim>(&next)) {
@@ -492,9 +502,7 @@ void ClaimMachine::Impl::finish(ClaimOutcome outcome) {
   }
   if (outcome.grant) outcome.grant->claim = context_.request.claim.name;
   const bool is_held = outcome.grant && !outcome.grant->is_used_up;
-  // A claim that was granted before this process adopted it may be shared. `is_exclusive` means that this process does
-  // the work itself, and adopts no claim of another host.
-  if (is_held && grant_wait_.was_found_holding() && !context_.request.is_exclusive)
+  if (is_held && grant_wait_.was_found_holding() && context_.request.keeper == Keeper::nobody)
     context_.note(shared_claim_warning(context_.request));
   context_.step.finish = std::move(outcome);
 }

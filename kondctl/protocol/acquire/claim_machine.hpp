@@ -29,6 +29,8 @@ struct ClaimSettings : MachineSettings {
   /// Starts to delete the orphans of the request's kind, unless that has started. Only deletions after `since` count
   /// for the result. Required if the request has a ProcessMark.
   std::function<Orphans(const ClaimRequest& request, MonoTime since)> delete_orphans;
+  /// Takes the script of an existing claim. If this function is absent, all scripts share the claim.
+  std::function<ScriptState(const std::string& script)> state_of_script;
   /// Describes the queue position of the waiting claim with this UID. `claims` is a LIST of the primitive's claims, and
   /// `primitive` was read before the create. If this function is absent, kondctl does not list the claims.
   std::function<std::string(const nlohmann::json& primitive, const nlohmann::json& claims, const std::string& uid)>
@@ -45,15 +47,15 @@ struct ClaimOutcome {
     std::int64_t units = 1;
     Duration ttl{0};
     core::ClaimLifetime lifetime = core::ClaimLifetime::ttl;  // `pod`: it lasts until its Pod has ended
-    core::ClaimLifetime primitive_lifetime = core::ClaimLifetime::unspecified;  // spec.lifetime of the primitive
-    MonoTime lost_at;                     // the claim is lost then, unless it is renewed
-    bool adopted = false;                 // an earlier process of this holder had created it
+    MonoTime lost_at;                                         // the claim is lost then, unless it is renewed
+    bool adopted = false;                                     // an earlier process of this holder had created it
     std::uint64_t watch = 0;              // id of the watch that still runs on the claim; 0: none does
     std::string claim = {};               // the claim's name, which may differ from the requested one
     std::string given = {};               // what the primitive has assigned, such as a device's name
     bool is_used_up = false;              // the units were consumed: nothing is left to renew or release
     MonoTime start_by = MonoTime::max();  // no work may start after this time
     std::int64_t remainder = 0;           // reported units that were not counted
+    bool outlasts_command = false;        // this process has not taken the grant, and releases it only if it is lost
   };
   std::optional<Grant> grant = std::nullopt;
   bool is_done_already = false;    // no grant, because somebody else has done the work

@@ -4,6 +4,7 @@
 #include "core/model/reasons.hpp"
 #include "core/model/released_messages.hpp"
 #include "kondctl/protocol/machine/advice.hpp"
+#include "kube/values/text.hpp"
 #include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
@@ -126,6 +127,14 @@ std::string shared_claim_warning(const ClaimRequest& request) {
       "this {} already held {}. Its processes share that claim and do not exclude each other: use --slot NAME to give "
       "each its own claim",
       who, subject_of(request));
+}
+
+ClaimOutcome used_by_other_script(const ClaimRequest& request, const ClaimSnapshot& view) {
+  const std::string pid = kube::one_line(view.script.substr(0, view.script.find('/')));
+  return {ExitCode::usage,
+          fmt::format("the claim {} is in use by another script of this container, process {}: use --slot NAME to give "
+                      "each script its own claim",
+                      kube::to_string(request.claim), pid)};
 }
 
 std::string how_to_release(const ClaimRequest& request) {

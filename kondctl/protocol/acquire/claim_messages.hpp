@@ -25,6 +25,7 @@ namespace konductor::kondctl {
 
 /// Warns that the claim was granted to an earlier process of this holder, which may still rely on it.
 [[nodiscard]] std::string shared_claim_warning(const ClaimRequest& request);
+[[nodiscard]] ClaimOutcome used_by_other_script(const ClaimRequest& request, const ClaimSnapshot& view);
 
 [[nodiscard]] std::string how_to_release(const ClaimRequest& request);  // names the command for that
 

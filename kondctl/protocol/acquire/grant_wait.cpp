@@ -3,6 +3,7 @@
 #include "core/model/confirmation.hpp"
 #include "core/model/upkeep.hpp"
 #include "kondctl/protocol/acquire/claim_messages.hpp"
+#include "kondctl/protocol/create/claim_terms.hpp"
 #include "kondctl/protocol/create/enclosing.hpp"
 #include "kondctl/protocol/create/holder_note.hpp"
 #include "kondctl/protocol/machine/advice.hpp"
@@ -66,7 +67,7 @@ GrantWait::Next GrantWait::begin(const OwnClaim& claim, MonoTime sent) {
   // A waiting claim expires without renewals if it has no Pod, or if it reserves.
   const bool can_expire = !context_.request.pod || context_.request.intent == core::Intent::reserve;
   // If an adopted claim needs a renewal, it gets one at once, because the earlier process has stopped renewing it.
-  if (can_expire || has_other_note())
+  if (can_expire || (has_other_note() && !claim_.found_holding))
     renewal_.plan(Operation::renew, claim_.adopted ? context_.now.mono : sent + renewal_pause());
   if (context_.request.intent == core::Intent::acquire) confirm();
   if (!view().claim.metadata.resource_version.empty()) watch();
@@ -375,10 +376,13 @@ GrantWait::Next GrantWait::accept_grant() {
   if (view().claim.awaits_record()) return await_recorded_outcome();
   if (context_.request.kind->consumes()) return consume_grant();
   if (slot_.is_for(Operation::renew)) return {};  // on_grant_renewal() will continue
-  if (lasts_with_pod()) return granted_until(now + ttl());
+  if (claim_.found_holding && state_of_script() == ScriptState::unrelated)
+    return used_by_other_script(context_.request, view());
+  const bool must_annotate = has_other_note() || replaces_script();
+  if (lasts_with_pod() && !must_annotate) return granted_until(now + ttl());
   // A claim can promise that its holder renews a late grant before using it. This applies even without
   // request.confirms_grant, because another process of this holder may have made the promise.
-  const bool must_renew = core::needs_confirmation(view().claim) || has_other_note();
+  const bool must_renew = core::needs_confirmation(view().claim) || must_annotate;
   const bool is_recent = claim_.not_granted_at && now - *claim_.not_granted_at <= ttl() / 3;
   if (!must_renew && is_recent) return granted_until(*claim_.not_granted_at + ttl());
   if (claim_.not_renewable) return GiveUp{failure(*claim_.not_renewable)};
@@ -409,24 +413,18 @@ GrantWait::Next GrantWait::on_renewed_grant(MonoTime sent) {
 }
 
 ClaimOutcome GrantWait::granted_until(MonoTime lost_at) const {
-  using core::ClaimLifetime;
   const core::Claim& claim = view().claim;
-  // A primitive in another namespace was not read. If the lifetime Pod was refused, its spec.lifetime must be TTL.
-  const bool refuses_pod =
-      context_.request.crosses_namespaces() && context_.request.lifetime == ClaimLifetime::pod && !lasts_with_pod();
-  const ClaimLifetime lifetime = lasts_with_pod() ? ClaimLifetime::pod : ClaimLifetime::ttl;
-  const ClaimLifetime primitive_lifetime = refuses_pod ? ClaimLifetime::ttl : context_.primitive->lifetime;
   ClaimOutcome outcome{ExitCode::done, {}, ClaimOutcome::Grant{}};
   outcome.grant = {.uid = claim.metadata.uid,
                    .token = claim.status.token,
                    .units = claim.spec.units,
                    .ttl = ttl(),
-                   .lifetime = lifetime,
-                   .primitive_lifetime = primitive_lifetime,
+                   .lifetime = lasts_with_pod() ? core::ClaimLifetime::pod : core::ClaimLifetime::ttl,
                    .lost_at = lost_at,
                    .adopted = claim_.adopted,
                    .watch = watch_.id(),
-                   .given = claim.status.given};
+                   .given = claim.status.given,
+                   .outlasts_command = claim_.found_holding && outlasts_command(view(), context_.request)};
   return outcome;
 }
 
@@ -439,6 +437,17 @@ GrantWait::Next GrantWait::retry(Operation op, const Error& error) {
 /// Returns whether the claim is adopted, and the next renewal must replace its note with the note of this command.
 bool GrantWait::has_other_note() const {
   return claim_.adopted && !context_.request.note.empty() && view().note != context_.request.note;
+}
+
+/// A claim that names no script is shared by all scripts, as if each were the caller.
+ScriptState GrantWait::state_of_script() const {
+  const auto& look_up = context_.settings.state_of_script;
+  return claim_.adopted && look_up && !view().script.empty() ? look_up(view().script) : ScriptState::ancestor;
+}
+
+/// Returns whether the adopted claim names a script that does not work under it, and must name the caller instead.
+bool GrantWait::replaces_script() const {
+  return !context_.request.script.empty() && state_of_script() != ScriptState::ancestor;
 }
 
 Duration GrantWait::ttl() const {
@@ -495,6 +504,11 @@ kube::Request GrantWait::compose_request(Operation op) {
     patch["metadata"]["annotations"] = {{core::intent_annotation, nullptr},
                                         {enclosing_annotation, enclosing_list(request.enclosing)}};
   if (has_other_note()) patch["metadata"]["annotations"][note_annotation] = request.note;
+  if (core::holds(view().claim.status.phase) && replaces_script()) {
+    patch["metadata"]["annotations"][script_annotation] = request.script;
+    // Of two scripts that take the claim over at the same time, the second gets a conflict, and then sees the first.
+    patch["metadata"]["resourceVersion"] = view().claim.metadata.resource_version;
+  }
   // The promise to renew a late grant applies only while its annotation repeats spec.renewTime.
   if (request.confirms_grant && view().claim.status.phase == Phase::pending)
     patch["metadata"]["annotations"][core::confirms_annotation] =

@@ -77,6 +77,8 @@ class GrantWait {
   void watch();
   kube::Request compose_request(Operation op);
   [[nodiscard]] bool has_other_note() const;
+  [[nodiscard]] ScriptState state_of_script() const;
+  [[nodiscard]] bool replaces_script() const;
   [[nodiscard]] Duration ttl() const;
   [[nodiscard]] Duration renewal_pause() const;
   [[nodiscard]] bool lasts_with_pod() const;

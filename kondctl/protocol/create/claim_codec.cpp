@@ -114,6 +114,9 @@ json compose_claim(const ClaimRequest& request, kube::WallTime requested_at) {
   if (is_owned_by_pod(request)) set_owner(object, "v1", "Pod", *request.pod);
   if (!request.container.empty()) object["metadata"]["annotations"][container_annotation] = request.container;
   if (!request.host.empty()) object["metadata"]["annotations"][host_annotation] = request.host;
+  if (request.keeper == Keeper::nobody && !request.kind->consumes())
+    object["metadata"]["annotations"][acquired_annotation] = "true";
+  if (!request.script.empty()) object["metadata"]["annotations"][script_annotation] = request.script;
   if (!request.note.empty()) object["metadata"]["annotations"][note_annotation] = request.note;
   // This annotation repeats spec.renewTime, which a new claim does not have yet.
   if (request.confirms_grant) object["metadata"]["annotations"][core::confirms_annotation] = core::confirms_value("");
@@ -152,6 +155,8 @@ Result<ClaimSnapshot> parse_claim_snapshot(const json& object, const core::KindD
   if (const json* served = kube::condition_of(object, core::served_condition))
     view.verdict = text_at(*served, "message");
   view.note = note_of(object);
+  view.script = kube::annotation_at(object, script_annotation);
+  view.is_acquired = kube::annotation_at(object, acquired_annotation) == "true";
   view.requested_at = text_at(object, "spec.requestedAt");
   // `acknowledged` means that the operator has written a phase. The condition Granted shows an operator's work too.
   const json* granted = kube::condition_of(object, "Granted");
@@ -206,7 +211,8 @@ std::string difference(const json& object, const ClaimRequest& request) {
     std::string path = "spec." + units;
     if (integer_at(object, path).value_or(1) != integer_at(wanted, path).value_or(1)) return path;
   }
-  if (request.lifetime == core::ClaimLifetime::pod && !may_last_with_pod(object)) return "spec.lifetime";
+  const bool demands_pod = request.lifetime == core::ClaimLifetime::pod && !request.is_default_lifetime;
+  if (demands_pod && !may_last_with_pod(object)) return "spec.lifetime";
   if (request.work_created &&
       core::parse_work_age(annotation_of(object, core::work_annotation)) != work_age_of(request))
     return core::work_annotation;

@@ -20,6 +20,20 @@ namespace konductor::kondctl {
 /// A random value for each `kondctl serve` process, whose one watch selects its claims by this label.
 inline constexpr const char* process_label = "sync.konductor.io/process";
 inline constexpr const char* container_annotation = "sync.konductor.io/container";
+/// "true" on the claims of `acquire`.
+inline constexpr const char* acquired_annotation = "sync.konductor.io/acquired";
+/// "PID/START_TIME" of the claim's script, which is the process that has called `acquire` and works under the claim.
+inline constexpr const char* script_annotation = "sync.konductor.io/script";
+
+/// What a claim's script is to the process that finds the claim.
+enum class ScriptState { exited, ancestor, unrelated };
+
+/// Who looks after a claim once it is granted.
+enum class Keeper {
+  nobody,   // `acquire` exits at the grant
+  process,  // `run` and `hold` renew the claim, and release it when the work has stopped
+  sidecar   // `hold` as the first process of a container; the Pod's other containers can work on without it
+};
 
 inline constexpr const char* network_label = "sync.konductor.io/network";
 inline constexpr const char* socket_label = "sync.konductor.io/socket";
@@ -49,13 +63,15 @@ struct ClaimRequest {
   std::string user;                 // outside of Pods: the API server's name for the user; empty: unknown
   std::string host;                 // outside of Pods: the value of host_annotation
   std::string process;              // the value of process_label; empty: the claim has no label
-  bool is_exclusive = false;        // this process does the work, so it adopts no claim of another host
-  bool own_only = false;            // never use a claim of another Pod or user
+  std::string script;               // the value of script_annotation; empty: none
+  Keeper keeper = Keeper::nobody;
+  bool own_only = false;  // never use a claim of another Pod or user
   // The fallback name if another owner's claim has the name `claim`. It ends with the Pod's UID, so that an admission
   // policy can reserve it for this Pod. Empty: there is no fallback.
   std::string reserved_name;
   std::optional<kube::Duration> ttl;
   core::ClaimLifetime lifetime = core::ClaimLifetime::unspecified;
+  bool is_default_lifetime = false;  // the user has not asked for `lifetime`, so an existing claim need not have it
   std::optional<std::int64_t> priority;
   bool wait = false;
   bool tries_once = false;         // --wait --timeout 0: `wait` is false, and "not now" counts as a timeout

@@ -14,10 +14,9 @@ bool is_of_other_host(const nlohmann::json& claim, const ClaimRequest& request) 
 }
 
 bool is_used_on_other_host(const nlohmann::json& claim, const ClaimRequest& request) {
-  // `is_exclusive` is false for `acquire`, which does no work itself, and may adopt a claim of any host. A claim with a
-  // foreign owner, that is another Pod or user, is a different conflict, which ClaimCreator handles.
-  if (!request.is_exclusive || !is_of_other_host(claim, request) || !foreign_owner(claim, request).empty())
-    return false;
+  if (request.keeper == Keeper::nobody) return false;  // `acquire` does no work itself
+  // The claim of another Pod or user is a different conflict, which ClaimCreator handles.
+  if (!is_of_other_host(claim, request) || !foreign_owner(claim, request).empty()) return false;
   const auto view = parse_claim_snapshot(claim, *request.kind);
   // A claim that has ended, or whose grant has consumed its units, is no longer in use.
   return view && !core::is_terminal(view->claim.status.phase) && !view->claim.is_used_up();

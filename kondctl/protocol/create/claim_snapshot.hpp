@@ -19,6 +19,8 @@ struct ClaimSnapshot {
   std::optional<kube::WallTime> condition_time;  // lastTransitionTime of Granted, in whole seconds
   std::string requested_at;                      // spec.requestedAt as text, only compared for equality
   std::string note;                              // note_of() the claim
+  std::string script;                            // the value of script_annotation; empty: none
+  bool is_acquired = false;                      // it has the acquired_annotation
   std::string message;  // message of the condition Granted if that is not True, or if the claim is Revoking
   std::string verdict;  // message of the condition Served: why the primitive opened or failed; empty: undecided
 

@@ -89,6 +89,7 @@ void HoldMachine::give_back(MonoTime until) {
 void HoldMachine::begin_release(MonoTime until, const char* outcome) {
   if (stage_ == Stage::finished) return;
   if (outcome != nullptr) release_.outcome = outcome;
+  if (stage_ == Stage::holding && held_.grant.outlasts_command) is_over_ = true;
   stage_ = Stage::releasing;
   watch_.drop();
   renewals_.slot().clear();
@@ -318,7 +319,8 @@ std::string HoldMachine::describe_failed_release(const std::string& problem) con
         "the command has succeeded, but that could not be written on the claim {} ({}): the next "
         "holder may run the command again",
         claim, problem);
-  const char* const when = held_.of_pod ? "with its Pod or when its TTL is over" : "when its TTL is over";
+  const char* when = held_.of_pod ? "with its Pod or when its TTL is over" : "when its TTL is over";
+  if (held_.grant.lifetime == core::ClaimLifetime::pod) when = "with its Pod";
   return fmt::format("the claim {} could not be released ({}): it ends {}. To release it now, run `{}`", claim, problem,
                      when, release_command(*held_.kind, held_.primitive, held_.claim));
 }

@@ -72,7 +72,7 @@ class HoldMachine {
   HeldClaim held_;
   HoldState state_;
   Stage stage_ = Stage::holding;
-  bool is_over_ = false;  // the claim has ended, so there is nothing to release
+  bool is_over_ = false;  // there is nothing to release: the claim has ended, or it outlasts the command
   Renewals renewals_;
   WatchTracker watch_;
   RequestSlot refresh_;

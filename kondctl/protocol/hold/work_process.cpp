@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <map>
+#include <sstream>
 
 namespace konductor::kondctl {
 namespace {
@@ -31,6 +32,21 @@ void parse_process_status(std::string_view status, WorkProcess& process) {
   std::from_chars(ignored.data(), ignored.data() + ignored.size(), mask, /*base=*/16);
   // SigIgn is a mask in which bit N-1 stands for signal N.
   process.ignores_interrupt = ((mask >> (SIGINT - 1)) & 1U) != 0;
+}
+
+// The fields are "PID (NAME) STATE PARENT", and the start time is the 22nd. The name can contain any character.
+std::optional<ProcessOrigin> parse_process_origin(std::string_view stat) {
+  const std::size_t name_end = stat.rfind(')');
+  if (name_end == std::string_view::npos) return std::nullopt;
+  ProcessOrigin origin;
+  std::from_chars(stat.data(), stat.data() + stat.size(), origin.pid);
+  std::istringstream fields{std::string(stat.substr(name_end + 1))};
+  std::string state;
+  fields >> state >> origin.parent;
+  std::string skipped;
+  for (int field = 5; field < 22; ++field) fields >> skipped;
+  if (!(fields >> origin.started) || origin.pid <= 0 || state == "Z") return std::nullopt;
+  return origin;
 }
 
 WorkProcesses signal_recipients(std::span<const WorkProcess> processes) {

@@ -52,6 +52,16 @@ template <class Predicate>
 /// Takes the name, the state and the ignored signals from the text of /proc/PID/status.
 void parse_process_status(std::string_view status, WorkProcess& process);
 
+/// The start time tells a process from a later one with the same pid.
+struct ProcessOrigin {
+  int pid = 0;
+  int parent = 0;             // 0: it is outside of this PID namespace
+  std::uint64_t started = 0;  // in clock ticks since the boot
+  bool operator==(const ProcessOrigin&) const = default;
+};
+/// Takes the text of /proc/PID/stat. Returns nothing for a zombie, and for any other text.
+[[nodiscard]] std::optional<ProcessOrigin> parse_process_origin(std::string_view stat);
+
 /// Returns the processes to signal in order to reach all the work. A child in another process group is left out,
 /// because its parent forwards signals, as `timeout` and kondctl do.
 [[nodiscard]] WorkProcesses signal_recipients(std::span<const WorkProcess> processes);

@@ -1,4 +1,4 @@
-"""`acquire --confirm-grant` on a real API server: what it costs, and what happens to a waiter that lives but is cut off."""
+"""Confirming a late grant on a real API server: what it costs, and what happens to a waiter that lives but is cut off."""
 import concurrent.futures
 import contextlib
 import json
@@ -16,7 +16,7 @@ CONFIRM_WITHIN = 45
 
 
 def acquire(holder):
-    return "lease", "acquire", "production", "--holder", holder, "--wait", "--confirm-grant", "-o", "json"
+    return "lease", "acquire", "production", "--holder", holder, "--wait", "-o", "json"
 
 
 def release(world, ns, holder):
@@ -30,7 +30,7 @@ def claim_of(world, ns, holder):
 
 def lock_production(world, ns):
     kondctl(world, ns, "lease", "create", "production", "--ttl", "4h")
-    kondctl(world, ns, *acquire("first"))
+    kondctl(world, ns, *acquire("first"), "--confirm-grant")
 
 
 @contextlib.contextmanager
@@ -63,6 +63,21 @@ def test_only_a_late_grant_costs_a_renewal(world, operator, ns):
         release(world, ns, "first")
         assert grant_of(second)["ttl"] == "4h"
     assert "renewTime" in claim_of(world, ns, "second")["spec"]
+
+
+@pytest.mark.waits
+def test_waiters_that_were_killed_in_the_queue_do_not_block_for_their_ttl(world, operator, ns):
+    lock_production(world, ns)
+    kondctl(world, ns, "lease", "create", "staging", "--ttl", "4h")
+    kondctl(world, ns, "lease", "acquire", "staging", "--holder", "ann")
+    with waiter(world, ns, "second"), world.start_kondctl("lease", "run", "staging", "--wait", "-n", ns, "--", "true") as run:
+        until_said(run, "waiting")
+        run.kill()
+    time.sleep(LATE)
+    release(world, ns, "first")
+    kondctl(world, ns, "lease", "release", "staging", "--holder", "ann")
+    for name in ("production", "staging"):
+        kondctl(world, ns, "lease", "acquire", name, "--wait", f"--timeout={2 * CONFIRM_WITHIN}s", timeout=3 * CONFIRM_WITHIN)
 
 
 @pytest.mark.long

@@ -10,6 +10,7 @@ konductor_test(NAME unit_kondctl_claim
     protocol/acquire/holder_lookup_test.cpp
     protocol/claim_world.cpp
     protocol/create/claim_host_test.cpp
+    protocol/create/claim_terms_test.cpp
     protocol/create/claim_name_test.cpp
     protocol/create/claim_owner_test.cpp
     protocol/create/orphans_test.cpp

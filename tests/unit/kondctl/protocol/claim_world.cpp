@@ -74,6 +74,9 @@ Result<kube::Response> ClaimWorld::execute_on_claim(const kube::Request& api_req
   if (api_request.method == kube::Method::get) return answer(200, claim);
   if (api_request.method == kube::Method::patch) {
     if (body["metadata"]["uid"] != claim["metadata"]["uid"]) return answer(422, status_of(422, "Invalid", "other uid"));
+    const json& version = claim["metadata"]["resourceVersion"];
+    if (body["metadata"].value("resourceVersion", version) != version)
+      return answer(409, status_of(409, "Conflict", "the object has been modified"));
     claim.merge_patch(body);
     claim = stamped(claim);
     changed();

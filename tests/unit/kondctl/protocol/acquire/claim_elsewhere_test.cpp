@@ -64,17 +64,16 @@ TEST(ClaimElsewhere, holds_for_the_time_that_the_claim_shows) {
   EXPECT_EQ(outcome.grant->ttl, seconds{90});
 }
 
-TEST(ClaimElsewhere, says_that_the_primitive_allows_no_lifetime_pod) {
-  for (const auto& [granted, of_primitive] :
-       {std::pair{"TTL", ClaimLifetime::ttl}, {"Pod", ClaimLifetime::unspecified}}) {
+TEST(ClaimElsewhere, reports_the_lifetime_that_the_primitive_has_allowed) {
+  for (const ClaimLifetime granted : {ClaimLifetime::ttl, ClaimLifetime::pod}) {
     ClaimWorld world = elsewhere(true);
     world.request.lifetime = ClaimLifetime::pod;
-    world.on_created = [lifetime = std::string(granted)](ClaimWorld& w) {
-      w.set_status({{"phase", "Granted"}, {"token", 7}, {"units", 1}, {"ttl", "5m"}, {"lifetime", lifetime}});
+    world.on_created = [granted](ClaimWorld& w) {
+      w.set_status({{"phase", "Granted"}, {"token", 7}, {"units", 1}, {"ttl", "5m"}, {"lifetime", to_string(granted)}});
     };
     const ClaimOutcome outcome = world.run();
     ASSERT_TRUE(outcome.grant) << outcome.message;
-    EXPECT_EQ(outcome.grant->primitive_lifetime, of_primitive) << granted;
+    EXPECT_EQ(outcome.grant->lifetime, granted);
   }
 }
 

@@ -37,12 +37,25 @@ TEST(ClaimMachine, replaces_a_terminal_claim_of_the_same_name) {
 }
 
 TEST(ClaimMachine, warns_that_a_second_acquire_of_one_holder_excludes_nobody) {
-  for (const bool is_exclusive : {false, true}) {
+  for (const Keeper keeper : {Keeper::nobody, Keeper::process}) {
     ClaimWorld world(true);
-    world.request.is_exclusive = is_exclusive;
+    world.request.keeper = keeper;
     world.claim = old_claim("Granted");
     EXPECT_EQ(world.run().code, ExitCode::done);
-    EXPECT_EQ(testing::Value(world.notes, Contains(HasSubstr("do not exclude each other: use --slot"))), !is_exclusive);
+    EXPECT_EQ(testing::Value(world.notes, Contains(HasSubstr("do not exclude each other: use --slot"))),
+              keeper == Keeper::nobody);
+  }
+}
+
+TEST(ClaimMachine, replaces_a_waiting_claim_whose_ttl_is_too_short_and_refuses_a_held_one) {
+  for (const std::string phase : {"Pending", "Granted"}) {
+    ClaimWorld world(true);
+    world.primitive["spec"]["ttl"] = "8h";
+    world.claim = old_claim(phase);
+    world.claim["spec"]["ttl"] = "5m";
+    world.request.ttl = std::chrono::hours{1};
+    EXPECT_EQ(world.run().code, phase == "Pending" ? ExitCode::done : ExitCode::failed);
+    EXPECT_EQ(world.claim["spec"]["ttl"], phase == "Pending" ? "1h" : "5m");
   }
 }
 

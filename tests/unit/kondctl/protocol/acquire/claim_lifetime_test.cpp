@@ -1,4 +1,3 @@
-#include "kondctl/protocol/acquire/expiry_warning.hpp"
 #include "tests/unit/kondctl/protocol/claim_world.hpp"
 
 #include <gmock/gmock.h>
@@ -11,7 +10,6 @@ namespace konductor::kondctl::test {
 namespace {
 
 using core::ClaimLifetime;
-using testing::AllOf;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::Not;
@@ -84,27 +82,64 @@ TEST(ClaimMachineLifetime, ttl_is_left_out_where_the_crds_are_older) {
   EXPECT_FALSE(world.claim["spec"].contains("lifetime"));
 }
 
-std::string said(ClaimLifetime got, ClaimLifetime asked, ClaimLifetime of_primitive) {
-  ClaimOutcome::Grant grant;
-  grant.ttl = std::chrono::seconds{5};
-  grant.lifetime = got;
-  grant.primitive_lifetime = of_primitive;
-  return find_expiry_warning(widget_kind(), "q", grant, asked, kube::WallTime{std::chrono::seconds{1'700'000'000}})
-      .value_or("");
+TEST(ClaimMachineLifetime, that_is_only_the_default_accepts_a_held_claim_that_ends_by_time) {
+  ClaimWorld world(true, true);
+  ASSERT_TRUE(world.run().grant);
+  ClaimWorld later(true, true);
+  later.request.lifetime = ClaimLifetime::pod;
+  later.request.is_default_lifetime = true;
+  later.claim = world.claim;
+  const auto outcome = later.run();
+  ASSERT_TRUE(outcome.grant) << outcome.message;
+  EXPECT_EQ(outcome.grant->lifetime, ClaimLifetime::ttl);
 }
 
-TEST(LifetimeWords, say_when_a_claim_ends_and_what_to_use_instead) {
-  constexpr auto unsaid = ClaimLifetime::unspecified;
-  constexpr auto ttl = ClaimLifetime::ttl;
-  constexpr auto pod = ClaimLifetime::pod;
-  EXPECT_EQ(said(pod, pod, unsaid), "");
-  EXPECT_EQ(said(ttl, unsaid, unsaid),
-            "the claim ends at 2023-11-14T22:13:20Z (ttl 5s), even if this Pod still works; --lifetime pod keeps it "
-            "until the Pod has ended; `kondctl widget run` renews it");
-  EXPECT_THAT(said(ttl, unsaid, ttl), AllOf(HasSubstr("ends at"), Not(HasSubstr("--lifetime pod"))))
-      << "it would not help";
-  EXPECT_THAT(said(ttl, pod, ttl), HasSubstr("asked for lifetime Pod, got TTL: spec.lifetime of widget q says so."));
-  EXPECT_THAT(said(ttl, pod, unsaid), HasSubstr("the operator is older than this kondctl"));
+TEST(ClaimMachineLifetime, pod_lets_a_repeated_acquire_replace_the_note) {
+  ClaimWorld later(true, true);
+  later.claim = held_with_pod();
+  later.request.note = "second step";
+  ASSERT_TRUE(later.run().grant);
+  EXPECT_EQ(later.claim["metadata"]["annotations"]["sync.konductor.io/note"], "second step");
+}
+
+TEST(ClaimOfScript, is_refused_while_an_unrelated_script_lives_and_passes_on_when_that_has_exited) {
+  struct Case {
+    ScriptState first_script;
+    ExitCode code;
+    const char* script_afterwards;
+  };
+  for (const Case& one :
+       {Case{ScriptState::unrelated, ExitCode::usage, "7/100"}, Case{ScriptState::ancestor, ExitCode::done, "7/100"},
+        Case{ScriptState::exited, ExitCode::done, "9/200"}}) {
+    ClaimWorld world(true, true);
+    world.claim = held_with_pod();
+    world.claim["metadata"]["annotations"][script_annotation] = "7/100";
+    world.request.script = "9/200";
+    world.settings.state_of_script = [&one](const std::string& script) {
+      return script == "7/100" ? one.first_script : ScriptState::ancestor;
+    };
+    EXPECT_EQ(world.run().code, one.code);
+    EXPECT_TRUE(world.holds());
+    EXPECT_EQ(world.claim["metadata"]["annotations"][script_annotation], one.script_afterwards);
+  }
+}
+
+TEST(ClaimOfScript, goes_to_only_one_of_two_scripts_that_take_it_over_at_once) {
+  ClaimWorld world(true, true);
+  world.claim = held_with_pod();
+  world.claim["metadata"]["annotations"][script_annotation] = "7/100";
+  world.request.script = "9/200";
+  world.settings.state_of_script = [](const std::string& script) {
+    return script == "7/100" ? ScriptState::exited : ScriptState::unrelated;
+  };
+  world.watch_forbidden = true;
+  world.at(hop * 11 / 2, [](ClaimWorld& w) {  // between the GET of the claim and the PATCH
+    w.claim["metadata"]["annotations"][script_annotation] = "8/150";
+    w.claim["metadata"]["resourceVersion"] = "900";
+  });
+  EXPECT_THAT(world.run().message, HasSubstr("another script of this container, process 8"));
+  EXPECT_THAT(world.sent, testing::Contains("PATCH tickets"));
+  EXPECT_EQ(world.claim["metadata"]["annotations"][script_annotation], "8/150");
 }
 
 }  // namespace

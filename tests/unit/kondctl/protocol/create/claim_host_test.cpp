@@ -17,7 +17,7 @@ using testing::HasSubstr;
 // `host` is empty for a claim of a former release.
 void find_claim_of(ClaimWorld& world, const std::string& host, const std::string& phase = "Granted") {
   world.request.host = "db-0/boot-here/1";
-  world.request.is_exclusive = true;
+  world.request.keeper = Keeper::process;
   world.claim = {{"metadata", {{"name", "q-1"}, {"namespace", "team"}, {"uid", "u-old"}, {"resourceVersion", "50"}}},
                  {"spec", {{"widget", "q"}, {"wait", true}}},
                  {"status", {{"phase", phase}, {"token", 6001}, {"ttl", "5m"}}}};
@@ -75,7 +75,7 @@ TEST(ClaimOfAnotherHost, stays_after_a_timeout) {
 TEST(ClaimOfAnotherHost, is_still_taken_over_by_acquire) {
   ClaimWorld world(true);
   find_claim_of(world, "db-0/boot-there/1");
-  world.request.is_exclusive = false;
+  world.request.keeper = Keeper::nobody;
   EXPECT_EQ(world.run().grant.value().token, 6001);
 }
 

@@ -348,5 +348,15 @@ TEST(HoldMachine, gives_back_only_its_own) {
   EXPECT_THAT(world.problem, IsEmpty());
 }
 
+TEST(HoldMachine, leaves_a_claim_that_outlasts_the_command) {
+  HoldWorld world;
+  world.held.grant.outlasts_command = true;
+  world.at(seconds{5}, [&world] { world.give_back(seconds{10}); });
+  world.run();
+  EXPECT_TRUE(world.finished);
+  EXPECT_THAT(world.problem, IsEmpty());
+  EXPECT_FALSE(world.claim.is_null());
+}
+
 }  // namespace
 }  // namespace konductor::kondctl::test

@@ -286,6 +286,16 @@ TEST(WorkProcess, is_read_from_its_status_whatever_its_name) {
   EXPECT_EQ(parsed("Z", 2, 0x10), std::tuple(false, false));
 }
 
+TEST(ProcessOrigin, is_read_from_its_stat_whatever_its_name) {
+  const auto parsed = [](const char* state) {
+    return parse_process_origin(
+        fmt::format("7 (a) Z 1 (b) {} 3 7 7 0 -1 4194304 85 0 0 0 0 0 0 0 20 0 1 0 555 2 1\n", state));
+  };
+  EXPECT_EQ(parsed("S"), (ProcessOrigin{.pid = 7, .parent = 3, .started = 555}));
+  EXPECT_FALSE(parsed("Z"));
+  EXPECT_FALSE(parse_process_origin("7 (sh) S 3 7"));
+}
+
 TEST(WorkProcess, is_named_in_a_list_of_bounded_length) {
   EXPECT_EQ(describe(WorkProcesses{{.pid = -5}}), "process group 5");
   EXPECT_THAT(describe(WorkProcesses(25, reader.process)), testing::EndsWith(", 12 (p) and 5 more"));
