@@ -14,6 +14,7 @@ from types import FrameType
 
 from ._child import Event, log
 from ._command import NO_WAIT, Command, Connection
+from ._contexts import is_inherited
 from ._forks import per_process
 
 _ENTERS_BY_HAND = {"__enter__", "__aenter__", "enter_context", "enter_async_context"}
@@ -24,6 +25,7 @@ class _Holding:
     command: Command
     grants: list[Event]  # one for each part of the command
     frame: FrameType | None  # the block ends in this frame; None: it may end anywhere
+    thread: threading.Thread
 
 
 # Changed only by single operations, which are atomic.
@@ -44,7 +46,8 @@ def with_callers(asked: Command) -> Command:
     """Adds the claims whose blocks enclose the caller. kondctl finds out whether they leave room on this object."""
     own = _held().get(_thread_or_task(), {}).copy()
     # A task has the context of its creator, which may wait for it, as in `asyncio.gather`.
-    inherited = [one for block in _entered_here.get() if (one := _entered_by().get(block, {}).get(block))]
+    in_context = [one for block in _entered_here.get() if (one := _entered_by().get(block, {}).get(block))]
+    inherited = [one for one in in_context if not is_inherited(_entered_here, one.thread)]
     if not own and not inherited:
         return asked
     held = [part for one in (*own.values(), *inherited) for part in one.command.parts]
@@ -72,7 +75,7 @@ def with_callers(asked: Command) -> Command:
 def remember(block: object, command: Command, grants: list[Event], frame: FrameType | None) -> None:
     _entered_here.set((*(one for one in _entered_here.get() if one in _entered_by()), block))
     own = _entered_by()[block] = _held().setdefault(_thread_or_task(), {})
-    own[block] = _Holding(command, grants, frame)
+    own[block] = _Holding(command, grants, frame, threading.current_thread())
 
 
 def forget(block: object) -> None:

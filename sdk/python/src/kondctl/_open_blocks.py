@@ -6,11 +6,13 @@ import atexit
 import contextlib
 import contextvars
 import inspect
+import threading
 from dataclasses import dataclass
 from types import FrameType
 
 from ._block import Block
 from ._command import Command
+from ._contexts import is_inherited
 from ._errors import UsageError
 from ._nesting import callers
 
@@ -46,6 +48,11 @@ class _Entry:
     block: Block
     frame: FrameType  # that has entered
     stack: object
+    thread: threading.Thread
+
+    @property
+    def is_in_context(self) -> bool:
+        return self.block in _marks.get() and not is_inherited(_marks, self.thread)
 
 
 class OpenBlocks:
@@ -70,7 +77,7 @@ class OpenBlocks:
     def add(self, block: Block, caller: FrameType) -> None:
         """`caller` has called `__enter__`."""
         _marks.set((*(one for one in _marks.get() if one in _kept), block))
-        entry = _Entry(block, _user_of(caller), _stack_above(caller))
+        entry = _Entry(block, _user_of(caller), _stack_above(caller), threading.current_thread())
         self._entries[block] = entry
         self._by_frame.setdefault(entry.frame, {})[entry] = None
         _kept[block] = [one for frame in callers(caller) if hasattr(one := _contextlib_object(frame), "gen")]
@@ -106,7 +113,7 @@ def _entered_at(frame: FrameType, entries: dict[_Entry, None]) -> _Entry | None:
     own = list(entries)
     if not frame.f_code.co_flags & _CAN_SUSPEND:
         # The loop of a worker thread is one frame for all requests, but gives each a context of its own.
-        own = [one for one in own if one.block in _marks.get()]
+        own = [one for one in own if one.is_in_context]
     return own[-1] if own else None
 
 
@@ -117,7 +124,7 @@ def _entered_elsewhere(caller: FrameType, entries: list[_Entry]) -> _Entry | Non
     stack = _stack_above(caller)
     if stack is not None and (own := [one for one in entries if one.stack is stack]):
         return own[-1]
-    own = [one for one in entries if one.stack is None and one.block in _marks.get()]
+    own = [one for one in entries if one.stack is None and one.is_in_context]
     # A stack that got its block by `push` may end in a pool's thread, which has served other requests too.
     return own[-1] if own and (stack is None or own[-1].frame in callers(caller)) else None
 
