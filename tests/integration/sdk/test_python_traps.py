@@ -244,6 +244,46 @@ def test_lease_is_free_after_ctrl_c_at_each_line(world, lease):
     until_free(lease)
 
 
+NEVER_CHECKING = """
+    with kondctl.lease("l", ttl=%d):
+        try:
+            print("held")
+            time.sleep(600)
+        finally:
+            print("stopped")
+            input()
+"""
+
+
+@pytest.mark.waits
+def test_block_that_never_checks_is_interrupted_before_the_next_grant_if_kondctl_is_frozen(lease):
+    with Program(NEVER_CHECKING % 9) as program:
+        program.says("held")
+        with frozen(program.kondctl()):
+            lease.ask("rival")
+            program.says("stopped")
+            assert lease.names("Pending") == ["rival"]
+            program.go_on()
+            assert "Lost: lease l" in program.end(1)
+
+
+@pytest.mark.parametrize("cause", ["deletion", "handover", "killed kondctl"])
+def test_block_that_never_checks_is_interrupted(lease, cause):
+    with Program(NEVER_CHECKING % 600) as program:
+        program.says("held")
+        match cause:
+            case "deletion":
+                lease.lose()
+            case "handover":
+                lease.ask("next")
+                lease.kondctl("step-down")
+            case "killed kondctl":
+                os.kill(program.kondctl(), signal.SIGKILL)
+        program.says("stopped")
+        program.go_on()
+        assert "Lost: lease l" in program.end(1)
+
+
 IN_C = """
     with kondctl.lease("l", ttl=%d, on_lost="kill"):
         print("held")

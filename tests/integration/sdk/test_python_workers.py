@@ -6,7 +6,7 @@ import socket
 
 import pytest
 from harness.command import Command
-from harness.python_sdk import PATIENCE, Stage
+from harness.python_sdk import PATIENCE, SOURCE, Stage
 from harness.world import ROOT, Client, wait_for
 
 pytestmark = pytest.mark.long
@@ -117,3 +117,25 @@ def test_celery_finishes_its_task_at_sigterm_with_single_child(world, ns, operat
 @pytest.mark.parametrize("library", PATCHES)
 def test_greenlets_hold_claims_if_the_patch_follows_the_first_block(serve, library):
     serve(APP + PATCHES[library] + THREADS, "app.py")
+
+
+@pytest.mark.parametrize("library", PATCHES)
+def test_loss_in_one_greenlet_interrupts_no_other(world, python, library):
+    program = PATCHES[library] + """if True:
+        import threading, time, kondctl.testing
+        def work():
+            try:
+                with kondctl.lease("l"):
+                    lease.lose()
+                    time.sleep(0.5)
+            except kondctl.Lost:
+                print("lost")
+        with kondctl.testing.Fake() as fake:
+            lease = fake.lease("l")
+            for run in (work, threading.Thread(target=work).start):
+                run()
+                time.sleep(1)
+        print("finished")
+    """
+    done = world.run(python, "-c", program, env={"PYTHONPATH": str(SOURCE)})
+    assert done.stdout.split() == ["lost", "lost", "finished"] and "Traceback" not in done.stderr, done

@@ -6,6 +6,7 @@
             upload(part, fencing=held.token)
 
 This block takes one permit. The limit is set in the Semaphore object, which you create first.
+If the claim is lost, `check` raises Lost. A block of the main thread that never calls `check` is interrupted by Lost.
 
 The manual is docs/sdk/python.md in Konductor's repository.
 """

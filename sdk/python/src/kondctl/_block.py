@@ -7,7 +7,7 @@ from collections.abc import Callable
 from types import FrameType
 from typing import TYPE_CHECKING, Self
 
-from . import _nesting
+from . import _interrupter, _nesting
 from ._call import Call
 from ._child import Event, log
 from ._command import Command
@@ -26,6 +26,7 @@ class Block:
         self.has_begun = False
         self._call = Call(_nesting.with_callers(command))
         self._canceller: Canceller | None = None
+        self._interrupter: _interrupter.Interrupter | None = None
 
     @property
     def is_lost(self) -> bool:
@@ -68,8 +69,16 @@ class Block:
         self._canceller = Canceller(self._call)
         self._canceller.start()
 
+    def interrupt_at_loss(self) -> None:
+        """Only `__enter__` may call it."""
+        if self._interrupter is None and not self.is_over:
+            self._interrupter = _interrupter.for_block(self._call)
+            if self._interrupter:
+                self._interrupter.start()
+
     def release(self, error: BaseException | None, succeeded: bool) -> None:
         """Raises Lost if the claim was lost, unless the work ends with `error`."""
+        self._stop_interrupting()
         _nesting.forget(self)
         if self._call.is_inherited:
             return
@@ -78,8 +87,11 @@ class Block:
         self._call.end(succeeded)
         if error is None and (loss := self._call.loss()):
             raise Lost(loss)
+        if self._interrupter and self._interrupter.has_raised(error):
+            raise Lost(self._call.loss()) from error
 
     async def release_async(self, error: BaseException | None, succeeded: bool) -> None:
+        self._stop_interrupting()
         _nesting.forget(self)
         if self._call.is_inherited:
             return
@@ -90,16 +102,22 @@ class Block:
 
     def abandon(self) -> None:
         """Completes an entry or a release that an exception has interrupted at any line. It does not wait."""
+        self._stop_interrupting()
         _nesting.forget(self)
         if self._canceller and not self._call.is_inherited:
             self._canceller.stop_watching()
         self._call.close()
+
+    def _stop_interrupting(self) -> None:
+        if self._interrupter:
+            self._interrupter.stop()
 
     def _fallback(self, _frame: FrameType) -> Callable[[], None]:
         return self.abandon
 
     def __enter__(self) -> Held:
         grant = self.acquire(_nesting.frame_of_block())
+        self.interrupt_at_loss()
         return Held(self._call, grant)
 
     @never_skipped
@@ -117,13 +135,16 @@ class Block:
 
     def _begin(self, grant: Event, frame: FrameType | None) -> None:
         held = Held(self._call, grant)
-        held.check()  # this process may have been frozen since the grant
+        held._raise_if_over()  # this process may have been frozen since the grant
         _nesting.remember(self, self._call.command, held._parts, frame)
         self.has_begun = True
 
 
 class Acquired(Held):
-    """A claim that is held until `release`, or until the process ends. Only `check` and `sleep` report its loss."""
+    """A claim that is held until `release`, or until the process ends.
+
+    Only `check` and `sleep` report its loss, unless you use it in a `with` statement.
+    """
 
     def __init__(self, block: Block, grant: Event) -> None:
         super().__init__(block._call, grant)
@@ -146,6 +167,7 @@ class Acquired(Held):
             raise
 
     def __enter__(self) -> Self:
+        self._block.interrupt_at_loss()
         return self
 
     @never_skipped

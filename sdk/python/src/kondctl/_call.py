@@ -42,6 +42,8 @@ class Call:
         command.refuse_key_function()
         self.command = command
         self.on_loss: Callable[[], object] = lambda: None  # called by the thread that finds it out
+        self.is_checked = False  # whether the work itself has looked for a loss
+        self.deadline = math.inf  # from then on another holder may work
         self._on_event = on_event
         self._pid = os.getpid()
         self._lock = threading.RLock()  # for the child's `read`, `finish` and `close`, and the members below
@@ -50,6 +52,7 @@ class Call:
         self._ended: Event | None = None
         self._stop_at = math.inf
         self._loss: str | None = None
+        self._lost_at = math.inf
         self._is_finishing = False
         self._has_begun = False
         self._is_repeated = False
@@ -136,8 +139,15 @@ class Call:
                     self._child.wait(self._silent_at() - now())
                     self._read()
                 if moment >= self._stop_at:
-                    self._lose("kondctl has reported no renewal in time")
+                    self._lose("kondctl has reported no renewal in time", self._stop_at)
             return self._loss
+
+    def halfway_to_deadline(self) -> float:
+        """For a claim that is lost. Short work can finish in the first half, and the cleanup has the second half."""
+        with self._lock:
+            if not self._is_finishing:
+                self._read()
+            return (self._lost_at + self.deadline) / 2 if self._lost_at < self.deadline < math.inf else self._lost_at
 
     def seconds_left(self) -> float:
         """Until the work must stop, unless a renewal comes."""
@@ -260,10 +270,14 @@ class Call:
                 log.info("%s", event["message"])
             case "granted":
                 self._grant, self._stop_at = event, event.get("stopAt", math.inf)
+                self.deadline = event.get("deadline", math.inf)
             case "renewed":
                 self._stop_at = event["stopAt"]
+                if self._loss is None:
+                    self.deadline = event.get("deadline", math.inf)
             case "revoking" | "lost":
-                self._lose(event["message"])
+                self.deadline = min(self.deadline, event.get("deadline", now()))
+                self._lose(event["message"], event.get("now"))
             case "done":
                 self._refusal = AlreadyDone(event["message"])
                 self.finish()
@@ -290,12 +304,14 @@ class Call:
             return
         why = event.get("message", "kondctl has ended")
         if event["exitCode"] == Lost.exit_code or not self._is_finishing:
+            self.deadline = min(self.deadline, now())  # no kondctl would report a deletion of the claim
             self._lose(why)
         elif event["exitCode"]:
             log.warning("%s: %s; the claim may stay until its TTL is over", self.command, why)
 
-    def _lose(self, why: str) -> None:
+    def _lose(self, why: str, moment: float | None = None) -> None:
         if self._loss is None:
+            self._lost_at = now() if moment is None else moment
             self._loss = f"{self.command}: {why}"
             log.warning("%s", self._loss)
             self.on_loss()

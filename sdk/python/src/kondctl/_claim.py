@@ -127,7 +127,8 @@ class Claim(_Reusable):
     def lead[R](self, work: Callable[[Held], R] | Callable[[], R]) -> R:
         """Waits for the claim, and calls `work`. After a loss it waits again. Otherwise it ends as `work` does.
 
-        The work stops by `Held.check` or `Held.sleep`. For an `async def`, await the result: see `lead_async`.
+        The work stops by `Held.check` or `Held.sleep`. In the main thread, work that calls neither is interrupted.
+        For an `async def`, await the result: see `lead_async`.
         """
         refuse_generator(work)
         if inspect.iscoroutinefunction(work):

@@ -55,6 +55,7 @@ class Command:
     name: str | None
     flags: Mapping[str, Any]
     kills_on_loss: bool = False
+    interrupts_on_loss: bool = True  # applies to a block of the main thread that never checks
     callers: tuple[str, ...] = ()  # the claims of these kinds that cannot end before this command does
     inside: tuple[str, ...] = ()  # the UIDs of such claims of all kinds, for the search for deadlocks
     others: tuple[Command, ...] = ()  # more claims, which are held together with this one

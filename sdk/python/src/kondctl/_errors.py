@@ -76,7 +76,10 @@ class Timeout(Error, TimeoutError):
 
 
 class Lost(Error):
-    """The claim is lost, or its holder was asked to leave. The work must stop."""
+    """The claim is lost, or its holder was asked to leave. The work must stop.
+
+    A block of the main thread that never checks its claim can get it at any line: see `Options.on_lost`.
+    """
 
     exit_code = 125
 

@@ -43,7 +43,14 @@ class Held:
         return self.given
 
     def check(self) -> None:
-        """Raises Lost if the work must stop. It takes microseconds, and sends no request."""
+        """Raises Lost if the work must stop. It takes microseconds, and sends no request.
+
+        After the first call of `check` or `sleep`, a loss no longer interrupts the block. So call it regularly.
+        """
+        self._call.is_checked = True
+        self._raise_if_over()
+
+    def _raise_if_over(self) -> None:
         if self._call.is_inherited:
             raise UsageError(f"{self._call.command} is held by the process that forked this one: call check() there")
         if loss := self._call.loss():

@@ -22,6 +22,7 @@ def all_of(
     """All these claims, or none. kondctl asks in one order for everybody, so no order of the arguments can deadlock.
 
     By default it has the shortest `timeout` of the parts, and waits only if all of them do.
+    If one part has `on_lost="raise"` or `"kill"`, that applies to the whole block, and "kill" wins.
     """
     commands = [one for part in parts for one in _command_of(part).parts]
     if not commands:
@@ -40,7 +41,9 @@ def all_of(
         "stop-grace": max(_given(commands, "stop-grace"), default=None),
     }
     kills = any(one.kills_on_loss for one in commands)
-    joint = waiting_as(dataclasses.replace(first, flags=flags, kills_on_loss=kills, others=tuple(others)), blocking, timeout)
+    interrupts = all(one.interrupts_on_loss for one in commands)
+    joint = dataclasses.replace(first, flags=flags, kills_on_loss=kills, interrupts_on_loss=interrupts, others=tuple(others))
+    joint = waiting_as(joint, blocking, timeout)
     return Once(joint) if any(one.kind == "once" for one in commands) else Claim(joint)
 
 

@@ -41,8 +41,17 @@ class Options(Connection, total=False):
     """The holder's name outside of a Pod."""
     note: str | None
     """Tells other people why you have the claim; at most 256 bytes."""
-    on_lost: Literal["raise", "kill"]
-    """With "kill" the process is also ended, if it has not left the block before another holder can start."""
+    on_lost: Literal["interrupt", "raise", "kill"]
+    """What stops a `with` block or a decorated function whose claim is lost. Async code is always cancelled.
+
+    "interrupt", the default: as "raise". But a block of the main thread that has never called `Held.check` or
+    `Held.sleep` gets Lost at any line, as it would get KeyboardInterrupt, halfway between the loss and the time at
+    which another holder can start. This does not reach other threads, greenlets, or a long call of C code.
+
+    "raise": only `Held.check`, `Held.sleep` and the end of the block raise Lost.
+
+    "kill": as "raise", and the process is killed if it has not left the block before another holder can start.
+    """
 
 
 def semaphore(
@@ -99,9 +108,9 @@ def claim(
 
 def _hold(kind: str, name: str, own_flags: Mapping[str, object], options: Options) -> Command:
     refuse_unknown(options, Options)
-    on_lost = options.get("on_lost", "raise")
-    if on_lost not in ("raise", "kill"):
-        raise UsageError(f'on_lost must be "raise" or "kill", not {on_lost!r}')
+    on_lost = options.get("on_lost", "interrupt")
+    if on_lost not in ("interrupt", "raise", "kill"):
+        raise UsageError(f'on_lost must be "interrupt", "raise" or "kill", not {on_lost!r}')
     flags = {
         **{flag: options.get(flag) for flag in (*Connection.__annotations__, "priority", "holder")},
         "note": note_of(options.get("note")),
@@ -111,4 +120,4 @@ def _hold(kind: str, name: str, own_flags: Mapping[str, object], options: Option
         "stop-grace": duration("stop_grace", options.get("stop_grace")),
         **own_flags,
     }
-    return Command(kind, "hold", name, flags, kills_on_loss=on_lost == "kill")
+    return Command(kind, "hold", name, flags, kills_on_loss=on_lost == "kill", interrupts_on_loss=on_lost == "interrupt")

@@ -12,14 +12,20 @@ import functools
 import sys
 import weakref
 from collections.abc import Awaitable, Callable
+from types import FrameType
 from typing import Any, cast
 
-_LOOKUP = "LOAD_SPECIAL"  # the instruction by which a `with` statement looks `__exit__` up
+_LOOKUP = "LOAD_SPECIAL"  # the instruction by which a `with` statement looks `__exit__` and `__enter__` up
 
 
 def never_skipped[F: Callable[..., Any]](method: F) -> F:
     """For `__exit__` and `__aexit__`. The object's `_fallback(frame)` gives what is called unless the method returns."""
     return cast(F, _Descriptor(method))
+
+
+def is_entering(frame: FrameType) -> bool:
+    """Whether a `with` statement of this frame is calling `__enter__`. The lookup directly precedes that call."""
+    return frame.f_lasti >= 2 and dis.opname[frame.f_code.co_code[frame.f_lasti - 2]] == _LOOKUP
 
 
 class _Descriptor:

@@ -47,7 +47,10 @@ class FakeQueue:
             return len(self._waiting)
 
     def lose(self, held: Held | None = None) -> None:
-        """Makes this claim lost, or all that are held. As after `kubectl delete`, the next holder starts at once."""
+        """Makes this claim lost, or all that are held. As after `kubectl delete`, the next holder starts at once.
+
+        As on a cluster, a block of the main thread that never checks gets Lost about 0.1 s later, unless it has ended.
+        """
         with self._lock:
             lost = [one for one in self._holders if held is None or self._tokens[one] == held.token]
             if not lost:
