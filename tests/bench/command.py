@@ -6,7 +6,7 @@ import tempfile
 
 from figures import latency, ratio
 from harness.kinds import permit
-from harness.releases import V0_6_0, Release
+from harness.releases import PREVIOUS, PREVIOUS_VERSION, Release
 from latency import free_semaphore
 from rig import scenario
 from sdks import in_turns, kondctl_run
@@ -38,15 +38,15 @@ def command(rig, blocks=4, rounds=20):
 
 def beside_previous_release(rig, blocks, rounds):
     """Both programs take turns at each run, against the same operator."""
-    previous = Release(rig.world, V0_6_0, "--optimized")
+    previous = Release(rig.world, PREVIOUS, "--optimized")
     programs = kondctl(rig.world), (previous.program, "--plugin-dir", previous.plugins, "--kubeconfig", rig.world.kubeconfig)
     with rig.operator():
         ns = free_semaphore(rig)
         measured = [in_turns(rounds, *(functools.partial(kondctl_run, program, ns) for program in programs)) for _ in range(blocks)]
     ours, theirs = map(list, zip(*measured))
-    for name, samples in (("command, in turns: kondctl run", ours), ("command, in turns: 0.6.0", theirs)):
+    for name, samples in (("command, in turns: kondctl run", ours), (f"command, in turns: {PREVIOUS_VERSION}", theirs)):
         rig.add(latency("command", name, sum(rig.keep(name, samples), []))[0])
-    rig.add(ratio("command", "kondctl run / 0.6.0", ours, theirs, 1.03))
+    rig.add(ratio("command", f"kondctl run / {PREVIOUS_VERSION}", ours, theirs, 1.03))
 
 
 def with_etcdctl(world, rounds):

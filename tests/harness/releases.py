@@ -10,8 +10,9 @@ import pytest
 
 from harness.world import ROOT, Operator, World
 
-V0_1_0, V0_2_0, V0_3_0, V0_4_0, V0_5_0, V0_6_0 = COMMITS = "f63b314", "4df69e3", "f88f4ee6", "f18a99e6", "373cff9f", "9ca9e52e"
-PREVIOUS, PREVIOUS_VERSION = COMMITS[-1], "0.6.0"  # the release that benchmarks compare with
+V0_1_0, V0_2_0, V0_3_0, V0_4_0, V0_5_0, V0_6_0, V0_7_0 = COMMITS = (
+    "f63b314", "4df69e3", "f88f4ee6", "f18a99e6", "373cff9f", "9ca9e52e", "a0cf1e3a")
+PREVIOUS, PREVIOUS_VERSION = COMMITS[-1], "0.7.0"  # the release that benchmarks compare with
 Test = Callable[[World], None]
 
 

@@ -20,6 +20,7 @@ from harness.releases import (
     V0_4_0,
     V0_5_0,
     V0_6_0,
+    V0_7_0,
     Release,
     crds_as_before,
     with_each_release,
@@ -41,6 +42,9 @@ pytestmark = pytest.mark.main
 #        running and a waiting Job.
 # 0.6.0: two rules, each with a started and a gated Pod: one imposes a Semaphore of another namespace, and one holds until the Pod is
 #        ready; a running Job, and a Job with its Gate that waits for the running Job and names a failure.
+# 0.7.0: a Window that is closed until 2100, and a waiting Job with a pending timeout; a Window that is closed by hand, with a waiting
+#        claim and a gated Pod; a Lease whose holder has confirmed a late grant and whose waiter promises to, both with notes; a Pod
+#        that holds a permit with a TTL, and has arrived at a Barrier by its UID.
 STORED = ROOT / "tests/integration/stored"
 NS, OTHER_NS = "team-a", "team-b"  # of the stored objects; kondctl finds a holder's claim by the namespace's name
 # By kind of primitive: the flags of `kondctl KIND create`, and the phase that the operator gives the new object.
@@ -99,9 +103,12 @@ def lost(before: Any, after: Any) -> Any:
 
 
 def meaning(one: Object) -> Object:
-    """Without the sentences for people, and what each decision writes about itself. A Job's status belongs to Kubernetes."""
+    """Without the sentences for people, and what each decision writes about itself. A Job's status belongs to Kubernetes.
+
+    A Window's `timeZoneDatabase` describes the machine of the operator.
+    """
     ours = {} if one["kind"] == "Job" else one.get("status", {})
-    status = {key: value for key, value in ours.items() if key not in ("conditions", "ledger", "message", "stateTime")}
+    status = {key: value for key, value in ours.items() if key not in ("conditions", "ledger", "message", "stateTime", "timeZoneDatabase")}
     if "results" in status:
         status["results"] = [{key: value for key, value in result.items() if key != "message"} for result in status["results"]]
     metadata = {key: one["metadata"].get(key) for key in ("uid", "annotations", "labels", "ownerReferences")}
@@ -340,8 +347,57 @@ def goes_on_from_0_6_0(world: World) -> None:
     named_failure_applies(world)
 
 
+def closed_windows_open(world: World) -> None:
+    for window in ("freeze", "paused"):
+        kondctl(world, NS, "window", "pass", window, expect=3)
+    backup = lambda: world.api.get(NS, "pods", "backup")
+    assert backup()["spec"]["schedulingGates"] and phase(claims(world, "windowclaims")["deploy"]) == "Pending"
+    kondctl(world, NS, "window", "resume", "paused")
+    wait_for("the stored claim is granted", lambda: claims(world, "windowclaims")["deploy"]["status"].get("token"))
+    wait_for("the gated Pod starts", lambda: not backup()["spec"].get("schedulingGates"))
+
+
+def pending_timeout_applies(world: World) -> None:
+    """The timeout counts from the Job's start, which is now. No kubelet starts its container."""
+    night = lambda: world.api.get(NS, "jobs", "night")
+    assert night()["spec"]["suspend"] and not Jobs(world, NS).pods("night")
+    kondctl(world, NS, "window", "open", "freeze")
+    failure, = wait_for("the Job night fails", lambda: [one for one in night()["status"]["conditions"] if one["type"] == "FailureTarget"])
+    assert failure["reason"] == "PendingTimedOut", failure
+    Jobs(world, NS).kill_pods("night")
+
+
+def notes_and_promises_apply(world: World) -> None:
+    shown = kondctl(world, NS, "lease", "status", "staging").stdout
+    assert "demo until 15:00" in shown and "release 7" in shown, shown
+    assert adopted_token(world, NS, "lease", "acquire", "staging", "--holder", "ann") == 505001
+    add_waiting_claim(world, NS, "LeaseRequest", "newcomer", lease="staging")
+    kondctl(world, NS, "lease", "release", "staging", "--holder", "ann")
+    is_next(world, "leaserequests", "pipeline", after_token=505001, before="newcomer")
+    assert "renewTime" not in claims(world, "leaserequests")["pipeline"]["spec"]
+    assert adopted_token(world, NS, "lease", "acquire", "staging", "--holder", "pipeline") > 505001
+    assert "renewTime" in claims(world, "leaserequests")["pipeline"]["spec"], "the late grant is not confirmed"
+
+
+def pod_finds_its_claims(world: World) -> None:
+    """The Pod repeats its commands, and its permit keeps the TTL."""
+    pod = {"POD_NAME": "worker", "POD_NAMESPACE": NS, "POD_UID": world.api.get(NS, "pods", "worker")["metadata"]["uid"]}
+    found = json.loads(kondctl(world, NS, "semaphore", "acquire", "api", "--ttl", "8760h", "-o", "json", env=pod).stdout)
+    assert (found["adopted"], found["token"], claims(world, "permits")["worker"]["status"]["ttl"]) == (True, 516001, "8760h"), found
+    kondctl(world, NS, "barrier", "arrive", "loaded", env=pod)
+    assert len(world.api.list(NS, "arrivals")) == 1, "the stored participant has arrived twice"
+    kondctl(world, NS, "barrier", "arrive", "loaded", "--participant", "other", "--wait", "--timeout", "30s")
+
+
+def goes_on_from_0_7_0(world: World) -> None:
+    closed_windows_open(world)
+    pending_timeout_applies(world)
+    notes_and_promises_apply(world)
+    pod_finds_its_claims(world)
+
+
 GOES_ON = {V0_1_0: goes_on_from_0_1_0, V0_2_0: goes_on_from_0_2_0, V0_3_0: goes_on_from_0_3_0, V0_4_0: goes_on_from_0_4_0,
-           V0_5_0: goes_on_from_0_5_0, V0_6_0: goes_on_from_0_6_0}
+           V0_5_0: goes_on_from_0_5_0, V0_6_0: goes_on_from_0_6_0, V0_7_0: goes_on_from_0_7_0}
 
 
 def opens_whole(world: World, commit: str) -> None:
@@ -372,6 +428,10 @@ def test_what_0_5_0_stored_opens_whole(world: World) -> None:
 
 def test_what_0_6_0_stored_opens_whole(world: World) -> None:
     opens_whole(world, V0_6_0)
+
+
+def test_what_0_7_0_stored_opens_whole(world: World) -> None:
+    opens_whole(world, V0_7_0)
 
 
 def former_and_todays(world: World, release: Release) -> tuple[Installation, Installation]:
