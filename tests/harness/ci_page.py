@@ -1,4 +1,4 @@
-"""A project that has followed docs/use/ci.md: its lock, its kubeconfig and its repository."""
+"""A project that has followed docs/ci.md: its lock, its kubeconfig and its repository."""
 import hashlib
 import re
 import tarfile
@@ -9,7 +9,7 @@ from harness.pages import BLOCK
 from harness.typist import commands_below
 from harness.world import BUILD, ROOT, World, wait_for
 
-PAGE = "use/ci.md"
+PAGE = "ci.md"
 GITHUB_ONE, GITHUB_SEVERAL = "Lock one GitHub job", "Lock several GitHub jobs"
 GITLAB_ONE, GITLAB_SEVERAL = "Lock one GitLab job", "Lock several GitLab jobs"
 # Stands in for deploy, plan and apply. A test steers it by files: NAME.waits, NAME.fails, and `deaf`, which makes it ignore signals.

@@ -1,4 +1,4 @@
-"""The scripts of docs/use/ci.md, with its Role and the signals of the real runners. test_ci_runners.py runs the whole files."""
+"""The scripts of docs/ci.md, with its Role and the signals of the real runners. test_ci_runners.py runs the whole files."""
 import contextlib
 import time
 from collections.abc import Callable, Iterator

@@ -1,4 +1,4 @@
-"""The files of docs/use/ci.md under act and gitlab-ci-local, without containers.
+"""The files of docs/ci.md under act and gitlab-ci-local, without containers.
 
 `make verify T=ci-runners` installs these tools and runs the tests. test_ci_page.py has quick stand-ins.
 At each start act opens a socket to a public address to learn its own, and has no flag against that. So the tools get a network that has only loopback.

@@ -47,8 +47,8 @@ def write_program(world: World, name: str, script: str) -> None:
     (world.dir / name).chmod(0o755)
 
 
-def recipe(heading: str) -> list[str]:
-    section, = (one for one in (ROOT / "docs/use/recipes.md").read_text().split("\n## ") if one.startswith(heading))
+def recipe(heading: str, page: str = "commands.md") -> list[str]:
+    section, = (one for one in (ROOT / "docs" / page).read_text().split("\n## ") if one.startswith(heading))
     return commands_of(section)
 
 
@@ -118,7 +118,7 @@ def test_recipe_locks_each_name_by_itself(world: World, ns: str, shell: Terminal
 
 
 def test_recipe_lets_no_pipeline_between_plan_and_apply(world: World, ns: str, shell: Terminal) -> None:
-    create, plan, apply, release = recipe("Hold one lock")
+    create, plan, apply, release = recipe("Hold one lock", "ci.md")
     for program in ("plan", "apply"):
         write_program(world, program, f'echo "{program}-$PIPELINE_ID" >>runs')
     shell.types(f"{create} && export PIPELINE_ID=1 PIPELINE_URL=https://ci.example.com/1 && {plan}", None)
@@ -139,7 +139,7 @@ def test_recipe_lets_no_pipeline_between_plan_and_apply(world: World, ns: str, s
 @pytest.mark.waits
 @pytest.mark.parametrize("killed", [1, 2])
 def test_recipe_loses_at_most_a_minute_for_each_killed_waiter(world: World, ns: str, shell: Terminal, killed: int) -> None:
-    create, plan, apply, release = recipe("Hold one lock")
+    create, plan, apply, release = recipe("Hold one lock", "ci.md")
     for program in ("plan", "apply"):
         write_program(world, program, f'echo "{program}-$PIPELINE_ID" >>runs')
 

@@ -1,4 +1,4 @@
-"""docs/use/several-clusters.md: workers of several clusters share a Semaphore of the hub, which is the cluster of `world`."""
+"""docs/commands.md: workers of several clusters share a Semaphore of the hub, which is the cluster of `world`."""
 import sys
 import uuid
 

@@ -1,4 +1,4 @@
-"""Holds the table of docs/use/several-locks.md true. Each plugin of the build has a row, and each use waits and then goes on."""
+"""Holds the table of kinds in docs/reference/kondctl.md true. Each plugin of the build has a row, and each use waits and then goes on."""
 import contextlib
 
 import pytest
@@ -18,8 +18,9 @@ USES_OF_EVERY_KIND = ("a waiting job", "--for", "after", "another namespace", "w
 
 
 def row_in_manual(word):
+    section = (ROOT / "docs/reference/kondctl.md").read_text().partition("\n## Which kind works where\n")[2].partition("\n## ")[0]
     lines = [[cell.strip(" `").lower() for cell in line.strip("|").split("|")]
-             for line in (ROOT / "docs/use/several-locks.md").read_text().splitlines() if line.startswith("|")]
+             for line in section.splitlines() if line.startswith("|")]
     return next(({use: cell == "yes" for use, cell in zip(lines[0][1:], line[1:], strict=True)} for line in lines if word in line[0].split(", ")), {})
 
 
