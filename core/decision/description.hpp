@@ -16,7 +16,7 @@ using AllClaims = std::span<const Claim* const>;
 [[nodiscard]] Result<Facts> describe(const KindDeclaration& kind, const Primitive& primitive, kube::WallTime now,
                                      std::optional<AllClaims> claims = std::nullopt);
 
-/// Derives Facts for a plugin that states none, from the status fields that docs/plugins.md names. Reads no message.
+/// Derives Facts for a plugin that states none, from the status fields that abi/facts.h names. Reads no message.
 [[nodiscard]] Facts derive_facts(const KindDeclaration& kind, const Primitive& primitive);
 
 /// Like the other describe(), for an unparsed API object.

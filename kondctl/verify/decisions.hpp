@@ -24,7 +24,7 @@ struct DecisionReport {
   std::optional<RoundedInteger> rounded;
 };
 
-/// Runs `kind.decide` on random claims, and checks the rules of docs/plugins.md:
+/// Runs `kind.decide` on random claims, and checks the rules of docs/write-a-plugin.md:
 ///  - the same input gives the same output, and deciding again grants nothing more;
 ///  - no grant exceeds the stated limit;
 ///  - a kind that closes grants only in its open phase;

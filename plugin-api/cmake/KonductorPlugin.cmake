@@ -10,6 +10,8 @@ option(KONDUCTOR_HARDEN_PLUGINS "Build plugins with a stack protector, stack cla
 # the text of spec.json is the constant schemas::spec there.
 #
 # The plugin's SOURCES are hardened unless the option KONDUCTOR_HARDEN_PLUGINS is off. Libraries in LINK keep their flags.
+# Hardening is a stack protector, stack clash protection, full RELRO, and in an optimized build _FORTIFY_SOURCE=2 unless
+# a level is set already.
 function(konductor_add_plugin name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "OUTPUT_DIRECTORY" "SOURCES;SCHEMAS;LINK")
   if(arg_UNPARSED_ARGUMENTS)

@@ -25,4 +25,18 @@
 //	column:"STEPS"   shows the field in kubectl get, and in the verb of [List]
 //
 // The host adds the common fields, such as ttl, holder and conditions.
+//
+// The API server rounds integers that do not fit into an int64. To keep a uint64 hash in State, give its field the tag
+// json:"NAME,string".
+//
+// # What needs C or C++
+//
+// This package does not support:
+//
+//   - claims that are only counted, kinds without claims, and watching other objects
+//   - grants that are used up, and refunds of grants whose work never started
+//   - letting newer work replace older work, and handing a grant over to another claim
+//   - the traits KONDUCTOR_LIMITS_STARTS, KONDUCTOR_CLOSES and KONDUCTOR_YIELDS_NAME
+//   - decisions that see only the first claims or the claims of some keys
+//   - your own CEL rules, kubectl scale, short flags, flags for nested fields, and verbs that set a fixed value
 package plugin

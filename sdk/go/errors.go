@@ -11,6 +11,7 @@ import (
 
 // Test for these errors with [errors.Is]. If a context ends a wait, the error matches the context's error and cause.
 // An error of the API server is wrapped too, so functions such as apierrors.IsForbidden work.
+// One error can match several values, so test for ErrLost first, and for the context's errors last.
 var (
 	// ErrLost means that the claim was held, and the work must stop.
 	ErrLost = errors.New("the claim is lost")

@@ -23,6 +23,7 @@ type Kind struct {
 	UnitsField               string // of a claim's spec that says how much it asks for, if it has one
 
 	// UseWithin is set if a grant is used up and not held, as that of a RateLimit. An older grant is void.
+	// It must be the time that the plugin declares as use_within, which the client cannot look up.
 	UseWithin time.Duration
 	// HoldersReport is true if a holder reports the outcome of its work, as that of a Once.
 	HoldersReport bool

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	batchLifetime   = time.Second            // from its grant. The bound in docs/sdk/go-rates.md rests on it
+	batchLifetime   = time.Second            // from its grant. The bound in docs/sdk/python.md rests on it
 	batchCycle      = 400 * time.Millisecond // waiting for a batch and using it up should take this long
 	batchPatience   = time.Second            // a batch that is not just what the first caller needs waits this long for the rate
 	ceilingLifetime = time.Minute            // the burst may have been raised after this time

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
-"""Writes the plot, and the tables of four pages, from results.json. Each table stands between two marks; the rest of a page is prose."""
+"""Writes the plot, and the tables of three pages, from results.json. Each table stands between two marks; the rest of a page is prose."""
 from __future__ import annotations
 
 import dataclasses
+import re
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 
@@ -20,22 +21,30 @@ NO_DISK = "In these runs etcd does not wait for the disk. On a production cluste
 HEADLINES = {
     "command: kondctl semaphore run q -- true, p50": ("`kondctl semaphore run` takes a free permit, runs `true` and releases it", True),
     "handoff: 10 holders, p50": ("a released permit reaches the next client", True),
-    "handoff: 10,000 holders, p50": ("the same beside 10,000 holders", True),
+    "handoff: 10,000 holders, p50": ("the same beside 10,000 holders", False),
     "grants with 1,000 waiting": ("grants while 1,000 claims wait", True),
     "50 × 1 s through 3, kondctl run": ("50 commands of one second run three at a time", False),
     "jobs: from the end of a Pod to the next Job's Pod, p50": ("a Job's Pod ends, and the next waiting Job gets its Pod", False),
-    "gated Pods: handoff, p50": ("a Pod ends, and the next waiting Pod's scheduling gate is open", True),
-    "barrier: 1,000 watchers, p50": ("a Barrier opens for 1,000 waiting clients", True),
+    "barrier: 1,000 watchers, p50": ("a Barrier opens for 1,000 waiting clients", False),
     "election: leader killed, Lease, p50": ("a leader is killed, and the next one leads (TTL 15 s)", False),
     "300 pods gone at once: from the end of a pod to its claim free, at most":
         ("300 Pods are deleted at once: the longest time until a Pod's permit is free", False),
-    "operator: memory, 10,000 claims": ("the operator's memory with 10,000 claims", True),
-    "operator: memory, at most": ("the operator's peak memory with 100,000 claims", True),
+    "operator: memory, 10,000 claims": ("the operator's memory with 10,000 claims", False),
+    "operator: memory, at most": ("the operator's peak memory with 100,000 claims", False),
     "konductor pods: peak memory after a restart": ("the peak memory of `konductor pods` when it starts beside 5,000 gated and 10,000 other Pods", False),
     "create a Pod that no rule selects: ten rules / none": ("creating a Pod that none of ten imposed limits selects, against no limits", False),
     "handoff: beside a noisy team / quiet": ("a handoff beside a noisy namespace, against a quiet cluster", False),
     "operator: peak memory beside a noisy team": ("the operator's peak memory beside that namespace", False),
 }
+
+# Plain words for figures whose names make sense only below the previous row of their scenario.
+WORDS_OF_MISSES = {
+    "the same, with an object of each of 9 plugins": "the idle operator's memory, with an object of each of 9 plugins",
+    "operator: CPU meanwhile": "the operator's CPU while 300 Pods are deleted at once",
+}
+
+# A figure of these tables is called "TABLE, COLUMN: ROW".
+PEER_TABLES = ("plain Pods", "parallel steps")
 
 
 def markdown(head: str, rows: Iterable[Sequence[str]]) -> str:
@@ -49,7 +58,7 @@ def in_seconds_if_long(figure: Figure) -> Figure:
 
 
 def remark(figure: Figure) -> str:
-    limit = figure.limit_shown and f"{'keeps' if figure.holds else 'MISSES'} its limit of {figure.limit_shown}"
+    limit = figure.limit_shown and f"{'meets' if figure.holds else 'MISSES'} its target of {figure.limit_shown}"
     return "; ".join(filter(None, [figure.note, limit]))
 
 
@@ -73,19 +82,31 @@ def machines(results: dict[str, Result]) -> str:
 def missed(results: dict[str, Result]) -> str:
     rows = []
     for name, result in results.items():
-        rows += [[f"`{name}`", one.what, one.shown, one.limit_shown, one.note] for one in result.figures if one.holds is False]
+        rows += [[f"`{name}`", WORDS_OF_MISSES.get(one.what, one.what), one.shown, one.limit_shown, one.note]
+                 for one in result.figures if one.holds is False]
     unknown = ", ".join(f"`{name}`" for name, result in results.items() if not result.figures)
-    parts = [markdown("| scenario | what | value | limit | |\n|---|---|---:|---:|---|", rows)] if rows else []
-    parts += [f"These scenarios have missed a limit, and have no published figures: {unknown}."] if unknown else []
-    return "\n\n".join(parts) or "All figures keep their limits."
+    parts = [markdown("| scenario | what | value | target | |\n|---|---|---:|---:|---|", rows)] if rows else []
+    parts += [f"These scenarios have missed a target, and have no published figures: {unknown}."] if unknown else []
+    return "\n\n".join(parts) or "All figures meet their targets."
+
+
+def is_in_manual(figure: Figure) -> bool:
+    return figure.what in HEADLINES or figure.holds is False or figure.what.startswith(tuple(f"{name}, " for name in PEER_TABLES))
 
 
 def other_figures(results: dict[str, Result]) -> str:
     rows = []
     for name, result in results.items():
-        others = table(one for one in result.figures if one.what not in HEADLINES and one.holds is not False)
+        others = table(one for one in result.figures if not is_in_manual(one))
         rows += [["" if number else f"`{name}`", what, value, limit, note] for number, (what, value, limit, _, note) in enumerate(others)]
-    return markdown("| scenario | what | value | limit | |\n|---|---|---:|---:|---|", rows)
+    return markdown("| scenario | what | value | target | |\n|---|---|---:|---:|---|", rows)
+
+
+def with_range(figure: Figure) -> str:
+    """The note of a median ends with the lowest and the highest sample."""
+    shown = in_seconds_if_long(figure).shown
+    extremes = re.search(r"[\d.]+ to [\d.]+$", figure.note)
+    return f"{shown} ({extremes[0]} {figure.unit})" if extremes else shown
 
 
 def beside_peers(figures: Iterable[Figure], name: str) -> str:
@@ -94,7 +115,7 @@ def beside_peers(figures: Iterable[Figure], name: str) -> str:
     for figure in figures:
         if figure.what.startswith(f"{name}, "):
             column, _, row = figure.what.removeprefix(f"{name}, ").partition(": ")
-            rows.setdefault(row, {})[column] = in_seconds_if_long(figure).shown
+            rows.setdefault(row, {})[column] = with_range(figure)
     if not rows:
         return "`make bench ONLY=gated-peers` measures this."
     columns = list(next(iter(rows.values())))
@@ -122,8 +143,11 @@ def pages(results: dict[str, Result]) -> dict[str, str]:
     short = markdown("| what | value |\n|---|---:|", ([words, one.shown] for words, one, in_readme in headlines if in_readme))
     tables = {
         "README.md": {"headlines": f"{short}\n\n{NO_DISK}"},
-        "docs/reference/benchmarks.md": {"headlines": f"{long}\n\nTimes are medians, unless a row says otherwise. {NO_DISK}\n{machines(results)}", "misses": missed(results)},
-        "docs/reference/measured-comparison.md": {name: beside_peers(figures, name) for name in ("plain Pods", "parallel steps")},
+        "docs/reference/benchmarks.md": {
+            "headlines": f"{long}\n\nTimes are medians, unless a row says otherwise. {NO_DISK}\n{machines(results)}",
+            "misses": missed(results),
+            **{name: beside_peers(figures, name) for name in PEER_TABLES},
+        },
         "tests/bench/README.md": {"figures": other_figures(results)},
     }
     return {**{page: with_tables(page, **some) for page, some in tables.items()}, "docs/benchmarks.svg": plot.svg(figures)}

@@ -20,7 +20,7 @@ from peer_line import Contender, Line, Object, Sizes, has_succeeded, line
 from peer_workflows import Settings, argo_line, config_map, install_argo, workflows_with
 from rig import Rig
 
-# A figure is called "TABLE, COLUMN: ROW". document.py makes the tables of docs/reference/measured-comparison.md from these names.
+# A figure is called "TABLE, COLUMN: ROW". document.py makes the tables of docs/reference/benchmarks.md from these names.
 SCENARIO = "gated-peers"
 HANDOFF = "from the end of a Pod until the next may start"
 

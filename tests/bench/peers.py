@@ -1,4 +1,4 @@
-"""Konductor beside Kueue, Argo Workflows, Redis and etcd, on one cluster: docs/reference/measured-comparison.md."""
+"""Konductor beside Kueue, Argo Workflows, Redis and etcd, on one cluster: docs/reference/benchmarks.md."""
 from __future__ import annotations
 
 import peer_jobs

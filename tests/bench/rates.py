@@ -19,7 +19,7 @@ from rig import Rig, scenario
 from sdks import python_environment
 
 RATE, BURST, PROCESSES, SECONDS = 5000, 1000, 4, 20
-LATEST_USE = 6  # seconds after its grant: docs/sdk/python-rates.md
+LATEST_USE = 6  # seconds after its grant: docs/sdk/python.md
 
 
 @scenario()

@@ -1,7 +1,7 @@
 #pragma once
 
 /// A thin C++17 layer on plugin.h that needs only the standard library. A plugin is a constexpr Kind (declare.hpp) and
-/// one function (decide.hpp). json.hpp and duration.hpp help to read its spec. See docs/plugins.md.
+/// one function (decide.hpp). json.hpp and duration.hpp help to read its spec. See docs/write-a-plugin.md.
 #include <konductor/decide.hpp>
 #include <konductor/declare.hpp>
 #include <konductor/plugin.h>

@@ -18,7 +18,7 @@
 ///     assert(decision.granted() == Names{"first"} && decision.of("second").reason == "Waiting");
 /// TestClaim, TestObject, Decision, Description and run_tests are in detail/test_*.hpp. A World applies no schema, so
 /// it fills in no defaults. It always shows all claims, and ends no claim by its TTL. `kondctl plugin verify` checks
-/// the output against the host's rules.
+/// the output against the host's rules. Unlike the API server, a World does not round large integers in the state.
 namespace konductor::plugin::testing {
 
 /// One primitive, its claims, and the objects that it observes.

@@ -246,7 +246,7 @@ def test_a_cancelled_charge_raises_only_after_its_answer(fake, monkeypatch, capl
 
 
 def test_the_manuals_pause_passes_a_missing_and_a_long_header(fake):
-    page = Path(__file__).parents[3] / "docs/sdk/python-rates.md"
+    page = Path(__file__).parents[3] / "docs/sdk/python.md"
     example = page.read_text().partition("## Back off after a 429")[2].split("```")[1].removeprefix("python")
     fake.rate_limit("llm", limit=1000, burst=9, per_key=1000, max_pause="1h")
     for key, headers in enumerate(({}, {"Retry-After": "7200"})):

@@ -48,12 +48,21 @@ def test_go_sdk_gives_up_without_an_operator(world):
     run_go_tests(world, "-test.run=^TestWithoutOperator")
 
 
+def main_go(heading):
+    """The page's first program. With a heading, the first example below it follows the lines that create the client."""
+    page = PAGE.read_text()
+    program = first_block(page, "go")
+    if not heading:
+        return program
+    return program[:program.index("\t// Takes 1 permit")] + first_block(page[page.index(heading):], "go") + "}\n"
+
+
 @pytest.mark.long
-@pytest.mark.parametrize(("name", "output"), [("go.md", r"working with token \d+\n"), ("go-rates.md", "one\ntwo\nthree\n")], ids=["go", "go-rates"])
-def test_first_go_example_runs_from_another_directory(world, ns, operator, name, output):
+@pytest.mark.parametrize(("heading", "output"), [("", r"working with token \d+\n"), ("## Rate limits", "one\ntwo\nthree\n")], ids=["go", "go-rates"])
+def test_first_go_example_runs_from_another_directory(world, ns, operator, heading, output):
     """The commands of go.md are typed as they stand, but for the path of the clone."""
     page = PAGE.read_text().partition("\n## ")[0]
-    (world.dir / "main.go").write_text(first_block(PAGE.with_name(name).read_text(), "go"))
+    (world.dir / "main.go").write_text(main_go(heading))
     kubeconfig = world.dir / "kubeconfig"
     kubeconfig.write_text(world.kubectl("config", "view", "--raw").stdout)
     world.run("kubectl", "--kubeconfig", str(kubeconfig), "config", "set-context", "--current", f"--namespace={ns}")

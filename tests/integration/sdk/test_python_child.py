@@ -165,7 +165,7 @@ RECIPES = {
 @pytest.mark.parametrize("server", RECIPES)
 def test_one_worker_of_a_web_server_leads_and_the_other_takes_over(stage, server):
     lease, (file, command, work) = stage.lease("scheduler"), RECIPES[server]
-    page = (ROOT / "docs/sdk/python-leader.md").read_text()
+    page = (ROOT / "docs/sdk/python.md").read_text()
     (stage.world.dir / file).write_text(f"import os\n{work}\n" + BLOCK.search(page, page.index(f"## {server}"))[2])
     python = stage.world.run(str(ROOT / "packaging/setup"), "--python-servers", timeout=600).stdout.strip()
     with Client([python, "-m", *command.split()], cwd=stage.world.dir, stdout=subprocess.PIPE, text=True) as master:
@@ -188,9 +188,10 @@ def test_one_worker_of_a_web_server_leads_and_the_other_takes_over(stage, server
     wait_for("no claim is left", lambda: not lease.claims())
 
 
-def test_first_examples_of_the_other_pages_run(stage):
+def test_examples_of_a_rate_and_of_a_leader_run(stage):
     stage.rate_limit("llm", limit=100, burst=10)
     stage.lease("scheduler")
-    for page, words in (("python-rates.md", "three"), ("python-leader.md", "leading")):
-        example = BLOCK.search((ROOT / "docs/sdk" / page).read_text())[2]
+    page = (ROOT / "docs/sdk/python.md").read_text()
+    for heading, words in (("## Rate limits", "three"), ("## Leader election", "leading")):
+        example = BLOCK.search(page, page.index(heading))[2]
         assert words in stage.world.run(sys.executable, "-c", example).stdout

@@ -8,7 +8,11 @@
 #include <stdint.h>
 
 /* What a command does. The host implements each action; a plugin only names it. If the host lacks an action, it refuses
- * the plugin, or drops that command if the plugin's `min_host_minor` is 0. */
+ * the plugin, or drops that command if the plugin's `min_host_minor` is 0.
+ *
+ * ACQUIRE, RUN, HOLD, RENEW, HAND_OVER and STEP_DOWN need KONDUCTOR_MODE_GRANTED. JOIN needs KONDUCTOR_MODE_COUNTED,
+ * and RELEASE one of the two. JOIN, WAIT_FOR_PHASE and EVALUATE need the kind's `wait`. HAND_OVER and STEP_DOWN only
+ * set the holder's `successor`: decide itself must revoke the holder, and grant the successor. */
 typedef int32_t konductor_action;
 enum {
   KONDUCTOR_ACQUIRE = 1,        /* gets a grant, and keeps it after kondctl has ended */
@@ -26,7 +30,8 @@ enum {
   KONDUCTOR_SET = 13,
   /* For KONDUCTOR_MODE_OBSERVED. With a NAME it is KONDUCTOR_WAIT_FOR_PHASE, except that a failure has its own exit
    * code. Without a NAME, kondctl itself decides, with the user's permissions, on a primitive that is not stored. The
-   * flags make its spec, which no schema has checked, and it has neither name nor uid. Since minor 1. */
+   * flags make its spec, which no schema has checked, and it has neither name nor uid. kondctl prints its Warning
+   * Events on standard error. Since minor 1. */
   KONDUCTOR_EVALUATE = 14,
   KONDUCTOR_JOIN = 15,      /* creates a counted claim; with --wait it continues as KONDUCTOR_WAIT_FOR_PHASE */
   KONDUCTOR_STEP_DOWN = 16, /* asks the holder to leave for the next claim. Since minor 1 */
@@ -39,7 +44,14 @@ enum {
 
 /* FROZEN. A flag of a command, bound to a field of the schema: "--permits" to "spec.permits". A boolean flag that is
  * bound to a string enum sets the value that equals its name in any letter case: "--read" sets "Read". Two such flags
- * of one field exclude each other. Boolean flags on enums need minor 3. */
+ * of one field exclude each other. Boolean flags on enums need minor 3.
+ *
+ * Two names have a special meaning:
+ *  - A duration flag "retry-after" that is bound to the field of an earlier flag takes the HTTP header Retry-After, and
+ *    keeps it within the flag's range. If claims have the boolean spec.truncate, and decide denies one with a reason
+ *    that ends in "TooLong", kondctl repeats the request with that field set, and still reports the first denial.
+ *  - A command that requests no units itself, but has a flag with the name of the `units_field`, does nothing if that
+ *    flag is 0. */
 typedef struct konductor_flag {
   konductor_str name;        /* without dashes */
   konductor_str placeholder; /* "N" */

@@ -33,10 +33,11 @@ enum {
    * claim replaces this claim, so its owner does not retry. */
   KONDUCTOR_DENY = 4,
   /* A holder is asked to leave. It holds until it is released, its Pod ends, or its TTL is over. Renewals no longer
-   * extend the TTL. It never holds together with its successor. */
+   * extend the TTL. It never holds together with its successor, so do not grant its units yet. Only the first
+   * revocation of a claim sets the reason and the grace. */
   KONDUCTOR_REVOKE = 5,
   /* A waiting counted claim is no longer needed. The host deletes it once this decision's state is stored, and the
-   * claim has existed for as long as ended claims are kept. */
+   * claim has existed for as long as ended claims are kept, by default 10 minutes. */
   KONDUCTOR_DISCARD = 6,
   /* FINISH and SATISFIED need KONDUCTOR_HOLDERS_REPORT; FINISH also works with KONDUCTOR_HEARS_UNUSED. They apply
    * only once the state is stored, so decide must repeat the verdict when it sees that state. Since minor 3. */
@@ -93,22 +94,27 @@ typedef struct konductor_sink {
    * most `max_grants` verdicts grant. Counted claims can only wait, be denied or be discarded; other claims cannot be
    * discarded. Give waiting claims their verdicts in queue order, because kondctl shows positions by that order. */
   void (*verdict)(void* context, size_t index, const konductor_verdict* verdict) KONDUCTOR_NOEXCEPT;
-  /* Sets the durable state, a JSON object, at most once. It is stored in the same write as the grants. */
+  /* Sets the durable state, a JSON object, at most once. It is stored in the same write as the grants. Store an
+   * integer that may not fit into int64_t as a string, because the API server rounds it: decide would never find the
+   * value again, and would rewrite its state for ever. To correct a published plugin, put the string in a new field. */
   void (*state)(void* context, konductor_str json) KONDUCTOR_NOEXCEPT;
   /* Sets the kind's own status fields, at most once. The host owns ledger, state, stateTime, conditions,
    * observedGeneration and holders. `json` is a merge patch: at every depth, omitted fields stay, null removes a field,
    * and lists are replaced. A changed `phase` is written at once, the rest a few times a second. For
-   * KONDUCTOR_MODE_GRANTED, describe the primitive *after* the grants of this decision. */
+   * KONDUCTOR_MODE_GRANTED, describe the primitive *after* the grants of this decision. After a burst of 5, the host
+   * writes one change of the phase or the conditions a second. If the API server refuses the status, the host stores
+   * the grants and the state without it, sets the condition StatusStored to False, and retries every 30 s. */
   void (*status)(void* context, konductor_str json) KONDUCTOR_NOEXCEPT;
   /* Sets a condition of the primitive, each type at most once. `type` and `reason` are required and CamelCase. The host
-   * keeps the times. */
+   * keeps the times. If Ready is False and will not recover by itself, also set Stalled, so that Flux stops waiting. */
   void (*condition)(void* context, konductor_str type, konductor_condition_status status, konductor_str reason,
                     konductor_str message) KONDUCTOR_NOEXCEPT;
   void (*need)(void* context, const konductor_need* need) KONDUCTOR_NOEXCEPT;
   /* Requests another decision at this time, which is above 0, even if nothing changes. The earliest time counts. The
    * host waits at least 5 ms and at most 24 h. */
   void (*look_again_at)(void* context, int64_t time) KONDUCTOR_NOEXCEPT;
-  /* Emits a Kubernetes Event on the primitive. `reason` is required. The host drops repetitions. */
+  /* Emits a Kubernetes Event on the primitive. `reason` is required. Emit it in every decision in which it is true: the
+   * host drops repetitions, and writes it only with a decision that changes something. */
   void (*event)(void* context, konductor_event_type type, konductor_str reason,
                 konductor_str message) KONDUCTOR_NOEXCEPT;
   /* Returns the data of the host's extension with this name, or null. The function pointer may be null. Since minor 5,

@@ -26,7 +26,11 @@ typedef int32_t konductor_place;
 enum { KONDUCTOR_OF_PRIMITIVE = 1, KONDUCTOR_OF_CLAIM = 2 };
 
 /* FROZEN. A CEL rule at the root of an object, with `self` and `oldSelf` as in Kubernetes. A rule that contains
- * "oldSelf.hasValue()" gets optionalOldSelf, and so checks new objects too; that needs minor 4. */
+ * "oldSelf.hasValue()" gets optionalOldSelf, and so checks new objects too; that needs minor 4.
+ *
+ * Here and in a schema: the API server refuses a rule as too expensive if it reads a string without maxLength, or a
+ * list without maxItems. Escape a field whose name is reserved in CEL: "self.__for__". Validate a duration as in
+ * "duration(self) >= duration('1s')". */
 typedef struct konductor_rule {
   konductor_place place;
   int32_t reserved;
@@ -44,7 +48,7 @@ typedef struct konductor_column {
   konductor_str description;
 } konductor_column;
 
-/* How a kind's claims are served. */
+/* How a kind's claims are served. Counted claims have no ttl, priority, wait and renewTime. */
 typedef int32_t konductor_mode;
 enum {
   KONDUCTOR_MODE_GRANTED = 1, /* claims are granted: a ledger records each grant, and the claim's status shows it */
@@ -101,20 +105,34 @@ typedef struct konductor_for_job {
 /* Since minor 3. Bits that say how claims of a kind of mode KONDUCTOR_MODE_GRANTED behave. A host refuses a kind with a
  * bit that it does not know. */
 enum {
-  /* A holder says in spec.outcome how its work has ended, and does not delete its claim. */
+  /* A holder says in spec.outcome how its work has ended, and does not delete its claim. Use this and not
+   * `pod_state`, because a claim can disappear before a decision has seen how its Pod finished. Record the outcome in
+   * the state only once, although later decisions see it again. A claim that is deleted, expires or is withdrawn
+   * reports nothing. A Job can name only one such primitive, and a gated Pod none. */
   KONDUCTOR_HOLDERS_REPORT = 1,
   /* kondctl waits for the grant, also without --wait. */
   KONDUCTOR_ALWAYS_WAITS = 2,
-  /* Since minor 4; not with `use_within`. A grant that goes back before any work began has the outcome "Unused". */
+  /* Since minor 4; not with `use_within`. A grant that goes back before any work began has the outcome "Unused".
+   * That happens if a Job gets this grant but not its other locks. Several decisions can see the outcome, so remember
+   * the claim's token, and refund only once. */
   KONDUCTOR_HEARS_UNUSED = 4,
   /* Since minor 4. Claims with an `identity_field` have the members from `work_created` on, and can be announced. */
   KONDUCTOR_ORDERS_WORK = 8,
-  KONDUCTOR_LIMITS_STARTS = 16, /* since minor 4; a Pod may give its grant back when it is ready, and go on running */
+  /* Since minor 4. A Pod may give its grant back when it is ready, and go on running. So declare this only if the
+   * grants limit load, and protect no data. */
+  KONDUCTOR_LIMITS_STARTS = 16,
   /* Since minor 6; needs `use_within` and `wait`. The primitive is closed whenever its phase is not the open phase, and
-   * decide grants nothing then. While it is closed, work that needs it holds no other grant and asks for none. */
+   * decide grants nothing then. While it is closed, work that needs it holds no other grant and asks for none.
+   * It also counts as closed while its spec is invalid or not decided yet. The kind has no failed phase and no rounds.
+   * Pass the time of the next opening or closing to `look_again_at`, and publish it as status.until in RFC 3339, so
+   * that waiting work can tell when no operator runs. The commands that create or set such a primitive refuse a spec
+   * that decide does not understand, and a flag "until" whose time is in the past. */
   KONDUCTOR_CLOSES = 32,
   /* Since minor 6, and for kinds of any mode. If a kind of another API group has the same singular, that kind keeps the
-   * short name in labels, scheduling gates and commands. This kind is then called SINGULAR.GROUP. */
+   * short name in labels, scheduling gates and commands. This kind is then called SINGULAR.GROUP. If another
+   * plugin has the same kind in the same group, that plugin stays in use, and the host refuses this one if all of its
+   * kinds yield. If both kinds yield, the order of the directories decides. kondctl loads all plugins for each command
+   * of such a kind. */
   KONDUCTOR_YIELDS_NAME = 64
 };
 
@@ -131,7 +149,13 @@ typedef struct konductor_extension {
  * observedGeneration, the rules for immutability and finality, and the common fields: for claims pod, holder,
  * requestedAt, phase and participant; for granted claims ttl, priority, wait, renewTime, token, units and more; for
  * their primitives ttl. The schemas here have only the kind's *own* fields, each with a description, as structural
- * OpenAPI v3: {"properties": {...}, "required": [...]}. Each schema is optional. */
+ * OpenAPI v3: {"properties": {...}, "required": [...]}. Each schema is optional, but every primitive needs a spec,
+ * if only {}. Of the common fields a kind may declare these, which then have its own meaning: lifetime; priority,
+ * fairness, allowedNamespaces and notReady of a primitive; successor and namespace of a claim. The fields of a claim's
+ * spec are immutable. That rule cannot cover null, so the host refuses `nullable` there.
+ *
+ * Annotations of a Job or Pod can set each string of `claim_fields`. They can set an integer or a duration only if the
+ * command with KONDUCTOR_RUN has a flag for it, or without such a command, if each command that creates a claim has. */
 typedef struct konductor_kind {
   uint32_t struct_size;
   konductor_mode mode;
@@ -164,7 +188,8 @@ typedef struct konductor_kind {
   konductor_str scale_spec_path;
   konductor_str scale_status_path;
   /* For KONDUCTOR_MODE_COUNTED: the string in a claim's spec that names its participant, which may return in another
-   * Pod. Absent: each claim is its own participant. */
+   * Pod. Absent: each claim is its own participant. For a claim of another namespace, decide sees the name after a
+   * space and "NAMESPACE/", so let the schema refuse a name that begins with a space. */
   konductor_str participant_field;
   const konductor_wait* wait; /* null: the kind has no phase to wait for */
   konductor_sight sight;      /* since minor 2 */
@@ -177,7 +202,8 @@ typedef struct konductor_kind {
    * sync.konductor.io. The groups of Kubernetes itself are refused. A published kind can never change its group. */
   konductor_str group;
   /* Since minor 3. A string in a claim's spec that is part of the claim's identity. One holder then has a claim for
-   * each value, and each command finds the claim by it. It has at most 253 bytes. May be absent. */
+   * each value, and each command finds the claim by it. So give its flag to each command that works on claims, also to
+   * those that renew and release. It has at most 253 bytes. May be absent. */
   konductor_str identity_field;
   /* Since minor 3. A lower-case word for the value that grants carry, such as "item". The holder then finds the value
    * in status.given, in the variable KONDUCTOR_ITEM, and in the annotation sync.konductor.io/item of a Job's Pods.

@@ -1,5 +1,10 @@
 /* Part of konductor/plugin.h: the extension by which a kind describes a primitive: its usage, its availability, and
- * what its claims wait for. Hosts show these facts and end waits by them, but never store them. Since minor 4. */
+ * what its claims wait for. Hosts show these facts and end waits by them, but never store them. Since minor 4.
+ *
+ * Without this extension, views show the phase, and recognize these conventions:
+ *  - status.inUse, with a scale subresource or status.available, is the usage;
+ *  - a column that reads "3/10", in a kind that grants nothing, is the progress;
+ *  - status.results, a list with `condition` ("TYPE/NAME..."), `met` and `message`, has the awaited objects. */
 #ifndef KONDUCTOR_ABI_FACTS_H
 #define KONDUCTOR_ABI_FACTS_H
 
@@ -79,7 +84,8 @@ typedef struct konductor_facts_sink {
 } konductor_facts_sink;
 
 /* Returns 0, or anything else if the spec or the state cannot be understood. It is as pure and as quick as decide, and
- * may run in another process too. [main-thread] */
+ * may run in another process too. After a crash or a hang, the operator does not call it for that primitive again until
+ * the primitive changes. [main-thread] */
 typedef int32_t (*konductor_describe)(const konductor_question* question,
                                       const konductor_facts_sink* sink) KONDUCTOR_NOEXCEPT;
 

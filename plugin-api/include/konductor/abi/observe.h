@@ -10,7 +10,11 @@
 /* GROWS. A need is decide's request to observe objects; later decisions get them as konductor_observed. It has an id, a
  * type, and one of `object_name`, `label_selector` and `owner`. The type is group, version and plural, or `kind`. A
  * malformed need gives KONDUCTOR_MALFORMED (before minor 1, a breach). A missing or repeated id is a breach. The
- * operator never shows a Secret. kondctl shows its metadata and filled keys, no values, if the plugin needs minor 3. */
+ * operator never shows a Secret. kondctl shows its metadata and filled keys, no values, if the plugin needs minor 3.
+ *
+ * Repeat a need in every decision. The host delays the writes of a decision with a new need until the objects are
+ * known, but for at most 5 s. So grant nothing that depends on an unknown result: only KONDUCTOR_PRESENT shows an
+ * object as it is now. The operator looks for a type that is not installed again within 15 s. */
 typedef struct konductor_need {
   uint32_t struct_size;
   uint32_t padding;    /* never read: older plugins may have any bytes here */
@@ -54,7 +58,8 @@ enum {
   /* Since minor 1, and given only to plugins that need it: */
   KONDUCTOR_MALFORMED = 7, /* the need itself: no such name, selector or path is possible */
   /* The object is gone or no longer selected. Its last state is shown until a decision that saw it is stored. An object
-   * that was deleted while no operator ran is KONDUCTOR_ABSENT at once. */
+   * that was deleted while no operator ran is KONDUCTOR_ABSENT at once. A new leader may show the same deletion again,
+   * so count deletions by UID. */
   KONDUCTOR_DELETED = 8
 };
 

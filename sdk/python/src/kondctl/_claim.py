@@ -119,13 +119,24 @@ class _Reusable:
 
 
 class Claim(_Reusable):
-    """Use it by `with`, by `async with`, or as a decorator. Each use asks for a claim of its own."""
+    """Use it by `with`, by `async with`, or as a decorator. Each use asks for a claim of its own.
+
+    Claims are not reentrant. A block that would wait for an enclosing block raises UsageError, or Timeout if it has a
+    timeout. Inside an ExitStack, a new task or a child process it waits instead. So that a child process can detect
+    the deadlock, set its variable KONDUCTOR_HELD_CLAIMS to `held.claim`.
+
+    A generator function cannot be decorated, so put a block inside it. Iterate over such an async generator inside
+    `contextlib.aclosing`, or the loss of the claim cancels the consuming task. If you call `__enter__` and `__exit__`
+    yourself, call both in the same thread or task.
+    """
 
     def __call__[**P, R](self, function: Callable[P, R]) -> Callable[P, R]:
         return self._decorate(function, skips_if_done=False)
 
     def lead[R](self, work: Callable[[Held], R] | Callable[[], R]) -> R:
         """Waits for the claim, and calls `work`. After a loss it waits again. Otherwise it ends as `work` does.
+
+        It also waits again if kondctl dies. It does not retry after NotFound, Refused or UsageError.
 
         The work stops by `Held.check` or `Held.sleep`. In the main thread, work that calls neither is interrupted.
         For an `async def`, await the result: see `lead_async`.

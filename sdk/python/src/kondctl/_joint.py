@@ -23,6 +23,9 @@ def all_of(
 
     By default it has the shortest `timeout` of the parts, and waits only if all of them do.
     If one part has `on_lost="raise"` or `"kill"`, that applies to the whole block, and "kill" wins.
+
+    Name each primitive once, and at most one Once. All parts need the same `namespace`, `context` and `kubeconfig`.
+    A part without a `note` gets the first note of another part. A RateLimit needs a `count` of at least 1.
     """
     commands = [one for part in parts for one in _command_of(part).parts]
     if not commands:

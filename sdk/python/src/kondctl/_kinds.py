@@ -38,7 +38,7 @@ class Options(Connection, total=False):
     """How long before its end a claim that cannot be renewed counts as lost."""
     priority: int | None
     holder: str | None
-    """The holder's name outside of a Pod."""
+    """The name that people see outside of a Pod. Blocks with the same holder do not share a claim."""
     note: str | None
     """Tells other people why you have the claim; at most 256 bytes."""
     on_lost: Literal["interrupt", "raise", "kill"]
@@ -76,7 +76,7 @@ def semaphore(
 
 
 def lease(name: str, *, preemptible: bool = True, **options: Unpack[Options]) -> Claim:
-    """A Lease, which has one holder at a time."""
+    """A Lease, which has one holder at a time. With `preemptible=False`, no higher priority takes it away."""
     return Claim(_hold("lease", name, {"preemptible": None if preemptible else False}, options))
 
 

@@ -41,7 +41,11 @@ _LONGEST_PAUSE = 744 * 3600.0  # seconds; no maxPause is longer
 
 @dataclass(frozen=True)
 class RateLimit:
-    """Call `take`, or use it by `with`, by `async with`, or as a decorator. Each use takes new units."""
+    """Call `take`, or use it by `with`, by `async with`, or as a decorator. Each use takes new units.
+
+    Waiting threads and tasks are served in the order of their calls. A call raises Refused if it takes more units than
+    the burst, if it has no key and the RateLimit has `perKey`, or if it has a key and the RateLimit has no `perKey`.
+    """
 
     _command: Command
     _count: int

@@ -9,7 +9,7 @@ import math
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
-LIFETIME = 1.0  # of a batch, from its grant. The bound in docs/sdk/python-rates.md rests on it
+LIFETIME = 1.0  # of a batch, from its grant. The bound in docs/sdk/python.md rests on it
 CYCLE = 0.4  # waiting for a batch and using it up should take this long
 PATIENCE = 1.0  # a batch that is not just what the first caller needs waits this long for the rate
 CEILING_LIFETIME = 60.0  # the burst may have been raised after this time

@@ -25,7 +25,10 @@ class Barrier:
         wait: bool = True,
         timeout: Duration | None = None,
     ) -> None:
-        """Arrives, and waits until the Barrier opens. The arrival counts also after a timeout."""
+        """Arrives, and waits until the Barrier opens. The arrival counts also after a timeout.
+
+        A participant counts once, however often it arrives. In a Pod, the operator finds the participant if it is None.
+        """
         run(self._arrival(participant, round, wait, timeout))
 
     async def arrive_async(

@@ -4,6 +4,9 @@
         quota = fake.semaphore("api-quota", permits=2)
         import_everything()
         assert quota.holders == 0
+
+The fake has no TTL, preemption, `whenBusy`, quorum of a Barrier, or third party's kind, and never kills your process.
+A call raises NotFound at once if the test has not created its object.
 """
 
 from ._fake import Fake
