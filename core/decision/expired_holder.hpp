@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-/// Detects Pods that still run after their claim's TTL has expired. The limit no longer counts them (decision 0048).
+/// Detects Pods that still run after their claim's TTL has expired. The limit no longer counts them.
 namespace konductor::core {
 
 inline constexpr std::size_t max_named_expired_holders = 5;

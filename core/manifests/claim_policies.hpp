@@ -10,7 +10,7 @@
 /// Admission policies on claims, in every installation. Each function returns a policy and its binding, if needed.
 namespace konductor::core {
 
-/// Keeps the garbage collector from deleting a claim that its Pod still holds (decision 0032).
+/// Keeps the garbage collector from deleting a claim that its Pod still holds.
 std::vector<nlohmann::json> held_claims_policy(std::span<const KindDeclaration> kinds);
 
 /// Warns if a new claim's key (its identity_field) has decomposed Unicode or an unexpanded variable. It refuses

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-/// Each plugin has its own roles and admission policies, so installing it changes no existing object (decision 0036).
+/// Each plugin has its own roles and admission policies, so installing it changes no existing object.
 namespace konductor::core {
 
 /// The label of a plugin's roles and policies. Its value is the plugin's name.

@@ -8,7 +8,7 @@
 
 /// Keeps a client that died in the queue from holding its grant for a long TTL. The client promises to renew a late
 /// grant before it uses that grant, and the operator expires the grant early if no renewal comes. See
-/// docs/decisions/0055.
+/// docs/internals/design.md#a-waiter-that-has-died.
 namespace konductor::core {
 
 /// The annotation with which a client makes that promise. Its value repeats spec.renewTime. So if a client that does

@@ -8,13 +8,13 @@
 #include <string>
 #include <string_view>
 
-/// The annotations of a claim whose work needs several grants. docs/decisions/0035 has the reasons.
+/// The annotations of a claim whose work needs several grants. See docs/internals/design.md#several-locks.
 namespace konductor::core {
 
 inline constexpr const char* intent_annotation = "sync.konductor.io/intent";
 inline constexpr const char* work_annotation = "sync.konductor.io/work-created";
 inline constexpr const char* overtaken_annotation = "sync.konductor.io/overtaken";  // by newer work with its key
-/// Says that the claim's work cannot be stopped. docs/decisions/0038 has the reasons.
+/// Says that the claim's work cannot be stopped, as Konductor cannot stop a gated Pod that it has started.
 inline constexpr const char* irrevocable_annotation = "sync.konductor.io/irrevocable";
 
 enum class Intent {

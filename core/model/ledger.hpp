@@ -29,7 +29,7 @@ struct PendingGrant {
 };
 
 /// status.ledger of a primitive: a write-ahead log of grants. The operator records each grant here before it writes the
-/// claim, so a crash or a new leader cannot exceed the limit (docs/grant-protocol.md).
+/// claim, so a crash or a new leader cannot exceed the limit (docs/internals/grant-protocol.md).
 struct Ledger {
   std::int64_t last_token = 0;
   std::string seen;  // a resourceVersion; a cache of claims this new shows each grant that has left `pending`

@@ -196,7 +196,8 @@ struct PlanEvent {
   std::string message;
 };
 
-/// The output of one decision. The plugin writes nothing: the host carries the plan out (docs/grant-protocol.md).
+/// The output of one decision. The plugin writes nothing: the host carries the plan out, by the rules in
+/// docs/internals/grant-protocol.md.
 struct Plan {
   std::vector<Verdict> verdicts;      // at most one for each claim; the ABI adapter has checked the indexes
   std::optional<std::string> state;   // JSON that the plugin keeps for its next decision

@@ -8,7 +8,7 @@
 #include <span>
 
 /// A consumed grant, such as one of a rate, expires soon and cannot be given back. So a client that needs several first
-/// reserves them one by one (Intent::reserve), and then confirms them all. docs/decisions/0035 has the reasons.
+/// reserves them one by one (Intent::reserve), and then confirms them all. See docs/internals/design.md#several-locks.
 namespace konductor::core {
 
 /// A reserved claim expires this long after its last renewal, whatever its lifetime.

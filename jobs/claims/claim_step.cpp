@@ -22,7 +22,7 @@
 // - take_together(): the workload reserves several consumed grants, and then confirms all of them.
 //
 // No two workloads wait for each other, because all workloads request their grants in the same order, and a workload
-// that has to wait gives back at least the held grants that come later in this order. See docs/decisions/0026.
+// that has to wait gives back at least the held grants that come later in this order.
 //
 // Example: a Job needs the locks A and B, and B is taken. The steps are `create_claim` for A and then for B. When the
 // Job has waited half a second for B, `give_back` and `remove` free A. Once B is granted, `create_claim` requests A

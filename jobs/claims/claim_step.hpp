@@ -17,7 +17,7 @@
 namespace konductor::jobs {
 
 /// A workload that has waited this long for a consumed grant is "throttled": it gives its held grants back, and waits
-/// for a reservation first. See docs/decisions/0049.
+/// for a reservation first. See docs/internals/design.md#throttled-workloads.
 inline constexpr kube::Duration long_wait = std::chrono::seconds{10};
 
 /// The next write for a workload. After that write, deciding again returns the following step.

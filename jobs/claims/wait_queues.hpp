@@ -21,7 +21,7 @@ struct Demand {
 
 /// Keeps workloads that need several grants from taking grants away from each other forever. Among workloads with the
 /// same demand, only the first asks. The oldest starved workload "insists": it keeps its grants while it waits for
-/// more. docs/decisions/0026 has the reasons. A new leader rebuilds the same queues from the workloads.
+/// more. A new leader rebuilds the same queues from the workloads.
 class WaitQueues {
  public:
   /// Sets or removes the demand of a workload. Returns the key of another workload that has become first in its queue.

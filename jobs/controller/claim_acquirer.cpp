@@ -181,6 +181,7 @@ void ClaimAcquirer::take_step(const Step& step, const Workload& workload, const 
 
 bool ClaimAcquirer::verify(const Workload& workload, const ManagedClaim& claim) {
   // A claim that is newer than this state of the Pod needs no GET. That saves one request in each handoff.
+  // If Pods are stored in a separate etcd, this comparison means nothing, and only the started_annotation protects.
   if (workload.type->is_pod() && workload.rv != 0 && claim.claim.metadata.rv > workload.rv) return true;
   auto& state = workloads_[workload.key()];
   if (state.verified_for != workload.resource_version) {

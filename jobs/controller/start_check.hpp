@@ -13,8 +13,8 @@
 
 namespace konductor::jobs {
 
-/// Keeps a workload from taking grants if admission would refuse its start. See docs/decisions/0043. Before the
-/// workload asks for a claim, this sends a dry run of the start, which has one of three results:
+/// Keeps a workload from taking grants if admission would refuse its start. Before the workload asks for a claim, this
+/// sends a dry run of the start, which has one of three results:
 /// - It passes. The workload continues.
 /// - It is refused, or admission undoes it. After several refusals the workload "withdraws": it drops its claims and
 /// leaves the queues.

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-/// How a process finds out that etcd was restored from a backup. docs/decisions/0042-restores-and-overload.md has the
+/// How a process finds out that etcd was restored from a backup. docs/internals/design.md#restores-of-etcd has the
 /// reasons, and the restores that stay unnoticed.
 namespace konductor::kube {
 

@@ -1,4 +1,6 @@
 // start() forks and executes the program, then waits for its pidfd and its two pipes. finish() reaps it and reports.
+// posix_spawn() cannot set PR_SET_PDEATHSIG. A handler for SIGCHLD would affect the whole process, and Boost.Process
+// needs such a handler or a thread.
 #include "kube/os/child_process.hpp"
 
 #include "kube/os/pipe.hpp"

@@ -24,8 +24,8 @@ namespace konductor::engine {
 class Statistics;
 
 /// The controller of one kind. It has the views (caches) of primitives and claims, and handles the grant protocol
-/// (docs/grant-protocol.md), TTLs, Pods, conditions and Events. It does no I/O: watch events and responses come in as
-/// values, and requests go out as values. So the simulation runs the same object as the operator.
+/// (docs/internals/grant-protocol.md), TTLs, Pods, conditions and Events. It does no I/O: watch events and responses
+/// come in as values, and requests go out as values. So the simulation runs the same object as the operator.
 class KindMachine {
  public:
   KindMachine(core::KindDeclaration kind, KindSettings settings);

@@ -12,7 +12,8 @@
 /// 1. A leader records a grant in the primitive's ledger (its log of grants), and freezes before it writes the claim.
 /// 2. The primitive is deleted and created again, with an empty ledger.
 /// 3. The old leader wakes up and writes the grant on the claim. The new primitive has not counted this holder.
-/// So older claims are bound to the new primitive before its first grant, and step 3 fails (docs/grant-protocol.md).
+/// So older claims are bound to the new primitive before its first grant, and step 3 fails.
+/// docs/internals/grant-protocol.md has all rules.
 namespace konductor::engine {
 
 /// Returns whether the primitive may grant this waiting claim: the claim is bound to it, or is unbound and newer.

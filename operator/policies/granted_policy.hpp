@@ -12,9 +12,10 @@
 
 namespace konductor::engine {
 
-/// Serves kinds that grant claims one by one (docs/grant-protocol.md). A grant is first *recorded* in the ledger, a log
-/// in the primitive's status. A later reconcile *publishes* it: writes it on the claim. It then leaves the ledger, so a
-/// decision needs a view (cache) of the claims that *covers* the ledger: is new enough to show those grants.
+/// Serves kinds that grant claims one by one (docs/internals/grant-protocol.md). A grant is first *recorded* in the
+/// ledger, a log in the primitive's status. A later reconcile *publishes* it: writes it on the claim. It then leaves
+/// the ledger, so a decision needs a view (cache) of the claims that *covers* the ledger: is new enough to show those
+/// grants.
 class GrantedPolicy final : public ServingPolicy {
  public:
   struct Uses {  // collaborators, which must outlive this object

@@ -13,8 +13,8 @@
 namespace konductor::engine {
 
 /// Some kinds count who has arrived. A participant is the identity under which a claim is counted, so that a retried
-/// Pod counts once (docs/decisions/0015-participants.md). For a claim that names only a Pod, this class derives it from
-/// the Pod and its Job, and writes it on the claim. That is final, so the class never guesses if a lookup is forbidden.
+/// Pod counts once. For a claim that names only a Pod, this class derives it from the Pod and its Job, and writes it on
+/// the claim. That is final, so the class never guesses if a lookup is forbidden.
 class ParticipantFinder {
  public:
   struct Uses {  // collaborators, which must outlive this object

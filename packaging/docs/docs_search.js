@@ -14,7 +14,7 @@ lunr.Pipeline.registerFunction(withStem, "withStem");
 // Guides come first.
 lunr.Builder.prototype.add = function (section) {
   if (this.documentCount === 0) this.pipeline.add(withStem);
-  add.call(this, section, {boost: /^(reference|internals|decisions|grant-protocol)\//.test(section.location) ? 0.6 : 1});
+  add.call(this, section, {boost: /^(reference|internals)\//.test(section.location) ? 0.6 : 1});
 };
 
 lunr.Index.prototype.search = function (question) {

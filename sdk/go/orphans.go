@@ -19,7 +19,7 @@ import (
 )
 
 // An orphan is a claim whose process has ended in a Pod that still runs. kondctl has the same marks and rules
-// (docs/decisions/0046-orphaned-claims.md).
+// (docs/internals/design.md#orphaned-claims).
 const (
 	networkLabel        = "sync.konductor.io/network"
 	socketLabel         = "sync.konductor.io/socket"

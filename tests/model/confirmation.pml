@@ -1,4 +1,4 @@
-/* The confirmation of a late grant (docs/decisions/0055-confirmed-grants.md).
+/* The confirmation of a late grant (docs/internals/design.md#a-waiter-that-has-died).
  *
  * One claim waits, and two processes of its holder share it. Either process may die at any step. The claim's TTL never
  * runs out here, and the 45 seconds for the confirmation may run out at any moment. So the only question is whether the

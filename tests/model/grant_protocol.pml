@@ -1,4 +1,4 @@
-/* The grant protocol: record before you tell, tell before you free (docs/grant-protocol.md).
+/* The grant protocol: record before you tell, tell before you free (docs/internals/grant-protocol.md).
  *
  * Here are the API server's truth about one primitive and CLAIMS claims; OPERATORS that all believe to lead, each with
  * views of its own of the claims and of the primitive, which lag at will; and the world, which creates, renews and

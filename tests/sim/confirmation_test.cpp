@@ -1,4 +1,4 @@
-// Stories of a waiter that dies in the queue of a long lock. docs/decisions/0055 rests on those with a client of 0.6.0.
+// Stories of a waiter that dies in the queue of a long lock. See docs/internals/design.md#a-waiter-that-has-died.
 #include "core/model/confirmation.hpp"
 
 #include "tests/sim/sim_client.hpp"

@@ -30,7 +30,7 @@ auto rank(const Json& claim, std::int64_t priority, std::int64_t asked_priority)
 }
 
 // After the server's clock was set back, a new claim looks older than its primitive and must be bound first. If the
-// server refuses that, only the first grant waits: docs/grant-protocol.md.
+// server refuses that, only the first grant waits: docs/internals/grant-protocol.md.
 bool is_left_unbound(const Json& primitive, const Json& claim) {
   return kube::integer_at(primitive, "status.ledger.lastToken").value_or(0) != 0 &&
          text_in(claim, "status", "primitiveUID").empty() &&

@@ -83,7 +83,7 @@ std::string_view to_string(Trouble trouble) {
 bool Scenario::allows(Trouble trouble) const {
   if ((without >> static_cast<unsigned>(trouble) & 1U) != 0) return false;
   // A primitive that is created again does not know whose Pods still work in a namespace that is being deleted
-  // (docs/grant-protocol.md, "If the primitive is created again").
+  // (docs/internals/grant-protocol.md, "If the primitive is created again").
   // And while the primitive is missing, waiting claims get the simulated operator's default TTL, which is not long.
   if (trouble == Trouble::recreation) return recreate && namespaces == 0 && !long_ttl;
   if (trouble == Trouble::limit) return change_limit;
