@@ -1,4 +1,4 @@
-"""docs/use/pipelines.md on a real node, judged by the Pods' own logs."""
+"""docs/pipelines.md on a real node, judged by the Pods' own logs."""
 from __future__ import annotations
 
 import json

@@ -1,4 +1,4 @@
-"""The recipes of docs/gitops.md and docs/jobs.md under the real Argo CD."""
+"""The recipes of docs/gitops.md under the real Argo CD."""
 import contextlib
 import itertools
 

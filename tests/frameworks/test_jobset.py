@@ -15,7 +15,7 @@ def jobset(cluster):
 
 
 def test_the_manifest_of_the_page_waits_and_keeps_one_permit_for_all_its_jobs(runs):
-    semaphore, manifest = manifest_of("jobset.md")
+    semaphore, manifest = manifest_of("others.md", "## JobSet")
     runs.api.create(runs.ns, "semaphores", semaphore)
     holder, rival = job("holder", UNTIL_TOLD), job("rival", BRIEF)
     holder["metadata"]["labels"] = rival["metadata"]["labels"] = manifest["metadata"]["labels"]

@@ -51,7 +51,7 @@ class ScaledJob:
 
     def __init__(self, runs, queue):
         self.runs, self.queue = runs, queue
-        self.semaphore, self.manifest = manifest_of("keda.md")
+        self.semaphore, self.manifest = manifest_of("others.md", "## KEDA")
         self.name, spec = self.manifest["metadata"]["name"], self.manifest["spec"]
         self.most = spec["maxReplicaCount"]
         spec["jobTargetRef"]["template"]["spec"].update(job("", UNTIL_TOLD)["spec"]["template"]["spec"])

@@ -10,12 +10,12 @@ from frameworks.runs import UNTIL_TOLD, job, manifest_of
 from frameworks.spark_operator import APP_NAME, Applications
 from harness.credentials import until_access, user
 from harness.node import is_finished
-from harness.pages import commands_of
 from harness.transitions import watched
+from harness.typist import commands_below
 from harness.workloads import merged
-from harness.world import BUILD, ROOT, wait_for
+from harness.world import BUILD, wait_for
 
-PAGE = ROOT / "docs/frameworks/spark.md"
+COMMANDS = commands_below("frameworks/others.md", "Spark")
 FLAGS = ("--workloads", "sparkapplication")
 PI = "spark-pi"
 
@@ -39,7 +39,7 @@ def spark(cluster, role):
 def apps(world, role, spark):
     """A namespace with the page's Semaphore. Afterwards it checks that no Pod of Spark ever ran beside the Pod of a rival."""
     with world.operator("jobs", *FLAGS, kubeconfig=user(world, role), log_name="jobs.log"), world.namespace(users=False) as ns:
-        world.api.create(ns, "semaphores", manifest_of("spark.md")[0])
+        world.api.create(ns, "semaphores", manifest_of("others.md", "## Spark")[0])
         with watched(world, ns, "pods") as pods:
             yield Applications(world, ns, spark)
             pods.catch_up()
@@ -50,12 +50,12 @@ def apps(world, role, spark):
 
 
 def application(**spec):
-    return merged(manifest_of("spark.md")[1], {"spec": spec})
+    return merged(manifest_of("others.md", "## Spark")[1], {"spec": spec})
 
 
 def rival(apps, name="rival"):
     """Creates a Job that needs all permits."""
-    semaphore, app = manifest_of("spark.md")
+    semaphore, app = manifest_of("others.md", "## Spark")
     metadata = {"labels": app["metadata"]["labels"], "annotations": {"sync.konductor.io/permits": str(semaphore["spec"]["permits"])}}
     return apps.create(merged(job(name, UNTIL_TOLD), {"metadata": metadata}))[0]
 
@@ -82,7 +82,7 @@ def until_suspended_in_line(apps, name=PI):
 
 def run_from_page(apps, word):
     """Runs the page's only command that has this word."""
-    [command] = [line for line in commands_of(PAGE.read_text()) if word in line]
+    [command] = [line for line in COMMANDS if word in line]
     program, *arguments = shlex.split(command, comments=True)
     assert program == "kubectl"
     apps.world.kubectl("-n", apps.ns, *arguments)
@@ -293,7 +293,7 @@ def test_each_run_of_the_schedule_of_the_page_waits(apps):
         return [apps.know(one) for one in apps.api.request("GET", apps.collection(application()))["items"]]
 
     apps.at_work(rival(apps, "holder"))
-    [schedule] = manifest_of("spark.md", "## ScheduledSparkApplication")
+    [schedule] = manifest_of("others.md", "### ScheduledSparkApplication")
     schedule["spec"]["schedule"] = "@every 2s"
     assert apps.world.kubectl("-n", apps.ns, "apply", "-f", "-", input=yaml.dump(schedule)).stderr == ""
     [first] = apps.until("the schedule has a run", runs)

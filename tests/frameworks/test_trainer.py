@@ -6,9 +6,9 @@ from frameworks.runs import BRIEF, PODS, UNTIL_TOLD, job, manifest_of
 from frameworks.trainer_controller import apply_runtime, running_trainer
 from harness.credentials import until_access, user
 from harness.node import BOTH, Log, state
-from harness.pages import commands_of
+from harness.typist import commands_below
 from harness.workloads import merged
-from harness.world import BUILD, ROOT
+from harness.world import BUILD
 
 pytestmark = pytest.mark.usefixtures("jobset", "trainer")
 WITH_TRAINJOB = (WORKLOADS[0], f"{WORKLOADS[1]},trainjob")
@@ -46,10 +46,10 @@ def konductor_jobs(world, role_with_trainjob):
 @pytest.fixture
 def train(runs):
     """The TrainJob of the page, which is not created yet. Its Semaphore and its runtime exist."""
-    runs.api.create(runs.ns, "semaphores", *manifest_of("kubeflow.md"))
+    runs.api.create(runs.ns, "semaphores", *manifest_of("others.md", "## Kubeflow"))
     runs.api.create(runs.ns, "configmaps", {"metadata": {"name": "python"}, "data": {"python3": f"#!/bin/sh\n{UNTIL_TOLD}\n"}})
     apply_runtime(runs)
-    [manifest] = manifest_of("kubeflow.md", "## TrainJob")
+    [manifest] = manifest_of("others.md", "### TrainJob")
     runs.until("Trainer knows the runtime", lambda: runs.api.request("POST", f"{runs.collection(manifest)}?dryRun=All", manifest, expect_ok=False)[0] == 201)
     return manifest
 
@@ -159,7 +159,7 @@ def job_set(runs):
 
 
 def delete_job_set(runs):
-    [command] = commands_of((ROOT / "docs/frameworks/kubeflow.md").read_text())
+    [command] = commands_below("frameworks/others.md", "Kubeflow")
     runs.world.kubectl("-n", runs.ns, *command.split()[1:])
 
 

@@ -167,7 +167,7 @@ def workload_of(pod):
 
 def test_waiting_batch_work_starts_with_its_permit_and_finished_work_stays_finished(world, velero):
     flags = ("--workloads", "sparkapplication,trainjob")
-    bodies = {"set": job_set("", "true"), "train": manifest_of("kubeflow.md", "## TrainJob")[0], "spark": manifest_of("spark.md")[1]}
+    bodies = {"set": job_set("", "true"), "train": manifest_of("others.md", "### TrainJob")[0], "spark": manifest_of("others.md", "## Spark")[1]}
     with (control_plane(world, "batch") as (administrator, _), on_host.jobset(cluster := administrator.world), running_trainer(cluster),
           contextlib.ExitStack() as servers):
         printing = f"{BUILD}/bin/konductor manifests --plugin-dir {cluster.plugins} {' '.join(flags)} --jobs"

@@ -16,14 +16,14 @@ def section(page: str, heading: str) -> str:
     return (ROOT / "docs" / page).read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
 
 
-def recipe(heading: str, page: str = "gitops.md") -> list[Object]:
+def recipe(heading: str) -> list[Object]:
     """The objects of the first YAML block below this heading."""
-    return list(yaml.safe_load_all(first_block(section(page, heading), "yaml")))
+    return list(yaml.safe_load_all(first_block(section("gitops.md", heading), "yaml")))
 
 
 def settings_for_jobs() -> Object:
     """A part of an Application's spec."""
-    return recipe("GitOps, and manifests that you apply again", "jobs.md")[0]["spec"]
+    return recipe("Argo CD: ignore the fields that Konductor sets")[0]["spec"]
 
 
 def add_health_checks(world: World, ns: str) -> None:

@@ -91,8 +91,9 @@ def test_all_types_share_one_semaphore_in_their_order(world, jobs):
 
 
 def test_the_manifests_of_the_manual_wait_and_start(world, jobs):
-    for page, kinds in (("spark", [SparkApplication]), ("kubeflow", [TrainJob, PyTorchJob, MPIJob])):
-        text = "---\n".join(block for language, block in BLOCK.findall((ROOT / f"docs/frameworks/{page}.md").read_text())
+    for heading, kinds in (("Spark", [SparkApplication]), ("Kubeflow", [TrainJob, PyTorchJob, MPIJob])):
+        section = (ROOT / "docs/frameworks/others.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
+        text = "---\n".join(block for language, block in BLOCK.findall(section)
                             if language == "yaml" and "kind: ScheduledSparkApplication" not in block)
         assert world.kubectl("-n", jobs.ns, "apply", "-f", "-", input=text).stderr == ""
         limit, *bodies = yaml.safe_load_all(text)

@@ -1,4 +1,4 @@
-"""What GitOps tools send while Jobs wait and run, with the settings of docs/jobs.md; and CronJobs."""
+"""What GitOps tools send while Jobs wait and run, with the settings of docs/gitops.md; and CronJobs."""
 import json
 from datetime import UTC, datetime, timedelta
 

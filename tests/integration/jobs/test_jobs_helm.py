@@ -1,4 +1,4 @@
-"""Charts that have a waiting Job, with Helm 3 and Helm 4. The Jobs are those of docs/jobs.md."""
+"""Charts that have a waiting Job, with Helm 3 and Helm 4. The Jobs are those of docs/gitops.md."""
 from __future__ import annotations
 
 import concurrent.futures
@@ -20,7 +20,8 @@ REVISION = "{{ .Release.Revision }}"
 
 def documented(words: str) -> str:
     """The Job of the manual that has these words, with a Pod template."""
-    text, = (one for one in re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/jobs.md").read_text(), re.DOTALL) if words in one)
+    text, = (one for one in re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/gitops.md").read_text(), re.DOTALL)
+             if "kind: Job\n" in one and words in one)
     return text.replace("…", json.dumps(job("any")["spec"]["template"]))
 
 
