@@ -33,7 +33,7 @@ kind() {{
 syft() {{ SYFT_CHECK_FOR_APP_UPDATE=false unshare --net "$(packaging/setup --syft)/bin/syft" "$@"; }}
 eval "$(tests/cluster/cluster env --dir {cluster})"
 """
-# What packages.md says with PREFIX. The commands before it have uninstalled Konductor.
+# What install.md says with PREFIX. The commands before it have uninstalled Konductor.
 INSTALL_ELSEWHERE = """eval "$(tests/cluster/cluster env --dir {cluster})"
 prefix=$(realpath ..)/prefix
 cmake --install build/release --prefix "$prefix"
@@ -134,7 +134,7 @@ def test_readme_works_as_typed_and_so_do_the_pages_that_follow_it(world: World) 
 @pytest.mark.alone
 def test_install_page_works_as_typed_and_the_dockerfile_builds_the_images_of_make_image(world: World) -> None:
     with reader(world) as user:
-        pages = ("install", "operate/packages", "operate/settings", "operate/upgrade", "operate/uninstall")
+        pages = ("install", "configure", "operate/upgrade", "operate/uninstall")
         user.follow("".join(user.read(f"docs/{page}.md") for page in pages))
         made = contents_of(user.clone / "build/konductor-image.tar")
         for target in ("konductor", "operator", "cli"):

@@ -83,7 +83,8 @@ def test_the_registry_wins_over_the_global_one_and_a_digest_pins_the_image(helm:
 
 
 def test_the_values_of_the_manual_give_alerts_a_dashboard_and_tls(helm: Helm) -> None:
-    plain, tls = map(yaml.safe_load, re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / "docs/operate/monitoring.md").read_text()))
+    section = (ROOT / "docs/operate.md").read_text().partition("\n## Monitoring\n")[2].partition("\n## ")[0]
+    plain, tls = map(yaml.safe_load, re.findall(r"(?s)```yaml\n(.*?)```", section))
     found = rendered(helm, plain)
     rules, board = found["PrometheusRule", "konductor"], found["ConfigMap", "konductor-dashboard"]
     assert rules["spec"] == shipped_rules() and rules["metadata"]["labels"]["release"] == "kube-prometheus-stack"

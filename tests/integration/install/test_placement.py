@@ -82,7 +82,7 @@ def test_the_network_policy_has_both_ports_of_this_api_server(world: World, ns: 
 
 @pytest.mark.long
 def test_the_values_of_the_manual_narrow_the_network_policy(world: World, ns: str) -> None:
-    text, = re.findall(r"```yaml\n(networkPolicy:.*?)```", (ROOT / "docs/operate/settings.md").read_text(), re.DOTALL)
+    text, = re.findall(r"```yaml\n(networkPolicy:.*?)```", (ROOT / "docs/configure.md").read_text(), re.DOTALL)
     (world.dir / "values.yaml").write_text(text)
     values = yaml.safe_load(text)["networkPolicy"]
     for helm in helms(world):

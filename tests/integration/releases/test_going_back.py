@@ -1,4 +1,4 @@
-"""docs/reference/older-releases.md, "Prepare for 0.1.0": its table has all that the release lacks, and its command finds what uses it."""
+"""CHANGELOG.md, "Before you roll back to 0.1.0": its table has all that the release lacks, and its command finds what uses it."""
 import json
 import re
 
@@ -61,7 +61,7 @@ def what_is_newer(world: World) -> set[str]:
 
 
 def test_the_documented_command_finds_all_that_the_former_release_lacks(world: World) -> None:
-    section = (ROOT / "docs/reference/older-releases.md").read_text().partition("\n## Prepare for 0.1.0\n")[2].partition("\n## ")[0]
+    section = (ROOT / "CHANGELOG.md").read_text().partition("\n### Before you roll back to 0.1.0\n")[2].partition("\n### ")[0]
     command, = re.findall(r"^```\n(kubectl get .*?)\n```$", section, re.MULTILINE | re.DOTALL)
     assert what_is_newer(world) == NEWER.keys()
     unnamed = [what for what in NEWER if not re.search(rf"^\|.*\b{what.partition(' ')[0]}\b", section, re.MULTILINE)]
