@@ -82,10 +82,10 @@ class Reader:
         typed = [command for command in commands_of(text) if not LEFT_OUT.match(command)]
         self.shell(STAND_INS.format(buildah=shlex.join(self.buildah.command), cluster=self.cluster) + "\n".join([*typed, ""]))
 
-    def takes_the_tour(self) -> None:
+    def takes_the_tour(self, tour: str) -> None:
         with terminal(self.clone, environment(), self.clone.parent / "screen", PATIENCE) as shell:
             try:
-                for command, output in steps_of(self.read("docs/start/tour.md")):
+                for command, output in steps_of(tour):
                     shell.types(command, output)
             except BaseException:
                 if (end := self.clone / "build/end-demo").exists():
@@ -120,11 +120,11 @@ def most_pods_at_work(world: World, cluster: Path, *jobs: str) -> int:
 def test_readme_works_as_typed_and_so_do_the_pages_that_follow_it(world: World) -> None:
     with reader(world) as user:
         user.follow(user.read("README.md"))
-        quick_start, clean_up = user.read("docs/start/quick-start.md").split("\n## Clean up\n")
+        quick_start, clean_up, tour = re.split("\n### Delete the Jobs and the Semaphore\n|\n## Try kondctl\n", user.read("docs/quick-start.md"))
         user.follow(quick_start)
         assert most_pods_at_work(world, user.cluster, "export-1", "export-2", "export-3") == 1
         user.follow(clean_up)
-        user.takes_the_tour()
+        user.takes_the_tour(tour)
         user.follow(user.read("docs/examples/README.md"))
         assert most_pods_at_work(world, user.cluster, "first") == 2
         user.completes("init-container")

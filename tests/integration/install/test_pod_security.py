@@ -3,7 +3,7 @@ from harness.credentials import default_token
 from harness.samples import EXAMPLES, objects_of
 from harness.world import ROOT, World
 
-SAMPLES, DEPLOY, TOUR = ROOT / "manifests/samples", ROOT / "manifests/deploy", ROOT / "docs/start"
+SAMPLES, DEPLOY = ROOT / "manifests/samples", ROOT / "manifests/deploy"
 
 
 def create_pod(world: World, ns: str, spec: dict) -> tuple[int, dict]:
@@ -13,7 +13,7 @@ def create_pod(world: World, ns: str, spec: dict) -> tuple[int, dict]:
 
 
 def workloads_of_all_manifests(world: World) -> list[dict]:
-    files = [file for folder in (EXAMPLES, SAMPLES, DEPLOY, TOUR) for file in folder.glob("*.yaml")]
+    files = [file for folder in (EXAMPLES, SAMPLES, DEPLOY) for file in folder.glob("*.yaml")]
     workloads = [one for one in objects_of(world, *files) if "template" in one.get("spec", {})]
     assert len(workloads) > len(list(EXAMPLES.glob("*.yaml"))), "one of each example, and those of the others"
     return workloads

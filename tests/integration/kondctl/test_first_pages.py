@@ -42,6 +42,11 @@ def ready_for_jobs(world: World, ns: str) -> Iterator[None]:
         yield
 
 
+def quick_start(heading: str) -> str:
+    section, = (one for one in (ROOT / "docs/quick-start.md").read_text().split("\n## ") if one.startswith(heading))
+    return section
+
+
 def write_program(world: World, name: str, script: str) -> None:
     (world.dir / name).write_text(f"#!/bin/sh\n{script}\n")
     (world.dir / name).chmod(0o755)
@@ -53,16 +58,15 @@ def recipe(heading: str, page: str = "commands.md") -> list[str]:
 
 
 def test_the_first_pages_install_in_one_way_that_has_all_three_programs(world: World) -> None:
-    pages = [(ROOT / page).read_text() for page in ("README.md", "docs/start/quick-start.md", "docs/install.md")]
+    pages = [(ROOT / page).read_text() for page in ("README.md", "docs/quick-start.md", "docs/install.md")]
     overlay, = {re.search(r"kubectl apply --server-side -k (\S+)", page)[1] for page in pages}
     installed = yaml.load_all(world.kubectl("kustomize", str(ROOT / overlay)).stdout, yaml.CBaseLoader)
     assert {one["metadata"]["name"] for one in installed if one["kind"] == "Deployment"} == {"konductor", "konductor-jobs", "konductor-pods"}
 
 
 def test_the_quick_start_prints_what_it_shows(world: World, ns: str, shell: Terminal) -> None:
-    _, turns = (ROOT / "docs/start/quick-start.md").read_text().split("\n## Let three Jobs take turns\n")
     jobs = Jobs(world, ns)
-    *first_steps, wait, clean_up = steps_of(turns)
+    *first_steps, wait, clean_up = steps_of(quick_start("Let three Jobs take turns"))
     with ready_for_jobs(world, ns):
         for command, output in first_steps:  # any of the Jobs can be the first
             shell.types(f"{command} | sed 's/export-[123]/export/'", re.sub("export-[123]", "export", output))
@@ -74,7 +78,7 @@ def test_the_quick_start_prints_what_it_shows(world: World, ns: str, shell: Term
 
 
 def test_the_tour_prints_what_it_shows(world: World, ns: str, shell: Terminal) -> None:
-    steps = [(command, output) for command, output in steps_of((ROOT / "docs/start/tour.md").read_text()) if output is not None]
+    steps = [(command, output) for command, output in steps_of(quick_start("Try kondctl")) if output is not None]
     assert steps
     with ready_for_jobs(world, ns):
         for command, output in [*steps, ("wait", "")]:

@@ -30,7 +30,7 @@ def condition(world, ns, name):
 
 
 def test_the_manuals_semaphore_bounds_a_guest_and_only_the_owner_sees_its_name(world):
-    page = (ROOT / "docs/concepts/claims.md").read_text().partition("## One limit for several namespaces")[2]
+    page = (ROOT / "docs/how-it-works.md").read_text().partition("## One limit for several namespaces")[2]
     spec = yaml.safe_load(first_block(page, "yaml"))["spec"]
     with teams(world) as team:
         def said(ns, *arguments, **options):

@@ -1,4 +1,4 @@
-# A Job waits for a permit: docs/start/tour.md.
+# A Job waits for a permit: docs/quick-start.md.
 apiVersion: batch/v1
 kind: Job
 metadata:
