@@ -226,6 +226,7 @@ kube::ProbeResponse ControllerProcess::probe_response(std::string_view path) con
   }
   if (path != "/metrics") return {404, "not found: use /healthz, /readyz or /metrics\n"};
   std::string text = metrics();
+  // Manual on konductor_log_dropped_lines_total: `kondctl history` then has a gap. Consider an alert.
   append_metric_header(text, "konductor_log_dropped_lines_total", "counter",
                        "Lines of the log that were dropped, because its reader was too slow");
   text += fmt::format("konductor_log_dropped_lines_total {}\n", dropped_log_lines());

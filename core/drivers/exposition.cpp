@@ -24,6 +24,7 @@ void append_metric_header(std::string& out, std::string_view name, std::string_v
 }
 
 void append_throttled(std::string& out, std::uint64_t total, const std::map<std::string, std::uint64_t>& by_kind) {
+  // Manual on konductor_throttled_total: Consider an alert if its rate stays above 1 for ten minutes.
   append_metric_header(
       out, "konductor_throttled_total", "counter",
       "Requests that were answered with 429; kind is empty for lists, watches, the election and workloads");

@@ -2,142 +2,244 @@
 
 /// The reasons and conditions that core/ writes, or that several programs share. Each program and each plugin has its
 /// own reasons.hpp for the others.
-/// docs/reference/reasons.md explains each of them, and tests/layering/reasons.py checks that it does.
+/// The comments that begin with a tag become docs/reference/reasons.md: see packaging/docs/reasons_page.py.
 namespace konductor::core {
 
-/// Reason of a waiting claim: it asks for more than the primitive's current spec can ever grant. A claim with `wait:
-/// false` is denied with this reason instead of `not_now`. kondctl reports a refusal in both cases.
+/// Waiting claim: The claim requests more than the limit, or a dependency waits for more free units than exist. Request
+/// less, or raise the limit.
+///
+/// A claim with `wait: false` is denied with this reason instead of `not_now`. kondctl reports a refusal in both cases.
 inline constexpr const char* exceeds_limit = "ExceedsLimit";
-/// Reason of a denial: the claim has `wait: false`, and cannot be granted at once.
+
+/// Ended claim: Nothing was free, and the claim was not allowed to wait. Use `--wait`, or try again later.
 inline constexpr const char* not_now = "Unavailable";
-/// Reason of a denial or revocation: a newer claim replaces this one. Do not retry: the retry would be the newest.
+
+/// Ended claim: [Newer work](docs/reference/order.md#which-work-is-newer) with the same key has replaced this work, and
+/// a Job then fails. Do not retry, because the retry would count as the newest work.
 inline constexpr const char* superseded = "Superseded";
 
-/// Reason of a waiting claim with Intent::reserve: its units are set aside until it asks for the grant.
+/// Waiting claim: The workload first waits for another primitive, and this primitive keeps units aside for it.
+///
+/// The claim has Intent::reserve.
 inline constexpr const char* units_reserved = "UnitsReserved";
-/// Reason of a waiting claim: it is not known whether its work or another claim's is newer.
+
+/// Waiting claim: Other work with the same key was created in the same second. Konductor cannot tell which work is
+/// newer, so both run. Check which of the two ran last.
 inline constexpr const char* order_unknown = "OrderUnknown";
-/// Reason of a denial: the claim has a value in its identity_field, and this primitive takes none.
+
+/// Ended claim: The workload names a key, but the primitive has no `perKey`. Remove the key, or add `perKey`.
+///
+/// The key is the value of the claim's identity_field.
 inline constexpr const char* identity_unexpected = "KeyUnexpected";
 
-/// Reason of a denial, for kinds with `holders_report`: another holder has already done this work.
+/// Ended claim: The primitive has already recorded a success, so the work does not run. A Job is marked as complete.
+///
+/// This applies to all kinds with `holders_report`.
 inline constexpr const char* done_already = "DoneAlready";
 
-/// The default reason of a waiting claim. The operator also sets it when it writes a new claim's status.primitiveUID.
+/// Normal: the default reason of a waiting claim. The operator also sets it when it writes a new claim's
+/// status.primitiveUID.
 inline constexpr const char* queued = "Queued";
-/// Reason of a claim whose primitive in another namespace does not exist, or does not allow the claim's namespace. Both
-/// cases share one reason, so that it does not reveal the objects of another namespace.
+
+/// Waiting claim: The primitive is in another namespace, and does not exist or does not
+/// [allow your namespace](docs/concepts/claims.md#one-limit-for-several-namespaces).
+///
+/// Both cases share one reason, so that it does not reveal the objects of another namespace.
 inline constexpr const char* not_available = "NotAvailable";
-/// A claim's condition: it is uncertain whom the claim counts for (its participant, such as a Job). Normally absent.
+
+/// Participant: A claim has this condition only if it may not count as you expect. The condition's reason says why.
 inline constexpr const char* participant_condition = "Participant";
-/// Reason of that condition, for kinds that open after enough claims: the primitive opened without this claim.
+
+/// Participant: More participants than expected have arrived, and they pass without waiting. For another run, use a new
+/// object, or a reusable object with rounds.
 inline constexpr const char* surplus = "Surplus";
+
 /// Marks a claim that was created after its primitive opened. Its client then waits for the condition Served, so that
 /// it does not miss a warning that the claim was surplus.
 inline constexpr const char* late_annotation = "sync.konductor.io/late";
-/// A claim's condition: True once its primitive in another namespace has opened, False once it has failed, and absent
-/// before. So the claim's owner needs no permission in that namespace.
+
+/// Participant: A claim gets this condition if its primitive is in another namespace. It is `True` when the primitive
+/// has opened, and `False` when the primitive has failed.
+///
+/// So the claim's owner needs no permission in that namespace.
 inline constexpr const char* served_condition = "Served";
-/// The reason of a claim whose primitive does not exist is the primitive's kind with this suffix.
+
+/// Waiting claim: The primitive does not exist. Create it, or correct the name.
 inline constexpr const char* not_found_suffix = "NotFound";
 
-/// The reason of a claim's conditions once the claim is granted.
+/// Normal: the reason of a claim's conditions once the claim is granted.
 inline constexpr const char* granted_reason = "Granted";
 
-/// The reason of a claim, or of an Event about a workload, in a normal wait that needs no action from the user.
+/// Waiting claim: Too few units are free, or other claims are ahead. You need to act only if
+/// [the queue does not move](docs/troubleshooting.md#claims-wait-for-a-long-time).
 inline constexpr const char* waiting_reason = "Waiting";
 
-/// The default of the CRDs: the reason of the condition Ready until an operator writes the status.
+/// Waiting claim: No operator has written the status yet. Either
+/// [no operator is active](docs/troubleshooting.md#no-operator-is-active), or its log says that the kind's plugin was
+/// `refused`.
+///
+/// The CRDs have this reason as the default of the condition Ready.
 inline constexpr const char* not_answered_reason = "NotAnswered";
 
-/// Reasons of a PhaseChange that expires a claim.
+/// Ended claim: The holder [did not renew the claim](docs/troubleshooting.md#a-claim-expired-while-its-pod-was-running)
+/// in time, or did not confirm its grant after the wait.
 inline constexpr const char* ttl_expired = "TTLExpired";
+
+/// Ended claim: The claim's Pod has finished or no longer exists.
 inline constexpr const char* pod_ended = "PodEnded";
 
-/// A reason of a claim's condition Participant: the claim counts for its Pod, and not for the Pod's Job.
+/// Participant: The claim counts for its Pod instead of a Job, so a retry in another Pod would count a second time.
+/// Name the participant.
 inline constexpr const char* pod_is_participant_reason = "PodIsParticipant";
 
-/// Reasons of a primitive's condition Ready that last until a person changes something.
+/// Not ready: The plugin cannot use the `spec`, so correct it. Holders keep their claims in the meantime.
 inline constexpr const char* invalid_spec = "InvalidSpec";
+
+/// Not ready: Somebody has edited `status.ledger`. [Reset the ledger](docs/troubleshooting.md#ledgerunreadable).
 inline constexpr const char* ledger_unreadable = "LedgerUnreadable";
+
+/// Not ready: The plugin [has crashed or hung](docs/troubleshooting.md#a-plugin-hangs-or-crashes). Releases and TTLs
+/// still work, but timeouts do not take effect.
 inline constexpr const char* plugin_quarantined = "PluginQuarantined";
 
-/// Reason of the condition Ready: the observed objects have too many bytes. It disappears when these objects shrink.
+/// Dependency: The conditions read [too many bytes](docs/reference/konductor.md#limits). Select fewer objects, or
+/// smaller fields.
 inline constexpr const char* input_too_large = "InputTooLarge";
 
-/// Reasons of the condition Ready that a new leader keeps until it has tried the failed operation itself.
+/// Not ready: The CRD is too old to store `status.ledger`.
+/// [Apply the CRD again](docs/troubleshooting.md#apply-the-crds-and-roles-again).
+///
+/// A new leader keeps this reason and the next one until it has tried the failed operation itself.
 inline constexpr const char* ledger_dropped = "LedgerNotStored";
+
+/// Participant: The operator cannot tell which participant some claims belong to, so it does not count them.
 inline constexpr const char* participants_unknown = "ParticipantsUnknown";
 
-/// Reasons of the condition Ready of a stalled primitive (stall.hpp). The message has the cause.
+/// Not ready: Claims are waiting, and the operator has been unable to decide for 30 seconds. Fix the cause that the
+/// message names.
+///
+/// stall.hpp detects this reason and the next one.
 inline constexpr const char* decision_stalled = "DecisionStalled";
+
+/// Not ready: The API server refuses to store a grant in its claim. Fix the cause that the message names, or delete the
+/// claim.
 inline constexpr const char* grant_not_published = "GrantNotPublished";
 
-/// Reasons of the condition Ready, for each WatchQuota::Shortage: a watch that the plugin needs cannot start.
+/// Dependency: The objects of this namespace use as many [watches](docs/reference/konductor.md#limits) as one namespace
+/// may. Delete objects that can never open.
+///
+/// Each WatchQuota::Shortage has a reason.
 inline constexpr const char* watch_quota_exceeded = "WatchQuotaExceeded";
+
+/// Dependency: Other namespaces use all of the operator's watches. The wait continues when a watch is free.
 inline constexpr const char* watches_exhausted = "WatchesExhausted";
 
-/// A reason of the condition Ready: the operator cannot read the state of another namespace.
+/// Not ready: The operator may not read namespaces. So a selector in `allowedNamespaces` allows none, and units that
+/// other namespaces have released still count as taken.
+/// [Apply the roles again](docs/troubleshooting.md#apply-the-crds-and-roles-again).
 inline constexpr const char* namespace_unknown = "NamespaceUnknown";
 
-/// The reason of waiting claims and of the condition Ready while `--withhold-grants` holds grants back.
+/// Waiting claim: The operator runs with `--withhold-grants`. After [a restore of etcd](docs/backup.md#restore-etcd),
+/// wait until the flag's time has passed, because forgotten holders may still run.
+///
+/// The condition Ready has this reason too.
 inline constexpr const char* grants_withheld = "GrantsWithheld";
 
-/// The reason of the condition Ready if no further fencing token fits into 64 bits (tokens.hpp).
+/// Not ready: The next fencing token would not fit into 64 bits.
+///
+/// See tokens.hpp.
 inline constexpr const char* tokens_exhausted = "TokensExhausted";
 
-/// The reason of a primitive's condition Ready, and of the claims that are not granted, if the CRD has a field that the
-/// plugin does not know.
+/// Not ready: The object has a field that the plugin does not know, because [the CRD is newer than the
+/// plugin](docs/operate/plugin-versions.md#unknownfield-the-crd-is-newer-than-the-plugin).
+///
+/// The claims that are not granted have this reason too.
 inline constexpr const char* unknown_field = "UnknownField";
 
-/// Reasons that say that a primitive works normally.
-inline constexpr const char* decided_reason = "Decided";         // the condition Ready is True again
-inline constexpr const char* not_stalled_reason = "NotStalled";  // the condition Stalled is False
+/// Normal: the condition Ready is True again.
+inline constexpr const char* decided_reason = "Decided";
 
-/// Condition of a primitive: the API server accepts the plugin's part of the status.
+/// Normal: the condition Stalled is False.
+inline constexpr const char* not_stalled_reason = "NotStalled";
+
+/// Normal: a condition of a primitive, and its reason while the API server accepts the plugin's part of the status.
 inline constexpr const char* status_stored = "StatusStored";
-inline constexpr const char* stored_reason = "Stored";                 // the reason if it is True
-inline constexpr const char* status_refused_reason = "StatusRefused";  // the reason if it is False
+inline constexpr const char* stored_reason = "Stored";
 
-/// Condition of a primitive: its stored state has a time in the future. This is also a reason of the condition Ready.
+/// Not ready: The API server refuses the plugin's part of the status, but grants continue.
+/// [Apply the CRDs again](docs/troubleshooting.md#apply-the-crds-and-roles-again), or tell the plugin's author.
+///
+/// The condition StatusStored is then False.
+inline constexpr const char* status_refused_reason = "StatusRefused";
+
+/// Not ready: The status contains a time in the future, so rates and timeouts stand still until then. Check the clocks
+/// of the API servers. Then wait, or create the object again.
+///
+/// The first word is a condition, and also a reason of the condition Ready.
 inline constexpr const char* state_from_future = "StateFromFuture";
-inline constexpr const char* clock_was_ahead_reason = "ClockWasAhead";  // the reason if it is True
-inline constexpr const char* time_passes_reason = "TimePasses";         // the reason if it is False
+inline constexpr const char* clock_was_ahead_reason = "ClockWasAhead";
 
-/// Condition of a primitive: a Pod that holds a claim with `lifetime: Pod` may be lost. The message names the Pod, and
-/// says what an administrator has to do.
+/// Normal: the condition StateFromFuture is False.
+inline constexpr const char* time_passes_reason = "TimePasses";
+
+/// Not ready: A holder with `lifetime: Pod` is on [a lost node](docs/troubleshooting.md#a-holder-is-on-a-lost-node),
+/// and keeps its claim.
 inline constexpr const char* holder_unreachable = "HolderUnreachable";
-inline constexpr const char* pod_may_be_lost_reason = "PodMayBeLost";  // the reason if it is True
-inline constexpr const char* reachable_reason = "Reachable";           // the reason if it is False
+inline constexpr const char* pod_may_be_lost_reason = "PodMayBeLost";
 
-/// Condition of a primitive: a claim with `lifetime: Pod` is Revoking. No timeout ends such a claim, so the message
-/// names the Pod that the next holder waits for.
+/// Normal: the condition HolderUnreachable is False.
+inline constexpr const char* reachable_reason = "Reachable";
+
+/// Not ready: A holder with `lifetime: Pod` was asked to give up its claim, but keeps it while the Pod runs. Wait, or
+/// delete the Pod.
+///
+/// The claim is Revoking, and no timeout ends it.
 inline constexpr const char* holder_asked_back = "HolderAskedBack";
-inline constexpr const char* waits_for_pod_reason = "WaitsForPod";  // the reason if it is True
-inline constexpr const char* released_reason = "Released";          // the reason if it is False
+inline constexpr const char* waits_for_pod_reason = "WaitsForPod";
 
-/// Condition of a primitive: a claim with `lifetime: UntilReleased` has had no renewal for controller_silence. Its
-/// controller should renew it every five minutes, as a heartbeat. The claim stays held.
+/// Normal: the condition HolderAskedBack is False.
+inline constexpr const char* released_reason = "Released";
+
+/// Not ready: The controller of a holder
+/// [is not running](docs/troubleshooting.md#konductor-jobs-or-konductor-pods-is-not-running). The claim stays held.
+///
+/// A claim with `lifetime: UntilReleased` has had no renewal for controller_silence. Its controller should renew it
+/// every five minutes, as a heartbeat.
 inline constexpr const char* controller_silent = "ControllerSilent";
-inline constexpr const char* not_renewed_reason = "NotRenewed";  // the reason if it is True
-inline constexpr const char* renewed_reason = "Renewed";         // the reason if it is False
+inline constexpr const char* not_renewed_reason = "NotRenewed";
 
-/// Condition of a primitive: a Pod still runs although its claim has expired. It is only a warning, because the
-/// primitive still grants.
+/// Normal: the condition ControllerSilent is False.
+inline constexpr const char* renewed_reason = "Renewed";
+
+/// Warning: A Pod
+/// [runs after its claim has expired](docs/troubleshooting.md#a-claim-expired-while-its-pod-was-running). The primitive
+/// continues to grant, so more work may run than the limit allows.
 inline constexpr const char* holder_expired = "HolderExpired";
-inline constexpr const char* pod_still_running_reason = "PodStillRunning";  // the reason if it is True
-inline constexpr const char* no_such_pod_reason = "NoSuchPod";              // the reason if it is False
+inline constexpr const char* pod_still_running_reason = "PodStillRunning";
 
-/// Reasons of Events about a workload that are also causes in `kondctl why`.
-inline constexpr const char* not_found_reason = "NotFound";      // the awaited object does not exist
-inline constexpr const char* no_operator_reason = "NoOperator";  // no operator has responded
-inline constexpr const char* deadlock_reason = "Deadlock";       // workloads wait for each other
-inline constexpr const char* revocation_ignored_reason =
-    "RevocationIgnored";  // a holder was asked to leave, but nothing stops it
-inline constexpr const char* runs_without_claim_reason = "RunsWithoutClaim";  // a workload runs, but its claim is gone
+/// Normal: the condition HolderExpired is False.
+inline constexpr const char* no_such_pod_reason = "NoSuchPod";
 
-/// A workload has no Pod. This is a cause in `kondctl why`, and appears in the note about a holder that has not
-/// started.
+/// Waiting workload: The awaited object has been [missing](docs/troubleshooting.md#an-object-is-deleted-or-misspelled)
+/// for 30 seconds, or an awaited Job is older than the age after `@` allows.
+inline constexpr const char* not_found_reason = "NotFound";
+
+/// Waiting workload: [No operator](docs/troubleshooting.md#no-operator-is-active) has responded.
+inline constexpr const char* no_operator_reason = "NoOperator";
+
+/// Waiting workload: Workloads [wait for each other](docs/troubleshooting.md#jobs-wait-for-each-other). Remove one of
+/// the dependencies.
+inline constexpr const char* deadlock_reason = "Deadlock";
+
+/// Running workload: A Job or gated Pod was asked to give up its claim, but Konductor does not stop it for that.
+/// [Stop the Job](docs/jobs.md#stop-a-running-job), delete the Pod, or wait.
+inline constexpr const char* revocation_ignored_reason = "RevocationIgnored";
+
+/// Running workload: The workload runs without a claim, because the claim was deleted or the Pod was restored from a
+/// backup. Delete the Pod.
+inline constexpr const char* runs_without_claim_reason = "RunsWithoutClaim";
+
+/// Running workload: The workload has no Pod, for example because the API server refuses to create one.
 inline constexpr const char* no_pod_reason = "NoPod";
 
 }  // namespace konductor::core

@@ -12,6 +12,9 @@
 namespace konductor::jobs {
 namespace {
 
+// Manual on konductor_jobs_*: Only the leader exports the metrics that name an object, and each of these metrics names
+// at most 1,000 objects.
+
 /// This many causes get their own series in each metric. All others share series without kind, namespace and name.
 constexpr std::size_t max_causes = 1000;
 constexpr std::size_t max_quote_bytes = 300;  // of the API server's message in a label
@@ -48,6 +51,8 @@ void append_blocked(std::string& out, const WorkloadType& type, const WorkloadMe
       blocked[series] += static_cast<std::int64_t>(count);
     }
   }
+  // Manual on konductor_jobs_blocked: The label `cause` is `NotFound`, `Failed`, `Deadlock` or `Other`. The label
+  // `reason` has the Job's reason, and with `StartRefused`, the label `message` quotes the API server.
   append_gauge(out, fmt::format("konductor_{}_blocked", type.program()),
                fmt::format("{}s that wait until somebody corrects the named object", type.noun()), blocked);
   append_gauge(
@@ -67,6 +72,7 @@ void append_pending(std::string& out, const WorkloadType& type, const WorkloadMe
     const std::int64_t waited = std::chrono::duration_cast<std::chrono::seconds>(numbers.now - since).count();
     seconds[labels] = std::max(seconds[labels], waited);
   }
+  // Manual on konductor_jobs_not_started_seconds: The label `reason` has a reason such as `ImagePullBackOff`.
   append_gauge(out, fmt::format("konductor_{}_not_started_seconds", type.program()),
                fmt::format("How long the named {} has held a claim without a started container, from {} on",
                            type.noun(), kube::to_string(pending_warning_after)),

@@ -1,4 +1,4 @@
-# Starts suspended Jobs when they have what their labels ask for: docs/jobs.md.
+# Runs `konductor jobs`. To let another type wait, list `jobs/workloads/TYPE` after it.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources: [role.yaml, deployment.yaml]

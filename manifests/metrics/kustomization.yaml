@@ -1,3 +1,4 @@
+# Adds a PodMonitor for the Prometheus Operator.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources: [pod-monitor.yaml]

@@ -4,6 +4,8 @@
 # Only a leader has the series of objects. max_over_time(…[1m]) keeps an alert firing while another replica takes over.
 # One Prometheus may have several clusters, and may scrape a Pod twice. So each rule keeps the label `cluster`, and takes maxima.
 # Google's managed Prometheus refuses a pattern for the name of a metric.
+#
+# docs/reference/alerts.md is generated from this file. It quotes each summary, and the comment directly above each rule.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -15,6 +17,7 @@ spec:
   - name: konductor
     rules:
     # The programs
+
     - alert: KonductorEtcdRestored
       # All three programs have this metric. They then neither lead nor are ready.
       expr: max by (cluster) (max_over_time(konductor_etcd_restored[1m])) == 1
@@ -23,6 +26,7 @@ spec:
         summary: etcd was restored from a backup, so Konductor grants and starts nothing. Work that etcd has forgotten may still run.
         description: When that work has ended, remove the annotation sync.konductor.io/restored from the Leases of the leader elections.
         runbook: docs/troubleshooting.md#etcd-was-restored
+    # The alert also fires if Prometheus scrapes no operator.
     - alert: KonductorNoLeader
       # Leaders are counted within each scrape job. A cluster that is no longer scraped is remembered for a day.
       expr: |-
@@ -35,8 +39,9 @@ spec:
       annotations:
         summary: Not exactly one operator is active. Without one nothing is granted, and nothing expires.
         runbook: docs/troubleshooting.md#no-operator-is-active
+    # The alert fires only if Prometheus has scraped this controller within the last day.
+    # If you uninstall the controller, silence the alert for a day.
     - alert: KonductorJobsNoLeader
-      # `konductor jobs` is optional. So this fires only if Prometheus has scraped it within the last day.
       expr: |-
         max by (cluster) (present_over_time(konductor_jobs_leading[1d]))
         unless max by (cluster) (sum by (cluster, job) (max by (cluster, job, instance, pod) (konductor_jobs_leading))) == 1
@@ -44,10 +49,10 @@ spec:
       for: 1m
       labels: {severity: critical}
       annotations:
-        summary: Not exactly one replica of `konductor jobs` is active. Without one no suspended Job starts, and Jobs that end keep their places.
+        summary: Not exactly one replica of `konductor jobs` is active. Without one no suspended Job starts, and finished Jobs keep their claims.
         runbook: docs/troubleshooting.md#konductor-jobs-or-konductor-pods-is-not-running
+    # As with `KonductorJobsNoLeader`, silence the alert for a day if you uninstall the controller.
     - alert: KonductorPodsNoLeader
-      # `konductor pods` is optional. So this fires only if Prometheus has scraped it within the last day.
       expr: |-
         max by (cluster) (present_over_time(konductor_pods_leading[1d]))
         unless max by (cluster) (sum by (cluster, job) (max by (cluster, job, instance, pod) (konductor_pods_leading))) == 1
@@ -101,8 +106,10 @@ spec:
         runbook: docs/troubleshooting.md#read-readyz
 
     # Waits that do not end until somebody acts
+
+    # The operator reports this after ten minutes without a renewal.
     - alert: KonductorControllerSilent
-      # The operator counts a claim after ten minutes without a renewal. Some kinds have only that count.
+      # Some kinds have only the count of unattended claims.
       expr: |-
         (
           max by (cluster, kind, namespace, name) (max_over_time(konductor_object_blocked{cause="ControllerSilent"}[1m]))
@@ -112,7 +119,7 @@ spec:
       for: 1m
       labels: {severity: warning}
       annotations:
-        summary: 'Claims on {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} keep their places, but their controller is silent. For Jobs this is `konductor jobs`.'
+        summary: 'Claims on {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} stay held, but their controller no longer renews them. For Jobs this is `konductor jobs`.'
         runbook: docs/troubleshooting.md#konductor-jobs-or-konductor-pods-is-not-running
     - alert: KonductorHolderUnreachable
       expr: max by (cluster, kind, namespace, name) (max_over_time(konductor_object_blocked{cause="HolderUnreachable"}[1m]))
@@ -149,6 +156,7 @@ spec:
         summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} is not ready: {{ $labels.reason }}.'
         description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
         runbook: docs/troubleshooting.md#an-object-is-not-ready
+    # The alert finds only cycles of `after` among Jobs or among Pods. `kondctl why` also finds other cycles.
     - alert: KonductorDeadlock
       expr: |-
         max by (cluster, kind, namespace, name) (
@@ -185,6 +193,7 @@ spec:
         summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} cannot start: {{ $labels.message }}'
         description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
         runbook: docs/troubleshooting.md#the-api-server-refuses-the-start
+    # The controller reports this after ten minutes.
     - alert: KonductorHolderNotStarted
       expr: |-
         max by (cluster, kind, namespace, name, reason) (
@@ -220,12 +229,14 @@ spec:
         or max by (cluster, kind, namespace, name) (max_over_time(konductor_object_holder_expired[1m]))
       labels: {severity: warning}
       annotations:
-        summary: 'A claim on {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} expired although its Pod was running. The Pod has an Event. If it uses `acquire`, set `lifetime: Pod`.'
+        summary: 'A claim on {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} expired although its Pod was running. The Pod has an Event.'
         description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
         runbook: docs/troubleshooting.md#a-claim-expired-while-its-pod-was-running
 
     # Long waits. These alerts do not begin while another one explains the wait. If they fire already, they go on until
     # the wait ends, also if the object is deleted.
+
+    # More than 90% of the capacity is in use, and either nothing was granted for five minutes or a claim has waited for 15 minutes.
     - alert: KonductorFull
       # Averages, because a place is free for a moment between two holders. A queue is healthy while it moves and its waits are short.
       expr: |-
@@ -252,8 +263,9 @@ spec:
         summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has been full for an hour, and claims wait.'
         description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
         runbook: docs/troubleshooting.md#claims-wait-for-a-long-time
+    # The threshold is one hour. To choose another time, change 3600 in the rule.
     - alert: KonductorLongWait
-      # Change 3600 to what is long for you. The offset finds a KonductorFull that fires, or is about to.
+      # The offset finds a KonductorFull that fires, or is about to.
       expr: |-
         max by (cluster, kind, namespace, name) (max_over_time(konductor_object_oldest_wait_seconds[1m])) > 3600
         unless on (cluster, kind) konductor_kind_info{mode="observed"}
@@ -274,8 +286,8 @@ spec:
         summary: 'A claim on {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has waited {{ if gt $value 1.0 }}{{ humanizeDuration $value }}{{ else }}too long{{ end }}.'
         description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
         runbook: docs/troubleshooting.md#claims-wait-for-a-long-time
+    # The alert covers Gates, and Jobs or Pods with `after`. The threshold is one day. To choose another time, change 86400 in the rule.
     - alert: KonductorLongClosed
-      # Objects without claims, such as Gates, and Jobs or Pods with `after`. Change 86400 to what is long for you.
       expr: |-
         max by (cluster, kind, namespace, name) (
           max_over_time(konductor_object_oldest_wait_seconds[1m]) and on (cluster, kind) konductor_kind_info{mode="observed"}

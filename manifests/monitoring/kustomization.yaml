@@ -1,4 +1,4 @@
-# The PodMonitor of the component `metrics`, alerts, and a Grafana dashboard.
+# Adds the PodMonitor, alerts and a Grafana dashboard. Use it instead of `metrics`.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 components: [../metrics]

@@ -1,4 +1,4 @@
-# Leaves out the policies that warn of a misspelled or misplaced label: docs/operate/settings.md.
+# Leaves out the policies that warn of a misspelled or misplaced label.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

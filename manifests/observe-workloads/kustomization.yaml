@@ -1,4 +1,4 @@
-# Stored Gates may wait for Deployments and other workloads, Pods, Services and PVCs.
+# Lets Gates wait for Deployments and other workloads, Pods, Services and PVCs.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources: [binding.yaml]

@@ -1,5 +1,4 @@
-# Brings the plugin Lantern into the operator, `konductor jobs` and `konductor pods`: docs/using-plugins.md.
-# Copy this directory for each of your plugins. List it after the components `jobs` and `pods`.
+# Adds the plugin Lantern to all three programs. Copy this directory for [each of your plugins](docs/using-plugins.md), and list it after `jobs` and `pods`.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources: [manifests.yaml] # konductor manifests --plugin lantern > manifests.yaml

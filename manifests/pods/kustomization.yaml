@@ -1,4 +1,4 @@
-# Opens the scheduling gates of Pods when they have what these gates ask for: docs/pods.md.
+# Runs `konductor pods`.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources: [role.yaml, deployment.yaml]

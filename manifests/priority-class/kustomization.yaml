@@ -1,4 +1,4 @@
-# Konductor's Pods get a node before those that wait for them. List this component after `jobs` and `pods`.
+# Gives Konductor's Pods a high priority. List it as the last component.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources: [priority-class.yaml]

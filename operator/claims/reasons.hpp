@@ -1,36 +1,59 @@
 #pragma once
 
 /// The reasons that only the operator writes. core/model/reasons.hpp has those that it shares with other programs.
-/// docs/reference/reasons.md explains each of them, and tests/layering/reasons.py checks that it does.
+/// The comments that begin with a tag become docs/reference/reasons.md: see packaging/docs/reasons_page.py.
 namespace konductor::engine {
 
-/// Reasons of a primitive's condition Ready.
-inline constexpr const char* no_plugin = "NoPlugin";  // the operator has no plugin for the kind
-inline constexpr const char* plugin_unavailable =
-    "PluginUnavailable";  // the plugin's process cannot serve any namespace
-inline constexpr const char* namespace_throttled =
-    "NamespaceThrottled";  // other objects of the namespace make the plugin fail
-inline constexpr const char* claim_not_marked_reason =
-    "ClaimNotMarked";  // a write that binds a claim to its primitive is refused
-inline constexpr const char* claims_not_listed_reason =
-    "ClaimsNotListed";  // a deadline has passed, but the claims cannot be listed
-inline constexpr const char* too_many_claims_reason =
-    "TooManyClaims";  // some waiting claims are left for a later decision
+/// Not ready: The operator has no plugin for this kind. The plugin was removed, or the operator's log says why it was
+/// `refused`.
+inline constexpr const char* no_plugin = "NoPlugin";
 
-/// Reason of a denial: the claim has no owner, and was created before its primitive.
+/// Not ready: The plugin hangs in several namespaces, or its process cannot start. Check the operator's log and
+/// resource limits.
+inline constexpr const char* plugin_unavailable = "PluginUnavailable";
+
+/// Not ready: Other objects of this namespace make the plugin hang or crash. Correct or delete those objects.
+inline constexpr const char* namespace_throttled = "NamespaceThrottled";
+
+/// Not ready: A webhook or policy refuses the operator's write to the status of a waiting claim. Correct the webhook or
+/// policy, or delete the claim.
+///
+/// That write binds the claim to its primitive's UID.
+inline constexpr const char* claim_not_marked_reason = "ClaimNotMarked";
+
+/// Participant: The timeout has passed, but the operator cannot list the claims to decide whether the primitive has
+/// failed.
+inline constexpr const char* claims_not_listed_reason = "ClaimsNotListed";
+
+/// Not ready: More than 20,000 claims are waiting, and the operator serves the additional claims later. If the
+/// primitive counts participants, its timeout does not expire until you delete its old claims.
+inline constexpr const char* too_many_claims_reason = "TooManyClaims";
+
+/// Participant: The claim has no owner and is older than its primitive, so it is denied. Delete the claim, and arrive
+/// again.
 inline constexpr const char* older_reason = "Older";
 
-/// The reason of a revocation if the plugin gives none.
+/// Ended claim: The plugin asks the holder to give up the claim. Stop the work, and release the claim.
+///
+/// This is the reason of a revocation if the plugin gives none.
 inline constexpr const char* revoking_reason = "Revoking";
 
-/// Reasons of the condition Participant on claims that are not counted.
+/// Participant: The operator may not read Pods or Jobs, so the claim is not counted.
+/// [Apply the roles again](docs/troubleshooting.md#apply-the-crds-and-roles-again).
 inline constexpr const char* pods_forbidden = "PodsForbidden";
 inline constexpr const char* jobs_forbidden = "JobsForbidden";
+
+/// Participant: The claim's Pod or Job was deleted before the operator read it, so the claim is not counted.
 inline constexpr const char* pod_lost = "PodGone";
 inline constexpr const char* job_lost = "JobGone";
 
-/// Reasons of Events.
-inline constexpr const char* ledger_rebased_reason = "LedgerRebased";                     // about a primitive
-inline constexpr const char* plugin_manifests_missing_reason = "PluginManifestsMissing";  // about a CRD
+/// Warning: The object was copied from a cluster with higher resourceVersions. If it came from a backup, follow
+/// [the guide to backups](docs/backup.md).
+inline constexpr const char* ledger_rebased_reason = "LedgerRebased";
+
+/// Warning: A plugin lacks its permissions or admission policies.
+/// [Apply its manifests](docs/using-plugins.md#the-installation-fails). This Event is about the CRD, in the namespace
+/// `default`.
+inline constexpr const char* plugin_manifests_missing_reason = "PluginManifestsMissing";
 
 }  // namespace konductor::engine

@@ -24,6 +24,8 @@ namespace konductor::engine {
 
 /// Counts durations in buckets.
 struct Histogram {
+  // Manual on konductor_object_wait_seconds: The buckets of both histograms end at 0.1, 1, 3, 10, 30, 60, 90 and 120
+  // seconds, at 5, 10, 20 and 30 minutes, and at 1, 2, 6 and 24 hours.
   /// Upper bounds in seconds; one more bucket counts longer durations. Never remove a bound: users' queries name them.
   static constexpr std::array<double, 16> bounds{0.1, 1,   3,    10,   30,   60,   90,    120,
                                                  300, 600, 1200, 1800, 3600, 7200, 21600, 86400};

@@ -30,6 +30,7 @@ constexpr Series series[] = {
      [](const Counters& c) { return c.expiries; }},
     {"konductor_conflicts_total", "counter", "Writes that failed with a resourceVersion conflict",
      [](const Counters& c) { return c.conflicts; }},
+    // Manual on konductor_failed_writes_total: Consider an alert if its rate stays above 0 for ten minutes.
     {"konductor_failed_writes_total", "counter", "Requests, including reads, that failed for another reason",
      [](const Counters& c) { return c.failed_writes; }},
     {"konductor_failed_events_total", "counter", "Events that the API server did not accept",
@@ -45,11 +46,13 @@ constexpr Series series[] = {
      [](const Counters& c) { return c.unattended; }},
     {"konductor_requests_in_flight", "gauge", "Requests without an answer yet",
      [](const Counters& c) { return c.in_flight; }},
+    // Manual on konductor_quarantined: Consider an alert.
     {"konductor_quarantined", "gauge",
      "1 if the plugin is no longer called for some primitives, after a crash, hang or breach of its contract",
      [](const Counters& c) { return std::uint64_t{c.quarantined ? 1U : 0U}; }},
     {"konductor_unwritable_namespaces", "gauge", "Namespaces where the operator lacks the permission to write a status",
      [](const Counters& c) { return c.unwritable_namespaces; }},
+    // Manual on konductor_grants_withheld: Consider an alert, so that you remove the flag after a restore.
     {"konductor_grants_withheld", "gauge", "1 while --withhold-grants holds grants back",
      [](const Counters& c) { return std::uint64_t{c.withholds_grants ? 1U : 0U}; }},
 };
@@ -97,6 +100,7 @@ std::string render(const Metrics& metrics) {
     out.append("konductor_plugin_info{plugin=\"").append(core::escaped(kind.plugin)).append("\",version=\"");
     out.append(core::escaped(kind.version)).append("\",kind=\"").append(core::escaped(kind.kind)).append("\"} 1\n");
   }
+  // Manual on konductor_kind_info: The label `mode` is `granted`, `counted` or `observed`.
   core::append_metric_header(
       out, "konductor_kind_info", "gauge",
       "Kinds that are served. Their claims are granted or counted, or they have none and only observe");
@@ -104,6 +108,7 @@ std::string render(const Metrics& metrics) {
     out.append("konductor_kind_info{kind=\"").append(core::escaped(kind.kind)).append("\",mode=\"");
     out.append(label_of(kind.mode)).append("\"} 1\n");
   }
+  // Manual on konductor_plugin_refused: The label `file` names the plugin. Consider an alert.
   core::append_metric_header(out, "konductor_plugin_refused", "gauge",
                              "Plugin files that were refused; the log says why");
   for (const auto& file : metrics.refused_plugins)

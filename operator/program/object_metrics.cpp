@@ -46,6 +46,7 @@ constexpr std::string_view used_name = "konductor_object_used";
 constexpr std::string_view holder_expired_name = "konductor_object_holder_expired";
 
 constexpr IntegerMetric integers[] = {
+    // Manual on konductor_object_capacity: `kondctl top` shows the same number.
     {capacity_name, "gauge", "How much the object has, as its kind counts it",
      [](const ObjectMetrics& object) { return object.usage.limit; }},
     {used_name, "gauge", "How much of the capacity is held or spent",
@@ -150,12 +151,17 @@ void append_waits(std::string& out, std::span<const Row> rows, std::span<const K
   };
   append("konductor_object_waiting", "Claims that wait; 1 while an object without claims is closed",
          [](const auto& object) { return object.waiting; });
+  // Manual on konductor_object_oldest_wait_seconds: If the object opens on a schedule, a wait counts from the time at
+  // which the object opened.
   append("konductor_object_oldest_wait_seconds", "Age of the longest of these waits; 0 if none waits",
          [](const auto& object) { return seconds(object.oldest_wait); });
 }
 
 void append_blocked(std::string& out, std::span<const KindMetrics> kinds) {
   constexpr std::string_view name = "konductor_object_blocked";
+  // Manual on konductor_object_blocked: The label `cause` is `CannotWrite`, `NotFound`, `NotReady`,
+  // `HolderUnreachable`, `ControllerSilent`, or `Dependency` if the object waits for another closed object of its
+  // kind. The label `reason` has the reason of the condition.
   core::append_metric_header(out, name, "gauge", "1 while this cause keeps the object from serving; absent otherwise");
   for (const auto& kind : kinds) {
     for (const auto& object : kind.blocked) {
@@ -188,6 +194,17 @@ std::size_t size_of(std::span<const Row> rows) {
 
 }  // namespace
 
+// Manual on konductor_object_*: Only the active operator exports these metrics, with the labels `kind`, `namespace` and
+// `name`. If you delete an object, its series disappear. The object that Konductor creates for the annotation `after`
+// has no series.
+//
+// Manual on konductor_object_*: By default, 1000 objects of each kind get their own series, at most 51 for each object.
+// The flag `--metrics-objects` changes that number, and each namespace is entitled to a fiftieth of it. The other
+// objects are added up in series whose `namespace` and `name` are empty. `konductor_object_blocked` has a separate
+// allowance.
+//
+// Manual on konductor_object_*: A new counter or histogram shows 0 at its first scrape, so that `increase` misses
+// nothing. If several Prometheus servers scrape the operator, only the first server gets that zero.
 void append_object_metrics(std::string& out, std::span<const KindMetrics> kinds) {
   const auto rows = rows_of(kinds);
   out.reserve(out.size() + size_of(rows));

@@ -4,11 +4,8 @@ introduction: |
   This page lists what each of Konductor's programs may do in a cluster, and which requests its admission policies see. The tables are generated from the manifests.
   The [security policy](../../SECURITY.md) says which users and programs Konductor trusts.
 
-  Konductor runs up to three programs in a cluster. The *operator* grants *claims*, which are objects such as Permits with which workloads request a lock.
-  The optional controller `konductor jobs` starts suspended Jobs when their claims are granted, and the optional controller `konductor pods` removes the scheduling gates of Pods.
-
-  - The default installation has the operator and [policies for Konductor's own objects](#policies-that-see-only-konductors-objects). It also has the [*hints*](#hints), which are policies that only warn about mistakes in your workloads. It never refuses or changes a request for an object that is not Konductor's.
-  - The two controllers bring their own roles and policies. Settings such as `jobs=true` on this page are Helm values, and [Settings](settings.md) has the equivalents for kustomize and `make manifests`.
+  - The default installation has the operator and [policies for Konductor's own objects](#policies-that-see-only-konductors-objects). It also has the [hints](#hints), which only warn. It never refuses or changes a request for an object that is not Konductor's.
+  - The controllers `konductor jobs` and `konductor pods` bring their own roles and policies. Settings such as `jobs=true` on this page are Helm values, and [Settings](settings.md) has the equivalents for kustomize and `make manifests`.
   - Konductor has no webhook. The API server evaluates each policy itself, so no request waits for a Pod of Konductor.
   - No role allows reading Secrets or ConfigMaps, or running a command in a Pod. All three programs can read Pods, so they can see the values of `env` that are written in a Pod's spec.
 
@@ -190,7 +187,7 @@ own policies:
   does: "A claim with `lifetime: UntilReleased` never expires, so it is meant for controllers. The policy refuses to create, change or delete such a claim, unless the user has the verb `act-for-others`, or is the operator or a cluster administrator."
   down: It refuses the same requests.
 - names: konductor-held-claims\.\w+
-  does: It [keeps the garbage collector from deleting a claim](../decisions/0032-held-claims.md) that a terminating Pod still holds. Otherwise the next holder could start while that Pod still works.
+  does: It [keeps the garbage collector from deleting a claim](../internals/design.md#the-garbage-collector-and-held-claims) that a terminating Pod still holds. Otherwise the next holder could start while that Pod still works.
   down: The held claims of deleted Pods stay until the operator is back. You can still delete their namespace.
 - names: konductor-(keys|waiters)\.\w+
   does: The first policy warns if you delete an object that workloads are waiting for, or the claim of a running workload. The second policy warns if a claim's [key](../concepts/claims.md#keys) is probably a mistake, such as an unexpanded variable. They refuse nothing.

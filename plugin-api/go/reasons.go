@@ -1,9 +1,10 @@
 package plugin
 
-// The reasons that this package writes for each plugin. Konductor's manual explains them in reference/reasons.md.
+// The reasons that this package writes for each plugin. The comments become reference/reasons.md in Konductor's manual.
 const (
-	// The reason of the condition Ready if the plugin does not set that condition.
+	// Normal: the reason of the condition Ready if the plugin does not set that condition.
 	servingReason = "Serving"
-	// The reason of a Warning Event: the API server rounds an integer of the plugin's state.
+	// Warning: A plugin has stored an integer that does not fit into an `int64`, so the API server rounds it.
+	// Tell the plugin's author.
 	stateRoundedReason = "StateRounded"
 )

@@ -226,4 +226,4 @@ constexpr konductor_kind barrier =
 }  // namespace
 }  // namespace konductor::barrier
 
-KONDUCTOR_PLUGIN("barrier", "0.5.2", 4, &konductor::barrier::barrier);  // 4: the oldest ABI minor it runs on
+KONDUCTOR_PLUGIN("barrier", "0.5.3", 4, &konductor::barrier::barrier);  // 4: the oldest ABI minor it runs on

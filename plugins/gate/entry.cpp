@@ -193,4 +193,4 @@ constexpr konductor_kind gate = Kind(KONDUCTOR_MODE_OBSERVED)
 }  // namespace
 }  // namespace konductor::gate
 
-KONDUCTOR_PLUGIN("gate", "0.6.1", 4, &konductor::gate::gate);  // 4: the oldest ABI minor it runs on
+KONDUCTOR_PLUGIN("gate", "0.6.2", 4, &konductor::gate::gate);  // 4: the oldest ABI minor it runs on

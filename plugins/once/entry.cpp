@@ -114,4 +114,4 @@ constexpr konductor_kind once =
 }  // namespace
 }  // namespace konductor::once
 
-KONDUCTOR_PLUGIN("once", "0.5.3", 4, &konductor::once::once);  // 4: the oldest ABI minor it runs on
+KONDUCTOR_PLUGIN("once", "0.5.4", 4, &konductor::once::once);  // 4: the oldest ABI minor it runs on

@@ -190,4 +190,4 @@ constexpr konductor_kind ratelimit =
 }  // namespace
 }  // namespace konductor::ratelimit
 
-KONDUCTOR_PLUGIN("ratelimit", "0.7.1", 4, &konductor::ratelimit::ratelimit);  // 4: the oldest ABI minor it runs on
+KONDUCTOR_PLUGIN("ratelimit", "0.7.2", 4, &konductor::ratelimit::ratelimit);  // 4: the oldest ABI minor it runs on

@@ -91,4 +91,4 @@ constexpr konductor_kind rwlock = Kind(KONDUCTOR_MODE_GRANTED)
 }  // namespace
 }  // namespace konductor::rwlock
 
-KONDUCTOR_PLUGIN("rwlock", "0.5.2", 4, &konductor::rwlock::rwlock);  // 4: the oldest ABI minor it runs on
+KONDUCTOR_PLUGIN("rwlock", "0.5.3", 4, &konductor::rwlock::rwlock);  // 4: the oldest ABI minor it runs on

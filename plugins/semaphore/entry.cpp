@@ -364,4 +364,4 @@ constexpr konductor_kind semaphore =
 }  // namespace
 }  // namespace konductor::semaphore
 
-KONDUCTOR_PLUGIN("semaphore", "0.6.2", 4, &konductor::semaphore::semaphore);  // 4: the oldest ABI minor it runs on
+KONDUCTOR_PLUGIN("semaphore", "0.6.3", 4, &konductor::semaphore::semaphore);  // 4: the oldest ABI minor it runs on

@@ -112,4 +112,4 @@ constexpr konductor_kind window =
 }  // namespace
 }  // namespace konductor::window
 
-KONDUCTOR_PLUGIN("window", "0.1.0", 6, &konductor::window::window);  // 6: the oldest ABI minor it runs on
+KONDUCTOR_PLUGIN("window", "0.1.1", 6, &konductor::window::window);  // 6: the oldest ABI minor it runs on

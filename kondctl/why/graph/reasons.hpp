@@ -1,47 +1,93 @@
 #pragma once
 
 /// The reasons of the causes that `kondctl why` finds. core/model/reasons.hpp has the shared ones.
-/// docs/reference/reasons.md explains each of them, and tests/layering/reasons.py checks that it does.
+/// The comments that begin with a tag become docs/reference/reasons.md: see packaging/docs/reasons_page.py.
 namespace konductor::kondctl {
 
-/// Normal waits, in which nothing is broken.
+/// Cause: Nothing is broken. Other workloads hold the primitive, or the awaited work has not finished.
 inline constexpr const char* in_use_reason = "InUse";
 inline constexpr const char* in_progress_reason = "InProgress";
+
+/// Cause: kondctl cannot see what a Pod waits for, for example because the Pod waits in a script. Read the Pod's log.
 inline constexpr const char* not_followed_reason = "NotFollowed";
 
-/// Workloads that wait for each other, or for a holder that will not finish soon.
+/// Cause: Workloads wait for each other, but kondctl cannot be certain that they are deadlocked.
 inline constexpr const char* uncertain_deadlock_reason = "Circle";
+
+/// Cause: The new Pods of a Deployment [wait for its old Pods](docs/use/deployments.md).
 inline constexpr const char* rollout_deadlock_reason = "RolloutDeadlock";
+
+/// Cause: All holders are replicas, which hold their claims for as long as they run.
 inline constexpr const char* held_by_replicas_reason = "HeldByReplicas";
+
+/// Cause: A workload holds a lock that others need, while it waits a long time for a rate.
 inline constexpr const char* holder_throttled_reason = "HolderThrottled";
+
+/// Cause: A holder has `until: Ready` and no `ready-timeout`, and does not become ready.
 inline constexpr const char* holder_not_ready_reason = "HolderNotReady";
+
+/// Cause: A holder was deleted with `--cascade=orphan`, and its Pod keeps the claim.
 inline constexpr const char* orphaned_reason = "Orphaned";
 
-/// A program, a plugin or a permission is missing.
+/// Cause: `konductor jobs` or `konductor pods` has no leader, or does not respond.
 inline constexpr const char* no_jobs_controller_reason = "NoJobsController";
 inline constexpr const char* no_pods_controller_reason = "NoPodsController";
+
+/// Cause: The controller in a holder's `managedBy` has not reported a Pod, or has not reported that the holder has
+/// finished.
 inline constexpr const char* awaits_controller_reason = "AwaitsController";
+
+/// Cause: This kondctl lacks the plugin for the kind, or the plugin cannot describe the object.
 inline constexpr const char* plugin_missing_reason = "PluginMissing";
 inline constexpr const char* plugin_failed_reason = "PluginFailed";
-inline constexpr const char* forbidden_reason = "Forbidden";  // the operator or a Pod lacks a permission
-inline constexpr const char* hidden_reason = "Hidden";        // the user lacks a permission
 
-/// An object or a workload makes no progress.
+/// Cause: The operator or the Pod lacks a permission.
+inline constexpr const char* forbidden_reason = "Forbidden";
+
+/// Cause: You lack the permission to read an object, so kondctl cannot follow the causes any further.
+inline constexpr const char* hidden_reason = "Hidden";
+
+/// Cause: A Job or a primitive has failed.
 inline constexpr const char* failed_reason = "Failed";
-inline constexpr const char* not_granting_reason = "NotGranting";
-inline constexpr const char* suspended_reason = "Suspended";
-inline constexpr const char* not_running_reason = "PodNotRunning";
-inline constexpr const char* pod_terminating_reason = "PodTerminating";
-inline constexpr const char* sidecar_reason = "SidecarRunning";  // a Pod's work has finished, but a sidecar still runs
-inline constexpr const char* other_gate_reason = "OtherGate";    // a Pod also has another controller's scheduling gate
 
-/// These are only in WorkerNode::remarks.
+/// Cause: The limit of the primitive is 0.
+inline constexpr const char* not_granting_reason = "NotGranting";
+
+/// Cause: A person or Kueue keeps a Job suspended, or a person has stopped a gated Pod.
+inline constexpr const char* suspended_reason = "Suspended";
+
+/// Cause: A Pod cannot be scheduled, cannot get its image, crashes, or starts no container.
+inline constexpr const char* not_running_reason = "PodNotRunning";
+
+/// Cause: A deleted Pod still exists after its grace period. Its
+/// [node may be lost](docs/concepts/claims.md#a-node-is-lost).
+inline constexpr const char* pod_terminating_reason = "PodTerminating";
+
+/// Cause: The work in a Pod has finished, but a sidecar keeps the Pod running.
+inline constexpr const char* sidecar_reason = "SidecarRunning";
+
+/// Cause: A gated Pod also has the scheduling gate of another controller.
+inline constexpr const char* other_gate_reason = "OtherGate";
+
+/// Cause: This remark says that a gated Pod's wait counts against the `activeDeadlineSeconds` of its Job.
+///
+/// This reason and the next three are only in WorkerNode::remarks.
 inline constexpr const char* deadline_reason = "ActiveDeadline";
+
+/// Cause: This remark says that a PriorityClass does not change the order of the queue. Use the annotation `priority`.
 inline constexpr const char* priority_class_reason = "PriorityClassIgnored";
+
+/// Cause: This remark says that [a rule](docs/impose.md) imposes the limit on the Pod.
 inline constexpr const char* imposed_reason = "Imposed";
+
+/// Cause: This remark says that replicas wait for another Deployment without `:Available`, so they cannot start during
+/// its rollouts.
 inline constexpr const char* awaits_rollout_reason = "WaitsForRollout";
 
-/// This is only in PrimitiveNode::remark.
+/// Cause: This remark says that a label gives a scheduling gate to a Pod that never finishes, so the Pod keeps its
+/// claim.
+///
+/// This reason is only in PrimitiveNode::remark.
 inline constexpr const char* labelled_replica_reason = "LabelGatesReplica";
 
 }  // namespace konductor::kondctl

@@ -1,5 +1,4 @@
-# `konductor jobs` reads your own workload types from the ConfigMap konductor-workload-types: docs/operate/settings.md.
-# The component `jobs` must come first.
+# Reads [your own types](docs/operate/settings.md#add-your-own-types) from the ConfigMap `konductor-workload-types`. List it after `jobs`.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

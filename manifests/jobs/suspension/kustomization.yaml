@@ -1,4 +1,4 @@
-# From Kubernetes 1.36 on: policies suspend new Jobs, and objects of the other types that are on. So their label is enough.
+# Adds policies that suspend each new workload with a label of Konductor. It needs Kubernetes 1.36.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources: [policies.yaml]

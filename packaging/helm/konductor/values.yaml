@@ -1,90 +1,89 @@
-# Where the images come from: a registry, with a path if yours has one. Empty: global.imageRegistry, or else image.defaultRegistry.
+# These comments become docs/reference/settings.md: run packaging/docs/reference after a change.
+
+# The registry of the images, with a path if yours has one. If it is empty, the chart uses `global.imageRegistry`, or else `image.defaultRegistry`.
 registry: ""
 
 global:
   # The registry that a parent chart sets for all its dependencies. It does not change `plugins` and `extraContainers`.
   imageRegistry: ""
-  # The Secrets for that registry, unless you set the imagePullSecrets below.
+  # The Secrets for that registry, unless you set `imagePullSecrets`.
   imagePullSecrets: []
 
+# Konductor's image. Quote a `tag` that is a number. If you set `digest` to `sha256:…`, nodes ignore the tag.
 image:
   defaultRegistry: konductor.io
   name: konductor
-  tag: dev # a text: for a number use `--set-string`, or quotes
-  digest: "" # sha256:… If it is set, nodes ignore the tag
+  tag: dev
+  digest: ""
   pullPolicy: IfNotPresent
 
-# For a registry that asks for a password: [{name: SECRET}].
+# The Secrets for a private registry, as `[{name: SECRET}]`.
 imagePullSecrets: []
 
 crds:
-  # false: the cluster gets the CRDs in another way, for example from the chart konductor-crds.
+  # Set it to false if the cluster gets the CRDs in another way, for example from the chart konductor-crds.
   enabled: true
-  # `helm uninstall` keeps the CRDs, and with them every Semaphore and all other objects of Konductor.
-  # It then keeps the users' roles too, so running work continues.
+  # `helm uninstall` keeps the CRDs, all of Konductor's objects and the users' roles, so running work continues.
   keep: true
-  # Labels for the CRDs. They are in a chart of their own, which cannot see the commonLabels below.
+  # Labels for the CRDs, which do not get `commonLabels`.
   commonLabels: {}
 
-# Labels for all other objects, and for all Pods. No selector uses them, so you can change them. They replace no label of the chart.
+# Labels for all other objects and for all Pods. No selector uses them, and they replace no label of the chart.
 commonLabels: {}
 
-# A claim that names a Pod or user is theirs alone. `refuse` refuses other requests, `warn` only warns, `off` installs no guards.
+# Whether the [guards](docs/operate/guards.md) `refuse` a request for the claim of another Pod or user, only `warn`, or are `off`.
 # If workloads already use Konductor, begin with `warn`.
 guards: refuse
 
-# kubectl warns of a misspelled or misplaced label, annotation or scheduling gate. The API server checks each new Job and bare Pod for that.
+# kubectl [warns](docs/operate/settings.md#turn-off-hints) of a misspelled or misplaced label, annotation or scheduling gate.
 hints: true
 
-# One replica is active, the others are ready to take over.
+# The number of replicas of each program. One replica is active, and the others are ready to take over.
 replicas: 2
 
-# All authenticated users may read the Leases of the leader elections, so that kondctl can say when no operator leads.
+# The RoleBinding `konductor-elections` lets all authenticated users see whether an operator is active. Konductor works without it.
+# GKE can refuse it with `denied by rbac-binding-limitation`. Then set this value to false, or without Helm, leave out that RoleBinding.
 readableElections: true
 
-# A node drain evicts one ready replica at a time. With one replica there is none: it would block every drain.
+# A node drain evicts only one ready replica at a time. With a single replica, the chart creates no budget.
 podDisruptionBudget: true
 
 metrics:
-  # Annotations by which Prometheus finds the Pods.
+  # The Pods get the annotations by which Prometheus finds them.
   annotations: true
-  # A PodMonitor, for the Prometheus Operator. Its CRD must be installed.
+  # A PodMonitor for the Prometheus Operator. `endpoint` overrides fields of its endpoint, such as `interval`, `scheme` and `tlsConfig`.
   podMonitor:
     enabled: false
-    # Labels by which your Prometheus selects PodMonitors.
     labels: {}
-    # Overrides fields of its endpoint, such as interval, port, scheme and tlsConfig.
     endpoint: {}
-  # A PrometheusRule with Konductor's alerts, for the Prometheus Operator.
+  # A PrometheusRule with Konductor's alerts.
   alerts:
     enabled: false
     labels: {}
-  # A ConfigMap with the Grafana dashboard. It has the label grafana_dashboard: "1", by which Grafana's sidecar finds it.
+  # A ConfigMap with the Grafana dashboard, and with the label `grafana_dashboard: "1"` for Grafana's sidecar.
   dashboard:
     enabled: false
     labels: {}
 
-# Also runs `konductor jobs`, which starts suspended Jobs when they have what their labels ask for. It has as many replicas.
+# Runs [`konductor jobs`](docs/jobs.md), the controller for Jobs.
 jobs: false
 
-# With `jobs`: a Job that holds a claim fails if none of its containers has started after this time, such as 30m.
-# A Job's annotation sync.konductor.io/pending-timeout overrides it. Empty: no Job fails without that annotation.
+# With `jobs`, a Job that holds a claim [fails](docs/jobs.md#fail-a-job-that-never-starts) if no container has started after this time, such as `30m`.
 pendingTimeout: ""
 
-# With `jobs`: more types that wait like Jobs and JobSets. `konductor jobs` gets rights only for these.
-# taskrun, pipelinerun, workflow, sparkapplication, trainjob, pytorchjob, mpijob
+# With `jobs`, these types also wait. Choose from `taskrun`, `pipelinerun`, `workflow`, `sparkapplication`, `trainjob`, `pytorchjob` and `mpijob`.
 workloads: []
 
-# With `jobs`: the text of a file with your own types, as `--set-file workloadTypes=FILE` gives it.
-# Helm cannot generate their roles and policies. `helm get notes` shows the command that applies them.
+# With `jobs`, [your own types](docs/frameworks/own-types.md), as `--set-file workloadTypes=FILE` gives them.
+# `helm get notes` shows the command that applies their roles and policies.
 workloadTypes: ""
 
-# true: also runs `konductor pods`, which opens the scheduling gates of Pods when they have what these gates ask for. It has as many replicas.
-# To run it with settings, write these instead of true:
-#   laterGates: [example.com/quota] # scheduling gates of other controllers that open only after Konductor's
-#   enabled: true # false turns it off, and keeps laterGates
-#   label: true # the Pod label konductor.io/pod-gate becomes a scheduling gate. This and `rules` need Kubernetes 1.36
-#   rules: # limits on Pods that do not ask for them, as by `konductor manifests --impose`: docs/impose.md
+# Set it to true to run [`konductor pods`](docs/pods.md), the controller for Pods, or write its settings instead.
+# `label` and [`rules`](docs/impose.md) need Kubernetes 1.36.
+#   enabled: true # false turns the controller off
+#   laterGates: [example.com/quota] # scheduling gates that other controllers remove only after Konductor's
+#   label: true # the Pod label konductor.io/pod-gate becomes a scheduling gate
+#   rules:
 #   - name: backups
 #     selector: {matchLabels: {app.kubernetes.io/created-by: volsync}} # of Pods
 #     for: semaphore/platform/backups
@@ -95,63 +94,66 @@ workloadTypes: ""
 #     services: true # without `until`: also limit Pods with restartPolicy Always
 pods: {}
 
-# The version of MutatingAdmissionPolicy: v1 or v1beta1. Empty: Helm asks the cluster. Set it for `helm template`, which asks none.
+# The version of MutatingAdmissionPolicy, `v1` or `v1beta1`. If it is empty, Helm asks the cluster.
+# `helm template` asks no cluster, so set `v1` for Kubernetes 1.36 and later. Otherwise you get no policies that set `suspend`.
 admissionVersion: ""
 
-# More plugins for the operator, `konductor jobs` and `konductor pods`. docs/using-plugins.md has all steps.
-# - image: registry.example.com/lantern:1.0.0 # it needs no shell and no other program
-#   file: /lantern.so # the plugin's path in that image
-#   manifests: "" # the text of `konductor manifests --plugin NAME`, by --set-file. Or apply it with kubectl
-#   replaces: false # true: it takes the place of a plugin in Konductor's image
-#   runAsUser: 65532 # the user who copies the file. null: that of the Pod or image, the default on OpenShift and with podSecurityContext.runAsUser
+# [More plugins](docs/using-plugins.md) for all three programs.
+# For OpenShift, give `helm template` the flag `--api-versions security.openshift.io/v1`, so that the chart sets no user ID.
+#   - image: registry.example.com/lantern:1.0.0 # it needs no shell and no other program
+#     file: /lantern.so # the plugin's path in that image
+#     manifests: "" # the output of `konductor manifests --plugin NAME`, by --set-file. Or apply it with kubectl
+#     replaces: false # true: it replaces a plugin in Konductor's image
+#     runAsUser: 65532 # who copies the file. null, the default on OpenShift and with podSecurityContext.runAsUser: the Pod's or image's user
 plugins: []
 
-# What stored Gates may wait for, beside Jobs and Konductor's kinds. Whoever may create a Gate can find out their fields.
 observe:
-  # The types of the ClusterRole konductor-wait: Deployments and other workloads, Pods, Services and PVCs.
+  # Gates may also wait for Deployments and other workloads, Pods, Services and PVCs. Every user who may create a Gate can then find out their fields.
   workloads: false
-  # Types without a namespace, each as PLURAL or PLURAL.GROUP: [nodes, customresourcedefinitions.apiextensions.k8s.io].
+  # The same for types without a namespace, each as `PLURAL` or `PLURAL.GROUP`.
   clusterTypes: []
 
-# Priority levels for the operator's requests, for a busy API server.
+# Gives Konductor its own [priority levels](docs/operator.md#load-on-the-api-server) on a busy API server.
+# Without Helm, apply `manifests/deploy/flow-control.yaml`.
 flowControl: false
 
-# A NetworkPolicy for Konductor's Pods: metrics may come in; requests to the API server and to DNS may go out.
 networkPolicy:
+  # Adds [a NetworkPolicy](docs/operate/settings.md#add-a-networkpolicy) that lets Konductor's Pods serve metrics,
+  # and connect only to the API server and to DNS (ports 53 and 5353).
   enabled: false
-  # Who may read the metrics, as the `from` of a NetworkPolicy. Empty: everybody.
+  # The peers that may read the metrics, as the `from` of a NetworkPolicy. An empty list allows every peer.
   metricsFrom: []
-  # The only port that is open to them. Change it if one of the extraContainers serves the metrics.
+  # The only port that is open to those peers. Change it if one of the `extraContainers` serves the metrics.
   metricsPort: 9472
-  # The ports of `kubectl get endpointslice kubernetes -n default`. 443 is always open. If Helm can ask the cluster, it adds them itself.
+  # The ports of `kubectl get endpointslice kubernetes -n default`. Port 443 is always open. If Helm can ask the cluster, it adds the ports itself.
   apiServerPorts: [6443]
-  # The addresses of those endpoints, and that of the Service `kubernetes`. Empty: any address. Read docs/operate/settings.md first.
+  # The addresses of those endpoints and of the Service `kubernetes`. An empty list allows any address.
+  # Leave it empty if the addresses can change, or if you use Cilium.
   apiServerCIDRs: []
 
-# More flags for the operator: `konductor --help` lists them.
+# More flags for all three programs.
 args: []
 
 # More containers beside each of the three programs, such as a proxy that serves the metrics with TLS.
 extraContainers: []
 
-# The values below are for all Pods, also that of `helm test`.
-
-# 10,000 claims need less than 100 MB.
+# The resources of each program. 10,000 claims need less than 100 MB. This value and the following values also apply to the Pod of `helm test`.
 resources:
   requests: {cpu: 50m, memory: 64Mi}
   limits: {memory: 512Mi}
 
-# The PriorityClass must exist.
+# The [PriorityClass](docs/operate/settings.md#set-a-priorityclassname) of the Pods, which must exist.
 priorityClassName: ""
 
-# Adds to {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}. null removes a field.
+# Adds to `{runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}`. The value null removes a field.
 podSecurityContext: {}
 
-# As env, volumeMounts and volumes of a Pod. The first two are for Konductor's own containers.
+# More variables and mounts for Konductor's own containers, and more volumes for the Pods.
 extraEnv: []
 extraVolumeMounts: []
 extraVolumes: []
 
+# The metadata and the placement of the Pods.
 podAnnotations: {}
 podLabels: {}
 nodeSelector: {}

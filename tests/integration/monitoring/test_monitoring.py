@@ -86,7 +86,6 @@ def test_each_alert_names_its_section_of_the_manual() -> None:
     for rule in RULES:
         page, _, anchor = rule["annotations"]["runbook"].partition("#")
         assert page == "docs/troubleshooting.md" and anchor in anchors(ROOT / page), rule["alert"]
-        assert f"[`{rule['alert']}`](../troubleshooting.md#{anchor})" in (ROOT / "docs/reference/alerts.md").read_text()
 
 
 @pytest.mark.long

@@ -5,7 +5,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: barrier
-    sync.konductor.io/plugin-version: "0.5.2"
+    sync.konductor.io/plugin-version: "0.5.3"
   labels:
     app.kubernetes.io/part-of: konductor
   name: barriers.sync.konductor.io
@@ -292,7 +292,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: barriers.sync.konductor.io
     sync.konductor.io/plugin: barrier
-    sync.konductor.io/plugin-version: "0.5.2"
+    sync.konductor.io/plugin-version: "0.5.3"
   labels:
     app.kubernetes.io/part-of: konductor
   name: arrivals.sync.konductor.io
@@ -570,7 +570,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: gate
-    sync.konductor.io/plugin-version: "0.6.1"
+    sync.konductor.io/plugin-version: "0.6.2"
   labels:
     app.kubernetes.io/part-of: konductor
   name: gates.sync.konductor.io
@@ -1113,7 +1113,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: lease
-    sync.konductor.io/plugin-version: "0.5.0"
+    sync.konductor.io/plugin-version: "0.5.1"
   labels:
     app.kubernetes.io/part-of: konductor
   name: leases.sync.konductor.io
@@ -1529,7 +1529,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: leases.sync.konductor.io
     sync.konductor.io/plugin: lease
-    sync.konductor.io/plugin-version: "0.5.0"
+    sync.konductor.io/plugin-version: "0.5.1"
   labels:
     app.kubernetes.io/part-of: konductor
   name: leaserequests.sync.konductor.io
@@ -1875,7 +1875,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: once
-    sync.konductor.io/plugin-version: "0.5.3"
+    sync.konductor.io/plugin-version: "0.5.4"
   labels:
     app.kubernetes.io/part-of: konductor
   name: onces.sync.konductor.io
@@ -2299,7 +2299,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: onces.sync.konductor.io
     sync.konductor.io/plugin: once
-    sync.konductor.io/plugin-version: "0.5.3"
+    sync.konductor.io/plugin-version: "0.5.4"
   labels:
     app.kubernetes.io/part-of: konductor
   name: onceclaims.sync.konductor.io
@@ -2676,7 +2676,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: pool
-    sync.konductor.io/plugin-version: "0.5.2"
+    sync.konductor.io/plugin-version: "0.5.3"
   labels:
     app.kubernetes.io/part-of: konductor
   name: pools.sync.konductor.io
@@ -3078,7 +3078,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: pools.sync.konductor.io
     sync.konductor.io/plugin: pool
-    sync.konductor.io/plugin-version: "0.5.2"
+    sync.konductor.io/plugin-version: "0.5.3"
   labels:
     app.kubernetes.io/part-of: konductor
   name: poolclaims.sync.konductor.io
@@ -3444,7 +3444,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: rwlock
-    sync.konductor.io/plugin-version: "0.5.2"
+    sync.konductor.io/plugin-version: "0.5.3"
   labels:
     app.kubernetes.io/part-of: konductor
   name: rwlocks.sync.konductor.io
@@ -3815,7 +3815,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: rwlocks.sync.konductor.io
     sync.konductor.io/plugin: rwlock
-    sync.konductor.io/plugin-version: "0.5.2"
+    sync.konductor.io/plugin-version: "0.5.3"
   labels:
     app.kubernetes.io/part-of: konductor
   name: rwlockclaims.sync.konductor.io
@@ -4169,7 +4169,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: ratelimit
-    sync.konductor.io/plugin-version: "0.7.1"
+    sync.konductor.io/plugin-version: "0.7.2"
   labels:
     app.kubernetes.io/part-of: konductor
   name: ratelimits.sync.konductor.io
@@ -4628,7 +4628,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: ratelimits.sync.konductor.io
     sync.konductor.io/plugin: ratelimit
-    sync.konductor.io/plugin-version: "0.7.1"
+    sync.konductor.io/plugin-version: "0.7.2"
   labels:
     app.kubernetes.io/part-of: konductor
   name: ratelimitclaims.sync.konductor.io
@@ -5048,7 +5048,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: semaphore
-    sync.konductor.io/plugin-version: "0.6.2"
+    sync.konductor.io/plugin-version: "0.6.3"
   labels:
     app.kubernetes.io/part-of: konductor
   name: semaphores.sync.konductor.io
@@ -5531,7 +5531,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: semaphores.sync.konductor.io
     sync.konductor.io/plugin: semaphore
-    sync.konductor.io/plugin-version: "0.6.2"
+    sync.konductor.io/plugin-version: "0.6.3"
   labels:
     app.kubernetes.io/part-of: konductor
   name: permits.sync.konductor.io
@@ -5906,7 +5906,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: window
-    sync.konductor.io/plugin-version: "0.1.0"
+    sync.konductor.io/plugin-version: "0.1.1"
   labels:
     app.kubernetes.io/part-of: konductor
   name: windows.sync.konductor.io
@@ -6325,7 +6325,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: windows.sync.konductor.io
     sync.konductor.io/plugin: window
-    sync.konductor.io/plugin-version: "0.1.0"
+    sync.konductor.io/plugin-version: "0.1.1"
   labels:
     app.kubernetes.io/part-of: konductor
   name: windowclaims.sync.konductor.io
