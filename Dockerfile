@@ -1,4 +1,4 @@
-# The images of `make image`, on any machine with Docker or Podman. docs/operate/packages.md explains them.
+# The images of `make image`, on any machine with Docker or Podman. docs/install.md explains them.
 #
 #   docker build -t konductor.io/konductor:dev .
 #   docker build --target operator -t konductor.io/operator:dev .

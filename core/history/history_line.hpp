@@ -10,7 +10,7 @@
 #include <string_view>
 
 /// The history is a JSON line in the operator's log for each grant and each end of a claim. `kondctl history` reads
-/// these lines. docs/history.md defines their fields. A recording is a period in which one process logged one kind
+/// these lines. docs/inspect.md defines their fields. A recording is a period in which one process logged one kind
 /// without gaps. Its lines are numbered, so a reader notices missing ones.
 namespace konductor::core {
 

@@ -42,7 +42,7 @@ inline constexpr const char* done_already = "DoneAlready";
 inline constexpr const char* queued = "Queued";
 
 /// Waiting claim: The primitive is in another namespace, and does not exist or does not
-/// [allow your namespace](docs/concepts/claims.md#one-limit-for-several-namespaces).
+/// [allow your namespace](docs/how-it-works.md#one-limit-for-several-namespaces).
 ///
 /// Both cases share one reason, so that it does not reveal the objects of another namespace.
 inline constexpr const char* not_available = "NotAvailable";
@@ -102,7 +102,7 @@ inline constexpr const char* ledger_unreadable = "LedgerUnreadable";
 /// still work, but timeouts do not take effect.
 inline constexpr const char* plugin_quarantined = "PluginQuarantined";
 
-/// Dependency: The conditions read [too many bytes](docs/reference/konductor.md#limits). Select fewer objects, or
+/// Dependency: The conditions read [too many bytes](docs/reference/limits.md). Select fewer objects, or
 /// smaller fields.
 inline constexpr const char* input_too_large = "InputTooLarge";
 
@@ -125,7 +125,7 @@ inline constexpr const char* decision_stalled = "DecisionStalled";
 /// claim.
 inline constexpr const char* grant_not_published = "GrantNotPublished";
 
-/// Dependency: The objects of this namespace use as many [watches](docs/reference/konductor.md#limits) as one namespace
+/// Dependency: The objects of this namespace use as many [watches](docs/reference/limits.md) as one namespace
 /// may. Delete objects that can never open.
 ///
 /// Each WatchQuota::Shortage has a reason.
@@ -151,7 +151,7 @@ inline constexpr const char* grants_withheld = "GrantsWithheld";
 inline constexpr const char* tokens_exhausted = "TokensExhausted";
 
 /// Not ready: The object has a field that the plugin does not know, because [the CRD is newer than the
-/// plugin](docs/operate/plugin-versions.md#unknownfield-the-crd-is-newer-than-the-plugin).
+/// plugin](docs/using-plugins.md#unknownfield-the-crd-is-newer-than-the-plugin).
 ///
 /// The claims that are not granted have this reason too.
 inline constexpr const char* unknown_field = "UnknownField";

@@ -1,4 +1,4 @@
-# Seven replicas wait for a migration, and then start five at a time. Needs `konductor pods`: docs/use/deployments.md.
+# Seven replicas wait for a migration, and then start five at a time. Needs `konductor pods`: docs/pods.md.
 apiVersion: sync.konductor.io/v1
 kind: Semaphore
 metadata:

@@ -1,4 +1,4 @@
-# Four indexes, and two of them run at a time. The others have no node while they wait. Needs `konductor pods`: docs/use/indexed-jobs.md.
+# Four indexes, and two of them run at a time. The others have no node while they wait. Needs `konductor pods`: docs/jobs.md.
 apiVersion: sync.konductor.io/v1
 kind: Semaphore
 metadata:

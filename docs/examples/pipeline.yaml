@@ -1,4 +1,4 @@
-# load, then three transforms, two at a time, then report. Needs `konductor jobs`. docs/use/pipelines.md explains it.
+# load, then three transforms, two at a time, then report. Needs `konductor jobs`. docs/pipelines.md explains it.
 # busybox names no user of its own. On OpenShift leave each runAsUser out.
 apiVersion: sync.konductor.io/v1
 kind: Semaphore

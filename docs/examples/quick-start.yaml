@@ -1,4 +1,4 @@
-# Three Jobs take turns: docs/start/quick-start.md.
+# Three Jobs take turns: docs/quick-start.md.
 apiVersion: sync.konductor.io/v1
 kind: Semaphore
 metadata:

@@ -16,7 +16,7 @@
 #include <utility>
 
 // A row describes one type of workload: which field suspends it, how to see that it has finished, and how to find its
-// Pods. docs/reference/workload-types.md explains each key. append_rows() splits the YAML into rows, and read_row()
+// Pods. docs/frameworks/own-types.md explains each key. append_rows() splits the YAML into rows, and read_row()
 // calls one read_*() function for each part of a row.
 //
 // No read_*() function returns early after an error. RowField::refuse() records only the first error of the row, and

@@ -46,7 +46,7 @@ struct HistoryReport {
 
 /// Shows the claims, or their summary if the query asks for it.
 [[nodiscard]] std::string as_text(const HistoryReport& report, bool is_wide);
-/// The fields are a public interface: see docs/reference/history-format.md.
+/// The fields are a public interface: see docs/reference/formats.md.
 [[nodiscard]] nlohmann::json as_json(const HistoryReport& report);
 
 [[nodiscard]] std::string namespace_of_claim(const core::HistoryLine& line);

@@ -22,7 +22,7 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: konducto
 subjects:
 - {kind: ServiceAccount, name: konductor, namespace: konductor-system}
 ---
-# Lets the operator read the types that you add: docs/operator.md, "Let the operator read more types".
+# Lets the operator read the types that you add: docs/operate.md, "Let the operator read more types".
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:

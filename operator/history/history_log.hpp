@@ -11,7 +11,7 @@
 
 namespace konductor::engine {
 
-/// Turns the history entries of one kind into log lines (docs/history.md). A recording is an unbroken series of
+/// Turns the history entries of one kind into log lines (docs/inspect.md). A recording is an unbroken series of
 /// numbered lines of one leader, so a reader can see which lines are missing. A heartbeat line shows that an idle
 /// recording continues. A standby buffers its latest entries and logs them at a takeover, in case the leader has not.
 class HistoryLog {

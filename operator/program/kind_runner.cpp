@@ -21,7 +21,7 @@
 // - the schemas of the kind's CRDs, through read_crds();
 // - the responses to the machine's requests, through send(), and the timer.
 //
-// `history_` turns the machine's records of grants and releases into numbered log lines (docs/history.md). It also logs
+// `history_` turns the machine's records of grants and releases into numbered log lines (docs/inspect.md). It also logs
 // a periodic heartbeat line, which shares the timer with the machine.
 namespace konductor::engine {
 namespace {

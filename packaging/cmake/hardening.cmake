@@ -1,4 +1,4 @@
-# Hardens all targets of an optimized build, with the flags that distributions use. docs/operate/packages.md lists them.
+# Hardens all targets of an optimized build, with the flags that distributions use. SECURITY.md lists them.
 # Konductor's own plugins also include this file when they are built alone.
 if(CMAKE_BUILD_TYPE MATCHES "Rel") # Release, RelWithDebInfo or MinSizeRel
   add_compile_options(-fstack-protector-strong -fstack-clash-protection)

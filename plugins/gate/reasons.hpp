@@ -26,7 +26,7 @@ inline constexpr const char* invalid_spec_reason = "InvalidSpec";
 /// Dependency: Correct the condition that the message names.
 inline constexpr const char* invalid_condition = "InvalidCondition";
 
-/// Dependency: The operator may not [read the awaited type](docs/operator.md#let-the-operator-read-more-types), or the
+/// Dependency: The operator may not [read the awaited type](docs/operate.md#let-the-operator-read-more-types), or the
 /// object is in [another namespace](docs/reference/gate-conditions.md#objects-of-another-namespace).
 inline constexpr const char* forbidden_reason = "Forbidden";
 

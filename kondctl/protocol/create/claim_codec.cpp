@@ -80,6 +80,7 @@ bool is_owned_by_pod(const ClaimRequest& request) {
 }
 
 // Sets the ownerReference. `owner` is only a name and a UID here, and can also stand for a primitive.
+// Without blockOwnerDeletion, the foreground deletion of a Pod or Job never waits for the claim to expire.
 void set_owner(json& object, const std::string& api_version, const std::string& kind, const PodReference& owner) {
   json reference = {{"apiVersion", api_version}, {"kind", kind},        {"name", owner.name},
                     {"uid", owner.uid},          {"controller", false}, {"blockOwnerDeletion", false}};

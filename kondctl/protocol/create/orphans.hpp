@@ -10,7 +10,7 @@
 #include <vector>
 
 /// An orphan is a claim whose process has ended in a Pod that still runs. Its name is random, so the restarted
-/// container cannot adopt it (docs/decisions/0046-orphaned-claims.md).
+/// container cannot adopt it (docs/internals/design.md#orphaned-claims).
 namespace konductor::kondctl {
 
 /// A process labels its claims with its network namespace, and with an abstract socket that it keeps bound

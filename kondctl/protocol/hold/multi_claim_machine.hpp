@@ -33,7 +33,7 @@ struct MultiClaimStep : MachineStep {
   std::optional<std::string> released;  // the release is over; says why claims may be left, or is empty
 };
 
-/// The state machine that acquires, holds and releases all claims of a command (docs/decisions/0035-several-needs.md).
+/// The state machine that acquires, holds and releases all claims of a command.
 /// 1. It acquires the claims in a fixed order, and holds the earlier ones meanwhile. If one fails, it releases all.
 /// 2. Consumed grants, such as units of a rate, come last. They cannot be held, and expire soon. So if there are
 ///    several, it first reserves each, and then confirms them together, which turns the reservations into grants.

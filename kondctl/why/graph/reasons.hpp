@@ -14,7 +14,7 @@ inline constexpr const char* not_followed_reason = "NotFollowed";
 /// Cause: Workloads wait for each other, but kondctl cannot be certain that they are deadlocked.
 inline constexpr const char* uncertain_deadlock_reason = "Circle";
 
-/// Cause: The new Pods of a Deployment [wait for its old Pods](docs/use/deployments.md).
+/// Cause: The new Pods of a Deployment [wait for its old Pods](docs/pods.md).
 inline constexpr const char* rollout_deadlock_reason = "RolloutDeadlock";
 
 /// Cause: All holders are replicas, which hold their claims for as long as they run.
@@ -60,7 +60,7 @@ inline constexpr const char* suspended_reason = "Suspended";
 inline constexpr const char* not_running_reason = "PodNotRunning";
 
 /// Cause: A deleted Pod still exists after its grace period. Its
-/// [node may be lost](docs/concepts/claims.md#a-node-is-lost).
+/// [node may be lost](docs/how-it-works.md#a-node-is-lost).
 inline constexpr const char* pod_terminating_reason = "PodTerminating";
 
 /// Cause: The work in a Pod has finished, but a sidecar keeps the Pod running.

@@ -1,4 +1,4 @@
-# Reads [your own types](docs/operate/settings.md#add-your-own-types) from the ConfigMap `konductor-workload-types`. List it after `jobs`.
+# Reads [your own types](docs/configure.md#add-your-own-types) from the ConfigMap `konductor-workload-types`. List it after `jobs`.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

@@ -31,11 +31,11 @@ crds:
 # Labels for all other objects and for all Pods. No selector uses them, and they replace no label of the chart.
 commonLabels: {}
 
-# Whether the [guards](docs/operate/guards.md) `refuse` a request for the claim of another Pod or user, only `warn`, or are `off`.
+# Whether the [guards](docs/operate.md) `refuse` a request for the claim of another Pod or user, only `warn`, or are `off`.
 # If workloads already use Konductor, begin with `warn`.
 guards: refuse
 
-# kubectl [warns](docs/operate/settings.md#turn-off-hints) of a misspelled or misplaced label, annotation or scheduling gate.
+# kubectl [warns](docs/configure.md#turn-off-hints) of a misspelled or misplaced label, annotation or scheduling gate.
 hints: true
 
 # The number of replicas of each program. One replica is active, and the others are ready to take over.
@@ -113,12 +113,12 @@ observe:
   # The same for types without a namespace, each as `PLURAL` or `PLURAL.GROUP`.
   clusterTypes: []
 
-# Gives Konductor its own [priority levels](docs/operator.md#load-on-the-api-server) on a busy API server.
+# Gives Konductor its own [priority levels](docs/operate.md#load-on-the-api-server) on a busy API server.
 # Without Helm, apply `manifests/deploy/flow-control.yaml`.
 flowControl: false
 
 networkPolicy:
-  # Adds [a NetworkPolicy](docs/operate/settings.md#add-a-networkpolicy) that lets Konductor's Pods serve metrics,
+  # Adds [a NetworkPolicy](docs/configure.md#add-a-networkpolicy) that lets Konductor's Pods serve metrics,
   # and connect only to the API server and to DNS (ports 53 and 5353).
   enabled: false
   # The peers that may read the metrics, as the `from` of a NetworkPolicy. An empty list allows every peer.
@@ -142,7 +142,7 @@ resources:
   requests: {cpu: 50m, memory: 64Mi}
   limits: {memory: 512Mi}
 
-# The [PriorityClass](docs/operate/settings.md#set-a-priorityclassname) of the Pods, which must exist.
+# The [PriorityClass](docs/configure.md#set-a-priorityclassname) of the Pods, which must exist.
 priorityClassName: ""
 
 # Adds to `{runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}`. The value null removes a field.

@@ -360,4 +360,4 @@ def test_after_a_rollback_of_the_plugins_objects_with_new_fields_grant_nothing_a
         answer(objects[0], "with-key", "Denied", "UnknownField", key="a", wait=False)
         answer(objects[1], "pause", "Pending", "UnknownField", pause="1s")
         answer(tenants, "listed", "Denied", "DoneAlready", key="tenant-1@v42")
-        answer(tenants, "older", "Granted", key="tenant-0@v42")  # as docs/operate/plugin-versions.md warns
+        answer(tenants, "older", "Granted", key="tenant-0@v42")  # as docs/using-plugins.md warns
