@@ -28,7 +28,7 @@ def alerts_page() -> Iterator[str]:
     comments = {name: comment for comment, name in re.findall(r"((?:^ *#.*\n)*)^ *- alert: (\w+)", text, re.MULTILINE)}
     rules = [rule for group in yaml.safe_load(text)["spec"]["groups"] for rule in group["rules"]]
     yield "# Alerts"
-    yield ("[Monitoring](../operate/monitoring.md) shows how to install these alerts. The name of each alert links to the section that says what to do. "
+    yield ("[Monitoring](../operate.md#monitoring) shows how to install these alerts. The name of each alert links to the section that says what to do. "
            "Words in capitals stand for the alert's labels and value.")
     yield ("One problem usually fires only one alert, however many workloads it blocks. "
            "The [metrics](metrics.md) say where an alert of your own is useful.")

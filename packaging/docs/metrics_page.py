@@ -47,7 +47,7 @@ def metrics_page() -> Iterator[str]:
         return table(("metric", "type", "meaning"), rows)
 
     yield "# Metrics"
-    yield "The operator and both controllers serve Prometheus metrics at `/metrics`. [Monitoring](../operate/monitoring.md) shows how to scrape them."
+    yield "The operator and both controllers serve Prometheus metrics at `/metrics`. [Monitoring](../operate.md#monitoring) shows how to scrape them."
     yield "## Metrics of every program"
     yield metrics_table(sorted(shared))
     for pattern, (heading, introduction) in SECTIONS.items():

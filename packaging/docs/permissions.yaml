@@ -10,7 +10,7 @@ introduction: |
   - No role allows reading Secrets or ConfigMaps, or running a command in a Pod. All three programs can read Pods, so they can see the values of `env` that are written in a Pod's spec.
 
   In the tables, "Konductor's" marks resources in the API group `sync.konductor.io`. "Only" after a resource limits the permission to the objects with these names (`resourceNames`).
-  The verb `act-for-others` is not a verb of Kubernetes. Konductor's policies check for it before they let a user [change the claims of other Pods and users](../operate/guards.md#let-a-ci-or-controller-act-for-pods-and-users).
+  The verb `act-for-others` is not a verb of Kubernetes. Konductor's policies check for it before they let a user [change the claims of other Pods and users](../operate.md#act-for-other-pods-and-users).
 
   Third-party plugins and [workload types of your own](../frameworks/own-types.md) bring more roles and policies. `konductor manifests` prints them before you apply them.
 
@@ -30,7 +30,7 @@ subjects:
     title: The operator
     text: |
       The operator runs as the service account `konductor`. Outside of Konductor's API group it writes only Events, and the Kubernetes Lease of its leader election.
-      A [Gate](../kinds/gate.md) object can wait only for types that the operator may read. You can [let the operator read more types](../operator.md#let-the-operator-read-more-types), for example with the Helm value `observe.clusterTypes`.
+      A [Gate](../kinds/gate.md) object can wait only for types that the operator may read. You can [let the operator read more types](../operate.md#let-the-operator-read-more-types), for example with the Helm value `observe.clusterTypes`.
 
       The operator needs its other permissions for these reasons:
 
@@ -55,11 +55,11 @@ subjects:
   system:authenticated:
     title: All authenticated users
     text: |
-      Every user may read the Kubernetes Leases with which the three programs elect their leaders. `kondctl` reads these Leases to tell you when a workload waits because no operator is running. You can [leave the binding out](settings.md#do-not-bind-a-role-to-systemauthenticated).
+      Every user may read the Kubernetes Leases with which the three programs elect their leaders. `kondctl` reads these Leases to tell you when a workload waits because no operator is running. You can [leave the binding out](../troubleshooting.md#denied-by-rbac-binding-limitation).
 
 users: |
   `kondctl` and the SDKs have no account of their own. They have the permissions of the user or Pod that runs them, and [each command needs only some](kondctl.md#permissions).
-  The operator's reference has [the other roles that you can bind](konductor.md#roles).
+  The operator's reference has [the other roles that you can bind](../operate.md#roles).
 
 roles:
   konductor-user: "You bind the ClusterRole `konductor-user` to workloads, in the namespaces that you choose:"
@@ -81,7 +81,7 @@ policies:
   names: konductor-(job|pod|template)-hints
   effects: [warns]
   does: |
-    These policies make `kubectl` warn of a misspelled or misplaced label, annotation or scheduling gate of Konductor. You can [turn them off](../operate/settings.md#turn-off-hints).
+    These policies make `kubectl` warn of a misspelled or misplaced label, annotation or scheduling gate of Konductor. You can [turn them off](../configure.md#turn-off-hints).
   refuses: Nothing.
   down: The policies warn as before. They can see which of Konductor's programs are installed, but not whether these programs run, so they do not warn about the outage.
 
@@ -93,7 +93,7 @@ policies:
     A workload with a label of Konductor must stay suspended until `konductor jobs` starts it, or it would run without its lock. These policies enforce that for such workloads, and for CronJobs whose Job template has such a label.
     The policies let all other workloads pass, and also workloads that are being deleted.
   refuses: |
-    They refuse these requests for a workload with such a label. The operator's reference says [what to do in each case](konductor.md#policies-for-jobs-and-other-workloads).
+    They refuse these requests for a workload with such a label. The operator's reference says [what to do in each case](../troubleshooting.md#a-change-to-a-job-is-refused).
 
     - Creating the workload so that it would start at once, for example without `spec.suspend: true`.
     - Creating the workload with an invalid number in the annotation `sync.konductor.io/count` or `sync.konductor.io/permits`.
@@ -177,11 +177,11 @@ policies:
 
 own policies introduction: |
   These policies match only the API group `sync.konductor.io`, and the default installation has all of them. A name with `PLUGIN` stands for one policy for each plugin that needs it, such as `semaphore`.
-  The operator's reference says [exactly which requests the policies refuse](konductor.md#admission-policies).
+  The operator's reference says [exactly which requests the policies refuse](../operate.md#guards).
 
 own policies:
 - names: konductor-(claims|names|users|status)
-  does: These policies are called the [guards](../operate/guards.md). They keep a Pod or user from creating, changing or deleting the claim of another Pod or user, and they let only the operator write a `status`. With `guards=warn` they only warn.
+  does: These policies are called the [guards](../operate.md#guards). They keep a Pod or user from creating, changing or deleting the claim of another Pod or user, and they let only the operator write a `status`. With `guards=warn` they only warn.
   down: They refuse the same requests.
 - names: konductor-kept-claims
   does: "A claim with `lifetime: UntilReleased` never expires, so it is meant for controllers. The policy refuses to create, change or delete such a claim, unless the user has the verb `act-for-others`, or is the operator or a cluster administrator."
@@ -190,5 +190,5 @@ own policies:
   does: It [keeps the garbage collector from deleting a claim](../internals/design.md#the-garbage-collector-and-held-claims) that a terminating Pod still holds. Otherwise the next holder could start while that Pod still works.
   down: The held claims of deleted Pods stay until the operator is back. You can still delete their namespace.
 - names: konductor-(keys|waiters)\.\w+
-  does: The first policy warns if you delete an object that workloads are waiting for, or the claim of a running workload. The second policy warns if a claim's [key](../concepts/claims.md#keys) is probably a mistake, such as an unexpanded variable. They refuse nothing.
+  does: The first policy warns if you delete an object that workloads are waiting for, or the claim of a running workload. The second policy warns if a claim's [key](../how-it-works.md#keys) is probably a mistake, such as an unexpanded variable. They refuse nothing.
   down: They still warn. The warning about a deletion may be out of date, because it is based on the `status` that the operator wrote last.

@@ -98,7 +98,7 @@ def flags(*command: str) -> Iterator[Row]:
 
 def settings_page() -> Iterator[str]:
     yield "# Settings"
-    yield "[Configure the installation](../operate/settings.md) explains how to apply these settings."
+    yield "[Configure the installation](../configure.md) explains how to apply these settings."
     yield "## Helm values"
     yield from helm_section()
     yield "## Kustomize components"
