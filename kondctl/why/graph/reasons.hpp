@@ -14,7 +14,7 @@ inline constexpr const char* not_followed_reason = "NotFollowed";
 /// Cause: Workloads wait for each other, but kondctl cannot be certain that they are deadlocked.
 inline constexpr const char* uncertain_deadlock_reason = "Circle";
 
-/// Cause: The new Pods of a Deployment [wait for its old Pods](docs/pods.md).
+/// Cause: The new Pods of a Deployment [wait for its old Pods](docs/pods.md#the-rollout-hangs).
 inline constexpr const char* rollout_deadlock_reason = "RolloutDeadlock";
 
 /// Cause: All holders are replicas, which hold their claims for as long as they run.
