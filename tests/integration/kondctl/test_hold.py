@@ -133,7 +133,7 @@ def test_a_kind_with_other_words_has_the_same(world, operator, ns):
     assert "has no command" in kondctl(world, ns, "faucet", "run", "f", expect=2).stderr
 
 
-def test_run_keeps_an_acquired_claim_or_says_that_it_releases_it(world, operator, ns):
+def test_run_keeps_an_acquired_claim_and_says_so(world, operator, ns):
     def step(*words):
         return world.kondctl("semaphore", "run", "q", "-n", ns, "--holder=pipeline", *words)
 
@@ -146,8 +146,8 @@ def test_run_keeps_an_acquired_claim_or_says_that_it_releases_it(world, operator
     assert "--keep cannot be used" in step("--keep", "--with=lease/l", "--", "true").stderr
     assert "records at the release" in kondctl(world, ns, "semaphore", "hold", "q", "--keep", "--with=once/o", expect=2).stderr
     said = step("--", "true").stderr
-    assert f"took over the claim {ns}/{grant['claim']}" in said and "releases it" in said and "--keep" in said
-    assert permits(world, ns) == []
+    assert f"uses the claim {ns}/{grant['claim']} of this holder, and leaves it held" in said
+    kondctl(world, ns, "semaphore", "release", "q", "--holder=pipeline")
     kondctl(world, ns, "semaphore", "acquire", "q", "--holder=pipeline", "--ttl=3s")
     wait_for("it expires", lambda: [phase(one) for one in permits(world, ns)] == ["Expired"])
     said = step("--", "true").stderr

@@ -94,7 +94,7 @@ def test_run_leaves_the_reservation_under_which_it_runs(world, operator, ns):
     with Command(world, ns, "staging", "--holder=ann", script=UNTIL_TOLD) as killed:
         killed.wait_for("pid")
     assert held() == ["staging"]
-    world.kondctl(*run, check=True)
+    assert "releases it at the end" in world.kondctl(*run, check=True).stderr
     assert held() == []
 
 

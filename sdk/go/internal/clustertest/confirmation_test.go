@@ -14,7 +14,7 @@ func TestWaiterWithoutAPodPromisesToConfirmALateGrantAndDoesSo(t *testing.T) {
 	first := w.hold(semaphore)
 	var second *konductor.Held
 	granted := start(func() (err error) {
-		second, err = semaphore.Acquire(w.ctx)
+		second, err = semaphore.Acquire(w.ctx, 1)
 		return err
 	})
 	waiting := w.untilPhase("permits", "Pending")
