@@ -119,7 +119,7 @@ def test_each_kind_of_work_is_interrupted(fake, lease, wait):
     fake.gate("g")
     full = fake.semaphore("full", permits=0)
     with pytest.raises(kondctl.Lost), LEASE:
-        lease.lose()
+        threading.Timer(MOMENT, lease.lose).start()
         work(wait)
     assert full.waiting == 0
 
@@ -370,6 +370,15 @@ def test_watcher_takes_no_signal_of_the_program_and_nobody_joins_it():
             print(signal.sigwait([signal.SIGTERM]).name, len(threading.enumerate()))
         print(outcome(wait_for_sigterm))
     """) == ["SIGTERM", "1", "interrupted"]
+
+
+def test_signal_handler_can_check_while_the_code_that_it_interrupts_has_the_shared_lock():
+    assert run("""
+        signal.alarm(20)
+        with kondctl.lease("l") as held, lease._lock:
+            time.sleep(0.3)
+            print(held.check())
+    """) == ["None"]
 
 
 def test_program_exits_normally_while_a_suspended_block_is_lost():

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import contextlib
 import math
 import os
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import replace
 from datetime import timedelta
 
@@ -32,6 +33,7 @@ _WITHDRAWAL = 6.0  # seconds for kondctl to answer after a timeout; it gives up 
 _LONGEST_WAIT = 3600.0  # seconds; timers refuse infinity
 _FULL_PIPE_PATIENCE = 0.2  # seconds for the renewal that kondctl could not write
 _LONGEST_SLEEP = 1.0  # seconds; another thread may take the event that would have ended the sleep
+_LOCK_TIMEOUT = 0.05  # seconds
 _FRESH_FOR = 1.0  # seconds after kondctl has reported the grant of a Window, which may be 5 s old by then
 
 
@@ -141,6 +143,21 @@ class Call:
                 if moment >= self._stop_at:
                     self._lose("kondctl has reported no renewal in time", self._stop_at)
             return self._loss
+
+    @contextlib.contextmanager
+    def try_locks(self) -> Iterator[bool]:
+        """Yields whether it has all locks that `loss` needs.
+
+        A background thread must not wait for the shared lock while it has this call's lock. The main thread may have
+        the shared lock, and run a signal handler or a finalizer that needs this call's lock.
+        """
+        with contextlib.ExitStack() as locked:
+            for lock in filter(None, (self._lock, self._child.shared_lock)):
+                if not lock.acquire(timeout=_LOCK_TIMEOUT):
+                    yield False
+                    return
+                locked.callback(lock.release)
+            yield True
 
     def halfway_to_deadline(self) -> float:
         """For a claim that is lost. Short work can finish in the first half, and the cleanup has the second half."""

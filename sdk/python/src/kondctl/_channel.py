@@ -6,7 +6,7 @@ import os
 import threading
 from collections.abc import Callable, Iterator
 
-from ._child import Child, Event, drain
+from ._child import Child, Event, Lock, drain
 from ._command import Command
 from ._forks import per_process
 from ._pipes import flag_to_kill_parent
@@ -38,6 +38,10 @@ class Channel:
     @property
     def heard_at(self) -> float:
         return self._server.heard_at
+
+    @property
+    def shared_lock(self) -> Lock:
+        return self._server._lock
 
     def begin(self) -> None:
         """Starts a kondctl if this cluster has none, or if the environment or the kubeconfig has changed since its start."""

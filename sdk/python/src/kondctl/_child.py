@@ -34,12 +34,24 @@ def drain(events: deque[Event]) -> Iterator[Event]:
             events.popleft()
 
 
+class Lock(Protocol):
+    """A reentrant lock, or a Condition."""
+
+    def acquire(self, blocking: bool = ..., timeout: float = ...) -> bool: ...
+
+    def release(self) -> None: ...
+
+
 class Child(Protocol):
     """It asks for nothing until `begin`. So it has an owner who can close it, wherever an exception comes."""
 
     @property
     def heard_at(self) -> float:
         """When the last line of this kondctl was read, also one for another command."""
+
+    @property
+    def shared_lock(self) -> Lock | None:
+        """The lock that `read` and `wait` take, if other commands take it too. Only after `begin`."""
 
     def begin(self) -> None:
         """If this raises, only `close` is called."""

@@ -77,10 +77,13 @@ class Interrupter:
         if self._call.is_checked:
             self.stop()
             return math.inf
-        if not (loss := self._call.loss()):
-            return now() + self._call.seconds_left()
-        if not self._raised:  # kondctl may report an earlier deadline
-            self._due = self._call.halfway_to_deadline()
+        with self._call.try_locks() as is_locked:
+            if not is_locked:
+                return now()
+            if not (loss := self._call.loss()):
+                return now() + self._call.seconds_left()
+            if not self._raised:  # kondctl may report an earlier deadline
+                self._due = self._call.halfway_to_deadline()
         self._loss = loss
         return self._due if now() < self._due else math.inf
 

@@ -19,6 +19,8 @@ from ._remarks import Remarks, ended, parse
 class Process:
     """The `Child` that is a process of its own."""
 
+    shared_lock = None
+
     def __init__(self, command: Command) -> None:
         self.heard_at = -math.inf
         self._command, self._holds = command, command.verb == "hold"

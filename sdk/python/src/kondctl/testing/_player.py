@@ -23,7 +23,7 @@ class Player:
         self.on_say: Callable[[Event], object] = lambda _: None
         self.on_finish: Callable[[bool], object] = lambda _: self.fail(Terminated, "the wait was ended")
         self.on_end: Callable[[], object] = lambda: None
-        self._lock = lock
+        self._lock = self.shared_lock = lock
         self._events: list[Event] = []
         self._wake: Callable[[], object] = lambda: None
         self._timer: threading.Timer | None = None
