@@ -381,6 +381,14 @@ def test_signal_handler_can_check_while_the_code_that_it_interrupts_has_the_shar
     """) == ["None"]
 
 
+def test_no_thread_is_left_after_the_block():
+    assert run("""
+        with kondctl.lease("l"):
+            pass
+        print(len(os.listdir("/proc/self/task")))
+    """) == ["1"]
+
+
 def test_program_exits_normally_while_a_suspended_block_is_lost():
     assert run("""
         def parts():

@@ -13,6 +13,7 @@ import itertools
 import math
 import os
 import sys
+import threading
 from collections.abc import Iterator
 from types import FrameType
 
@@ -67,6 +68,9 @@ class Interrupter:
         """Any thread may call it, also more than once."""
         _blocks().pop(self, None)
         self._frame = self._handled_at_entry = self._raised = None
+        # A server such as uWSGI forks in C, which runs no hook, right after a block at the import.
+        if not _blocks() and threading.get_ident() == threading.main_thread().ident:
+            _watcher().pause()
 
     def has_raised(self, error: BaseException | None) -> bool:
         """Whether `error` is the Unwinding that must end with this block, and not with a block around it."""
@@ -196,7 +200,7 @@ def _is_manager(frame: FrameType) -> bool:
 
 _blocks = per_process(dict[Interrupter, None])  # the oldest first. Changed only by single operations, which are atomic
 _signal = per_process(lambda: MainThreadSignal(_handle))
-_watcher = per_process(lambda: Watcher(_step, has_work=lambda: bool(_blocks())))
+_watcher = per_process(lambda: Watcher(_step, has_work=lambda: bool(_blocks()), first_pause=_PERIOD))
 
 
 @atexit.register
