@@ -116,10 +116,9 @@ def test_a_namespace_goes_with_all_that_held_and_waited_and_the_next_of_its_name
         assert max(one["status"]["token"] for one in world.api.list(gone.ns, "permits")) > token
 
 
-def test_what_an_init_container_acquired_is_free_when_its_ttl_is_over_also_while_main_works(world, ns):
-    """With lifetime TTL, that is: nobody renews it."""
+def test_what_an_init_container_acquired_with_lifetime_ttl_expires_while_main_works(world, ns):
     world.api.create(ns, "semaphores", semaphore("q", 1))
-    world.api.create(ns, "pods", pod("holder", [script(AT_WORK)], [acquire("acquire", "--ttl=5s")]))
+    world.api.create(ns, "pods", pod("holder", [script(AT_WORK)], [acquire("acquire", "--ttl=5s", "--lifetime=ttl")]))
     world.wait_for_pod(ns, "holder", "works", lambda one: state(one) == "running" and times(world.logs(ns, "holder")))
     world.api.create(ns, "pods", pod("next", [script(BRIEFLY)], [acquire("acquire", "--wait")]))
     assert exit_code(world.wait_for_pod(ns, "next", "is done", is_finished)) == 0

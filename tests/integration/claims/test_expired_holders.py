@@ -53,9 +53,18 @@ def test_a_late_release_and_the_fix_of_why_end_it(world, operator, ns):
     def in_pod(verb, *flags, status):
         world.kondctl("semaphore", verb, "q", *flags, "-n", ns, env=env, check=True)
         until_condition(subject, status)
-    in_pod("acquire", "--wait", "--ttl=3s", status="True")
+
+    def acquire_without_a_lifetime():
+        """As the kondctl of an older image does."""
+        world.kondctl("semaphore", "acquire", "q", "--wait", "--ttl=3s", "-n", ns, env=env, check=True)
+        [claim] = subject.claims()
+        world.api.delete(ns, "permits", claim["metadata"]["name"])
+        del claim["spec"]["lifetime"]
+        world.api.create(ns, "permits", {**claim, "metadata": {"name": claim["metadata"]["name"]}})
+        until_condition(subject, "True")
+    acquire_without_a_lifetime()
     in_pod("release", status="False")
-    in_pod("acquire", "--wait", "--ttl=3s", status="True")
+    acquire_without_a_lifetime()
     fix, = (line for line in world.kondctl("why", "pod/slow", "-n", ns, check=True).stdout.splitlines() if "kubectl patch" in line)
     world.kubectl(*shlex.split(fix.partition(": kubectl ")[2]))
     wait_for("the operator knows", lambda: until_condition(subject, "True")["observedGeneration"] == 2)

@@ -123,9 +123,9 @@ def test_kondctl_says_when_a_claim_ends_before_its_pod(world, operator, ns):
     def acquire(name, *flags):
         uid = world.api.create(ns, "pods", pod(name))["metadata"]["uid"]
         return world.kondctl("semaphore", "acquire", *flags, "-n", ns, env={"POD_NAME": name, "POD_NAMESPACE": ns, "POD_UID": uid}, check=True)
-    plain = acquire("a", "q")
-    assert "the claim ends at" in plain.stderr and "--lifetime pod" in plain.stderr and "`kondctl semaphore run`" in plain.stderr, plain
-    lasting = acquire("b", "q", "--lifetime", "Pod")
+    expiring = acquire("a", "q", "--lifetime", "TTL")
+    assert "the claim ends at" in expiring.stderr and "even if this Pod still works" in expiring.stderr, expiring
+    lasting = acquire("b", "q")
     assert lasting.stderr == "" and "until its Pod has ended" in lasting.stdout, lasting
     less = acquire("c", "short", "--lifetime=pod")
     assert "spec.lifetime of semaphore short says so" in less.stderr, less
