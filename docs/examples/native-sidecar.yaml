@@ -1,5 +1,5 @@
 # Two pods at a time, for work of any length. A native sidecar (Kubernetes 1.29) waits for the permit, then lets main start.
-# It renews the permit while main runs, and releases it after main has ended.
+# It renews the permit while main runs. The permit is free when the pod has ended.
 apiVersion: sync.konductor.io/v1
 kind: Semaphore
 metadata:

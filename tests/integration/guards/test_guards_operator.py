@@ -143,7 +143,7 @@ def test_the_operator_uses_each_rule_of_its_role_and_needs_no_other(world: World
             everything_happens(world, ns)
             woken.touch()  # ended claims are deleted after ten minutes
             wait_for("the denied claim is deleted", lambda: "hasty" not in [one["metadata"]["name"] for one in world.api.list(ns, "permits")], 60)
-            assert not unused(world, rules), unused(world, rules)
+            wait_for(lambda: f"these rules are used: {unused(world, rules)}", lambda: not unused(world, rules), every=0.5)
             assert not forbidden(world, ns), forbidden(world, ns)
     finally:
         world.kubectl("delete", "-f", str(GUARDS / "refuse/guards.yaml"))
