@@ -235,4 +235,4 @@ def test_a_container_does_not_give_back_what_another_one_acquired(world):
         assert codes == [2, 2, 0] and said.count("belongs to the container a of this Pod; if you mean it, use --claim ") == 2, said
         freed = lambda: [one for _, kind, one in permits.events if kind == "DELETED"]
         assert permits.wait(freed, 30), "none is given back"
-        assert freed()[0]["metadata"].get("annotations") is None, "the one with the slot is given back, by main"
+        assert "sync.konductor.io/container" not in freed()[0]["metadata"]["annotations"], "the one with the slot is given back, by main"

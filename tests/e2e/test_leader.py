@@ -63,7 +63,7 @@ def test_the_next_leader_follows_within_the_ttl_when_the_leader_is_cut_off(world
     try:
         wait_for("one leads, and the others wait", lambda: replicas.terms() and len(world.api.list(ns, "leaserequests")) == 3, PATIENCE, 0.2)
         ttl = int(world.api.get(ns, "leases", NAME)["spec"]["ttl"].removesuffix("s"))
-        sidecar = processes(world.api.get(ns, "pods", replicas.terms()[0]), "hold", "kondctl")
+        sidecar = processes(world.api.get(ns, "pods", replicas.terms()[0]), "elect", "kondctl")
         send(signal.SIGSTOP, sidecar)
         cut = time.monotonic()
         try:
