@@ -7,7 +7,7 @@ endif()
 
 konductor_official_plugin(gate
   SOURCES argo.cpp check.cpp codec.cpp compare.cpp decide.cpp describe.cpp elements.cpp endpoints.cpp evaluate.cpp
-    keys.cpp known_kinds.cpp observation.cpp object.cpp readiness.cpp runs.cpp short_form.cpp status_checks.cpp
-    status_parts.cpp type_table.cpp well_known.cpp
+    keys.cpp known_kinds.cpp observation.cpp object.cpp readiness.cpp replaced_jobs.cpp runs.cpp short_form.cpp
+    status_checks.cpp status_parts.cpp type_table.cpp well_known.cpp
   SCHEMAS spec.json status.json
   LINK_PRIVATE nlohmann_json::nlohmann_json)

@@ -37,7 +37,7 @@ inline void from_json(const json& from, Finding& finding) {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Verdict, phase, reason, message)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(State, generation, changed, opened, verdict, reached, met_in_time, uids,
-                                                since, guesses, created)
+                                                since, guesses, created, judged_jobs, replaced_jobs)
 
 namespace {
 
@@ -162,6 +162,7 @@ Spec parse_spec(std::string_view text) try {
   // spec.workload is set if the Gate was created for a single workload. A Pod cannot be failed, so its Gate keeps
   // waiting after a failure.
   spec.is_for_one_job = object.contains("workload");
+  spec.follows_jobs = !object.contains("latch") && !spec.is_for_one_job;
   spec.forgets_failures = object.value("workload", "").starts_with("pod/");
   if (!spec.since.empty() && !parse_time(spec.since)) spec.error = "since must be a time such as 2026-01-15T03:00:00Z";
   spec.timeout_text = object.value("timeout", "");

@@ -3,6 +3,7 @@
 #include "gate/evaluate.hpp"
 #include "gate/observation.hpp"
 #include "gate/reasons.hpp"
+#include "gate/replaced_jobs.hpp"
 #include "gate/short_form.hpp"
 
 #include <konductor/text.hpp>
@@ -11,7 +12,7 @@
 #include <algorithm>
 
 // One decision of a Gate has these steps:
-// 1. The stored state is adapted if the Gate was restored from a backup, or if its spec has changed.
+// 1. The stored state is adapted if the Gate was restored from a backup, its spec has changed, or a Job was replaced.
 // 2. Each condition gets a Finding, either from the objects that the host has observed or from `State::reached`, which
 //    remembers the final results of Jobs. A failed Gate skips steps 2 and 3, and so does an open Gate with spec.latch.
 // 3. conclude() derives the verdict of the whole Gate from the findings: Waiting, Open or Failed.
@@ -21,10 +22,10 @@
 // and `unknown` if its objects are not observed yet. Its `uid` is set only for the final result of a Job, its `since`
 // is the object's own time of the result, if any, and its `error` is set if the user must act.
 //
-// `spec.needed` is how many conditions must be met. With `spec.latch`, an open Gate stays open. `State::changed` is the
-// time of the last spec change, or 0. `State::uids` has the UIDs that a condition remembers: for a selector, the Jobs
-// that have met the condition, and for a deletion, the object that must go. The state's maps use Condition::text as
-// key.
+// `spec.needed` is how many conditions must be met. With `spec.latch`, an open Gate stays open. `State::changed` is
+// when the timeout last started again, or 0. `State::uids` has the UIDs that a condition remembers: for a selector, the
+// Jobs that have met the condition, and for a deletion, the object that must go. The state's maps use Condition::text
+// as key.
 //
 // Example: a Gate waits for job/a and job/b. The first decision only asks the host to observe both Jobs. When job/a
 // completes, the Gate remembers that result. So the Gate opens when job/b completes, even if job/a was deleted before.
@@ -87,11 +88,6 @@ Finding evaluate_with_state(const Condition& condition, const std::string& id, c
   while (uids.size() > capacity) uids.erase(uids.begin());
   if (latch && !uids.empty()) state.uids.emplace(condition.text, std::move(uids));
   return finding;
-}
-
-/// Names a condition's request to observe objects. The generation keeps out the objects of a previous spec.
-std::string need_id(const State& state, std::size_t index) {
-  return std::to_string(state.generation) + "." + std::to_string(index);
 }
 
 /// Turns the failure of another Gate into `unmet` during `retry_grace`. Returns when that period ends, or 0.
@@ -193,15 +189,18 @@ void conclude(const Spec& spec, bool timed_out, Decision& decision) {
     for (Finding& finding : decision.findings) finding.waits_for.clear();
 }
 
-/// A stored Gate keeps observing the Jobs whose results it remembers, to warn when they are replaced. The Gate of a
-/// single Job does not, because the next run gets a new Gate.
+/// A stored Gate keeps observing the Jobs that it has judged, to notice when they are replaced. The Gate of a single
+/// Job does not, because the next run gets a new Gate.
 void check_remembered_jobs(const Spec& spec, const plugin::Input& input, Decision& decision) {
   if (input.name().empty()) return;  // a Gate on a command line
   for (std::size_t i = 0; i < spec.conditions.size(); ++i) {
     const Condition& condition = spec.conditions[i];
+    const std::string id = need_id(decision.state, i);
+    // A replaced Job stays observed, so that the Gate decides the same if this state is not stored.
+    if (decision.state.judged_jobs.contains(i) || decision.state.replaced_jobs.contains(i))
+      decision.to_observe.emplace(id, &condition);
     const auto known = decision.state.reached.find(condition.text);
     if (known == decision.state.reached.end() || condition.name.empty()) continue;
-    const std::string id = need_id(decision.state, i);
     if (!spec.is_for_one_job) decision.to_observe.emplace(id, &condition);
     OutdatedWarning warning = check_remembered_result(condition, known->second, observed_entries(id, input), input);
     // The Gate shows one warning. The first one about a replaced Job takes precedence over all others.
@@ -217,18 +216,19 @@ void shorten(Finding& finding) {
   finding.since = plugin::one_line(std::move(finding.since), /*max_bytes=*/32);
 }
 
-/// Carries out steps 2 and 3 of the overview, after it has adapted the state to a changed spec.
+/// Carries out steps 2 and 3 of the overview, after it has adapted the state to a changed spec or Job.
 Decision evaluate_conditions(const Spec& spec, const State& before, const plugin::Input& input) {
   Decision decision;
   const bool is_same_generation = before.generation == input.raw().generation;
   decision.state = is_same_generation ? before : state_for_new_spec(spec, before, input);
   State& state = decision.state;
   state.since = spec.since;
+  forget_replaced_jobs(spec, input, state);
   decision.verdict = state.verdict;
   const bool is_final = state.verdict.phase == Phase::failed || (state.verdict.phase == Phase::open && spec.latch);
   if (is_final) return decision;
 
-  // The timeout starts with the Gate's creation, or with its last edit. A deadline of 0 means none.
+  // The timeout starts with the Gate's creation, its last edit, or a new Job. A deadline of 0 means none.
   const std::int64_t begun = state.changed == 0 ? input.created() : state.changed;
   const bool is_timeout_running = spec.timeout != 0 && begun != 0 && !state.opened;
   const std::int64_t deadline = is_timeout_running ? begun + spec.timeout : 0;
@@ -240,6 +240,8 @@ Decision evaluate_conditions(const Spec& spec, const State& before, const plugin
     const bool is_remembered = known != reached.end();
     const std::string id = need_id(state, i);
     Finding finding = is_remembered ? known->second : evaluate_with_state(condition, id, input, spec.latch, state);
+    if (is_current_job_unknown(spec, i, input, state))
+      finding = {Outcome::unknown, condition.text + " is not known yet"};
     // The two wait_for_ functions may turn the finding into `unmet`.
     decision.deadline = earlier(decision.deadline, wait_for_retry(condition, state, input.now(), finding));
     decision.deadline = earlier(decision.deadline, wait_for_newer_job(spec, condition, input, finding));
@@ -254,6 +256,7 @@ Decision evaluate_conditions(const Spec& spec, const State& before, const plugin
   }
 
   conclude(spec, timed_out, decision);
+  note_judged_jobs(spec, decision.findings, input, state);
   // The timeout ends when the Gate first opens. Evaluate again, so that late conditions count too.
   if (timed_out && !spec.latch && state.opened) return evaluate_conditions(spec, state, input);
   if (decision.verdict.phase == Phase::waiting && !timed_out) decision.deadline = earlier(decision.deadline, deadline);

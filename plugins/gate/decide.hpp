@@ -19,6 +19,7 @@ struct Decision {
 
 /// Evaluates each condition, and then the Gate. A condition that is not observed yet never opens, closes or fails it.
 /// With spec.latch an open Gate stays open, and `State::reached` remembers the results of Jobs after their deletion.
+/// replaced_jobs.hpp has the exception to both.
 Decision decide(const Spec& spec, const State& before, const plugin::Input& input);
 
 }  // namespace konductor::gate

@@ -142,12 +142,13 @@ void publish_status(const Spec& spec, const Decision& decision, const Sink& sink
 }
 
 Answer decide_gate(const Input& input, const Sink& sink) {
-  const Spec spec = parse_spec(input.spec());
+  Spec spec = parse_spec(input.spec());
   const auto state = parse_state(input.state());
   std::string error = spec.error;
   // A Gate without a name exists only on a command line, so the user cannot correct its spec while it waits. Such a
   // Gate therefore reports an invalid condition or value as an invalid spec.
   const bool is_on_command_line = input.name().empty();
+  if (is_on_command_line) spec.follows_jobs = false;  // kondctl stops observing a Job that has finished
   for (const Condition& condition : spec.conditions)
     if (is_on_command_line && error.empty() && !condition.error.empty())
       error = condition.text + ": " + condition.error;

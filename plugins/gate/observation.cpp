@@ -98,6 +98,10 @@ void add_row_fields(const TypeRow& row, Fields& fields) {
 
 }  // namespace
 
+std::string need_id(const State& state, std::size_t index) {
+  return std::to_string(state.generation) + "." + std::to_string(index);
+}
+
 void request_observation(const Condition& condition, const std::string& id, const plugin::Input& input,
                          const plugin::Sink& sink) {
   using plugin::str;

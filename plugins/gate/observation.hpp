@@ -12,6 +12,9 @@
 /// object, and passes the requested fields to later decisions as `konductor_observed` entries with that id.
 namespace konductor::gate {
 
+/// Names a condition's request to observe objects. The generation keeps out the objects of a previous spec.
+[[nodiscard]] std::string need_id(const State& state, std::size_t index);
+
 /// Requests only the fields that the condition reads, because each change of a requested field causes a decision.
 void request_observation(const Condition& condition, const std::string& id, const plugin::Input& input,
                          const plugin::Sink& sink);

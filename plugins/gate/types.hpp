@@ -54,6 +54,7 @@ struct Spec {
   std::size_t needed = 1;             // the number of met conditions that opens the Gate
   bool fail_fast = true;              // fail as soon as `needed` is out of reach
   bool latch = true;                  // once open, stay open
+  bool follows_jobs = false;          // judge a new Job that has the name of a judged Job
   std::int64_t timeout = 0;           // 0: none
   std::string timeout_text;           // the spec's own text, for messages
   std::string since;                  // spec.since, unparsed
@@ -117,7 +118,7 @@ struct Verdict {
 /// the stored JSON keys, so they must not change.
 struct State {
   std::int64_t generation = 1;             // metadata.generation of the spec that this state belongs to
-  std::int64_t changed = 0;                // when that spec was first seen; 0: when the Gate was created
+  std::int64_t changed = 0;                // when that spec or a new Job was first seen; 0: at the creation
   bool opened = false;                     // the Gate has been open since `changed`
   Verdict verdict = {};                    // set unless the Gate waits
   std::map<std::string, Finding> reached;  // final results of Jobs, by Condition::text; they stay if the Job is deleted
@@ -126,6 +127,9 @@ struct State {
   std::string since = {};                  // spec.since of that spec
   std::string guesses = {};                // the warnings of guessed findings; an open Gate keeps showing them
   std::int64_t created = 0;                // creation time of the Gate that saw `uids`; 0: `uids` is empty
+  // These are UIDs by the index of a condition, and only for Spec::follows_jobs.
+  std::map<std::size_t, std::string> judged_jobs = {};    // the Job on which the verdict depends, if not in `reached`
+  std::map<std::size_t, std::string> replaced_jobs = {};  // the Job that was last replaced
   bool operator==(const State&) const = default;
 };
 

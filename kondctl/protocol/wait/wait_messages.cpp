@@ -47,7 +47,7 @@ std::string explain_failed_wait(const WaitRequest& request, const core::WaitVerd
   if (!verdict.message.empty()) failed += ": " + verdict.message;
   // A kind in Mode::observed has no claims: its phase follows from its spec and from the objects that it observes.
   if (request.kind->mode == core::Mode::observed)
-    return fmt::format("{}; it stays so until its spec is changed", failed);
+    return fmt::format("{}; if it stays so after you have fixed the cause, change its spec", failed);
   return fmt::format("{}; this is final: create a new one to try again", failed);
 }
 

@@ -81,8 +81,6 @@ def test_a_job_counts_that_its_ttl_deletes_before_the_next_is_done_also_after_a_
         wait_for("its TTL has deleted it", lambda: not world.api.list(ns, "jobs"))
         shown(world, ns, phase="Waiting", met="1/2", message="there is no Job second")
         operator.kill()
-        a_job(world, ns, "first", backoffLimit=0)  # made again under that name; it fails
-        end_pods(world, ns, "first", phase="Failed")
         a_job(world, ns, "second")
         operator.start()
         seen = shown(world, ns, phase="Waiting", met="1/2", message="Job second: 0 of 1 completions")

@@ -7,6 +7,7 @@ import time
 from datetime import UTC, datetime, timedelta
 
 import pytest
+from harness.gates import gate, shown, status
 from harness.jobs import Jobs, job, policies, starting_jobs
 from harness.pipelines import (
     PREFIX,
@@ -49,8 +50,8 @@ def test_each_night_has_its_own_order_and_a_failure_travels_down(world: World) -
         # The Job that waits on goes on after a retry.
         world.kubectl("-n", jobs.ns, "delete", "job", "load")
         jobs.create(plain("load"))
-        gate, = (one["metadata"]["name"] for one in world.api.list(jobs.ns, "gates") if one["spec"]["workload"] == "job/patient")
-        world.kondctl("gate", "reset", gate, "-n", jobs.ns, check=True)
+        its_gate, = (one["metadata"]["name"] for one in world.api.list(jobs.ns, "gates") if one["spec"]["workload"] == "job/patient")
+        world.kondctl("gate", "reset", its_gate, "-n", jobs.ns, check=True)
         jobs.succeed("load")
         jobs.pod("patient")
         assert {one["metadata"]["labels"]["job-name"] for one in world.api.list(jobs.ns, "pods")} == {"load", "patient"}
@@ -89,22 +90,32 @@ def test_a_cronjob_runs_after_another_one_with_the_same_schedule(world: World) -
             wait_for("no Job is active", lambda: not any(one["status"].get("active") for one in world.api.list(jobs.ns, "cronjobs")))
 
 
-def test_a_stored_gate_says_that_its_job_was_replaced_and_forgets_at_a_reset(world: World) -> None:
+def test_a_stored_gate_judges_the_job_of_the_next_release_unless_it_latches(world: World) -> None:
     with starting_jobs(world) as jobs:
-        status = lambda: world.api.get(jobs.ns, "gates", "loaded").get("status", {})
-        world.kondctl("gate", "create", "loaded", "--for=job/load", "-n", jobs.ns, check=True)
+        ns = jobs.ns
+        world.api.create(ns, "gates", gate("loaded", {"job": "load"}, {"job": "other"}))
+        world.api.create(ns, "gates", gate("latched", {"job": "load"}, latch=True))
+        for name in ("load", "other"):
+            jobs.create(plain(name))
+            jobs.succeed(name)
+        for name in ("loaded", "latched"):
+            shown(world, ns, name, phase="Open")
+        world.kubectl("-n", ns, "delete", "job", "load", "other")
+        jobs.create(plain("load"))
+        shown(world, ns, "loaded", phase="Waiting", met="1/2")
+        wait_for("the latched Gate warns", lambda: "kondctl gate reset latched" in status(world, ns, "latched").get("message", ""))
+        jobs.create(job("early", {PREFIX + "gate": "latched"}), job("report", {PREFIX + "gate": "loaded"}))
+        jobs.until_event("early", "JobReplaced: gate latched: ")
+        world.kondctl("gate", "reset", "latched", "-n", ns, check=True)
+        shown(world, ns, "latched", phase="Waiting")
+
+        fail(jobs, "load")
+        shown(world, ns, "loaded", phase="Failed")
+        assert not jobs.pods("report")
+        world.kubectl("-n", ns, "delete", "job", "load")
         jobs.create(plain("load"))
         jobs.succeed("load")
-        wait_for("the Gate is open", lambda: status().get("phase") == "Open")
-        world.kubectl("-n", jobs.ns, "delete", "job", "load")
-        jobs.create(plain("load"))
-        wait_for("the Gate says so", lambda: "kondctl gate reset loaded" in status().get("message", ""))
-        jobs.create(job("early", {PREFIX + "gate": "loaded"}))
-        jobs.until_event("early", "JobReplaced: gate loaded: ")
-        world.kondctl("gate", "reset", "loaded", "-n", jobs.ns, check=True)
-        wait_for("the Gate waits again", lambda: status()["phase"] == "Waiting")
-        jobs.succeed("load")
-        wait_for("the Gate is open by the new Job", lambda: status()["phase"] == "Open" and "message" not in status())
+        assert "message" not in shown(world, ns, "loaded", phase="Open")
 
 
 # The annotation of each Job, and words of the reason that it gets.

@@ -108,7 +108,7 @@ TEST(GateLatch, once_open_or_failed_it_looks_only_at_its_jobs_and_keeps_what_is_
 }
 
 TEST(GateLatch, keeps_what_a_job_has_reached_and_not_what_may_turn_back) {
-  World world = gate({"job/a", "semaphore/q=2", "job/b"});
+  World world = gate({"job/a", "semaphore/q=2", "job/b"}, {{"latch", true}});
   world.objects = {{"jobs/a", {job("Complete")}}, {"semaphores/q", {permits(2)}}, {"jobs/b", {running}}};
   EXPECT_EQ(decide(world).status["met"], "2/3");
   world.objects["jobs/a"] = {job("Failed", "2023-11-14T22:13:25Z", "uid-2")};  // made again under that name
@@ -136,6 +136,112 @@ TEST(GateLatch, without_it_the_gate_opens_and_shuts) {
   EXPECT_EQ(decide(world).phase(), "Open") << "what is not known yet shuts nothing";
   world.objects["jobs/a"] = {running};
   EXPECT_EQ(decide(world).phase(), "Waiting");
+}
+
+const Object next_running = {.fields = json::object(), .uid = "uid-2"};
+Object next_job(const char* end) {
+  return job(end, "2023-11-14T23:13:21Z", "uid-2");
+}
+Object deleted(Object object) {
+  object.state = KONDUCTOR_DELETED;
+  return object;
+}
+
+TEST(GateReplacedJob, is_judged_unless_the_spec_says_otherwise) {
+  struct Row {
+    const char* condition;
+    json spec;
+    Object first;
+    Object second;
+    const char* phase;
+  };
+  const json none = json::object();
+  const Row rows[] = {{"job/a", none, job("Complete"), next_running, "Waiting"},
+                      {"job/a", none, job("Complete"), next_job("Failed"), "Failed"},
+                      {"job/a", none, job("Complete"), deleted(next_job("Failed")), "Failed"},
+                      {"job/a", none, job("Complete"), deleted(job("Complete")), "Open"},
+                      {"job/a", none, job("Complete"), answer(KONDUCTOR_ABSENT), "Open"},
+                      {"job/a", none, job("Complete"), answer(KONDUCTOR_UNSYNCED), "Open"},
+                      {"job/a", none, job("Failed"), next_running, "Waiting"},
+                      {"job/a", none, job("Failed"), next_job("Complete"), "Open"},
+                      {"job/a=Finished", none, job("Failed"), next_running, "Waiting"},
+                      {"job/a=Exists", none, running, next_running, "Open"},
+                      {"job/a+failOn:Suspended", none, job("Suspended"), next_running, "Waiting"},
+                      {"job/a:{.status.conditions[0].type}", none, job("Complete"), next_running, "Waiting"},
+                      {"job/a", {{"timeout", "1s"}}, running, next_running, "Waiting"},
+                      {"job/a", {{"latch", true}}, job("Complete"), next_running, "Open"},
+                      {"job/a", {{"latch", true}}, job("Failed"), next_job("Complete"), "Failed"},
+                      {"job/a", {{"workload", "job/b"}}, job("Complete"), next_running, "Open"}};
+  for (const auto& [condition, spec, first, then, phase] : rows) {
+    SCOPED_TRACE(condition + spec.dump() + first.fields.dump() + then.fields.dump());
+    World world = gate({condition}, spec);
+    const auto show = [&world](Object object) {
+      if (object.fields.contains("status.conditions"))
+        object.fields["{.status.conditions[0].type}"] = json::array({"Any"});
+      world.objects["jobs/a"] = world.objects["job/a"] = {object};
+    };
+    show(first);
+    ASSERT_NE(decide(world).phase(), "Waiting");
+    world.now += 3600 * second;
+    show(then);
+    const Shown shown = decide(world);
+    EXPECT_EQ(shown.phase(), phase);
+    EXPECT_EQ(shown.conditions.at("Outdated")["status"], spec.contains("latch"));
+    EXPECT_FALSE(decide(world).state);
+  }
+}
+
+TEST(GateReplacedJob, starts_the_timeout_again_and_keeps_the_results_of_other_jobs) {
+  World world = gate({"job/a", "job/b"}, {{"timeout", "1m"}});
+  world.objects = {{"jobs/a", {job("Complete")}}, {"jobs/b", {job("Complete")}}};
+  EXPECT_EQ(decide(world).phase(), "Open");
+  world.objects = {{"jobs/a", {next_running}}};
+  world.now = start + 3600 * second;
+  const Shown waits = decide(world);
+  EXPECT_EQ(waits.status["met"], "1/2");
+  EXPECT_EQ(waits.look_again_at, world.now + 60 * second);
+  World too_slow = world;
+  too_slow.now += 60 * second;
+  EXPECT_EQ(decide(too_slow).conditions.at("Failed")["reason"], "TimedOut");
+  world.objects = {{"jobs/a", {next_job("Complete")}}};
+  EXPECT_EQ(decide(world).phase(), "Open");
+}
+
+TEST(GateReplacedJob, does_not_close_a_gate_that_has_opened_without_it) {
+  for (const Object& first : {running, job("Failed")}) {
+    World world = gate({"job/a", "semaphore/q"}, {{"policy", "Any"}});
+    world.objects = {{"jobs/a", {first}}, {"semaphores/q", {permits(0)}}};
+    EXPECT_EQ(decide(world).phase(), "Waiting");
+    world.objects["semaphores/q"] = {permits(1)};
+    EXPECT_EQ(decide(world).phase(), "Open");
+    world.objects = {{"jobs/a", {next_running}}, {"semaphores/q", {permits(0)}}};
+    EXPECT_EQ(decide(world).phase(), "Open");
+  }
+}
+
+TEST(GateReplacedJob, opens_nothing_after_a_change_of_the_leader) {
+  World world = gate({"job/a", "job/b"});
+  world.objects = {{"jobs/a", {job("Complete")}}, {"jobs/b", {running}}};
+  EXPECT_EQ(decide(world).status["met"], "1/2");
+  world.objects["jobs/b"] = {job("Complete")};
+  for (const Object& shown : {answer(KONDUCTOR_UNSYNCED), next_running, deleted(job("Complete")), next_running}) {
+    world.objects["jobs/a"] = {shown};
+    EXPECT_EQ(decide(world).phase(), "Waiting") << shown.state;
+  }
+}
+
+TEST(GateReplacedJob, is_the_only_result_that_a_gate_of_release_0_7_0_loses) {
+  World world = gate({"job/a", "job/b"});
+  world.state = R"({"changed":0,"created":0,"generation":1,"guesses":"","met_in_time":[],"opened":true,"reached":{
+    "job/a=Complete":{"since":"2023-11-14T22:13:21Z","standing":2,"uid":"uid-1","why":"Job a is complete"},
+    "job/b=Complete":{"since":"2023-11-14T22:13:21Z","standing":2,"uid":"uid-1","why":"Job b is complete"}},
+    "since":"","uids":{},"verdict":{"message":"2 of 2 conditions are met","phase":1,"reason":"ConditionsMet"}})";
+  world.objects = {{"jobs/a", {job("Complete")}}};
+  const Shown unchanged = decide(world);
+  EXPECT_EQ(unchanged.phase(), "Open");
+  EXPECT_FALSE(unchanged.state);
+  world.objects = {{"jobs/a", {next_running}}};
+  EXPECT_EQ(decide(world).status["met"], "1/2");
 }
 
 TEST(GateTimeout, fails_at_its_deadline_and_not_before) {

@@ -34,7 +34,7 @@ struct Maker {
     made.spec["policy"] = one_of({"All", "Any", "AtLeast"});
     if (made.spec["policy"] == "AtLeast") made.spec["atLeast"] = 1 + below(count);
     made.spec["failFast"] = below(3) != 0;
-    made.spec["latch"] = below(3) != 0;
+    if (const std::size_t latch = below(3); latch != 2) made.spec["latch"] = latch == 1;
     if (below(2) == 0) made.spec["timeout"] = "20s";
     made.now = start + static_cast<std::int64_t>(below(40)) * second;
     return made;

@@ -83,8 +83,8 @@ TEST(GateRuns, suggest_a_duration_if_the_job_ended_long_ago) {
   EXPECT_EQ(judged("job/load@3h", {whole(run_at("21:00", "Complete"))}).conditions.at("Outdated")["status"], false);
 }
 
-TEST(GateRuns, say_that_a_remembered_job_is_replaced_until_a_reset) {
-  World world = waiting_for("job/load");
+TEST(GateRuns, say_that_a_remembered_job_is_replaced_until_a_reset_if_latch_is_written) {
+  World world = waiting_for("job/load", {{"latch", true}});
   world.objects["jobs/load"] = {whole(run_at("22:00", "Complete"))};
   EXPECT_EQ(decide(world).phase(), "Open");
   world.objects["jobs/load"] = {whole(run_at("23:00", ""))};

@@ -936,7 +936,7 @@ spec:
                 description: "failFast makes the Gate fail as soon as too many conditions have failed for its policy to be met. If failFast is false, the Gate first waits for the remaining conditions. Default: true."
                 type: boolean
               latch:
-                description: "latch keeps the Gate open once it has opened, and makes the Gate remember a complete Job after that Job is deleted. If latch is false, the Gate closes again when its conditions are no longer met. Default: true."
+                description: "latch says whether an open Gate can close again. If latch is true, the Gate stays open. If latch is false, the Gate closes when its conditions are no longer met, and does not remember deleted Jobs. Default: the Gate stays open until a Job that it names is replaced by a new Job with the same name, and then waits for the new Job."
                 type: boolean
               policy:
                 description: "policy says how many conditions must be met. All requires every condition, Any requires one condition, and AtLeast requires the number in atLeast. Default: All."
@@ -955,7 +955,7 @@ spec:
                 maxLength: 40
                 type: string
               timeout:
-                description: "timeout is a duration from 1s to 8760h, counted from the creation or the last change of the spec. The Gate fails if it has not opened by then. Default: no limit."
+                description: "timeout is a duration from 1s to 8760h, counted from the creation, the last change of the spec, or the replacement of an awaited Job. The Gate fails if it has not opened by then. Default: no limit."
                 maxLength: 32
                 type: string
                 x-kubernetes-validations:
@@ -1038,14 +1038,14 @@ spec:
                 format: int64
                 type: integer
               phase:
-                description: phase is Waiting until enough conditions are met, and then Open. If the phase is Failed, the Gate does not open until you change its spec.
+                description: phase is Waiting until enough conditions are met, and then Open. If the phase is Failed, the Gate does not open until you change its spec, or replace a Job that it waits for.
                 enum:
                 - Waiting
                 - Open
                 - Failed
                 type: string
               results:
-                description: results has the result of each condition, in the order of spec.conditions. The results no longer change after the Gate has opened or failed for good.
+                description: results has the result of each condition, in the order of spec.conditions. The results are not updated while the Gate stays open or failed.
                 items:
                   description: The result of one condition.
                   properties:
