@@ -29,6 +29,11 @@ constexpr std::string_view dotted_groups =
     "discovery.k8s.io flowcontrol.apiserver.k8s.io networking.k8s.io node.k8s.io rbac.authorization.k8s.io "
     "resource.k8s.io scheduling.k8s.io storage.k8s.io";
 
+/// For a type without the condition Ready, these conditions and phases are signs of readiness.
+constexpr const char* ready_conditions[] = {"Available", "Healthy",    "Succeeded", "Complete",
+                                            "Completed", "Programmed", "Accepted"};
+constexpr std::string_view ready_phases = "Ready Healthy Available Active Bound Succeeded Complete Completed";
+
 /// A count in a workload's status, and what it must reach.
 struct Stage {
   std::string_view field;
@@ -134,8 +139,8 @@ bool is_built_in(const Object& object) {
   return object.group().find('.') == std::string_view::npos || is_one_of(dotted_groups, object.group());
 }
 
-/// Returns whether a state clearly means unfinished or failed: InProgress, in_progress or CreateFailed. Running does
-/// not, because many services mean "ready" by it.
+/// Returns whether a state clearly means unfinished or failed: InProgress, in_progress or CreateFailed. Such a state
+/// outweighs a condition such as Available. Running does not, because many services mean "ready" by it.
 bool denies_readiness(std::string_view state) {
   constexpr std::string_view states =
       "New Requested Queued Submitted Scheduling Initializing Starting Preparing Creating Provisioning Installing "
@@ -159,7 +164,7 @@ std::optional<Finding> find_readiness_problem(const Object& object) {
   for (const char* type : {"NotReady", "Failed", "Error"})
     if (const StatusCondition condition = object.condition(type); condition.is_true())
       return Finding{Outcome::unmet, ": " + condition.type + " is True" + object.because(condition)};
-  for (const char* type : {"Available", "Healthy", "Succeeded", "Complete", "Completed", "Accepted", "Programmed"}) {
+  for (const char* type : ready_conditions) {
     const Check check{.target = Check::Target::condition, .type = type, .value = "True"};
     const StatusCondition condition = object.condition(type);
     if (condition.is_stale) return stale_status(object);
@@ -178,6 +183,19 @@ std::optional<Finding> find_readiness_problem(const Object& object) {
   return std::nullopt;
 }
 
+/// Returns a `met` finding if the status of a custom resource has a positive sign of readiness.
+std::optional<Finding> find_sign_of_readiness(const Object& object) {
+  const std::string phase = observed_phase(object);
+  for (const std::string_view type : ready_conditions) {
+    // If a type has phases, the accepted work may still be under way.
+    if (type == "Accepted" && !phase.empty()) continue;
+    const Check check{.target = Check::Target::condition, .type = std::string(type), .value = "True"};
+    if (Finding finding = evaluate_status_condition(check, object); finding.outcome == Outcome::met) return finding;
+  }
+  if (phase.empty() || !is_one_of(ready_phases, phase)) return std::nullopt;
+  return Finding{Outcome::met, " is ready" + object.if_shown(": its phase is " + phase)};
+}
+
 /// Evaluates an object that has no condition Ready. kstatus calls all such objects ready; a Gate is stricter.
 Finding evaluate_without_ready(const Object& object) {
   // `has_status` says that this object has a status, and `type_has_status` that its type has the status subresource.
@@ -185,14 +203,19 @@ Finding evaluate_without_ready(const Object& object) {
   if (object.seen().type_has_status != 0 && !has_status) return {Outcome::unmet, " has no status yet"};
   if (auto finding = find_readiness_problem(object)) return std::move(*finding);
   if (is_built_in(object)) return {Outcome::met, " is ready"};
-  Finding finding{Outcome::met, " counts as ready only because it exists: write =Exists, or name what you mean"};
-  if (has_status)
-    finding.why =
-        " counts as ready only because it has a status and no condition Ready: name the condition or field "
-        "that you mean" +
-        object.listed_conditions();
-  finding.is_guess = true;
-  return finding;
+  // A type that holds only configuration never gets a status.
+  if (!has_status)
+    return {.outcome = Outcome::met,
+            .why = " counts as ready only because it exists: write =Exists, or name what you mean",
+            .is_guess = true};
+  if (auto finding = find_sign_of_readiness(object)) return std::move(*finding);
+  // This is no error, because the controller may add the condition Ready later.
+  return {.outcome = Outcome::unmet,
+          .why = " does not say that it is ready" +
+                 object.if_shown(prefixed("; its phase is ", observed_phase(object))) + object.listed_conditions(),
+          .advice =
+              "If this type never sets the condition Ready, say what to wait for: append =PHASE, :CONDITION or "
+              "=Exists to the object's name"};
 }
 
 /// Applies the rules for all types. They come before the rules of a single type.

@@ -66,8 +66,9 @@ inline constexpr const char* job_ended_long_ago_reason = "JobEndedLongAgo";
 /// Normal: the condition Outdated is False.
 inline constexpr const char* current_reason = "Current";
 
-/// Dependency: The condition `Guessed` warns that the Gate had to guess whether an object is
-/// [ready](docs/reference/gate-conditions.md#ready). Name the condition or field to check.
+/// Dependency: The condition `Guessed` warns that an object without a status counts as
+/// [ready](docs/reference/gate-conditions.md#ready), or that a plugin does not say when a wait ends. Write `=Exists`,
+/// or name the condition or field to check.
 inline constexpr const char* no_ready_condition_reason = "NoReadyCondition";
 
 /// Normal: the condition Guessed is False.

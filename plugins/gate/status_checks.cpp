@@ -130,8 +130,8 @@ Finding evaluate_matches(const Check& check, const Object& object) {
   return compares ? compare_all(found, check, object) : Finding{met_if(check.op == "Exists"), "exists"};
 }
 
-/// Returns the object's phase. The rules of a well-known type (TypeRow) name the field that has it. For any other type,
-/// the phase is in the first of the `state_fields` that is set.
+}  // namespace
+
 std::string observed_phase(const Object& object) {
   if (object.row() != nullptr) return object.text(object.row()->phase);
   for (const std::string_view field : state_fields) {
@@ -140,8 +140,6 @@ std::string observed_phase(const Object& object) {
   }
   return {};
 }
-
-}  // namespace
 
 Finding evaluate_status_condition(const Check& check, const Object& object) {
   if (is_ruled_out_by_deletion(check, object)) return being_deleted();

@@ -12,10 +12,10 @@ MERGE = "application/merge-patch+json"
 
 
 @contextmanager
-def one_object(world: World, ns: str, group: str, kind: str) -> Iterator[str]:
+def one_object(world: World, ns: str, group: str, kind: str, has_status: bool = True) -> Iterator[str]:
     """Installs a type, and creates its object `x`. Yields the path of that object's status."""
     plural = f"{kind.lower()}s"
-    version = {"name": "v1", "served": True, "storage": True, "subresources": {"status": {}},
+    version = {"name": "v1", "served": True, "storage": True, "subresources": {"status": {}} if has_status else {},
                "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}}
     world.api.request("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
         "apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition", "metadata": {"name": f"{plural}.{group}"},
@@ -55,15 +55,27 @@ def test_a_named_failure_ends_a_command_and_a_waiting_job(world: World) -> None:
         assert "has failed: {.status.state} = Gave up holds" in failure(jobs, "load")["message"]
 
 
+def test_an_unknown_type_needs_a_positive_sign(world: World, ns: str) -> None:
+    name = f"--for=export.{ns}.example.com/x"
+    with one_object(world, ns, f"{ns}.example.com", "Export") as status:
+        for unfinished in ({"observedGeneration": 1}, {"phase": "Running"}, {"phase": "Uploading"}):
+            world.api.request("PATCH", status, {"status": unfinished}, MERGE)
+            with world.start_kondctl("gate", "wait", name, "-n", ns, "--timeout=2m") as waiter:
+                until_said(waiter, "append =PHASE")
+                world.api.request("PATCH", status, {"status": {"phase": "Completed"}}, MERGE)
+                code, _, said = end_of(waiter)
+                assert code == 0 and "warning" not in said, said
+            world.api.request("PATCH", status, {"status": {"phase": None}}, MERGE)
+
+
 @pytest.mark.long
 def test_each_waiter_is_told_of_a_guess(world: World) -> None:
-    with starting_jobs(world) as jobs, one_object(world, jobs.ns, f"{jobs.ns}.example.com", "Gizmo") as status:
+    with starting_jobs(world) as jobs, one_object(world, jobs.ns, f"{jobs.ns}.example.com", "Gizmo", has_status=False):
         ns, name = jobs.ns, f"gizmo.{jobs.ns}.example.com/x"
-        world.api.request("PATCH", status, {"status": {"conditions": [{"type": "Available", "status": "True"}]}}, MERGE)
         jobs.create(follower("deploy", name))
         kondctl(world, ns, "gate", "create", "g", f"--for={name}")
         for what in (f"--for={name}", "g"):
             said = kondctl(world, ns, "gate", "wait", what, "--timeout=1m").stderr
             assert "warning: " in said and "counts as ready only because" in said, said
         jobs.until_event("deploy", "NoReadyCondition: ")
-        assert "warning" not in kondctl(world, ns, "gate", "wait", f"--for={name}:Available").stderr
+        assert "warning" not in kondctl(world, ns, "gate", "wait", f"--for={name}=Exists").stderr

@@ -30,6 +30,7 @@ DIFFERENCES = {
     "a CronJob is refused": (MET, REFUSED),
     "OnDelete needs ready replicas": (MET, WAITS),
     "a status subresource needs a status": (MET, WAITS),
+    "a status needs a positive sign": (MET, WAITS),
     "an old Ready does not count": (MET, WAITS),
     "an old Stalled does not count": (FAILS, WAITS),
 }
@@ -357,14 +358,16 @@ def other_types_of_kubernetes(scene, check):
 
 def custom_resources(scene, check, kind):
     ready, stalled, reconciling = condition("Ready"), condition("Stalled"), condition("Reconciling")
+    no_sign = "a status needs a positive sign"
     cases = {
-        "phase-only": ({"phase": "Anything"}, MET),
+        "phase-only": ({"phase": "Anything"}, no_sign),
+        "completed": ({"phase": "Completed"}, MET),
         "ready": ({"conditions": [ready]}, MET),
         "not-ready": ({"conditions": [condition("Ready", "False")]}, WAITS),
         "unknown": ({"conditions": [condition("Ready", "Unknown")]}, WAITS),
-        "other-condition": ({"conditions": [condition("Synced", "False")]}, MET),
+        "other-condition": ({"conditions": [condition("Synced", "False")]}, no_sign),
         "reconciling": ({"conditions": [ready, reconciling]}, WAITS),
-        "reconciled": ({"conditions": [condition("Reconciling", "False"), condition("Stalled", "False")]}, MET),
+        "reconciled": ({"conditions": [condition("Reconciling", "False"), condition("Stalled", "False")]}, no_sign),
         "stalled": ({"conditions": [ready, stalled]}, FAILS),
         "stalled-first": ({"conditions": [stalled, reconciling]}, FAILS),
         "reconciling-first": ({"conditions": [reconciling, stalled]}, WAITS),

@@ -29,3 +29,26 @@ def test_gates_with_a_replaced_job_are_found_and_judged_again(world: World) -> N
         with world.operator():
             shown(world, ns, "replaced", phase="Waiting")
             shown(world, ns, "current", phase="Open")
+
+
+def test_waits_without_a_state_are_found_in_gates_and_templates(world: World) -> None:
+    def template(annotations: dict[str, str], **container: list[str]) -> dict[str, object]:
+        return {"metadata": {"labels": {"app": "a"}, "annotations": annotations},
+                "spec": {"containers": [{"name": "c", "image": "none", **container}]}}
+
+    def deployment(name: str, pods: dict[str, object]) -> dict[str, object]:
+        return {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": name},
+                "spec": {"replicas": 0, "selector": {"matchLabels": {"app": "a"}}, "template": pods}}
+
+    with world.namespace() as ns:
+        world.api.create(ns, "gates", gate("g", {"job": "a"}, {"for": "job/b"}, {"for": "export/x+failOn=Lost"}, {"for": "export/y=Done"},
+                                           {"object": {"kind": "Redis", "name": "r"}, "state": "Ready"}, {"object": {"kind": "Note", "name": "n"}}))
+        for name, pods in {
+            "annotated": template({"sync.konductor.io/after": "job/a@2h, postgresql/db,kafka/k:Ready"}),
+            "command": template({}, command=["kondctl", "gate", "wait"], args=["--for", "mongo.example.com/db", "--for=deployment/api"]),
+            "shell": template({}, command=["sh", "-c", "kondctl gate wait --for='jobrun/x' --for=export/x=Done; ./serve"]),
+        }.items():
+            world.api.create(ns, "deployments", deployment(name, pods))
+        assert found_by_command_with("$known", world, ns) == [
+            "Deployment annotated: postgresql/db", "Deployment command: mongo.example.com/db", "Deployment shell: jobrun/x",
+            "Gate g: Redis", "Gate g: export/x+failOn=Lost"]

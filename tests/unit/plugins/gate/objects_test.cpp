@@ -106,10 +106,10 @@ TEST(GateObjects, a_later_condition_of_the_same_type_keeps_it_closed) {
   EXPECT_EQ(decided("widget/x", twice("2023-11-14T22:13:20Z").c_str()).phase(), "Open");
 }
 
-TEST(GateObjects, warns_if_only_a_status_makes_an_object_ready) {
+TEST(GateObjects, takes_a_status_alone_for_readiness_only_if_the_type_is_built_in) {
   using testing::ElementsAre;
   const char* object = R"({"status": {"health": "Degraded"}})";
-  EXPECT_THAT(decided("widget/x", object).events, ElementsAre("Opened", "NoReadyCondition"));
+  EXPECT_EQ(decided("widget/x", object).phase(), "Waiting");
   EXPECT_THAT(decided("namespace/x", object).events, ElementsAre("Opened"));
   expect({{"widget/x", R"({"status": {"conditions": [{"type": "NotReady", "status": "True"}]}})", "Waiting",
            "NotReady is True"},
@@ -261,7 +261,7 @@ TEST(GateObjects, ready_has_a_rule_for_each_type) {
         "Failed", "Taken"},
        {"node/x", no_ready, "Waiting", "Ready is not True"},
        {"widget/x:Ready", no_ready, "Waiting", "its conditions are Accepted"},
-       {"widget/x", no_ready, "Open", "and no condition Ready"},
+       {"widget/x", no_ready, "Open", "Accepted is True"},
        {"widget/x", "{}", "Waiting", "has no status yet"},
        {"note/x", "{}", "Open", "only because it exists"},
        {"widget/x", R"({"status": {"conditions": [{"type": "Stalled", "status": "True", "reason": "Why"}]}})", "Failed",

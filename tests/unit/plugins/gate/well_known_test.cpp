@@ -182,7 +182,7 @@ TEST(GateWellKnown, backups_and_batch_jobs_end_as_their_controllers_say) {
            "Open", "Completed is True"}});
 }
 
-TEST(GateWellKnown, a_guess_waits_in_a_state_that_is_clearly_unfinished_or_failed) {
+TEST(GateWellKnown, another_type_needs_a_positive_sign_and_no_negative_one) {
   for (const std::string place : {"phase", "state", "status", "state/phase", "jobStatus", "jobStatus/state",
                                   "applicationState/state", "health/status"}) {
     const auto in_state = [&](const char* state) {
@@ -190,16 +190,29 @@ TEST(GateWellKnown, a_guess_waits_in_a_state_that_is_clearly_unfinished_or_faile
       object[json::json_pointer("/status/" + place)] = state;
       return object;
     };
+    const auto also = [&](const char* type, const char* state) {
+      return patched(with({is(type)}), in_state(state).dump().c_str());
+    };
     for (const char* state : {"InProgress", "IN_PROGRESS", "in progress", "New", "creating", "WaitingForNodes",
                               "PartiallyFailed", "FailedValidation", "Errored", "Cancelled"})
-      expect({{"widget/x", in_state(state), "Waiting", state}});
-    for (const char* state : {"Running", "Completed", "Active", "NoError", "FailedOver", "Renewed", ""})
-      EXPECT_EQ(decided("widget/x", in_state(state)).conditions.at("Guessed")["status"], true) << place << state;
+      expect(
+          {{"widget/x", in_state(state), "Waiting", state}, {"widget/x", also("Available", state), "Waiting", state}});
+    for (const char* state : {"Running", "Uploading", "NoError", "FailedOver", "Renewed"})
+      expect({{"widget/x", in_state(state), "Waiting", "append =PHASE"},
+              {"note/x", in_state(state), "Waiting", state},
+              {"widget/x", also("Accepted", state), "Waiting", "append =PHASE"},
+              {"widget/x", also("Available", state), "Open", "Available is True"}});
+    for (const char* state : {"Ready", "healthy", "Available", "ACTIVE", "Bound", "Succeeded", "Complete", "Completed"})
+      expect({{"widget/x", in_state(state), "Open", state}});
   }
   expect({{"widget/x", with({is("Failed")}), "Waiting", "Failed is True"},
           {"widget/x", with({is("Completed", "False")}), "Waiting", "Completed is False"},
           {"widget/x", patched(with({is("Ready")}), R"({"status": {"state": "Updating"}})"), "Open", "Ready is True"}});
-  EXPECT_EQ(decided("widget/x", with({is("Failed", "False")})).phase(), "Open");
+  for (const char* type : {"Available", "Healthy", "Succeeded", "Complete", "Completed", "Accepted", "Programmed"})
+    expect({{"widget/x", with({is(type)}), "Open", type}});
+  expect({{"widget/x", with({is("Failed", "False")}), "Waiting", "its conditions are Failed. If this type never"},
+          {"widget/x", status_of(R"({"observedGeneration": 2})"), "Waiting", "does not say that it is ready"}});
+  EXPECT_THAT(decided("widget/x", status_of(R"({"phase": "Uploading"})"), "g").message(), Not(HasSubstr("Uploading")));
   EXPECT_THAT(decided("widget/x", status_of(R"({"state": "Creating"})"), "g").message(),
               testing::EndsWith("status.state says that it is not ready"));
 }
@@ -472,16 +485,11 @@ TEST(GateWellKnown, listeners_and_ancestors_have_conditions_too) {
 }
 
 TEST(GateWellKnown, each_guess_about_another_type_is_said) {
-  for (const auto& [name, object] :
-       {std::pair("widget/x", with({is("Available")})), std::pair("note/x", json::object())}) {
-    const Shown shown = decided(name, object);
-    EXPECT_EQ(shown.conditions.at("Guessed")["status"], true) << name;
-    EXPECT_THAT(shown.events, testing::Contains("NoReadyCondition")) << name;
-  }
-  World world = waiting_for("widget", {{"selector", "a=b"}});
-  world.objects["widget/a=b"] = {whole(patched(with({is("Up")}), R"({"metadata": {"name": "guessed"}})")),
-                                 whole(patched(with({is("Ready")}), R"({"metadata": {"name": "ready"}})"))};
-  EXPECT_THAT(decide(world).conditions.at("Guessed")["message"].get<std::string>(), HasSubstr("widget guessed"));
+  EXPECT_THAT(decided("note/x", json::object()).events, testing::Contains("NoReadyCondition"));
+  World world = waiting_for("note", {{"selector", "a=b"}});
+  world.objects["note/a=b"] = {whole({{"metadata", {{"name", "guessed"}}}}),
+                               whole(patched(with({is("Ready")}), R"({"metadata": {"name": "ready"}})"))};
+  EXPECT_THAT(decide(world).conditions.at("Guessed")["message"].get<std::string>(), HasSubstr("note guessed"));
   EXPECT_EQ(decide(world).conditions.at("Guessed")["status"], true) << "an open Gate looks at nothing";
   expect({{"widget/x", with({is("Available"), is("Healthy", "False")}), "Waiting", "Healthy is False"},
           {"widget/x", with({is("Succeeded", "Unknown")}), "Waiting", "Succeeded is Unknown"},
