@@ -6068,7 +6068,7 @@ spec:
                     - Closed
                     type: string
                   until:
-                    description: "until is when the override expires, as a time in RFC 3339 format. Default: the override lasts until you remove it."
+                    description: "until is when the override expires, as a time in RFC 3339 format. If an Open override has replaced a Closed override, the Closed override then applies again. Default: the override lasts until you remove it."
                     format: date-time
                     maxLength: 64
                     type: string

@@ -8,6 +8,8 @@ namespace {
 
 using plugin::JsonObject;
 
+constexpr Time end_of_last_year = 4'102'444'800'000'000;  // 2100-01-01T00:00:00Z
+
 std::string quoted(const std::string& text) {
   return "\"" + plugin::one_line(text, max_range_bytes) + "\"";
 }
@@ -51,7 +53,6 @@ std::optional<SpecError> read_override(const JsonObject& spec, Schedule& schedul
   if (!has(given, "until")) return std::nullopt;
   const std::string until = given.string("until").value_or("");
   overridden.until = parse_rfc3339(until);
-  constexpr Time end_of_last_year = 4'102'444'800'000'000;  // 2100-01-01T00:00:00Z
   if (overridden.until && *overridden.until < end_of_last_year) return std::nullopt;
   return SpecError{"override.until " + quoted(until) +
                    " is not a time in RFC 3339 before the year 2100. Write it like 2027-12-22T18:00:00Z, or leave it "
@@ -73,6 +74,22 @@ std::variant<Schedule, SpecError> parse_spec(std::string_view json) {
   if (schedule.open.weekly.none() && schedule.open.dated.empty())
     return SpecError{"open is an empty list. Add a range such as Mon-Fri 22:00-06:00, or leave the field out"};
   return schedule;
+}
+
+std::optional<Override> parse_state(std::string_view json) {
+  const auto state = JsonObject::parse(json);
+  if (state && !has(*state, "frozen")) return std::nullopt;
+  Override freeze;
+  if (state) freeze.until = state->integer("until");
+  if (freeze.until >= end_of_last_year) freeze.until.reset();
+  return freeze;
+}
+
+std::string state_json(const std::optional<Override>& freeze) {
+  plugin::JsonWriter state;
+  if (freeze) state.boolean("frozen", true);
+  if (freeze && freeze->until) state.integer("until", *freeze->until);
+  return state.text();
 }
 
 }  // namespace konductor::window

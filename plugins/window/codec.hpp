@@ -3,6 +3,7 @@
 #include "window/schedule.hpp"
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -18,5 +19,9 @@ struct SpecError {
 };
 
 [[nodiscard]] std::variant<Schedule, SpecError> parse_spec(std::string_view json);
+
+/// The state has only Schedule::freeze. A damaged state counts as a freeze without an end, which `resume` removes.
+[[nodiscard]] std::optional<Override> parse_state(std::string_view json);
+[[nodiscard]] std::string state_json(const std::optional<Override>& freeze);
 
 }  // namespace konductor::window

@@ -25,42 +25,37 @@ std::string local_time(const Schedule& schedule, Time time) {
   return to_rfc3339(time, schedule.zone->period_at(time / micros_per_minute).offset);
 }
 
-/// Returns when an override that applies now is over. The phase may stay the same then, but its cause changes.
-std::optional<Time> end_of_override(const Schedule& schedule, const Phase& phase) {
-  return phase.is_overridden && schedule.overridden ? schedule.overridden->until : std::nullopt;
-}
-
-bool has_endless_override(const Schedule& schedule, const Phase& phase) {
-  return phase.is_overridden && !end_of_override(schedule, phase);
+bool has_endless_override(const Phase& phase) {
+  return phase.is_overridden && !phase.end_of_override;
 }
 
 /// Returns whether the ranges keep the Window closed for ever. An override without an end does not count, because the
 /// user is expected to remove it.
-bool never_opens(const Schedule& schedule, const Phase& phase) {
-  return !phase.is_open && !phase.until && !has_endless_override(schedule, phase);
+bool never_opens(const Phase& phase) {
+  return !phase.is_open && !phase.until && !has_endless_override(phase);
 }
 
 /// Returns what follows "it is". The words do not change with time alone, until the phase or its cause changes.
 std::string summary_of(const Schedule& schedule, const Phase& phase) {
   const std::string state = phase.is_open ? "open" : "closed";
-  if (has_endless_override(schedule, phase)) return state + " until somebody removes its override";
-  if (never_opens(schedule, phase)) return "closed, and will never open again";
+  if (has_endless_override(phase)) return state + " until somebody removes its override";
+  if (never_opens(phase)) return "closed, and will never open again";
   if (!phase.until) return "open, and will never close";
   return state + (phase.is_overridden ? " by its override, and stays so until " : " until ") +
          local_time(schedule, *phase.until);
 }
 
-const char* reason_of(const Schedule& schedule, const Phase& phase) {
+const char* reason_of(const Phase& phase) {
   if (phase.is_open) return phase.is_overridden ? opened_by_override_reason : open_reason;
-  if (never_opens(schedule, phase)) return never_opens_reason;
+  if (never_opens(phase)) return never_opens_reason;
   return phase.is_overridden ? closed_by_override_reason : closed_reason;
 }
 
 /// The host stores a waiting claim's message only when its reason changes. So only the message for a `no_wait` claim,
 /// which is denied now, may name a time. The summary of a Window that never opens names no time.
 void let_wait(const Claim& claim, const Schedule& schedule, const Phase& phase, Time now, const Sink& sink) {
-  const char* const reason = reason_of(schedule, phase);
-  if (claim.no_wait() || never_opens(schedule, phase)) {
+  const char* const reason = reason_of(phase);
+  if (claim.no_wait() || never_opens(phase)) {
     sink.wait(claim.index(), reason, "it is " + summary_of(schedule, phase));
   } else {
     sink.wait(claim.index(), reason, phase.is_overridden ? "it is closed by its override" : "it is closed");
@@ -94,10 +89,10 @@ void publish_status(const Schedule& schedule, const Phase& phase, std::int64_t w
                   .string("timeZoneDatabase", database_release())
                   .text());
   const std::string message = "it is " + summary_of(schedule, phase);
-  const char* const reason = reason_of(schedule, phase);
+  const char* const reason = reason_of(phase);
   sink.condition("Open", phase.is_open ? KONDUCTOR_TRUE : KONDUCTOR_FALSE, reason, message);
   sink.condition("Ready", KONDUCTOR_TRUE, serving_reason, message);  // a closed Window is still Ready
-  if (never_opens(schedule, phase)) {
+  if (never_opens(phase)) {
     sink.condition("Stalled", KONDUCTOR_TRUE, reason, message + ". Add a range to spec.open, or shorten spec.closed");
   } else {
     sink.condition("Stalled", KONDUCTOR_FALSE, not_stalled_reason, "no action is needed");
@@ -107,38 +102,41 @@ void publish_status(const Schedule& schedule, const Phase& phase, std::int64_t w
 }  // namespace
 
 plugin::Answer decide(const Input& input, const Sink& sink) {
-  const auto spec = parse_spec(input.spec());
+  auto spec = parse_spec(input.spec());
   if (const auto* error = std::get_if<SpecError>(&spec)) {
     // With not_understood the host drops the output, but shows the message of the last condition.
     sink.condition("Ready", KONDUCTOR_FALSE, invalid_spec_reason, error->message);
     return plugin::Answer::not_understood;
   }
-  const auto& schedule = std::get<Schedule>(spec);
+  auto& schedule = std::get<Schedule>(spec);
+  const auto stored = parse_state(input.state());
+  schedule.freeze = freeze_under(schedule.overridden, stored);
+  if (schedule.freeze != stored) sink.state(state_json(schedule.freeze));
   const Phase phase = phase_at(schedule, input.now());
   const std::int64_t waiting = serve(input, schedule, phase, sink);
   publish_status(schedule, phase, waiting, sink);
-  for (const auto& time : {phase.until, end_of_override(schedule, phase)})
+  for (const auto& time : {phase.until, phase.end_of_override})
     if (time) sink.look_again_at(*time);
   return plugin::Answer::decided;
 }
 
 plugin::Answer describe(const plugin::Question& question, const plugin::Facts& facts) {
   const Input input = question.input();
-  const auto spec = parse_spec(input.spec());
-  const auto* schedule = std::get_if<Schedule>(&spec);
+  auto spec = parse_spec(input.spec());
+  auto* schedule = std::get_if<Schedule>(&spec);
   if (schedule == nullptr) return plugin::Answer::not_understood;
+  schedule->freeze = freeze_under(schedule->overridden, parse_state(input.state()));
   const Phase phase = phase_at(*schedule, input.now());
   const std::string summary = summary_of(*schedule, phase);
   facts.usage(KONDUCTOR_NO_LIMIT, /*used=*/0, summary);
   facts.available_if(phase.is_open, "it is " + summary);
   // `kondctl window create` and `set` print the remarks.
   facts.remark("it is " + summary);
-  if (const auto end = end_of_override(*schedule, phase))
-    facts.remark("from " + local_time(*schedule, *end) +
-                 " on only its ranges apply; an earlier override does not return");
+  if (phase.end_of_override && override_at(*schedule, *phase.end_of_override) != nullptr)
+    facts.remark("then the earlier `close` applies again, unless you end it with `resume`");
   if (schedule->overridden && !phase.is_overridden)
     facts.remark("its override has no effect, because until has passed");
-  for (const auto& time : {phase.until, end_of_override(*schedule, phase)})
+  for (const auto& time : {phase.until, phase.end_of_override})
     if (time) facts.changes_at(*time);
   if (phase.is_open || !phase.until) return plugin::Answer::decided;
   for (const Claim claim : input)

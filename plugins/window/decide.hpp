@@ -5,7 +5,8 @@
 
 namespace konductor::window {
 
-/// Grants every waiting claim while the Window is open. A grant holds nothing, so a Window has no state.
+/// Grants every waiting claim while the Window is open. Its state remembers a closing override, so that a
+/// temporary opening does not end that freeze.
 plugin::Answer decide(const plugin::Input& input, const plugin::Sink& sink);
 
 /// States the facts of a Window: it is available while it is open, and its waiting claims wait until it opens.

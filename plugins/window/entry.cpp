@@ -71,7 +71,7 @@ constexpr std::string_view spec_schema = R"json({
       "properties": {
         "phase": {"type": "string", "enum": ["Open", "Closed"], "description": "phase is the phase that the override forces, Open or Closed."},
         "until": {"type": "string", "format": "date-time", "maxLength": 64,
-          "description": "until is when the override expires, as a time in RFC 3339 format. Default: the override lasts until you remove it."}}}}})json";
+          "description": "until is when the override expires, as a time in RFC 3339 format. If an Open override has replaced a Closed override, the Closed override then applies again. Default: the override lasts until you remove it."}}}}})json";
 
 constexpr std::string_view status_schema = R"({
   "properties": {

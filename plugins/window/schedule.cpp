@@ -81,20 +81,33 @@ std::optional<Time> first_time_with(const Schedule& schedule, Time from, bool is
 
 }  // namespace
 
+std::optional<Override> freeze_under(const std::optional<Override>& overridden, const std::optional<Override>& stored) {
+  if (!overridden) return std::nullopt;
+  if (overridden->is_open) return overridden->until ? stored : std::nullopt;
+  // The API server would round a time that is centuries before 1970.
+  const bool has_ended_before_1970 = overridden->until.value_or(0) < 0;
+  return has_ended_before_1970 ? std::nullopt : overridden;
+}
+
+const Override* override_at(const Schedule& schedule, Time time) {
+  for (const auto* candidate : {&schedule.overridden, &schedule.freeze})
+    if (*candidate && time < (*candidate)->until.value_or(std::numeric_limits<Time>::max())) return &**candidate;
+  return nullptr;
+}
+
 Phase phase_at(const Schedule& schedule, Time now) {
-  Phase phase;
-  const auto& overridden = schedule.overridden;
-  if (overridden && (!overridden->until || now < *overridden->until)) {
-    phase.is_open = overridden->is_open;
-    phase.is_overridden = true;
-    // When the override expires, the ranges may continue the same phase. So search for the other phase from then on.
-    if (overridden->until) phase.until = first_time_with(schedule, *overridden->until, !phase.is_open);
-    return phase;
+  const Override* applying = override_at(schedule, now);
+  if (applying == nullptr) {
+    const Minute utc = now / micros_per_minute;
+    const Minute clock = utc + schedule.zone->period_at(utc).offset;
+    const bool is_open = is_in(open_minutes(schedule, clock), clock);
+    return {.is_open = is_open, .until = first_time_with(schedule, now, !is_open), .end_of_override = {}};
   }
-  const Minute utc = now / micros_per_minute;
-  const Minute clock = utc + schedule.zone->period_at(utc).offset;
-  phase.is_open = is_in(open_minutes(schedule, clock), clock);
-  phase.until = first_time_with(schedule, now, !phase.is_open);
+  Phase phase{.is_open = applying->is_open, .is_overridden = true, .until = {}, .end_of_override = applying->until};
+  if (!applying->until) return phase;
+  // Only a freeze can follow an override, and only after an opening. The ranges may instead continue the same phase.
+  const bool is_frozen_next = override_at(schedule, *applying->until) != nullptr;
+  phase.until = is_frozen_next ? applying->until : first_time_with(schedule, *applying->until, !phase.is_open);
   return phase;
 }
 

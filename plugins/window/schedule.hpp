@@ -10,23 +10,34 @@ namespace konductor::window {
 struct Override {
   bool is_open = false;
   std::optional<Time> until;  // absent: it applies until somebody removes it
+  bool operator==(const Override&) const = default;
 };
 
-/// A Window's spec. The Window is open whenever the local clock shows a time that is in `open` and not in `closed`. So
-/// a range in the hour that daylight saving time skips does not occur, and one in the repeated hour occurs twice.
+/// A Window's spec and state. The Window is open whenever the local clock shows a time that is in `open` and not in
+/// `closed`. So a range in the hour that daylight saving time skips does not occur, and one in the repeated hour occurs
+/// twice.
 struct Schedule {
   const Zone* zone = nullptr;
   Ranges open;
   Ranges closed;
   std::optional<Override> overridden;
+  std::optional<Override> freeze;  // the last closing override, which applies again when `overridden` has expired
 };
 
 /// What a Window is at one time.
 struct Phase {
   bool is_open = false;
   bool is_overridden = false;
-  std::optional<Time> until;  // when `is_open` changes; absent: it never does
+  std::optional<Time> until;            // when `is_open` changes; absent: it never does
+  std::optional<Time> end_of_override;  // the phase may stay the same then, but its cause changes
 };
+
+/// Returns the freeze that the state must have for the spec's override. Only an opening with an end keeps `stored`.
+[[nodiscard]] std::optional<Override> freeze_under(const std::optional<Override>& overridden,
+                                                   const std::optional<Override>& stored);
+
+/// Returns the override that applies at this time, or null if the ranges apply.
+[[nodiscard]] const Override* override_at(const Schedule& schedule, Time time);
 
 [[nodiscard]] Phase phase_at(const Schedule& schedule, Time now);
 

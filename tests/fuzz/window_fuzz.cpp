@@ -6,13 +6,16 @@
 using namespace konductor;
 using fuzz::expect;
 
-/// A Window's spec on the first line, and one more range for its `open` on the second.
+/// A Window's spec on the first line, its state on the second, and one more range for its `open` on the third.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   constexpr window::Time now = 1'800'000'000'000'000;
   fuzz::Lines lines(fuzz::text_of(data, size));
   auto spec = window::parse_spec(lines.next());
   auto* schedule = std::get_if<window::Schedule>(&spec);
   if (schedule == nullptr) return 0;
+  schedule->freeze = window::freeze_under(schedule->overridden, window::parse_state(lines.next()));
+  expect(window::parse_state(window::state_json(schedule->freeze)) == schedule->freeze,
+         "a state is read as it was written");
   if (!lines.done() && window::add_range(lines.rest().substr(0, window::max_range_bytes), schedule->open)) return 0;
   const window::Phase phase = window::phase_at(*schedule, now);
   if (!phase.until) return 0;

@@ -21,7 +21,7 @@ def test_the_window_of_the_page_opens_and_closes_by_hand(world, operator, ns):
     run_from_page("close")
     assert "until somebody removes its override" in run_from_page("pass", expect=3)
     assert "wait without a claim" in kondctl(world, ns, "window", "status", "nights").stdout
-    assert "an earlier override does not return" in run_from_page("open")
+    assert "the earlier `close` applies again" in run_from_page("open")
     run_from_page("pass")
     run_from_page("resume")
     assert "override" not in world.api.get(ns, "windows", "nights")["spec"]

@@ -23,6 +23,22 @@ def test_override_never_inherits_an_end(world: World, ns: str, operator: Operato
     window.shows("Open")
 
 
+def test_freeze_continues_after_a_hotfix_and_a_restart(world: World, ns: str, operator: Operator) -> None:
+    window = Window(world, ns).create()
+    window.kondctl("close")
+    window.shows("Closed")
+    window.kondctl("open", "--until", rfc3339(time.time() + 3600))
+    window.kondctl("pass", "--wait", "--timeout=30s")
+    operator.kill()
+    world.api.patch(ns, "windows", "w", {"spec": {"override": {"until": rfc3339(time.time() + 2)}}})
+    operator.start()
+    window.shows("Closed")
+    assert "until somebody removes its override" in window.kondctl("pass", expect=3).stderr
+    window.kondctl("resume")
+    window.kondctl("pass", "--wait", "--timeout=30s")
+    assert not window.get()["status"].get("state")
+
+
 def test_comma_does_not_split_a_range(world: World, ns: str) -> None:
     window = Window(world, ns)
     window.kondctl("create", "--open", "Sat,Sun", "--open=Mon,Wed 22:00-06:00", "--time-zone=Europe/Berlin")

@@ -140,6 +140,48 @@ TEST(WindowDecision, grants_nothing_while_closed_and_asks_to_be_called_at_the_op
   EXPECT_EQ(world.decide().of("waits").kind, KONDUCTOR_GRANT_CONSUME);
 }
 
+TEST(WindowDecision, continues_a_freeze_after_an_opening_with_an_end) {
+  const auto spec = [](const std::string& phase, const std::string& until = "") {
+    JsonWriter overridden;
+    overridden.string("phase", phase);
+    if (!until.empty()) overridden.string("until", "2027-01-06T" + until + ":00Z");
+    return JsonWriter().json("override", overridden.text()).text();
+  };
+  const std::string hotfix = spec("Open", "13:00");
+  // The specs that follow each other at 12:00, and the phases at 12:00, 13:00, 14:00 and 15:00.
+  const std::vector<std::pair<std::vector<std::string>, std::string>> cases = {
+      {{spec("Closed"), hotfix}, "OCCC"},
+      {{spec("Closed"), hotfix, spec("Open", "14:00")}, "OOCC"},
+      {{spec("Closed", "15:00"), hotfix}, "OCCO"},
+      {{spec("Closed", "12:30"), hotfix}, "OOOO"},
+      {{spec("Closed"), hotfix, "{}"}, "OOOO"},
+      {{spec("Closed"), "{}", hotfix}, "OOOO"},
+      {{spec("Closed"), spec("Open"), hotfix}, "OOOO"},
+      {{spec("Closed"), hotfix, spec("Closed", "14:00")}, "CCOO"},
+      {{hotfix}, "OOOO"}};
+  for (const auto& [specs, phases] : cases) {
+    SCOPED_TRACE(testing::PrintToString(specs));
+    plugin::testing::World world(kind_test::built_kind("window"));
+    world.now = at("2027-01-06T12:00:00Z");
+    for (const std::string& next : specs) {
+      world.spec = next;
+      world.step();
+    }
+    for (std::size_t hour = 0; hour < phases.size(); ++hour, world.now += 60 * micros_per_minute) {
+      const auto decision = world.step();
+      const bool is_open = phases[hour] == 'O';
+      EXPECT_FALSE(decision.state);
+      EXPECT_EQ(decision.shown("phase"), is_open ? "Open" : "Closed") << hour;
+      EXPECT_EQ(world.describe().availability, is_open ? KONDUCTOR_AVAILABLE : KONDUCTOR_NOT_YET) << hour;
+      EXPECT_EQ(decision.conditions.at("Stalled").status, KONDUCTOR_FALSE);
+      const std::size_t change = phases.find_first_not_of(phases[hour], hour);
+      if (change != std::string::npos) {
+        EXPECT_EQ(decision.shown("until"), "2027-01-06T" + std::to_string(12 + change) + ":00:00Z");
+      }
+    }
+  }
+}
+
 TEST(WindowDecision, is_stalled_only_if_its_ranges_never_open_again) {
   const auto is_stalled = [](const std::string& spec) {
     const auto decision = plugin::testing::World(kind_test::built_kind("window"), spec).decide();
