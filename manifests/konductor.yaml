@@ -2274,7 +2274,7 @@ spec:
                 maxLength: 64
                 type: string
               successes:
-                description: successes is how many keys the Once remembers as succeeded, at most 1100. status.state lists the last 100 of these keys.
+                description: successes is how many keys the Once remembers as succeeded, at most 4000. status.state lists the last 100 of these keys, or the last 10 after there were more than 1100.
                 format: int64
                 type: integer
               waiting:

@@ -23,6 +23,7 @@ std::optional<std::string> since_of(const JsonObject& object) {
 
 constexpr std::size_t digest_digits = 24;  // hexadecimal digits of an OlderSuccess
 constexpr std::size_t time_digits = 8;
+constexpr std::string_view base64_digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
 /// Reads the list `name` into `to`, with the JsonObject function `read`. Returns false if the list is invalid.
 template <class Value>
@@ -49,6 +50,15 @@ bool read_older(const JsonObject& object, std::vector<OlderSuccess>& older) {
   return true;
 }
 
+/// The dense form is an object in place of that string. A plugin that lacks this form therefore refuses the state. It
+/// would ignore a new field, and let all these keys run again.
+bool read_dense(const JsonObject& older, std::string& dense) {
+  const auto text = older.string("digests");
+  if (!text || text->size() % dense_digest_size != 0) return false;
+  dense = *text;
+  return dense.find_first_not_of(base64_digits) == std::string::npos;
+}
+
 }  // namespace
 
 std::string digest_of(std::string_view key) {
@@ -63,6 +73,20 @@ std::string digest_of(std::string_view key) {
 
 std::string_view short_digest(std::string_view digest) {
   return digest.substr(digest.size() - std::min(digest.size(), digest_digits));
+}
+
+std::string dense_digest(std::string_view digest) {
+  // Three hexadecimal digits become two digits of Base64. parse_state() accepts any string as a digest.
+  constexpr std::size_t hex_digits = dense_digest_size / 2 * 3;
+  std::string hex(digest.substr(digest.size() - std::min(digest.size(), hex_digits)));
+  hex.resize(hex_digits, '0');
+  std::string dense;
+  for (std::size_t begin = 0; begin < hex_digits; begin += 3) {
+    const std::size_t bits = plugin::parse_hex<std::size_t>(std::string_view(hex).substr(begin, 3)).value_or(0);
+    dense += base64_digits[bits / 64];
+    dense += base64_digits[bits % 64];
+  }
+  return dense;
 }
 
 OlderSuccess without_key(const Success& success) {
@@ -107,7 +131,9 @@ std::optional<State> parse_state(std::string_view json) {
   State state{*since, {}, token};
   std::vector<JsonObject> entries;
   if (!read_list(*object, "successes", &JsonObject::objects, entries)) return std::nullopt;
-  if (!read_older(*object, state.older)) return std::nullopt;
+  const auto dense = object->object("older");
+  const bool is_older_valid = dense ? read_dense(*dense, state.dense) : read_older(*object, state.older);
+  if (!is_older_valid) return std::nullopt;
   if (!read_list(*object, "running", &JsonObject::integers, state.running)) return std::nullopt;
   if (!read_list(*object, "resets", &JsonObject::strings, state.resets)) return std::nullopt;
   for (const JsonObject& entry : entries) {
@@ -138,6 +164,7 @@ std::string to_json(const State& state) {
 
   JsonWriter json;
   if (!older.empty()) json.string("older", older);
+  if (!state.dense.empty()) json.json("older", JsonWriter().string("digests", state.dense).text());
   if (!resets.empty()) json.json("resets", JsonWriter::list(resets));
   if (!running.empty()) json.json("running", JsonWriter::list(running));
   json.string("since", state.since).json("successes", JsonWriter::list(entries));

@@ -12,6 +12,10 @@ namespace konductor::once {
 
 inline constexpr std::size_t max_successes = 100;  // stored with their keys, at most 243 bytes each
 inline constexpr std::size_t max_older = 1000;     // stored without their keys, 32 bytes each
+/// In the dense form, which a state takes when it has more successes than those two limits allow:
+inline constexpr std::size_t max_keys = 4000;
+inline constexpr std::size_t max_dense_successes = 10;  // stored with their keys
+inline constexpr std::size_t dense_digest_size = 14;    // bytes for each other key
 inline constexpr std::size_t max_resets = 100;
 inline constexpr std::int64_t max_parallel = 100;
 
@@ -45,6 +49,7 @@ struct State {
   std::vector<Success> successes;          // the oldest first
   std::int64_t token = 0;                  // the highest fencing token with a recorded success; survives resets
   std::vector<OlderSuccess> older = {};    // before those of `successes`, the oldest first
+  std::string dense = {};                  // instead of `older`: each dense_digest(), the oldest first
   std::vector<std::int64_t> running = {};  // tokens below `token` whose holders may still report a success
   std::vector<std::string> resets = {};    // a digest of each element of spec.resets that was applied
 };
@@ -54,6 +59,9 @@ struct State {
 std::string digest_of(std::string_view key);
 
 std::string_view short_digest(std::string_view digest);  // returns the last 96 bits of a digest
+
+/// Returns the last 84 bits of a digest or a short digest, in Base64. Stored states have them too.
+std::string dense_digest(std::string_view digest);
 
 OlderSuccess without_key(const Success& success);
 

@@ -38,18 +38,14 @@ std::string run_of(std::string_view key) {
   return key.empty() ? "the run" : "the run for the key " + plugin::JsonWriter::quoted(shown_key(key));
 }
 
-std::int64_t count_successes(const State& state) {
-  return static_cast<std::int64_t>(state.successes.size() + state.older.size());
-}
-
 /// Records the outcomes that holders have reported, and ends those holders. Returns whether the state has changed.
 bool finish_holders(const Input& input, State& state, const Sink& sink) {
   std::vector<std::int64_t> tokens;  // of all holders
   for (const Claim claim : input)
     if (claim.holds()) tokens.push_back(claim.raw().token);
   bool has_changed = false;
-  std::optional<Claim> failed;           // the first holder that reports a failure
-  std::optional<std::string> forgotten;  // the time of a success that was dropped from the full state
+  bool has_forgotten = false;
+  std::optional<Claim> failed;  // the first holder that reports a failure
   for (const Claim claim : input) {
     if (!claim.holds() || claim.outcome().empty()) continue;
     // The host finishes the claim only after it has stored the state, so several decisions may see the same report.
@@ -59,7 +55,7 @@ bool finish_holders(const Input& input, State& state, const Sink& sink) {
       if (!failed) failed = claim;
     } else if (is_new_report(state, claim.raw().token)) {
       note_report(state, claim.raw().token, tokens);
-      if (auto time = remember(state, key_of(claim), input.now())) forgotten = std::move(time);
+      if (remember(state, key_of(claim), input.now())) has_forgotten = true;
       has_changed = true;
     }
   }
@@ -67,12 +63,11 @@ bool finish_holders(const Input& input, State& state, const Sink& sink) {
     sink.event(
         KONDUCTOR_EVENT_WARNING, run_failed_reason,
         run_of(key_of(*failed)) + " has failed in " + std::string(failed->key()) + "; the next claim tries again");
-  if (forgotten)
+  if (has_forgotten)
     sink.event(KONDUCTOR_EVENT_WARNING, key_forgotten_reason,
-               "the Once remembers at most " + std::to_string(max_successes + max_older) +
-                   " keys, and has forgotten the one that succeeded at " + *forgotten +
-                   "; it runs again if a claim asks for it. If such keys are still in use, spread them over several "
-                   "Onces");
+               "the Once remembers at most " + std::to_string(max_keys) +
+                   " keys, and has forgotten the oldest key, which runs again if a claim asks for it. If such keys are "
+                   "still in use, spread them over several Onces");
   return has_changed;
 }
 
@@ -99,7 +94,8 @@ Served serve(const Input& input, const Spec& spec, const State& state, const Sin
   for (const Claim claim : input) {
     if (!claim.waits()) continue;
     if (const auto time = time_of_success(state, key_of(claim))) {
-      sink.satisfied(claim.index(), run_of(key_of(claim)) + " succeeded at " + *time);
+      const std::string when = time->empty() ? "earlier" : "at " + *time;
+      sink.satisfied(claim.index(), run_of(key_of(claim)) + " succeeded " + when);
       continue;
     }
     const bool is_first_of_key = taken.insert(key_of(claim)).second;
@@ -139,7 +135,7 @@ void publish_status(const Spec& spec, const State& state, const Served& served, 
                   .string("phase", phase)
                   .json("running", running)
                   .integer("waiting", served.waiting)
-                  .integer("successes", count_successes(state))
+                  .integer("successes", static_cast<std::int64_t>(count_successes(state)))
                   .json("lastKey", text_or_null(shown.key))
                   .json("lastSuccess", text_or_null(shown.at))
                   .text());

@@ -67,7 +67,7 @@ constexpr std::string_view status_schema = R"({
   "properties": {
     "phase": {"type": "string", "description": "phase is Running while a holder is doing the work. Otherwise it is Done if the Once remembers a success, and Idle if the Once remembers no success."},
     "running": {"type": "integer", "format": "int64", "description": "running is how many holders are doing work now. It is absent if only one holder can run at a time."},
-    "successes": {"type": "integer", "format": "int64", "description": "successes is how many keys the Once remembers as succeeded, at most 1100. status.state lists the last 100 of these keys."},
+    "successes": {"type": "integer", "format": "int64", "description": "successes is how many keys the Once remembers as succeeded, at most 4000. status.state lists the last 100 of these keys, or the last 10 after there were more than 1100."},
     "lastKey": {"type": "string", "description": "lastKey is the key of the last success. It is shown on one line, and truncated to 80 bytes."},
     "lastSuccess": {"type": "string", "format": "date-time", "description": "lastSuccess is when the last success was recorded."},
     "waiting": {"type": "integer", "format": "int64", "description": "waiting is how many OnceClaims wait."}}})";

@@ -7,7 +7,8 @@
 
 // The state has the successes in two lists, each with the oldest first. `successes` has the newest `max_successes`,
 // each with the digest of its key, the key for messages, and the time. `older` has up to `max_older` earlier successes,
-// each with only a short digest and the time in seconds.
+// each with only a short digest and the time in seconds. If both lists are full, the state takes the dense form:
+// `dense` replaces `older`, has no times, and also takes all but `max_dense_successes` of the newest successes.
 //
 // A user makes the Once forget one key by an element of spec.resets, and all keys by a new value of spec.since. A
 // holder reports its success in its claim, and its fencing token identifies that report.
@@ -35,6 +36,31 @@ bool erase_digest(Successes& successes, std::string_view digest) {
   return true;
 }
 
+/// Returns the offset of a digest in State::dense, or npos.
+std::size_t find_dense(const State& state, std::string_view digest) {
+  if (state.dense.empty()) return std::string::npos;
+  const std::string wanted = dense_digest(digest);
+  std::size_t at = state.dense.find(wanted);
+  while (at != std::string::npos && at % dense_digest_size != 0) at = state.dense.find(wanted, at + 1);
+  return at;
+}
+
+bool erase_dense(State& state, std::string_view digest) {
+  const std::size_t at = find_dense(state, digest);
+  if (at == std::string::npos) return false;
+  state.dense.erase(at, dense_digest_size);
+  return true;
+}
+
+void make_dense(State& state) {
+  for (const OlderSuccess& success : state.older) state.dense += dense_digest(success.digest);
+  state.older.clear();
+  while (state.successes.size() > max_dense_successes) {
+    state.dense += dense_digest(state.successes.front().digest);
+    state.successes.erase(state.successes.begin());
+  }
+}
+
 std::string success_time(const OlderSuccess& success) {
   return plugin::time_text(success.at * second);
 }
@@ -44,12 +70,18 @@ std::string success_time(const OlderSuccess& success) {
 std::optional<std::string> time_of_success(const State& state, std::string_view key) {
   const std::string digest = digest_of(key);
   if (const auto found = find_digest(state.successes, digest); found != state.successes.end()) return found->at;
+  if (find_dense(state, digest) != std::string::npos) return std::string();
   const auto older = find_digest(state.older, short_digest(digest));
   return older == state.older.end() ? std::nullopt : std::optional(success_time(*older));
 }
 
+std::size_t count_successes(const State& state) {
+  return state.successes.size() + state.older.size() + state.dense.size() / dense_digest_size;
+}
+
 std::optional<Success> last_success(const State& state) {
   if (!state.successes.empty()) return state.successes.back();
+  if (!state.dense.empty()) return Success{};
   if (state.older.empty()) return std::nullopt;
   return Success{state.older.back().digest, {}, success_time(state.older.back())};
 }
@@ -62,7 +94,8 @@ Resets apply_resets(State& state, const Spec& spec) {
     applied.emplace_back(short_digest(digest_of(reset.since + ' ' + reset.key)));
     if (contains(state.resets, applied.back())) continue;
     const std::string digest = digest_of(reset.key);
-    const bool has_erased = erase_digest(state.successes, digest) || erase_digest(state.older, short_digest(digest));
+    const bool has_erased = erase_digest(state.successes, digest) || erase_digest(state.older, short_digest(digest)) ||
+                            erase_dense(state, digest);
     if (has_erased) {
       resets.has_forgotten = true;
     } else {
@@ -76,6 +109,7 @@ Resets apply_resets(State& state, const Spec& spec) {
   state.since = spec.since;
   state.successes.clear();
   state.older.clear();
+  state.dense.clear();
   return resets;
 }
 
@@ -96,21 +130,21 @@ void note_report(State& state, std::int64_t token, const std::vector<std::int64_
   state.token = highest;
 }
 
-std::optional<std::string> remember(State& state, std::string_view key, std::int64_t now) {
+bool remember(State& state, std::string_view key, std::int64_t now) {
   // A key that has already succeeded keeps the time of its first success.
-  if (time_of_success(state, key)) return std::nullopt;
+  if (time_of_success(state, key)) return false;
   constexpr std::int64_t last_second = 253'402'300'799;  // of the year 9999
   const std::int64_t at = std::clamp<std::int64_t>(now / second, 0, last_second) * second;
   state.successes.push_back({digest_of(key), shown_key(key), plugin::time_text(at)});
-  if (state.successes.size() > max_successes) {
+  if (!state.dense.empty() || count_successes(state) > max_successes + max_older) {
+    make_dense(state);
+  } else if (state.successes.size() > max_successes) {
     state.older.push_back(without_key(state.successes.front()));
     state.successes.erase(state.successes.begin());
   }
-  const bool is_over_capacity = state.successes.size() + state.older.size() > max_successes + max_older;
-  if (!is_over_capacity || state.older.empty()) return std::nullopt;
-  std::string forgotten = success_time(state.older.front());
-  state.older.erase(state.older.begin());
-  return forgotten;
+  if (count_successes(state) <= max_keys) return false;
+  state.dense.erase(0, dense_digest_size);
+  return true;
 }
 
 }  // namespace konductor::once

@@ -2,6 +2,7 @@
 
 #include "once/codec.hpp"
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -11,10 +12,13 @@
 /// Adds successes to the state of a Once, finds them, and removes them.
 namespace konductor::once {
 
-/// Returns when the key has succeeded, in RFC 3339. Returns nothing if that is not remembered.
+/// Returns when the key has succeeded, in RFC 3339, or an empty string if the state has only the key's dense digest.
+/// Returns nothing if no success of the key is remembered.
 std::optional<std::string> time_of_success(const State& state, std::string_view key);
 
-/// The newest success. Its key is empty if the state has only its digest.
+std::size_t count_successes(const State& state);
+
+/// The newest success. Its key and its time are empty if the state lacks them.
 std::optional<Success> last_success(const State& state);
 
 struct Resets {
@@ -32,7 +36,7 @@ bool is_new_report(const State& state, std::int64_t token);
 /// Makes is_new_report() false for `token`, and keeps it true for the other unreported tokens of `holders`.
 void note_report(State& state, std::int64_t token, const std::vector<std::int64_t>& holders);
 
-/// Adds a success. If the state is full, drops the oldest success and returns its time.
-std::optional<std::string> remember(State& state, std::string_view key, std::int64_t now);
+/// Adds a success. If the state is full, drops the oldest success and returns true.
+bool remember(State& state, std::string_view key, std::int64_t now);
 
 }  // namespace konductor::once

@@ -17,8 +17,7 @@ from harness.primitive import (
 )
 from harness.world import Operator, World, wait_for
 
-REMEMBERED = 1100
-MOST_PARALLEL = 100
+REMEMBERED = 4000
 
 
 def runs(once: Primitive, *flags: str) -> bool:
@@ -77,26 +76,36 @@ def test_a_success_that_is_reported_while_no_operator_runs_is_recorded(world: Wo
     once.until("next", "Granted")
 
 
-@pytest.mark.long
-def test_the_last_keys_are_remembered_however_long_they_are_and_a_warning_tells_of_the_first(world: World, ns: str, operator: Operator) -> None:
-    once = Primitive(world, ns, ONCE).create(parallel=MOST_PARALLEL)
-    keys = ["\x01" * 249 + f"{number:04d}" for number in range(REMEMBERED + 1)]
+def digest_of(key: str) -> str:
+    """FNV-1a with 128 bits."""
+    digest = 0x6C62272E07BB014262B821756295C58D
+    for byte in key.encode():
+        digest = (digest ^ byte) * (2**88 + 0x13B) % 2**128
+    return f"{digest:032x}"
+
+
+def test_the_full_state_of_0_7_0_loses_no_key_and_a_warning_tells_of_the_first_loss(world: World, ns: str, operator: Operator) -> None:
+    def store(state: dict[str, object]) -> None:
+        operator.kill()
+        world.api.patch(ns, "onces", once.name, {"status": {"state": state}}, "status")
+        operator.start()
+
+    once = Primitive(world, ns, ONCE).create()
     has_warned = lambda: any(one["reason"] == "KeyForgotten" for one in world.api.list(ns, "events"))
-    for batch in ([0], *(range(first, first + MOST_PARALLEL) for first in range(1, len(keys), MOST_PARALLEL))):
-        assert not has_warned()
-        for number in batch:
-            once.ask(f"run-{number}", key=keys[number])
-        for number in batch:
-            once.until(f"run-{number}", "Granted")
-            assert report(once, f"run-{number}", "Succeeded") == 200
-        for number in batch:
-            once.until(f"run-{number}", "Finished")
+    keys = ['"' * 249 + f"{number:04d}" for number in range(1102)]
+    store({"older": "".join(digest_of(key)[8:] + "6b49d200" for key in keys[:1000]), "since": "", "token": 0,
+           "successes": [{"at": "2027-01-01T00:00:00Z", "digest": digest_of(key), "key": key[:80]} for key in keys[1000:1100]]})
+    assert [runs(once, "--key", keys[number]) for number in (1100, 0, 999, 1000, 1099, 1100)] == [True] + [False] * 5
+    once.shows(successes=1101)
+    assert not has_warned()
+
+    digests = world.api.get(ns, "onces", once.name)["status"]["state"]["older"]["digests"]
+    store({"older": {"digests": digests + "A" * 14 * (REMEMBERED - 1101)}})
+    assert [runs(once, "--key", keys[number]) for number in (1101, 1, 0)] == [True, False, True]
     wait_for("a Warning says that a key is forgotten", has_warned)
     once.shows(successes=REMEMBERED)
-    once.ask("second", key=keys[1])
-    once.until("second", "Denied", "DoneAlready")
-    once.ask("first", key=keys[0])
-    once.until("first", "Granted")
+    world.kubectl("patch", "once", once.name, "-n", ns, "--subresource=status", "--type=merge", "-p", '{"status":{"state":{"older":null}}}')
+    once.shows(successes=10)  # the changelog's step for a rollback
 
 
 def once_run(lane: Lane, name: str) -> None:

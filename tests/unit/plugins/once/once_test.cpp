@@ -1,6 +1,8 @@
 #include "once/memory.hpp"
 #include "tests/unit/plugins/built_kind.hpp"
 
+#include <konductor/json.hpp>
+
 #include <limits>
 #include <set>
 
@@ -81,10 +83,10 @@ TEST_F(Once, answers_done_already_beside_an_unknown_holder_and_without_room_for_
   EXPECT_EQ(world_.decide().with(KONDUCTOR_SATISFIED), Names{"done"});
 }
 
-TEST_F(Once, remembers_1100_of_the_longest_keys_and_warns_when_it_forgets_one) {
+TEST_F(Once, remembers_4000_of_the_longest_keys_and_warns_when_it_forgets_one) {
   const auto key = [](int number) { return std::string(249, '"') + std::to_string(number); };
   once::State state;
-  for (int number = 0; number < 1099; ++number) ASSERT_FALSE(once::remember(state, key(number), world_.now));
+  for (int number = 0; number < 3999; ++number) ASSERT_FALSE(once::remember(state, key(number), world_.now));
   world_.state = once::to_json(state);
   world_.now += second;
   const auto events_of_success = [&](int number) {
@@ -95,21 +97,48 @@ TEST_F(Once, remembers_1100_of_the_longest_keys_and_warns_when_it_forgets_one) {
     world_.release("run");
     return recording.events;
   };
-  EXPECT_EQ(events_of_success(1099), Names{});
-  EXPECT_EQ(world_.describe_stored(key(0)).since, "2027-01-15T08:00:00Z");
-  const Names events = events_of_success(1100);
+  EXPECT_EQ(events_of_success(3999), Names{});
+  EXPECT_EQ(world_.describe_stored(key(0)).availability, KONDUCTOR_AVAILABLE);
+  const Names events = events_of_success(4000);
   ASSERT_EQ(events.size(), 1U);
-  EXPECT_TRUE(events[0].starts_with("KeyForgotten: the Once remembers at most 1100 keys")) << events[0];
-  EXPECT_EQ(world_.decide().shown("successes"), "1100");
+  EXPECT_TRUE(events[0].starts_with("KeyForgotten: the Once remembers at most 4000 keys")) << events[0];
+  EXPECT_EQ(world_.decide().shown("successes"), "4000");
   EXPECT_FALSE(runs(key(1)));
-  EXPECT_FALSE(runs(key(1100)));
+  EXPECT_FALSE(runs(key(4000)));
   EXPECT_TRUE(runs(key(0)));
 
   state = once::parse_state(world_.state).value();
-  EXPECT_EQ(state.successes.size(), 100U);
+  EXPECT_EQ(state.successes.size(), 10U);
+  state.since.assign(40, '0');
+  state.token = std::numeric_limits<std::int64_t>::max();
   state.running.assign(once::max_parallel, std::numeric_limits<std::int64_t>::max());
   state.resets.assign(once::max_resets, std::string(24, 'f'));
   EXPECT_LT(once::to_json(state).size(), 64U * 1024);
+}
+
+TEST_F(Once, takes_the_dense_form_only_instead_of_forgetting_a_key) {
+  const auto key = [](int number) { return std::string(249, '"') + std::to_string(number); };
+  once::State state;
+  for (int number = 0; number < 1100; ++number) once::remember(state, key(number), world_.now);
+  world_.state = once::to_json(state);
+  EXPECT_EQ(plugin::JsonObject::parse(world_.state)->string("older").value().size(), 32'000U) << "as 0.7.0 reads it";
+  EXPECT_EQ(world_.describe_stored(key(0)).since, "2027-01-15T08:00:00Z");
+  state.running.assign(once::max_parallel, std::numeric_limits<std::int64_t>::max());
+  state.resets.assign(once::max_resets, std::string(24, 'f'));
+  EXPECT_LT(once::to_json(state).size(), 64U * 1024);
+
+  EXPECT_TRUE(runs("new"));
+  state = once::parse_state(world_.state).value();
+  for (int number = 0; number < 1100; ++number) ASSERT_TRUE(once::time_of_success(state, key(number))) << number;
+  EXPECT_FALSE(once::time_of_success(state, key(1100)));
+
+  const std::string reset = plugin::JsonWriter().string("key", key(7)).string("since", "a").text();
+  world_.spec = R"({"resets":[)" + reset + "]}";
+  EXPECT_EQ(world_.step().shown("successes"), "1100");
+  for (const int number : {6, 7, 8}) EXPECT_EQ(runs(key(number)), number == 7) << number;
+  world_.spec = R"({"since":"b"})";
+  EXPECT_EQ(world_.step().shown("successes"), "0");
+  EXPECT_EQ(world_.state.find("older"), std::string::npos);
 }
 
 TEST_F(Once, forgets_one_key_once_for_each_reset) {
@@ -182,7 +211,8 @@ TEST_F(Once, does_not_undo_a_reset_by_a_report_that_is_recorded_already) {
 
 TEST_F(Once, runs_nothing_on_a_damaged_state) {
   for (const char* state : {"", "[]", R"({"successes":1})", R"({"successes":[{}]})", R"({"since":1})",
-                            R"({"older":"abc"})", R"({"running":["1"]})", R"({"resets":1})"}) {
+                            R"({"older":"abc"})", R"({"older":{}})", R"({"older":{"digests":"abc"}})",
+                            R"({"older":{"digests":"0123456789abc!"}})", R"({"running":["1"]})", R"({"resets":1})"}) {
     world_.state = state;
     EXPECT_FALSE(world_.decide().is_understood) << state;
   }
@@ -191,6 +221,7 @@ TEST_F(Once, runs_nothing_on_a_damaged_state) {
 TEST(OnceDigest, is_fnv_1a_for_ever) {
   EXPECT_EQ(once::digest_of(""), "6c62272e07bb014262b821756295c58d");
   EXPECT_EQ(once::digest_of("a"), "d228cb696f1a8caf78912b704e4a8964");
+  EXPECT_EQ(once::dense_digest(once::digest_of("a")), "qMr3iRK3BOSolk");
 }
 
 TEST_F(Once, keeps_its_limit_and_runs_no_key_twice_at_a_time_or_after_its_success) {
