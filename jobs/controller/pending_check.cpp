@@ -28,8 +28,20 @@ namespace {
 /// at the first page, which is why the time since the first request counts too.
 constexpr kube::Duration max_time_since_last_page = std::chrono::seconds{2};
 constexpr kube::Duration max_time_since_first_request = std::chrono::seconds{30};
+/// During an outage of the API server, no kubelet can report that a container has started. They get this long after it.
+constexpr kube::Duration time_to_report = std::chrono::minutes{1};
 
 }  // namespace
+
+void PendingCheck::forget(const std::string& key) {
+  workloads_.erase(key);
+  started_in_contact_.erase(key);
+}
+
+void PendingCheck::lose_contact() {
+  contact_since_.reset();
+  started_in_contact_.clear();
+}
 
 std::optional<core::PlanEvent> PendingCheck::check(const Workload& workload, const Claims& claims, kube::Now now) {
   if (workload.suspended || workload.is_over()) return std::nullopt;
@@ -90,7 +102,7 @@ std::optional<core::PlanEvent> PendingCheck::check_job(const Workload& job, cons
   // restarted cannot know that, so the Job gets only the Warning. A Job without a Pod passes this test, because an
   // empty optional is less than any time. Without a complete list, `listed_at` is less than any deadline.
   if (const auto timeout = timeout_of(job); timeout && pods.first_created <= since + *timeout) {
-    const kube::WallTime fail_at = since + *timeout;
+    const kube::WallTime fail_at = std::max(since + *timeout, earliest_failure(job.key(), now.server));
     // Only a fresh list that began after the deadline can fail the Job, and each list can do so only once.
     if (listed_at >= fail_at && now.mono <= state.complete->is_fresh_until) {
       state.complete->is_fresh_until = kube::MonoTime::min();
@@ -114,6 +126,15 @@ std::optional<kube::Duration> PendingCheck::timeout_of(const Workload& job) cons
   if (timeout == no_pending_timeout || exemption_from_timeout(job, workloads_.at(job.key()).had_gated_pod))
     return std::nullopt;
   return timeout;
+}
+
+/// A controller that has just started or taken over cannot know whether there was an outage. So only a Job that was
+/// started during the current contact can fail earlier than a minute into that contact.
+kube::WallTime PendingCheck::earliest_failure(const std::string& key, kube::WallTime now) const {
+  kube::WallTime reachable_since = workloads_.at(key).reached_again_at;
+  if (!contact_since_ || !started_in_contact_.contains(key))
+    reachable_since = std::max(reachable_since, contact_since_.value_or(now));
+  return reachable_since + time_to_report;
 }
 
 void PendingCheck::warn_of_ignored_timeout(const Workload& workload, const Claims& claims, kube::Now now) {
@@ -159,9 +180,14 @@ Result<CallResult> PendingCheck::on_pods(const std::string& key, const Result<nl
   // If the page was too large, reduce_after() lowers the page size, and the next check() requests the page again.
   if (!page && listing.pages.reduce_after(page.error())) return CallResult::undecided;
   if (!page) {
+    // An outage that leaves the connections silent does not break the watch for minutes.
+    const Errc code = page.error().code;
+    state.is_unreachable = state.is_unreachable || code == Errc::unavailable || code == Errc::timeout;
     state.in_progress.reset();
     return page.error();
   }
+  if (state.is_unreachable) state.reached_again_at = now.server;
+  state.is_unreachable = false;
   const bool is_looping = !listing.pages.take(*page);
   if (is_looping) {
     state.in_progress.reset();

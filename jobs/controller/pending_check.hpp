@@ -7,6 +7,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -30,7 +31,13 @@ class PendingCheck {
   /// reason if the caller must now fail the Job. Each such result rests on a list of its own.
   [[nodiscard]] std::optional<core::PlanEvent> check(const Workload& workload, const Claims& claims, kube::Now now);
   /// Call this when the workload is suspended again, is over or is gone.
-  void forget(const std::string& key) { workloads_.erase(key); }
+  void forget(const std::string& key);
+  /// Call this when the write that starts the workload is sent.
+  void note_start(const std::string& key) { started_in_contact_.insert(key); }
+  /// The controller is *in contact* while it leads and its watch of Jobs works. Call gain_contact() in each round of
+  /// such a time.
+  void gain_contact(kube::WallTime now) { contact_since_ = contact_since_.value_or(now); }
+  void lose_contact();
 
   [[nodiscard]] std::vector<PendingHolder> pending_holders() const;
 
@@ -54,6 +61,8 @@ class PendingCheck {
     bool is_gated = false;           // at the last look, a Pod had a scheduling gate
     bool had_gated_pod = false;      // at any look, a Pod had a scheduling gate or had been let through one
     kube::WallTime gates_open_at{};  // the time behind scheduling gates does not count, so the wait begins no earlier
+    bool is_unreachable = false;     // the API server has not answered the last list
+    kube::WallTime reached_again_at{};
     std::optional<Listing> in_progress = {};
     std::optional<Listing> complete = {};
     std::optional<Warning> warning = {};
@@ -63,6 +72,7 @@ class PendingCheck {
   std::optional<core::PlanEvent> check_job(const Workload& job, const Claims& claims, kube::WallTime started,
                                            kube::Now now);
   [[nodiscard]] std::optional<kube::Duration> timeout_of(const Workload& job) const;
+  [[nodiscard]] kube::WallTime earliest_failure(const std::string& key, kube::WallTime now) const;
   void warn_of_ignored_timeout(const Workload& workload, const Claims& claims, kube::Now now);
   void warn(const Workload& workload, const Claims& claims, const PodSurvey& pods, kube::WallTime since);
   void list_pods(const Workload& job, const ManagedClaim& claim, kube::Now now);
@@ -72,6 +82,8 @@ class PendingCheck {
   MachineParts parts_;
   Reporter& reporter_;
   std::map<std::string, PerWorkload> workloads_;  // by workload key; only for workloads that run
+  std::optional<kube::WallTime> contact_since_;
+  std::set<std::string> started_in_contact_;  // keys of the workloads that were started since then
 };
 
 }  // namespace konductor::jobs

@@ -56,6 +56,7 @@ WorkloadMachine::WorkloadMachine(std::vector<core::KindDeclaration> kinds, const
 void WorkloadMachine::lead(bool leading) {
   if (leading && !leading_)
     for (const auto& [key, known] : view_.workloads()) due_.add(key);
+  if (!leading) pending_.lose_contact();
   leading_ = leading;
 }
 
@@ -65,6 +66,7 @@ std::optional<kube::MonoTime> WorkloadMachine::wake_at() const {
 
 std::vector<Outgoing> WorkloadMachine::work(Now now, std::size_t max_workloads) {
   if (!leading_) forget_idle();
+  if (leading_ && !watch_fails_ && view_.workloads_synced()) pending_.gain_contact(now.server);
   for (std::size_t count = 0; leading_ && view_.workloads_synced() && count < max_workloads; ++count) {
     const auto key = due_.take(now.mono);
     if (!key) break;
@@ -179,7 +181,9 @@ void WorkloadMachine::take_step(const std::string& key, const KnownWorkload& kno
     case Step::Kind::mark_overtaken:
     case Step::Kind::yield:
     case Step::Kind::set_priority: return claims_.take_step(step, *workload, requirements.options, now);
-    case Step::Kind::start: return writer_.start(*workload, known.claims, requirements.options, now);
+    case Step::Kind::start:
+      pending_.note_start(key);
+      return writer_.start(*workload, known.claims, requirements.options, now);
     case Step::Kind::suspend: return writer_.suspend(*workload);
     case Step::Kind::mark_spent:
     case Step::Kind::give_back:
@@ -238,6 +242,17 @@ void WorkloadMachine::forget(const std::string& key) {
   outbox_.forget(key);
   step_errors_.erase(key);
   view_.forget(key);
+}
+
+void WorkloadMachine::on_workload(const kube::ViewEvent& event, std::size_t type) {
+  using Kind = kube::ViewEvent::Kind;
+  if (type == 0 && event.kind == Kind::failed) {
+    watch_fails_ = true;
+    pending_.lose_contact();
+  } else if (type == 0 && (event.kind == Kind::synced || event.kind == Kind::progress)) {
+    watch_fails_ = false;
+  }
+  wake(view_.on_workload(event, type));
 }
 
 void WorkloadMachine::on_claim(std::size_t kind, const kube::ViewEvent& event) {

@@ -31,7 +31,7 @@ class WorkloadMachine {
                            std::span<const WorkloadType> types = default_types());
 
   // Events of the watches. `kind` is an index of view().kinds(), and `type` one of view().types().
-  void on_workload(const kube::ViewEvent& event, std::size_t type = 0) { wake(view_.on_workload(event, type)); }
+  void on_workload(const kube::ViewEvent& event, std::size_t type = 0);
   void on_claim(std::size_t kind, const kube::ViewEvent& event);
   void on_primitive(std::size_t kind, const kube::ViewEvent& event) { wake(view_.on_primitive(kind, event)); }
   void on_namespace(const kube::ViewEvent& event) { wake(view_.on_namespace(event)); }
@@ -80,6 +80,7 @@ class WorkloadMachine {
   WorkloadWriter writer_{{view_, outbox_, claims_, termination_, reporter_, starts_}};
   std::map<std::string, StepError> step_errors_;  // by workload key
   bool leading_ = false;
+  bool watch_fails_ = false;  // the watch of the first type, which every cluster has
 };
 
 }  // namespace konductor::jobs

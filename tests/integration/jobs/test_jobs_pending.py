@@ -2,11 +2,13 @@
 import time
 
 import pytest
+from harness.credentials import Kubeconfig
 from harness.gated_pods import Pods, opening_gates
 from harness.jobs import Jobs, job, jobs_user, policies, starting_jobs
 from harness.kinds import SEMAPHORE, semaphore
 from harness.pods import pod_exists
 from harness.requests_seen import requests_seen
+from harness.tcp_proxy import proxy_to
 from harness.world import wait_for
 
 pytestmark = pytest.mark.usefixtures("job_policies")
@@ -56,6 +58,25 @@ def test_the_default_timeout_spares_jobs_that_work_or_wait_on_purpose(world, ope
         jobs.create(job("stuck"))  # its deadline comes after those of the others
         wait_for("the stuck Job is failing", lambda: condition(jobs, "stuck"))
         assert [name for name in ("slow-init", "gated", "retries", "never") if condition(jobs, name)] == []
+
+
+def test_the_kubelet_can_report_after_an_outage_that_outlasts_the_timeout(world, operator, ns):
+    pod_exists(world, ns)
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    jobs = Jobs(world, ns)
+    with (proxy_to(world.api.host.port) as proxy,
+          world.operator("jobs", kubeconfig=Kubeconfig(world).to(proxy.url), log_name="jobs.log") as program):
+        jobs.create(job("works", annotations={TIMEOUT: "4s"}))
+        pod = jobs.pod("works")
+        proxy.refuses = True
+        proxy.cut()
+        time.sleep(5)  # the timeout expires
+        proxy.refuses = False
+        wait_for("the controller is in contact again", program.is_ready, 60)
+        time.sleep(3)  # the kubelet is slower
+        set_status(jobs, pod, {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]})
+        wait_for("the Job is ready", lambda: jobs.api.get(ns, "jobs", "works")["status"].get("ready") or condition(jobs, "works"))
+        assert condition(jobs, "works") is None
 
 
 def test_a_job_that_starts_in_time_costs_no_list_of_pods_while_it_runs(world, operator, ns):

@@ -23,7 +23,7 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 constexpr Duration turbulent = seconds{150};
-constexpr Duration recovery = seconds{90};  // for the last restart, and the longest back-off
+constexpr Duration recovery = seconds{150};  // for the last restart, the longest back-off, and a minute of contact
 constexpr Duration longest = std::chrono::minutes{30};
 
 json manifest_of(const Job& job) {

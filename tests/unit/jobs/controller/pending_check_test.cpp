@@ -1,4 +1,5 @@
 // Jobs and Pods that hold a claim, but of which no container starts. Each was started when the bench begins.
+#include "tests/support/view_events.hpp"
 #include "tests/unit/jobs/pod_bench.hpp"
 
 #include <gmock/gmock.h>
@@ -41,6 +42,7 @@ class PendingBench : public JobBench {
       : JobBench({widgets()}, jobs::default_types(), {.renew = 1000h, .pending_timeout = default_timeout}),
         job_object(std::move(object)) {
     start({job_object}, {KeptTicket{.phase = "Granted"}.object()});
+    EXPECT_THAT(work(), IsEmpty());  // the contact with the API server begins
   }
 
   /// Lets the time pass, and plays the API server. Returns the requests other than Events.
@@ -152,12 +154,32 @@ TEST(PendingJob, is_not_failed_by_a_list_that_began_long_ago) {
   PendingBench bench(started_job("1m"));
   bench.pass(2min);
   bench.answer(bench.only(), {{"metadata", {{"continue", "more"}}}, {"items", bench.listed_pods}});
-  bench.machine.lead(false);
   bench.pass(4min);
-  bench.machine.lead(true);
   bench.answer(bench.only(), {{"metadata", json::object()}, {"items", json::array()}});
   bench.listed_pods = json::array({pod_of_job(in_init)});
   EXPECT_THAT(bench.run_for(1min), ElementsAre(list));
+}
+
+TEST(PendingJob, is_failed_only_after_a_minute_of_contact) {
+  using Kind = kube::ViewEvent::Kind;
+  for (const bool by_watch : {true, false}) {
+    PendingBench bench(started_job("1m"));
+    if (by_watch) bench.machine.on_workload(mark(Kind::failed));
+    bench.machine.lead(by_watch);
+    EXPECT_THAT(bench.run_for(150s), IsEmpty()) << by_watch;
+    bench.machine.on_workload(mark(Kind::progress, 200));
+    bench.machine.lead(true);
+    EXPECT_THAT(bench.run_for(59s), IsEmpty()) << by_watch;
+    EXPECT_THAT(bench.run_for(3s), ElementsAre(list, failure)) << by_watch;
+  }
+}
+
+TEST(PendingJob, is_failed_only_a_minute_after_its_list_got_no_answer) {
+  PendingBench bench(started_job("1m"));
+  bench.pass(2min);
+  bench.refuse(bench.only(), 503, "ServiceUnavailable");
+  EXPECT_THAT(bench.run_for(59s), ElementsAre(list));
+  EXPECT_THAT(bench.run_for(5s), ElementsAre(list, failure));
 }
 
 TEST(PendingJob, is_never_failed_if_kueue_starts_it_or_its_pods_are_gated) {
