@@ -78,7 +78,9 @@ class JobsApp final : public core::ControllerProcess {
   }
 
   [[nodiscard]] std::string metrics() const override {
-    std::string text = render(configuration_.types.front(), collect_metrics(runner_->machine(), client().now().server),
+    WorkloadMetrics numbers = collect_metrics(runner_->machine(), client().now().server);
+    numbers.max_named = configuration_.metrics_objects;
+    std::string text = render(configuration_.types.front(), numbers,
                               /*leading=*/may_lead(), /*synced=*/!find_readiness_problem());
     core::append_throttled(text, throttled());
     return text;

@@ -7,6 +7,7 @@
 #include "kube/os/environment.hpp"
 #include "kube/values/error.hpp"
 
+#include <cstddef>
 #include <string>
 #include <vector>
 
@@ -19,6 +20,7 @@ struct Configuration {
   std::vector<std::string> type_files;  // paths; a change of one of these files is logged
   bool allow_unconfined = false;        // `konductor pods` starts without the admission policy that limits its patches
   MachineSettings settings = {};
+  std::size_t metrics_objects = 1000;
 };
 
 /// Runs the program for these types until SIGTERM or SIGINT. Returns an error if it cannot start.

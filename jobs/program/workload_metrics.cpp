@@ -13,10 +13,8 @@ namespace konductor::jobs {
 namespace {
 
 // Manual on konductor_jobs_*: Only the leader exports the metrics that name an object, and each of these metrics names
-// at most 1,000 objects.
+// at most as many objects as `--metrics-objects` allows.
 
-/// This many causes get their own series in each metric. All others share series without kind, namespace and name.
-constexpr std::size_t max_causes = 1000;
 constexpr std::size_t max_quote_bytes = 300;  // of the API server's message in a label
 
 /// `series` maps the labels of each series to its value.
@@ -35,7 +33,7 @@ void append_blocked(std::string& out, const WorkloadType& type, const WorkloadMe
   std::map<std::string, std::int64_t> closed;   // by labels: the longest normal wait for dependencies, in seconds
   for (const auto& [obstacle, count, since, refusal] : numbers.blocked) {
     const bool is_closed = obstacle.cause == Obstacle::closed;
-    const bool has_capacity = (is_closed ? closed : blocked).size() < max_causes;
+    const bool has_capacity = (is_closed ? closed : blocked).size() < numbers.max_named;
     const auto label_value = [has_capacity](const std::string& text) {
       return has_capacity ? core::escaped(text) : std::string{};
     };
@@ -65,8 +63,8 @@ void append_blocked(std::string& out, const WorkloadType& type, const WorkloadMe
 void append_pending(std::string& out, const WorkloadType& type, const WorkloadMetrics& numbers) {
   std::map<std::string, std::int64_t> seconds;  // by labels
   for (const auto& [holder, since, reason] : numbers.pending) {
-    std::string labels = R"(namespace="",name="",reason="")";  // the series for all holders beyond max_causes
-    if (seconds.size() < max_causes)
+    std::string labels = R"(namespace="",name="",reason="")";  // the series for all holders beyond max_named
+    if (seconds.size() < numbers.max_named)
       labels = fmt::format(R"(namespace="{}",name="{}",reason="{}")", core::escaped(holder.ns),
                            core::escaped(holder.name), core::escaped(reason));
     const std::int64_t waited = std::chrono::duration_cast<std::chrono::seconds>(numbers.now - since).count();

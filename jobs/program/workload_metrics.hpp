@@ -15,6 +15,7 @@ struct WorkloadMetrics {
   std::vector<BlockedWorkloads> blocked = {};  // empty if another replica leads
   std::vector<PendingHolder> pending = {};     // empty if another replica leads
   kube::WallTime now = {};
+  std::size_t max_named = 1000;  // series that name an object, in each metric; all others are added up
 };
 
 [[nodiscard]] WorkloadMetrics collect_metrics(const WorkloadMachine& machine, kube::WallTime now);

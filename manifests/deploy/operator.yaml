@@ -87,7 +87,7 @@ spec:
       - name: konductor
         image: konductor.io/konductor:dev # made by `make image`; change it if your image has another name
         imagePullPolicy: IfNotPresent
-        command: [konductor, --leader-elect, "--metrics-address=:9472"]
+        command: [konductor, --leader-elect, "--metrics-address=:9472", --metrics-objects=0]
         terminationMessagePolicy: FallbackToLogsOnError # `kubectl describe pod` shows why konductor failed
         ports:
         - {name: metrics, containerPort: 9472}

@@ -62,7 +62,7 @@ spec:
       - name: konductor
         image: konductor.io/konductor:dev # the operator's image
         imagePullPolicy: IfNotPresent
-        command: [konductor, jobs, --leader-elect, "--metrics-address=:9472"]
+        command: [konductor, jobs, --leader-elect, "--metrics-address=:9472", --metrics-objects=0]
         terminationMessagePolicy: FallbackToLogsOnError # `kubectl describe pod` shows why konductor failed
         ports:
         - {name: metrics, containerPort: 9472}

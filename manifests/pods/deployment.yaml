@@ -28,7 +28,7 @@ spec:
       - name: konductor
         image: konductor.io/konductor:dev # the operator's image
         imagePullPolicy: IfNotPresent
-        command: [konductor, pods, --leader-elect, "--metrics-address=:9472"]
+        command: [konductor, pods, --leader-elect, "--metrics-address=:9472", --metrics-objects=0]
         terminationMessagePolicy: FallbackToLogsOnError # `kubectl describe pod` shows why konductor failed
         ports:
         - {name: metrics, containerPort: 9472}

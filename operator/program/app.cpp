@@ -310,6 +310,7 @@ Result<void> run_controller(const Options& options, core::PluginRegistry& regist
   jobs::Configuration configuration{registry.kinds(), std::move(types), options.workload_files,
                                     options.allow_unconfined};
   configuration.settings.pending_timeout = options.pending_timeout.value_or(jobs::no_pending_timeout);
+  configuration.metrics_objects = options.metrics_objects;
   return jobs::run_jobs(options, std::move(configuration), environment);
 }
 

@@ -198,10 +198,10 @@ std::size_t size_of(std::span<const Row> rows) {
 // `name`. If you delete an object, its series disappear. The object that Konductor creates for the annotation `after`
 // has no series.
 //
-// Manual on konductor_object_*: By default, 1000 objects of each kind get their own series, at most 51 for each object.
-// The flag `--metrics-objects` changes that number, and each namespace is entitled to a fiftieth of it. The other
-// objects are added up in series whose `namespace` and `name` are empty. `konductor_object_blocked` has a separate
-// allowance.
+// Manual on konductor_object_*: Once you [turn on monitoring](docs/operate.md#monitoring), 1000 objects of each kind
+// get their own series, at most 51 for each object. The flag `--metrics-objects` changes that number, and each
+// namespace is entitled to a fiftieth of it. The other objects are added up in series whose `namespace` and `name` are
+// empty. `konductor_object_blocked` has a separate allowance.
 //
 // Manual on konductor_object_*: A new counter or histogram shows 0 at its first scrape, so that `increase` misses
 // nothing. If several Prometheus servers scrape the operator, only the first server gets that zero.

@@ -121,8 +121,11 @@ CLI::Option* add_reports(CLI::App& app, Options& options) {
   auto* metrics = app.add_option("--metrics-address", options.metrics_address,
                                  "Address for /metrics, /healthz and /readyz: IP:PORT, [IPv6]:PORT, :PORT, or \"off\"")
                       ->capture_default_str();
-  app.add_option("--metrics-objects", options.metrics_objects,
-                 "How many objects of each kind get their own metrics; the others are summed up")
+  app.add_option(
+         "--metrics-objects", options.metrics_objects,
+         "How many objects of each kind get their own metrics; the others are summed up. If it is repeated, the "
+         "last value applies")
+      ->take_last()  // the component `metrics` and Helm's `args` add this flag to a command that has it already
       ->check(CLI::Range(0U, max_objects))
       ->capture_default_str();
   app.add_option("--log-level", options.log_level, "Log level: debug, info, warning or error")

@@ -51,6 +51,8 @@ podDisruptionBudget: true
 metrics:
   # The Pods get the annotations by which Prometheus finds them.
   annotations: true
+  # How many objects of each kind the metrics name. `auto` means 1000 if `podMonitor`, `alerts` or `dashboard` is enabled, and otherwise 0.
+  objects: auto
   # A PodMonitor for the Prometheus Operator. `endpoint` overrides fields of its endpoint, such as `interval`, `scheme` and `tlsConfig`.
   podMonitor:
     enabled: false

@@ -50,6 +50,13 @@ def test_each_object_has_the_labels_and_the_namespace(helm: Helm) -> None:
     assert {"app.kubernetes.io/name": "konductor"}.items() == spec["selector"]["matchLabels"].items() <= spec["template"]["metadata"]["labels"].items()
 
 
+def test_the_metrics_name_objects_only_with_monitoring(helm: Helm) -> None:
+    for metrics, count in (({}, 0), ({"podMonitor": ON}, 1000), ({"alerts": ON}, 1000), ({"dashboard": ON}, 1000),
+                           ({"objects": 100000}, 100000), ({"objects": 0, "alerts": ON}, 0)):
+        *programs, _ = pods_of(rendered(helm, {"jobs": True, "pods": True, "metrics": metrics}))
+        assert [f"--metrics-objects={count}" in one["spec"]["containers"][0]["command"] for one in programs] == 3 * [True], metrics
+
+
 def test_all_pods_have_the_same_settings(helm: Helm, ns: str) -> None:
     placement = {"imagePullSecrets": [{"name": "a"}], "priorityClassName": "system-cluster-critical", "nodeSelector": {"a": "no"},
                  "tolerations": [{"operator": "Exists"}], "affinity": {"nodeAffinity": {}}}

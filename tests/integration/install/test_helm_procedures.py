@@ -37,10 +37,15 @@ def test_upgrade_rollback_and_restore_keep_the_settings(administrator: Typist) -
                             f"{INSTALL} {administrator.home}/packaging/helm/konductor")
     find, upgrade, *_, restart = commands_below("operate/upgrade.md", "Upgrade")
     reuse = upgrade.replace("--reset-then-", "--")
-    assert programs_after(find, *commands_below("operate/upgrade.md", "Before you upgrade"), reuse) == before
+
+    def naming(objects: int) -> dict[str, list[str]]:
+        flags = f"--metrics-address=:9472 --metrics-objects={objects}"
+        return {name: " ".join(command).replace("--metrics-address=:9472", flags).split() for name, command in before.items()}
+
+    assert programs_after(find, *commands_below("operate/upgrade.md", "Before you upgrade"), reuse) == naming(0)
     assert programs_after(commands_below("operate/upgrade.md", "Roll back")[0]) == before
     later = programs_after(f"{reuse} --set 'pods.laterGates={{example.com/a,b}},commonLabels.team=a,metrics.dashboard.enabled=true'")
-    assert later == {**before, "konductor-pods": [*before["konductor-pods"], "--later-gates=example.com/a,b"]}
+    assert later == {**naming(1000), "konductor-pods": [*naming(1000)["konductor-pods"], "--later-gates=example.com/a,b"]}
     restore = [one for one in commands_below("backup.md", "Restore with Velero") if "velero" not in one]
     assert programs_after(*restore, commands_below("backup.md", "Restore etcd")[-1]) == later
     assert programs_after(upgrade, restart) == later

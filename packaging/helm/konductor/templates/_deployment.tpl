@@ -4,7 +4,14 @@
 {{- $name := join "-" $words }}
 {{- $selected := dict "app.kubernetes.io/name" $name }}
 {{- with .chart }}
-{{- $command := concat $words (list "--leader-elect" "--metrics-address=:9472") $.flags }}
+{{- $objects := .Values.metrics.objects }}
+{{- if or (kindIs "invalid" $objects) (eq (toString $objects) "auto") }}
+{{- $objects = 0 }}
+{{- if or (.Values.metrics.podMonitor).enabled (.Values.metrics.alerts).enabled (.Values.metrics.dashboard).enabled }}
+{{- $objects = 1000 }}
+{{- end }}
+{{- end }}
+{{- $command := concat $words (list "--leader-elect" "--metrics-address=:9472" (printf "--metrics-objects=%d" (int $objects))) $.flags }}
 {{- $scraped := ternary (dict "prometheus.io/scrape" "true" "prometheus.io/port" "9472") (dict) .Values.metrics.annotations }}
 {{- $annotations := merge (dict) .Values.podAnnotations $scraped }}
 {{- $mounts := concat (include "konductor.pluginMounts" . | fromYamlArray) (.Values.extraVolumeMounts | default list) }}

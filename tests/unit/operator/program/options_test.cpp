@@ -162,6 +162,7 @@ TEST(Options, take_folders_of_plugins) {
 TEST(Options, take_how_many_objects_have_metrics_of_their_own) {
   EXPECT_EQ(parse({})->metrics_objects, 1000U);
   EXPECT_EQ(parse({"--metrics-objects", "0"})->metrics_objects, 0U);
+  EXPECT_EQ(parse({"jobs", "--metrics-objects=0", "--metrics-objects=7"})->metrics_objects, 7U);
 }
 
 struct Refused {
