@@ -11,7 +11,7 @@
 // The operator first records a grant in the primitive's status, as a PendingGrant, and then *publishes* it on the
 // claim.
 // A kind that only counts its claims grants nothing. Its claims have two other conditions: Served says that the wait
-// for the primitive is over, and Participant reports a problem with how the claim is counted.
+// for the primitive is over, and Participant says how the claim is counted.
 namespace konductor::core {
 namespace {
 
@@ -145,6 +145,12 @@ kube::Request resolve_participant(const KindDeclaration& kind, const Claim& clai
     status["conditions"] = conditions_without(claim, participant_condition);
   }
   return status_patch(kind, claim, std::move(status));
+}
+
+kube::Request confirm_pod_as_participant(const KindDeclaration& kind, const Claim& claim, const std::string& reason,
+                                         const std::string& message, kube::WallTime server_now) {
+  auto conditions = conditions_with(claim, condition(participant_condition, "True", reason, message, server_now));
+  return status_patch(kind, claim, {{"participant", claim.spec.pod_uid}, {"conditions", std::move(conditions)}});
 }
 
 kube::Request explain_unresolved(const KindDeclaration& kind, const Claim& claim, const std::string& reason,

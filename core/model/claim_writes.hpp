@@ -53,6 +53,10 @@ kube::Request end_claim(const KindDeclaration& kind, const Claim& claim, const P
 kube::Request resolve_participant(const KindDeclaration& kind, const Claim& claim, const Participant& participant,
                                   kube::WallTime server_now);
 
+/// Writes the UID of the claim's Pod as status.participant, and sets the condition Participant to True.
+kube::Request confirm_pod_as_participant(const KindDeclaration& kind, const Claim& claim, const std::string& reason,
+                                         const std::string& message, kube::WallTime server_now);
+
 /// Sets the condition Participant to Unknown: the claim is not counted until its participant is known.
 kube::Request explain_unresolved(const KindDeclaration& kind, const Claim& claim, const std::string& reason,
                                  const std::string& message, kube::WallTime server_now);

@@ -44,8 +44,14 @@ std::string index_of(const json& pod) {
   return {};
 }
 
-Participant by_pod(const NamedPod& pod, std::string why) {
-  return {pod.uid, std::move(why)};
+Participant by_pod(const NamedPod& pod, std::string why, PodController controller = PodController::other) {
+  return {pod.uid, std::move(why), controller};
+}
+
+bool keeps_replicas(const kube::OwnerReference& owner) {
+  if (owner.api_version == "v1") return owner.kind == "ReplicationController";
+  if (!owner.api_version.starts_with("apps/")) return false;
+  return owner.kind == "ReplicaSet" || owner.kind == "StatefulSet" || owner.kind == "DaemonSet";
 }
 
 /// Returns whether the name and UID are well-formed. The creator of a Pod can write anything into an owner reference.
@@ -100,9 +106,10 @@ std::variant<Participant, OwningJob, GonePod> participant_of(const NamedPod& pod
   if (!meta || meta->uid != pod.uid) return GonePod{subject + " was deleted, and a new one has its name"};
   const auto* owner = controller_of(*meta);
   if (owner == nullptr) return by_pod(pod, subject + " belongs to no Job");
-  if (owner->kind != "Job" || !owner->api_version.starts_with("batch/"))
-    return by_pod(
-        pod, kube::one_line(fmt::format("{} belongs to {} {}, which is not a Job", subject, owner->kind, owner->name)));
+  if (owner->kind != "Job" || !owner->api_version.starts_with("batch/")) {
+    const auto why = fmt::format("{} belongs to {} {}, which is not a Job", subject, owner->kind, owner->name);
+    return by_pod(pod, kube::one_line(why), keeps_replicas(*owner) ? PodController::replicas : PodController::other);
+  }
   if (!may_exist(*owner)) return by_pod(pod, subject + " belongs to a Job with an invalid name or UID");
   return OwningJob{owner->name, owner->uid, index_of(*object)};
 }
@@ -125,7 +132,8 @@ JobIdentity identity_of(const OwningJob& job, const json& object) {
 
 Participant participant_of(const NamedPod& pod, const OwningJob& job, const JobIdentity& identity) {
   if (!job.index.empty()) return {identity.id + "/" + job.index, {}};
-  return identity.why_by_pod.empty() ? Participant{identity.id, {}} : by_pod(pod, identity.why_by_pod);
+  return identity.why_by_pod.empty() ? Participant{identity.id, {}}
+                                     : by_pod(pod, identity.why_by_pod, PodController::job);
 }
 
 std::string identity_shown(const std::string& job_name, const NamedPod& pod, const std::string& participant) {

@@ -13,9 +13,17 @@
 /// retried Pod counts once. If a claim names none, these functions derive it from the claim's Pod and Job, without I/O.
 namespace konductor::core {
 
+/// The type of a Pod's controller, by when it replaces the Pod.
+enum class PodController {
+  other,    // none, or one whose rules are unknown
+  job,      // replaces the Pod unless it succeeds
+  replicas  // a ReplicaSet, ReplicationController, StatefulSet or DaemonSet, which always replaces the Pod
+};
+
 struct Participant {
   std::string id;
-  std::string why_by_pod;  // why `id` is the Pod's UID, so that a retry counts again; empty: it is not
+  std::string why_by_pod;  // why `id` is the Pod's UID, so that a retry is another participant; empty: it is not
+  PodController controller = PodController::other;  // only set if `id` is the Pod's UID
 };
 
 /// The Pod no longer exists, so its participant cannot be derived.

@@ -51,14 +51,13 @@ const std::string& version_of(const nlohmann::json& object) noexcept {
   return text_at(object, "metadata.resourceVersion");
 }
 
-/// Keeps only name, namespace, uid, resourceVersion, and the labels if they are wanted. This saves memory, because a
-/// list buffers all its objects until the last page.
+/// Saves memory, because a list buffers all its objects until the last page.
 void strip_metadata(nlohmann::json& object, const WatchSettings& settings) {
   if (!settings.metadata_only || settings.whole_metadata) return;
   const auto metadata = object.find("metadata");
   if (metadata == object.end() || !metadata->is_object()) return;
   nlohmann::json kept = nlohmann::json::object();
-  for (const char* field : {"name", "namespace", "uid", "resourceVersion", "labels"}) {
+  for (const char* field : {"name", "namespace", "uid", "resourceVersion", "deletionTimestamp", "labels"}) {
     if (!settings.with_labels && std::string_view(field) == "labels") continue;
     if (const auto found = metadata->find(field); found != metadata->end()) kept[field] = std::move(*found);
   }

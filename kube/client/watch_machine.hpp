@@ -24,7 +24,7 @@ struct WatchSettings {
   std::string ns;  // empty: all namespaces, or cluster-scoped
   std::string field_selector;
   std::string label_selector;
-  bool metadata_only = false;  // objects then have only name, namespace, uid and resourceVersion
+  bool metadata_only = false;  // objects then have only name, namespace, uid, resourceVersion and deletionTimestamp
   bool with_labels = false;    // with metadata_only: objects also have their labels
   bool by_page = false;        // deliver each page as it arrives; `begin` may then repeat before `synced`
   int page = 500;              // objects per page

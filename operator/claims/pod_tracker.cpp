@@ -1,5 +1,9 @@
 #include "operator/claims/pod_tracker.hpp"
 
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
 #include <algorithm>
 
 // The tracker combines two sources. `alive_` has the Pods that the watch shows. `referenced_` has an element for each
@@ -19,16 +23,27 @@ bool has_ended(core::PodState state) noexcept {
 
 }  // namespace
 
-bool PodTracker::apply(const std::string& uid, std::uint64_t rv) {
-  const bool is_new = alive_.target().insert(uid).second;
-  if (alive_.is_listing()) return false;  // the caller checks all Pods after finish_list()
-  rv_ = std::max(rv_, rv);
-  return is_new;
+core::PodState state_of_pod(const nlohmann::json& pod, const std::string& uid) {
+  if (kube::text_at(pod, "metadata.uid") != uid) return core::PodState::gone;
+  const auto phase = kube::text_at(pod, "status.phase");
+  if (phase == "Succeeded") return core::PodState::succeeded;
+  return phase == "Failed" ? core::PodState::failed : core::PodState::alive;
 }
 
-void PodTracker::remove(const std::string& uid, std::uint64_t rv) {
+bool PodTracker::apply(const std::string& uid, std::uint64_t rv, bool is_terminating) {
+  const auto [pod, is_new] = alive_.target().try_emplace(uid, is_terminating);
+  const bool has_changed = is_new || pod->second != is_terminating;
+  pod->second = is_terminating;
+  if (alive_.is_listing()) return false;  // the caller checks all Pods after finish_list()
+  rv_ = std::max(rv_, rv);
+  return has_changed;
+}
+
+void PodTracker::remove(const std::string& uid, std::uint64_t rv, bool was_terminating) {
   rv_ = std::max(rv_, rv);
   alive_.target().erase(uid);
+  if (const auto found = referenced_.find(uid); found != referenced_.end())
+    found->second.was_terminating = was_terminating;
   // The watch has only metadata, so a Pod that has finished counts as `gone` too.
   set_state(uid, core::PodState::gone, rv);
 }
@@ -89,6 +104,12 @@ core::PodState PodTracker::state(const std::string& uid) const {
   if (found != referenced_.end() && has_ended(found->second.state)) return found->second.state;
   if (alive_.objects().contains(uid)) return core::PodState::alive;
   return found == referenced_.end() ? core::PodState::unknown : found->second.state;
+}
+
+bool PodTracker::was_deleted_while_running(const std::string& uid) const {
+  if (const auto shown = alive_.objects().find(uid); shown != alive_.objects().end()) return shown->second;
+  const auto found = referenced_.find(uid);
+  return found != referenced_.end() && found->second.was_terminating;
 }
 
 bool PodTracker::is_unresolved(const std::string& uid) const {

@@ -5,12 +5,17 @@
 #include "kube/client/retry.hpp"
 #include "kube/client/store.hpp"
 
+#include <nlohmann/json_fwd.hpp>
+
 #include <cstdint>
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
 
 namespace konductor::engine {
+
+/// Returns the state of the Pod with this UID. `pod` is the Pod that has its name now.
+[[nodiscard]] core::PodState state_of_pod(const nlohmann::json& pod, const std::string& uid);
 
 /// Tracks which Pods are running, from a metadata watch of unfinished Pods. A Pod that leaves the watch has finished or
 /// was deleted, and both are final. A Pod that the watch has never shown needs a lookup: a GET by its name. The results
@@ -19,9 +24,10 @@ class PodTracker {
  public:
   // These functions take the events of the watch of Pods.
   void begin() { alive_.begin_list(); }
-  /// Returns true if the Pod was not known to be alive. It is always false during a list.
-  bool apply(const std::string& uid, std::uint64_t rv);
-  void remove(const std::string& uid, std::uint64_t rv);
+  /// Returns true if the Pod was not known to be alive, or has begun to terminate. It is always false during a list.
+  bool apply(const std::string& uid, std::uint64_t rv, bool is_terminating = false);
+  /// `was_terminating` is about the Pod's last state before it finished, which is the state that the event has.
+  void remove(const std::string& uid, std::uint64_t rv, bool was_terminating = false);
   void finish_list(std::uint64_t rv);
   void progress(std::uint64_t rv) noexcept;
 
@@ -47,6 +53,9 @@ class PodTracker {
   [[nodiscard]] core::PodState state(const std::string& uid) const;
   /// Returns true if the watch shows the Pod. The watch will then also report the Pod's end, which a lookup cannot.
   [[nodiscard]] bool is_in_watch(const std::string& uid) const { return alive_.objects().contains(uid); }
+  /// Returns true if the watch has shown the Pod with a deletionTimestamp.
+  [[nodiscard]] bool was_deleted_while_running(const std::string& uid) const;
+  [[nodiscard]] std::uint64_t rv() const noexcept { return rv_; }
   /// Returns true if the watch does not show the Pod, and no lookup has found that the Pod has ended.
   [[nodiscard]] bool is_unresolved(const std::string& uid) const;
   /// Returns true if an unresolved Pod was never looked up, or if the watch should show it by now, but does not.
@@ -59,10 +68,11 @@ class PodTracker {
     core::PodState state = core::PodState::unknown;
     std::uint64_t rv = 0;  // resourceVersion of the last lookup
     int references = 0;
+    bool was_terminating = false;  // when it left the watch
     kube::Retry retry;
   };
 
-  kube::Store<std::unordered_set<std::string>> alive_;  // UIDs of the Pods that the watch shows
+  kube::Store<std::unordered_map<std::string, bool>> alive_;  // the Pods that the watch shows; true: terminating
   std::unordered_map<std::string, ReferencedPod> referenced_;
   std::unordered_map<std::string, std::string> pod_of_;  // UIDs of Pods by the UIDs of claims
   std::unordered_set<std::string> lookups_in_flight_;

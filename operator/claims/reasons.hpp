@@ -47,6 +47,17 @@ inline constexpr const char* jobs_forbidden = "JobsForbidden";
 inline constexpr const char* pod_lost = "PodGone";
 inline constexpr const char* job_lost = "JobGone";
 
+/// Participant: The claim counts for its Pod, unless the Pod's controller replaces that Pod. Nothing is wrong.
+inline constexpr const char* job_pod_reason = "PodOfJob";
+inline constexpr const char* replica_pod_reason = "PodIsReplica";
+
+/// Participant: The claim's Pod has done its work, so the claim still counts after the Pod is deleted.
+inline constexpr const char* pod_finished_reason = "PodFinished";
+
+/// Participant: The claim is denied, because its Pod has failed or was deleted before the wait was over. The Pod that
+/// replaces it must arrive again.
+inline constexpr const char* pod_replaced_reason = "PodReplaced";
+
 /// Warning: The object was copied from a cluster with higher resourceVersions. If it came from a backup, follow
 /// [the guide to backups](docs/backup.md).
 inline constexpr const char* ledger_rebased_reason = "LedgerRebased";

@@ -58,7 +58,7 @@ std::unique_ptr<ServingPolicy> KindMachine::Impl::make_policy() {
                                                                withholding_, expired_, reader_, decider_, status_,
                                                                writer_, outbox_, journal_, back_off_});
   }
-  return std::make_unique<CountedPolicy>(CountedPolicy::Uses{kind_, settings_, claims_, primitives_, terms_,
+  return std::make_unique<CountedPolicy>(CountedPolicy::Uses{kind_, settings_, claims_, primitives_, pods_, terms_,
                                                              statistics_, led_since_, reader_, decider_, status_,
                                                              writer_, outbox_, journal_, back_off_});
 }
@@ -141,14 +141,16 @@ void KindMachine::Impl::on_claim_change(const core::ClaimView::Change& change, k
 
 void KindMachine::Impl::on_pod(const kube::ViewEvent& event, kube::Now now) {
   const auto uid = event.object ? kube::text_at(*event.object, "metadata.uid") : std::string{};
+  const bool is_terminating = event.object && !kube::text_at(*event.object, "metadata.deletionTimestamp").empty();
   switch (event.kind) {
     case kube::ViewEvent::Kind::begin: pods_.begin(); break;
     case kube::ViewEvent::Kind::apply:
-      if (const bool is_new = pods_.apply(uid, rv_of(event)); is_new && pods_.is_referenced(uid))
+      if (const bool has_changed = pods_.apply(uid, rv_of(event), is_terminating);
+          has_changed && pods_.is_referenced(uid))
         enqueue_claims_of_pod(uid, now);
       break;
     case kube::ViewEvent::Kind::remove:
-      pods_.remove(uid, rv_of(event));
+      pods_.remove(uid, rv_of(event), is_terminating);
       enqueue_claims_of_pod(uid, now);
       break;
     case kube::ViewEvent::Kind::synced:

@@ -73,6 +73,7 @@ void KindMachine::Impl::on_response(std::uint64_t id, const Result<kube::Respons
                             },
                             [&](const SentNamespaceLookup&) { policy_->on_response(*context, response, now); },
                             [&](const SentParticipantLookup&) { policy_->on_response(*context, response, now); },
+                            [&](const SentReplacementLookup&) { policy_->on_response(*context, response, now); },
                             [&](const SentLivenessCheck& sent) {
                               if (auto* known = claims_.known(sent.claim_key, sent.claim_uid))
                                 pod_checker_.on_liveness_response(primitives_.entry(known->claim.spec.primitive),

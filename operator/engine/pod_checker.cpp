@@ -21,16 +21,6 @@
 namespace konductor::engine {
 namespace {
 
-using nlohmann::json;
-
-/// Returns the state of the Pod with this UID. `pod` is the Pod that has its name now.
-core::PodState state_of_pod(const json& pod, const std::string& uid) {
-  if (kube::text_at(pod, "metadata.uid") != uid) return core::PodState::gone;
-  const auto phase = kube::text_at(pod, "status.phase");
-  if (phase == "Succeeded") return core::PodState::succeeded;
-  return phase == "Failed" ? core::PodState::failed : core::PodState::alive;
-}
-
 /// Returns the Pod that the claim names, as "namespace/name".
 std::string pod_named_by(const core::Claim& claim) {
   return claim.metadata.name.ns + "/" + claim.spec.pod_name;

@@ -8,6 +8,8 @@ konductor_library(operator_policies
     ledger_rebase.cpp
     terminating_namespaces.cpp
     participant_finder.cpp
+    replacement.cpp
+    replacement_check.cpp
   HEADERS
     binder.hpp
     binding.hpp
@@ -16,6 +18,8 @@ konductor_library(operator_policies
     ledger_rebase.hpp
     terminating_namespaces.hpp
     participant_finder.hpp
+    replacement.hpp
+    replacement_check.hpp
     serving_policy.hpp
     withholding.hpp
   LINK konductor::operator_primitives

@@ -11,10 +11,11 @@
 // prepare() works on one claim, and serve() on the whole primitive. They combine these mechanisms:
 // - A claim counts for a *participant*, such as a Job, so that a retried Pod counts once. ParticipantFinder derives the
 //   participant of an *unresolved* claim, which has none yet.
+// - A claim whose participant is its Pod stops counting if the Pod is replaced. ReplacementCheck finds that out.
 // - A claim of another namespace counts only after it is *bound*: bind() has written the primitive's UID on it.
 //   core::may_count() checks that binding, or for other claims that they are not meant for a deleted primitive.
 // - A timeout of the plugin must not overlook a claim that came in time. So decision_time() holds back the plugin's
-//   clock while claims are unresolved or unbound, and must_list() demands a list of the claims at a timeout.
+//   clock while claims cannot be counted yet, and must_list() demands a list of the claims at a timeout.
 // - apply_verdicts() denies claims, marks those that the plugin *discards* for deletion, and publishes results.
 //
 // The plugin's *state* is its own memory in the primitive's status. core::plan_time() raises a time to that of the
@@ -23,7 +24,8 @@ namespace konductor::engine {
 
 CountedPolicy::CountedPolicy(const Uses& uses)
     : use_(uses),
-      finder_({uses.kind, uses.claims, uses.primitives, uses.led_since, uses.outbox, uses.journal, uses.back_off}) {}
+      finder_({uses.kind, uses.claims, uses.primitives, uses.led_since, uses.outbox, uses.journal, uses.back_off}),
+      replacements_({uses.kind, uses.claims, uses.primitives, uses.pods, uses.writer, uses.outbox, uses.back_off}) {}
 
 /// Waits until nothing blocks a decision, calls the plugin, stores the new status, and then writes the claims.
 void CountedPolicy::serve(Entry& entry, kube::Now now) {
@@ -34,6 +36,8 @@ void CountedPolicy::serve(Entry& entry, kube::Now now) {
   });
   // Wait for earlier requests about the primitive, and for everything else that blocks a decision.
   if (!entry.is_live() || !use_.reader.reread_after_failure(entry, now)) return;
+  if (!replacements_.begin_decision(entry, now)) return;
+  if (unbound_[entry].empty() && !finder_.is_searching(entry)) replacements_.record(entry, now);
   if (const auto at = use_.status.next_write(entry); now.mono < at) return entry.requeue_at(at);
   auto& decider = use_.decider;
   if (const auto step = next_step(decider.obstacles_of(entry, now)); step != Step::decide)
@@ -62,6 +66,7 @@ Result<core::Decision> CountedPolicy::preview(const Entry& entry, kube::Now now)
 
 void CountedPolicy::forget(const kube::NamespacedName& primitive) {
   finder_.forget(primitive);
+  replacements_.forget(primitive);
   unbound_.forget(primitive);
 }
 
@@ -76,6 +81,7 @@ bool CountedPolicy::prepare(Entry& entry, core::KnownClaim& known, kube::Now now
     return false;
   }
   if (core::is_unresolved(use_.kind, claim)) finder_.find(entry, known, now);
+  replacements_.check(entry, known, now);
   if (known.notes.discarded) discard(entry, known, now);
   return true;
 }
@@ -111,12 +117,16 @@ void CountedPolicy::discard(Entry& entry, core::KnownClaim& known, kube::Now now
 }
 
 void CountedPolicy::on_response(const InFlight& context, const Result<kube::Response>& response, kube::Now now) {
+  if (const auto* sent = std::get_if<SentReplacementLookup>(&context))
+    return replacements_.on_response(*sent, response, now);
   finder_.on_response(std::get<SentParticipantLookup>(context), response, now);
 }
 
 Result<core::Decision> CountedPolicy::decide_at(kube::WallTime time, const Entry& entry, kube::Now now) const {
   const core::Ledger no_ledger;
-  const auto is_eligible = [&entry](const core::Claim& claim) { return core::may_count(*entry.primitive, claim); };
+  const auto is_eligible = [&](const core::Claim& claim) {
+    return core::may_count(*entry.primitive, claim) && !replacements_.is_unsettled(entry, claim);
+  };
   return use_.decider.decide_at(time, entry, {no_ledger, is_eligible}, now);
 }
 
@@ -124,7 +134,7 @@ Result<core::Decision> CountedPolicy::decide_at(kube::WallTime time, const Entry
 /// of the oldest such claim. So no timeout of the plugin expires before these claims are counted.
 kube::WallTime CountedPolicy::decision_time(const Entry& entry, kube::Now now) const {
   constexpr auto max_binding_wait = std::chrono::minutes{1};  // then timeouts no longer wait for bind()
-  auto time = finder_.decision_time(entry, now);
+  auto time = std::min(finder_.decision_time(entry, now), replacements_.decision_time(entry, now));
   for (const auto& key : unbound_[entry]) {
     const auto* known = use_.claims.known(key);
     if (known == nullptr || now.mono >= known->notes.first_seen + max_binding_wait) continue;
@@ -172,6 +182,7 @@ void CountedPolicy::list_claims(Entry& entry, kube::WallTime time, kube::Now now
 
 std::optional<core::PlanCondition> CountedPolicy::find_readiness_problem(const Entry& entry, kube::Now now) const {
   if (auto refused = find_binding_problem(entry)) return refused;
+  if (auto unknown = replacements_.find_problem(entry)) return unknown;
   return finder_.find_counting_problem(entry, now);
 }
 

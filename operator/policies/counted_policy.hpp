@@ -1,6 +1,7 @@
 #pragma once
 
 #include "operator/policies/participant_finder.hpp"
+#include "operator/policies/replacement_check.hpp"
 #include "operator/policies/serving_policy.hpp"
 #include "operator/primitives/claim_terms.hpp"
 #include "operator/primitives/claim_writer.hpp"
@@ -21,6 +22,7 @@ class CountedPolicy final : public ServingPolicy {
     const KindSettings& settings;
     core::ClaimView& claims;
     PrimitiveView& primitives;
+    const PodTracker& pods;
     const ClaimTerms& terms;
     Statistics& statistics;
     const kube::MonoTime& led_since;  // when this process last became the leader
@@ -56,7 +58,8 @@ class CountedPolicy final : public ServingPolicy {
   void discard(Entry& entry, core::KnownClaim& known, kube::Now now);
 
   Uses use_;
-  ParticipantFinder finder_;                     // finds the identity under which a claim is counted
+  ParticipantFinder finder_;  // finds the identity under which a claim is counted
+  ReplacementCheck replacements_;
   PerPrimitive<std::set<std::string>> unbound_;  // keys of other namespaces' claims that still need bind()
 };
 

@@ -7,6 +7,7 @@
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 #include "operator/claims/reasons.hpp"
+#include "operator/policies/replacement_check.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -68,7 +69,9 @@ std::optional<core::Participant> participant_of_sibling(const std::vector<core::
     const bool is_sibling =
         other->claim.metadata.name.ns == claim.metadata.name.ns && other->claim.metadata.uid != claim.metadata.uid;
     if (!is_sibling || other->claim.names_itself) continue;
-    if (!other->claim.participant.empty()) return core::Participant{other->claim.participant, {}};
+    if (other->claim.status.reason == pod_replaced_reason) continue;
+    const auto controller = recorded_controller(other->claim).value_or(core::PodController::other);
+    if (!other->claim.participant.empty()) return core::Participant{other->claim.participant, {}, controller};
     if (other->notes.participant.found) return other->notes.participant.found;
   }
   return std::nullopt;
@@ -130,7 +133,7 @@ void ParticipantFinder::find(Entry& entry, core::KnownClaim& known, kube::Now no
   if (const auto at = known.next_request(); now.mono < at) return entry.due.add(known, at);
   if (search.found) {
     const auto write = [&] -> Outbox::ClaimWrite {
-      return {core::resolve_participant(use_.kind, claim, *search.found, now.server)};
+      return {write_participant(use_.kind, claim, *search.found, now.server)};
     };
     return entry.defer_if_unsent(known, use_.outbox.try_write(known, Priority::end, write, now.mono));
   }
@@ -295,6 +298,10 @@ std::vector<const core::KnownClaim*> ParticipantFinder::unresolved(const Entry& 
   return all;
 }
 
+bool ParticipantFinder::is_searching(const Entry& entry) const {
+  return std::ranges::any_of(unresolved(entry), [](const core::KnownClaim* known) { return !is_lost(*known); });
+}
+
 std::optional<core::PlanCondition> ParticipantFinder::find_counting_problem(const Entry& entry, kube::Now now) const {
   std::size_t unknown = 0;
   std::size_t gone = 0;
@@ -312,9 +319,9 @@ std::optional<core::PlanCondition> ParticipantFinder::find_counting_problem(cons
     ++unknown;
   }
   if (unknown == 0) {
-    const bool is_searching = !claims.empty() && now.mono < use_.led_since + lookup_timeout;
+    const bool has_just_begun = !claims.empty() && now.mono < use_.led_since + lookup_timeout;
     // stored_refusal() returns the stored condition Ready=False if it has this reason.
-    return is_searching ? core::stored_refusal(*entry.primitive, core::participants_unknown) : std::nullopt;
+    return has_just_begun ? core::stored_refusal(*entry.primitive, core::participants_unknown) : std::nullopt;
   }
   const auto& noun = unknown == 1 ? use_.kind.claim.singular : use_.kind.claim.plural;
   std::string message =

@@ -35,6 +35,8 @@ class ParticipantFinder {
   void drop_resolved(const Entry& entry);
   void forget(const kube::NamespacedName& primitive) { unresolved_.forget(primitive); }
 
+  /// Returns whether a claim has no participant yet, and may still get one.
+  [[nodiscard]] bool is_searching(const Entry& entry) const;
   /// Returns the primitive's condition Ready=False if some claims cannot be counted. Users look there first, and the
   /// claims may be unwritable. A new leader repeats the stored condition until its own lookups have finished.
   [[nodiscard]] std::optional<core::PlanCondition> find_counting_problem(const Entry& entry, kube::Now now) const;

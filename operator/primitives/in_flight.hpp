@@ -92,6 +92,9 @@ struct SentParticipantLookup {
   bool is_job = false;
 };
 
+/// A GET of a claim's Pod or of its Job, to see whether the Pod was replaced.
+struct SentReplacementLookup : SentParticipantLookup {};
+
 /// A GET of the Pod or the node of a holder with lifetime Pod, to see whether the holder is reachable.
 struct SentLivenessCheck {
   std::string claim_key;
@@ -103,7 +106,8 @@ struct SentLivenessCheck {
 /// A write of an Event, which may fail.
 struct SentEvent {};
 
-using InFlight = std::variant<SentEvent, SentStatusWrite, SentReread, SentAccessCheck, SentPage, SentClaimWrite,
-                              SentPodLookup, SentNamespaceLookup, SentParticipantLookup, SentLivenessCheck>;
+using InFlight =
+    std::variant<SentEvent, SentStatusWrite, SentReread, SentAccessCheck, SentPage, SentClaimWrite, SentPodLookup,
+                 SentNamespaceLookup, SentParticipantLookup, SentReplacementLookup, SentLivenessCheck>;
 
 }  // namespace konductor::engine

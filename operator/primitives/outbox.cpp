@@ -20,7 +20,8 @@ constexpr auto max_pause = std::chrono::seconds{2};
 /// Returns whether the request counts towards the limit of Priority::end.
 bool counts_as_end(const InFlight& context) {
   if (const auto* write = std::get_if<SentClaimWrite>(&context)) return write->ends;
-  return std::holds_alternative<SentPodLookup>(context) || std::holds_alternative<SentParticipantLookup>(context);
+  return std::holds_alternative<SentPodLookup>(context) || std::holds_alternative<SentParticipantLookup>(context) ||
+         std::holds_alternative<SentReplacementLookup>(context);
 }
 
 }  // namespace

@@ -208,7 +208,8 @@ constexpr konductor_kind barrier =
             names("Barrier", "barriers", "barrier", "bar"),
             "A Barrier opens when enough participants have arrived. All workloads that wait for it then continue.")
         .claim(names("Arrival", "arrivals", "arrival", "arr"),
-               "An Arrival says that a participant has reached a Barrier. It stays when its Pod ends.")
+               "An Arrival says that a participant has reached a Barrier. It stays when its Pod ends, but is "
+               "denied if it counts by the UID of a Pod that is replaced.")
         .primitive_field("barrier")
         .participant_field("participant")
         .claims_live(KONDUCTOR_WITH_PRIMITIVE)

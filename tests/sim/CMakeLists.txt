@@ -37,7 +37,7 @@ add_library(konductor_sim_world STATIC
 target_link_libraries(konductor_sim_world PUBLIC konductor_sim_model konductor::kondctl_claim konductor::operator_engine
   konductor::kube_http konductor::core_manifests PRIVATE konductor_warnings)
 
-add_library(konductor_sim_kinds STATIC counting_kinds.cpp kinds.cpp lagging_leader.cpp stage.cpp stale_leader.cpp store_move.cpp)
+add_library(konductor_sim_kinds STATIC counting_kinds.cpp kinds.cpp lagging_leader.cpp replacements.cpp stage.cpp stale_leader.cpp store_move.cpp)
 target_link_libraries(konductor_sim_kinds PUBLIC konductor_sim_world konductor::core_loader konductor::plugin_api
   konductor_sim_plugins PRIVATE konductor_warnings)
 
@@ -52,7 +52,7 @@ target_link_libraries(sim_soak PRIVATE konductor_sim_needs konductor_warnings)
 konductor_test(NAME sim_checks LABEL sim SOURCES api_model_test.cpp oracle_test.cpp round_oracle_test.cpp LINK konductor_sim_world)
 konductor_test(NAME sim_stories LABEL sim
   SOURCES binding_test.cpp confirmation_test.cpp first_claims_test.cpp jobs_away_test.cpp lagging_leader_test.cpp
-    needs/needs_test.cpp pending/pending_test.cpp shrink_test.cpp store_move_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/kind_bench.cpp
+    needs/needs_test.cpp pending/pending_test.cpp replacements_test.cpp shrink_test.cpp store_move_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/kind_bench.cpp
   LINK konductor_sim_needs konductor_test_objects)
 konductor_test(NAME sim_seeds LABEL worlds SOURCES seeds_test.cpp LINK konductor_sim_needs)
 konductor_test(NAME sim_rounds LABEL worlds SOURCES gathering_test.cpp rounds_test.cpp LINK konductor_sim_kinds)

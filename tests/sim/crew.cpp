@@ -48,6 +48,10 @@ void Crew::disturb(Rng& rng) {
   }
 }
 
+void Crew::stall_pods(Duration length) {
+  for (const auto& one : operators_) one->stall_pods(length);
+}
+
 void Crew::quieten() {
   for (const auto& one : operators_) {
     one->lead_as_elected();

@@ -30,6 +30,8 @@ class Crew {
   void on_commit(const Commit& commit);
   /// One of them crashes, stands still, is cut off, leads although nobody elected it, or has its clock moved.
   void disturb(Rng& rng);
+  /// Their watches of Pods show nothing new for so long.
+  void stall_pods(Duration length);
   /// All of them run, and only who is elected leads.
   void quieten();
   [[nodiscard]] std::uint64_t crashes() const { return crashes_; }

@@ -138,6 +138,10 @@ void SimOperator::stall_primitives(Duration length) {
   if (!watches_.empty()) watches_.front()->stall(length);
 }
 
+void SimOperator::stall_pods(Duration length) {
+  if (!watches_.empty()) watches_.at(2)->stall(length);  // in the order of start()
+}
+
 void SimOperator::deliver(std::function<void()> what) {
   if (paused()) {
     held_back_.push_back(std::move(what));

@@ -52,6 +52,7 @@ class SimOperator {
   void catch_up();
   /// Its watch of the primitives shows nothing new for so long.
   void stall_primitives(Duration length);
+  void stall_pods(Duration length);
 
   [[nodiscard]] bool running() const { return machine_ != nullptr; }
   /// It would act now.

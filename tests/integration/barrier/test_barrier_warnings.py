@@ -3,8 +3,7 @@ import time
 
 from harness.barriers import a_barrier, arrive, shown
 from harness.client import kondctl
-from harness.participants import job, pods_of
-from harness.pods import pod_exists
+from harness.pods import pod, pod_exists
 from harness.slowness import in_time
 
 PATIENCE = 2  # seconds that kondctl waits for a warning
@@ -33,7 +32,7 @@ def test_a_second_run_is_warned_but_no_latecomer_and_no_repetition(world):
 def test_a_pod_whose_retry_would_count_again_is_warned(world):
     with a_barrier(world, 2) as ns:
         pod_exists(world, ns)
-        job(world, ns, "load", completions=2, parallelism=2)
-        for one, flags in zip(pods_of(world, ns, "load", 2), ([], ["--wait"]), strict=True):
+        for name, flags in (("first", []), ("second", ["--wait"])):
+            one = world.api.create(ns, "pods", pod(name))
             env = {"POD_NAME": one["metadata"]["name"], "POD_UID": one["metadata"]["uid"], "POD_NAMESPACE": ns}
             assert warns("would count again", world, ns, "b", *flags, env=env)

@@ -59,18 +59,18 @@ def test_a_job_of_one_completion_is_one_participant_also_by_the_printed_role(wor
         assert not [line for line in operator.lines if "forbidden" in line], operator.lines
 
 
-def test_a_pod_of_no_single_participant_counts_itself_with_a_warning(world, operator, ns):
+def test_a_pod_of_no_single_participant_counts_itself_and_is_warned_if_it_has_no_known_controller(world, operator, ns):
     world.api.create(ns, "meetings", meeting("m", 9))
     pod_exists(world, ns)
     bare = world.api.create(ns, "pods", pod("bare"))
     job(world, ns, "many", completions=3, parallelism=1)
     one = pods_of(world, ns, "many", 1)[0]
-    for name, named, why in (("a", bare, "pod bare belongs to no Job"), ("b", one, "Job many has 3 completions without indexes")):
+    for name, named, wanted, words in (("a", bare, ("False", "PodIsParticipant"), ("pod bare belongs to no Job", "--seat or spec.seat")),
+                                       ("b", one, ("True", "PodOfJob"), ("unless that Pod is replaced",))):
         world.api.create(ns, "attendees", of_pod(name, "m", named))
         who, condition = participant(world, ns, name)
         assert who == named["metadata"]["uid"], who
-        assert (condition["status"], condition["reason"]) == ("False", "PodIsParticipant"), condition
-        assert why in condition["message"] and "--seat or spec.seat" in condition["message"], condition
+        assert (condition["status"], condition["reason"]) == wanted and all(part in condition["message"] for part in words), condition
     shown(world, ns, "meetings", "m", present=2)
 
 

@@ -178,6 +178,8 @@ konductor_fault(NAME skipped_rounds_open SOURCE plugins/barrier/decide.cpp WORLD
 konductor_fault(NAME state_without_cas SOURCE core/model/primitive_status.cpp WORLD rounds BOUND 200
   FINDS "it opens when|it counts|no longer|a round that opened did not|it goes to round|it fails|deadline|has another answer|at one stroke"
   MEANS "two operators decide the same round, each in its own way")
+konductor_fault(NAME replacement_overtakes SOURCE operator/policies/replacement.cpp WORLD replacements BOUND 60
+  FINDS "it opens when" MEANS "a worker counts twice if its replacement arrives before the old pod is seen to end")
 konductor_fault(NAME former_uid_counts SOURCE core/model/primitive.cpp WORLD rounds BOUND 200
   FINDS ${early} MEANS "a barrier that was created again opens by those who came to the one before")
 

@@ -4,6 +4,7 @@
 #include "tests/sim/lagging_leader.hpp"
 #include "tests/sim/needs/play.hpp"
 #include "tests/sim/pending/play.hpp"
+#include "tests/sim/replacements.hpp"
 #include "tests/sim/stale_leader.hpp"
 #include "tests/sim/store_move.hpp"
 
@@ -41,6 +42,14 @@ FaultWorld lagging_leader() {
             story.run();
             Outcome outcome;
             outcome.violations = story.oracle().violations();
+            return outcome;
+          }};
+}
+
+FaultWorld replacements() {
+  return {"replacements", "replaced workers", [](std::uint64_t seed) {
+            Outcome outcome;
+            outcome.violations = play_replacements(seed);
             return outcome;
           }};
 }
@@ -97,6 +106,7 @@ std::vector<FaultWorld> fault_worlds() {
       of_kind("keys", {.name = "keys", .clients = 30, .limit = 5, .most_units = 2, .storm = true, .turbulent_s = 3}));
   worlds.push_back(of_kind("replace", {.name = "replace", .clients = 12, .limit = 3, .lasting = 300, .namespaces = 2}));
   for (const auto& scenario : round_scenarios()) worlds.push_back(rounds(scenario));
+  worlds.push_back(replacements());
   worlds.push_back({"needs", "several needs", [](std::uint64_t seed) { return needs::play(seed); }});
   worlds.push_back({"windows", "windows", [](std::uint64_t seed) { return needs::play_with_windows(seed); }});
   worlds.push_back({"pending", "pending holders", [](std::uint64_t seed) { return pending::play(seed).outcome; }});

@@ -24,10 +24,12 @@ konductor_test(NAME unit_engine
     engine/kind_machine_stalls_test.cpp
     engine/kind_machine_start_test.cpp
     engine/kind_machine_upkeep_test.cpp
+    engine/replaced_pods_test.cpp
     engine/shared_objects_test.cpp
     engine/turns_test.cpp
     policies/binding_test.cpp
     policies/ledger_rebase_test.cpp
+    policies/replacement_test.cpp
     primitives/due_queue_test.cpp
     primitives/hot_loop_detector_test.cpp
     primitives/next_step_test.cpp

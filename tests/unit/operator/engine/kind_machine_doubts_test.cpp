@@ -25,7 +25,6 @@ using testing::IsEmpty;
 struct Doubtful {
   const char* name;
   json pod;
-  json job;  // null: not asked
   const char* why;
 };
 void PrintTo(const Doubtful& one, std::ostream* out) {
@@ -38,12 +37,7 @@ TEST_P(KindMachineDoubt, counts_the_pod_and_says_so) {
   const auto& one = GetParam();
   begin({a});
   bench.answer(sent.at(0), one.pod);
-  auto next = only();
-  if (!one.job.is_null()) {
-    ASSERT_EQ(about(next), "GET jobs/train");
-    bench.answer(next, one.job);
-    next = only();
-  }
+  const auto next = only();
   ASSERT_EQ(about(next), "PATCH tickets/a/status");
   const auto status = body(next)["status"];
   EXPECT_EQ(status["participant"], "p1");
@@ -56,11 +50,10 @@ TEST_P(KindMachineDoubt, counts_the_pod_and_says_so) {
 }
 
 const Doubtful doubtful[] = {
-    {"bare_pod", pod("p1", 50), nullptr, "belongs to no Job"},
-    {"deployment", owned("p1", "web", "ReplicaSet"), nullptr, "belongs to ReplicaSet web"},
-    {"many_completions", owned("p1", "train"), job_of(5), "Job train has 5 completions without indexes"},
-    {"job_of_no_name", owned("p1", "train/status"), nullptr, "belongs to a Job with an invalid name or UID"},
-    {"job_of_no_uid", owned("p1", std::string(99, 'x')), nullptr, "belongs to a Job with an invalid name or UID"},
+    {"bare_pod", pod("p1", 50), "belongs to no Job"},
+    {"unknown_controller", owned("p1", "web", "Workflow"), "belongs to Workflow web"},
+    {"job_of_no_name", owned("p1", "train/status"), "belongs to a Job with an invalid name or UID"},
+    {"job_of_no_uid", owned("p1", std::string(99, 'x')), "belongs to a Job with an invalid name or UID"},
 };
 INSTANTIATE_TEST_SUITE_P(Each, KindMachineDoubt, testing::ValuesIn(doubtful),
                          [](const auto& test) { return test.param.name; });

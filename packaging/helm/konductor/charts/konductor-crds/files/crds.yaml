@@ -354,7 +354,7 @@ spec:
     name: v1
     schema:
       openAPIV3Schema:
-        description: An Arrival says that a participant has reached a Barrier. It stays when its Pod ends.
+        description: An Arrival says that a participant has reached a Barrier. It stays when its Pod ends, but is denied if it counts by the UID of a Pod that is replaced.
         properties:
           apiVersion:
             description: apiVersion is the group and version of this object.
