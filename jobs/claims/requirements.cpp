@@ -27,8 +27,9 @@
 //
 // A workload can name its primitives in three ways (jobs/workloads/keys.hpp and pod.hpp):
 // - The label "sync.konductor.io/KIND: NAME", or for a Pod the scheduling gate "KIND.sync.konductor.io/NAME".
-// - The for_annotation, which lists items KIND/NAME. It needs the "wait marker", a label or gate that names nothing.
+// - The for_annotation, which lists items KIND/NAME.
 // - An annotation such as "sync.konductor.io/after", from whose items this controller creates an own primitive.
+// The annotations apply only beside a label or gate of Konductor. The "wait marker" is one that names no primitive.
 //
 // `prefix` is "sync.konductor.io/". A workload is `suspended` while it needs claims before it may run. These members of
 // a kind come from its plugin (core/model/kind.hpp):
@@ -259,7 +260,7 @@ void read_item(std::string_view source, core::ListedClaim item, const Workload& 
   add_with_units(workload, state, where, std::move(requirement));
 }
 
-std::string wait_marker(const Workload& workload) {  // the label or gate that activates lists, for messages
+std::string wait_marker(const Workload& workload) {  // for messages
   return workload.type->is_pod() ? fmt::format("scheduling gate {}", wait_gate) : fmt::format("label {}", wait_label);
 }
 
@@ -295,7 +296,7 @@ std::vector<std::string> items_of(const Workload& workload, const std::string& k
 void read_lists(const Workload& workload, Kinds kinds, bool has_label, ParseState& state) {
   std::vector<std::string> keys = {for_annotation};
   state.of_labels = state.requirements.size();
-  const auto for_items = items_of(workload, for_annotation, has_wait_marker(workload), state);
+  const auto for_items = items_of(workload, for_annotation, has_label, state);
   for (auto& item : core::parse_claim_list(for_items, kinds))
     read_item(fmt::format("annotation {}: ", for_annotation), std::move(item), workload, kinds, state);
   // A kind with a `for_job.word` has an annotation of that name, such as "after", for the items of an own primitive.

@@ -44,8 +44,8 @@ std::vector<KeyRow> rows_without_plugins() {
        "KIND.NAME adds the gate KIND.sync.konductor.io/NAME."},
       {Form::scheduling_gate, On::pod, {wait_gate}, "", lists},
       annotation_row(On::both, for_annotation, "KIND/[NAMESPACE/]NAME[=NUMBER][,FIELD=VALUE], ...",
-                     "Lists the primitives that the workload waits for and takes. The workload also needs the label or "
-                     "scheduling gate `wait`."),
+                     "Lists the primitives that the workload waits for and takes. The workload also needs a label or "
+                     "scheduling gate of Konductor, such as `wait`."),
       annotation_row(On::both, priority_annotation, "NUMBER",
                      "Sets the workload's priority in the queue. A workload with a higher number is served first."),
       annotation_row(On::both, stop_annotation, "ANY",

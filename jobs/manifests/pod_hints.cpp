@@ -169,11 +169,6 @@ json pod_hint_checks() {
       hint("variables.isGated || size(variables.idle) == 0",
            "'the annotation ' + variables.idle[0] + ' has no effect on a Pod without a scheduling gate: add " +
                add_gate),
-      hint(fmt::format("size(variables.ours) == 0 || !('{}' in variables.notes) || '{}' in variables.ours",
-                       for_annotation, wait_gate),
-           fmt::format("'the annotation {} needs its own scheduling gate: add {} to ' + variables.place + "
-                       "'spec.schedulingGates'",
-                       for_annotation, wait_gate)),
       hint("size(variables.stray) == 0",
            fmt::format("variables.stray[0] + ' has no effect where it stands: move it to ' + variables.place + "
                        "'metadata.annotations' + (variables.isGated ? '' : ', and add {})",

@@ -25,6 +25,14 @@ def test_a_pod_that_holds_is_replaced_only_after_it_has_ended(world: World) -> N
         assert len(jobs.pods("held")) == 1
 
 
+def test_any_label_makes_a_job_take_what_it_lists(world: World) -> None:
+    with starting_jobs(world) as jobs:
+        world.api.create(jobs.ns, "semaphores", semaphore("other", 1))
+        jobs.create(job("a", annotations={PREFIX + "for": "semaphore/other"}))
+        jobs.pod("a")
+        assert sorted(one["spec"]["semaphore"] for one in world.api.list(jobs.ns, "permits")) == ["other", "q"]
+
+
 def test_parallelism_cannot_be_raised_beyond_the_permits(world: World) -> None:
     with starting_jobs(world, permits=4) as jobs:
         jobs.create(job("label", annotations={PREFIX + "permits": "pods"}), job("list", WAIT, {PREFIX + "for": "semaphore/q=pods"}))

@@ -56,6 +56,7 @@ RIGHT = [
     *(workload(kind, "kueue.x-k8s.io/admission", "example.com/konductor") for kind in KINDS),
     *(workload(kind, GATE, on_pod={**UNTIL, **AFTER, **PERMITS, PREFIX + "ready-timeout": "1m"}) for kind in KINDS),
     *(workload(kind, WAIT, on_pod=FOR) for kind in KINDS),
+    workload("Pod", f"pool.{PREFIX}p", on_pod=FOR),
     *(workload(kind, GATE, on_pod=AFTER, labels={LABEL: "other"}, annotations=PERMITS) for kind in JOBS),
     merged(workload("Pod", LABEL), nested("metadata.labels", {"pod-template-hash": "a"})),  # its Deployment had the warning
 ]
@@ -86,7 +87,6 @@ WRONG = [
     (workload("Pod", WAIT, on_pod={PREFIX + "after": "lease/a," + "job/a," * 40_000}), f"move it to {PREFIX}for"),
     (workload("Job", WAIT, on_pod={PREFIX + "for": "job/a," * 40_000}), f"move it to {PREFIX}after"),
     (workload("Job", GATE, labels={WAIT: "true"}, annotations={PREFIX + "for": "rwlock/a,read Sem/q,permits=2"}), "the same object"),
-    (workload("Pod", GATE, on_pod=FOR), f"add {WAIT} to spec.schedulingGates"),
     (workload("Pod", on_pod=FOR), "for has no effect on a Pod without a scheduling gate"),
     (workload("Deployment", on_pod=AFTER), "to spec.template.spec.schedulingGates"),
     (workload("CronJob", on_pod=UNTIL), "to spec.jobTemplate.spec.template.spec.schedulingGates"),

@@ -66,6 +66,7 @@ TEST(Requirements, come_from_the_label_of_any_declared_kind) {
       {{.labels = {{"sync.konductor.io/wait", "true"}, {widget_label, "w"}},
         .annotations = {{"sync.konductor.io/for", "widget/a"}, {units_annotation, "3"}}},
        "widget a=1, widget w=3"},
+      {{.annotations = {{"sync.konductor.io/for", "widget/a=2, door/d"}}}, "door d=1, widget a=2, widget w=1"},
   };
   for (const auto& [job, expected] : cases) {
     const auto found = needs(job, kinds);

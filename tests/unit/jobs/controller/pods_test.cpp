@@ -28,6 +28,12 @@ TEST(GatedPod, needs_what_its_gates_and_lists_name_and_not_its_labels) {
   EXPECT_THAT(found.ignored, ElementsAre("sync.konductor.io/untill"));
 }
 
+TEST(GatedPod, takes_its_list_behind_any_gate_of_ours) {
+  const auto found = needs(pod({gate}, {{"for", "widget/x"}}));
+  ASSERT_EQ(found.all.size(), 2U) << found.event.message;
+  EXPECT_EQ(to_string(found.all.back()), "widget x");
+}
+
 TEST(GatedPod, is_told_what_to_write_instead) {
   const std::vector<std::pair<json, const char*>> cases = {
       {pod({"widgets.sync.konductor.io/w"}), "The kinds are: widget, lock, chore"},
@@ -36,7 +42,6 @@ TEST(GatedPod, is_told_what_to_write_instead) {
       {pod({"widget-sync.konductor.io/w", gate}), "must be called"},
       {pod({"widget.sync.konductor.io/W"}), "the name of the widget"},
       {pod({jobs::wait_gate}), "scheduling gate sync.konductor.io/wait, but no annotation"},
-      {pod({gate}, {{"for", "widget/x"}}), "but no scheduling gate sync.konductor.io/wait"},
       {pod({"chore.sync.konductor.io/c"}), "kondctl chore run"},
       {pod({gate}, {{"timeout", "1h"}}), "activeDeadlineSeconds"},
       {pod({gate}, {{"on-failure", "Fail"}}), "cannot end a Pod"},
