@@ -78,7 +78,8 @@ kube::Request write_own_primitive(const Workload& workload, const Requirement& r
 
 bool limits_work(const core::KindDeclaration& kind) {
   // A kind with `holders_report` records that work is done, so it makes sense to only wait for such a primitive.
-  return kind.mode == core::Mode::granted && !kind.holders_report;
+  // An item of a kind that `closes` takes its grant in any list.
+  return kind.mode == core::Mode::granted && !kind.holders_report && !kind.closes;
 }
 
 std::string takes_nothing(std::string_view item, std::string_view key) {

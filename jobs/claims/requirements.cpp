@@ -54,6 +54,12 @@ struct ParseState {
   void refuse(std::string why) {
     if (error.empty()) error = std::move(why);
   }
+  /// Returns whether a requirement names the same primitive.
+  [[nodiscard]] bool has(const Requirement& requirement) const {
+    return std::ranges::any_of(requirements, [&](const auto& other) {
+      return other.kind == requirement.kind && other.ns == requirement.ns && other.primitive == requirement.primitive;
+    });
+  }
 };
 
 std::optional<std::int64_t> parse_number(std::string_view text) {
@@ -109,10 +115,7 @@ void add(const Workload& workload, ParseState& state, const std::string& where, 
     return state.refuse(fmt::format("{}: the name of the {} {}", where, requirement.kind->names.singular, *problem));
   if (const auto problem = find_holding_problem(*requirement.kind, workload))
     return state.refuse(fmt::format("{}: {}", where, *problem));
-  const bool is_duplicate = std::ranges::any_of(state.requirements, [&](const auto& other) {
-    return other.kind == requirement.kind && other.ns == requirement.ns && other.primitive == requirement.primitive;
-  });
-  if (is_duplicate) return state.refuse(fmt::format("{} names {} twice", where, to_string(requirement)));
+  if (state.has(requirement)) return state.refuse(fmt::format("{} names {} twice", where, to_string(requirement)));
   requirement.is_irrevocable = workload.type->is_pod();
   state.requirements.push_back(std::move(requirement));
 }
@@ -292,6 +295,28 @@ std::vector<std::string> items_of(const Workload& workload, const std::string& k
   return {};
 }
 
+/// An own primitive remembers that an item was met, so the workload could start after the item's primitive has closed
+/// again. So an item that only names a primitive of a kind that `closes` is read like an item of the for_annotation.
+/// Returns whether the item is of that sort.
+bool read_closing_item(const std::string& key, const std::string& text, const Workload& workload, Kinds kinds,
+                       ParseState& state) {
+  const auto slash = text.find('/');
+  if (slash == std::string::npos || text.find_first_of("=:@{") != std::string::npos) return false;
+  std::string type = kube::in_lower_case(text.substr(0, slash));
+  // As in kubectl, the type may be written KIND.VERSION.GROUP.
+  constexpr std::string_view version = ".v1";
+  if (const auto at = type.find(fmt::format("{}.", version)); at != std::string::npos) type.erase(at, version.size());
+  const auto* kind = core::kind_named(kinds, type);
+  if (kind == nullptr || !kind->closes) return false;
+  const std::string where = fmt::format("annotation {}: {}", key, kube::quoted(text));
+  Requirement requirement{.kind = kind, .primitive = {}};
+  if (const auto problem = read_path(std::string_view(text).substr(slash + 1), workload, requirement))
+    state.refuse(fmt::format("{}: {}", where, *problem));
+  else if (!state.has(requirement))
+    add(workload, state, where, std::move(requirement));
+  return true;
+}
+
 /// Reads the for_annotation, and the annotations that list the items of own primitives.
 void read_lists(const Workload& workload, Kinds kinds, bool has_label, ParseState& state) {
   std::vector<std::string> keys = {for_annotation};
@@ -304,7 +329,9 @@ void read_lists(const Workload& workload, Kinds kinds, bool has_label, ParseStat
     if (kind.for_job.word.empty()) continue;
     const auto& key = keys.emplace_back(prefix + kind.for_job.word);
     refuse_as_label(workload, key, state);
-    auto items = items_of(workload, key, has_label, state);
+    std::vector<std::string> items;
+    for (std::string& item : items_of(workload, key, has_label, state))
+      if (!read_closing_item(key, item, workload, kinds, state)) items.push_back(std::move(item));
     if (!items.empty())
       state.requirements.push_back({.kind = &kind,
                                     .primitive = name_of_own_primitive(workload),

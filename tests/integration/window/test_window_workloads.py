@@ -235,8 +235,22 @@ def test_faults_of_a_window_give_warnings(scene: Scene) -> None:
     assert not scene.claims("windowclaims")
     api.patch(ns, "windows", "typo", {"spec": {"timeZone": "Europe/Berlin"}})
     scene.both_start("typo")
-    scene.jobs.create(job("after", {OURS + "wait": "true"}, {OURS + "after": "window/over"}))
-    scene.jobs.until_event("after", "NothingTaken: window/over")
+
+
+def test_a_window_in_after_must_be_open_at_the_start(scene: Scene) -> None:
+    api, ns, after = scene.world.api, scene.ns, "window/w, job/load"
+    scene.create(window("w", "Open"))
+    scene.jobs.create(job("load", {}, suspend=False), job("a", {OURS + "wait": "true"}, {OURS + "after": after}))
+    scene.pods.create("a", OURS + "wait", after=after)
+    scene.both_wait("a", "it waits for job/load, by gate")
+    api.patch(ns, "windows", "w", {"spec": {"override": {"phase": "Closed"}}})
+    scene.both_wait("a", "window w")
+    scene.jobs.succeed("load")
+    wait_for("the dependency is met", lambda: [one["status"]["phase"] for one in api.list(ns, "gates")] == ["Open"] * 2)
+    scene.both_wait("a", "window w")
+    api.patch(ns, "windows", "w", {"spec": {"override": {"phase": "Open"}}})
+    scene.both_start("a")
+    assert not [one for one in scene.jobs.events("a") if "NothingTaken" in one]
 
 
 @pytest.mark.long

@@ -6,6 +6,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <numeric>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -66,6 +68,39 @@ class DoorBench : public JobBench {
   explicit DoorBench(std::initializer_list<json> doors) : DoorBench(std::vector<json>(doors)) {}
   void show(const json& object) { machine.on_primitive(1, event_about(kube::ViewEvent::Kind::apply, object)); }
 };
+
+TEST(ClosedPrimitive, is_taken_if_a_job_lists_it_as_a_dependency) {
+  const std::vector<std::pair<const char*, const char*>> cases = {
+      {"door/d", "door d; widget w; "},
+      {"job/a, Doors/team/d, job/b", "job/a, job/b; door team/d; widget w; "},
+      {"door.v1.sync.konductor.io/d, door/ns/d", "door d; widget w; "},
+      {"door/d=Open, door/d:Ready, door.example.com/d", "door/d=Open, door/d:Ready, door.example.com/d; widget w; "},
+      {"widget/x", "widget/x; widget w; "},
+      {"door/D", ""}};
+  const auto all = kinds();
+  for (const auto& [list, expected] : cases) {
+    const JobObject job{.annotations = {{"sync.konductor.io/after", list}}};
+    const auto found = jobs::requirements_of(*jobs::parse_workload(job.object()), all);
+    std::string own;
+    std::set<std::string> taken;
+    for (const auto& one : found.all) {
+      if (one.is_own())
+        own = one.items_text() + "; ";
+      else
+        taken.insert(to_string(one) + "; ");
+    }
+    EXPECT_EQ(std::accumulate(taken.begin(), taken.end(), own), expected) << found.event.message;
+  }
+}
+
+TEST(ClosedPrimitive, may_be_in_both_lists) {
+  JobObject job = job_for("door/d");
+  job.annotations.emplace_back("sync.konductor.io/after", "door/d");
+  const auto all = kinds();
+  const auto found = jobs::requirements_of(*jobs::parse_workload(job.object()), all);
+  EXPECT_EQ(found.all.size(), 1U) << found.event.message;
+  EXPECT_FALSE(found.nothing_taken);
+}
 
 TEST(ClosedPrimitive, lets_a_job_ask_for_nothing_until_it_opens) {
   DoorBench bench({door("Closed")});
