@@ -342,6 +342,30 @@ bool lacks_held(const Claims& claims, const Requirements& requirements) {
                              [&](const auto& item) { return item.is_held() && !is_met(item, claims); });
 }
 
+std::optional<kube::Duration> time_to_give_up(const Claims& claims, const Requirements& requirements) {
+  // The operator may answer a claim a moment before it grants the claim, or opens the primitive.
+  constexpr kube::Duration moment = std::chrono::seconds{1};
+  // A new own primitive may watch objects that satisfy it for about ten seconds, in case they are being replaced.
+  constexpr kube::Duration settling_time = std::chrono::seconds{15};
+  for (const Requirement& requirement : requirements.all) {
+    if (is_met(requirement, claims)) continue;
+    const bool is_stale = requirement.watched != nullptr && requirement.watched->state.is_stale;
+    if (is_stale) continue;
+    if (requirement.is_closed()) return moment;
+    const auto* managed = claim_for(requirement, claims);
+    if (requirement.is_own()) {
+      if (requirement.is_current()) return settling_time;
+    } else if (is_decided_on_claim(requirement)) {
+      if (managed != nullptr && managed->claim.status.acknowledged && !managed->claim.stands_by()) return moment;
+    } else {
+      // A primitive that counts claims may open by this workload's claim.
+      const bool will_ask = requirement.kind->mode == Mode::counted && !requirement.primitive_uid.empty();
+      if (managed != nullptr || !will_ask) return moment;
+    }
+  }
+  return std::nullopt;
+}
+
 const ManagedClaim* done_claim(const Claims& claims, const Requirements& requirements) {
   for (const auto& requirement : requirements.all) {
     const auto* claim = claim_for(requirement, claims);

@@ -62,6 +62,7 @@ struct StepContext {
   bool follows_throttled = false;        // a throttled workload with equal requirements goes first
   bool insists_while_throttled = false;  // like `insists`, while it waits for a consumed grant
   GateHistory gates = {};                // only for a Pod
+  bool cannot_start_now = false;         // WaitOptions::forbids_waiting(), and its time_to_give_up() has passed
 };
 
 /// Returns the next step towards meeting all requirements of a workload that has not started. The result does not
@@ -84,6 +85,10 @@ enum class RequirementStage {
 [[nodiscard]] bool lacks_held(const Claims& claims, const Requirements& requirements);
 /// Returns the requirements for consumed grants. They come last in `requirements.all`.
 [[nodiscard]] std::span<const Requirement> consumed_of(const Requirements& requirements);
+
+/// For a workload that must start now or fail. If a primitive blocks the workload, returns for how long that must last
+/// before the workload gives up. Returns nothing if the workload proceeds, or if the operator has yet to answer.
+[[nodiscard]] std::optional<kube::Duration> time_to_give_up(const Claims& claims, const Requirements& requirements);
 
 /// Returns the claim that says that the workload's work is done already, or null.
 [[nodiscard]] const ManagedClaim* done_claim(const Claims& claims, const Requirements& requirements);

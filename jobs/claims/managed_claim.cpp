@@ -281,6 +281,9 @@ kube::Request create_claim(const Workload& workload, const Requirement& requirem
   if (!kind.units_field.empty()) spec[kind.units_field] = requirement.units;
   if (requirement.round > 0) spec[kind.wait.round_field] = requirement.round;
   if (kind.offers_lifetime()) spec["lifetime"] = to_string(lifetime_for(*workload.type));
+  // A claim that does not wait preempts no holder. A denied claim is final, so the workload must then be failed.
+  const bool is_single_try = options.forbids_waiting() && workload.type->can_be_failed();
+  if (is_single_try && requirement.is_held() && intent == core::Intent::acquire) spec["wait"] = false;
   const std::string api_version = kind.group_version();
   json object = {{"apiVersion", api_version},
                  {"kind", kind.claim.kind},

@@ -13,18 +13,21 @@ namespace {
 
 // Each read_ function reads one annotation, whose `value` is in lower case. It returns advice if the value is invalid.
 
-std::string read_timeout(const std::string& value, std::optional<kube::Duration>& into) {
+std::string read_ready_timeout(const std::string& value, WaitOptions& options) {
   const auto timeout = kube::parse_duration_with_days(value);
   if (!timeout || timeout->count() <= 0) return "write a duration such as 90m, 6h or 2d";
-  into = *timeout;
+  options.ready_timeout = *timeout;
   return {};
 }
 
 /// Ignores a key that is no option. Each NAME_annotation is a key with the `prefix` "sync.konductor.io/" (keys.hpp).
 std::string read_option(const Workload& workload, const std::string& key, const std::string& value,
                         WaitOptions& options) {
-  if (key == timeout_annotation) return read_timeout(value, options.timeout);
-  if (key == pending_timeout_annotation) {
+  if (key == timeout_annotation) {
+    const auto timeout = kube::parse_duration_with_days(value == "0" ? "0s" : value);
+    if (!timeout) return "write a duration such as 90m, 6h or 2d";
+    options.timeout = *timeout;
+  } else if (key == pending_timeout_annotation) {
     const auto timeout = parse_pending_timeout(value);
     options.pending_timeout = timeout ? *timeout : no_pending_timeout;  // a mistyped "never" must not fail the Job
     if (!timeout) return timeout.error().detail;
@@ -51,7 +54,7 @@ std::string read_pod_option(const Workload& pod, const std::string& key, const s
   if (key == timeout_annotation || (key == on_failure_annotation && value == "fail"))
     return "Konductor cannot end a Pod. Remove the annotation. Set activeDeadlineSeconds on the Pod's Job, or let a "
            "suspended Job wait";
-  if (key == ready_timeout_annotation) return read_timeout(value, options.ready_timeout);
+  if (key == ready_timeout_annotation) return read_ready_timeout(value, options);
   if (key != until_annotation) return read_option(pod, key, value, options);
   if (value != "ready") return "write Ready. Without the annotation, the Pod holds until it has ended";
   options.holds_until_ready = true;

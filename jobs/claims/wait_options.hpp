@@ -25,6 +25,9 @@ struct WaitOptions {
   // Only for Pods.
   bool holds_until_ready = false;                    // the Pod releases its grants when it is ready
   std::optional<kube::Duration> ready_timeout = {};  // it also releases them this long after its gates opened
+
+  /// Returns whether the workload must start now or fail.
+  [[nodiscard]] bool forbids_waiting() const { return timeout == kube::Duration{0}; }
 };
 
 /// Parses a duration or "never", in any letter case. The error has only advice, such as "write a duration ...".

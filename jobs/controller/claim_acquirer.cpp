@@ -79,7 +79,23 @@ StepContext ClaimAcquirer::update(const std::string& key, const KnownWorkload& k
       parts_.due.add(key, now.mono + long_wait - consumed_wait % long_wait);
   }
   join_queues(key, known, requirements, consumed_wait, context);
+  if (requirements.options.forbids_waiting() && known.workload && known.workload->is_waiting()) {
+    context.is_first = true;  // only its own claims can show whether its grants are free
+    context.cannot_start_now = time_blockage(key, time_to_give_up(known.claims, requirements), now);
+  } else {
+    state.blocked = {};
+  }
   return context;
+}
+
+/// Times how long the workload has been blocked, and returns whether that has lasted for `limit`, which is the result
+/// of time_to_give_up().
+bool ClaimAcquirer::time_blockage(const std::string& key, std::optional<kube::Duration> limit, Now now) {
+  const auto since = workloads_[key].blocked.since(limit ? kube::to_string(*limit) : "", now.mono);
+  if (!limit) return false;
+  if (now.mono >= since + *limit) return true;
+  parts_.due.add(key, since + *limit);
+  return false;
 }
 
 /// Updates the workload's entries in the three WaitQueues, and sets the fields of `context` that depend on them.

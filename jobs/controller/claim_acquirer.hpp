@@ -46,6 +46,7 @@ class ClaimAcquirer {
     kube::MonoTime primitive_lags_until{};  // until then the watch may lag behind our write
     StateTimer awaited;                     // keyed by the UID and intent of the awaited_claim()
     StateTimer idle;                        // since when the held_grant() has idled for a consumed grant
+    StateTimer blocked;                     // keyed by the workload's time_to_give_up()
     std::string verified_for;               // the workload's resourceVersion that `verified` applies to
     std::set<std::string> verified;         // UIDs of the claims that a GET has shown since then
     int yields = 0;                         // how many reservations it has given up
@@ -57,6 +58,7 @@ class ClaimAcquirer {
   [[nodiscard]] bool counts_predecessor(const Workload& workload, const Requirement& requirement) const;
   void join_queues(const std::string& key, const KnownWorkload& known, const Requirements& requirements,
                    kube::Duration consumed_wait, StepContext& context);
+  bool time_blockage(const std::string& key, std::optional<kube::Duration> limit, kube::Now now);
   void set_demand(WaitQueues& queues, const std::string& key, std::optional<Demand> demand);
   void send(const ManagedClaim& claim, Verb verb, kube::Request request);
 

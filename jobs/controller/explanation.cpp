@@ -280,7 +280,7 @@ Explanation explain(const Workload& workload, const Claims& claims, const Requir
     return {{/*warning=*/true, core::done_already,
              fmt::format("{}. This {} is not started: delete it", describe_claim(*done), workload.type->kind)}};
   }
-  if (const auto failure = failure_of(workload, claims, requirements, context.now)) {
+  if (const auto failure = failure_of(workload, claims, requirements, context)) {
     const Requirement* failed = failure->requirement;
     const bool has_state = failed != nullptr && failed->watched != nullptr;
     return {.event = failure->why, .requirement = failed, .cause = has_state ? failed->watched->message : ""};

@@ -25,11 +25,13 @@ std::optional<std::string> find_claim_failure(const Requirement& requirement, co
 std::optional<kube::WallTime> deadline_of(const Workload& workload, const Requirements& requirements) {
   if (!workload.suspended || workload.is_over() || !workload.suspended_since || !requirements.options.timeout)
     return std::nullopt;
+  // A workload that must start now needs time to ask. This deadline ends its wait if it gets no answer.
+  if (requirements.options.forbids_waiting()) return *workload.suspended_since + std::chrono::minutes{1};
   return *workload.suspended_since + *requirements.options.timeout;
 }
 
 std::optional<Failure> failure_of(const Workload& workload, const Claims& claims, const Requirements& requirements,
-                                  kube::WallTime now) {
+                                  const StepContext& context) {
   const WaitOptions& options = requirements.options;
   const bool can_fail = workload.type->can_be_failed();
   // A running workload can fail only in one way: newer work supersedes its claim, and the workload's annotation asks to
@@ -52,7 +54,7 @@ std::optional<Failure> failure_of(const Workload& workload, const Claims& claims
     if (ends_workload) return failure;
   }
   const auto deadline = deadline_of(workload, requirements);
-  if (!deadline || !options.timeout || now < *deadline) return failure;
+  if (!deadline || !options.timeout || (context.now < *deadline && !context.cannot_start_now)) return failure;
   const auto why = fmt::format("the {} did not start within its timeout of {}", workload.type->kind,
                                kube::to_string(*options.timeout));
   return Failure{{/*warning=*/true, wait_timed_out, why}, can_fail};

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "core/model/plan.hpp"
+#include "jobs/claims/claim_step.hpp"
 #include "jobs/claims/managed_claim.hpp"
 #include "jobs/claims/reasons.hpp"
 #include "jobs/claims/requirements.hpp"
@@ -17,7 +18,7 @@ struct Failure {
 };
 
 [[nodiscard]] std::optional<Failure> failure_of(const Workload& workload, const Claims& claims,
-                                                const Requirements& requirements, kube::WallTime now);
+                                                const Requirements& requirements, const StepContext& context);
 
 /// Returns when the timeout of a waiting workload expires, or nothing if it has none.
 [[nodiscard]] std::optional<kube::WallTime> deadline_of(const Workload& workload, const Requirements& requirements);

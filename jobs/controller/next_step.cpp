@@ -63,7 +63,7 @@ Step next_step(const Workload* workload, const Claims& claims, const Requirement
   if (!is_over && !workload->suspended && workload->type->is_pod())
     return step_of_running_pod(*workload, claims, requirements.options, context.now);
   if (!is_over && !workload->suspended)
-    return {failure_of(*workload, claims, requirements, context.now) ? Step::Kind::fail : Step::Kind::none};
+    return {failure_of(*workload, claims, requirements, context) ? Step::Kind::fail : Step::Kind::none};
   // The workload is over or suspended. First release the claims of its last run.
   const Workload* last_state = workload == nullptr ? context.deleted : workload;
   for (const auto& claim : claims) {
@@ -78,7 +78,7 @@ Step next_step(const Workload* workload, const Claims& claims, const Requirement
     return {};
   // The workload waits. It ends without a run if a claim says that its work is done already, or if it can never start.
   if (workload->type->is_batch_job() && done_claim(claims, requirements) != nullptr) return {Step::Kind::complete};
-  if (const auto failure = failure_of(*workload, claims, requirements, context.now); failure && failure->ends_workload)
+  if (const auto failure = failure_of(*workload, claims, requirements, context); failure && failure->ends_workload)
     return {Step::Kind::fail};
   return next_claim_step(claims, requirements, context);
 }

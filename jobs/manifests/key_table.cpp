@@ -51,7 +51,8 @@ std::vector<KeyRow> rows_without_plugins() {
       annotation_row(On::both, stop_annotation, "ANY",
                      "The workload stays out of the queue, and does not start, until you remove this annotation."),
       annotation_row(On::job, timeout_annotation, "DURATION",
-                     "The Job fails if it has waited this long, counted from its creation or its last suspension."),
+                     "The Job fails if it has waited this long, counted from its creation or its last suspension. "
+                     "With `0s`, the Job starts now or fails."),
       annotation_row(On::job, pending_timeout_annotation, "DURATION|never",
                      "The Job fails if none of its containers has started this long after Konductor started the Job. "
                      "The value `never` turns off a default that the administrator has set."),

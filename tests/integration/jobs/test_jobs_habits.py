@@ -6,8 +6,8 @@ import json
 
 import pytest
 from harness.jobs import LABEL, Jobs, Object, job, policies, starting_jobs
-from harness.kinds import semaphore
-from harness.pipelines import PREFIX, until_reason
+from harness.kinds import LEASE, RATE_LIMIT, barrier, semaphore
+from harness.pipelines import PREFIX, failure, needing, until_reason
 from harness.pods import pod_exists
 from harness.world import World, wait_for
 
@@ -31,6 +31,20 @@ def test_any_label_makes_a_job_take_what_it_lists(world: World) -> None:
         jobs.create(job("a", annotations={PREFIX + "for": "semaphore/other"}))
         jobs.pod("a")
         assert sorted(one["spec"]["semaphore"] for one in world.api.list(jobs.ns, "permits")) == ["other", "q"]
+
+
+def test_a_job_with_a_timeout_of_zero_starts_now_or_fails(world: World) -> None:
+    with starting_jobs(world) as jobs:
+        for kind, name, spec in ((LEASE, "l", {"preemptionPolicy": "PreemptLowerPriority"}), (RATE_LIMIT, "r", {"limit": 1, "per": "1h"})):
+            world.api.create(jobs.ns, kind.plural, kind.primitive(name, **spec))
+        world.api.create(jobs.ns, "barriers", barrier("b", 1))
+        world.api.create(jobs.ns, "barriers", barrier("two", 2))
+        jobs.create(needing("free", "semaphore/q, lease/l, ratelimit/r, barrier/b", timeout="0s"))
+        jobs.pod("free")
+        blocked = {"full": "semaphore/q", "held": "lease/l", "used-up": "ratelimit/r", "alone": "barrier/two", "absent": "window/none"}
+        jobs.create(*(needing(name, item, timeout="0s", priority="9") for name, item in blocked.items()))
+        assert {failure(jobs, name)["reason"] for name in blocked} == {"WaitTimedOut"}
+        assert not [one for one in jobs.events("free") if "RevocationIgnored" in one]
 
 
 def test_parallelism_cannot_be_raised_beyond_the_permits(world: World) -> None:

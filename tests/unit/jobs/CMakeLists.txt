@@ -21,6 +21,7 @@ konductor_test(NAME unit_jobs
     claims/several_requirements_test.cpp
     controller/start_check_test.cpp
     controller/undone_writes_test.cpp
+    controller/zero_timeout_test.cpp
     workloads/pod_start_test.cpp
     workloads/workload_table_test.cpp
     workloads/workloads_test.cpp

@@ -207,6 +207,17 @@ TEST_F(OwnPrimitive, does_not_keep_a_job_beyond_its_timeout) {
   EXPECT_EQ(body(bench.only())["status"]["conditions"][0]["reason"], "WaitTimedOut");
 }
 
+TEST_F(OwnPrimitive, gets_time_to_open_for_a_job_that_must_start_now) {
+  JobObject job = follower("job/a", {{jobs::timeout_annotation, "0s"}});
+  job.created_s = 3000;
+  start({job.object()}, {own_widget("Waiting")});
+  EXPECT_THAT(bench.work(), IsEmpty());
+  bench.pass(14s);
+  EXPECT_THAT(bench.work(), IsEmpty());
+  bench.pass(1s);
+  EXPECT_EQ(body(bench.only())["status"]["conditions"][0]["reason"], "WaitTimedOut");
+}
+
 TEST_F(OwnPrimitive, has_its_complaints_shown_on_the_job) {
   start({follower("job/a").object()}, {own_widget("Waiting", "Missing")});
   bench.work();

@@ -101,7 +101,7 @@ TEST(Requirements, that_are_wrong_are_refused_with_the_name_of_the_label_or_anno
       {{.labels = {{"konductor.io/widget", "w"}}}, "label konductor.io/widget must be called sync.konductor.io/widget"},
       {{.annotations = {{jobs::priority_annotation, "high"}}}, "priority is \"high\": write a whole number"},
       {{.annotations = {{jobs::timeout_annotation, "1w"}}}, "6h or 2d"},
-      {{.annotations = {{jobs::timeout_annotation, "0s"}}}, "write a duration"},
+      {{.annotations = {{jobs::timeout_annotation, "-1s"}}}, "write a duration"},
       {{.annotations = {{jobs::on_failure_annotation, "skip"}}}, "write Fail or Wait"},
       {{.annotations = {{jobs::replacement_annotation, "true"}}}, "write Failed or TerminatingOrFailed"},
       {listed(""), "for is empty"},
