@@ -9304,6 +9304,254 @@ kind: ValidatingAdmissionPolicy
 metadata:
   labels:
     app.kubernetes.io/part-of: konductor
+  name: konductor-job-checks
+spec:
+  failurePolicy: Ignore
+  matchConditions:
+  - expression: "!dyn(object).metadata.?ownerReferences.orValue([]).exists(o, o.?controller.orValue(false)) && (request.kind.kind == 'CronJob' || (size(object.metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) || ['sync.konductor.io/after', 'sync.konductor.io/barrier', 'sync.konductor.io/for', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/ratelimit', 'sync.konductor.io/rwlock', 'sync.konductor.io/semaphore', 'sync.konductor.io/wait', 'sync.konductor.io/window'].exists(k, k in object.metadata.?annotations.orValue({}))) && (oldObject == null ? !(request.kind.kind == 'JobSet' ? ['velero.io/restore-name', 'kueue.x-k8s.io/multikueue-origin'] : request.kind.kind == 'TaskRun' ? ['tekton.dev/pipelineRunUID', 'velero.io/restore-name', 'kueue.x-k8s.io/multikueue-origin'] : request.kind.kind == 'PipelineRun' ? ['tekton.dev/pipelineRunUID', 'velero.io/restore-name', 'kueue.x-k8s.io/multikueue-origin'] : request.kind.kind == 'Workflow' ? ['velero.io/restore-name', 'kueue.x-k8s.io/multikueue-origin'] : request.kind.kind == 'SparkApplication' ? ['velero.io/restore-name', 'kueue.x-k8s.io/multikueue-origin'] : request.kind.kind == 'TrainJob' ? ['velero.io/restore-name', 'kueue.x-k8s.io/multikueue-origin'] : request.kind.kind == 'PyTorchJob' ? ['velero.io/restore-name', 'kueue.x-k8s.io/multikueue-origin'] : request.kind.kind == 'MPIJob' ? ['velero.io/restore-name', 'kueue.x-k8s.io/multikueue-origin'] : ['velero.io/restore-name', 'kueue.x-k8s.io/multikueue-origin']).exists(l, l in object.metadata.?labels.orValue({})) : !object.metadata.?deletionTimestamp.hasValue()) && (oldObject == null || request.kind.kind == 'CronJob' || ['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/pending-timeout', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/timeout'].exists(k, object.metadata.?annotations.orValue({})[?k] != oldObject.metadata.?annotations.orValue({})[?k]))"
+    name: is-applied-and-names-konductor
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - batch
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - cronjobs
+      scope: "*"
+    - apiGroups:
+      - batch
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - jobs
+      scope: "*"
+    - apiGroups:
+      - jobset.x-k8s.io
+      apiVersions:
+      - v1alpha2
+      operations:
+      - CREATE
+      resources:
+      - jobsets
+      scope: "*"
+    - apiGroups:
+      - tekton.dev
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      resources:
+      - taskruns
+      scope: "*"
+    - apiGroups:
+      - tekton.dev
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      resources:
+      - pipelineruns
+      scope: "*"
+    - apiGroups:
+      - argoproj.io
+      apiVersions:
+      - v1alpha1
+      operations:
+      - CREATE
+      resources:
+      - workflows
+      scope: "*"
+    - apiGroups:
+      - sparkoperator.k8s.io
+      apiVersions:
+      - v1beta2
+      operations:
+      - CREATE
+      resources:
+      - sparkapplications
+      scope: "*"
+    - apiGroups:
+      - trainer.kubeflow.org
+      apiVersions:
+      - v1alpha1
+      operations:
+      - CREATE
+      resources:
+      - trainjobs
+      scope: "*"
+    - apiGroups:
+      - kubeflow.org
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      resources:
+      - pytorchjobs
+      scope: "*"
+    - apiGroups:
+      - kubeflow.org
+      apiVersions:
+      - v2beta1
+      operations:
+      - CREATE
+      resources:
+      - mpijobs
+      scope: "*"
+  validations:
+  - expression: "!variables.isNotSuspended || oldObject != null && (!(request.kind.kind == 'CronJob') || variables.isNotSuspendedBefore)"
+    messageExpression: "'this ' + request.kind.kind + ' has a label that makes it wait for its turn: set ' + variables.suspend + '. Otherwise it runs without its limit. If you cannot set that field, see docs/impose.md' + variables.howToInstall"
+    reason: Forbidden
+  - expression: "!variables.isKueueFirst || oldObject != null && (!(request.kind.kind == 'CronJob') || variables.isKueueFirstBefore)"
+    messageExpression: "'this Job also has the label kueue.x-k8s.io/queue-name, so Kueue starts it, and it does not wait for Konductor. Kueue adds that label by itself if a LocalQueue is called default. To wait for both, create it with the annotation kueue.x-k8s.io/admission-gated-by: sync.konductor.io/jobs' + variables.howToInstall"
+    reason: Forbidden
+  - expression: "!variables.hasLabelOutside || oldObject != null && (!(request.kind.kind == 'CronJob') || variables.hasLabelOutsideBefore)"
+    messageExpression: "'a label of Konductor on a CronJob does not limit its Jobs: move it to spec.jobTemplate.metadata.labels, and set ' + variables.suspend + variables.howToInstall"
+    reason: Forbidden
+  - expression: "!variables.hasListOutside || oldObject != null && (!(request.kind.kind == 'CronJob') || variables.hasListOutsideBefore)"
+    messageExpression: "'the annotation sync.konductor.io/after or sync.konductor.io/for on a CronJob does not make its Jobs wait: move it to spec.jobTemplate.metadata.annotations, add a label such as sync.konductor.io/wait: \"true\" to ' + variables.place + 'metadata.labels, and set ' + variables.suspend + variables.howToInstall"
+    reason: Forbidden
+  - expression: "!variables.hasOnlyList || oldObject != null && (!(request.kind.kind == 'CronJob') || variables.hasOnlyListBefore)"
+    messageExpression: "'the annotation sync.konductor.io/after or sync.konductor.io/for has no effect without a label of Konductor: add a label such as sync.konductor.io/wait: \"true\" to ' + variables.place + 'metadata.labels, and set ' + variables.suspend + variables.howToInstall"
+    reason: Forbidden
+  - expression: "!variables.hasLabelAsNote || oldObject != null && (!(request.kind.kind == 'CronJob') || variables.hasLabelAsNoteBefore)"
+    messageExpression: "'sync.konductor.io/KIND limits nothing as an annotation: move it to ' + variables.place + 'metadata.labels, and set ' + variables.suspend + variables.howToInstall"
+    reason: Forbidden
+  - expression: "!variables.hasLabel || !('sync.konductor.io/timeout' in variables.notes) || string(variables.notes['sync.konductor.io/timeout']).matches(r'(?i)^\\s*(0|(([0-9]+\\.?[0-9]*|\\.[0-9]+)([dhms]|[mnu\\x{b5}\\x{3bc}]s))+)\\s*$') || oldObject != null && variables.hasLabelBefore && variables.notesBefore[?'sync.konductor.io/timeout'] == variables.notes[?'sync.konductor.io/timeout']"
+    message: annotation sync.konductor.io/timeout must be a duration such as 0s, 90m, 6h or 2d
+    reason: Forbidden
+  - expression: "!variables.hasLabel || !('sync.konductor.io/pending-timeout' in variables.notes) || string(variables.notes['sync.konductor.io/pending-timeout']).matches(r'(?i)^\\s*(never)\\s*$') || string(variables.notes['sync.konductor.io/pending-timeout']).matches(r'(?i)^\\s*((([0-9]+\\.?[0-9]*|\\.[0-9]+)([dhms]|[mnu\\x{b5}\\x{3bc}]s))+)\\s*$') && string(variables.notes['sync.konductor.io/pending-timeout']).matches('[1-9]') || oldObject != null && variables.hasLabelBefore && variables.notesBefore[?'sync.konductor.io/pending-timeout'] == variables.notes[?'sync.konductor.io/pending-timeout']"
+    message: annotation sync.konductor.io/pending-timeout must be a duration above zero, such as 15m or 2h, or never
+    reason: Forbidden
+  - expression: "!variables.hasLabel || !('sync.konductor.io/priority' in variables.notes) || string(variables.notes['sync.konductor.io/priority']).matches(r'(?i)^\\s*(-?0*[0-9]{1,10})\\s*$') && int(string(variables.notes['sync.konductor.io/priority']).trim()) >= -2147483648 && int(string(variables.notes['sync.konductor.io/priority']).trim()) <= 2147483647 || oldObject != null && variables.hasLabelBefore && variables.notesBefore[?'sync.konductor.io/priority'] == variables.notes[?'sync.konductor.io/priority']"
+    message: annotation sync.konductor.io/priority must be a whole number of 32 bits, in quotes. A higher number is served first
+    reason: Forbidden
+  - expression: "!variables.hasLabel || !('sync.konductor.io/on-failure' in variables.notes) || string(variables.notes['sync.konductor.io/on-failure']).matches(r'(?i)^\\s*(fail|wait)\\s*$') || oldObject != null && variables.hasLabelBefore && variables.notesBefore[?'sync.konductor.io/on-failure'] == variables.notes[?'sync.konductor.io/on-failure']"
+    message: annotation sync.konductor.io/on-failure must be Fail or Wait
+    reason: Forbidden
+  - expression: "!variables.hasLabel || !('sync.konductor.io/on-replace' in variables.notes) || string(variables.notes['sync.konductor.io/on-replace']).matches(r'(?i)^\\s*(cancel|finish)\\s*$') || oldObject != null && variables.hasLabelBefore && variables.notesBefore[?'sync.konductor.io/on-replace'] == variables.notes[?'sync.konductor.io/on-replace']"
+    message: annotation sync.konductor.io/on-replace must be Cancel or Finish
+    reason: Forbidden
+  - expression: "!variables.hasLabel || !('sync.konductor.io/on-replace' in variables.notes) || !(request.kind.kind in ['JobSet', 'Workflow', 'SparkApplication', 'TrainJob', 'PyTorchJob', 'MPIJob']) || !string(variables.notes['sync.konductor.io/on-replace']).matches(r'(?i)^\\s*(cancel)\\s*$') || oldObject != null && variables.hasLabelBefore && variables.notesBefore[?'sync.konductor.io/on-replace'] == variables.notes[?'sync.konductor.io/on-replace']"
+    message: annotation sync.konductor.io/on-replace must be Finish, because Konductor cannot cancel a workload of this type
+    reason: Forbidden
+  - expression: "!variables.hasLabel || !('sync.konductor.io/pod-replacement-policy' in variables.notes) || string(variables.notes['sync.konductor.io/pod-replacement-policy']).matches(r'(?i)^\\s*(failed|terminatingorfailed)\\s*$') || oldObject != null && variables.hasLabelBefore && variables.notesBefore[?'sync.konductor.io/pod-replacement-policy'] == variables.notes[?'sync.konductor.io/pod-replacement-policy']"
+    message: annotation sync.konductor.io/pod-replacement-policy must be Failed or TerminatingOrFailed
+    reason: Forbidden
+  - expression: "!variables.hasLabel || !('sync.konductor.io/for' in variables.notes) || string(variables.notes['sync.konductor.io/for']).matches(r'^[,\\s]*[^,\\s=/]+/') || oldObject != null && variables.hasLabelBefore && variables.notesBefore[?'sync.konductor.io/for'] == variables.notes[?'sync.konductor.io/for']"
+    message: annotation sync.konductor.io/for must be a list of primitives, each as KIND/NAME
+    reason: Forbidden
+  - expression: "!variables.hasLabel || !('sync.konductor.io/round' in variables.notes) || string(variables.notes['sync.konductor.io/round']).matches(r'(?i)^\\s*(-?0*[0-9]{1,10})\\s*$') && int(string(variables.notes['sync.konductor.io/round']).trim()) >= 1 && int(string(variables.notes['sync.konductor.io/round']).trim()) <= 2147483647 || !('sync.konductor.io/barrier' in variables.labels || variables.notes[?'sync.konductor.io/for'].orValue('').matches(r'(?i)(^|[,\\s])\\Qbarrier\\E/')) || oldObject != null && variables.hasLabelBefore && variables.notesBefore[?'sync.konductor.io/round'] == variables.notes[?'sync.konductor.io/round']"
+    message: annotation sync.konductor.io/round must be a whole number of at least 1, in quotes
+    reason: Forbidden
+  - expression: "!variables.hasLabel || !('sync.konductor.io/after' in variables.notes) || string(variables.notes['sync.konductor.io/after']).matches(r'[^,\\s]') || oldObject != null && variables.hasLabelBefore && variables.notesBefore[?'sync.konductor.io/after'] == variables.notes[?'sync.konductor.io/after']"
+    message: annotation sync.konductor.io/after must be a list of objects, each as TYPE/NAME
+    reason: Forbidden
+  - expression: "!variables.hasLabel || !('sync.konductor.io/count' in variables.notes) || !(request.kind.kind in ['TaskRun', 'PipelineRun', 'Workflow', 'SparkApplication', 'TrainJob', 'PyTorchJob', 'MPIJob']) || string(variables.notes['sync.konductor.io/count']).matches(r'(?i)^\\s*(-?0*[0-9]{1,10})\\s*$') && int(string(variables.notes['sync.konductor.io/count']).trim()) >= 1 && int(string(variables.notes['sync.konductor.io/count']).trim()) <= 2147483647 || !('sync.konductor.io/pool' in variables.labels || variables.notes[?'sync.konductor.io/for'].orValue('').matches(r'(?i)(^|[,\\s])\\Qpool\\E/')) || oldObject != null && variables.hasLabelBefore && variables.notesBefore[?'sync.konductor.io/count'] == variables.notes[?'sync.konductor.io/count']"
+    message: annotation sync.konductor.io/count must be a whole number of at least 1, in quotes. Konductor cannot count the Pods of this type
+    reason: Forbidden
+  - expression: "!variables.hasLabel || !('sync.konductor.io/count' in variables.notes) || string(variables.notes['sync.konductor.io/count']) == 'pods' || string(variables.notes['sync.konductor.io/count']).matches(r'(?i)^\\s*(-?0*[0-9]{1,10})\\s*$') && int(string(variables.notes['sync.konductor.io/count']).trim()) >= 1 && int(string(variables.notes['sync.konductor.io/count']).trim()) <= 2147483647 || !('sync.konductor.io/pool' in variables.labels || variables.notes[?'sync.konductor.io/for'].orValue('').matches(r'(?i)(^|[,\\s])\\Qpool\\E/')) || oldObject != null && variables.hasLabelBefore && variables.notesBefore[?'sync.konductor.io/count'] == variables.notes[?'sync.konductor.io/count']"
+    message: "annotation sync.konductor.io/count must be \"pods\" or a whole number of at least 1, in quotes"
+    reason: Forbidden
+  - expression: "!variables.hasLabel || !('sync.konductor.io/rwlock-mode' in variables.notes) || string(variables.notes['sync.konductor.io/rwlock-mode']).matches(r'(?i)^\\s*(|[-_]*R[-_]*e[-_]*a[-_]*d[-_]*|[-_]*W[-_]*r[-_]*i[-_]*t[-_]*e[-_]*)\\s*$') || !('sync.konductor.io/rwlock' in variables.labels || variables.notes[?'sync.konductor.io/for'].orValue('').matches(r'(?i)(^|[,\\s])\\Qrwlock\\E/')) || oldObject != null && variables.hasLabelBefore && variables.notesBefore[?'sync.konductor.io/rwlock-mode'] == variables.notes[?'sync.konductor.io/rwlock-mode']"
+    message: annotation sync.konductor.io/rwlock-mode must be Read or Write
+    reason: Forbidden
+  - expression: "!variables.hasLabel || !('sync.konductor.io/mode' in variables.notes) || 'sync.konductor.io/rwlock-mode' in variables.notes || string(variables.notes['sync.konductor.io/mode']).matches(r'(?i)^\\s*([-_]*R[-_]*e[-_]*a[-_]*d[-_]*|[-_]*W[-_]*r[-_]*i[-_]*t[-_]*e[-_]*)\\s*$') || !('sync.konductor.io/rwlock' in variables.labels || variables.notes[?'sync.konductor.io/for'].orValue('').matches(r'(?i)(^|[,\\s])\\Qrwlock\\E/')) || oldObject != null && variables.hasLabelBefore && variables.notesBefore[?'sync.konductor.io/mode'] == variables.notes[?'sync.konductor.io/mode']"
+    message: annotation sync.konductor.io/mode must be Read or Write
+    reason: Forbidden
+  - expression: "!variables.hasLabel || !('sync.konductor.io/count' in variables.notes) || !(request.kind.kind in ['TaskRun', 'PipelineRun', 'Workflow', 'SparkApplication', 'TrainJob', 'PyTorchJob', 'MPIJob']) || string(variables.notes['sync.konductor.io/count']).matches(r'(?i)^\\s*(-?0*[0-9]{1,10})\\s*$') && int(string(variables.notes['sync.konductor.io/count']).trim()) >= 1 && int(string(variables.notes['sync.konductor.io/count']).trim()) <= 2147483647 || !('sync.konductor.io/ratelimit' in variables.labels || variables.notes[?'sync.konductor.io/for'].orValue('').matches(r'(?i)(^|[,\\s])\\Qratelimit\\E/')) || oldObject != null && variables.hasLabelBefore && variables.notesBefore[?'sync.konductor.io/count'] == variables.notes[?'sync.konductor.io/count']"
+    message: annotation sync.konductor.io/count must be a whole number of at least 1, in quotes. Konductor cannot count the Pods of this type
+    reason: Forbidden
+  - expression: "!variables.hasLabel || !('sync.konductor.io/count' in variables.notes) || string(variables.notes['sync.konductor.io/count']) == 'pods' || string(variables.notes['sync.konductor.io/count']).matches(r'(?i)^\\s*(-?0*[0-9]{1,10})\\s*$') && int(string(variables.notes['sync.konductor.io/count']).trim()) >= 1 && int(string(variables.notes['sync.konductor.io/count']).trim()) <= 2147483647 || !('sync.konductor.io/ratelimit' in variables.labels || variables.notes[?'sync.konductor.io/for'].orValue('').matches(r'(?i)(^|[,\\s])\\Qratelimit\\E/')) || oldObject != null && variables.hasLabelBefore && variables.notesBefore[?'sync.konductor.io/count'] == variables.notes[?'sync.konductor.io/count']"
+    message: "annotation sync.konductor.io/count must be \"pods\" or a whole number of at least 1, in quotes"
+    reason: Forbidden
+  - expression: "!variables.hasLabel || !('sync.konductor.io/permits' in variables.notes) || !(request.kind.kind in ['TaskRun', 'PipelineRun', 'Workflow', 'SparkApplication', 'TrainJob', 'PyTorchJob', 'MPIJob']) || string(variables.notes['sync.konductor.io/permits']).matches(r'(?i)^\\s*(-?0*[0-9]{1,10})\\s*$') && int(string(variables.notes['sync.konductor.io/permits']).trim()) >= 1 && int(string(variables.notes['sync.konductor.io/permits']).trim()) <= 2147483647 || !('sync.konductor.io/semaphore' in variables.labels || variables.notes[?'sync.konductor.io/for'].orValue('').matches(r'(?i)(^|[,\\s])\\Qsemaphore\\E/')) || oldObject != null && variables.hasLabelBefore && variables.notesBefore[?'sync.konductor.io/permits'] == variables.notes[?'sync.konductor.io/permits']"
+    message: annotation sync.konductor.io/permits must be a whole number of at least 1, in quotes. Konductor cannot count the Pods of this type
+    reason: Forbidden
+  - expression: "!variables.hasLabel || !('sync.konductor.io/permits' in variables.notes) || string(variables.notes['sync.konductor.io/permits']) == 'pods' || string(variables.notes['sync.konductor.io/permits']).matches(r'(?i)^\\s*(-?0*[0-9]{1,10})\\s*$') && int(string(variables.notes['sync.konductor.io/permits']).trim()) >= 1 && int(string(variables.notes['sync.konductor.io/permits']).trim()) <= 2147483647 || !('sync.konductor.io/semaphore' in variables.labels || variables.notes[?'sync.konductor.io/for'].orValue('').matches(r'(?i)(^|[,\\s])\\Qsemaphore\\E/')) || oldObject != null && variables.hasLabelBefore && variables.notesBefore[?'sync.konductor.io/permits'] == variables.notes[?'sync.konductor.io/permits']"
+    message: "annotation sync.konductor.io/permits must be \"pods\" or a whole number of at least 1, in quotes"
+    reason: Forbidden
+  variables:
+  - expression: "request.kind.kind == 'CronJob' ? 'spec.jobTemplate.' : ''"
+    name: place
+  - expression: "variables.place + (request.kind.kind == 'JobSet' ? 'spec.suspend: true' : request.kind.kind == 'TaskRun' ? 'spec.status: TaskRunPending' : request.kind.kind == 'PipelineRun' ? 'spec.status: PipelineRunPending' : request.kind.kind == 'Workflow' ? 'spec.suspend: true' : request.kind.kind == 'SparkApplication' ? 'spec.suspend: true' : request.kind.kind == 'TrainJob' ? 'spec.suspend: true' : request.kind.kind == 'PyTorchJob' ? 'spec.runPolicy.suspend: true' : request.kind.kind == 'MPIJob' ? 'spec.runPolicy.suspend: true' : 'spec.suspend: true')"
+    name: suspend
+  - expression: "(request.kind.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object))"
+    name: job
+  - expression: "request.kind.kind == 'CronJob' ? (size(variables.job.?metadata.?labels.orValue({})) > 0 ? variables.job.metadata.labels : variables.job.?spec.?template.?metadata.?labels.orValue({})) : dyn(object).metadata.?labels.orValue({})"
+    name: labels
+  - expression: "variables.job.?metadata.?annotations.orValue({})"
+    name: notes
+  - expression: "(size(variables.labels.filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0)"
+    name: hasLabel
+  - expression: "'konductor.io/pod-gate' in variables.labels || request.kind.group == 'batch' && (variables.job.spec.template.?spec.?schedulingGates.orValue([]).map(g, optional.of(optional.none().orValue(g)).hasValue(), string(g.name)).exists(g, ('.' + g).contains('.sync.konductor.io/')) || variables.job.spec.template.?metadata.?labels[?'konductor.io/pod-gate'].hasValue())"
+    name: hasGate
+  - expression: "'kueue.x-k8s.io/queue-name' in variables.labels && (request.kind.kind == 'JobSet' ? true : request.kind.kind == 'TaskRun' ? false : request.kind.kind == 'PipelineRun' ? false : request.kind.kind == 'Workflow' ? false : request.kind.kind == 'SparkApplication' ? true : request.kind.kind == 'TrainJob' ? true : request.kind.kind == 'PyTorchJob' ? true : request.kind.kind == 'MPIJob' ? true : true)"
+    name: isQueued
+  - expression: "variables.hasLabel && !variables.isQueued && !(request.kind.kind == 'JobSet' ? (dyn(variables.job[?'spec'][?'suspend'].orValue(null)) == true) : request.kind.kind == 'TaskRun' ? (dyn(variables.job[?'spec'][?'status'].orValue(null)) == 'TaskRunPending' || dyn(variables.job[?'spec'][?'status'].orValue(null)) == 'TaskRunCancelled') : request.kind.kind == 'PipelineRun' ? (dyn(variables.job[?'spec'][?'status'].orValue(null)) == 'PipelineRunPending' || dyn(variables.job[?'spec'][?'status'].orValue(null)) == 'Cancelled' || ((dyn(variables.job[?'spec'][?'status'].orValue(null)) == 'CancelledRunFinally' || dyn(variables.job[?'spec'][?'status'].orValue(null)) == 'StoppedRunFinally') && variables.job[?'spec'][?'pipelineSpec'].hasValue() && (dyn(variables.job[?'spec'][?'pipelineSpec'][?'finally'].orValue(null)) == null || size(dyn(variables.job[?'spec'][?'pipelineSpec'][?'finally'].orValue(null))) == 0))) : request.kind.kind == 'Workflow' ? (dyn(variables.job[?'spec'][?'suspend'].orValue(null)) == true) : request.kind.kind == 'SparkApplication' ? (dyn(variables.job[?'spec'][?'suspend'].orValue(null)) == true) : request.kind.kind == 'TrainJob' ? (dyn(variables.job[?'spec'][?'suspend'].orValue(null)) == true) : request.kind.kind == 'PyTorchJob' ? (dyn(variables.job[?'spec'][?'runPolicy'][?'suspend'].orValue(null)) == true) : request.kind.kind == 'MPIJob' ? (dyn(variables.job[?'spec'][?'runPolicy'][?'suspend'].orValue(null)) == true) : (dyn(variables.job[?'spec'][?'suspend'].orValue(null)) == true)) && !(request.kind.kind == 'CronJob' && 'sync.konductor.io/suspends-jobs' in dyn(object).metadata.?annotations.orValue({}))"
+    name: isNotSuspended
+  - expression: "variables.hasLabel && variables.isQueued && !variables.notes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').matches(r'(^|,)[\\s\\v\\x85\\pZ]*\\Qsync.konductor.io/jobs\\E[\\s\\v\\x85\\pZ]*(,|$)')"
+    name: isKueueFirst
+  - expression: "request.kind.kind == 'CronJob' && !variables.hasLabel && !variables.hasGate && (size(dyn(object).metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0)"
+    name: hasLabelOutside
+  - expression: "request.kind.kind == 'CronJob' && !variables.hasGate && ['sync.konductor.io/after', 'sync.konductor.io/for'].exists(k, k in dyn(object).metadata.?annotations.orValue({}) && !(k in variables.notes))"
+    name: hasListOutside
+  - expression: "!variables.hasLabel && !variables.hasGate && ['sync.konductor.io/after', 'sync.konductor.io/for'].exists(k, k in variables.notes)"
+    name: hasOnlyList
+  - expression: "!variables.hasLabel && !variables.hasGate && ['sync.konductor.io/wait', 'sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/ratelimit', 'sync.konductor.io/rwlock', 'sync.konductor.io/semaphore', 'sync.konductor.io/window'].exists(k, k in variables.notes)"
+    name: hasLabelAsNote
+  - expression: "(request.kind.kind == 'CronJob' ? dyn(oldObject).spec.jobTemplate : dyn(oldObject))"
+    name: jobBefore
+  - expression: "request.kind.kind == 'CronJob' ? (size(variables.jobBefore.?metadata.?labels.orValue({})) > 0 ? variables.jobBefore.metadata.labels : variables.jobBefore.?spec.?template.?metadata.?labels.orValue({})) : dyn(oldObject).metadata.?labels.orValue({})"
+    name: labelsBefore
+  - expression: "variables.jobBefore.?metadata.?annotations.orValue({})"
+    name: notesBefore
+  - expression: "(size(variables.labelsBefore.filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0)"
+    name: hasLabelBefore
+  - expression: "'konductor.io/pod-gate' in variables.labelsBefore || request.kind.group == 'batch' && (variables.jobBefore.spec.template.?spec.?schedulingGates.orValue([]).map(g, optional.of(optional.none().orValue(g)).hasValue(), string(g.name)).exists(g, ('.' + g).contains('.sync.konductor.io/')) || variables.jobBefore.spec.template.?metadata.?labels[?'konductor.io/pod-gate'].hasValue())"
+    name: hasGateBefore
+  - expression: "'kueue.x-k8s.io/queue-name' in variables.labelsBefore && (request.kind.kind == 'JobSet' ? true : request.kind.kind == 'TaskRun' ? false : request.kind.kind == 'PipelineRun' ? false : request.kind.kind == 'Workflow' ? false : request.kind.kind == 'SparkApplication' ? true : request.kind.kind == 'TrainJob' ? true : request.kind.kind == 'PyTorchJob' ? true : request.kind.kind == 'MPIJob' ? true : true)"
+    name: isQueuedBefore
+  - expression: "variables.hasLabelBefore && !variables.isQueuedBefore && !(request.kind.kind == 'JobSet' ? (dyn(variables.jobBefore[?'spec'][?'suspend'].orValue(null)) == true) : request.kind.kind == 'TaskRun' ? (dyn(variables.jobBefore[?'spec'][?'status'].orValue(null)) == 'TaskRunPending' || dyn(variables.jobBefore[?'spec'][?'status'].orValue(null)) == 'TaskRunCancelled') : request.kind.kind == 'PipelineRun' ? (dyn(variables.jobBefore[?'spec'][?'status'].orValue(null)) == 'PipelineRunPending' || dyn(variables.jobBefore[?'spec'][?'status'].orValue(null)) == 'Cancelled' || ((dyn(variables.jobBefore[?'spec'][?'status'].orValue(null)) == 'CancelledRunFinally' || dyn(variables.jobBefore[?'spec'][?'status'].orValue(null)) == 'StoppedRunFinally') && variables.jobBefore[?'spec'][?'pipelineSpec'].hasValue() && (dyn(variables.jobBefore[?'spec'][?'pipelineSpec'][?'finally'].orValue(null)) == null || size(dyn(variables.jobBefore[?'spec'][?'pipelineSpec'][?'finally'].orValue(null))) == 0))) : request.kind.kind == 'Workflow' ? (dyn(variables.jobBefore[?'spec'][?'suspend'].orValue(null)) == true) : request.kind.kind == 'SparkApplication' ? (dyn(variables.jobBefore[?'spec'][?'suspend'].orValue(null)) == true) : request.kind.kind == 'TrainJob' ? (dyn(variables.jobBefore[?'spec'][?'suspend'].orValue(null)) == true) : request.kind.kind == 'PyTorchJob' ? (dyn(variables.jobBefore[?'spec'][?'runPolicy'][?'suspend'].orValue(null)) == true) : request.kind.kind == 'MPIJob' ? (dyn(variables.jobBefore[?'spec'][?'runPolicy'][?'suspend'].orValue(null)) == true) : (dyn(variables.jobBefore[?'spec'][?'suspend'].orValue(null)) == true)) && !(request.kind.kind == 'CronJob' && 'sync.konductor.io/suspends-jobs' in dyn(oldObject).metadata.?annotations.orValue({}))"
+    name: isNotSuspendedBefore
+  - expression: "variables.hasLabelBefore && variables.isQueuedBefore && !variables.notesBefore[?'kueue.x-k8s.io/admission-gated-by'].orValue('').matches(r'(^|,)[\\s\\v\\x85\\pZ]*\\Qsync.konductor.io/jobs\\E[\\s\\v\\x85\\pZ]*(,|$)')"
+    name: isKueueFirstBefore
+  - expression: "request.kind.kind == 'CronJob' && !variables.hasLabelBefore && !variables.hasGateBefore && (size(dyn(oldObject).metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0)"
+    name: hasLabelOutsideBefore
+  - expression: "request.kind.kind == 'CronJob' && !variables.hasGateBefore && ['sync.konductor.io/after', 'sync.konductor.io/for'].exists(k, k in dyn(oldObject).metadata.?annotations.orValue({}) && !(k in variables.notesBefore))"
+    name: hasListOutsideBefore
+  - expression: "!variables.hasLabelBefore && !variables.hasGateBefore && ['sync.konductor.io/after', 'sync.konductor.io/for'].exists(k, k in variables.notesBefore)"
+    name: hasOnlyListBefore
+  - expression: "!variables.hasLabelBefore && !variables.hasGateBefore && ['sync.konductor.io/wait', 'sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/ratelimit', 'sync.konductor.io/rwlock', 'sync.konductor.io/semaphore', 'sync.konductor.io/window'].exists(k, k in variables.notesBefore)"
+    name: hasLabelAsNoteBefore
+  - expression: "'. Only the controller `konductor jobs` starts a waiting workload. If you have not installed it, add the Helm value jobs=true, the kustomize component jobs, or WITH=jobs to `make manifests`' + (request.kind.group in ['batch', 'jobset.x-k8s.io'] ? '' : ', and add ' + request.kind.kind.lowerAscii() + ' to the setting workloads') + '. See docs/install.md'"
+    name: howToInstall
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-job-checks
+spec:
+  policyName: konductor-job-checks
+  validationActions:
+  - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
   name: konductor-job-hints
 spec:
   failurePolicy: Ignore
@@ -9419,8 +9667,6 @@ spec:
     apiVersion: rbac.authorization.k8s.io/v1
     kind: ClusterRole
   validations:
-  - expression: "!variables.hasLabel || request.kind.kind in ['PipelineRun', 'TaskRun', 'Workflow'] || !('kueue.x-k8s.io/queue-name' in variables.labels || 'kueue.x-k8s.io/queue-name' in object.metadata.?labels.orValue({})) || variables.notes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').matches(r'(^|,)[\\s\\v\\x85\\pZ]*\\Qsync.konductor.io/jobs\\E[\\s\\v\\x85\\pZ]*(,|$)')"
-    messageExpression: "'this Job also has the label kueue.x-k8s.io/queue-name, so Kueue starts it, and it does not wait for Konductor. Kueue adds that label by itself if a LocalQueue is called default. To wait for both, create it with the annotation kueue.x-k8s.io/admission-gated-by: sync.konductor.io/jobs'"
   - expression: "!(request.kind.kind in ['PipelineRun', 'TaskRun', 'Workflow']) || !variables.notes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').matches(r'(^|,)[\\s\\v\\x85\\pZ]*\\Qsync.konductor.io/jobs\\E[\\s\\v\\x85\\pZ]*(,|$)')"
     messageExpression: "'Kueue does not start a ' + request.kind.kind + ', only its Pods. Remove sync.konductor.io/jobs from the annotation kueue.x-k8s.io/admission-gated-by: Konductor starts it, and then Kueue admits each Pod'"
   - expression: "size(variables.strayLabels) == 0"
@@ -9436,9 +9682,9 @@ spec:
   - expression: "!variables.hasLabel || (request.resource.group == 'batch' ? variables.manager in ['', 'kubernetes.io/job-controller'] : variables.manager != 'kueue.x-k8s.io/multikueue')"
     messageExpression: "'managedBy names ' + variables.manager + ', and Konductor sees no Pods in other clusters. Deleting the ' + (object.kind == 'CronJob' ? 'Job' : request.kind.kind) + ' frees its claims at once, even if its Pods still run there'"
   - expression: "!variables.hasLabel || variables.installed"
-    messageExpression: "'this Job has a label of Konductor, but konductor jobs is not installed. A suspended Job never starts, and another one runs without a limit. To install it, see docs/jobs.md'"
+    messageExpression: "'this Job has a label of Konductor, but konductor jobs is not installed, so the Job never starts. To install it, see docs/install.md'"
   - expression: "!variables.hasLabel || !variables.installed || request.resource.group == 'batch' || variables.rules.exists(r, 'patch' in r.verbs && request.resource.group in r.apiGroups && request.resource.resource in r.resources)"
-    messageExpression: "'this ' + request.kind.kind + ' has a label of Konductor, but its type is not turned on. It never starts, or runs without a limit. Add ' + request.kind.kind.lowerAscii() + ' to the setting workloads: see docs/install.md'"
+    messageExpression: "'this ' + request.kind.kind + ' has a label of Konductor, but its type is not turned on, so it never starts. Add ' + request.kind.kind.lowerAscii() + ' to the setting workloads: see docs/install.md'"
   - expression: "size(variables.unknownKeys) == 0"
     messageExpression: "[0, 1, 2, 3, 4, 5, 6, 7].filter(i, i < size(variables.unknownKeys) && variables.unknownKeys.indexOf(variables.unknownKeys[i]) == i).map(i, variables.unknownKeys[i]).map(k, 'Konductor does not know the key ' + k + [k.find('[^/.]*$').lowerAscii()].map(w, ([dyn(variables.noteKeys.filter(n, n.endsWith('/' + w))), dyn(variables.labelKeys.filter(n, n != 'sync.konductor.io/wait' && !k.startsWith('sync.') && n.contains('/' + k.substring(0, 3))).map(n, 'the label ' + n + ': ' + (k.contains('/') ? k.split('/')[1] : 'NAME'))), dyn(variables.inputKeys.filter(n, n.endsWith('/' + w))), dyn(variables.inputKeys.filter(n, size(w) > 2 && n.contains('/' + w.substring(0, 3)))), dyn(variables.inputKeys.filter(n, size(w) > 2 && n.endsWith(w.substring(size(w) - 3))))].filter(s, size(s) > 0).map(s, ': did you mean ' + s.join(' or ') + '?') + ['.'])[0])[0]).join(' ') + ' `kondctl explain job` lists all keys'"
   - expression: "size(variables.notTaken) == 0"
@@ -9462,7 +9708,7 @@ spec:
     name: outputKeys
   - expression: "(['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem', 'window,windows'] + variables.declared.filter(r, 'job-kinds' in r.resources && !(r.resourceNames[0] in ['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem', 'window,windows'])).map(r, string(r.resourceNames[0]))).map(n, n.split(',')) + variables.labelKeys.map(k, [k.split('/')[1]])"
     name: kindNames
-  - expression: "(['lease,leases,klease', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem', 'window,windows'] + variables.declared.filter(r, 'job-taken-kinds' in r.resources && !(r.resourceNames[0] in ['lease,leases,klease', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem', 'window,windows'])).map(r, string(r.resourceNames[0]))).map(n, n.split(','))"
+  - expression: "(['lease,leases,klease', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'] + variables.declared.filter(r, 'job-taken-kinds' in r.resources && !(r.resourceNames[0] in ['lease,leases,klease', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'])).map(r, string(r.resourceNames[0]))).map(n, n.split(','))"
     name: takenKinds
   - expression: "(request.resource.group == 'batch' ? (object.kind == 'CronJob' ? [dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)]).map(o, dyn(o.?metadata.orValue({}))) : ([dyn(object).metadata] + (object.kind == 'JobSet' ? (dyn(dyn(object)[?'spec'][?'replicatedJobs'].orValue(null)) == null || size(dyn(dyn(object)[?'spec'][?'replicatedJobs'].orValue(null))) > 500 ? [] : dyn(dyn(object)[?'spec'][?'replicatedJobs'].orValue(null)).map(e, dyn(e[?'template'][?'metadata'].orValue({})))) + (dyn(dyn(object)[?'spec'][?'replicatedJobs'].orValue(null)) == null || size(dyn(dyn(object)[?'spec'][?'replicatedJobs'].orValue(null))) > 500 ? [] : dyn(dyn(object)[?'spec'][?'replicatedJobs'].orValue(null)).map(e, dyn(e[?'template'][?'spec'][?'template'][?'metadata'].orValue({})))) : object.kind == 'MPIJob' ? [dyn(dyn(object)[?'spec'][?'mpiReplicaSpecs'][?'Launcher'][?'template'][?'metadata'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'mpiReplicaSpecs'][?'Worker'][?'template'][?'metadata'].orValue({}))] : object.kind == 'PipelineRun' ? (dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'tasks'].orValue(null)) == null || size(dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'tasks'].orValue(null))) > 500 ? [] : dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'tasks'].orValue(null)).map(e, dyn(e[?'taskSpec'][?'metadata'].orValue({})))) + (dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'finally'].orValue(null)) == null || size(dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'finally'].orValue(null))) > 500 ? [] : dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'finally'].orValue(null)).map(e, dyn(e[?'taskSpec'][?'metadata'].orValue({})))) + (dyn(dyn(object)[?'spec'][?'taskRunSpecs'].orValue(null)) == null || size(dyn(dyn(object)[?'spec'][?'taskRunSpecs'].orValue(null))) > 500 ? [] : dyn(dyn(object)[?'spec'][?'taskRunSpecs'].orValue(null)).map(e, dyn(e[?'metadata'].orValue({})))) : object.kind == 'PyTorchJob' ? [dyn(dyn(object)[?'spec'][?'pytorchReplicaSpecs'][?'Master'][?'template'][?'metadata'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'pytorchReplicaSpecs'][?'Worker'][?'template'][?'metadata'].orValue({}))] : object.kind == 'SparkApplication' ? [dyn(dyn(object)[?'spec'][?'driver'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'executor'].orValue({}))] : object.kind == 'Workflow' ? [dyn(dyn(object)[?'spec'][?'workflowMetadata'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'podMetadata'].orValue({}))] + (dyn(dyn(object)[?'spec'][?'templates'].orValue(null)) == null || size(dyn(dyn(object)[?'spec'][?'templates'].orValue(null))) > 500 ? [] : dyn(dyn(object)[?'spec'][?'templates'].orValue(null)).map(e, dyn(e[?'metadata'].orValue({})))) : [])))"
     name: metadata
@@ -9621,8 +9867,6 @@ spec:
     messageExpression: "'konductor pods is not installed, so the scheduling gate ' + variables.ours[0] + ' stays closed. To install it, see docs/install.md#let-pods-wait'"
   - expression: "variables.isGated || size(variables.idle) == 0"
     messageExpression: "'the annotation ' + variables.idle[0] + ' has no effect on a Pod without a scheduling gate: add KIND.sync.konductor.io/NAME or sync.konductor.io/wait to ' + variables.place + 'spec.schedulingGates'"
-  - expression: "size(variables.ours) == 0 || !('sync.konductor.io/for' in variables.notes) || 'sync.konductor.io/wait' in variables.ours"
-    messageExpression: "'the annotation sync.konductor.io/for needs its own scheduling gate: add sync.konductor.io/wait to ' + variables.place + 'spec.schedulingGates'"
   - expression: "size(variables.stray) == 0"
     messageExpression: "variables.stray[0] + ' has no effect where it stands: move it to ' + variables.place + 'metadata.annotations' + (variables.isGated ? '' : ', and add KIND.sync.konductor.io/NAME or sync.konductor.io/wait to ' + variables.place + 'spec.schedulingGates')"
   - expression: "size(variables.forJobs) == 0"
@@ -9654,7 +9898,7 @@ spec:
     name: outputKeys
   - expression: "(['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem', 'window,windows'] + variables.declared.filter(r, 'job-kinds' in r.resources && !(r.resourceNames[0] in ['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem', 'window,windows'])).map(r, string(r.resourceNames[0]))).map(n, n.split(',')) + variables.labelKeys.map(k, [k.split('/')[1]])"
     name: kindNames
-  - expression: "(['lease,leases,klease', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem', 'window,windows'] + variables.declared.filter(r, 'job-taken-kinds' in r.resources && !(r.resourceNames[0] in ['lease,leases,klease', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem', 'window,windows'])).map(r, string(r.resourceNames[0]))).map(n, n.split(','))"
+  - expression: "(['lease,leases,klease', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'] + variables.declared.filter(r, 'job-taken-kinds' in r.resources && !(r.resourceNames[0] in ['lease,leases,klease', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'])).map(r, string(r.resourceNames[0]))).map(n, n.split(','))"
     name: takenKinds
   - expression: "request.resource.group == 'batch' ? [] : (object.kind == 'CronJob' ? [dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)]).map(o, dyn(o.?metadata.orValue({})))"
     name: metadata
@@ -9939,7 +10183,7 @@ spec:
     name: outputKeys
   - expression: "(['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem', 'window,windows'] + variables.declared.filter(r, 'job-kinds' in r.resources && !(r.resourceNames[0] in ['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem', 'window,windows'])).map(r, string(r.resourceNames[0]))).map(n, n.split(',')) + variables.labelKeys.map(k, [k.split('/')[1]])"
     name: kindNames
-  - expression: "(['lease,leases,klease', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem', 'window,windows'] + variables.declared.filter(r, 'job-taken-kinds' in r.resources && !(r.resourceNames[0] in ['lease,leases,klease', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem', 'window,windows'])).map(r, string(r.resourceNames[0]))).map(n, n.split(','))"
+  - expression: "(['lease,leases,klease', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'] + variables.declared.filter(r, 'job-taken-kinds' in r.resources && !(r.resourceNames[0] in ['lease,leases,klease', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'])).map(r, string(r.resourceNames[0]))).map(n, n.split(','))"
     name: takenKinds
   - expression: "object.kind in ['PipelineRun', 'Workflow'] ? [] : ([dyn(object).metadata] + (object.kind == 'ClusterWorkflowTemplate' ? [dyn(dyn(object)[?'spec'][?'workflowMetadata'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'podMetadata'].orValue({}))] + (dyn(dyn(object)[?'spec'][?'templates'].orValue(null)) == null || size(dyn(dyn(object)[?'spec'][?'templates'].orValue(null))) > 500 ? [] : dyn(dyn(object)[?'spec'][?'templates'].orValue(null)).map(e, dyn(e[?'metadata'].orValue({})))) : object.kind == 'CronWorkflow' ? [dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'workflowSpec'][?'podMetadata'].orValue({}))] + (dyn(dyn(object)[?'spec'][?'workflowSpec'][?'templates'].orValue(null)) == null || size(dyn(dyn(object)[?'spec'][?'workflowSpec'][?'templates'].orValue(null))) > 500 ? [] : dyn(dyn(object)[?'spec'][?'workflowSpec'][?'templates'].orValue(null)).map(e, dyn(e[?'metadata'].orValue({})))) + [dyn(dyn(object)[?'spec'][?'workflowMetadata'].orValue({}))] : object.kind == 'Pipeline' ? (dyn(dyn(object)[?'spec'][?'tasks'].orValue(null)) == null || size(dyn(dyn(object)[?'spec'][?'tasks'].orValue(null))) > 500 ? [] : dyn(dyn(object)[?'spec'][?'tasks'].orValue(null)).map(e, dyn(e[?'taskSpec'][?'metadata'].orValue({})))) + (dyn(dyn(object)[?'spec'][?'finally'].orValue(null)) == null || size(dyn(dyn(object)[?'spec'][?'finally'].orValue(null))) > 500 ? [] : dyn(dyn(object)[?'spec'][?'finally'].orValue(null)).map(e, dyn(e[?'taskSpec'][?'metadata'].orValue({})))) : object.kind == 'ScaledJob' ? [dyn(dyn(object)[?'spec'][?'jobTargetRef'][?'template'][?'metadata'].orValue({}))] : object.kind == 'ScheduledSparkApplication' ? [dyn(dyn(object)[?'spec'][?'template'][?'driver'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'template'][?'executor'].orValue({}))] : object.kind == 'WorkflowTemplate' ? [dyn(dyn(object)[?'spec'][?'workflowMetadata'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'podMetadata'].orValue({}))] + (dyn(dyn(object)[?'spec'][?'templates'].orValue(null)) == null || size(dyn(dyn(object)[?'spec'][?'templates'].orValue(null))) > 500 ? [] : dyn(dyn(object)[?'spec'][?'templates'].orValue(null)).map(e, dyn(e[?'metadata'].orValue({})))) : []))"
     name: metadata

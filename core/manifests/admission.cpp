@@ -33,7 +33,7 @@ json admission_object(const char* kind, const std::string& name, json spec) {
       for (json& rule : match->at("resourceRules")) rule.emplace("scope", "*");
   }
   // The default reason is Invalid. `kubectl apply --force` and Flux take that for a change of an immutable field, and
-  // delete the object. All of our policies that deny have the failurePolicy Fail.
+  // delete the object. A policy that denies and has another failurePolicy must set the reason itself.
   if (spec.contains("validations") && spec.at("failurePolicy") == "Fail")
     for (json& validation : spec.at("validations")) validation["reason"] = "Forbidden";
   return {{"apiVersion", "admissionregistration.k8s.io/v1"},

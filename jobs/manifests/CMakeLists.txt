@@ -1,9 +1,11 @@
 konductor_library(jobs_manifests
   SOURCES
+    annotation_checks.cpp
     confinement.cpp
     gating_policy.cpp
     hint_parts.cpp
     installation.cpp
+    job_checks.cpp
     job_guards.cpp
     job_hints.cpp
     job_manifests.cpp
@@ -20,10 +22,12 @@ konductor_library(jobs_manifests
     template_hints.cpp
     workload_cel.cpp
   HEADERS
+    annotation_checks.hpp
     confinement.hpp
     gating_policy.hpp
     hint_parts.hpp
     installation.hpp
+    job_checks.hpp
     job_guards.hpp
     job_hints.hpp
     job_manifests.hpp

@@ -3,6 +3,7 @@
 #include "core/manifests/admission.hpp"
 #include "core/manifests/plugin_objects.hpp"
 #include "jobs/claims/requirements.hpp"
+#include "jobs/manifests/annotation_checks.hpp"
 #include "jobs/manifests/workload_cel.hpp"
 #include "jobs/workloads/keys.hpp"
 #include "jobs/workloads/workload_table.hpp"
@@ -32,8 +33,6 @@ namespace konductor::jobs {
 namespace {
 
 using nlohmann::json;
-
-constexpr const char* restored_label = "velero.io/restore-name";  // Velero gives it to each object that it creates
 
 // The API server's type check knows no field of a CRD without a schema. With dyn() it does not warn of them.
 constexpr const char* new_object = "dyn(object)";
@@ -70,15 +69,6 @@ bool is_present(const FieldValue& value) {
   return !std::holds_alternative<std::monostate>(value);
 }
 
-/// CEL: the object creates no Pod, because it is held or cancelled.
-std::string is_idle(const std::string& object, const WorkloadType::Hold& hold) {
-  auto held = cel_has_value(object, hold.path, hold.value);
-  if (!is_present(hold.cancel)) return held;
-  const auto cancelled = cel_has_value(object, hold.path, hold.cancel);
-  if (hold.graceful.values.empty()) return fmt::format("({} || {})", held, cancelled);
-  return fmt::format("({} || {} || {})", held, cancelled, cel_ends_without_cleanup(object, hold));
-}
-
 /// CEL: the workload of the request. The template of a CronJob counts as a new Job.
 std::string requested_job(const WorkloadType& type) {
   return type.is_batch_job() ? "object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object)" : new_object;
@@ -100,8 +90,8 @@ json job_variables(const WorkloadType& type) {
        core::named("labels", "variables.job.?metadata.?labels.orValue({})"),
        core::named("notes", "variables.job.?metadata.?annotations.orValue({})"),
        core::named("oldNotes", "dyn(oldObject).metadata.?annotations.orValue({})"), core::named("labelled", labelled),
-       core::named("asks", asks), core::named("idle", is_idle("variables.job", type.hold)),
-       core::named("wasIdle", is_idle(old_object, type.hold)),
+       core::named("asks", asks), core::named("idle", cel_is_idle("variables.job", type.hold)),
+       core::named("wasIdle", cel_is_idle(old_object, type.hold)),
        core::named("keepsClaims", old_annotation(running_annotation) + " == dyn(oldObject).metadata.uid"),
        core::named("started", new_annotation(started_annotation) + " != " + old_annotation(started_annotation))});
 }
@@ -116,11 +106,14 @@ std::string hold_setting(const WorkloadType& type) {
   return type.hold.path + ": " + to_string(type.hold.value);
 }
 
+bool is_built_in(const WorkloadType& type) {
+  return std::ranges::count(built_in_types(), type.resource, &WorkloadType::resource) > 0;
+}
+
 /// Returns the command-line flags that turn the type on, with a space in front.
 std::string flags_for(const WorkloadType& type) {
   if (is_always_on(type)) return {};
-  const bool is_built_in = std::ranges::count(built_in_types(), type.resource, &WorkloadType::resource) > 0;
-  return is_built_in ? " --workloads " + type.singular : " --workload-types FILE";
+  return is_built_in(type) ? " --workloads " + type.singular : " --workload-types FILE";
 }
 
 /// A new object must be suspended. It must also have the field values that its type needs in order to wait, which
@@ -212,20 +205,10 @@ void check_stop(const WorkloadType& type, json& checks) {
                   type.kind, hold_setting(type), stop_annotation)));
 }
 
-/// Returns the check that the annotation `name` of a new object has a valid number of units. `countable` says whether
-/// Konductor can count the Pods of the type, so that the value "pods" is valid too.
-json units_syntax_check(const std::string& name, bool countable) {
-  const std::string number = "[1-9][0-9]{0,8}";
-  const std::string pattern = countable ? number + "|" + one_for_each_pod : number;
-  const auto all_is_well =
-      fmt::format("!variables.asks || !variables.isNew || variables.notes[?{}].orValue('1').matches('^({})$')",
-                  core::cel_text(name), pattern);
-  if (countable)
-    return job_check(all_is_well,
-                     fmt::format("annotation {} must be \"pods\" or a whole number of at least 1, in quotes", name));
-  return job_check(all_is_well, fmt::format("annotation {} must be a whole number of at least 1, in quotes. "
-                                            "Konductor cannot count the Pods of this type",
-                                            name));
+void check_annotations(const std::vector<AnnotationCheck>& annotations, const std::string& is_exempt, json& checks) {
+  for (const auto& annotation : annotations)
+    checks.push_back(
+        job_check(fmt::format("!variables.isNew || {} || {}", is_exempt, annotation.passes), annotation.message));
 }
 
 /// The number of units must be valid. A running object with one unit for each Pod must not get more Pods.
@@ -238,7 +221,7 @@ void check_units(Kinds kinds, const WorkloadType& type, json& checks) {
   for (const auto& kind : kinds)
     if (!kind.units_field.empty()) units.insert(jobs::prefix + kind.units_field);
   for (const auto& name : units) {
-    checks.push_back(units_syntax_check(name, countable));
+    check_annotations(units_checks(name, {&type, 1}), "!variables.asks", checks);
     for_each_pod += " || " + old_annotation(name) + " == " + core::cel_text(one_for_each_pod);
   }
   if (!countable) return;
@@ -299,6 +282,10 @@ std::vector<json> job_guards(Kinds kinds, const WorkloadType& type) {
   check_queue(type, checks);
   check_stop(type, checks);
   check_units(kinds, type, checks);
+  // job_checks() covers the built-in types.
+  if (!is_built_in(type))
+    check_annotations(annotation_checks(kinds, {&type, 1}),
+                      fmt::format("!variables.labelled || {}", cel_has_controller), checks);
   const auto name = manifest_name(type);
   return core::with_binding(name,
                             {{"failurePolicy", "Fail"},

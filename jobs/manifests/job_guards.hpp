@@ -14,6 +14,9 @@ namespace konductor::jobs {
 /// job_suspension() sets this on a CronJob. It tells job_guards() that the CronJob's Jobs will be suspended.
 inline constexpr const char* suspends_jobs_annotation = "sync.konductor.io/suspends-jobs";
 
+/// Velero gives this label to each object that it restores.
+inline constexpr const char* restored_label = "velero.io/restore-name";
+
 /// Returns the labels that make a Job wait.
 std::vector<std::string> label_keys(std::span<const core::KindDeclaration> kinds);
 

@@ -76,18 +76,12 @@ json hint_variables() {
 }
 
 json hints() {
-  // CEL: the Job or its CronJob has Kueue's label.
-  const std::string queued =
-      fmt::format("'{0}' in variables.labels || '{0}' in object.metadata.?labels.orValue({{}})", queue_label);
   Keys without_kueue;  // the types of which Kueue admits only the Pods
   for (const auto& type : built_in_types())
     if (!type.started_by_kueue) without_kueue.insert(type.kind);
   const std::string kueue_cannot_start_type = "request.kind.kind in " + core::cel_list(without_kueue);
   return json::array(
-      {hint(fmt::format("!variables.hasLabel || {} || !({}) || {}", kueue_cannot_start_type, queued,
-                        cel_kueue_waits("variables.notes")),
-            core::cel_text(kueue_comes_first)),
-       hint(fmt::format("!({}) || !{}", kueue_cannot_start_type, cel_kueue_waits("variables.notes")),
+      {hint(fmt::format("!({}) || !{}", kueue_cannot_start_type, cel_kueue_waits("variables.notes")),
             fmt::format("'Kueue does not start a ' + request.kind.kind + ', only its Pods. Remove {} from the "
                         "annotation {}: Konductor starts it, and then Kueue admits each Pod'",
                         admission_name, admission_annotation)),
@@ -115,12 +109,12 @@ json hints() {
            "still run there'"),
        hint("!variables.hasLabel || variables.installed",
             core::cel_text(
-                "this Job has a label of Konductor, but konductor jobs is not installed. A suspended Job never "
-                "starts, and another one runs without a limit. To install it, see docs/jobs.md")),
+                "this Job has a label of Konductor, but konductor jobs is not installed, so the Job never starts. To "
+                "install it, see docs/install.md")),
        hint("!variables.hasLabel || !variables.installed || request.resource.group == 'batch' || " +
                 may_start("request.resource.group", "request.resource.resource"),
-            "'this ' + request.kind.kind + ' has a label of Konductor, but its type is not turned on. It never starts, "
-            "or runs without a limit. Add ' + request.kind.kind.lowerAscii() + ' to the setting workloads: see "
+            "'this ' + request.kind.kind + ' has a label of Konductor, but its type is not turned on, so it never "
+            "starts. Add ' + request.kind.kind.lowerAscii() + ' to the setting workloads: see "
             "docs/install.md'")});
 }
 

@@ -141,13 +141,13 @@ std::vector<Mutation> mutations_of_jobs(const WorkloadType& job) {
   const std::string mark_cron_job =
       only_if("size(object.metadata.?annotations.orValue({})) == 0", set_field(annotations.to_string(), "{}")) + " + " +
       set_field((annotations / suspends_jobs_annotation).to_string(), "'true'");
-  return {
-      {suspend_policy, core::resource_rule(job.resource, json::array({"CREATE"})), json::array({asks(job, own_labels)}),
-       json_patch(set_field("/spec/suspend", "true"))},
-      keep_started_job(job),
-      // A `suspend` in the template would outlast the label, and then no Job of the CronJob would ever start.
-      {cron_policy, cron_job_rule(), json::array({asks(job, "object.spec.jobTemplate.?metadata.?labels.orValue({})")}),
-       json_patch(mark_cron_job)}};
+  return {{suspend_policy, core::resource_rule(job.resource, json::array({"CREATE"})),
+           json::array({asks(job, own_labels)}), json_patch(set_field("/spec/suspend", "true"))},
+          keep_started_job(job),
+          // A `suspend` in the template would outlast the label, and then no Job of the CronJob would ever start.
+          {cron_policy, cron_job_rule(),
+           json::array({asks(job, "(" + cel_job_labels("dyn(object).spec.jobTemplate") + ")")}),
+           json_patch(mark_cron_job)}};
 }
 
 std::vector<Mutation> mutations_of_custom_type(const WorkloadType& type) {

@@ -54,6 +54,16 @@ std::string cel_key_asks() {
                      core::cel_list(std::array{run_label, core::guards_label}));
 }
 
+/// CEL: the object has one of `hold.graceful.values`, which must not be empty, and is known to have no cleanup steps.
+std::string cel_ends_without_cleanup(const std::string& object, const WorkloadType::Hold& hold) {
+  const auto& path = hold.graceful.cleanup;
+  const auto is_graceful = cel_is_one_of(cel_field(object, hold.path), hold.graceful.values);
+  // If the parent of the list of cleanup steps is absent, the cleanup is defined elsewhere, and so is unknown.
+  const auto parent = cel_field(object, path.substr(0, path.rfind('.')));
+  const auto steps = cel_or(cel_field(object, path), "null");
+  return fmt::format("({0} && {1}.hasValue() && ({2} == null || size({2}) == 0))", is_graceful, parent, steps);
+}
+
 }  // namespace
 
 std::string cel_value(const FieldValue& value) {
@@ -66,13 +76,12 @@ std::string cel_has_value(const std::string& object, const std::string& path, co
   return cel_is_one_of(cel_field(object, path), {&value, 1});
 }
 
-std::string cel_ends_without_cleanup(const std::string& object, const WorkloadType::Hold& hold) {
-  const auto& path = hold.graceful.cleanup;
-  const auto is_graceful = cel_is_one_of(cel_field(object, hold.path), hold.graceful.values);
-  // If the parent of the list of cleanup steps is absent, the cleanup is defined elsewhere, and so is unknown.
-  const auto parent = cel_field(object, path.substr(0, path.rfind('.')));
-  const auto steps = cel_or(cel_field(object, path), "null");
-  return fmt::format("({0} && {1}.hasValue() && ({2} == null || size({2}) == 0))", is_graceful, parent, steps);
+std::string cel_is_idle(const std::string& object, const WorkloadType::Hold& hold) {
+  auto held = cel_has_value(object, hold.path, hold.value);
+  if (std::holds_alternative<std::monostate>(hold.cancel)) return "(" + held + ")";
+  const auto cancelled = cel_has_value(object, hold.path, hold.cancel);
+  if (hold.graceful.values.empty()) return fmt::format("({} || {})", held, cancelled);
+  return fmt::format("({} || {} || {})", held, cancelled, cel_ends_without_cleanup(object, hold));
 }
 
 std::string cel_asks(const std::string& labels) {

@@ -14,8 +14,12 @@ std::string cel_value(const FieldValue& value);  // a literal
 /// CEL: the field at this dotted path has the value. A field that is null counts as absent.
 std::string cel_has_value(const std::string& object, const std::string& path, const FieldValue& value);
 
-/// CEL: the object has one of `hold.graceful.values`, which must not be empty, and is known to have no cleanup steps.
-std::string cel_ends_without_cleanup(const std::string& object, const WorkloadType::Hold& hold);
+/// CEL: the object creates no Pod, because it is held or cancelled.
+std::string cel_is_idle(const std::string& object, const WorkloadType::Hold& hold);
+
+/// CEL: a controller owns the object of the request.
+inline constexpr const char* cel_has_controller =
+    "dyn(object).metadata.?ownerReferences.orValue([]).exists(o, o.?controller.orValue(false))";
 
 /// CEL: one of these labels makes a workload wait. Every key of Konductor counts, unless it has another meaning. So a
 /// policy needs no list of plugins, and a workload does not start just because its plugin is missing.

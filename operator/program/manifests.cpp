@@ -8,6 +8,7 @@
 #include "core/manifests/rbac.hpp"
 #include "core/manifests/yaml_printer.hpp"
 #include "jobs/manifests/hint_parts.hpp"
+#include "jobs/manifests/job_checks.hpp"
 #include "jobs/manifests/job_guards.hpp"
 #include "jobs/manifests/job_hints.hpp"
 #include "jobs/manifests/job_roles.hpp"
@@ -52,6 +53,7 @@ std::string manifests(std::span<const core::KindDeclaration> kinds) {
   core::append_objects(objects, core::shared_roles());
   objects.push_back(jobs::jobs_installed_role());
   core::append_objects(objects, core::mandatory_guards());
+  core::append_objects(objects, jobs::job_checks(kinds));
   core::append_objects(objects, jobs::job_hints(kinds));
   core::append_objects(objects, jobs::pod_hints(kinds));
   core::append_objects(objects, jobs::template_hints(kinds));

@@ -4,7 +4,7 @@ introduction: |
   This page lists what each of Konductor's programs may do in a cluster, and which requests its admission policies see. The tables are generated from the manifests.
   The [security policy](../../SECURITY.md) says which users and programs Konductor trusts.
 
-  - The default installation has the operator and [policies for Konductor's own objects](#policies-that-see-only-konductors-objects). It also has the [hints](#hints), which only warn. It never refuses or changes a request for an object that is not Konductor's.
+  - The default installation has the operator and [policies for Konductor's own objects](#policies-that-see-only-konductors-objects). It also has the [hints](#hints), which only warn, and [one policy](#the-policy-that-refuses-a-workload-that-would-ignore-its-limit) that can refuse a workload with a label or annotation of Konductor. It refuses or changes no other request for an object that is not Konductor's.
   - The controllers `konductor jobs` and `konductor pods` bring their own roles and policies. Settings such as `jobs=true` on this page are Helm values, and [Settings](settings.md) has the equivalents for kustomize and `make manifests`.
   - Konductor has no webhook. The API server evaluates each policy itself, so no request waits for a Pod of Konductor.
   - No role allows reading Secrets or ConfigMaps, or running a command in a Pod. All three programs can read Pods, so they can see the values of `env` that are written in a Pod's spec.
@@ -85,10 +85,26 @@ policies:
   refuses: Nothing.
   down: The policies warn as before. They can see which of Konductor's programs are installed, but not whether these programs run, so they do not warn about the outage.
 
+- title: The policy that refuses a workload that would ignore its limit
+  names: konductor-job-checks
+  effects: [refuses]
+  reviewed: "9de7567611e2"
+  does: |
+    This policy checks workloads and CronJobs that have a label or annotation of Konductor, even if `konductor jobs` is not installed.
+    It skips objects that a controller owns, that Velero restores, or that MultiKueue copies, so an existing CronJob continues to create its Jobs.
+  refuses: |
+    It refuses to create the following objects. It refuses an update only if the update adds such a mistake to a CronJob, or an invalid annotation to a Job.
+
+    - A workload with a label of Konductor that is not suspended, or that Kueue would start without waiting for Konductor.
+    - A workload that has the annotation `sync.konductor.io/for` or `sync.konductor.io/after`, or a label written as an annotation, but no label or scheduling gate of Konductor.
+    - A CronJob that has such a label or annotation in its own metadata instead of in its Job template.
+    - A workload with a label of Konductor and an invalid annotation, such as `sync.konductor.io/timeout: 30min`.
+  down: It refuses the same requests.
+
 - title: Policies that keep a workload from starting too early
   names: konductor-jobs(-(?!suspend-|keep-)\w+\..+)?
   effects: [refuses]
-  reviewed: "54911c11895e"
+  reviewed: "4c8bbd786888"
   does: |
     A workload with a label of Konductor must stay suspended until `konductor jobs` starts it, or it would run without its lock. These policies enforce that for such workloads, and for CronJobs whose Job template has such a label.
     The policies let all other workloads pass, and also workloads that are being deleted.
@@ -96,7 +112,7 @@ policies:
     They refuse these requests for a workload with such a label. The operator's reference says [what to do in each case](../troubleshooting.md#a-change-to-a-job-is-refused).
 
     - Creating the workload so that it would start at once, for example without `spec.suspend: true`.
-    - Creating the workload with an invalid number in the annotation `sync.konductor.io/count` or `sync.konductor.io/permits`.
+    - Creating the workload with an invalid number in the annotation `sync.konductor.io/count` or `sync.konductor.io/permits`. For a type of your own, the policies check the other annotations too.
     - Starting the workload while it waits.
     - Suspending the workload while it runs, if that would kill its Pods. To suspend it on purpose, set the annotation `sync.konductor.io/stop` in the same request.
     - Raising the number of Pods of a running workload that has requested one permit for each Pod (`sync.konductor.io/permits: pods`, or the same value in `count`). The additional Pods would have no permit.
@@ -110,7 +126,7 @@ policies:
 - title: Policies that suspend a new workload
   names: konductor-jobs-(suspend|cron|suspend-.+)
   effects: [changes]
-  reviewed: "e0e34fb3f914"
+  reviewed: "de819c01a6b9"
   does: |
     These policies [suspend a new workload](../jobs.md#let-a-policy-set-suspend) that has a label of Konductor, so that you do not have to write `suspend: true` yourself. They skip workloads that Kueue manages.
     A CronJob is not suspended. It only gets the annotation `sync.konductor.io/suspends-jobs`, which tells the policies of the previous section that its Jobs will be suspended.

@@ -4,7 +4,7 @@ from frameworks.install import install_argo, install_tekton
 from frameworks.programs import TOOLS, folder_of
 from frameworks.runs import Runs
 from harness.credentials import until_access, user
-from harness.jobs import job
+from harness.jobs import job, owned
 from harness.kinds import semaphore
 from harness.world import BUILD, wait_for
 
@@ -40,7 +40,7 @@ def role(cluster):
     cluster.kubectl("create", "clusterrolebinding", "jobs", "--clusterrole=konductor-jobs", "--user=jobs")
     until_access(cluster, "default", "jobs", "list", "pods")
     path = f"{cluster.api.path('default', 'jobs')}?dryRun=All"
-    wait_for("the policies are applied", lambda: cluster.api.request("POST", path, job("early", suspend=False), expect_ok=False)[0] == 403)
+    wait_for("the policies are applied", lambda: cluster.api.request("POST", path, owned(job("early", suspend=False)), expect_ok=False)[0] == 403)
     return "jobs"
 
 

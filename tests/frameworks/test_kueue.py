@@ -5,6 +5,7 @@ import pytest
 from frameworks import on_host
 from frameworks.on_host import QUEUE_LABEL, has_condition
 from frameworks.runs import BRIEF, UNTIL_TOLD, job, job_set, manifest_of
+from harness.jobs import restored
 from harness.world import ApiError
 
 pytestmark = pytest.mark.usefixtures("kueue")
@@ -135,8 +136,11 @@ def test_only_konductor_removes_its_name_and_it_leaves_other_names(queue):
     queue.until_no_permit_is_left()
 
 
-def test_without_our_name_kueue_starts_it_and_it_gets_a_warning(queue):
-    queue.create(queued(job("ungated", UNTIL_TOLD), names=""))
+def test_without_our_name_a_job_is_refused_and_a_restored_one_gets_a_warning(queue):
+    ungated = queued(job("ungated", UNTIL_TOLD), names="")
+    with pytest.raises(ApiError, match=f"{GATED_BY}: {OUR_NAME}"):
+        queue.create(ungated)
+    queue.create(restored(ungated))
     queue.at_work("ungated")
     queue.until("it has the Warning", lambda: any(one.startswith("ManagedByKueue") and GATED_BY in one for one in warnings(queue, "ungated")))
     assert not queue.permits()

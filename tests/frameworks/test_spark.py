@@ -9,6 +9,7 @@ from frameworks import spark_operator
 from frameworks.runs import UNTIL_TOLD, job, manifest_of
 from frameworks.spark_operator import APP_NAME, Applications
 from harness.credentials import until_access, user
+from harness.jobs import owned
 from harness.node import is_finished
 from harness.transitions import watched
 from harness.typist import commands_below
@@ -31,7 +32,7 @@ def spark(cluster, role):
         cluster.kubectl("apply", "--server-side", "-f", "-", input=f"{printed}\n---\n{binding}")
         until_access(cluster, "default", role, "patch", "sparkapplications.sparkoperator.k8s.io")
         path = "/apis/sparkoperator.k8s.io/v1beta2/namespaces/default/sparkapplications?dryRun=All"
-        wait_for("the policy is applied", lambda: cluster.api.request("POST", path, application(suspend=False), expect_ok=False)[0] == 403)
+        wait_for("the policy is applied", lambda: cluster.api.request("POST", path, owned(application(suspend=False)), expect_ok=False)[0] == 403)
         yield home
 
 

@@ -14,6 +14,8 @@ from harness.world import BUILD, World, wait_for
 LABEL, STARTED, STOP = "sync.konductor.io/semaphore", "sync.konductor.io/started", "sync.konductor.io/stop"
 FOR_JOB = "batch.kubernetes.io/job-name"
 NODE = "without-kubelet"
+OWNER = {"apiVersion": "batch/v1", "kind": "CronJob", "name": "owner", "uid": "1", "controller": True}
+RESTORED = {"velero.io/restore-name": "r"}
 Object = dict[str, Any]
 
 
@@ -24,6 +26,23 @@ def job(name: str, labels: dict[str, str] | None = None, annotations: dict[str, 
     return {"apiVersion": "batch/v1", "kind": "Job",
             "metadata": {"name": name, "labels": {LABEL: "q"} if labels is None else labels, "annotations": annotations or {}},
             "spec": {"suspend": True, "backoffLimit": 0, "template": template, **spec}}
+
+
+def cron_job(body: Object, **metadata: Any) -> Object:
+    """Has the Job as its template."""
+    template = {"metadata": {key: body["metadata"][key] for key in ("labels", "annotations")}, "spec": body["spec"]}
+    return {"apiVersion": "batch/v1", "kind": "CronJob", "metadata": {"name": "c", **metadata}, "spec": {"schedule": "0 0 1 1 *", "jobTemplate": template}}
+
+
+def owned(body: Object) -> Object:
+    """As a controller would create it, so only the policies of `konductor jobs` check it. The owner does not exist: use a dry run."""
+    return {**body, "metadata": {**body["metadata"], "ownerReferences": [OWNER]}}
+
+
+def restored(body: Object) -> Object:
+    """As Velero would create it. The default installation accepts it with any mistake, like an object from before the installation."""
+    metadata = body["metadata"]
+    return {**body, "metadata": {**metadata, "labels": {**metadata.get("labels", {}), **RESTORED}}}
 
 
 def node_exists(world: World) -> None:
@@ -90,7 +109,7 @@ def policies(world: World, *flags: str) -> Iterator[None]:
         return
     assert world.job_policy_flags is None, f"the policies are installed with other flags: {world.job_policy_flags}"
     printed = world.run(str(BUILD / "bin/konductor"), "manifests", "--jobs", "role", *flags, "--plugin-dir", str(world.plugins)).stdout
-    answer = lambda: world.api.request("POST", f"{world.api.path('default', 'jobs')}?dryRun=All", job("early", suspend=False), expect_ok=False)[0]
+    answer = lambda: world.api.request("POST", f"{world.api.path('default', 'jobs')}?dryRun=All", owned(job("early", suspend=False)), expect_ok=False)[0]
     world.kubectl("apply", "-f", "-", input=printed)
     try:
         wait_for("the policy is applied", lambda: answer() == 403)

@@ -7,7 +7,7 @@ import itertools
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, ClassVar, Self
 
-from harness.jobs import LABEL, NODE, STOP, Jobs, Object
+from harness.jobs import LABEL, NODE, OWNER, STOP, Jobs, Object
 from harness.kinds import phase, semaphore
 from harness.pods import pod, pod_exists
 from harness.world import World, wait_for
@@ -250,7 +250,7 @@ def until_guarded(world: World, kinds: Sequence[type[Workload]]) -> None:
     """Waits until the API server applies the policy of each type."""
     for kind in kinds:
         probe = kind(Jobs(world, "default"))
-        wait_for(f"a policy guards {kind.kind()}", lambda probe=probe: probe.refusal(probe.unhold()), PATIENCE)
+        wait_for(f"a policy guards {kind.kind()}", lambda probe=probe: probe.refusal(probe.unhold(), nested("metadata.ownerReferences", [OWNER])), PATIENCE)
 
 
 @contextlib.contextmanager

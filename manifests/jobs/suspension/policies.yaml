@@ -91,7 +91,7 @@ metadata:
 spec:
   failurePolicy: Fail
   matchConditions:
-  - expression: "(size(object.spec.jobTemplate.?metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) && !('kueue.x-k8s.io/queue-name' in object.spec.jobTemplate.?metadata.?labels.orValue({}))"
+  - expression: "(size((size(dyn(object).spec.jobTemplate.?metadata.?labels.orValue({})) > 0 ? dyn(object).spec.jobTemplate.metadata.labels : dyn(object).spec.jobTemplate.?spec.?template.?metadata.?labels.orValue({})).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) && !('kueue.x-k8s.io/queue-name' in (size(dyn(object).spec.jobTemplate.?metadata.?labels.orValue({})) > 0 ? dyn(object).spec.jobTemplate.metadata.labels : dyn(object).spec.jobTemplate.?spec.?template.?metadata.?labels.orValue({})))"
     name: asks
   matchConstraints:
     matchPolicy: Equivalent

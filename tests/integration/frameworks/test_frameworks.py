@@ -22,7 +22,7 @@ from harness.controllers import (
     TrainJob,
     Workflow,
 )
-from harness.jobs import LABEL, STARTED, STOP, job, jobs_user, policies
+from harness.jobs import LABEL, RESTORED, STARTED, STOP, job, jobs_user, policies
 from harness.kinds import ONCE, POOL
 from harness.pages import BLOCK
 from harness.primitive import Primitive, holders_over_time, one_at_a_time
@@ -322,7 +322,7 @@ def test_a_waiting_run_can_be_cancelled_and_that_is_no_start(jobs, kind):
 def test_a_replaced_run_is_cancelled_if_it_allows_that_and_its_type_can_be(jobs):
     replacing = own_semaphore(jobs, perKey={"whenBusy": "Replace"}), annotated(key="x", **{"on-replace": "Cancel"})
     old = PipelineRun(jobs).create(*replacing).run()
-    Workflow(jobs).create(*replacing).until_reason("InvalidRequest: ")
+    assert "cannot cancel a workload of this type" in Workflow(jobs).refusal(*replacing)
     new = PipelineRun(jobs).create(*replacing)
     old.until_event("Superseded").until("is cancelled", lambda: old.hold_field() == old.cancel_value)
     assert new.is_held()
@@ -357,7 +357,7 @@ def test_the_policy_lets_only_konductor_jobs_start_a_workload(jobs, kind):
         assert "would start it too early" in waiting.refusal(start)
         assert not kind(jobs).refusal(start, NO_LABEL)
         kueue_admits_only_its_pods = kind in (PipelineRun, TaskRun, Workflow)
-        assert bool(kind(jobs).refusal(start, nested("metadata.labels", {QUEUE: "team"}))) is kueue_admits_only_its_pods
+        assert bool(kind(jobs).refusal(start, {"metadata": {"labels": {QUEUE: "team"}, "annotations": {GATED_BY: OUR_GATE}}})) is kueue_admits_only_its_pods
         assert not waiting.refusal(start, NO_LABEL)
     assert ("would kill its Pods" in running.refusal(kind.hold())) is (kind is not Workflow), "only Argo's Pods survive that"
     assert not running.refusal(kind.hold(), annotated(stop=""))
@@ -454,7 +454,9 @@ def test_a_type_that_kueue_does_not_start_waits_as_without_its_label(world, jobs
 
 def test_a_job_that_kueue_starts_without_a_permit_has_a_warning(jobs):
     Job(jobs).create().run()
-    ungated = QueuedJob(jobs).create(nested("metadata.annotations", {GATED_BY: None})).until_event("ManagedByKueue: ")
+    without_our_name = nested("metadata.annotations", {GATED_BY: None})
+    assert f"{GATED_BY}: {OUR_GATE}" in QueuedJob(jobs).refusal(without_our_name)
+    ungated = QueuedJob(jobs).create(without_our_name, nested("metadata.labels", RESTORED)).until_event("ManagedByKueue: ")
     assert not ungated.claims()
     too_early = QueuedJob(jobs).create().until_in_line()
     assert not any("ManagedByKueue" in one for one in jobs.events(too_early.name))

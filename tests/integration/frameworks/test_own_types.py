@@ -85,6 +85,7 @@ def test_a_made_up_type_is_installed_later_and_then_turned_off(world, jobs, flag
         until_guarded(world, [Render])
         render = Render(jobs).create().until_in_line()
         assert render.refusal(Render.unhold())
+        assert "must be a duration" in Render(jobs).refusal({"metadata": {"annotations": {"sync.konductor.io/timeout": "30min"}}})
         first.complete()
         permit = render.run().granted()
         assert permit and render.refusal(Render.hold())

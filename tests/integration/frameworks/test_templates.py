@@ -21,7 +21,7 @@ BUILT_IN: dict[str, Object] = {
 OWN, FOR_RUNS = {"metadata.labels": OURS}, {"spec.workflowMetadata.labels": OURS}
 STEPS = [{"name": "a"}, {"metadata": {"labels": OURS}}]
 TASKS = [{"name": "a"}, {"taskSpec": {"metadata": {"labels": OURS}}}]
-REPLACE = {"spec.concurrencyPolicy": "Replace"}
+REPLACE, PENDING = {"spec.concurrencyPolicy": "Replace"}, {"spec.status": "PipelineRunPending"}
 
 # A kind, its fields by their paths, and words of the warning. Without words there is none.
 CASES: list[tuple[str, Object, str]] = [
@@ -33,14 +33,14 @@ CASES: list[tuple[str, Object, str]] = [
     ("ScaledJob", {"metadata.labels": {"sync.konductor.io/semafore": "q"}}, f"did you mean {LABEL}"),
     ("SparkApplication", {"spec.driver.labels": {GATE: ""}}, "did you mean"),
     ("SparkApplication", {"metadata.annotations": {"sync.konductor.io/until": "Ready"}}, "an annotation of Pods"),
-    ("PipelineRun", {**OWN, "spec.managedBy": "kueue.x-k8s.io/multikueue"}, "Deleting the PipelineRun frees its claims at once"),
-    ("PipelineRun", {**OWN, "spec.managedBy": "tekton.dev/pipeline"}, ""),
+    ("PipelineRun", {**OWN, **PENDING, "spec.managedBy": "kueue.x-k8s.io/multikueue"}, "Deleting the PipelineRun frees its claims at once"),
+    ("PipelineRun", {**OWN, **PENDING, "spec.managedBy": "tekton.dev/pipeline"}, ""),
     ("Task", OWN, "TaskRunPending on each TaskRun"),
     ("Pipeline", OWN, "PipelineRunPending on each PipelineRun"),
     ("Pipeline", {"spec.finally": TASKS}, "a single task cannot wait"),
     ("PipelineRun", {"spec.pipelineSpec.tasks": TASKS}, "a single task cannot wait"),
     ("PipelineRun", {"spec.taskRunSpecs": STEPS}, "a single task cannot wait"),
-    ("PipelineRun", OWN, ""),
+    ("PipelineRun", {**OWN, **PENDING}, ""),
     ("WorkflowTemplate", OWN, "argo submit --from"),
     ("WorkflowTemplate", {**FOR_RUNS, "spec.suspend": True}, "argo submit --from"),
     ("ClusterWorkflowTemplate", {"spec.workflowMetadata.labelsFrom": {LABEL: {"expression": "a"}}}, "argo submit --from"),

@@ -78,7 +78,7 @@ def test_guards_have_three_levels(world: World) -> None:
         for off in ("--set=guards=off", f"--values={values}"):
             policies = {name.partition(".")[0] for kind, name in helm.objects(CHART, off) if kind == "ValidatingAdmissionPolicy"}
             # These are no guards that anybody chooses.
-            assert policies == {"konductor-kept-claims", "konductor-held-claims", "konductor-keys", "konductor-job-hints",
+            assert policies == {"konductor-kept-claims", "konductor-held-claims", "konductor-keys", "konductor-job-checks", "konductor-job-hints",
                                 "konductor-pod-hints", "konductor-template-hints", "konductor-waiters"}, policies
 
 

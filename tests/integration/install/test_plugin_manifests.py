@@ -13,7 +13,7 @@ import pytest
 from harness.credentials import Kubeconfig, until_access, user
 from harness.gated_pods import gated_pod
 from harness.helm import KEPT, KUBERNETES, SYSTEM, Helm, helms
-from harness.jobs import Jobs, job
+from harness.jobs import Jobs, job, owned
 from harness.lanterns import (
     AT_THE_DESK,
     LANTERN,
@@ -62,7 +62,7 @@ def answer_to(world: World, body: dict) -> str:
 
 def prevents_an_early_start(world: World) -> bool:
     """The Job is refused, or the component `suspension` of the chart suspends it."""
-    early = job("early", AT_THE_DESK, suspend=False)
+    early = owned(job("early", AT_THE_DESK, suspend=False))
     status, answer = world.api.request("POST", f"/apis/batch/v1/namespaces/{NS}/jobs?dryRun=All", early, expect_ok=False)
     return answer["spec"]["suspend"] if status == 201 else "set spec.suspend: true" in answer["message"]
 

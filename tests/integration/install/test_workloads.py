@@ -116,7 +116,8 @@ def test_only_types_that_are_turned_on_get_rights_and_the_others_get_advice(worl
         binding["subjects"] = [{"kind": "User", "name": name}]
     listed = json.dumps({"apiVersion": "v1", "kind": "List", "items": ours})
     types = {"TrainJob": ("trainer.kubeflow.org", "v1alpha1"), "MPIJob": ("kubeflow.org", "v2beta1")}
-    of_kind = lambda kind: {"apiVersion": "/".join(types[kind]), "kind": kind, "metadata": {"name": "a", "labels": {LABEL: "q"}}}
+    of_kind = lambda kind: {"apiVersion": "/".join(types[kind]), "kind": kind, "metadata": {"name": "a", "labels": {LABEL: "q"}},
+                            "spec": {"suspend": True, "runPolicy": {"suspend": True}}}
     warning = lambda body: world.kubectl("-n", ns, "create", "--dry-run=server", "--validate=false", "-f", "-", input=json.dumps(body), check=False).stderr
     has_rights = lambda: "trainjobs" in world.kubectl("auth", "can-i", "--list", f"--as={name}").stdout
     world.kubectl("apply", "--server-side", "-f", "-", input=listed)

@@ -6,13 +6,16 @@ import time
 from collections.abc import Callable
 
 import pytest
+from harness.controllers import GATED_BY, OUR_GATE, QUEUE
 from harness.guards import Cast
 from harness.jobs import (
     LABEL,
     STOP,
     Jobs,
     job,
+    owned,
     policies,
+    restored,
     starting_jobs,
 )
 from harness.kinds import barrier, permit, phase, semaphore
@@ -149,20 +152,21 @@ def test_the_policy_refuses_jobs_that_would_start_too_early(world: World) -> Non
         dry = f"{world.api.path(ns, 'jobs')}?dryRun=All"
         early = job("early", suspend=False)
         for what, (spec, notes, words) in REFUSED.items():
-            status, body = world.api.request("POST", dry, job("a", annotations=notes, **spec), expect_ok=False)
+            status, body = world.api.request("POST", dry, owned(job("a", annotations=notes, **spec)), expect_ok=False)
             assert status == 403 and words in body["message"], (what, body)
         cron = {"apiVersion": "batch/v1", "kind": "CronJob", "metadata": {"name": "c"},
                 "spec": {"schedule": "0 0 1 1 *", "jobTemplate": {key: early[key] for key in ("metadata", "spec")}}}
         del cron["spec"]["jobTemplate"]["metadata"]["name"]
         status, body = world.api.request("POST", world.api.path(ns, "cronjobs"), cron, expect_ok=False)
         assert status == 403 and "set spec.jobTemplate.spec.suspend: true" in body["message"], body
-        jobs.create(job("a"), job("queued", {LABEL: "q", "kueue.x-k8s.io/queue-name": "x"}, suspend=False))
+        jobs.create(job("a"), job("queued", {LABEL: "q", QUEUE: "x"}, {GATED_BY: OUR_GATE}, suspend=False),
+                    job("padded", annotations={"sync.konductor.io/permits": " 02"}))
         status, body = world.api.patch(ns, "jobs", "a", {"spec": {"suspend": False}}, expect_ok=False)
         assert status == 403 and "start it too early" in body["message"], body
         world.api.patch(ns, "jobs", "a", {"metadata": {"labels": {LABEL: None}}, "spec": {"suspend": False}})
 
 
-# Without the policy, or if it was installed later: what the Event on such a Job says.
+# If no policy has refused it: what the Event on such a Job says.
 EXPLAINED = {
     "two": (job("two", annotations={"sync.konductor.io/permits": "two"}), "InvalidRequest: annotation sync.konductor.io/permits is \"two\""),
     "nine": (job("nine", annotations={"sync.konductor.io/permits": "9"}), "ExceedsLimit: semaphore q: asks for 9 permits, and the limit is 1"),
@@ -182,7 +186,7 @@ def test_events_on_the_job_say_what_is_wrong(world: World, operator: Operator) -
         jobs = Jobs(world, ns)
         for name, limit in (("q", 1), ("paused", 0)):
             world.api.create(ns, "semaphores", semaphore(name, limit))
-        jobs.create(*(body for body, _ in EXPLAINED.values()))
+        jobs.create(*(restored(body) for body, _ in EXPLAINED.values()))
         for name, (_, words) in EXPLAINED.items():
             jobs.until_event(name, words)
         # It goes on by itself when the object is there.

@@ -5,7 +5,16 @@ import contextlib
 import json
 
 import pytest
-from harness.jobs import LABEL, Jobs, Object, job, policies, starting_jobs
+from harness.jobs import (
+    LABEL,
+    Jobs,
+    Object,
+    cron_job,
+    job,
+    policies,
+    restored,
+    starting_jobs,
+)
 from harness.kinds import LEASE, RATE_LIMIT, barrier, semaphore
 from harness.pipelines import PREFIX, failure, needing, until_reason
 from harness.pods import pod_exists
@@ -130,11 +139,6 @@ def test_a_job_starts_soon_after_its_namespace_is_allowed_and_a_typo_is_a_warnin
         wait_for("it starts", lambda: jobs.pods("far"), 15)
 
 
-def cron(body: Object, **metadata: Object) -> Object:
-    template = {"metadata": {key: body["metadata"][key] for key in ("labels", "annotations")}, "spec": body["spec"]}
-    return {"apiVersion": "batch/v1", "kind": "CronJob", "metadata": {"name": "c", **metadata}, "spec": {"schedule": "@daily", "jobTemplate": template}}
-
-
 def on_the_pods(body: Object, **metadata: Object) -> Object:
     body["spec"]["template"]["metadata"] = metadata
     return body
@@ -144,29 +148,28 @@ def on_the_pods(body: Object, **metadata: Object) -> Object:
 HINTS = [
     (job("a"), ""),
     (job("a", {"app": "konductor", "konductor.example.com/team": "a"}), ""),
-    (cron(on_the_pods(job("a"), labels={LABEL: "q"}), labels={LABEL: "q"}), ""),
-    (job("a", WAIT, {PREFIX + key: "1" for key in ("after", "priority", "timeout", "round", "started", "waiting")}), ""),
-    (job("a", {LABEL: "q", "kueue.x-k8s.io/queue-name": "default"}), "Kueue starts it"),
+    (cron_job(on_the_pods(job("a"), labels={LABEL: "q"}), labels={LABEL: "q"}), ""),
+    (job("a", WAIT, {PREFIX + key: "0" for key in ("after", "priority", "timeout", "round", "started", "waiting")}), ""),
     (job("a", managedBy="kubernetes.io/job-controller"), ""),
-    *((body, "Deleting the Job frees its claims at once") for body in (job("a", managedBy="example.com/a"), cron(job("a", managedBy="example.com/a")))),
-    (cron(job("a", {}), labels={LABEL: "q"}), f"{LABEL} has no effect where it stands: move it to spec.jobTemplate.metadata.labels"),
-    (cron(job("a"), annotations={PREFIX + "permits": "2"}), "move it to spec.jobTemplate.metadata.annotations"),
-    (cron(on_the_pods(job("a", {}), labels={LABEL: "q"})), ""),
+    *((body, "Deleting the Job frees its claims at once") for body in (job("a", managedBy="example.com/a"), cron_job(job("a", managedBy="example.com/a")))),
+    (cron_job(job("a", {PREFIX + "lease": "a"}), labels={LABEL: "q"}), f"{LABEL} has no effect where it stands: move it to spec.jobTemplate.metadata.labels"),
+    (cron_job(job("a"), annotations={PREFIX + "permits": "2"}), "move it to spec.jobTemplate.metadata.annotations"),
+    (cron_job(on_the_pods(job("a", {}), labels={LABEL: "q"})), ""),
     (on_the_pods(job("a", {"app": "a"}), labels={LABEL: "q"}), "move it to metadata.labels"),
-    (job("a", {}, {LABEL: "q"}), "move it to metadata.labels"),
+    (job("a", {PREFIX + "lease": "a"}, {LABEL: "q"}), "move it to metadata.labels"),
     (job("a", {LABEL: "q", PREFIX + "priority": "1"}), "move it to metadata.annotations"),
-    (job("a", {}, {PREFIX + "after": "job/load"}), "has no effect without a label"),
+    (job("a", {}, {PREFIX + "priority": "1"}), "has no effect without a label"),
     (job("a", annotations={PREFIX + "permit": "2"}), f"did you mean {PREFIX}permits?"),
     *((job("a", {f"{domain}.io/semaphore": "q"}), f"did you mean {LABEL}?") for domain in ("konductor", "sync.conductor", "sync.konducter")),
     (job("a", {"semiconductor.io/priority": "1", "conductor.io/pool": "a"}), ""),
     (job("a", {PREFIX + "x": "q"}), f"{PREFIX}x. `kondctl explain job` lists all keys"),
     (job("a", {f"semaphore.{PREFIX}db": "true"}, suspend=False), f"did you mean the label {LABEL}: db?"),
     (job("a", {"semaphore.konductor.io": "db"}), f"did you mean the label {LABEL}: NAME?"),
-    (cron(job("a", {}), labels={f"leases.{PREFIX}db": ""}), f"did you mean the label {PREFIX}lease: db?"),
+    (cron_job(job("a", {}), labels={f"leases.{PREFIX}db": ""}), f"did you mean the label {PREFIX}lease: db?"),
     (job("a", {LABEL: "q", PREFIX + "x": ""}, {f"semaphore.{PREFIX}permits": "2", PREFIX + "x": ""}), f"did you mean {PREFIX}permits? `kondctl"),
     (job("a", annotations={f"{PREFIX}rea{number}": "" for number in range(200)}), "does not know the key"),
     (job("a", WAIT, {PREFIX + "after": "job/a\nSem/team/db"}), f"sem/team/db in {PREFIX}after takes nothing, so it limits nothing. To take it, move it to {PREFIX}for"),
-    (job("a", WAIT, {PREFIX + "after": "semaphore/db=1, lease/a=Available, pool/a:Ready, once/a, gate/a, lease.coordination.k8s.io/a, job/lease"}), ""),
+    (job("a", WAIT, {PREFIX + "after": "semaphore/db=1, lease/a=Available, pool/a:Ready, once/a, gate/a, window/a, lease.coordination.k8s.io/a, job/lease"}), ""),
     (job("a", WAIT, {PREFIX + "for": "lease/a job/x"}), f"move it to {PREFIX}after"),
     (job("a", WAIT, {PREFIX + "for": f"RWLocks/a,read sem.{PREFIX}team/b=2,key=job/x\nklease/c"}), ""),
 ]
@@ -178,7 +181,7 @@ def warnings(world: World, ns: str, body: Object) -> str:
 
 def test_kubectl_warns_of_a_job_that_would_not_wait_as_meant(world: World, ns: str) -> None:
     with contextlib.ExitStack() as installed:
-        wait_for("it warns", lambda: "konductor jobs is not installed" in warnings(world, ns, job("a", suspend=False)))
+        wait_for("it warns", lambda: "konductor jobs is not installed" in warnings(world, ns, job("a")))
         assert warnings(world, ns, job("a", {})) == ""
         installed.enter_context(policies(world))
         wait_for("it no longer warns", lambda: warnings(world, ns, job("a")) == "")
@@ -187,11 +190,11 @@ def test_kubectl_warns_of_a_job_that_would_not_wait_as_meant(world: World, ns: s
             assert words in said and said.count("Warning") == bool(words), (body["metadata"], said)
 
 
-def test_a_job_that_kueue_starts_has_a_warning(world: World) -> None:
+def test_a_restored_job_that_kueue_starts_has_a_warning(world: World) -> None:
     with world.operator("jobs", log_name="jobs.log"), world.namespace() as ns:
         pod_exists(world, ns)
         jobs = Jobs(world, ns)
-        jobs.create(job("a", {LABEL: "q", "kueue.x-k8s.io/queue-name": "default"}))
+        jobs.create(restored(job("a", {LABEL: "q", "kueue.x-k8s.io/queue-name": "default"})))
         jobs.until_event("a", "ManagedByKueue: ")
 
 

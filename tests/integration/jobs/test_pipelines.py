@@ -8,7 +8,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 from harness.gates import gate, shown, status
-from harness.jobs import Jobs, job, policies, starting_jobs
+from harness.jobs import Jobs, job, policies, restored, starting_jobs
 from harness.pipelines import (
     PREFIX,
     fail,
@@ -136,7 +136,7 @@ WRONG = {
 
 def test_bad_input_gets_a_warning_and_stops_nothing_else(world: World) -> None:
     with starting_jobs(world) as jobs:
-        jobs.create(*(follower(name, after) for name, (after, *_) in WRONG.items()))
+        jobs.create(*(restored(follower(name, after)) for name, (after, *_) in WRONG.items()))
         jobs.create(plain("a"), plain("b"), follower("typed", " job/a ,\r\n\tJob/b\n,"))
         for name, (_, *words) in WRONG.items():
             until_reason(jobs, name, *words)

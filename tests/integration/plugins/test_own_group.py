@@ -8,7 +8,7 @@ from pathlib import Path
 from harness.credentials import Kubeconfig, operator_user, until_access, user
 from harness.gates import gate, shown
 from harness.guards import OK, REFUSED, Cast, outcome
-from harness.jobs import Jobs, job
+from harness.jobs import Jobs, job, owned
 from harness.kinds import SEMAPHORE
 from harness.lanterns import readers
 from harness.plugin_dirs import folder, put
@@ -111,5 +111,5 @@ def test_kinds_of_other_groups_work_like_ours(world: World) -> None:
                 a_lantern_serves_users_gates_and_jobs(cast, plugins)
                 two_semaphores_have_one_name(cast, plugins)
         wait_for("the guards are gone", lambda: cast.create("ci", SEMAPHORE, cast.claim(SEMAPHORE, "pod-a"), "?dryRun=All") == OK)
-        early = lambda: world.api.request("POST", f"{world.api.path(ns, 'jobs')}?dryRun=All", job("early", suspend=False), expect_ok=False)[0]
+        early = lambda: world.api.request("POST", f"{world.api.path(ns, 'jobs')}?dryRun=All", owned(job("early", suspend=False)), expect_ok=False)[0]
         wait_for("the policy for Jobs is gone", lambda: early() == 201)

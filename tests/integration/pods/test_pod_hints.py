@@ -35,6 +35,8 @@ def workload(kind: str, *gates: str, on_pod: Object | None = None, **metadata: O
     owner = {"metadata": metadata, "spec": {"template": {"metadata": {"labels": {"a": "a"}, "annotations": on_pod}, "spec": pod["spec"]}}}
     if kind in APPS:
         owner["spec"]["selector"] = {"matchLabels": {"a": "a"}}
+    if kind in JOBS:
+        owner["spec"]["suspend"] = True
     if kind == "CronJob":
         owner = {"spec": {"schedule": "@daily", "jobTemplate": owner}}
     return merged(owner, {"apiVersion": "apps/v1" if kind in APPS else "batch/v1", "kind": kind, "metadata": {"name": "case"}})

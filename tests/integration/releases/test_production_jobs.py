@@ -6,13 +6,12 @@ import json
 from typing import Any
 
 import pytest
+from harness.controllers import GATED_BY, OUR_GATE, QUEUE
 from harness.jobs import LABEL, Jobs, Object, job, starting_jobs
 from harness.suspension import needs_mutating_policies, suspending
 from harness.world import World, wait_for
 
 pytestmark = [needs_mutating_policies(), pytest.mark.usefixtures("job_policies")]
-
-QUEUE = "kueue.x-k8s.io/queue-name"
 
 
 def manifest(name: str, labels: dict[str, str] | None = None, **spec: Any) -> Object:
@@ -30,7 +29,10 @@ SUSPENDED = {"first": ({LABEL: "q"}, True), "next": ({LABEL: "q"}, True), "plain
 def test_jobs_with_our_label_wait_without_suspend_in_their_manifest(world: World) -> None:
     with starting_jobs(world) as jobs, suspending(world):
         for name, (labels, suspended) in SUSPENDED.items():
-            made = world.api.create(jobs.ns, "jobs", manifest(name, labels))
+            body = manifest(name, labels)
+            if QUEUE in labels:
+                body["metadata"]["annotations"] = {GATED_BY: OUR_GATE}
+            made = world.api.create(jobs.ns, "jobs", body)
             assert made["spec"]["suspend"] is suspended, f"{name}: {made['spec']}"
             if name != "next":
                 jobs.pod(name)
@@ -51,6 +53,9 @@ def test_a_cronjob_needs_no_suspend_and_its_jobs_wait_while_it_has_the_label(wor
         jobs.pod("first")
         wait_for("the CronJob is accepted", lambda: kubectl("apply", "-f", "-", input=cron_job({LABEL: "q"}), check=False).returncode == 0)
         assert "-hints" not in kubectl("apply", "--server-side", "-f", "-", input=cron_job({LABEL: "q"})).stderr
+        on_the_pods = json.loads(cron_job({}))
+        on_the_pods["spec"]["jobTemplate"]["spec"]["template"]["metadata"] = {"labels": {LABEL: "q"}}  # a Job without labels inherits it
+        kubectl("apply", "--dry-run=server", "-f", "-", input=json.dumps(on_the_pods))
         kubectl("create", "job", "waits", "--from=cronjob/c")
         jobs.until_event("waits", "Waiting: semaphore q: ")
         kubectl("apply", "-f", "-", input=cron_job({"app": "a"}))

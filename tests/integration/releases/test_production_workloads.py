@@ -8,6 +8,8 @@ from collections.abc import Iterator
 
 import pytest
 from harness.controllers import (
+    GATED_BY,
+    OUR_GATE,
     QUEUE,
     JobSet,
     MPIJob,
@@ -100,13 +102,15 @@ def test_only_objects_that_konductor_will_start_are_suspended(jobs: Jobs) -> Non
     assert admitted(jobs, JobSet, nested("spec.suspend", False)) == {"suspend": True}
     assert admitted(jobs, PipelineRun, labels(**{QUEUE: "team"})) == {"status": "PipelineRunPending"}, "Kueue admits only its Pods"
     child = labels(**{"tekton.dev/pipelineRunUID": "1"})
+    queued = {"metadata": {"labels": {QUEUE: "team"}, "annotations": {GATED_BY: OUR_GATE}}}
     left_alone: list[tuple[type[Workload], Object]] = [
-        (JobSet, labels(**{LABEL: None})), (JobSet, labels(**{QUEUE: "team"})), (TaskRun, child), (PipelineRun, child),
-        (TaskRun, labels(**{LABEL: None, "sync.konductor.io/run-uid": "1"})), (MPIJob, {}),
+        (JobSet, labels(**{LABEL: None})), (JobSet, queued), (TaskRun, child), (PipelineRun, child),
+        (TaskRun, labels(**{LABEL: None, "sync.konductor.io/run-uid": "1"})),
         (TaskRun, nested("spec.status", "TaskRunCancelled")), (PipelineRun, nested("spec.status", "Cancelled")),
         (PipelineRun, {"spec": {"status": "StoppedRunFinally", "pipelineSpec": {}}})]
     for kind, patch in left_alone:
         assert admitted(jobs, kind, patch) == kind.manifest("dry", kind.unhold(), patch)["spec"], (kind, patch)
+    assert "add mpijob to the setting workloads" in MPIJob(jobs).refusal(MPIJob.unhold()), "its type is not turned on"
     assert "wait for its turn" in PipelineRun(jobs).refusal(nested("spec.status", "CancelledRunFinally")), "its finally tasks would run"
 
 

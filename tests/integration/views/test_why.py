@@ -7,7 +7,7 @@ import pytest
 from harness.controllers import JobSet
 from harness.credentials import allow, until_access, user
 from harness.gates import gate, shown
-from harness.jobs import LABEL, NODE, job
+from harness.jobs import LABEL, NODE, job, restored
 from harness.kinds import BOOKSHELF, LEASE, barrier
 from harness.pipelines import PREFIX, fail, failure, follower, plain, until_reason
 from harness.pods import pod
@@ -170,7 +170,7 @@ def test_explains_all_trouble_in_the_namespace(scene):
     assert "no problem" in scene.why("", None).text
     scene.primitive("off", permits=0)
     scene.holds(scene.q, scene.running_pod("works"))
-    scene.create(job("paused", {LABEL: "off"}), follower("later", "job/paused"), job("wrong", annotations={PREFIX + "permits": "two"}),
+    scene.create(job("paused", {LABEL: "off"}), follower("later", "job/paused"), restored(job("wrong", annotations={PREFIX + "permits": "two"})),
                  job("parked", {}), plain("unrelated"))
     in_line(scene, job("fine"))
     fail(scene, "unrelated")
@@ -325,7 +325,7 @@ def test_names_a_limit_that_is_paused_or_too_low(scene):
 
 
 def test_names_a_job_that_asks_wrongly_or_not_at_all(scene):
-    scene.create(job("wrong", annotations={PREFIX + "permits": "two"}), job("misspelled", {PREFIX + "semaphor": "q"}), job("parked", {}))
+    scene.create(restored(job("wrong", annotations={PREFIX + "permits": "two"})), job("misspelled", {PREFIX + "semaphor": "q"}), job("parked", {}))
     scene.q.edit(permits=3)
     scene.cure(scene.why("job/wrong", "InvalidRequest").says(PREFIX + "permits"), edit='s/permits: two/permits: "2"/')
     scene.cure(scene.why("job/misspelled", "InvalidRequest").says(PREFIX + "semaphor"), edit="s,/semaphor:,/semaphore:,")
@@ -441,7 +441,7 @@ def test_holders_keys_and_messages_stay_text(scene):
     db = scene.primitive("db", permits=2, perKey={"permits": 1})
     for number, name in enumerate((MARKUP, ESCAPES, MARKUP + "2", ESCAPES + "2")):
         scene.claim(db, f"h{number}", "Granted" if number < 2 else "Pending", holder=name, key=f"{ASCII_ESCAPES}{number % 2}")
-    scene.create(job("odd", annotations={PREFIX + "permits": ASCII_ESCAPES}))
+    scene.create(restored(job("odd", annotations={PREFIX + "permits": ASCII_ESCAPES})))
     until_reason(scene, "odd", "InvalidRequest")
     assert not CONTROLS.search(scene.kondctl("why", "job/odd").stdout)
     for words in (("why", "semaphore/db"), ("status", "--waiting"), ("top", "--once")):

@@ -66,11 +66,17 @@ spec:
   - expression: "!variables.asks || variables.isNew || variables.wasIdle || !(dyn(variables.job[?'spec'][?'status'].orValue(null)) == 'TaskRunPending') || 'sync.konductor.io/stop' in variables.notes || ((size(dyn(dyn(oldObject)[?'status'][?'conditions'].orValue([])).filter(c, optional.of(optional.none().orValue(c)).hasValue() && (dyn(c[?'type'].orValue(null)) == 'Succeeded' && (dyn(c[?'status'].orValue(null)) == 'True' || dyn(c[?'status'].orValue(null)) == 'False')))) > 0)) || (request.operation == 'UPDATE' && request.?dryRun.orValue(false) && request.?options.?fieldManager.orValue('') == 'argocd-controller')"
     message: "this TaskRun is running, and spec.status: TaskRunPending would kill its Pods. If you mean it, also set the annotation sync.konductor.io/stop"
     reason: Forbidden
-  - expression: "!variables.asks || !variables.isNew || variables.notes[?'sync.konductor.io/count'].orValue('1').matches('^([1-9][0-9]{0,8})$')"
+  - expression: "!variables.isNew || !variables.asks || !('sync.konductor.io/count' in variables.notes) || !(request.kind.kind in ['TaskRun']) || string(variables.notes['sync.konductor.io/count']).matches(r'(?i)^\\s*(-?0*[0-9]{1,10})\\s*$') && int(string(variables.notes['sync.konductor.io/count']).trim()) >= 1 && int(string(variables.notes['sync.konductor.io/count']).trim()) <= 2147483647"
     message: annotation sync.konductor.io/count must be a whole number of at least 1, in quotes. Konductor cannot count the Pods of this type
     reason: Forbidden
-  - expression: "!variables.asks || !variables.isNew || variables.notes[?'sync.konductor.io/permits'].orValue('1').matches('^([1-9][0-9]{0,8})$')"
+  - expression: "!variables.isNew || !variables.asks || !('sync.konductor.io/count' in variables.notes) || string(variables.notes['sync.konductor.io/count']) == 'pods' || string(variables.notes['sync.konductor.io/count']).matches(r'(?i)^\\s*(-?0*[0-9]{1,10})\\s*$') && int(string(variables.notes['sync.konductor.io/count']).trim()) >= 1 && int(string(variables.notes['sync.konductor.io/count']).trim()) <= 2147483647"
+    message: "annotation sync.konductor.io/count must be \"pods\" or a whole number of at least 1, in quotes"
+    reason: Forbidden
+  - expression: "!variables.isNew || !variables.asks || !('sync.konductor.io/permits' in variables.notes) || !(request.kind.kind in ['TaskRun']) || string(variables.notes['sync.konductor.io/permits']).matches(r'(?i)^\\s*(-?0*[0-9]{1,10})\\s*$') && int(string(variables.notes['sync.konductor.io/permits']).trim()) >= 1 && int(string(variables.notes['sync.konductor.io/permits']).trim()) <= 2147483647"
     message: annotation sync.konductor.io/permits must be a whole number of at least 1, in quotes. Konductor cannot count the Pods of this type
+    reason: Forbidden
+  - expression: "!variables.isNew || !variables.asks || !('sync.konductor.io/permits' in variables.notes) || string(variables.notes['sync.konductor.io/permits']) == 'pods' || string(variables.notes['sync.konductor.io/permits']).matches(r'(?i)^\\s*(-?0*[0-9]{1,10})\\s*$') && int(string(variables.notes['sync.konductor.io/permits']).trim()) >= 1 && int(string(variables.notes['sync.konductor.io/permits']).trim()) <= 2147483647"
+    message: "annotation sync.konductor.io/permits must be \"pods\" or a whole number of at least 1, in quotes"
     reason: Forbidden
   variables:
   - expression: dyn(object)

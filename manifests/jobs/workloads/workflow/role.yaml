@@ -63,11 +63,17 @@ spec:
   - expression: "!variables.asks || variables.isNew || !variables.wasIdle || variables.idle || variables.started || variables.keepsClaims"
     message: "this Workflow waits for its turn, and spec.suspend: false would start it too early. Keep spec.suspend: true in your manifest. To start it at once, remove its label too"
     reason: Forbidden
-  - expression: "!variables.asks || !variables.isNew || variables.notes[?'sync.konductor.io/count'].orValue('1').matches('^([1-9][0-9]{0,8})$')"
+  - expression: "!variables.isNew || !variables.asks || !('sync.konductor.io/count' in variables.notes) || !(request.kind.kind in ['Workflow']) || string(variables.notes['sync.konductor.io/count']).matches(r'(?i)^\\s*(-?0*[0-9]{1,10})\\s*$') && int(string(variables.notes['sync.konductor.io/count']).trim()) >= 1 && int(string(variables.notes['sync.konductor.io/count']).trim()) <= 2147483647"
     message: annotation sync.konductor.io/count must be a whole number of at least 1, in quotes. Konductor cannot count the Pods of this type
     reason: Forbidden
-  - expression: "!variables.asks || !variables.isNew || variables.notes[?'sync.konductor.io/permits'].orValue('1').matches('^([1-9][0-9]{0,8})$')"
+  - expression: "!variables.isNew || !variables.asks || !('sync.konductor.io/count' in variables.notes) || string(variables.notes['sync.konductor.io/count']) == 'pods' || string(variables.notes['sync.konductor.io/count']).matches(r'(?i)^\\s*(-?0*[0-9]{1,10})\\s*$') && int(string(variables.notes['sync.konductor.io/count']).trim()) >= 1 && int(string(variables.notes['sync.konductor.io/count']).trim()) <= 2147483647"
+    message: "annotation sync.konductor.io/count must be \"pods\" or a whole number of at least 1, in quotes"
+    reason: Forbidden
+  - expression: "!variables.isNew || !variables.asks || !('sync.konductor.io/permits' in variables.notes) || !(request.kind.kind in ['Workflow']) || string(variables.notes['sync.konductor.io/permits']).matches(r'(?i)^\\s*(-?0*[0-9]{1,10})\\s*$') && int(string(variables.notes['sync.konductor.io/permits']).trim()) >= 1 && int(string(variables.notes['sync.konductor.io/permits']).trim()) <= 2147483647"
     message: annotation sync.konductor.io/permits must be a whole number of at least 1, in quotes. Konductor cannot count the Pods of this type
+    reason: Forbidden
+  - expression: "!variables.isNew || !variables.asks || !('sync.konductor.io/permits' in variables.notes) || string(variables.notes['sync.konductor.io/permits']) == 'pods' || string(variables.notes['sync.konductor.io/permits']).matches(r'(?i)^\\s*(-?0*[0-9]{1,10})\\s*$') && int(string(variables.notes['sync.konductor.io/permits']).trim()) >= 1 && int(string(variables.notes['sync.konductor.io/permits']).trim()) <= 2147483647"
+    message: "annotation sync.konductor.io/permits must be \"pods\" or a whole number of at least 1, in quotes"
     reason: Forbidden
   variables:
   - expression: dyn(object)
@@ -84,9 +90,9 @@ spec:
     name: labelled
   - expression: variables.labelled
     name: asks
-  - expression: "dyn(variables.job[?'spec'][?'suspend'].orValue(null)) == true"
+  - expression: "(dyn(variables.job[?'spec'][?'suspend'].orValue(null)) == true)"
     name: idle
-  - expression: "dyn(dyn(oldObject)[?'spec'][?'suspend'].orValue(null)) == true"
+  - expression: "(dyn(dyn(oldObject)[?'spec'][?'suspend'].orValue(null)) == true)"
     name: wasIdle
   - expression: "variables.oldNotes[?'sync.konductor.io/running'].orValue('') == dyn(oldObject).metadata.uid"
     name: keepsClaims
