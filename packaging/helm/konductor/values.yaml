@@ -31,7 +31,7 @@ crds:
 # Labels for all other objects and for all Pods. No selector uses them, and they replace no label of the chart.
 commonLabels: {}
 
-# Whether the [guards](docs/operate.md) `refuse` a request for the claim of another Pod or user, only `warn`, or are `off`.
+# Whether the [guards](docs/operate.md#guards) `refuse` a request for the claim of another Pod or user, only `warn`, or are `off`.
 # If workloads already use Konductor, begin with `warn`.
 guards: refuse
 

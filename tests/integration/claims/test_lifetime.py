@@ -128,6 +128,6 @@ def test_kondctl_says_when_a_claim_ends_before_its_pod(world, operator, ns):
     lasting = acquire("b", "q")
     assert lasting.stderr == "" and "until its Pod has ended" in lasting.stdout, lasting
     less = acquire("c", "short", "--lifetime=pod")
-    assert "spec.lifetime of semaphore short says so" in less.stderr, less
+    assert f"spec.lifetime of semaphore {ns}/short says so" in less.stderr, less
     outside = world.kondctl("semaphore", "acquire", "q", "--lifetime", "pod", "-n", ns)
     assert outside.returncode == 2 and "runs in no Pod" in outside.stderr, outside
