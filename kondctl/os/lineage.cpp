@@ -34,6 +34,13 @@ std::string as_script(const ProcessOrigin& process) {
   return fmt::format("{}/{}", process.pid, process.started);
 }
 
+/// A wrapper, such as `timeout 60 kondctl …`, has our command line at the end of its own, and exits together with us.
+bool is_wrapper(const ProcessOrigin& process) {
+  const auto own = kube::read_file(fmt::format("{}/cmdline", own_directory));
+  const auto other = kube::read_file(directory_of(process.pid) + "/cmdline");
+  return own && other && other->ends_with(*own);
+}
+
 /// Each mount namespace has IDs of its own. Unlike the link ns/mnt, mountinfo is readable for processes of other users.
 std::string first_mount_id(const std::string& directory) {
   const auto mounts = kube::read_file(directory + "/mountinfo");
@@ -43,7 +50,9 @@ std::string first_mount_id(const std::string& directory) {
 }  // namespace
 
 std::string parent_as_script() {
-  return origin_in(own_directory).and_then(parent_of).transform(as_script).value_or("");
+  auto parent = origin_in(own_directory).and_then(parent_of);
+  while (parent && is_wrapper(*parent)) parent = parent_of(*parent);
+  return parent.transform(as_script).value_or("");
 }
 
 ScriptState state_of_script(const std::string& script) {

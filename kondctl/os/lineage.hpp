@@ -7,7 +7,8 @@
 /// Where this process stands among the processes of its container, according to /proc.
 namespace konductor::kondctl {
 
-/// Returns the value of script_annotation for the parent process. Empty if the parent is outside of the container.
+/// Returns the value of script_annotation for the process that has called kondctl. Empty if that is outside of the
+/// container.
 [[nodiscard]] std::string parent_as_script();
 
 /// Takes a value of script_annotation.

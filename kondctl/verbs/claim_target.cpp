@@ -76,10 +76,9 @@ std::string other_claims_of_holder(Session& session, const ClaimTarget& target, 
 }
 
 // `command` is the main command, also for a claim of --with.
-Keeper keeper_of(const ActionOptions& command, const Identity& identity) {
+Keeper keeper_of(const ActionOptions& command, bool is_container) {
   if (command.action == core::Action::acquire) return Keeper::nobody;
-  const bool holds_for_pod = command.action == core::Action::hold && !command.claim.holding.stdio && identity.pod;
-  return holds_for_pod && is_first_process_of_container() ? Keeper::sidecar : Keeper::process;
+  return command.action == core::Action::hold && is_container ? Keeper::sidecar : Keeper::process;
 }
 
 }  // namespace
@@ -93,7 +92,8 @@ Result<ClaimTarget> resolve_claim_target(const Session& session, const ActionOpt
   target.primitive = {options.name_ns.empty() ? session.ns() : options.name_ns, options.name};
   target.claim = {*ns, options.claim.claim};
   target.identity = std::move(*identity);
-  target.keeper = keeper_of(session.options, target.identity);
+  target.is_container = target.identity.pod && !options.claim.holding.stdio && is_first_process_of_container();
+  target.keeper = keeper_of(session.options, target.is_container);
   // Processes that pass the same --slot share a claim on purpose.
   const bool is_for_script = target.keeper == Keeper::nobody && options.claim.slot.empty() && !options.kind->consumes();
   if (is_for_script && target.identity.pod) target.script = parent_as_script();

@@ -19,6 +19,7 @@ struct ClaimTarget {
   std::string reserved_name;   // a Pod's fallback name if someone else has taken the derived one; may be empty
   std::string user;            // the API server's name for this user; empty until find_claim() needs it
   bool is_name_taken = false;  // find_claim() has skipped a claim of another Pod or user
+  bool is_container = false;   // this process is the first of a container in the claim's Pod
   Keeper keeper = Keeper::process;
   std::string script = {};  // the value of script_annotation; may be empty
   ProcessMark mark = {};    // labels that show when the holding process has died; may be empty

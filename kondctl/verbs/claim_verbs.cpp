@@ -57,7 +57,10 @@ Result<ClaimPlan> plan_claims(Session& session) {
       request.wait = false;
     }
     const bool has_identity = !options->claim.identity.empty();  // a flag such as --key was given
-    plan.claims.push_back({std::move(request), claim_settings(session, *options), has_identity});
+    ClaimSettings settings = claim_settings(session, *options);
+    // The kubelet restarts a container, but nothing restarts a cancelled script, whose grant would only block others.
+    settings.stays_queued = target->is_container;
+    plan.claims.push_back({std::move(request), std::move(settings), has_identity});
   }
   return plan;
 }

@@ -72,7 +72,7 @@ MultiClaimMachine::MultiClaimMachine(std::vector<RequiredClaim> required_claims,
   for (RequiredClaim& required : required_claims) {
     required.settings.ids_after = std::uint64_t{parts_.size()} << part_shift;
     // A claim that stayed queued after SIGTERM could be granted while its Pod does not hold the earlier claims.
-    required.settings.stays_queued = required_claims.size() == 1;
+    if (required_claims.size() > 1) required.settings.stays_queued = false;
     if (required.request.kind->consumes()) ++consumed;
     parts_.push_back({std::move(required)});
   }

@@ -114,15 +114,25 @@ LinkClaim link_claim(const ClaimRecord& record, const Node& primitive, std::int6
           .note = record.view.note};
 }
 
+/// Returns whether a replica has got this claim from kondctl, and keeps it for as long as the replica runs.
+bool is_held_for_life(const ClaimRecord& record, const PodFacts* pod, const Node& primitive) {
+  // A pending Pod may release the claim in a later init container.
+  if (record.is_of_gate || pod == nullptr || !pod->is_replica() || pod->phase == "Pending") return false;
+  const Claim& claim = record.view.claim;
+  const auto is_holding_container = [&](const RunningClient& client) {
+    return client.kind == primitive.kind() && client.primitive == claim.spec.primitive;
+  };
+  return claim.status.granted_lifetime == core::ClaimLifetime::pod ||
+         std::ranges::any_of(pod->clients, is_holding_container);
+}
+
 void add_hold(Graph& graph, const Snapshot& cluster, NodeId primitive, const ClaimRecord& record) {
   const Claim& claim = record.view.claim;
   const std::int64_t units = claim.status.is_reserved ? claim.spec.units : claim.status.held_units;
   const NodeId holder = add_owner_of(graph, cluster, record);
   Link link{primitive, holder, HoldLink{link_claim(record, graph.nodes[primitive], units)}};
-  const PodFacts* pod = cluster.pod_at(graph.nodes[holder]);
-  // A pending Pod may release the claim in a later init container.
-  const bool lasts_with_pod = !record.is_of_gate && claim.status.granted_lifetime == core::ClaimLifetime::pod;
-  link.as<HoldLink>().is_of_replica = lasts_with_pod && pod != nullptr && pod->is_replica() && pod->phase != "Pending";
+  link.as<HoldLink>().is_of_replica =
+      is_held_for_life(record, cluster.pod_at(graph.nodes[holder]), graph.nodes[primitive]);
   link.may_end = claim.status.is_reserved;  // a link that may end is never part of a deadlock
   if (claim.status.is_reserved) link.message = "reserved";
   if (claim.status.granted_time != 0) link.since = from_microseconds(claim.status.granted_time);

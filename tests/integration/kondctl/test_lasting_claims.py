@@ -114,7 +114,7 @@ def test_run_releases_a_reservation_that_is_handed_over(world, operator, ns):
 def script_that_acquires(world, ns, env):
     """The script lives until the block ends. It repeats its `acquire`, and also lets a child script acquire."""
     call = shlex.join([str(BUILD / "bin/kondctl"), "--plugin-dir", str(world.plugins), "--kubeconfig", str(world.kubeconfig), "semaphore", "acquire", "q"])
-    text = f"{call} && sh -c {shlex.quote(call + '; exit $?')} && {call} && {UNTIL_TOLD}"
+    text = f"timeout 60 {call} && sh -c {shlex.quote(call + '; exit $?')} && {call} && {UNTIL_TOLD}"
     with Command(world, ns, "q", words=None, prefix=("sh", "-c", text), env=env) as script:
         script.wait_for("pid")
         yield script
@@ -159,6 +159,16 @@ def test_each_fatal_signal_cancels_a_wait(world, operator, ns, prefix):
         command.says("waiting")
         os.kill(kondctl_below(command.pid), signal.SIGUSR1)
         command.end(143)
+
+
+def test_a_cancelled_script_in_a_pod_leaves_the_queue(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    acquire(world, ns, "q")
+    with Command(world, ns, "q", "--wait", verb="acquire", words=None, env=as_pod(world, ns)) as command:
+        command.says("waiting")
+        command.signal(signal.SIGTERM)
+        command.end(143)
+    assert [phase(one) for one in permits(world, ns)] == ["Granted"]
 
 
 @needs_release

@@ -340,6 +340,22 @@ TEST(Rollout, is_in_a_deadlock_if_the_new_pod_waits_in_kondctl_for_claims_that_l
   }
 }
 
+TEST(Rollout, is_in_a_deadlock_if_only_the_replica_that_holds_is_ready) {
+  GraphWorld world;
+  world.widget("db", 1);
+  world.deployment("web", 1);
+  world.holds("pod/old", "db");
+  world.waits("pod/new", "db")["metadata"]["creationTimestamp"] = "2024-01-15T10:20:00Z";
+  for (const std::string name : {"old", "new"}) {
+    json& pod = replica(world.pod(name));
+    pod["spec"]["containers"] =
+        R"([{"name": "main", "command": ["kondctl", "widget", "run", "db", "--wait", "--", "serve"]}])"_json;
+    pod["status"]["containerStatuses"] = R"([{"name": "main", "state": {"running": {}}}])"_json;
+    pod["status"]["conditions"] = {{{"type", "Ready"}, {"status", name == "old" ? "True" : "False"}}};
+  }
+  EXPECT_THAT(world.reasons("deployment/web"), ElementsAre("RolloutDeadlock"));
+}
+
 TEST(Replicas, that_have_acquired_with_the_lifetime_pod_do_not_end_by_themselves) {
   GraphWorld world;
   world.widget("db", 1);
