@@ -9,7 +9,7 @@ spec:
 apiVersion: sync.konductor.io/v1
 kind: Gate
 metadata:
-  name: migrated-v1 # an open Gate stays open, so each release has its own
+  name: migrated-v1 # each release has its own Gate, so that its pods wait for its own migration
 spec:
   conditions:
     - job: migrate-v1
