@@ -240,7 +240,7 @@ def test_in_a_pod_the_claim_is_the_pods(world, operator, ns):
                 waits = wait_for("it waits", lambda: [c for c in permits(world, ns) if phase(c) == "Pending"])
                 uids.append(waits[0]["metadata"]["uid"])
                 end(second)
-        assert uids[0] == uids[1], "a container that is restarted before its turn keeps its place"
+        assert uids[0] != uids[1], "kondctl is not the first process of a container here, so it has left the queue"
         first.end(0)
         assert permits(world, ns) == []
 
