@@ -2,7 +2,7 @@
 import time
 
 import pytest
-from harness.jobs import Jobs, starting_jobs
+from harness.jobs import Jobs, restored, starting_jobs
 from harness.kinds import RW_LOCK, SEMAPHORE
 from harness.pipelines import failure, needing, plain, until_reason
 from harness.pods import pod_exists
@@ -133,6 +133,6 @@ def test_a_key_that_no_need_takes_and_wrong_items_are_refused(world):
         wrong = {"semaphore/q, semaphore/plain": "KeyUnexpected", "key=a, semaphore/q": "must follow", "semaphore/q,colour=red": "only key",
                  "semaphore/q,key=a,key=b": "has one already", "rwlock/x,mode=peek": "Read or Write", "semaphore/q,key=$BRANCH": "BRANCH"}
         for number, (items, words) in enumerate(wrong.items()):
-            jobs.create(needing(f"j{number}", items, key="main"))
+            jobs.create(restored(needing(f"j{number}", items, key="main")))
             until_reason(jobs, f"j{number}", words)
         assert not jobs.running()
