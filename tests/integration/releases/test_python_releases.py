@@ -1,7 +1,15 @@
 """The Python packages of previous releases with today's kondctl, and today's package with their kondctl."""
 import pytest
 from harness.python_sdk import Program, Stage
-from harness.releases import V0_3_0, V0_4_0, V0_5_0, V0_6_0, V0_7_0, Release, needs_release
+from harness.releases import (
+    V0_3_0,
+    V0_4_0,
+    V0_5_0,
+    V0_6_0,
+    V0_7_0,
+    Release,
+    needs_release,
+)
 from harness.world import ROOT, wait_for
 
 USES = """
