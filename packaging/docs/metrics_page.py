@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from fnmatch import fnmatchcase
 
 from page_text import Row, SourceError, comment_text, prose, sentence, sources, table
-from programs import scrape
+from running import scrape
 
 SOURCES = [f"{directory}/**/*.[ch]pp" for directory in ("core", "operator", "jobs")]
 NOTE = re.compile(r"// Manual on (\S+): (.*\n(?: *// (?!Manual on ).*\n)*)")

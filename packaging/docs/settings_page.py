@@ -22,7 +22,7 @@ from page_text import (
     sources,
     table,
 )
-from programs import output
+from running import output
 
 VALUES = "packaging/helm/konductor/values.yaml"
 EXAMPLE_LINE = re.compile(r"^ *#(   .*\n)", re.MULTILINE)  # an indented line of a comment
