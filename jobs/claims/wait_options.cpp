@@ -13,6 +13,13 @@ namespace {
 
 // Each read_ function reads one annotation, whose `value` is in lower case. It returns advice if the value is invalid.
 
+std::string read_timeout(const std::string& value, WaitOptions& options) {
+  const auto timeout = kube::parse_duration_with_days(value == "0" ? "0s" : value);
+  if (!timeout) return "write a duration such as 90m, 6h or 2d";
+  options.timeout = *timeout;
+  return {};
+}
+
 std::string read_ready_timeout(const std::string& value, WaitOptions& options) {
   const auto timeout = kube::parse_duration_with_days(value);
   if (!timeout || timeout->count() <= 0) return "write a duration such as 90m, 6h or 2d";
@@ -23,11 +30,8 @@ std::string read_ready_timeout(const std::string& value, WaitOptions& options) {
 /// Ignores a key that is no option. Each NAME_annotation is a key with the `prefix` "sync.konductor.io/" (keys.hpp).
 std::string read_option(const Workload& workload, const std::string& key, const std::string& value,
                         WaitOptions& options) {
-  if (key == timeout_annotation) {
-    const auto timeout = kube::parse_duration_with_days(value == "0" ? "0s" : value);
-    if (!timeout) return "write a duration such as 90m, 6h or 2d";
-    options.timeout = *timeout;
-  } else if (key == pending_timeout_annotation) {
+  if (key == timeout_annotation) return read_timeout(value, options);
+  if (key == pending_timeout_annotation) {
     const auto timeout = parse_pending_timeout(value);
     options.pending_timeout = timeout ? *timeout : no_pending_timeout;  // a mistyped "never" must not fail the Job
     if (!timeout) return timeout.error().detail;
