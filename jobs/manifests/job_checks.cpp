@@ -1,6 +1,7 @@
 #include "jobs/manifests/job_checks.hpp"
 
 #include "core/manifests/admission.hpp"
+#include "core/manifests/plugin_objects.hpp"
 #include "jobs/claims/requirements.hpp"
 #include "jobs/manifests/annotation_checks.hpp"
 #include "jobs/manifests/job_guards.hpp"
@@ -150,6 +151,14 @@ json may_be_wrong(Kinds kinds, const std::set<std::string>& checked) {
                                                                    names_us, is_original, may_add_mistake));
 }
 
+/// Returns the keys of all annotations that the policy for these kinds reads.
+std::set<std::string> read_annotations(Kinds kinds) {
+  auto keys = list_keys(kinds);
+  keys.insert_range(label_keys(kinds));
+  for (const auto& check : annotation_checks(kinds, built_in_types())) keys.insert(check.key);
+  return keys;
+}
+
 json matched_requests() {
   json rules = json::array({cron_job_rule()});
   for (const auto& type : built_in_types()) {
@@ -198,6 +207,17 @@ std::vector<json> job_checks(Kinds kinds) {
                              {"variables", std::move(variables)},
                              {"validations", std::move(checks)}},
                             "Deny");
+}
+
+std::vector<json> plugin_job_checks(Kinds kinds) {
+  auto keys = read_annotations(kinds);
+  for (const auto& key : read_annotations({})) keys.erase(key);
+  auto objects = job_checks(kinds);
+  objects.front()["spec"]["matchConditions"].push_back(
+      core::named("has-an-annotation-of-this-plugin",
+                  fmt::format("[dyn(object), {}].exists(o, {}.exists(k, k in o.?metadata.?annotations.orValue({{}})))",
+                              job_in("dyn(object)"), core::cel_list(keys))));
+  return core::of_plugin(kinds.front(), std::move(objects));
 }
 
 }  // namespace konductor::jobs

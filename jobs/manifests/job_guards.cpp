@@ -247,7 +247,7 @@ void check_units(Kinds kinds, const WorkloadType& type, json& checks) {
 
 std::vector<std::string> label_keys(Kinds kinds) {
   std::vector<std::string> keys = {wait_label};
-  for (const auto& kind : kinds)
+  for (const auto& kind : core::sorted_by_name(kinds))
     for (const auto& name : label_names_of(kind)) keys.push_back(jobs::prefix + name);
   return keys;
 }

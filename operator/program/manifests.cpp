@@ -87,6 +87,7 @@ Result<std::string> plugin_manifests(const std::string& name, std::span<const co
   auto objects = objects_of_kinds(kinds);
   for (const auto& own : core::by_plugin(kinds)) {
     if (level) core::append_objects(objects, core::plugin_guards(own, *level));
+    core::append_objects(objects, jobs::plugin_job_checks(own));
     // `konductor jobs` and `konductor pods` also need roles and guards for the plugin's kinds.
     core::append_objects(
         objects, core::of_plugin(own.front(), {jobs::jobs_role(own), jobs::pods_role(own), jobs::job_keys_role(own)}));

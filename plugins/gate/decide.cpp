@@ -216,6 +216,12 @@ void shorten(Finding& finding) {
   finding.since = plugin::one_line(std::move(finding.since), /*max_bytes=*/32);
 }
 
+/// Returns 0 if no timeout is running. The timeout starts with the Gate's creation, its last edit, or a new Job.
+std::int64_t end_of_timeout(const Spec& spec, const State& state, const plugin::Input& input) {
+  const std::int64_t begun = state.changed == 0 ? input.created() : state.changed;
+  return spec.timeout != 0 && begun != 0 && !state.opened ? begun + spec.timeout : 0;
+}
+
 /// Carries out steps 2 and 3 of the overview, after it has adapted the state to a changed spec or Job.
 Decision evaluate_conditions(const Spec& spec, const State& before, const plugin::Input& input) {
   Decision decision;
@@ -228,10 +234,7 @@ Decision evaluate_conditions(const Spec& spec, const State& before, const plugin
   const bool is_final = state.verdict.phase == Phase::failed || (state.verdict.phase == Phase::open && spec.latch);
   if (is_final) return decision;
 
-  // The timeout starts with the Gate's creation, its last edit, or a new Job. A deadline of 0 means none.
-  const std::int64_t begun = state.changed == 0 ? input.created() : state.changed;
-  const bool is_timeout_running = spec.timeout != 0 && begun != 0 && !state.opened;
-  const std::int64_t deadline = is_timeout_running ? begun + spec.timeout : 0;
+  const std::int64_t deadline = end_of_timeout(spec, state, input);
   const bool timed_out = deadline != 0 && input.now() >= deadline;
   const auto reached = state.reached;  // a copy, so that only results of earlier decisions count as remembered
   for (std::size_t i = 0; i < spec.conditions.size(); ++i) {

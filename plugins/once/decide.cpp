@@ -71,6 +71,11 @@ bool finish_holders(const Input& input, State& state, const Sink& sink) {
   return has_changed;
 }
 
+/// `time` is empty if the Once remembers only the key's digest.
+std::string success_text(std::string_view key, const std::string& time) {
+  return run_of(key) + " succeeded " + (time.empty() ? "earlier" : "at " + time);
+}
+
 struct Served {
   std::int64_t running = 0;  // holders that have not reported yet
   std::int64_t waiting = 0;
@@ -94,8 +99,7 @@ Served serve(const Input& input, const Spec& spec, const State& state, const Sin
   for (const Claim claim : input) {
     if (!claim.waits()) continue;
     if (const auto time = time_of_success(state, key_of(claim))) {
-      const std::string when = time->empty() ? "earlier" : "at " + *time;
-      sink.satisfied(claim.index(), run_of(key_of(claim)) + " succeeded " + when);
+      sink.satisfied(claim.index(), success_text(key_of(claim), *time));
       continue;
     }
     const bool is_first_of_key = taken.insert(key_of(claim)).second;

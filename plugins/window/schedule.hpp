@@ -10,7 +10,7 @@ namespace konductor::window {
 struct Override {
   bool is_open = false;
   std::optional<Time> until;  // absent: it applies until somebody removes it
-  bool operator==(const Override&) const = default;
+  bool operator!=(const Override& other) const { return is_open != other.is_open || until != other.until; }
 };
 
 /// A Window's spec and state. The Window is open whenever the local clock shows a time that is in `open` and not in

@@ -167,6 +167,9 @@ def test_the_operator_names_the_command_that_a_plugin_lacks(world: World) -> Non
         wait_for("the operator is ready", operator.is_ready, 90)
         wait_for("its label is known", lambda: answer_to(cluster, job("reads", AT_THE_DESK)) == "")
         assert "did you mean sync.konductor.io/lantern or" in answer_to(cluster, job("reads", {"sync.konductor.io/lanterns": "desk"}))
+        misplaced = job("reads", {}, AT_THE_DESK, suspend=False)
+        wait_for("its label is refused as an annotation", lambda: "limits nothing as an annotation" in answer_to(cluster, misplaced))
+        assert answer_to(cluster, job("plain", {}, suspend=False)) == ""
         added = versions()
         assert without < added
         apply(cluster, install_yaml(world, guards="warn", component="jobs"))
