@@ -88,7 +88,7 @@ policies:
 - title: The policy that refuses a workload that would ignore its limit
   names: konductor-job-checks
   effects: [refuses]
-  reviewed: "9de7567611e2"
+  reviewed: "80aa3f33d9d5"
   does: |
     This policy checks workloads and CronJobs that have a label or annotation of Konductor, even if `konductor jobs` is not installed.
     It skips objects that a controller owns, that Velero restores, or that MultiKueue copies, so an existing CronJob continues to create its Jobs.

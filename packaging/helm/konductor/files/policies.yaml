@@ -1173,7 +1173,7 @@ spec:
     name: hasListOutside
   - expression: "!variables.hasLabel && !variables.hasGate && ['sync.konductor.io/after', 'sync.konductor.io/for'].exists(k, k in variables.notes)"
     name: hasOnlyList
-  - expression: "!variables.hasLabel && !variables.hasGate && ['sync.konductor.io/wait', 'sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/ratelimit', 'sync.konductor.io/rwlock', 'sync.konductor.io/semaphore', 'sync.konductor.io/window'].exists(k, k in variables.notes)"
+  - expression: "!variables.hasLabel && !variables.hasGate && ['sync.konductor.io/wait', 'sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/rwlock', 'sync.konductor.io/ratelimit', 'sync.konductor.io/semaphore', 'sync.konductor.io/window'].exists(k, k in variables.notes)"
     name: hasLabelAsNote
   - expression: "(request.kind.kind == 'CronJob' ? dyn(oldObject).spec.jobTemplate : dyn(oldObject))"
     name: jobBefore
@@ -1197,7 +1197,7 @@ spec:
     name: hasListOutsideBefore
   - expression: "!variables.hasLabelBefore && !variables.hasGateBefore && ['sync.konductor.io/after', 'sync.konductor.io/for'].exists(k, k in variables.notesBefore)"
     name: hasOnlyListBefore
-  - expression: "!variables.hasLabelBefore && !variables.hasGateBefore && ['sync.konductor.io/wait', 'sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/ratelimit', 'sync.konductor.io/rwlock', 'sync.konductor.io/semaphore', 'sync.konductor.io/window'].exists(k, k in variables.notesBefore)"
+  - expression: "!variables.hasLabelBefore && !variables.hasGateBefore && ['sync.konductor.io/wait', 'sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/rwlock', 'sync.konductor.io/ratelimit', 'sync.konductor.io/semaphore', 'sync.konductor.io/window'].exists(k, k in variables.notesBefore)"
     name: hasLabelAsNoteBefore
   - expression: "'. Only the controller `konductor jobs` starts a waiting workload. If you have not installed it, add the Helm value jobs=true, the kustomize component jobs, or WITH=jobs to `make manifests`' + (request.kind.group in ['batch', 'jobset.x-k8s.io'] ? '' : ', and add ' + request.kind.kind.lowerAscii() + ' to the setting workloads') + '. See docs/install.md'"
     name: howToInstall
