@@ -265,7 +265,8 @@ json primitive_spec_properties(const KindDeclaration& kind) {
     properties["lifetime"] = lifetime(
         "lifetime applies to claims that do not set their own lifetime. With Pod, a claim needs no renewals, and is "
         "held until its Pod finishes or is gone. With TTL, a claim expires if it is not renewed within its ttl, and "
-        "claims cannot request the lifetime Pod. Default: claims have the lifetime TTL, but can request Pod.");
+        "claims cannot request the lifetime Pod. Default: claims have the lifetime TTL unless they request Pod, as "
+        "kondctl does for acquire in a Pod and for hold in a sidecar.");
   return properties;
 }
 

@@ -88,8 +88,8 @@ inline constexpr const char* ttl_expired = "TTLExpired";
 /// Ended claim: The claim's Pod has finished or no longer exists.
 inline constexpr const char* pod_ended = "PodEnded";
 
-/// Participant: The claim counts for its Pod instead of a Job, so a retry in another Pod would count a second time.
-/// Name the participant.
+/// Participant: The claim counts for its Pod, and Konductor cannot tell whether another Pod replaces that Pod. A retry
+/// would count a second time, so name the participant.
 inline constexpr const char* pod_is_participant_reason = "PodIsParticipant";
 
 /// Not ready: The plugin cannot use the `spec`, so correct it. Holders keep their claims in the meantime.

@@ -38,8 +38,8 @@ inline constexpr const char* start_may_be_late_reason = "StartMayBeLate";
 /// Normal: Konductor has started the workload. The message has the fencing token.
 inline constexpr const char* started_reason = "Started";
 
-/// Running workload: The Job was not created with `suspend: true`, or somebody else has removed the Pod's scheduling
-/// gates. The workload may exceed a limit.
+/// Running workload: A controller has created the Job without `suspend: true`, or somebody else has removed the Pod's
+/// scheduling gates. The workload may exceed a limit.
 inline constexpr const char* started_without_waiting_reason = "StartedWithoutWaiting";
 
 /// Running workload: The workload has held a claim for ten minutes, but

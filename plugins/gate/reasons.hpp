@@ -57,9 +57,9 @@ inline constexpr const char* not_found_reason = "NotFound";
 /// Normal: the condition Missing is False.
 inline constexpr const char* nothing_missing_reason = "NothingMissing";
 
-/// Dependency: The condition `Outdated` warns that the Gate has accepted a Job that is probably left over from an
-/// earlier run. [Reset the Gate](docs/kinds/gate.md#an-open-gate-stays-open), or limit the Job's age, as in
-/// `job/migrate@1h`.
+/// Dependency: The condition `Outdated` warns that the Gate keeps the result of a Job that was replaced, as it does
+/// with `latch: true`, or has accepted a Job that ended long ago.
+/// [Reset the Gate](docs/kinds/gate.md#an-open-gate-stays-open), or limit the Job's age, as in `job/migrate@1h`.
 inline constexpr const char* job_replaced = "JobReplaced";
 inline constexpr const char* job_ended_long_ago_reason = "JobEndedLongAgo";
 

@@ -1261,7 +1261,7 @@ spec:
                 - message: "gracePeriod is a duration from 0s to 8760h, such as 10s or 1m30s; d is no unit, and a day is 24h"
                   rule: "self.matches('^([0-9]+([.][0-9]+)?(ns|us|ms|s|m|h))+$') && duration(self) >= duration('0s') && duration(self) <= duration('8760h')"
               lifetime:
-                description: "lifetime applies to claims that do not set their own lifetime. With Pod, a claim needs no renewals, and is held until its Pod finishes or is gone. With TTL, a claim expires if it is not renewed within its ttl, and claims cannot request the lifetime Pod. Default: claims have the lifetime TTL, but can request Pod."
+                description: "lifetime applies to claims that do not set their own lifetime. With Pod, a claim needs no renewals, and is held until its Pod finishes or is gone. With TTL, a claim expires if it is not renewed within its ttl, and claims cannot request the lifetime Pod. Default: claims have the lifetime TTL unless they request Pod, as kondctl does for acquire in a Pod and for hold in a sidecar."
                 enum:
                 - Pod
                 - TTL
@@ -2014,7 +2014,7 @@ spec:
                 maxLength: 16
                 type: string
               lifetime:
-                description: "lifetime applies to claims that do not set their own lifetime. With Pod, a claim needs no renewals, and is held until its Pod finishes or is gone. With TTL, a claim expires if it is not renewed within its ttl, and claims cannot request the lifetime Pod. Default: claims have the lifetime TTL, but can request Pod."
+                description: "lifetime applies to claims that do not set their own lifetime. With Pod, a claim needs no renewals, and is held until its Pod finishes or is gone. With TTL, a claim expires if it is not renewed within its ttl, and claims cannot request the lifetime Pod. Default: claims have the lifetime TTL unless they request Pod, as kondctl does for acquire in a Pod and for hold in a sidecar."
                 enum:
                 - Pod
                 - TTL
@@ -2816,7 +2816,7 @@ spec:
                 type: array
                 x-kubernetes-list-type: set
               lifetime:
-                description: "lifetime applies to claims that do not set their own lifetime. With Pod, a claim needs no renewals, and is held until its Pod finishes or is gone. With TTL, a claim expires if it is not renewed within its ttl, and claims cannot request the lifetime Pod. Default: claims have the lifetime TTL, but can request Pod."
+                description: "lifetime applies to claims that do not set their own lifetime. With Pod, a claim needs no renewals, and is held until its Pod finishes or is gone. With TTL, a claim expires if it is not renewed within its ttl, and claims cannot request the lifetime Pod. Default: claims have the lifetime TTL unless they request Pod, as kondctl does for acquire in a Pod and for hold in a sidecar."
                 enum:
                 - Pod
                 - TTL
@@ -3573,7 +3573,7 @@ spec:
                 maxLength: 16
                 type: string
               lifetime:
-                description: "lifetime applies to claims that do not set their own lifetime. With Pod, a claim needs no renewals, and is held until its Pod finishes or is gone. With TTL, a claim expires if it is not renewed within its ttl, and claims cannot request the lifetime Pod. Default: claims have the lifetime TTL, but can request Pod."
+                description: "lifetime applies to claims that do not set their own lifetime. With Pod, a claim needs no renewals, and is held until its Pod finishes or is gone. With TTL, a claim expires if it is not renewed within its ttl, and claims cannot request the lifetime Pod. Default: claims have the lifetime TTL unless they request Pod, as kondctl does for acquire in a Pod and for hold in a sidecar."
                 enum:
                 - Pod
                 - TTL
@@ -4309,7 +4309,7 @@ spec:
                 maxLength: 16
                 type: string
               lifetime:
-                description: "lifetime applies to claims that do not set their own lifetime. With Pod, a claim needs no renewals, and is held until its Pod finishes or is gone. With TTL, a claim expires if it is not renewed within its ttl, and claims cannot request the lifetime Pod. Default: claims have the lifetime TTL, but can request Pod."
+                description: "lifetime applies to claims that do not set their own lifetime. With Pod, a claim needs no renewals, and is held until its Pod finishes or is gone. With TTL, a claim expires if it is not renewed within its ttl, and claims cannot request the lifetime Pod. Default: claims have the lifetime TTL unless they request Pod, as kondctl does for acquire in a Pod and for hold in a sidecar."
                 enum:
                 - Pod
                 - TTL
@@ -5198,7 +5198,7 @@ spec:
                 maxLength: 16
                 type: string
               lifetime:
-                description: "lifetime applies to claims that do not set their own lifetime. With Pod, a claim needs no renewals, and is held until its Pod finishes or is gone. With TTL, a claim expires if it is not renewed within its ttl, and claims cannot request the lifetime Pod. Default: claims have the lifetime TTL, but can request Pod."
+                description: "lifetime applies to claims that do not set their own lifetime. With Pod, a claim needs no renewals, and is held until its Pod finishes or is gone. With TTL, a claim expires if it is not renewed within its ttl, and claims cannot request the lifetime Pod. Default: claims have the lifetime TTL unless they request Pod, as kondctl does for acquire in a Pod and for hold in a sidecar."
                 enum:
                 - Pod
                 - TTL
@@ -6044,7 +6044,7 @@ spec:
                 maxLength: 16
                 type: string
               lifetime:
-                description: "lifetime applies to claims that do not set their own lifetime. With Pod, a claim needs no renewals, and is held until its Pod finishes or is gone. With TTL, a claim expires if it is not renewed within its ttl, and claims cannot request the lifetime Pod. Default: claims have the lifetime TTL, but can request Pod."
+                description: "lifetime applies to claims that do not set their own lifetime. With Pod, a claim needs no renewals, and is held until its Pod finishes or is gone. With TTL, a claim expires if it is not renewed within its ttl, and claims cannot request the lifetime Pod. Default: claims have the lifetime TTL unless they request Pod, as kondctl does for acquire in a Pod and for hold in a sidecar."
                 enum:
                 - Pod
                 - TTL
