@@ -1,6 +1,7 @@
 #include "jobs/manifests/job_guards.hpp"
 
 #include "core/manifests/admission.hpp"
+#include "core/manifests/crd.hpp"
 #include "core/manifests/plugin_objects.hpp"
 #include "jobs/claims/requirements.hpp"
 #include "jobs/manifests/annotation_checks.hpp"
