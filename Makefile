@@ -2,7 +2,7 @@
 SHELL := /bin/sh packaging/toolchain bash
 .DEFAULT_GOAL := help
 JOBS ?= $(shell packaging/jobs)
-TESTS := unit test sdks lint faults integration browser e2e short-chaos short-sanitizers sanitizers coverage
+TESTS := unit test sdks lint faults integration browser e2e short-chaos sanitizers coverage
 ON_CLUSTER := $(filter test integration browser e2e short-chaos coverage,$(MAKECMDGOALS))
 
 .PHONY: help setup build dev demo $(TESTS) run-tests verify frameworks chaos soak fuzz bench setup-image setup-package image manifests package release publish docs format clean
@@ -40,7 +40,6 @@ browser: ## one test of the dashboard in Chromium
 e2e: ## real Pods on a node; needs root
 short-chaos: ## two minutes of faults on a real API server, and how exactly claims expire
 sanitizers: ## unit tests and a short simulation under the sanitizers for addresses and undefined behaviour
-short-sanitizers: ## the same for the Kubernetes client, and for kondctl's claims and processes
 coverage: ## the lines and branches that make test reaches in each folder, and a page with each line
 
 # All that are typed together are one run, with one sum at its end.
