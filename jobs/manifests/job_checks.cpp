@@ -4,6 +4,7 @@
 #include "core/manifests/plugin_objects.hpp"
 #include "jobs/claims/requirements.hpp"
 #include "jobs/manifests/annotation_checks.hpp"
+#include "jobs/manifests/hint_parts.hpp"
 #include "jobs/manifests/job_guards.hpp"
 #include "jobs/manifests/workload_cel.hpp"
 #include "jobs/workloads/imposed.hpp"
@@ -56,6 +57,11 @@ std::string job_in(const std::string& object) {  // CEL
   return fmt::format("({0} ? {1}.spec.jobTemplate : {1})", is_cron_job, object);
 }
 
+/// CEL: the labels or the annotations of the Pod template. In a framework's template, keys can be meant for its Jobs.
+std::string of_pods(const std::string& job, const char* map) {
+  return fmt::format("(request.kind.group == 'batch' ? {}.spec.template.?metadata.?{}.orValue({{}}) : {{}})", job, map);
+}
+
 /// CEL: the result of `choose` for the type of the Job.
 template <class Choose>
 std::string by_type(Choose choose) {
@@ -98,6 +104,9 @@ void add_variables_about(const char* object, const char* suffix, Kinds kinds, js
   add("hasLabelOutside", fmt::format("{} && {} && {}", is_cron_job, waits_nowhere, cel_asks(outer_labels)));
   add("hasListOutside", fmt::format("{} && !{} && {}.exists(k, k in {} && !(k in {}))", is_cron_job,
                                     variable("hasGate"), lists, outer_notes, notes));
+  add("hasLabelOnPods", fmt::format("{} && {}", waits_nowhere, cel_asks(of_pods(job, "labels"))));
+  add("hasListOnPods", fmt::format("!{} && {}.exists(k, k in {} && !(k in {}))", variable("hasGate"), lists,
+                                   of_pods(job, "annotations"), notes));
   add("hasOnlyList", fmt::format("{} && {}.exists(k, k in {})", waits_nowhere, lists, notes));
   add("hasLabelAsNote",
       fmt::format("{} && {}.exists(k, k in {})", waits_nowhere, core::cel_list(label_keys(kinds)), notes));
@@ -119,6 +128,12 @@ std::vector<IgnoredLimit> ignored_limits(Kinds kinds) {
       {"hasListOutside", fmt::format("'the annotation {} on a CronJob does not make its Jobs wait: move it to "
                                      "spec.jobTemplate.metadata.annotations, add {}, and set ' + variables.suspend",
                                      lists, add_label)},
+      {"hasLabelOnPods",
+       "'a label of Konductor on the Pod template does not limit the Job: move it to ' + variables.place + "
+       "'metadata.labels, and set ' + variables.suspend"},
+      {"hasListOnPods", fmt::format("'the annotation {} on the Pod template does not make the Job wait: move it to ' + "
+                                    "variables.place + 'metadata.annotations, add {}, and set ' + variables.suspend",
+                                    lists, add_label)},
       {"hasOnlyList", fmt::format("'the annotation {} has no effect without a label of Konductor: add {}, and set ' + "
                                   "variables.suspend",
                                   lists, add_label)},
@@ -142,8 +157,9 @@ json may_be_wrong(Kinds kinds, const std::set<std::string>& checked) {
                   labels_of_copies, labels);
   auto keys = list_keys(kinds);
   for (auto& key : label_keys(kinds)) keys.insert(std::move(key));
-  const auto names_us =
-      fmt::format("{} || {} || {}.exists(k, k in {})", is_cron_job, cel_asks(labels), core::cel_list(keys), notes);
+  const auto names_us = fmt::format("{} || {} || {} || {}.exists(k, k in {} || k in {})", is_cron_job, cel_asks(labels),
+                                    cel_asks(of_pods("dyn(object)", "labels")), core::cel_list(keys), notes,
+                                    of_pods("dyn(object)", "annotations"));
   const auto may_add_mistake = fmt::format(
       "oldObject == null || {} || {}.exists(k, {}[?k] != oldObject.metadata.?annotations.orValue({{}})[?k])",
       is_cron_job, core::cel_list(checked), notes);
@@ -215,8 +231,8 @@ std::vector<json> plugin_job_checks(Kinds kinds) {
   auto objects = job_checks(kinds);
   objects.front()["spec"]["matchConditions"].push_back(
       core::named("has-an-annotation-of-this-plugin",
-                  fmt::format("[dyn(object), {}].exists(o, {}.exists(k, k in o.?metadata.?annotations.orValue({{}})))",
-                              job_in("dyn(object)"), core::cel_list(keys))));
+                  fmt::format("{}.exists(o, {}.exists(k, k in o.?metadata.?annotations.orValue({{}})))",
+                              object_and_templates, core::cel_list(keys))));
   return core::of_plugin(kinds.front(), std::move(objects));
 }
 

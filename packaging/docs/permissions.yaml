@@ -88,7 +88,7 @@ policies:
 - title: The policy that refuses a workload that would ignore its limit
   names: konductor-job-checks
   effects: [refuses]
-  reviewed: "80aa3f33d9d5"
+  reviewed: "4c1676b396a9"
   does: |
     This policy checks workloads and CronJobs that have a label or annotation of Konductor, even if `konductor jobs` is not installed.
     It skips objects that a controller owns, that Velero restores, or that MultiKueue copies, so an existing CronJob continues to create its Jobs.
@@ -98,6 +98,7 @@ policies:
     - A workload with a label of Konductor that is not suspended, or that Kueue would start without waiting for Konductor.
     - A workload that has the annotation `sync.konductor.io/for` or `sync.konductor.io/after`, or a label written as an annotation, but no label or scheduling gate of Konductor.
     - A CronJob that has such a label or annotation in its own metadata instead of in its Job template.
+    - A Job or CronJob that has such a label or annotation only in a Pod template without a scheduling gate of Konductor.
     - A workload with a label of Konductor and an invalid annotation, such as `sync.konductor.io/timeout: 30min`.
   down: It refuses the same requests.
 

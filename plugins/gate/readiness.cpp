@@ -214,8 +214,8 @@ Finding evaluate_without_ready(const Object& object) {
           .why = " does not say that it is ready" +
                  object.if_shown(prefixed("; its phase is ", observed_phase(object))) + object.listed_conditions(),
           .advice =
-              "If this type never sets the condition Ready, say what to wait for: append =PHASE, :CONDITION or "
-              "=Exists to the object's name"};
+              "If this type never sets the condition Ready, say what to wait for: append =PHASE, :CONDITION, "
+              ":{PATH}=VALUE or =Exists to the object's name"};
 }
 
 /// Applies the rules for all types. They come before the rules of a single type.

@@ -24,6 +24,7 @@ CUSTOM = [getattr(controllers, kind) for kind in
 FOR, AFTER, QUEUED = {PREFIX + "for": "semaphore/q"}, {PREFIX + "after": "job/load"}, {LABEL: "q", QUEUE: "team"}
 GATED = nested("spec.template.spec", {"nodeName": None, "schedulingGates": [{"name": PREFIX + "wait"}]})
 ON_THE_PODS = nested("spec.template.metadata.labels", {LABEL: "q"})
+AFTER_ON_THE_PODS = nested("spec.template.metadata.annotations", AFTER)
 
 # An object that would ignore its limit, and words of the refusal.
 UNLIMITED = [
@@ -37,6 +38,11 @@ UNLIMITED = [
     (job("a", {QUEUE: "team"}, AFTER), "has no effect without a label"),
     (cron_job(job("a", {}, AFTER, suspend=False)), "to spec.jobTemplate.metadata.labels"),
     (job("a", {}, {LABEL: "q"}, suspend=False), "move it to metadata.labels"),
+    (merged(job("a", {"app": "a"}, suspend=False), ON_THE_PODS), "does not limit the Job: move it to metadata.labels"),
+    (cron_job(merged(job("a", {"app": "a"}), ON_THE_PODS)), "does not limit the Job: move it to spec.jobTemplate.metadata.labels"),
+    (merged(job("a"), AFTER_ON_THE_PODS), "move it to metadata.annotations"),
+    (merged(job("a", {}, suspend=False), AFTER_ON_THE_PODS), "move it to metadata.annotations"),
+    (cron_job(merged(job("a"), AFTER_ON_THE_PODS)), "move it to spec.jobTemplate.metadata.annotations"),
     (job("a", QUEUED), f"{GATED_BY}: {OUR_GATE}"),
     (cron_job(job("a", QUEUED, {GATED_BY: "example.com/a"})), f"{GATED_BY}: {OUR_GATE}"),
 ]
@@ -46,6 +52,8 @@ RIGHT = [
     job("a", {**QUEUED, "kueue.x-k8s.io/multikueue-origin": "multikueue"}),
     job("a", annotations={PREFIX + "mode": "of another kind"}),
     merged(job("a", {}, AFTER, suspend=False), GATED),
+    merged(merged(job("a", {}, suspend=False), GATED), AFTER_ON_THE_PODS),
+    merged(merged(job("a", annotations=AFTER), ON_THE_PODS), AFTER_ON_THE_PODS),
     cron_job(job("a", {}, suspend=False)), cron_job(job("a", annotations=FOR), labels={LABEL: "q"}, annotations=FOR),
     cron_job(job("a", suspend=False), annotations={PREFIX + "suspends-jobs": "true"}),
     cron_job(merged(job("a", {}, suspend=False), GATED), labels={LABEL: "q"}),

@@ -155,7 +155,7 @@ HINTS = [
     (cron_job(job("a", {PREFIX + "lease": "a"}), labels={LABEL: "q"}), f"{LABEL} has no effect where it stands: move it to spec.jobTemplate.metadata.labels"),
     (cron_job(job("a"), annotations={PREFIX + "permits": "2"}), "move it to spec.jobTemplate.metadata.annotations"),
     (cron_job(on_the_pods(job("a", {}), labels={LABEL: "q"})), ""),
-    (on_the_pods(job("a", {"app": "a"}), labels={LABEL: "q"}), "move it to metadata.labels"),
+    (on_the_pods(job("a", {PREFIX + "lease": "a"}), labels={LABEL: "q"}), "move it to metadata.labels"),
     (job("a", {PREFIX + "lease": "a"}, {LABEL: "q"}), "move it to metadata.labels"),
     (job("a", {LABEL: "q", PREFIX + "priority": "1"}), "move it to metadata.annotations"),
     (job("a", {}, {PREFIX + "priority": "1"}), "has no effect without a label"),
