@@ -8,8 +8,7 @@
 namespace konductor::jobs {
 namespace {
 
-/// Returns the length of the first item, without its separator. A comma or white space normally ends the item. After a
-/// "{", only a line break or a comma outside of braces and quotes ends the item.
+/// Returns the length of the first item, without its separator.
 std::size_t size_of_first_item(std::string_view list) {
   const std::size_t plain_end = std::min(list.find_first_of("{, \t\r\n"), list.size());
   if (plain_end == list.size() || list[plain_end] != '{') return plain_end;

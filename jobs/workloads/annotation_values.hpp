@@ -6,7 +6,6 @@
 #include <string_view>
 #include <vector>
 
-/// Parses and formats the values that users write in annotations.
 namespace konductor::jobs {
 
 /// Returns nothing unless the text is a 32-bit integer.

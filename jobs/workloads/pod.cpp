@@ -10,13 +10,6 @@
 
 #include <algorithm>
 
-// Two annotations record what has happened to a Pod:
-// - The started_annotation lists the UIDs of the claims that the Pod was started with, each with an optional prefix
-//   such as held_mark.
-// - A "rule" is an admission policy by which an administrator imposes a limit. It gives the Pod a scheduling gate and
-//   an annotation "imposed.sync.konductor.io/RULE", whose key rule_in() recognizes.
-//
-// A Pod counts as `suspended` while it has a scheduling gate of Konductor. Our `prefix` is "sync.konductor.io/".
 namespace konductor::jobs {
 namespace {
 
@@ -67,7 +60,7 @@ std::vector<std::string> uids_to_hold(const Workload& pod) {
   for (const std::string& mark : split_list(pod.annotation(started_annotation))) {
     const bool is_held_to_end =
         mark.starts_with(imposed_mark) || (mark.starts_with(held_mark) && !pod.has_annotation(until_annotation));
-    if (is_held_to_end) uids.push_back(mark.substr(mark.find('-') + 1));  // the UID follows the prefix
+    if (is_held_to_end) uids.push_back(mark.substr(mark.find('-') + 1));
   }
   return uids;
 }

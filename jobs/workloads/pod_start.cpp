@@ -16,7 +16,6 @@ namespace {
 constexpr std::size_t max_reason_bytes = 64;
 constexpr std::size_t max_cause_bytes = 512;
 
-/// Returns the statuses of the init containers, and then those of the other containers.
 std::vector<const nlohmann::json*> container_statuses(const nlohmann::json& pod) {
   std::vector<const nlohmann::json*> statuses;
   for (const char* path : {"status.initContainerStatuses", "status.containerStatuses"}) {

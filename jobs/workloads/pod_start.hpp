@@ -8,8 +8,7 @@
 #include <optional>
 #include <string>
 
-/// Judges whether the work that Konductor has started has really begun. The controllers, `kondctl why` and
-/// `kondctl check` all use these functions, so that they agree.
+/// Judges whether the work that Konductor has started has really begun.
 namespace konductor::jobs {
 
 /// A holder gets a Warning if none of its containers has started after this time.

@@ -11,8 +11,7 @@
 #include <utility>
 #include <vector>
 
-// trim() works in two steps. It first measures the keys that are meant for Konductor. A workload within the limits
-// keeps all of those. A workload that is too large keeps only what the controller needs to end its run. Then trim()
+// trim() first measures the keys that are meant for Konductor, and drops keys if they exceed the limits. Then it
 // shortens the values and lists that the limits have not bounded.
 namespace konductor::jobs {
 namespace {
@@ -24,8 +23,7 @@ constexpr std::size_t max_other_gates = 64;
 /// Konductor itself writes these annotations. The limits ignore them, so that our own writes exceed no limit.
 constexpr std::array uncounted = {started_annotation, running_annotation, waiting_annotation, gave_back_annotation};
 
-/// Returns whether the key is meant for Konductor. That includes misspelled keys, which get a warning, and the
-/// admission_annotation, in which Kueue lists the controllers that it waits for.
+/// Misspelled keys count too, because they get a warning.
 bool is_our_key(std::string_view key) {
   return key.find("konductor") != std::string_view::npos || key == admission_annotation;
 }
@@ -35,7 +33,6 @@ bool is_uncounted(const std::string& key) {
 }
 
 /// Returns whether the annotation stays even on a workload that is too large, because ending a run needs it.
-/// Of the annotations that users write, the for_annotation, which lists the primitives to wait for, is dropped.
 bool is_always_kept(const std::string& key) {
   constexpr std::array others = {until_annotation, ready_timeout_annotation, opened_annotation, admission_annotation};
   return is_uncounted(key) || std::ranges::count(others, key) > 0 ||
@@ -47,7 +44,6 @@ bool names_other_controller(const Workload& workload, const std::string& label) 
   return label == queue_label || std::ranges::count(workload.type->skip_if_label, label) > 0;
 }
 
-/// Returns a message if the keys that are meant for Konductor exceed max_own_keys or max_own_bytes.
 std::optional<std::string> find_size_problem(const Workload& workload) {
   std::size_t keys = 0;
   std::size_t bytes = 0;
@@ -70,8 +66,7 @@ std::optional<std::string> find_size_problem(const Workload& workload) {
                      max_own_bytes, largest.second);
 }
 
-/// Shortens the started_annotation to its newest UIDs. That annotation lists the claims that the workload was started
-/// with or has given back, separated by commas, with the newest at the end. A listed claim is deleted before the
+/// Shortens the started_annotation to its newest UIDs, which are at its end. A listed claim is deleted before the
 /// workload gets another claim, so the older UIDs name no existing claim.
 std::string newest_marks(const std::string& marks) {
   if (marks.size() <= max_own_bytes) return marks;
@@ -79,13 +74,13 @@ std::string newest_marks(const std::string& marks) {
   return comma == std::string::npos ? "" : marks.substr(comma + 1);
 }
 
-/// Replaces `text` and frees its memory. The function swaps, because an assignment could keep the large buffer.
+/// The function swaps, because an assignment could keep the large buffer.
 void replace(std::string& text, std::string shorter) {
   text.swap(shorter);
 }
 
-/// Bounds the list of scheduling gates. The patch that starts a Pod rewrites this list, but never from a shortened one:
-/// a Pod starts only when its foreign gates are all later_gates (opened after ours), and those are all kept.
+/// The patch that starts a Pod rewrites the list of scheduling gates, but never from a shortened one: a Pod starts only
+/// when its foreign gates are all later_gates, and those are all kept.
 void trim_gates(Workload& pod) {
   std::vector<std::string> kept;
   std::size_t own = 0;

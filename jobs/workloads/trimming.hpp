@@ -14,7 +14,7 @@ inline constexpr std::size_t max_own_bytes = std::size_t{32} << 10U;
 inline constexpr std::size_t max_own_keys = 128;
 
 /// Drops the annotations and scheduling gates that no decision reads. If the workload exceeds a limit, sets
-/// Workload::too_large and keeps only what is needed to end a run. This is the last step of parse_workload().
+/// Workload::too_large and keeps only what is needed to end a run.
 void trim(Workload& workload);
 
 /// Drops the labels that no decision reads. parse_workload() keeps them, for callers that apply selectors.

@@ -13,12 +13,6 @@
 #include <algorithm>
 #include <utility>
 
-// parse_workload() reads the metadata, then the state (read_pod_state() for a Pod, else read_state()), then the fields
-// that only a batch/v1 Job has. Its last step, trim(), drops what no decision reads.
-//
-// A WorkloadType describes by data where its objects keep their state. Its `hold` is the field that suspends an object,
-// such as spec.suspend, and the values of that field. Its `finished`, `succeeded` and `failed` are lists of MatchRules,
-// each of which tests one condition, label or field.
 namespace konductor::jobs {
 namespace {
 
@@ -40,7 +34,6 @@ kube::WallTime time_or(std::string_view text, kube::WallTime otherwise) {
   return time ? *time : otherwise;
 }
 
-/// Multiplies the fields in `count.product`. If `count.each` names a list, sums that product over its elements.
 std::int64_t pods_at_once(const json& object, const WorkloadType::Count& count) {
   const auto product = [&count](const json& group) {
     std::int64_t pods = 1;
@@ -58,13 +51,11 @@ std::int64_t pods_at_once(const json& object, const WorkloadType::Count& count) 
   return pods;
 }
 
-/// Reads whether the workload waits, runs or has finished. Its labels and annotations must be set already.
+/// The workload's labels and annotations must be set already.
 void read_state(const json& object, Workload& workload) {
   const auto& type = *workload.type;
   const auto& hold = type.hold;
   workload.has_suspend_value = has_value(object, hold.path, hold.value);
-  // Konductor writes the UID into this annotation when it starts a workload that keeps its claims while it is
-  // suspended. A copy of the object has another UID, so the copy does not count as running.
   workload.is_running = workload.annotation(running_annotation) == workload.uid;
   workload.suspended = workload.has_suspend_value && !workload.is_running;
   const auto hold_is = [&](const FieldValue& value) { return has_value(object, hold.path, value); };
@@ -73,7 +64,6 @@ void read_state(const json& object, Workload& workload) {
   workload.is_failing = type.is_batch_job() && has_condition(object, failing_condition);
   workload.finished = matches_any(object, type.finished) || (workload.suspended && workload.is_failing);
   workload.succeeded = matches_any(object, type.succeeded) && !matches_any(object, type.failed);
-  // Only a type with a slow submission has these rules. Its controller can create a Pod even after a suspension.
   const auto& not_submitting = type.pods.not_submitting;
   workload.may_be_submitting = !workload.finished && !not_submitting.empty() && !matches_any(object, not_submitting);
   const auto unmet = std::ranges::find_if(type.required, [&](const auto& rule) { return !matches(object, rule); });
@@ -127,7 +117,6 @@ bool Workload::is_managed_by_kueue() const {
 }
 
 bool Workload::blocks_kueue_admission() const {
-  // Kueue admits no workload while this annotation lists a controller.
   return std::ranges::count(split_list(annotation(admission_annotation)), admission_name) > 0;
 }
 
@@ -140,8 +129,7 @@ bool Workload::must_suspend_again() const {
   // A user has paused the workload, and asked it to give up its claims. Kueue would resume such a workload at once.
   if (is_running && has_suspend_value && has_annotation(stop_annotation) && !is_managed_by_kueue()) return true;
   if (!finished || !type->can_restart) return false;
-  // The workload has finished, but its type can run again. Konductor has started it, and nothing has suspended it
-  // since. Kueue or a parent workload controls the suspension of the excluded workloads.
+  // Kueue or a parent workload controls the suspension of the excluded workloads.
   const bool is_still_resumed =
       !has_suspend_value && !is_managed_by_kueue() && !is_child() && has_annotation(started_annotation);
   return is_running || is_still_resumed;
@@ -177,7 +165,6 @@ Result<Workload> parse_workload(const json& object, const WorkloadType& type) {
   workload.pods = pods_at_once(object, type.pods.count);
   if (type.is_batch_job()) read_batch_job(object, workload);
   workload.scheduled = time_or(workload.annotation("batch.kubernetes.io/cronjob-scheduled-timestamp"), meta->creation);
-  // While the condition Suspended is not True, the Job controller has seen no new suspension, so the time stays absent.
   const json* suspension = kube::condition_of(object, "Suspended");
   if (suspension == nullptr)
     workload.suspended_since = meta->creation;

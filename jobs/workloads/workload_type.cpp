@@ -11,7 +11,6 @@
 namespace konductor::jobs {
 namespace {
 
-/// Returns the value that the rule tests: a field, a label, or the status of a condition. Returns null if it is absent.
 const nlohmann::json* subject_of(const nlohmann::json& object, const MatchRule& rule) {
   if (rule.source == MatchRule::Source::field) return kube::find_path(object, rule.name);
   if (rule.source == MatchRule::Source::label) {

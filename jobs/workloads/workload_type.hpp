@@ -24,7 +24,7 @@ struct MatchRule {
   std::string if_set = {};  // dotted path of a field that must also be set; empty: none
 };
 
-/// A type of workload, such as the batch/v1 Job, with a field that suspends it. workload_types.yaml has the built-ins.
+/// A type of workload, such as the batch/v1 Job, with a field that suspends it.
 struct WorkloadType {
   /// Values of the field Hold::path that end the object, but still run its cleanup.
   struct GracefulCancel {
@@ -97,7 +97,6 @@ struct WorkloadType {
 
 [[nodiscard]] nlohmann::json to_json(const FieldValue& value);
 
-/// Returns the merge patch that sets the field WorkloadType::Hold::path to this value.
 [[nodiscard]] nlohmann::json hold_patch(const WorkloadType& type, const FieldValue& value);
 
 /// Returns the value as users write it in YAML, for messages.
