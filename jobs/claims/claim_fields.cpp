@@ -14,13 +14,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-// settable_fields() finds the fields that a workload may set, among those that the plugin reads (`claim_fields`).
-// fields_of() then takes the value of each field from the first of these places that has one:
-// 1. FIELD=VALUE in the requirement's item of the list sync.konductor.io/for. item_field() has parsed it before.
+// fields_of() takes the value of each field from the first of these places that has one:
+// 1. FIELD=VALUE in the requirement's item of the list sync.konductor.io/for.
 // 2. The annotation for one kind, sync.konductor.io/KIND-FIELD.
 // 3. The annotation for all kinds, sync.konductor.io/FIELD, unless that key has another meaning (see key_on).
-//
-// `prefix` is "sync.konductor.io/". A key is "reserved" if Konductor itself uses it on workloads.
 namespace konductor::jobs {
 namespace {
 
@@ -45,7 +42,6 @@ bool narrow_to_range_of_flags(const KindDeclaration& kind, SettableField& field)
     if (!counts) continue;
     const auto* flag = command.flag_for(field.declared->path);
     if (flag == nullptr) return false;
-    // The range of a flag applies only if the flag has the type of the field.
     if (flag->type != field.declared->type) continue;
     field.minimum = std::max(field.minimum, flag->minimum);
     field.maximum = std::min(field.maximum, flag->maximum);
@@ -77,9 +73,7 @@ void apply_schema(const std::string& schema_text, std::vector<SettableField>& fi
   }
 }
 
-/// Returns whether the kind uses the annotation of this name for something other than a settable number: for its units,
-/// for the round to wait for, for the list from which a Job's own primitive is made (`for_job`), for the value that a
-/// grant carries (`given_word`), or for a string field.
+/// Returns whether the kind uses the annotation of this name for something other than a settable number.
 bool has_other_use(const KindDeclaration& kind, const std::string& name) {
   const auto is_string = [path = std::string(spec_prefix) + name](const auto& field) {
     return field.type == ValueType::string && field.path == path;
@@ -92,12 +86,10 @@ bool has_other_use(const KindDeclaration& kind, const std::string& name) {
 const std::string& key_on(const Workload& workload, const SettableField& field,
                           std::span<const KindDeclaration* const> named) {
   const auto uses_key = [&field](const KindDeclaration* kind) { return has_other_use(*kind, field.name); };
-  // The key for all kinds cannot set a number if any kind that the workload names gives that key another meaning.
   const bool is_taken = field.for_all.empty() || (is_number(*field.declared) && std::ranges::any_of(named, uses_key));
   return is_taken || workload.has_annotation(field.for_kind) ? field.for_kind : field.for_all;
 }
 
-/// Describes the valid values of the field for a message, such as "a whole number from 1 to 10".
 std::string allowed_values(const SettableField& field) {
   if (!is_number(*field.declared)) {
     if (field.declared->choices.empty()) return "a string";
@@ -119,7 +111,7 @@ std::string allowed_values(const SettableField& field) {
 /// Validates and normalizes the value. An error completes a sentence that begins with the field's name.
 Result<std::string> value_for(const SettableField& field, std::string_view text, const KindDeclaration& kind) {
   const auto& declared = *field.declared;
-  if (field.name == kind.identity_field) {  // the claim's key, such as "customer-42"
+  if (field.name == kind.identity_field) {
     if (auto problem = core::find_expansion_problem(text)) return Error{Errc::invalid, std::move(*problem)};
     text = core::stored_text(text);
     if (auto problem = core::find_identity_problem(text)) return Error{Errc::invalid, std::move(*problem)};
@@ -139,7 +131,6 @@ Result<std::string> value_for(const SettableField& field, std::string_view text,
   return Error{Errc::invalid, fmt::format("is {}: write {}", kube::quoted(text), allowed_values(field))};
 }
 
-/// Returns the value that the annotation `key` gives the field, if it gives one.
 Result<std::optional<std::string>> annotated(const Workload& workload, const std::string& key,
                                              const SettableField& field, const KindDeclaration& kind) {
   using Value = std::optional<std::string>;
@@ -235,7 +226,6 @@ Result<std::pair<std::string, std::string>> item_field(const core::ListedOption:
   std::vector<std::string> names;
   for (const auto& field : settable_fields(kind)) {
     names.push_back(field.name + "=VALUE");
-    // `option.name` is in lower case, and `option.value` is absent if the option has no "=".
     if (kube::in_lower_case(field.name) != option.name || !option.value) continue;
     auto value = option.value->empty() ? std::string{} : value_for(field, *option.value, kind);
     if (!value) return Error{Errc::invalid, fmt::format("the {} {}", field.name, value.error().detail)};

@@ -5,17 +5,8 @@
 
 #include <algorithm>
 
-// A Requirement is one primitive that the workload must acquire or pass, and `requirements.all` is in the order of
-// acquisition. A ManagedClaim is a claim that this controller has created for the workload. By its `mode`, a kind
-// grants claims ("granted"), opens when it has enough claims ("counted"), or has no claims ("observed"). Also:
-// - An "own" primitive is one that this controller creates for this workload alone.
-// - A claim "stands by" if it is announced, or if its units are reserved. It then waits for the step `confirm`.
-// - A workload is "overtaken" if a newer workload with the same primitive and key has started.
-// - `requirement.watched` is the cached state of the primitive, or null if this controller has none.
-//
-// next_claim_step() returns one write at a time. An empty Step means that there is nothing to do. The function first
-// drops the claims that the workload cannot use (drop_unneeded). Then advance() chooses a strategy by the first
-// requirement that is not met:
+// next_claim_step() first drops the claims that the workload cannot use (drop_unneeded). Then advance() chooses a
+// strategy by the first requirement that is not met:
 // - wait_outside(): the workload waits for a primitive to open, and holds no grant meanwhile.
 // - take_held(): the workload requests a held grant. A throttled workload first reserves its consumed grants.
 // - take_in_order(): the workload requests one grant, and waits for that grant before it requests the next one.
@@ -41,8 +32,8 @@ Step step_for_claim(Step::Kind kind, const ManagedClaim& claim) {
   return {kind, /*requirement=*/nullptr, &claim};
 }
 
-/// Cleans up before the workload asks for more: drops claims that are unwanted, expired or being revoked. Also drops a
-/// claim that was denied for its namespace, so that a new claim waits until the primitive allows that namespace.
+/// A claim that was denied for its namespace is dropped too, so that a new claim waits until the primitive allows that
+/// namespace.
 Step drop_unneeded(const Claims& claims, const Requirements& requirements, kube::WallTime now) {
   for (const auto& managed : claims) {
     const auto& claim = managed.claim;
@@ -53,8 +44,7 @@ Step drop_unneeded(const Claims& claims, const Requirements& requirements, kube:
     const bool is_unwanted = requirement == requirements.all.end();
     const bool has_lapsed = managed.kind->consumes() && claim.status.phase == Phase::expired;  // an expired reservation
     if (is_unwanted || is_refused || has_lapsed || claim.status.phase == Phase::revoking) return drop_claim(managed);
-    // Konductor cannot fail a Pod (is_irrevocable). So the Pod asks again when the primitive's spec has changed. A
-    // grant that would_expire() is useless too: it has only a TTL, and nobody renews it while the Pod runs.
+    // Konductor cannot fail a Pod (is_irrevocable). So the Pod asks again when the primitive's spec has changed.
     const bool is_useless = is_terminal(claim.status.phase) || managed.would_expire();
     if (requirement->is_irrevocable && is_useless && managed.spec_version != requirement->spec_version())
       return drop_claim(managed);
@@ -64,7 +54,6 @@ Step drop_unneeded(const Claims& claims, const Requirements& requirements, kube:
   return {};
 }
 
-/// Waits for a primitive to open. Meanwhile the workload neither holds nor asks for grants.
 Step wait_to_pass(const Requirement& requirement, const Claims& claims) {
   // After a change of its spec the primitive may reopen in a moment, so waiting claims keep their positions.
   const bool keeps_position = requirement.watched != nullptr && requirement.watched->state.is_stale;
@@ -76,7 +65,6 @@ Step wait_to_pass(const Requirement& requirement, const Claims& claims) {
     const bool takes_units = managed.holds() || claim.status.is_reserved;
     if (managed.kind->mode == Mode::granted && (takes_units || !may_stay)) return drop_claim(managed);
   }
-  // An own primitive is current if it exists, and was made from what the workload lists now.
   if (requirement.is_own()) return requirement.is_current() ? Step{} : Step{Step::Kind::write_primitive, &requirement};
   // Only a primitive that counts claims needs one from this workload in order to open. In the workload's namespace, the
   // claim is created only when the primitive's UID is known, because the claim may name that UID as its owner. In
@@ -87,8 +75,7 @@ Step wait_to_pass(const Requirement& requirement, const Claims& claims) {
   return {Step::Kind::create_claim, &requirement};
 }
 
-/// Returns whether the claim is pending, and only has to wait to be granted. The excluded reasons say that the claim
-/// exceeds the limit, has a field that the plugin does not know, or names a primitive that is missing or not shared.
+/// Returns whether the claim is pending, and only has to wait to be granted.
 bool is_grantable(const core::Claim& claim) {
   return claim.status.phase == Phase::pending && claim.status.reason != core::exceeds_limit &&
          claim.status.reason != core::unknown_field && claim.status.reason != core::not_available &&
@@ -108,7 +95,7 @@ bool is_held_grant(const ManagedClaim& managed) {
   return managed.holds() && !managed.kind->consumes();
 }
 
-/// Returns whether the claim asks only for a reservation, whether or not its units are set aside already.
+/// Returns true whether or not the claim's units are set aside already.
 bool only_reserves(const ManagedClaim& managed) {
   return managed.claim.spec.intent == core::Intent::reserve && is_grantable(managed.claim);
 }
@@ -130,10 +117,9 @@ Step wait_for_consumed_grant(const ManagedClaim& awaited, const Claims& claims, 
 }
 
 /// A workload that waits for one grant gives its other grants back. If it insists, it keeps those that come before its
-/// first unmet requirement. All workloads use the same order, so no two wait for each other.
+/// first unmet requirement.
 Step wait_for_grant(const ManagedClaim& awaited, const Claims& claims, const Requirements& requirements,
                     const StepContext& context) {
-  // The priority that a Pod's author has set does not apply to a claim that a rule imposes.
   const bool has_wrong_priority = !awaited.imposed && awaited.workload_priority != requirements.options.priority;
   if (awaited.claim.status.phase == Phase::pending && has_wrong_priority)
     return step_for_claim(Step::Kind::set_priority, awaited);
@@ -156,7 +142,7 @@ Step wait_for_grant(const ManagedClaim& awaited, const Claims& claims, const Req
   return {};
 }
 
-/// Translates the claim of one consumed grant for next_reservation_step(). `managed` is null if there is no claim.
+/// `managed` is null if there is no claim.
 core::ReservationState reservation_of(const ManagedClaim* managed, kube::WallTime now) {
   using core::ReservationState;
   if (managed == nullptr) return ReservationState::absent;
@@ -192,7 +178,6 @@ Step take_together(const Claims& claims, const Requirements& requirements, const
   return {.requeue_after = next.wait_for};
 }
 
-/// Creates claims that only announce the workload, so that it can displace older work while it waits.
 Step announce(const Claims& claims, const Requirements& requirements, const StepContext& context,
               bool only_overtaken = false) {
   for (const Requirement& requirement : requirements.all) {
@@ -203,7 +188,7 @@ Step announce(const Claims& claims, const Requirements& requirements, const Step
   return {};
 }
 
-/// Asks for one grant after the other. `missing` is the first unmet requirement, and is for a grant.
+/// `missing` is the first unmet requirement, and is for a grant.
 Step take_in_order(const Requirement& missing, const Claims& claims, const Requirements& requirements,
                    const StepContext& context) {
   if (const auto* awaited = awaited_claim(claims)) {
@@ -212,7 +197,6 @@ Step take_in_order(const Requirement& missing, const Claims& claims, const Requi
     const bool is_queued = step.kind == Step::Kind::none && context.has_waited && is_grantable(awaited->claim);
     return is_queued ? announce(claims, requirements, context) : step;
   }
-  // Of the workloads that need the same grants, only the first begins to request them.
   if (!context.is_first && std::ranges::none_of(claims, &ManagedClaim::holds))
     return announce(claims, requirements, context);
   const auto* claim = claim_for(missing, claims);
@@ -231,13 +215,12 @@ Step reserve_first(const Claims& claims, const Requirements& requirements, const
   return take_together(claims, requirements, context);
 }
 
-/// Asks for the held grant `missing`, the first unmet requirement. A throttled workload first reserves consumed grants.
+/// `missing` is the first unmet requirement, and is for a held grant.
 Step take_held(const Requirement& missing, const Claims& claims, const Requirements& requirements,
                const StepContext& context) {
   // The workload has lost a held grant, so it could not use a consumed grant before that expires.
   for (const auto& managed : claims)
     if (managed.kind->consumes() && is_grantable(managed.claim) && !only_reserves(managed)) return drop_claim(managed);
-  // This is also true if the workload needs no consumed grant.
   const bool has_reservations = std::ranges::all_of(consumed_of(requirements), [&](const auto& requirement) {
     const auto* managed = claim_for(requirement, claims);
     return managed != nullptr && !is_awaited(*managed);
@@ -245,7 +228,6 @@ Step take_held(const Requirement& missing, const Claims& claims, const Requireme
   const bool may_request_held = has_reservations && !context.follows_throttled;
   if (context.is_throttled && !competes_for_held(claims) && !may_request_held)
     return reserve_first(claims, requirements, context);
-  // Without a reservation, this is an ordinary request. The rest of the function handles a workload that reserves.
   const auto reserving = std::ranges::find_if(claims, only_reserves);
   if (reserving == claims.end()) return take_in_order(missing, claims, requirements, context);
   if (const auto awaited = std::ranges::find_if(claims, awaits_held); awaited != claims.end()) {
@@ -262,16 +244,15 @@ Step take_held(const Requirement& missing, const Claims& claims, const Requireme
   return step.kind == Step::Kind::none ? drop_claim(*reserving) : step;
 }
 
-/// A workload is overtaken if a newer one with its key has started. It records that on a claim while it waits to pass,
-/// because the newer workload may be deleted before this one can pass.
+/// An overtaken workload records that fact on a claim while it waits to pass, because the newer workload may be deleted
+/// before this one can pass.
 Step wait_outside(const Requirement& requirement, const Claims& claims, const Requirements& requirements,
                   const StepContext& context) {
   const Step step = wait_to_pass(requirement, claims);
   return step.kind != Step::Kind::none ? step : announce(claims, requirements, context, /*only_overtaken=*/true);
 }
 
-/// Some kinds grant only while their primitive is open, and the workload holds and requests nothing while such a
-/// primitive is closed. Returns the requirement to wait for meanwhile, or null if no primitive is closed.
+/// Returns the requirement to wait for while a primitive is closed, or null if no primitive is closed.
 const Requirement* awaited_while_closed(const Requirements& requirements) {
   const auto closed = std::ranges::find_if(requirements.all, &Requirement::is_closed);
   if (closed == requirements.all.end()) return nullptr;
@@ -281,7 +262,6 @@ const Requirement* awaited_while_closed(const Requirements& requirements) {
   return &*closed;
 }
 
-/// Chooses the step by the first unmet requirement. Without one, the workload starts.
 Step advance(const Claims& claims, const Requirements& requirements, const StepContext& context) {
   if (const auto* awaited = awaited_while_closed(requirements))
     return wait_outside(*awaited, claims, requirements, context);
@@ -295,7 +275,6 @@ Step advance(const Claims& claims, const Requirements& requirements, const StepC
   if (missing == requirements.all.end())
     return requirements.all.empty() || has_expired ? Step{} : Step{Step::Kind::start};
   if (missing->is_held()) return take_held(*missing, claims, requirements, context);
-  // The missing grant is the only consumed grant of the workload.
   if (missing->kind->mode == Mode::granted) return take_in_order(*missing, claims, requirements, context);
   return wait_outside(*missing, claims, requirements, context);
 }
@@ -318,8 +297,7 @@ std::vector<RequirementStage> stages_of(const std::vector<bool>& met, bool has_w
 }
 
 Step drop_claim(const ManagedClaim& claim) {
-  // A grant is first marked as spent on the workload, so that no replica starts the workload with it. A later step then
-  // deletes the claim.
+  // A grant is first marked as spent on the workload, so that no replica starts the workload with it.
   return step_for_claim(claim.holds() ? Step::Kind::mark_spent : Step::Kind::remove, claim);
 }
 
@@ -327,8 +305,6 @@ bool is_met(const Requirement& requirement, const Claims& claims) {
   if (requirement.kind->mode == Mode::observed) return requirement.is_open;
   const auto* claim = claim_for(requirement, claims);
   if (claim == nullptr || claim->claim.metadata.deleting) return false;
-  // The claim's status has the answer if the kind grants, or if the primitive is in another namespace. Otherwise the
-  // claim is only counted, and the watched primitive has the answer.
   if (is_decided_on_claim(requirement)) return claim->lets_pass();
   return requirement.is_open && !is_terminal(claim->claim.status.phase);
 }

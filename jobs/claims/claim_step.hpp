@@ -9,11 +9,7 @@
 #include <span>
 #include <vector>
 
-/// Decides which claim a waiting workload (a Job or a Pod) creates, changes or deletes next.
-/// - A "held" grant is kept while the workload runs. A "consumed" grant is used up by the start, like a unit of a rate.
-/// - A claim can "reserve" a consumed grant: the units are set aside, and are used up only when it is "confirmed".
-/// - An "announced" claim asks for nothing yet. It only displaces the claims of older workloads with the same key.
-/// - A workload "insists" if it has given grants back so often that it may now keep them while it waits for more.
+/// Decides which claim a waiting workload creates, changes or deletes next.
 namespace konductor::jobs {
 
 /// A workload that has waited this long for a consumed grant is "throttled": it gives its held grants back, and waits
@@ -47,7 +43,7 @@ struct Step {
   std::optional<kube::Duration> requeue_after = {};  // for `none`: decide again after this time
 };
 
-/// The inputs of a step besides the workload and its claims. ClaimAcquirer::update() computes them.
+/// The inputs of a step besides the workload and its claims.
 struct StepContext {
   kube::WallTime now{};
   bool is_first = true;                  // no workload that needs the same grants goes first

@@ -5,13 +5,10 @@
 
 #include <fmt/format.h>
 
-// A Demand is a workload's entry in WaitQueues (wait_queues.hpp), which keeps workloads that need several grants from
-// taking grants away from each other forever. Only the first workload of each queue requests its grants. A workload
-// that lacks one grant gives its other grants back, and an annotation of the workload counts how often.
 namespace konductor::jobs {
 namespace {
 
-/// After this many rounds of giving its grants back, a workload is starved, and may keep them while it waits for more.
+/// A workload is starved after this many rounds of giving its grants back.
 constexpr std::int64_t rounds_until_starved = 3;
 
 std::string primitive_path(const Workload& workload, const Requirement& requirement) {
@@ -19,21 +16,19 @@ std::string primitive_path(const Workload& workload, const Requirement& requirem
                      requirement.primitive);
 }
 
-/// Returns the part of a queue's name that stands for one requirement: " KIND/NAMESPACE/NAME=UNITS,FIELD=VALUE".
 std::string name_in_queue(const Workload& workload, const Requirement& requirement) {
   std::string text = fmt::format(" {}={}", primitive_path(workload, requirement), requirement.units);
   for (const auto& [name, value] : requirement.fields) text += fmt::format(",{}={}", name, value);
   return text;
 }
 
-/// Returns a Demand without a queue name. Returns nothing unless the workload is suspended and waits only for grants.
+/// Returns a Demand without a queue name.
 std::optional<Demand> demand_for_held(const Workload* workload, const Claims& claims,
                                       const Requirements& requirements) {
   if (workload == nullptr || !workload->suspended || workload->is_over()) return std::nullopt;
   Demand demand{.priority = requirements.options.priority.value_or(0), .created = workload->created};
   for (const auto& requirement : requirements.all) {
-    // A workload requests no grant while it waits for a primitive to open. That applies to a primitive that grants
-    // nothing, and to one that grants only while it is open.
+    // A workload requests no grant while it waits for a primitive to open.
     if (requirement.kind->mode != core::Mode::granted && !is_met(requirement, claims)) return std::nullopt;
     if (requirement.is_closed()) return std::nullopt;
     if (requirement.is_held()) demand.primitives.push_back(primitive_path(*workload, requirement));

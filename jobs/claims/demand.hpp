@@ -8,8 +8,7 @@
 #include <optional>
 #include <string>
 
-/// Decides which queue of WaitQueues a workload joins. A "held" grant is kept while the workload runs. A "consumed"
-/// grant is used up by the start, like a unit of a rate. A workload that has waited long for one is "throttled".
+/// Decides which queue of WaitQueues a workload joins.
 namespace konductor::jobs {
 
 /// Returns the name of the queue. It is equal for workloads of a namespace that ask for the same held grants.

@@ -10,16 +10,12 @@ namespace konductor::jobs {
 
 std::optional<core::PlanEvent> kueue_event(const Workload& workload, bool has_our_label) {
   using core::PlanEvent;
-  // Konductor has started this workload already, or Kueue does not start objects of this type.
   if (workload.is_running || !workload.type->started_by_kueue) return std::nullopt;
-  // A workload is_managed_by_kueue() if it has Kueue's queue_label. It blocks_kueue_admission() if the
-  // admission_annotation names Konductor. Only then does Kueue wait for Konductor before it starts the workload.
   if (!workload.blocks_kueue_admission()) {
     if (!workload.is_managed_by_kueue()) return std::nullopt;
     return has_our_label ? PlanEvent{/*warning=*/true, managed_by_kueue_reason, kueue_comes_first} : PlanEvent{};
   }
   const auto fact = fmt::format("annotation {} has {}", admission_annotation, admission_name);
-  // The annotation names Konductor, but works only with both Kueue's label and ours.
   if (!workload.is_managed_by_kueue() || !has_our_label) {
     if (!workload.suspended) return std::nullopt;
     const std::string missing = has_our_label ? fmt::format("the label {}", queue_label) : "a label of Konductor";
@@ -39,11 +35,9 @@ std::optional<std::string> find_reason_not_to_wait(const Workload& workload) {
   const auto& type = *workload.type;
   if (workload.has_manual_selector)
     return "it has spec.manualSelector: true, so its Pods cannot be found. Create it without that field";
-  // The Pods of some types are found by a label whose value is the name of the workload.
   if (!type.pods.name_label.empty() && workload.name.name.size() > max_label_value_length)
     return fmt::format("its Pods cannot be found by their label {}. Give it a name of at most {} characters",
                        type.pods.name_label, max_label_value_length);
-  // A type can require certain values in its objects. `unmet` is the first such rule that the workload breaks.
   if (workload.unmet != nullptr)
     return fmt::format("{} for a {} that waits", describe_rule(*workload.unmet), type.kind);
   return std::nullopt;

@@ -7,11 +7,10 @@
 #include <set>
 
 // ignored_annotations() first collects the "candidates", which are the keys that have no effect unless a requirement
-// reads them. It then removes the keys that the workload's requirements do read. `prefix` is "sync.konductor.io/".
+// reads them. It then removes the keys that the workload's requirements do read.
 namespace konductor::jobs {
 namespace {
 
-/// Returns the keys that a requirement of this kind reads: those for the fields of its claim, its units and its round.
 std::vector<std::string> annotations_for(const core::KindDeclaration& kind) {
   std::vector<std::string> keys;
   for (const auto& field : settable_fields(kind)) {
@@ -26,10 +25,8 @@ std::vector<std::string> annotations_for(const core::KindDeclaration& kind) {
 /// Returns whether the annotation has a meaning on a Pod, whatever the Pod requires.
 bool is_for_any_pod(const std::string& key, Kinds kinds) {
   if (key == until_annotation || key == ready_timeout_annotation || key == opened_annotation) return true;
-  // Konductor's own keys, which no plugin defines. Three of them are only for Jobs.
   if (is_reserved_key(key))
     return key != replacement_annotation && key != on_replace_annotation && key != pending_timeout_annotation;
-  // One of these keys lists what the workload waits for, and Konductor writes the value of a grant into the other.
   return std::ranges::any_of(
       kinds, [&key](const auto& kind) { return key == prefix + kind.for_job.word || key == prefix + kind.given_word; });
 }
@@ -48,7 +45,6 @@ std::set<std::string> candidates_on_workload(const Workload& workload, Kinds kin
   for (const StringMap* texts : {&workload.labels, &workload.annotations})
     for (const auto& [key, value] : *texts)
       if (!key.starts_with(prefix) && parse_gate_name(key)) keys.insert(key);
-  // These two annotations work only on a Pod.
   for (const char* key : {until_annotation, ready_timeout_annotation})
     if (workload.has_annotation(key)) keys.insert(key);
   for (const auto& kind : kinds)

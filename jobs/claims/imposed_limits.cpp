@@ -14,27 +14,18 @@
 #include <fmt/ranges.h>
 #include <utility>
 
-// A "rule" is an administrator's admission policy that imposes a limit on Pods. It gives each Pod the scheduling gate
-// "imposed.sync.konductor.io/RULE", and an annotation of the same name with the rule's terms. rule_in() returns RULE
-// for such a name. The "author" is whoever wrote the Pod's manifest.
-//
-// requirements_under_rules() first reads the author's requirements, as if no rule existed. It then parses each rule,
-// and merges the rule's requirements into the list with add_imposed().
-// - Requirement::imposed is set if a rule demands the requirement. Its value, an Imposition, names the rules, and says
-//   whether the Pod releases the grant when it is ready or when a timeout has passed.
-// - `overruled` lists, for messages, the settings of the author that do not apply because of a rule.
-// - `prefix` is "sync.konductor.io/". A setting of a rule has the name of the corresponding annotation without it.
+// The "author" is whoever wrote the Pod's manifest. requirements_under_rules() first reads the author's requirements,
+// as if no rule existed. It then parses each rule, and merges the rule's requirements into the list with add_imposed().
+// `overruled` lists, for messages, the settings of the author that do not apply because of a rule.
 namespace konductor::jobs {
 namespace {
 
-/// Reads the setting NAME=VALUE of a rule into `terms`, or into one of the rule's requirements. The settings are
-/// "until", "ready-timeout", and the key of a claim (the identity_field of its kind), as in "key=team-a".
+/// Reads the setting NAME=VALUE of a rule into `terms`, or into one of the rule's requirements.
 Result<void> apply_to_requirement(const std::string& name, const std::string& value, Requirement& requirement,
                                   Imposition& terms) {
   const auto& kind = *requirement.kind;
   if (prefix + name == until_annotation) {
     if (kube::in_lower_case(value) != "ready") return Error{Errc::invalid, "write Ready"};
-    // Only a kind with `limits_starts` lets a Pod release a held grant while the Pod still runs.
     if (requirement.is_held() && !kind.limits_starts)
       return Error{Errc::invalid, fmt::format("a Pod must hold {} for as long as it runs", to_string(requirement))};
     terms.holds_until_ready = true;
@@ -45,13 +36,12 @@ Result<void> apply_to_requirement(const std::string& name, const std::string& va
   } else if (name == kind.identity_field && !requirement.fields.contains(name)) {  // an item's own key overrides it
     if (const auto problem = core::find_identity_problem(value)) return Error{Errc::invalid, "it " + *problem};
     requirement.fields.emplace(name, value);
-    // The key was set for all requirements, so it may be dropped later for a primitive that accepts no key.
     requirement.shares_identity = true;
   }
   return {};
 }
 
-/// Applies one setting to all requirements of a rule. The caller has checked that `setting` contains "=".
+/// The caller has checked that `setting` contains "=".
 Result<void> apply_setting(const std::string& setting, std::vector<Requirement>& requirements, Imposition& terms) {
   const std::string name = kube::in_lower_case(setting.substr(0, setting.find('=')));
   const std::string value = setting.substr(name.size() + 1);
@@ -69,13 +59,11 @@ Result<void> apply_setting(const std::string& setting, std::vector<Requirement>&
 Workload as_authored(Workload pod, Kinds kinds, std::vector<std::string>& overruled) {
   std::erase_if(pod.scheduling_gates, [](const std::string& gate) { return rule_in(gate).has_value(); });
   std::erase_if(pod.annotations, [](const auto& entry) { return rule_in(entry.first).has_value(); });
-  // A Pod counts as `suspended` while it has a scheduling gate of Konductor.
   pod.suspended =
       std::ranges::any_of(pod.scheduling_gates, [](const auto& gate) { return parse_gate_name(gate).has_value(); });
   if (pod.suspended) return pod;
   for (const auto& entry : std::exchange(pod.annotations, {})) {
     const std::string& key = entry.first;
-    // Konductor writes these annotations itself, so they are no settings of the author.
     const bool is_output =
         key == opened_annotation || std::ranges::count(output_annotations, key) > 0 ||
         std::ranges::any_of(kinds, [&key](const auto& kind) { return key == prefix + kind.given_word; });
@@ -93,7 +81,6 @@ std::string key_of(const Requirement& requirement) {
   return value_of(requirement, requirement.kind->identity_field);
 }
 
-/// Why a Pod with rules cannot wait.
 struct Refusal {
   std::string why;
   const char* advice = "Ask the cluster's administrators to correct the rule, and then create the Pod again";
@@ -136,14 +123,12 @@ Imposition strictest(Imposition lhs, const Imposition& rhs) {
   return lhs;
 }
 
-/// Adds a rule's requirement to those of the author and of other rules. If an earlier requirement names the same
-/// primitive, the two are merged, so that the Pod takes the primitive once, on the stricter terms.
+/// If an earlier requirement names the same primitive, the two are merged.
 std::optional<Refusal> add_imposed(Requirement added, const Imposition& terms, Requirements& all) {
   const auto same = std::ranges::find_if(all.all, [&added](const Requirement& other) {
     return other.kind == added.kind && other.ns == added.ns && other.primitive == added.primitive;
   });
   if (same == all.all.end()) {
-    // Two grants cannot put their values into the same Pod annotation, whose name is the kind's given_word.
     const auto rival =
         std::ranges::find(all.all, added.kind->given_word, [](const auto& other) { return other.kind->given_word; });
     if (!added.kind->given_word.empty() && rival != all.all.end())
@@ -163,7 +148,6 @@ std::optional<Refusal> add_imposed(Requirement added, const Imposition& terms, R
           fmt::format("a Pod takes {} once, but {} gives it another key", to_string(added), to_string(*same->imposed))};
     all.overruled.push_back(fmt::format("the key {} for {}", kube::quoted(other_key), to_string(added)));
   }
-  // The author's priority does not apply to a claim that a rule imposes.
   if (!same->imposed && all.options.priority) all.overruled.push_back("the priority for " + to_string(added));
   if (auto refusal = merge_fields(added, *same, all.overruled)) return refusal;
   added.units = std::max(added.units, same->units);
@@ -174,7 +158,6 @@ std::optional<Refusal> add_imposed(Requirement added, const Imposition& terms, R
   return std::nullopt;
 }
 
-/// Adds the requirements of the rule that has this scheduling gate.
 std::optional<Refusal> add_rule(const std::string& gate, std::string_view rule, const Workload& pod, Kinds kinds,
                                 Requirements& all) {
   if (!pod.has_annotation(gate))
@@ -218,10 +201,9 @@ Result<std::vector<Requirement>> requirements_of_rule(std::string_view rule, std
     if (const auto checked = apply_setting(setting, *requirements, imposition); !checked)
       return refusal(fmt::format("{}: {}", kube::quoted(setting), checked.error().detail));
   if (imposition.ready_timeout && !imposition.holds_until_ready) return refusal("ready-timeout needs until=Ready");
-  // Check each requirement. add_imposed() merges the items that name the same primitive.
+  // add_imposed() merges the items that name the same primitive.
   Requirements checked;
   for (Requirement& requirement : *requirements) {
-    // A kind with `holders_report` can deny a claim because another holder has already done the work.
     if (requirement.kind->holders_report)
       return refusal(
           fmt::format("a Pod cannot wait for {}, because Konductor cannot end a Pod whose work is done already",
@@ -244,7 +226,6 @@ Requirements requirements_under_rules(const Workload& pod, Kinds kinds) {
   if (pod.too_large) return invalid(*pod.too_large);
   std::vector<std::string> overruled;
   Requirements result = requirements_of(as_authored(pod, kinds, overruled), kinds);
-  // An Event says why the Pod cannot wait for what its author asks for. The Pod then requests nothing.
   if (!result.event.reason.empty()) return result;
   result.overruled = std::move(overruled);
   for (const std::string& gate : pod.scheduling_gates) {
@@ -253,7 +234,6 @@ Requirements requirements_under_rules(const Workload& pod, Kinds kinds) {
     if (const auto refusal = add_rule(gate, *rule, pod, kinds, result))
       return invalid(fmt::format("{}. {}", refusal->why, refusal->advice));
   }
-  // A Pod requests nothing while it must first wait for the scheduling gate of another controller.
   if (auto event = other_gates_event(pod)) return {{}, std::move(*event), result.options};
   sort_for_acquisition(result.all, pod);
   return result;

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-/// Combines the limits that rules impose on a Pod with what the Pod's author asks for. See jobs/workloads/imposed.hpp.
+/// Combines the limits that rules impose on a Pod with what the Pod's author asks for.
 namespace konductor::jobs {
 
 [[nodiscard]] bool is_gated_by_rule(const Workload& workload);

@@ -18,12 +18,11 @@
 #include <utility>
 
 // create_claim() records on the claim which workload and Requirement the claim is for. parse_managed_claim() reads that
-// record back, and is_for() compares it with what the workload requires now.
-// - `types` is either the Pod alone, in `konductor pods`, or begins with the batch/v1 Job, in `konductor jobs`. So
-//   `types.front()` tells the two programs apart.
-// - An Imposition has the terms on which an administrator's rules impose a claim on a Pod (imposed.hpp).
-// - Users can write long annotations, so the parser bounds what it keeps. fingerprint() returns a short string
-//   unchanged, and a hash for a long string.
+// record back, and is_for() compares it with what the workload requires now. Users can write long annotations, so the
+// parser bounds what it keeps.
+//
+// `types` is either the Pod alone, in `konductor pods`, or begins with the batch/v1 Job, in `konductor jobs`. So
+// `types.front()` tells the two programs apart.
 namespace konductor::jobs {
 namespace {
 
@@ -45,12 +44,10 @@ std::string workload_name_in(const StringMap& annotations) {  // empty: they nam
   return name != annotations.end() && kube::is_dns_subdomain(name->second) ? name->second : "";
 }
 
-/// Returns the value of the job_kind_annotation for this type. The types that are always on are the default_types().
 std::string name_on_claims(const WorkloadType& type) {
   return is_always_on(type) ? type.kind : type.full_kind();
 }
 
-/// Returns the type of a claim's workload, or null if `types` lacks that type.
 const WorkloadType* type_named_in(const StringMap& annotations, std::span<const WorkloadType> types) {
   const auto name = annotations.find(job_kind_annotation);
   if (name == annotations.end()) return &types.front();
@@ -79,8 +76,7 @@ std::optional<Imposition> read_imposition(const json& claim) {
   return terms;
 }
 
-/// Compares only whether both are imposed, and `holds_until_ready`. Other rule names or timeouts do not replace a
-/// claim.
+/// Other rule names or timeouts do not replace a claim.
 bool has_same_terms(const std::optional<Imposition>& lhs, const std::optional<Imposition>& rhs) {
   if (!lhs || !rhs) return lhs.has_value() == rhs.has_value();
   return lhs->holds_until_ready == rhs->holds_until_ready;
@@ -102,7 +98,7 @@ void write_fields(const Requirement& requirement, json& claim) {
   if (!record.empty()) claim["metadata"]["annotations"][job_fields_annotation] = record.dump();
 }
 
-/// Reads a job_fields_annotation. An unset number becomes the empty string.
+/// An unset number becomes the empty string.
 StringMap read_fields(const std::string& annotation, const core::KindDeclaration& kind) {
   StringMap fields;
   const json record = json::parse(annotation, nullptr, /*allow_exceptions=*/false);
@@ -131,17 +127,15 @@ bool has_same_fields(const StringMap& recorded, const Requirement& requirement) 
   return std::ranges::all_of(requirement.fields, is_recorded) && std::ranges::all_of(recorded, is_wanted);
 }
 
-/// Writes into a new claim which workload the claim is for.
 void link_to_workload(json& claim, const Workload& workload, const Requirement& requirement) {
   claim["metadata"]["labels"][uid_label_of(*workload.type)] = workload.uid;
-  // The participant is the name under which a claim is counted. For a Job's Pod the operator uses the completion index.
+  // For a Job's Pod the operator uses the completion index as the participant.
   if (!requirement.kind->participant_field.empty() && !workload.is_of_job)
     claim["spec"][requirement.kind->participant_field] = workload.uid;
   json& annotations = claim["metadata"]["annotations"];
   if (workload.type->is_pod()) {
     // No ownerReference: a foreground deletion would remove the claim while the Pod still works.
     claim["spec"]["pod"] = {{"name", workload.name.name}, {"uid", workload.uid}};
-    // Konductor cannot stop a Pod that it has started, and this annotation tells the plugin so.
     annotations[core::irrevocable_annotation] = "true";
     annotations[spec_version_annotation] = requirement.spec_version();
     if (requirement.imposed) write_imposition(*requirement.imposed, annotations);
@@ -249,7 +243,6 @@ void drop_unexpected_identities(Requirements& requirements, const Claims& claims
                                 const std::set<std::string>& identity_refusals) {
   // Consumed grants go first, so that a held grant is the one that keeps the identity.
   for (const bool consumes : {true, false}) {
-    // `shares_identity` means that the identity came from the setting for all requirements, and is in `fields`.
     for (Requirement& requirement : requirements.all) {
       if (!requirement.shares_identity || requirement.kind->consumes() != consumes) continue;
       const std::string& field = requirement.kind->identity_field;
@@ -290,11 +283,9 @@ kube::Request create_claim(const Workload& workload, const Requirement& requirem
                  {"metadata", {{"name", claim_name(workload, requirement)}, {"namespace", workload.name.ns}}},
                  {"spec", std::move(spec)}};
   link_to_workload(object, workload, requirement);
-  // The priority that a Pod's author has set does not apply to a claim that a rule imposes.
   if (options.priority && !requirement.imposed && kind.mode == core::Mode::granted)
     set_priority(object, options.priority);
   write_fields(requirement, object);
-  // The intent and the age of the workload are annotations. With the age, newer work can displace older work.
   core::describe_work(object, intent, requirement.work);
   if (requirement.is_overtaken) object["metadata"]["annotations"][core::overtaken_annotation] = "true";
   // The owner ties the claim to this UID. Otherwise it could count for a deleted primitive that had the same name.
@@ -303,7 +294,6 @@ kube::Request create_claim(const Workload& workload, const Requirement& requirem
                                                 {"kind", kind.names.kind},
                                                 {"name", requirement.primitive},
                                                 {"uid", requirement.primitive_uid}};
-  // With strict(), the API server refuses a field that its CRD lacks, instead of silently dropping that field.
   return kube::strict(kube::create(kind.claim_resource(), workload.name.ns, object));
 }
 

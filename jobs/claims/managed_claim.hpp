@@ -14,9 +14,7 @@
 #include <string>
 #include <vector>
 
-/// The claims that this controller creates for workloads, and the requests that write them. A "held" grant is kept
-/// while the workload runs. A "consumed" grant is used up by the start; a claim can first only "reserve" it. An
-/// "announced" claim asks for nothing yet. A claim's "identity" is its key, such as "customer-42".
+/// The claims that this controller creates for workloads, and the requests that write them.
 namespace konductor::jobs {
 
 /// The label of a claim that `konductor jobs` created. Its value is the UID of the workload.
@@ -85,7 +83,7 @@ using Claims = std::vector<ManagedClaim>;
 [[nodiscard]] std::optional<core::Claim> parse_stranded_claim(const nlohmann::json& object,
                                                               const core::KindDeclaration& kind);
 
-/// Returns "KIND NAME" or "KIND NAMESPACE/NAME" of the claim's primitive, for messages.
+/// Returns "KIND NAME" or "KIND NAMESPACE/NAME", for messages.
 [[nodiscard]] std::string primitive_of(const ManagedClaim& claim);
 
 /// Returns whether the claim matches the requirement in kind, primitive, units, round, fields and imposed terms.

@@ -12,13 +12,6 @@
 #include <fmt/format.h>
 #include <map>
 
-// Example: the annotation sync.konductor.io/after of a Job lists the "items" job/load and job/clean. The plugin of the
-// kind that serves this annotation declares the names that this file needs (core/model/kind.hpp):
-// - `for_job.word` is the name of the annotation without the `prefix` "sync.konductor.io/". The other members of
-//   `for_job` name the fields of the primitive's spec that get the items and the name of the workload.
-// - `since_field` names the field of the spec with the time from which the primitive counts. It may be empty.
-//
-// Requirement::watched is the primitive as the watch has shown it. It is null if the primitive does not exist yet.
 namespace konductor::jobs {
 namespace {
 
@@ -36,7 +29,7 @@ nlohmann::json spec_with_items(const Requirement& requirement) {
 
 std::string name_of_own_primitive(const Workload& workload) {
   constexpr std::size_t uid_length = 10;
-  constexpr std::size_t max_stem_length = 63 - 1 - uid_length;  // leaves room for "-" and the end of the UID
+  constexpr std::size_t max_stem_length = 63 - 1 - uid_length;
   std::string name = workload.name.name.substr(0, max_stem_length);
   std::ranges::replace(name, '.', '-');
   return name + "-" + workload.uid.substr(workload.uid.size() - std::min(workload.uid.size(), uid_length));
@@ -52,7 +45,6 @@ kube::Request write_own_primitive(const Workload& workload, const Requirement& r
   spec = spec_with_items(requirement);
   metadata["annotations"][prefix + kind.for_job.word] = requirement.items_text();
   metadata["labels"][no_backup_label] = "true";
-  // A new primitive counts from the time for which a CronJob scheduled the workload, or else from its creation.
   if (!kind.since_field.empty() && requirement.watched == nullptr)
     spec[kind.since_field] = kube::to_rfc3339(workload.scheduled);
   // A changed spec of the workload is a new run, and a new time in the since_field resets the primitive for that run.
@@ -62,7 +54,7 @@ kube::Request write_own_primitive(const Workload& workload, const Requirement& r
     metadata["annotations"][spec_changes_annotation] = std::to_string(requirement.spec_changes);
     if (!kind.since_field.empty()) spec[kind.since_field] = kube::to_rfc3339_micro(now);
   }
-  if (requirement.watched != nullptr) {  // the primitive exists
+  if (requirement.watched != nullptr) {
     metadata["resourceVersion"] = requirement.watched->resource_version;
     return kube::strict(
         kube::merge_patch(kind.primitive_resource(), {workload.name.ns, requirement.primitive}, object));
@@ -109,7 +101,6 @@ std::vector<std::string> workloads_awaited_by(const Requirement& requirement, co
     const std::string type_name = kube::in_lower_case(dependency.type);
     const bool is_same_type = (type_name == type.singular || type_name == type.resource.plural) &&
                               (dependency.group.empty() || dependency.group == type.resource.group);
-    // A selection names no single workload. With `needs_no_run`, a workload satisfies the item even while it waits.
     if (is_same_type && dependency.ns == ns && !dependency.is_selection() && !dependency.needs_no_run)
       names.push_back(std::move(dependency.name));
   }
@@ -129,7 +120,6 @@ std::vector<std::string> cycle_through(
     }
   }
   if (!reached_from.contains(name)) return {};
-  // The search has returned to `name`. Follow its path backwards.
   std::vector<std::string> cycle = {reached_from.at(name)};
   while (cycle.back() != name) cycle.push_back(reached_from.at(cycle.back()));
   std::ranges::reverse(cycle);

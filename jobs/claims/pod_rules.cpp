@@ -12,12 +12,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-// A Pod waits behind scheduling gates of Konductor, and is `suspended` while it has one. The gate
-// "KIND.sync.konductor.io/NAME" names a primitive, and the wait_gate makes the Pod wait for what its annotations list.
-// parse_gate_name() accepts only Konductor's gates, and other_gates() returns those of other controllers. When
-// Konductor removes its gates, it writes the opened_annotation.
-//
-// In braces, Requirements are the list of requirements and then the Event that says why this list is empty.
 namespace konductor::jobs {
 namespace {
 
@@ -25,7 +19,7 @@ std::string encode_blocking_gates(const std::vector<std::string>& gates) {
   return fmt::format("{}{}", core::blocking_gates_lead, fmt::join(gates, " and "));
 }
 
-/// Reads the gates from a message of encode_blocking_gates(). The result also contains each separating word "and".
+/// The result also contains each separating word "and".
 std::vector<std::string> decode_blocking_gates(std::string_view annotation) {
   const auto at = annotation.find(core::blocking_gates_lead);
   return split_list(at == std::string_view::npos ? "" : annotation.substr(at + core::blocking_gates_lead.size()));
@@ -38,13 +32,13 @@ std::optional<Requirements> requirements_of_idle_pod(const Workload& pod) {
     return Requirements{{}, {/*warning=*/true, invalid_request, std::move(why)}};
   };
   for (const std::string& gate : pod.scheduling_gates) {
-    // The domain is the part before the "/". If the gate lacks the word, find() returns npos, and the test is false.
+    // If the gate lacks the word, find() returns npos, and the test is false.
     const bool domain_looks_like_ours = gate.find("konductor") < gate.find('/');
     if (parse_gate_name(gate) || !domain_looks_like_ours) continue;
     return invalid(fmt::format("scheduling gate {} must be called KIND.{}NAME or {}. {}", gate, prefix, wait_gate,
                                gates_are_final));
   }
-  if (pod.suspended) {  // it has a gate of Konductor
+  if (pod.suspended) {
     if (!pod.has_annotation(stop_annotation)) return std::nullopt;
     return Requirements{
         {}, {/*warning=*/false, core::waiting_reason, fmt::format("the annotation {} stops it", stop_annotation)}};
@@ -69,18 +63,15 @@ std::optional<std::string> find_pod_requirement_problem(const Workload& pod,
                                                         const WaitOptions& options) {
   for (const Requirement& requirement : requirements) {
     const auto& kind = *requirement.kind;
-    // The holders of such a kind report how their work has ended, so that the work is done only once.
     if (kind.holders_report)
       return fmt::format(
           "a Pod cannot hold {0}, because Konductor cannot end a Pod whose work is done already. Let a suspended Job "
           "hold it, or use `kondctl {1} run` in the Pod. To wait until the work is done, write the gate {2} and the "
           "annotation {3}after: {1}/{4}",
           to_string(requirement), kind.display_name(), wait_gate, prefix, requirement.primitive);
-    // Only a kind with `limits_starts` lets a Pod release its grant when the Pod is ready.
     if (options.holds_until_ready && requirement.is_held() && !kind.limits_starts)
       return fmt::format("annotation {} is Ready, but a Pod must hold {} for as long as it runs. Remove the annotation",
                          until_annotation, to_string(requirement));
-    // A grant can carry a value, such as the name of a device. The Pod gets it in the annotation `given_word`.
     if (pod.is_of_job && !kind.given_word.empty() && !pod.annotation(prefix + kind.given_word).empty())
       return fmt::format(
           "it has the annotation {}{} from its Job, and {} would overwrite it. Let only the Job or only "

@@ -18,7 +18,6 @@ inline constexpr const char* gates_are_final = "Scheduling gates cannot be chang
 /// it has the stop_annotation. Returns nothing for all other Pods.
 [[nodiscard]] std::optional<Requirements> requirements_of_idle_pod(const Workload& pod);
 
-/// Returns the message for a Pod that has the malformed_label_gate.
 [[nodiscard]] std::string explain_malformed_label(const Workload& pod);
 
 /// If the Pod cannot have these requirements and options, returns why, and what to write instead.

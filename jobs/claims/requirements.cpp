@@ -25,17 +25,11 @@
 // requirements_of(), at the end of this file, reads labels or gates, then the lists in annotations, then rounds and
 // claim fields. Each read_ function adds to a ParseState. `where` names the source of a requirement, for messages.
 //
-// A workload can name its primitives in three ways (jobs/workloads/keys.hpp and pod.hpp):
+// A workload can name its primitives in three ways:
 // - The label "sync.konductor.io/KIND: NAME", or for a Pod the scheduling gate "KIND.sync.konductor.io/NAME".
 // - The for_annotation, which lists items KIND/NAME.
 // - An annotation such as "sync.konductor.io/after", from whose items this controller creates an own primitive.
 // The annotations apply only beside a label or gate of Konductor. The "wait marker" is one that names no primitive.
-//
-// `prefix` is "sync.konductor.io/". A workload is `suspended` while it needs claims before it may run. These members of
-// a kind come from its plugin (core/model/kind.hpp):
-// - `units_field` and `identity_field` name fields of a claim's spec. An annotation of the same name sets such a field.
-// - `holders_report`: a holder reports how its work has ended.
-// - `given_word`: a grant carries a value, such as the name of a device, which Pods get in an annotation of this name.
 namespace konductor::jobs {
 namespace {
 
@@ -68,8 +62,6 @@ std::optional<std::int64_t> parse_number(std::string_view text) {
   return number > 0 ? number : std::nullopt;
 }
 
-/// Accepts a number, or "pods" for one unit for each Pod that the workload runs at once. Without `pods.count.product`,
-/// the workload's type does not say how to count its Pods.
 std::optional<std::int64_t> parse_units(std::string_view text, const Workload& workload) {
   if (text != one_for_each_pod) return parse_number(text);
   return workload.type->pods.count.product.empty() ? std::nullopt : std::optional(workload.pods);
@@ -101,7 +93,6 @@ std::string label_for(const Workload& workload, const KindDeclaration& kind) {
   return prefix + kind.display_name();
 }
 
-/// If a claim of this kind could end while the workload still runs, returns why.
 std::optional<std::string> find_holding_problem(const KindDeclaration& kind, const Workload& workload) {
   // Only a kind that offers spec.lifetime has claims that last until they are released.
   if (kind.mode != core::Mode::granted || kind.offers_lifetime()) return std::nullopt;
@@ -109,7 +100,6 @@ std::optional<std::string> find_holding_problem(const KindDeclaration& kind, con
                      workload.type->noun(), kind.names.singular);
 }
 
-/// Adds the requirement, unless its name is invalid, the workload cannot hold its kind, or it is a duplicate.
 void add(const Workload& workload, ParseState& state, const std::string& where, Requirement requirement) {
   if (const auto problem = kube::find_dns_label_problem(requirement.primitive))
     return state.refuse(fmt::format("{}: the name of the {} {}", where, requirement.kind->names.singular, *problem));
@@ -120,13 +110,12 @@ void add(const Workload& workload, ParseState& state, const std::string& where, 
   state.requirements.push_back(std::move(requirement));
 }
 
-/// Refuses a label whose key works only as an annotation. Ignoring it would change what the workload asks for.
+/// Ignoring such a label would change what the workload asks for.
 void refuse_as_label(const Workload& workload, const std::string& name, ParseState& state) {
   if (workload.labels.contains(name) && !workload.annotations.contains(name))
     state.refuse(name + " must be an annotation, not a label");
 }
 
-/// Adds a requirement whose number of units comes from an annotation.
 void add_with_units(const Workload& workload, ParseState& state, const std::string& where, Requirement requirement) {
   const std::string key = prefix + requirement.kind->units_field;
   refuse_as_label(workload, key, state);
@@ -159,9 +148,8 @@ void read_labels(const Workload& workload, Kinds kinds, ParseState& state) {
 void read_gates(const Workload& pod, Kinds kinds, ParseState& state) {
   for (const std::string& gate : pod.scheduling_gates) {
     const auto parts = parse_gate_name(gate);
-    // Skip the gates of other controllers. read_lists() handles the wait marker.
+    // read_lists() handles the wait marker.
     if (!parts || gate == wait_gate) continue;
-    // An optional admission policy turns a label into a gate. It adds this gate if the label's value is malformed.
     if (gate == malformed_label_gate) return state.refuse(explain_malformed_label(pod));
     const auto* kind = find_kind(parts->kind, kinds);
     if (kind == nullptr)
@@ -174,7 +162,7 @@ void read_gates(const Workload& pod, Kinds kinds, ParseState& state) {
   for (const char* key : {until_annotation, ready_timeout_annotation}) refuse_as_label(pod, key, state);
 }
 
-/// Refuses misspelled labels of Konductor. Otherwise the workload would stay suspended silently, or start too early.
+/// Without this check, a workload with a misspelled label would stay suspended silently, or start too early.
 void refuse_misspelled_labels(const Workload& workload, Kinds kinds, ParseState& state) {
   for (const auto& [key, value] : workload.labels) {
     if (key == run_label) continue;  // a copy of a started workload has it
@@ -211,7 +199,6 @@ std::optional<std::string> read_path(std::string_view path, const Workload& work
   return std::nullopt;
 }
 
-/// Returns what to write instead of an item that names no kind.
 std::string advice_on_item(std::string_view item, const Workload& workload, Kinds kinds) {
   // The item has "=" before any "/", or has neither character. So it looks like an option, such as "key=a".
   if (item.find('=') <= item.find('/')) return "An option must follow the KIND/NAME that it is for";
@@ -223,7 +210,7 @@ std::string advice_on_item(std::string_view item, const Workload& workload, Kind
   return fmt::format("{}For another kind, give its plugin to `konductor {}`", advice, workload.type->program());
 }
 
-/// Adds the requirement for one item of a list as in sync.konductor.io/for. `source` begins each message.
+/// `source` begins each message.
 void read_item(std::string_view source, core::ListedClaim item, const Workload& workload, Kinds kinds,
                ParseState& state) {
   const std::string where = fmt::format("{}{}", source, kube::quoted(item.text));
@@ -231,7 +218,6 @@ void read_item(std::string_view source, core::ListedClaim item, const Workload& 
   if (kind == nullptr)
     return state.refuse(fmt::format("{} is not KIND/NAME of a primitive. {}. The kinds are: {}", where,
                                     advice_on_item(item.text, workload, kinds), names_of(kinds)));
-  // Read the name, and then the options FIELD=VALUE. An option sets either the units or a field of the claim's spec.
   Requirement requirement{.kind = kind, .primitive = {}, .units = 1};
   if (const auto problem = read_path(item.path, workload, requirement))
     return state.refuse(fmt::format("{}: {}", where, *problem));
@@ -247,7 +233,6 @@ void read_item(std::string_view source, core::ListedClaim item, const Workload& 
     else
       requirement.fields.insert(*field);
   }
-  // Units in the item itself, as in KIND/NAME=2, override the annotation with the units.
   if (item.units) {
     if (kind->units_field.empty()) return state.refuse(where + ": this kind has no units");
     const auto units = parse_units(*item.units, workload);
@@ -263,7 +248,7 @@ void read_item(std::string_view source, core::ListedClaim item, const Workload& 
   add_with_units(workload, state, where, std::move(requirement));
 }
 
-std::string wait_marker(const Workload& workload) {  // for messages
+std::string wait_marker(const Workload& workload) {
   return workload.type->is_pod() ? fmt::format("scheduling gate {}", wait_gate) : fmt::format("label {}", wait_label);
 }
 
@@ -317,14 +302,12 @@ bool read_closing_item(const std::string& key, const std::string& text, const Wo
   return true;
 }
 
-/// Reads the for_annotation, and the annotations that list the items of own primitives.
 void read_lists(const Workload& workload, Kinds kinds, bool has_label, ParseState& state) {
   std::vector<std::string> keys = {for_annotation};
   state.of_labels = state.requirements.size();
   const auto for_items = items_of(workload, for_annotation, has_label, state);
   for (auto& item : core::parse_claim_list(for_items, kinds))
     read_item(fmt::format("annotation {}: ", for_annotation), std::move(item), workload, kinds, state);
-  // A kind with a `for_job.word` has an annotation of that name, such as "after", for the items of an own primitive.
   for (const auto& kind : kinds) {
     if (kind.for_job.word.empty()) continue;
     const auto& key = keys.emplace_back(prefix + kind.for_job.word);
@@ -343,7 +326,6 @@ void read_lists(const Workload& workload, Kinds kinds, bool has_label, ParseStat
     state.refuse(fmt::format("it has the {}, but no annotation {}", wait_marker(workload), fmt::join(keys, " or ")));
 }
 
-/// Some primitives open repeatedly, once for each round. An annotation says for which round the workload waits.
 void read_rounds(const Workload& workload, ParseState& state) {
   for (auto& requirement : state.requirements) {
     const auto& field = requirement.kind->wait.round_field;
@@ -359,7 +341,6 @@ void read_rounds(const Workload& workload, ParseState& state) {
   }
 }
 
-/// Reads the fields of the workload's claims, and refuses grants that this workload could not use.
 void read_grants(const Workload& workload, ParseState& state) {
   std::vector<const KindDeclaration*> named;
   for (const auto& requirement : state.requirements)
@@ -376,7 +357,6 @@ void read_grants(const Workload& workload, ParseState& state) {
       return &other != &requirement && ((kind.holders_report && other.kind->holders_report) ||
                                         (!kind.given_word.empty() && kind.given_word == other.kind->given_word));
     };
-    // Only one claim can report how the work has ended. And two grants cannot put a value into the same Pod annotation.
     if (const auto rival = std::ranges::find_if(state.requirements, conflicts); rival != state.requirements.end())
       return state.refuse(
           fmt::format("it names {} and {}, but can have only one of them", to_string(requirement), to_string(*rival)));
@@ -424,7 +404,6 @@ bool is_watched(const KindDeclaration& kind, const WorkloadType& type) {
 }
 
 std::vector<std::string> label_names_of(const KindDeclaration& kind) {
-  // A kind `yields_name` if a kind of another API group has its name. Its display_name() is then the full name.
   if (kind.yields_name || kind.group == core::api_group) return {kind.display_name()};
   return {kind.display_name(), kind.full_name()};
 }
@@ -454,17 +433,15 @@ void sort_for_acquisition(std::vector<Requirement>& requirements, const Workload
 }
 
 Requirements requirements_of(const Workload& workload, Kinds kinds) {
-  // A "rule" is an admission policy by which an administrator imposes a limit on Pods. See imposed_limits.hpp.
   if (is_gated_by_rule(workload)) return requirements_under_rules(workload, kinds);
   const bool is_pod = workload.type->is_pod();
-  // First handle the workloads that ask for nothing. The claims of a child belong to its parent workload.
+  // The claims of a child belong to its parent workload.
   if (auto idle = is_pod ? requirements_of_idle_pod(workload) : std::nullopt) return std::move(*idle);
   if (workload.has_annotation(stop_annotation) || workload.is_child()) return {};
   if (workload.too_large)
     return {{}, {/*warning=*/true, invalid_request, *workload.too_large}, wait_options_of(workload).options};
   const bool has_label = is_pod || has_a_label(workload, kinds);
   if (auto event = kueue_event(workload, has_label)) return {{}, std::move(*event)};
-  // Read the requirements. Reading continues after an error, and only the first error is reported.
   ParseState state;
   if (is_pod)
     read_gates(workload, kinds, state);
@@ -483,8 +460,6 @@ Requirements requirements_of(const Workload& workload, Kinds kinds) {
       state.refuse(*problem);
   }
   if (!state.error.empty()) return {{}, {/*warning=*/true, invalid_request, state.error}, options};
-  // The requirements are valid. But the workload asks for nothing while another controller's scheduling gate blocks it,
-  // or while it would run no Pods.
   if (auto event = other_gates_event(workload)) return {{}, std::move(*event), options};
   if (!state.requirements.empty() && !workload.wants_pods)
     return {

@@ -15,8 +15,7 @@
 #include <string>
 #include <vector>
 
-/// What a workload (a Job or a Pod) must wait for. By its `mode` a kind grants claims ("granted"), opens when it has
-/// enough claims ("counted"), or has no claims and opens by the state of other objects ("observed").
+/// What a workload (a Job or a Pod) must wait for.
 namespace konductor::jobs {
 
 using Kinds = std::span<const core::KindDeclaration>;
@@ -34,12 +33,12 @@ struct Requirement {
   std::string ns = {};  // namespace of the primitive; empty: the workload's namespace
   std::string primitive;
   std::int64_t units = 1;
-  std::int64_t round = 0;               // the round to wait for; 0: none
-  std::vector<std::string> items = {};  // if is_own(): what the primitive waits for, such as "job/load"
-  std::int64_t spec_changes = 0;        // if is_own(): Workload::spec_changes
-  StringMap fields = {};                // more fields of the claim's spec, from annotations
-  bool shares_identity = false;         // its identity (a key such as "customer-42") is annotated for all requirements
-  bool is_irrevocable = false;          // the workload is a Pod, which Konductor cannot end
+  std::int64_t round = 0;                  // the round to wait for; 0: none
+  std::vector<std::string> items = {};     // if is_own(): what the primitive waits for, such as "job/load"
+  std::int64_t spec_changes = 0;           // if is_own(): Workload::spec_changes
+  StringMap fields = {};                   // more fields of the claim's spec, from annotations
+  bool shares_identity = false;            // the setting for all requirements has put its identity into `fields`
+  bool is_irrevocable = false;             // the workload is a Pod, which Konductor cannot end
   std::optional<Imposition> imposed = {};  // absent: only the workload's author asks for it
   // The state of the primitive, if this controller watches it. Only WorkloadView::requirements_of() sets these fields.
   std::string primitive_uid = {};  // empty: the primitive does not exist, or does not allow the workload's namespace
@@ -56,10 +55,10 @@ struct Requirement {
     return ns.empty() ? owner.name.ns : ns;
   }
   [[nodiscard]] bool is_consumed() const { return kind->consumes(); }
-  /// Returns whether the kind `closes`, and the primitive is not known to be open. The workload then holds no grant and
-  /// asks for none. An open phase lets it only ask: the phase may be stale, so the start still needs a fresh grant.
+  /// While this is true, the workload holds no grant and asks for none. An open phase lets it only ask: the phase may
+  /// be stale, so the start still needs a fresh grant.
   [[nodiscard]] bool is_closed() const { return kind->closes && !is_open; }
-  /// Returns whether this is an "own primitive": this controller creates it from `items`, for this workload alone.
+  /// Returns whether this is an own primitive (see own_primitive.hpp).
   [[nodiscard]] bool is_own() const { return !items.empty(); }
   /// Returns `items` as one string. The own primitive stores this string, and lists are compared by its fingerprint.
   [[nodiscard]] std::string items_text() const;
@@ -119,7 +118,6 @@ struct Requirements {
 [[nodiscard]] Result<std::vector<Requirement>> parse_requirement_list(std::span<const std::string> items,
                                                                       const Workload& workload, Kinds kinds);
 
-/// Sorts as Requirements::all is sorted.
 void sort_for_acquisition(std::vector<Requirement>& requirements, const Workload& workload);
 
 }  // namespace konductor::jobs

@@ -27,7 +27,7 @@ std::string read_ready_timeout(const std::string& value, WaitOptions& options) {
   return {};
 }
 
-/// Ignores a key that is no option. Each NAME_annotation is a key with the `prefix` "sync.konductor.io/" (keys.hpp).
+/// Ignores a key that is no option.
 std::string read_option(const Workload& workload, const std::string& key, const std::string& value,
                         WaitOptions& options) {
   if (key == timeout_annotation) return read_timeout(value, options);

@@ -8,7 +8,7 @@ namespace konductor::jobs {
 
 std::optional<std::string> WaitQueues::put(const std::string& key, std::optional<Demand> demand) {
   const bool was_first = is_first(key);
-  // Remove the previous demand. Its queue stays for now, even if it is empty, because the new demand may rejoin it.
+  // The previous queue stays for now, even if it is empty, because the new demand may rejoin it.
   auto old_entry = entries_.extract(key);
   if (old_entry) {
     const Entry& entry = old_entry.mapped();

@@ -29,7 +29,6 @@ class WaitQueues {
 
   [[nodiscard]] bool contains(const std::string& key) const { return entries_.contains(key); }
   [[nodiscard]] bool has_queue(const std::string& queue) const { return queues_.contains(queue); }
-  /// Returns false if another workload with the same demand goes first.
   [[nodiscard]] bool is_first(const std::string& key) const;
   /// Returns whether this is the oldest starved workload among those that share a primitive with it.
   [[nodiscard]] bool insists(const std::string& key) const;

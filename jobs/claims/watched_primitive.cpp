@@ -19,7 +19,6 @@ WatchedPrimitive::Condition true_condition(const nlohmann::json& object, std::st
   return {kube::text_at(*condition, "reason"), kube::text_at(*condition, "message")};
 }
 
-/// Completes the state of a primitive whose kind `closes`, which means that it grants claims only while it is open.
 void read_closing(const nlohmann::json& object, WatchedPrimitive& watched) {
   auto& state = watched.state;
   // The operator leaves the last phase in place if it cannot decide, as for an invalid spec.
@@ -47,12 +46,10 @@ WatchedPrimitive parse_watched_primitive(const nlohmann::json& object, const cor
         core::parse_claim_lifetime(kube::text_at(object, "spec.lifetime")) == core::ClaimLifetime::ttl;
     if (!kind.closes) return watched;
   }
-  // `kind.wait` names the phases in which the primitive is open or has failed. The verdict `served` means that it is
-  // open. The verdict is for no particular round, because each workload compares its own round with `served_round`.
+  // The verdict is for no particular round, because each workload compares its own round with `served_round`.
   const auto verdict = core::wait_verdict(object, kind.wait, /*round=*/{});
   const auto& served = kind.wait.served_round_field;
   watched.message = verdict.message;
-  // A primitive that was created for one workload has a copy of that workload's list in the annotation `for_job.word`.
   if (!kind.for_job.word.empty()) state.items = fingerprint(kube::annotation_at(object, prefix + kind.for_job.word));
   state.spec_changes = parse_integer(kube::annotation_at(object, spec_changes_annotation)).value_or(0);
   state.is_open = verdict.kind == Verdict::served;

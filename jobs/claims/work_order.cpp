@@ -3,13 +3,10 @@
 namespace konductor::jobs {
 namespace {
 
-// A WorkAge is the second in which a workload was created, and a sequence number that orders the workloads of that
-// second. The sequence number is the workload's first resourceVersion, or `no_sequence` if the watch has not shown the
-// creation. `no_sequence` sorts before all numbers, so it also serves as the start of a second in searches.
+// `no_sequence` sorts before all numbers, so it also serves as the start of a second in searches.
 using core::WorkAge;
 
-/// A "group" consists of the workloads of a namespace that name the same primitive with the same identity. The
-/// requirement must have has_ordered_work(), which implies that it has an identity.
+/// The requirement must have has_ordered_work(), which implies that it has an identity.
 std::string group_name(const Workload& workload, const Requirement& requirement) {
   return workload.name.ns + " " + to_string(requirement) + " " +
          requirement.fields.at(requirement.kind->identity_field);
@@ -28,9 +25,8 @@ bool has_begun_work(const Workload& workload) {
 
 }  // namespace
 
-/// Files the workload in its groups. If the workload has just started, the function returns the waiting workloads that
-/// it may have overtaken. The result can include workloads of the same second whose order is unknown, and describe()
-/// decides whether a workload really is overtaken.
+/// The result can include workloads of the same second whose order is unknown, and describe() decides whether a
+/// workload really is overtaken.
 ///
 /// Invariants:
 /// 1. In each of its groups, a workload is either in `waiting` or in `started`, because the function removes the

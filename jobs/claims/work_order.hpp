@@ -11,9 +11,9 @@
 
 namespace konductor::jobs {
 
-/// Orders by creation the workloads that share a primitive and an identity (a key such as "branch-main"), so that newer
-/// work can displace older work. A waiting workload is "overtaken" once a newer one of its group has started. The order
-/// includes workloads that have ended and have no claim left.
+/// Orders by creation the workloads that share a primitive and an identity, so that newer work can displace older work.
+/// A waiting workload is "overtaken" once a newer one of its group has started. The order includes workloads that have
+/// ended and have no claim left.
 class WorkOrder {
  public:
   struct Sighting {            // how the watch has shown a workload
