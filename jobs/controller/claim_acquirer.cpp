@@ -13,14 +13,6 @@
 #include <fmt/format.h>
 #include <utility>
 
-// update() runs before each step, and does the bookkeeping. The other functions send the requests for a step.
-// `parts_.due.add()` schedules a reconcile of a workload. These terms come from claim_step.hpp and wait_queues.hpp:
-// - The "intent" of a claim says what it asks for. A claim can acquire a grant, "reserve" a consumed grant without
-//   using it up, or only "announce" its workload, which displaces older work but asks for nothing.
-// - A workload that needs several grants gives its held grants back if it waits too long for another grant. After it
-//   has done so too often, it may "insist", which means that it keeps its grants while it waits.
-// - A "demand" describes the grants that a workload needs together. Workloads with equal demands form a queue in a
-//   WaitQueues, and only the first workload of that queue asks for the grants.
 namespace konductor::jobs {
 namespace {
 
@@ -31,7 +23,7 @@ std::string verb_on_claim(const char* verb, const core::KindDeclaration& kind, c
   return fmt::format("{} {} {}", verb, kube::to_string(kind.claim_resource()), claim);
 }
 
-/// Returns the time since the claim was created or renewed. It uses the server's clock, so every replica agrees.
+/// The result is by the server's clock, so every replica agrees.
 kube::Duration unrenewed_for(const ManagedClaim& managed, Now now) {
   const auto renewed = kube::parse_rfc3339(managed.claim.spec.renew_time);
   const auto since = renewed ? *renewed : kube::WallTime{kube::Duration{managed.claim.metadata.created}};
@@ -57,7 +49,7 @@ StepContext ClaimAcquirer::update(const std::string& key, const KnownWorkload& k
     if (managed.holds() && managed.claim.spec.intent == core::Intent::announce) state.may_announce = false;
   context.may_announce = state.may_announce;
   context.yields = state.yields;
-  // Measure the wait for a grant. The wait counts only from when the operator has acknowledged the claim.
+  // The wait for a grant counts only from when the operator has acknowledged the claim.
   kube::Duration consumed_wait{0};
   const auto* awaited = awaited_claim(known.claims);
   if (awaited != nullptr && awaited->claim.status.acknowledged) {
@@ -88,8 +80,6 @@ StepContext ClaimAcquirer::update(const std::string& key, const KnownWorkload& k
   return context;
 }
 
-/// Times how long the workload has been blocked, and returns whether that has lasted for `limit`, which is the result
-/// of time_to_give_up().
 bool ClaimAcquirer::time_blockage(const std::string& key, std::optional<kube::Duration> limit, Now now) {
   const auto since = workloads_[key].blocked.since(limit ? kube::to_string(*limit) : "", now.mono);
   if (!limit) return false;
@@ -98,11 +88,9 @@ bool ClaimAcquirer::time_blockage(const std::string& key, std::optional<kube::Du
   return false;
 }
 
-/// Updates the workload's entries in the three WaitQueues, and sets the fields of `context` that depend on them.
 void ClaimAcquirer::join_queues(const std::string& key, const KnownWorkload& known, const Requirements& requirements,
                                 kube::Duration consumed_wait, StepContext& context) {
   const Workload* workload = known.workload ? &*known.workload : nullptr;
-  // Only a workload that needs both held and consumed grants has this demand, and only such a workload is throttled.
   const auto demand = throttled_demand_of(workload, known.claims, requirements);
   // A workload that has exceeded long_wait remains a long waiter for as long as it waits for a consumed grant.
   const bool waits_long =
@@ -145,12 +133,11 @@ bool ClaimAcquirer::counts_predecessor(const Workload& workload, const Requireme
 }
 
 void ClaimAcquirer::set_demand(WaitQueues& queues, const std::string& key, std::optional<Demand> demand) {
-  // put() returns another workload that has become first in its queue, and so may ask now.
   if (const auto next = queues.put(key, std::move(demand))) parts_.due.add(*next);
 }
 
-/// Creates or updates the primitive that exists for this workload alone. The view learns of the write only from the
-/// watch. So the function pauses after each write, or else it would repeat the write at once.
+/// The view learns of the write only from the watch. So the function pauses after each write, or else it would repeat
+/// the write at once.
 void ClaimAcquirer::write_primitive(const Workload& workload, const Requirement& requirement, Now now) {
   const std::string key = workload.key();
   if (const auto until = workloads_[key].primitive_lags_until; now.mono < until) return parts_.due.add(key, until);
@@ -233,7 +220,7 @@ void ClaimAcquirer::forget(const std::string& key) {
   workloads_.erase(key);
 }
 
-/// Sends a request about a claim that exists. If the claim is gone meanwhile, that is no failure.
+/// If the claim is gone meanwhile, that is no failure.
 void ClaimAcquirer::send(const ManagedClaim& claim, Verb verb, kube::Request request) {
   const char* verb_name = "delete";
   if (verb == Verb::get) verb_name = "get";

@@ -12,9 +12,7 @@
 
 namespace konductor::jobs {
 
-/// Creates, renews and deletes the claims of workloads; WorkloadWriter writes the workloads. A "held" grant is kept
-/// while the workload runs, and a "consumed" grant is used up by the start. A workload that has waited long_wait for a
-/// consumed grant is "throttled". A "counted" claim gets no grant: its primitive opens when it has enough claims.
+/// Creates, renews and deletes the claims of workloads; WorkloadWriter writes the workloads.
 class ClaimAcquirer {
  public:
   explicit ClaimAcquirer(const MachineParts& parts) : parts_(parts) {}
@@ -71,7 +69,6 @@ class ClaimAcquirer {
   kube::WallTime last_requested_{};               // spec.requestedAt of the last claim
 };
 
-/// Returns the error for a stored claim that lacks the label or the annotation of its workload.
 [[nodiscard]] Error claim_names_no_workload(const std::string& operation);
 
 }  // namespace konductor::jobs

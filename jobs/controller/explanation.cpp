@@ -16,17 +16,7 @@
 #include <utility>
 
 // explain() decides which state the workload is in, and calls the function on_STATE() that words the message for that
-// state. Most of these functions return an Explanation in braces. Its first element is the Event to publish now, and
-// its second element is a Warning that replaces this Event if the state lasts.
-// An "own" primitive is a primitive that the controller creates for a single workload, from the workload's annotation.
-//
-// These terms come from requirements.hpp, managed_claim.hpp and workload.hpp:
-// - A `suspended` workload needs new claims before it may run. A workload that a user has only paused keeps its claims:
-//   it has the suspend value (`type.hold`, such as spec.suspend: true), but is not `suspended`.
-// - A kind that `closes` grants only while its primitive is open. Requirement::is_closed() is only about such kinds.
-// - Requirement::watched is the primitive as the watch has shown it. It is not null if is_current().
-// - If is_decided_on_claim(), the status of the claim says when the workload may start, and not that of the primitive.
-// - A claim is "acknowledged" once an operator has written its status. It holds() while it has a grant.
+// state.
 namespace konductor::jobs {
 namespace {
 
@@ -41,8 +31,8 @@ std::string describe_claim(const ManagedClaim& claim) {
   return fmt::format("{}: {}", primitive_of(claim), why);
 }
 
-/// Returns whether the primitive is revoking the grant. A claim that newer work supersedes does not count, because the
-/// workload's on_replace_annotation decides what happens in that case.
+/// A claim that newer work supersedes does not count, because the workload's on_replace_annotation decides what happens
+/// in that case.
 bool is_asked_to_leave(const ManagedClaim& managed) {
   return managed.claim.status.phase == core::Phase::revoking && !is_superseded(managed.claim);
 }
@@ -58,7 +48,6 @@ PlanEvent revocation_event(const Workload& workload, const ManagedClaim& claim) 
                       type.kind, type.kind, fix)};
 }
 
-/// Returns the Event about a running workload that has no claim with which it was started.
 PlanEvent on_running_without_claim(const Workload& workload, const Claims& claims, const Requirements& requirements) {
   if (!claims.empty() || requirements.all.empty()) return {};
   const auto& type = *workload.type;
@@ -77,7 +66,6 @@ PlanEvent on_running_without_claim(const Workload& workload, const Claims& claim
           fmt::format("the {} is running without a claim on {}. {}", type.kind, to_string(*held), advice)};
 }
 
-/// Returns the Event about a running workload whose claims do not match its requirements, or that is paused.
 PlanEvent on_running(const Workload& workload, const Claims& claims, const Requirements& requirements) {
   if (!was_started_with_any(workload, claims)) return on_running_without_claim(workload, claims, requirements);
   const auto& type = *workload.type;
@@ -116,7 +104,7 @@ Explanation on_no_operator(const Requirement& requirement) {
            fmt::format("no operator has answered for {}: check that the operator is running", to_string(requirement))}};
 }
 
-/// Explains that the primitive was not found. In another namespace it may exist, but not allow this namespace.
+/// A primitive in another namespace may exist, but not allow this namespace.
 Explanation on_absent(const Workload& workload, const Requirement& requirement) {
   if (requirement.is_own()) return {};  // it is being created
   const std::string fact = "there is no " + to_string(requirement);
@@ -126,7 +114,6 @@ Explanation on_absent(const Workload& workload, const Requirement& requirement) 
            fmt::format("{} {}", to_string(requirement), core::unavailable_to(workload.name.ns))}};
 }
 
-/// Explains the status of a claim that does not let the workload start.
 Explanation on_claim(const Requirement& requirement, const ManagedClaim& managed) {
   const auto& claim = managed.claim;
   if (!claim.status.acknowledged) return on_no_operator(requirement);
@@ -143,7 +130,7 @@ Explanation on_claim(const Requirement& requirement, const ManagedClaim& managed
   return {waits};
 }
 
-/// Returns the Event about a primitive that is not open. It serves all kinds that open, not only a kind that `closes`.
+/// This serves all kinds that open, not only a kind that `closes`.
 PlanEvent on_closed(const Requirement& requirement) {
   if (requirement.is_own())
     return {/*warning=*/false, core::waiting_reason,
@@ -171,7 +158,6 @@ Explanation on_watched(const Workload& workload, const Requirement& requirement,
   const auto& state = requirement.watched->state;
   if (state.is_stale) return on_no_operator(requirement);
   if (requirement.is_open) return {};
-  // `stalled`: the primitive will not open by itself. `missing`: it waits for an object that does not exist.
   if (!state.stalled.reason.empty())
     return {.event = on_condition(requirement, state.stalled), .cause = state.stalled.message};
   const auto& message = requirement.watched->message;
@@ -182,7 +168,6 @@ Explanation on_watched(const Workload& workload, const Requirement& requirement,
           .cause = state.missing.message};
 }
 
-/// Explains why the workload does not ask a primitive whose kind `closes`.
 Explanation on_closed_to_claims(const Workload& workload, const Requirement& requirement, kube::WallTime now) {
   if (!requirement.is_current()) return on_absent(workload, requirement);
   const auto& state = requirement.watched->state;
@@ -202,16 +187,14 @@ Explanation on_closed_to_claims(const Workload& workload, const Requirement& req
   return explanation;
 }
 
-/// Returns whether the claim's status explains the wait. A claim that has its grant or its reservation does not. Nor
-/// does a claim that "stands by", which asks for nothing until this controller confirms it, unless the operator cannot
-/// tell whether the claim's work or other work is newer.
+/// A claim that stands by explains the wait only if the operator cannot tell whether the claim's work or other work is
+/// newer.
 bool is_worth_reporting(const ManagedClaim& managed) {
   const auto& claim = managed.claim;
   return !managed.holds() && !claim.status.is_reserved &&
          (!claim.stands_by() || claim.status.reason == core::order_unknown);
 }
 
-/// Links the explanation to its requirement. If a rule imposes the requirement, the messages begin with that rule.
 Explanation about(const Requirement* requirement, Explanation explanation) {
   explanation.requirement = requirement;
   for (PlanEvent* event : {&explanation.event, &explanation.late_warning})
@@ -238,8 +221,6 @@ Explanation on_closed_requirements(const Workload& workload, const Claims& claim
   return first.value_or(Explanation{});
 }
 
-/// Explains the first requirement that keeps a suspended workload waiting. Among workloads that need the same set of
-/// grants, only the first asks for them. `is_first` says whether this workload is that one.
 Explanation on_waiting(const Workload& workload, const Claims& claims, const Requirements& requirements,
                        bool is_first) {
   std::vector<std::string> grants;
@@ -249,7 +230,6 @@ Explanation on_waiting(const Workload& workload, const Claims& claims, const Req
       if (!is_met(requirement, claims)) return about(&requirement, on_watched(workload, requirement, claim));
       continue;
     }
-    // The claim of a Pod would_expire() if it was granted only for a TTL.
     if (claim != nullptr && claim->would_expire()) return about(&requirement, {needs_renewal_event(requirement)});
     if (claim != nullptr && is_worth_reporting(*claim)) return about(&requirement, on_claim(requirement, *claim));
     grants.push_back(to_string(requirement));
@@ -274,7 +254,7 @@ std::optional<PlanEvent> late_start_event(const Workload& workload, const Requir
 Explanation explain(const Workload& workload, const Claims& claims, const Requirements& requirements,
                     const StepContext& context) {
   if (workload.is_over() || workload.is_cancelled || workload.must_suspend_again()) return {};
-  // A primitive says that the work was done elsewhere. This controller can mark only a batch/v1 Job as complete.
+  // This controller can mark only a batch/v1 Job as complete.
   if (const auto* done = done_claim(claims, requirements); done != nullptr && workload.suspended) {
     if (workload.type->is_batch_job()) return {{/*warning=*/false, core::done_already, describe_claim(*done)}};
     return {{/*warning=*/true, core::done_already,
@@ -289,7 +269,6 @@ Explanation explain(const Workload& workload, const Claims& claims, const Requir
     const auto event = event_of_running_pod(workload, claims, requirements.options, context);
     return {event.reason.empty() ? requirements.event : event, lost_claim_event(workload, claims)};
   }
-  // `requirements.event` says why the workload asks for nothing. A running workload gets that Event only as a Warning.
   if (!requirements.event.reason.empty())
     return {workload.suspended || requirements.event.warning ? requirements.event : PlanEvent{}};
   if (!workload.suspended) return {on_running(workload, claims, requirements)};
@@ -320,7 +299,6 @@ std::vector<PlanEvent> warnings_about(const Workload& workload, const Requiremen
     warnings.push_back({/*warning=*/true, nothing_taken_reason, *requirements.nothing_taken});
   if (auto warning = pod_group_event(workload, requirements.all)) warnings.push_back(std::move(*warning));
   if (auto warning = late_start_event(workload, requirements)) warnings.push_back(std::move(*warning));
-  // Pass on two conditions of a primitive: it relies on an outdated object, or only guesses that an object is ready.
   for (const auto& requirement : requirements.all) {
     if (!requirement.is_current()) continue;
     for (const auto* condition : {&requirement.watched->state.outdated, &requirement.watched->state.guessed})
@@ -334,7 +312,6 @@ PlanEvent start_event(const Claims& claims) {
   for (const auto& claim : claims) {
     if (!claim.holds()) continue;
     const auto& status = claim.claim.status;
-    // `given` is a value that the grant carries, such as the name of a device, and `given_word` is the noun for it.
     if (status.given.empty())
       grants.push_back(fmt::format("{} (token {})", primitive_of(claim), status.token));
     else

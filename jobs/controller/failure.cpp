@@ -5,8 +5,6 @@
 namespace konductor::jobs {
 namespace {
 
-/// Returns a message if the primitive of the requirement has failed, so that it will not open. The condition Served of
-/// a claim is "False" in that case. Requirement::watched is the primitive's state, and is not null if is_current().
 std::optional<std::string> find_claim_failure(const Requirement& requirement, const Claims& claims) {
   std::string fact = to_string(requirement) + " has failed";
   if (is_decided_on_claim(requirement)) {  // the primitive is not watched, so only the claim shows its failure
@@ -34,8 +32,6 @@ std::optional<Failure> failure_of(const Workload& workload, const Claims& claims
                                   const StepContext& context) {
   const WaitOptions& options = requirements.options;
   const bool can_fail = workload.type->can_be_failed();
-  // A running workload can fail only in one way: newer work supersedes its claim, and the workload's annotation asks to
-  // be cancelled in that case. can_be_failed() is false for types that this controller cannot end, such as Pods.
   const bool may_be_replaced = options.ends_when_replaced && !workload.is_cancelled && !workload.is_failing;
   if (workload.is_over() || !(workload.suspended || may_be_replaced)) return std::nullopt;
   // A failed dependency after which the workload continues to wait. An expired timeout is reported instead of it.
@@ -48,7 +44,6 @@ std::optional<Failure> failure_of(const Workload& workload, const Claims& claims
     if (!workload.suspended) continue;
     auto why = find_claim_failure(requirement, claims);
     if (!why) continue;
-    // By default only the dependencies that the workload lists in an annotation (is_own) make it fail.
     const bool ends_workload = can_fail && options.fails_with_dependency.value_or(requirement.is_own());
     failure = Failure{{/*warning=*/true, dependency_failed, std::move(*why)}, ends_workload, &requirement};
     if (ends_workload) return failure;

@@ -10,9 +10,9 @@ namespace konductor::jobs {
 /// The objects that the components of a WorkloadMachine share. The machine owns them.
 struct MachineParts {
   const MachineSettings& settings;
-  WorkloadView& view;   // the cache of the cluster
-  Outbox& outbox;       // the requests to send, and those in flight
-  ReconcileQueue& due;  // when to reconcile which workload
+  WorkloadView& view;
+  Outbox& outbox;
+  ReconcileQueue& due;
 };
 
 }  // namespace konductor::jobs

@@ -16,9 +16,8 @@ kube::WallTime waiting_since(const Workload& workload) {
   return workload.suspended_since.value_or(kube::WallTime{kube::Duration{workload.created}});
 }
 
-/// Leaves out a workload whose own primitive waits for another waiting workload, because the root cause is there.
 std::map<Obstacle, std::vector<const WaitingWorkload*>> group_by_obstacle(std::span<const WaitingWorkload> waiting) {
-  // Collect the namespace and name of each waiting workload. Dependencies are known only for Jobs and Pods.
+  // Dependencies are known only for Jobs and Pods.
   std::set<std::pair<std::string_view, std::string_view>> waiting_names;
   for (const auto& entry : waiting)
     if (entry.workload->type->is_native()) waiting_names.emplace(entry.workload->name.ns, entry.workload->name.name);
@@ -41,7 +40,6 @@ std::optional<Obstacle> obstacle_of(const Workload& workload, const Explanation&
   if (!cycle.empty())
     return Obstacle{Obstacle::deadlock, core::deadlock_reason, workload.type->kind, {ns, std::ranges::min(cycle)}};
   // A missing primitive counts before its warning is due. Otherwise deleting it would resolve the alert for a while.
-  // The `late_warning` of an Explanation replaces its `event` only when the state has lasted for some time.
   const bool is_missing = explanation.late_warning.reason == core::not_found_reason;
   const core::PlanEvent& event = is_missing ? explanation.late_warning : explanation.event;
   const Requirement* unmet = explanation.requirement;
@@ -59,7 +57,6 @@ std::optional<Obstacle> obstacle_of(const Workload& workload, const Explanation&
     obstacle.detail = fingerprint(is_own ? explanation.cause : event.message);
     return obstacle;
   }
-  // The primitive of the unmet requirement is at fault.
   if (event.reason == core::not_found_reason) obstacle.cause = Obstacle::not_found;
   obstacle.kind = unmet->kind->names.kind + (unmet->kind->yields_name ? "." + unmet->kind->group : "");
   obstacle.object = {unmet->namespace_for(workload), unmet->primitive};

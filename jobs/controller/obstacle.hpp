@@ -11,7 +11,6 @@
 #include <string_view>
 #include <vector>
 
-/// An "own primitive" is created for one workload alone, and opens when the dependencies in its annotation are met.
 namespace konductor::jobs {
 
 /// Why a workload is blocked, for the metrics and alerts. Workloads with the same root cause have equal obstacles.

@@ -6,7 +6,6 @@ namespace konductor::jobs {
 
 void Outbox::send(Call call, kube::Request request) {
   if (call.lane != Call::Lane::event) workloads_[call.workload].is_busy = true;
-  // A workload's key is "NAMESPACE/UID". An Event counts as a request in flight, although it makes no workload busy.
   ++in_flight_[namespace_in(call.workload)];
   calls_.emplace(next_id_, std::move(call));
   unsent_.push_back({next_id_, std::move(request)});

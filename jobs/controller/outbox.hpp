@@ -49,7 +49,6 @@ class Outbox {
   explicit Outbox(std::size_t slots) : slots_(slots) {}
 
   void send(Call call, kube::Request request);
-  /// Returns the requests that send() has queued since the last call.
   std::vector<Outgoing> take_requests() { return std::exchange(unsent_, {}); }
   /// Removes the request with this id, and returns its Call. Returns nothing if it is not in flight.
   std::optional<Call> finish(std::uint64_t id);

@@ -13,13 +13,8 @@
 #include <fmt/format.h>
 #include <utility>
 
-// A "holder" is a started workload with a grant that it keeps while it runs. pending_holder.hpp has the rules:
-// pending_since() returns when such a holder was started, and a PodSurvey sums up a list of its Pods. Two deadlines
-// count from that start. At pending_warning_after the holder gets a Warning, and at the optional pending timeout a Job
-// is failed.
-//
 // A list of Pods takes several calls of check(). Each call requests one page, on_pods() handles the response, and the
-// response queues the workload again. `parts_.due.add()` schedules a later call.
+// response queues the workload again.
 namespace konductor::jobs {
 namespace {
 
@@ -47,7 +42,6 @@ std::optional<core::PlanEvent> PendingCheck::check(const Workload& workload, con
   if (workload.suspended || workload.is_over()) return std::nullopt;
   const std::string key = workload.key();
   PerWorkload& state = workloads_[key];
-  // The started_annotation changes at each start. What was seen in a previous run does not apply to the new run.
   if (std::string run = fingerprint(workload.annotation(started_annotation)); run != state.run)
     state = {.run = std::move(run)};
   state.has_started = state.has_started || workload.has_progress;
@@ -64,7 +58,6 @@ std::optional<core::PlanEvent> PendingCheck::check(const Workload& workload, con
   } else {
     failure = check_job(workload, claims, *started, now);
   }
-  // publish() skips an Event that it has published before.
   if (state.warning && !failure) reporter_.publish(key, state.warning->event, now);
   return failure;
 }
@@ -177,7 +170,6 @@ Result<CallResult> PendingCheck::on_pods(const std::string& key, const Result<nl
   if (found == workloads_.end() || !found->second.in_progress) return CallResult::undecided;
   PerWorkload& state = found->second;
   Listing& listing = *state.in_progress;
-  // If the page was too large, reduce_after() lowers the page size, and the next check() requests the page again.
   if (!page && listing.pages.reduce_after(page.error())) return CallResult::undecided;
   if (!page) {
     // An outage that leaves the connections silent does not break the watch for minutes.
@@ -197,7 +189,6 @@ Result<CallResult> PendingCheck::on_pods(const std::string& key, const Result<nl
   state.has_started = state.has_started || listing.pods.has_started_pod;
   if (listing.pages.has_more() && !state.has_started) return CallResult::undecided;
 
-  // The list is complete, or has shown a started Pod, which makes further pages unnecessary.
   note_gates(state, listing.pods.has_gated_pod, now.server);
   if (const auto opened = listing.pods.last_opened) {
     state.had_gated_pod = true;

@@ -47,7 +47,6 @@ class PendingCheck {
     std::optional<PendingCause::Kind> cause;  // absent: the Job has no Pod
     PendingHolder holder;
   };
-  /// A list of a Job's Pods.
   struct Listing {
     kube::WallTime began;
     PodSurvey pods = {};

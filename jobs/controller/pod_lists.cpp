@@ -10,17 +10,11 @@
 #include <fmt/ranges.h>
 
 // The functions take a claim, because the workload may be deleted, and the claim still has its name, UID and type.
-// `claim.type->pods` (workload_type.hpp) says how to find the Pods of that type:
-// - `uid_label` and `name_label` are the labels that carry the workload's UID and name. A type may lack `name_label`.
-// - `through` is the type of the children, which have the same labels. It is null if the workload creates its Pods
-//   itself.
-// - `nested` is true if the workload can create workloads of its own type. Those workloads and their Pods inherit the
-//   run_label, in which this controller has written the UID of the outer workload.
 namespace konductor::jobs {
 
 namespace {
 
-/// Returns the selector of the workload's Pods and children. It may also match those of workloads with the same name.
+/// The selector may also match the Pods and children of other workloads with the same name.
 std::string widest_selector(const ManagedClaim& claim) {
   const auto& pods = claim.type->pods;
   std::string selector =
@@ -29,7 +23,7 @@ std::string widest_selector(const ManagedClaim& claim) {
   return selector;
 }
 
-/// Returns the type of the objects in this list of nested objects. Null: they are Pods.
+/// Returns null for the list of the Pods.
 const WorkloadType* type_in_nested_list(const ManagedClaim& claim, std::size_t index) {
   if (index == 0) return claim.type;
   return index == 1 ? claim.type->pods.through.get() : nullptr;
@@ -51,8 +45,7 @@ ChildSummary with_page(ChildSummary children, const ManagedClaim& claim, const n
   for (const auto& item : *items) {
     const auto child = parse_workload(item, *pods.through);
     if (!child) return {.may_create_pods = true, .others = {}};
-    // A child with another UID belongs to another workload of the same name. A child with `has_remote_pods` has Pods
-    // that another controller reports, and that may run in another cluster, where no list would find them.
+    // A child with another UID belongs to another workload of the same name.
     const auto uid = child->labels.find(pods.uid_label);
     if (uid != child->labels.end() && uid->second != claim.workload_uid)
       children.others.insert(uid->second);
@@ -76,7 +69,6 @@ std::string selector_of_pods(const ManagedClaim& claim) {
 std::size_t nested_lists(const ManagedClaim& claim) {
   const auto& pods = claim.type->pods;
   if (!pods.nested) return 0;
-  // There is one list of the nested workloads, one of their children if the type has children, and one of the Pods.
   return pods.through == nullptr ? 2 : 3;
 }
 

@@ -11,7 +11,7 @@
 #include <string>
 
 /// The list requests by which TerminationCheck finds the Pods of a workload that is over. Some workloads create their
-/// Pods through child objects, as a JobSet does through Jobs. Those children are listed first.
+/// Pods through child objects, as a JobSet does through Jobs.
 namespace konductor::jobs {
 
 struct ChildSummary {  // what a list of the children of one workload has shown so far
@@ -19,7 +19,7 @@ struct ChildSummary {  // what a list of the children of one workload has shown 
   std::set<std::string> others;  // UIDs of earlier and later workloads with the same name, whose Pods do not count
 };
 
-/// Lists the children. Only for types that have WorkloadType::Pods::through.
+/// Only for types that have WorkloadType::Pods::through.
 [[nodiscard]] kube::Request list_children(const ManagedClaim& claim, const kube::PagedList& pages);
 /// Returns `children`, updated by one page of list_children(). An unreadable page counts as "may create Pods".
 [[nodiscard]] ChildSummary with_page(ChildSummary children, const ManagedClaim& claim, const nlohmann::json& page);
@@ -28,8 +28,8 @@ struct ChildSummary {  // what a list of the children of one workload has shown 
 /// Returns the label selector of the Pods of a workload that creates them itself, else an empty string.
 [[nodiscard]] std::string selector_of_pods(const ManagedClaim& claim);
 
-/// Returns how many lists check the "nested" workloads, which a workload of the same type has created; 0 if it cannot.
-/// First come those workloads, then any children, then the Pods. A list counts only if the previous one showed an end.
+/// Returns how many lists check the nested workloads; 0 if the type has none. First come those workloads, then any
+/// children, then the Pods.
 [[nodiscard]] std::size_t nested_lists(const ManagedClaim& claim);
 /// `index` is less than nested_lists(). The last list fetches at most one Pod, so it has no pages.
 [[nodiscard]] kube::Request list_nested(const ManagedClaim& claim, std::size_t index, const kube::PagedList& pages);

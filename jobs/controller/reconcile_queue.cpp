@@ -4,7 +4,7 @@
 
 // A workload moves through two stages. add() puts it into timers_. When its time has come, take() moves it to the queue
 // of its namespace. take() then returns the first workload of the first queue in heads_ whose namespace may send a
-// request. A key is "NAMESPACE/UID", and std::get<std::string> of an Entry is that key.
+// request.
 namespace konductor::jobs {
 
 void ReconcileQueue::add(const std::string& key, kube::MonoTime at) {
@@ -52,7 +52,6 @@ const ReconcileQueue::Entry* ReconcileQueue::first_with_capacity() const {
 }
 
 void ReconcileQueue::enqueue(Entry entry) {
-  // A namespace that had no due workload joins the current round.
   const std::uint64_t current_round = taken_ / batch_size;
   std::string ns = namespace_in(std::get<std::string>(entry));
   Queue& queue = queues_.try_emplace(std::move(ns), Queue{.round = current_round}).first->second;
@@ -68,7 +67,6 @@ void ReconcileQueue::dequeue(const Entry& entry, bool is_taken) {
   queue.due.erase(entry);
   if (is_taken) {
     ++queue.taken;
-    // After a full batch, the namespace moves to the next round, behind the namespaces that are waiting.
     if (queue.taken % batch_size == 0) queue.round = taken_ / batch_size + 1;
   }
   if (queue.due.empty())

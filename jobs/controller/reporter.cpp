@@ -13,12 +13,6 @@
 #include <fmt/ranges.h>
 #include <functional>
 
-// report() publishes the Events about one state of a workload, and records the workload's "obstacle", which is the root
-// cause of its wait as the metrics show it. annotate() separately writes the reason into the waiting_annotation. All
-// Events go through publish(), which drops repetitions and applies the rate limits.
-//
-// A "refusal" means that admission control refuses the write that would start the workload. A "cycle" consists of
-// workloads that wait for each other. `parts_.due.add()` schedules a reconcile of a workload.
 namespace konductor::jobs {
 namespace {
 
@@ -36,7 +30,6 @@ std::size_t hash_of(const PlanEvent& event) {
 
 /// Returns a clause such as "; 3 Jobs wait before it", or an empty string if no workload is ahead.
 std::string position_clause(const WorkloadView& view, const KnownWorkload& known) {
-  // A claim that stands_by() asks for nothing until this controller confirms it, so it does not wait for other claims.
   const auto waits = std::ranges::find_if(known.claims, [](const auto& managed) {
     return managed.kind->mode == core::Mode::granted && managed.claim.status.phase == core::Phase::pending &&
            !managed.claim.stands_by();
@@ -89,8 +82,6 @@ PlanEvent Reporter::report(const Workload& workload, const Requirements& require
   return event;
 }
 
-/// A late warning is about a state that is normal at first, such as a missing primitive. Makes it the main Event once
-/// it has lasted for warn_after. Until then, schedules another reconcile.
 void Reporter::promote_late_warning(const Workload& workload, Explanation& explanation, kube::MonoTime now) {
   const std::string text = annotation_text(explanation.late_warning);
   // since() restarts the timer when the text changes. So it must also see an empty text, before the early return.
@@ -123,7 +114,7 @@ void Reporter::report_refusal(const Workload& workload, const PlanEvent& refusal
   state.refusal_published = now.mono;
 }
 
-/// Records the workload's dependency cycle, or none. Queues its other members, which get no watch event about it.
+/// The other members of a cycle are queued, because they get no watch event about it.
 void Reporter::update_cycle(const std::string& key, const std::vector<std::string>& cycle) {
   const std::string ns = namespace_in(key);
   const std::string cycle_id = fingerprint(fmt::to_string(fmt::join(cycle, ", ")));
@@ -147,15 +138,13 @@ void Reporter::forget(const std::string& key) {
   if (const std::string ns = namespace_in(key); of_namespace(workloads_, ns).empty()) namespace_rates_.erase(ns);
 }
 
-/// Takes a token from both the namespace's and the global rate limit. Returns false if the Event must be dropped.
 bool Reporter::take_event_slot(const std::string& ns, bool is_warning, kube::MonoTime now) {
   // Events bypass Outbox::has_capacity(), and one reconcile can have hundreds. So they need a limit of their own.
   if (parts_.outbox.in_flight(ns) >= parts_.settings.parallel * 3 / 4) return false;
-  const kube::Pacer half_rate(/*per_second=*/20, /*burst=*/200);  // half of rates_
+  const kube::Pacer half_rate(/*per_second=*/20, /*burst=*/200);
   EventRates& rates = namespace_rates_.try_emplace(ns, EventRates{half_rate, half_rate}).first->second;
   kube::Pacer& local = is_warning ? rates.warnings : rates.normal;
   kube::Pacer& global = is_warning ? rates_.warnings : rates_.normal;
-  // Take from neither limit unless both have a token.
   if (local.next(now) > now) return false;
   if (!global.take(now)) return false;
   return local.take(now);

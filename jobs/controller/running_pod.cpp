@@ -8,12 +8,6 @@
 #include <fmt/format.h>
 #include <optional>
 
-// A Pod normally holds its grants until it ends. With the option `holds_until_ready` it releases them when it is ready,
-// or when its `ready_timeout` has passed. That applies only to kinds with `limits_starts`. options_in_force() returns
-// the Pod's own options, unless an administrator's "rule" has imposed the claim with options of its own.
-//
-// When Konductor removes a Pod's scheduling gates, it writes the time into the opened_annotation. A GateHistory is what
-// this process has seen of those gates earlier, because others can remove the annotation.
 namespace konductor::jobs {
 namespace {
 
@@ -27,13 +21,11 @@ std::optional<kube::WallTime> ready_deadline(const Workload& pod, const ManagedC
   return since + *options.ready_timeout;
 }
 
-/// Returns whether the Pod runs because somebody other than Konductor has removed its scheduling gates.
 bool has_skipped_gates(const Workload& pod, const Claims& claims, const GateHistory& gates) {
   if (pod.has_annotation(opened_annotation) || gates.was_opened) return false;
   if (pod.has_annotation(waiting_annotation)) return true;  // Konductor removes this annotation with the gates
   // The Pod's owner may have removed Konductor's annotations. If all its claims are met, the Pod exceeds no limit.
   if (!claims.empty()) return !std::ranges::all_of(claims, &ManagedClaim::lets_pass);
-  // The Pod has no claim. It should have waited if it was seen with a gate, or if it has the annotation of a rule.
   return gates.was_gated || has_skipped_rule(pod);
 }
 
@@ -45,8 +37,8 @@ Step step_of_running_pod(const Workload& pod, const Claims& claims, const WaitOp
     const auto deadline = ready_deadline(pod, managed, options);
     const bool has_started =
         managed.options_in_force(options).holds_until_ready && managed.kind->limits_starts && pod.is_ready;
-    // If a user has removed the gates, drop pending claims for grants that a start uses up, such as units of a rate.
-    // The other claims stay, so that the Pod counts against those limits once they are granted.
+    // If a user has removed the gates, only the pending claims for consumed grants are dropped. The other claims stay,
+    // so that the Pod counts against those limits once they are granted.
     const bool comes_too_late = managed.kind->consumes() && managed.claim.status.phase == core::Phase::pending;
     if (has_started || comes_too_late || (deadline && now >= *deadline))
       return {Step::Kind::remove, /*requirement=*/nullptr, &managed};
@@ -85,7 +77,6 @@ core::PlanEvent lost_claim_event(const Workload& pod, const Claims& claims) {
     return std::ranges::any_of(
         claims, [&](const auto& managed) { return managed.holds() && managed.claim.metadata.uid == uid; });
   };
-  // At the start, Konductor has recorded in an annotation which claims the Pod holds until it ends.
   if (std::ranges::all_of(uids_to_hold(pod), has_granted_claim)) return {};
   return {/*warning=*/true, core::runs_without_claim_reason,
           "a limit does not count this Pod: its claim was deleted, or the Pod is a copy, as from a backup. Delete the "

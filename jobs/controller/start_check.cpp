@@ -11,11 +11,6 @@
 #include <fmt/format.h>
 #include <utility>
 
-// A workload "asks" when it creates a claim, or when it confirms a claim that "stands by", which is a claim that has
-// only announced the workload or reserved units. A kind in Mode::observed has no claims. A "held" grant is kept while
-// the workload runs, and a "consumed" grant is used up by the start. An empty Step means that the workload does nothing
-// now.
-//
 // Three mechanisms share the state of a workload:
 // - Refusals counts refused dry runs and refused real starts. After kube::many_failures of them, the workload
 //   withdraws.
@@ -28,12 +23,10 @@ namespace {
 constexpr kube::Duration max_withdrawal = std::chrono::hours{1};
 constexpr kube::Duration outage_poll = std::chrono::seconds{2};  // for a workload that could otherwise continue
 
-/// Returns whether the error says nothing about the start, because a webhook or the API server is unavailable.
 bool is_outage(const Error& error) {
   return is_refused_write(error) ? error.cause.reason == ErrorReason::webhook_unreachable : is_retryable(error.code);
 }
 
-/// Returns whether the workload still has to create or confirm a claim.
 bool has_yet_to_ask(const Claims& claims, const Requirements& requirements) {
   return std::ranges::any_of(requirements.all, [&](const auto& requirement) {
     const auto* managed = claim_for(requirement, claims);
@@ -41,14 +34,13 @@ bool has_yet_to_ask(const Claims& claims, const Requirements& requirements) {
   });
 }
 
-/// Returns whether the workload would keep its claims, although nothing lets it run. `is_running` only says that the
-/// start has written the running_annotation, and `has_suspend_value` says that spec.suspend or the like is still set.
+/// Returns whether the workload would keep its claims, although nothing lets it run.
 bool is_running_only_by_annotation(const Workload& workload) {
   const bool may_be_queued_by_kueue = workload.is_managed_by_kueue() && !workload.blocks_kueue_admission();
   return workload.is_running && workload.has_suspend_value && !workload.is_over() && !may_be_queued_by_kueue;
 }
 
-/// Drops the claims with these UIDs. Waiting claims go first: they need no patch of the workload, which may be refused.
+/// Waiting claims go first: they need no patch of the workload, which may be refused.
 Step withdraw(const Claims& claims, const std::set<std::string>& uids) {
   for (const bool holds : {false, true}) {
     for (const auto& managed : claims) {
@@ -113,8 +105,8 @@ std::optional<Step> StartCheck::admit(const std::string& key, const KnownWorkloa
   return has_withdrawn(key) ? withdraw(known.claims, state.claims) : Step{};
 }
 
-/// During an outage the workload may queue for grants that it would hold, and may reserve grants that a start uses up.
-/// It uses up no grant, creates no claim on a primitive that only counts claims, and does not start.
+/// During an outage the workload may queue for held grants, and may reserve consumed grants. It uses up no grant,
+/// creates no claim on a primitive that only counts claims, and does not start.
 std::optional<Step> StartCheck::admit_in_outage(const KnownWorkload& known, const Requirements& requirements, Step step,
                                                 kube::Now now) {
   const std::string key = known.workload->key();
@@ -141,7 +133,7 @@ std::optional<Step> StartCheck::admit_in_outage(const KnownWorkload& known, cons
   return could_continue ? Step{} : step;
 }
 
-/// Records the outage that this error of a dry run shows, if any. Returns whether the workload keeps its position.
+/// Returns whether the workload keeps its position.
 bool StartCheck::note_outage(PerWorkload& state, const Error& error, kube::MonoTime now) const {
   if (!is_outage(error) || state.refusals.retry.failures >= kube::many_failures) {
     state.outage.reset();
@@ -233,7 +225,6 @@ void StartCheck::note_refusal(PerWorkload& state, std::string message, kube::Mon
   // Report a new message only once it repeats. A message that always changes would keep an alert from firing.
   if (refusals.retry.failures == 0 || message == refusals.last_message) refusals.reported_message = message;
   refusals.last_message = std::move(message);
-  // fail() doubles the pause only for a retryable error, such as Errc::unavailable.
   refusals.retry.fail({Errc::unavailable, {}}, {parts_.settings.retry_first, parts_.settings.retry_max}, now);
 }
 

@@ -41,9 +41,9 @@ class StartCheck {
 
  private:
   struct Refusals {
-    kube::Retry retry;             // counts refused dry runs and refused real starts
-    int refused_starts = 0;        // real starts refused since the last refused dry run
-    kube::MonoTime first{};        // the time of the first refusal
+    kube::Retry retry;       // counts refused dry runs and refused real starts
+    int refused_starts = 0;  // real starts refused since the last refused dry run
+    kube::MonoTime first{};
     kube::MonoTime ask_at{};       // when to ask again if dry runs do not show the refusal
     bool is_final = false;         // never ask again, because each attempt would use up a grant
     std::string last_message;      // the API server's latest message

@@ -33,8 +33,8 @@ void TerminationCheck::reset(const std::string& key) {
   found->second.children = {};
 }
 
-/// The workload is itself the Pod, and the view shows it. So no list is needed. The operator also ends the claim of a
-/// finished Pod, so the release waits for pod_claim_delay to avoid a write conflict. `next_list` stores that time.
+/// The workload is itself the Pod, and the view shows it. So no list is needed, and `next_list` stores the time of the
+/// release.
 bool TerminationCheck::confirm_end_of_pod(const KnownWorkload& known, const std::string& key, Now now) {
   if (known.workload && !known.workload->finished) return true;  // the Pod releases the claim before it finishes
   auto& release_at = workloads_[key].progress.next_list;
@@ -65,12 +65,10 @@ bool TerminationCheck::wait_for_submission(const KnownWorkload& known, const std
 bool TerminationCheck::confirm_end(const KnownWorkload& known, const ManagedClaim& claim, Now now) {
   if (claim.type->is_pod() && claim.kind->mode == core::Mode::granted)
     return confirm_end_of_pod(known, claim.workload_key(), now);
-  // No Pod can have used a claim that has no grant.
   if (!claim.holds()) return true;
   auto& state = workloads_[claim.workload_key()];
   auto& progress = state.progress;
   if (state.unused_claims.contains(claim.claim.metadata.uid)) return true;
-  // The controller in the Job's spec.managedBy reports Pods. They may run in another cluster, where no list finds them.
   if (known.workload && known.workload->has_remote_pods) {
     reset(claim.workload_key());
     return false;  // the watch shows when the Job's manager reports that the remote Pods have finished
@@ -78,7 +76,6 @@ bool TerminationCheck::confirm_end(const KnownWorkload& known, const ManagedClai
   if (progress.pods_ended) return true;
   if (wait_for_submission(known, claim.workload_key(), now)) return false;
   if (!progress.next_list) {
-    // The controller of a suspended or deleted workload may still create a Pod, so the first list must wait.
     const auto last_pod_at =
         std::max(now.mono + parts_.settings.last_pod_delay, state.started + parts_.settings.first_pod_delay);
     progress.next_list = known.workload && known.workload->finished ? now.mono : last_pod_at;
@@ -106,16 +103,14 @@ bool TerminationCheck::confirm_end(const KnownWorkload& known, const ManagedClai
   return false;
 }
 
-/// Handles a page of list_nested() or list_children(), and keeps none of its objects.
 Result<CallResult> TerminationCheck::on_page(const ManagedClaim& claim, const Result<json>& page, Now now) {
   const std::string key = claim.workload_key();
   auto& state = workloads_[key];
   auto& progress = state.progress;
   const bool is_nested = progress.nested_ended < nested_lists(claim);
   const bool is_paged = progress.nested_ended + 1 != nested_lists(claim);  // the last nested list fetches only one Pod
-  // If the page was too large, reduce_after() lowers the page size, and the next confirm_end() requests the page again.
   if (!page && is_paged && state.pages.reduce_after(page.error())) return CallResult::undecided;
-  bool is_looping = false;  // the API server has repeated a continue token
+  bool is_looping = false;
   // Both sorts of lists collect their result in `state.children`. For a nested list, `may_create_pods` means that some
   // page has shown an object that has not ended.
   if (page) {
@@ -127,7 +122,6 @@ Result<CallResult> TerminationCheck::on_page(const ManagedClaim& claim, const Re
     if (!is_looping && state.pages.has_more()) return CallResult::undecided;
   }
 
-  // The list is complete, or has failed.
   state.pages = state.pages.again();
   ChildSummary children = std::exchange(state.children, {});
   if (is_looping) return Error{Errc::protocol_violation, "the API server sent the same continue token twice in a list"};

@@ -5,10 +5,6 @@
 #include <fmt/format.h>
 #include <utility>
 
-// Each handler updates the view from the response. If it returns an error, the workload backs off.
-// CallResult::undecided is neither a success nor a failure, and leaves the back-off as it is. Errc::not_installed means
-// that the API server does not serve the type. The handlers capture list_number(), which counts the lists of the type's
-// watch, so that the view can ignore a response that is older than its last list.
 namespace konductor::jobs {
 namespace {
 
@@ -65,8 +61,7 @@ void fetch_workload(WorkloadView& view, Outbox& outbox, const ManagedClaim& clai
     }
     if (response.error().code != Errc::not_installed || type.is_native())
       return mark_deleted_if_gone(view, key, response.error());
-    // The API server does not serve the type, and the type comes from a CRD, unlike the "native" Job and Pod. Only for
-    // optional types may this controller read the CRD. mark_type_missing() lets the workload count as deleted.
+    // This controller may read the CRDs only of optional types.
     if (is_always_on(type))
       view.mark_type_missing(key);
     else

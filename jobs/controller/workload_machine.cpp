@@ -14,22 +14,13 @@
 #include <fmt/format.h>
 #include <utility>
 
-// Watch events and responses update view_, the cache of the cluster, and put the affected workloads into due_, the work
-// queue. work() calls reconcile() for each workload that is due, and returns the requests that outbox_ has collected. A
-// workload "is busy" while a request about it is in flight. Events do not count for that. The other members are:
-// - claims_ creates, renews and deletes claims, and keeps the queues in which workloads with equal needs take turns.
-// - starts_ sends a dry run of the start. If admission keeps refusing the start, the workload "withdraws" its claims.
-// - termination_ confirms that no Pod runs any more, before a claim is released.
-// - pending_ finds started workloads of which no container starts.
-// - writer_ patches workloads, and reporter_ writes Events, the log, and the annotation that says why a workload waits.
-//
-// Each request has a "lane": it writes a step, that annotation, or an Event. Steps and annotations back off separately.
+// Watch events and responses update view_, and put the affected workloads into due_. work() calls reconcile() for each
+// workload that is due, and returns the requests that outbox_ has collected.
 namespace konductor::jobs {
 namespace {
 
 using kube::Now;
 
-/// Returns a hash of the Konductor labels and annotations that users have set on the workload.
 std::string user_settings_of(const KnownWorkload& known) {
   std::string settings;
   if (!known.workload) return settings;
@@ -40,7 +31,6 @@ std::string user_settings_of(const KnownWorkload& known) {
   return fingerprint(settings);
 }
 
-/// Returns whether the workload needs no more writes, so that it can be forgotten.
 bool is_idle(const KnownWorkload* known) {
   if (known == nullptr) return true;
   if (!known->claims.empty()) return false;
@@ -116,7 +106,7 @@ void WorkloadMachine::reconcile(const std::string& key, Now now) {
   if (!known->workload && !known->is_gone) return fetch_workload(view_, outbox_, known->claims.front());
   const auto requirements = known->workload ? view_.requirements_of(*known->workload) : Requirements{};
   const auto unlisted = may_ask ? view_.unsynced(*known->workload, requirements.all) : WorkloadView::Unsynced{};
-  if (unlisted.kind == nullptr) {  // the objects of all required kinds are listed
+  if (unlisted.kind == nullptr) {
     take_step(key, *known, requirements, now);
   } else if (!unlisted.error.empty() && known->workload->suspended) {
     const core::PlanEvent reason{
@@ -128,9 +118,7 @@ void WorkloadMachine::reconcile(const std::string& key, Now now) {
   if (!outbox_.is_busy(key)) claims_.renew(*known, now);
 }
 
-/// Returns true if the workload must wait after a failed step, and then schedules the next attempt. If the error is in
-/// step_errors_, the workload's annotation shows it, and the wait ends early when users change the labels or
-/// annotations.
+/// Returns true if the workload must wait after a failed step, and then schedules the next attempt.
 bool WorkloadMachine::apply_back_off(const std::string& key, const KnownWorkload& known, Now now) {
   auto& retry = outbox_.retry(key, Call::Lane::step);
   const auto failed = step_errors_.find(key);
@@ -147,8 +135,6 @@ bool WorkloadMachine::apply_back_off(const std::string& key, const KnownWorkload
   return true;
 }
 
-/// Decides the workload's next write with next_step(), and lets StartCheck admit or replace that step. Then publishes
-/// the Events about the workload, and passes the step to the member that sends the request.
 void WorkloadMachine::take_step(const std::string& key, const KnownWorkload& known, const Requirements& requirements,
                                 Now now) {
   const Workload* workload = known.workload ? &*known.workload : nullptr;
@@ -203,13 +189,12 @@ void WorkloadMachine::take_step(const std::string& key, const KnownWorkload& kno
   }
 }
 
-/// Publishes the Events about the workload. Returns why it waits, or why it ends.
+/// Returns why the workload waits, or why it ends.
 core::PlanEvent WorkloadMachine::report(const KnownWorkload& known, const Requirements& requirements,
                                         const StepContext& context, Now now) {
   const Workload& workload = *known.workload;
   if (const auto deadline = deadline_of(workload, requirements); deadline && now.server < *deadline)
     due_.add(workload.key(), now.mono + (*deadline - now.server));
-  // A claim is "surplus" if its primitive counts claims, and has opened without counting this claim.
   for (const ManagedClaim& managed : known.claims) {
     if (managed.claim.status.participant_reason != core::surplus) continue;
     const auto warning = fmt::format("{} {}: {}", managed.kind->display_name(), managed.claim.spec.primitive.name,
@@ -257,8 +242,6 @@ void WorkloadMachine::on_workload(const kube::ViewEvent& event, std::size_t type
 
 void WorkloadMachine::on_claim(std::size_t kind, const kube::ViewEvent& event) {
   wake(view_.on_claim(kind, event));
-  // The rest of the function only logs claims of `konductor jobs` that nobody would release: the type of their workload
-  // is turned off, or they are "stranded", which means that they name no workload.
   if (event.kind != kube::ViewEvent::Kind::apply || view_.types().front().is_pod()) return;
   const auto& declared = view_.kinds()[kind];
   if (const auto type = unserved_type_of(*event.object, view_.types()); !type.empty())

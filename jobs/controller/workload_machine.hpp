@@ -22,8 +22,8 @@ namespace konductor::jobs {
 
 /// The logic of `konductor jobs`, and with pod_types() of `konductor pods`. It creates the claims that a suspended
 /// workload requires, starts the workload when they are granted, and deletes them when none of its Pods runs any more.
-/// It does no I/O: watch events and responses come in as values, and requests go out as values.
-/// next_step() decides, and a member object sends the request. Another replica can take over without their state.
+/// next_step() decides, and a member object sends the request. Another replica can take over without the state of these
+/// members.
 class WorkloadMachine {
  public:
   /// `types` must outlive the machine, and be pod_types() or begin with default_types().

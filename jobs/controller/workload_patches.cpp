@@ -16,17 +16,6 @@
 #include <limits>
 #include <utility>
 
-// These terms come from jobs/workloads and core/model/kind.hpp:
-// - `type->hold` is the field that suspends a workload, such as spec.suspend. hold_patch() sets it to `hold.value`,
-//   which suspends the workload, to `hold.start`, or to `hold.cancel`. Unless `hold.ends_pods`, suspending a started
-//   workload only pauses it.
-// - If Kueue manages a workload, only Kueue resumes and suspends it. Kueue waits while the admission_annotation lists
-//   this controller's admission_name, so Konductor starts such a workload by removing that name.
-// - A "mark" is an entry of the started_annotation that has a prefix before a claim's UID. held_mark says that a Pod
-//   holds the claim until it ends, imposed_mark says the same of a claim that an administrator's rule imposes, and
-//   unused_mark says that no work began under the claim.
-//
-// In a merge patch, null removes a key. `json()` is null.
 namespace konductor::jobs {
 namespace {
 
@@ -43,11 +32,9 @@ kube::Request patch_workload(const Workload& workload, json patch, std::string_v
   return kube::merge_patch(workload.type->resource, workload.name, patch, subresource);
 }
 
-/// Returns the patch that lets the workload run, or lets Kueue admit it.
 json resume_patch(const Workload& workload) {
   json patch = workload.is_managed_by_kueue() ? json::object() : hold_patch(*workload.type, workload.type->hold.start);
   json& annotations = patch["metadata"]["annotations"];
-  // Such a workload keeps its claims even if it is suspended again, so an annotation must say that it runs.
   if (workload.is_managed_by_kueue() || !workload.type->hold.ends_pods) annotations[running_annotation] = workload.uid;
   // The workloads that this workload creates inherit the label, so that their Pods can be found when it ends.
   if (workload.type->pods.nested) patch["metadata"]["labels"][run_label] = workload.uid;
@@ -59,7 +46,6 @@ json resume_patch(const Workload& workload) {
   return patch;
 }
 
-/// Gives a batch/v1 Job these conditions, and keeps its other ones.
 kube::Request end_job(const Workload& job, std::initializer_list<const char*> types, const core::PlanEvent& why,
                       const std::string& time, json status) {
   for (const char* type : types)
@@ -77,15 +63,14 @@ kube::Request end_job(const Workload& job, std::initializer_list<const char*> ty
   return request;
 }
 
-/// Returns the started_annotation without the marks of claims that a Pod must hold. A gated Pod holds nothing, so such
-/// marks are of another Pod, as in a copy from a backup, or of a start that admission has undone.
+/// A gated Pod holds nothing, so its marks of held claims are of another Pod, as in a copy from a backup, or of a start
+/// that admission has undone.
 std::string without_held_marks(std::string_view started) {
   auto marks = split_list(started);
   std::erase_if(marks, [](const auto& mark) { return mark.starts_with(held_mark) || mark.starts_with(imposed_mark); });
   return fmt::to_string(fmt::join(marks, ","));
 }
 
-/// Returns the annotations of a workload that starts with these claims.
 json start_annotations(const Workload& workload, const Claims& claims) {
   std::string started(workload.annotation(started_annotation));
   if (workload.type->is_pod()) started = without_held_marks(started);
@@ -102,7 +87,7 @@ json start_annotations(const Workload& workload, const Claims& claims) {
   return {{started_annotation, started}, {waiting_annotation, nullptr}, {gave_back_annotation, nullptr}};
 }
 
-/// Returns the annotations that tell a Pod about its grants. The new tokens are appended to `tokens`.
+/// The new tokens are appended to `tokens`.
 json grant_annotations(const Claims& claims, std::string tokens = {}) {
   json annotations = json::object();
   for (const auto& managed : claims) {
@@ -110,7 +95,6 @@ json grant_annotations(const Claims& claims, std::string tokens = {}) {
     const auto& status = managed.claim.status;
     add_to_list(tokens, std::to_string(status.token));
     annotations[token_annotation] = tokens;
-    // `given` is a value that the grant carries, such as the name of a device, and `given_word` is the noun for it.
     if (!status.given.empty()) annotations[prefix + managed.kind->given_word] = status.given;
   }
   return annotations;
@@ -137,7 +121,6 @@ kube::Request resume_workload(const Workload& workload, const Claims& claims, co
   json patch = resume_patch(workload);
   patch["metadata"]["annotations"].update(start_annotations(workload, claims));
   json for_pods = grant_annotations(claims);
-  // This controller writes the Pod template only of a batch/v1 Job. `for_pods` is empty if the workload has no grant.
   if (!workload.type->is_batch_job() || for_pods.empty()) return patch_workload(workload, std::move(patch));
   // The Pod template of a Job that was started before is immutable. And at an eviction, Kueue restores the template
   // that it saw first. So in both cases the template cannot carry the current tokens.
@@ -157,7 +140,7 @@ kube::Request dry_run_of_start(Workload workload, const Requirements& requiremen
   // The made-up claims have no granted value, because an admission policy may accept only real values.
   Claims claims;
   for (const Requirement& requirement : requirements.all) {
-    if (requirement.kind->mode == core::Mode::observed) continue;  // such a kind has no claims
+    if (requirement.kind->mode == core::Mode::observed) continue;
     ManagedClaim& managed = claims.emplace_back();
     managed.kind = requirement.kind;
     managed.claim.metadata.uid = "00000000-0000-0000-0000-000000000000";

@@ -10,12 +10,11 @@
 #include <optional>
 #include <string>
 
-/// All patches of workloads. The API server refuses each one if the workload has changed since it was read. The
-/// started_annotation lists the UIDs of the claims that the workload was started with or has given back.
+/// All patches of workloads. The API server refuses each one if the workload has changed since it was read.
 namespace konductor::jobs {
 
 /// Resumes a workload that is not a Pod, and sets its started_annotation. The Pod template of a batch/v1 Job gets the
-/// fencing tokens, and the values that grants carry, such as the name of a device.
+/// fencing tokens, and the values that grants carry.
 [[nodiscard]] kube::Request resume_workload(const Workload& workload, const Claims& claims,
                                             const WaitOptions& options = {});
 /// Like resume_workload(), but also for a Pod: removes Konductor's scheduling gates, and writes the same annotations.

@@ -15,15 +15,10 @@
 #include <tuple>
 
 // The view has three jobs:
-// 1. It caches what the watches and the responses show. Each watch has a ListTracker, which numbers the lists of that
-//    watch. Each cached object stores the number at which it was last seen. ListTracker::on_event() must see the
-//    events, and returns true when a list has just completed. Objects with a lower number may then be deleted.
+// 1. It caches what the watches and the responses show.
 // 2. It finds the workloads that an event concerns. waits_ leads from a primitive to the workloads that wait for it,
 //    and work_order_ knows which waiting workloads a newer workload has overtaken.
 // 3. It finds dependency cycles. A "dependent" is a Job or Pod whose own primitive waits for other workloads.
-//
-// A `suspended` workload needs new claims before it may run, and a workload that is_over() gets no more Pods.
-// jobs::requirements_of() only parses a workload. The member function of that name adds the state of the primitives.
 namespace konductor::jobs {
 namespace {
 
@@ -32,8 +27,6 @@ using kube::ViewEvent;
 using nlohmann::json;
 using Keys = std::vector<std::string>;
 
-/// Returns whether the status of the primitive decides if the workload may continue. Otherwise the status of its claim
-/// decides alone. A kind that `closes` needs both, because it grants claims only while the primitive is open.
 bool reads_status(const Requirement& requirement) {
   return !is_decided_on_claim(requirement) || requirement.kind->closes;
 }
@@ -111,7 +104,6 @@ Keys WorkloadView::on_workload(const ViewEvent& event, std::size_t type) {
       workload_type.is_pod() && (workload->has_annotation(opened_annotation) || has_skipped_rule(*workload));
   const bool asks =
       !workload->is_over() && (!requirements.all.empty() || !requirements.event.reason.empty() || was_gated);
-  // must_suspend_again(): the run is over, but the workload needs one more write, so that another run has to wait.
   if (!is_known && !workload->must_suspend_again() && !asks) return changed;
   store(std::move(*workload), tracker.number());
   changed.push_back(key);
@@ -236,7 +228,6 @@ void WorkloadView::index(std::pair<const std::string, KnownWorkload>& entry, boo
 void WorkloadView::index_dependencies(const std::string& key, KnownWorkload& known, const Requirement* own) {
   const kube::NamespacedName& name = known.workload->name;
   const std::string list = own == nullptr ? "" : fingerprint(own->items_text());
-  // Remove the workload's previous entries from the indexes, and then add those for the present list.
   if (key_of_dependent(name) == key) {
     if (list == known.own_list) return;
     dependents_.erase(name);
@@ -271,7 +262,6 @@ void WorkloadView::store(ManagedClaim claim) {
   auto& workload = workloads_[claim.workload_key()];
   const auto lost = workload.dropped_claims.find(claim.claim.metadata.uid);
   if (lost != workload.dropped_claims.end() && claim.claim.metadata.rv <= lost->second) return;
-  // Remember whether the primitive accepts no identity (a key), so that requirements_of() can leave the identity out.
   if (const auto& status = claim.claim.status; status.phase == core::Phase::denied) {
     workload.identity_refusals.erase(primitive_of(claim));
     if (status.reason == core::identity_unexpected) workload.identity_refusals.insert(primitive_of(claim));
@@ -318,7 +308,6 @@ std::vector<std::string> WorkloadView::cycle_of(const Workload& workload) const 
   return cycle_from(workload.name, /*skips_open=*/true);
 }
 
-/// With `skips_open`, a workload whose own primitive is open counts as waiting for nothing.
 std::vector<std::string> WorkloadView::cycle_from(const kube::NamespacedName& workload, bool skips_open) const {
   return cycle_through(workload.name, [&](const std::string& name) -> const Keys* {
     const auto* known = find(key_of_dependent({workload.ns, name}));
@@ -393,7 +382,6 @@ Requirements WorkloadView::requirements_of(const Workload& workload) const {
   auto requirements = jobs::requirements_of(workload, kinds_);
   if (const auto* known = find(workload.key()))
     drop_unexpected_identities(requirements, known->claims, known->identity_refusals);
-  // Among grants that a start uses up, those with an identity come first. See acquisition_order.hpp.
   core::put_identities_first(requirements.all, [](const auto& requirement) {
     return std::pair(requirement.kind, requirement.fields.contains(requirement.kind->identity_field));
   });

@@ -18,8 +18,7 @@
 #include <utility>
 #include <vector>
 
-/// A `key` is Workload::key(). A "managed" claim is one that this controller has created for a workload. An "own
-/// primitive" is one that it has created for a single workload; it opens when that workload's dependencies are met.
+/// A `key` is Workload::key().
 namespace konductor::jobs {
 
 /// The index of a kind, and the name of one of its primitives.

@@ -8,24 +8,16 @@
 #include <fmt/format.h>
 #include <utility>
 
-// Each function builds a patch with workload_patches.hpp, and passes it to the outbox together with a Call, which
-// handles the response. The Call from patch_call() stores the patched workload in the view, and then runs the optional
-// callback.
-//
-// Two functions that look like queries can send the preparatory request. `claims.verify()` returns false if it has sent
-// a GET for the claim, and `reporter.annotate()` returns true if it has sent a patch of the annotation.
+// Two functions that look like queries can send the preparatory request: `claims.verify()` and `reporter.annotate()`.
 namespace konductor::jobs {
 
 void WorkloadWriter::start(const Workload& workload, const Claims& claims, const WaitOptions& options, kube::Now now) {
   for (const auto& claim : claims)
     if (!parts_.claims.verify(workload, claim)) return;
-  // Pods can appear some time after this request, so a later check for running Pods needs the time of the start.
   parts_.termination.on_start(workload.key(), now.mono);
   const auto announce = [this, key = workload.key()](kube::Now then) {
     if (const auto* known = parts_.view.find(key)) parts_.reporter.publish(key, start_event(known->claims), then);
   };
-  // The response has one of three meanings: admission has refused the start, admission has undone the start, or the
-  // request has ended like any other patch. Only a start that has succeeded gets the Event `Started`.
   Call call = patch_call(parts_.view, workload, announce);
   call.handle = [this, workload, store_and_announce = call.handle, store = patch_call(parts_.view, workload).handle](
                     Result<nlohmann::json> response, kube::Now then) -> Result<CallResult> {
@@ -48,7 +40,6 @@ void WorkloadWriter::suspend(const Workload& workload) {
 
 void WorkloadWriter::mark_spent(const Workload& workload, const ManagedClaim& claim, bool is_given_back) {
   if (!parts_.claims.verify(workload, claim)) return;
-  // No Pod has used the claim, so its release need not wait for a list of Pods.
   const auto mark_unused = [this, key = workload.key(), uid = claim.claim.metadata.uid](kube::Now) {
     parts_.termination.on_unused(key, uid);
   };
