@@ -40,7 +40,6 @@ AnnotationCheck check(const std::string& key, const std::string& is_valid, const
           fmt::format("annotation {} must be {}", key, valid_values)};
 }
 
-/// Returns a CEL list of the kinds of those types that fail the test.
 std::string kinds_without(Types types, bool (*test)(const WorkloadType&)) {
   std::vector<std::string> names;
   for (const auto& type : types)
@@ -92,7 +91,6 @@ std::string pattern_of_choices(const core::FieldDeclaration& field) {
   return fmt::to_string(fmt::join(patterns, "|"));
 }
 
-/// Returns the checks of the annotations that only a requirement of this kind reads.
 std::vector<AnnotationCheck> checks_of_kind(const core::KindDeclaration& kind, Types types) {
   std::vector<AnnotationCheck> checks;
   if (!kind.units_field.empty()) checks = units_checks(prefix + kind.units_field, types);
@@ -102,7 +100,6 @@ std::vector<AnnotationCheck> checks_of_kind(const core::KindDeclaration& kind, T
     if (field.declared->choices.empty() || field.for_all.empty()) continue;
     const std::string pattern = pattern_of_choices(*field.declared);
     const std::string choices = choices_text(*field.declared, " or ");
-    // The annotation for one kind may be empty, and overrides the annotation for all kinds.
     checks.push_back(check(field.for_kind, is_like(field.for_kind, "|" + pattern), choices));
     checks.push_back(check(
         field.for_all,

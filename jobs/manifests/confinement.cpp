@@ -10,8 +10,7 @@
 #include <string_view>
 
 // The permission is confined if the policy and its binding exist, apply to every update of every Pod, deny what
-// violates the unedited rules, and name the user as which this process runs. pod_policy.hpp generates both objects
-// under the name `pods_name`, and writes a checksum of the rules into an annotation of the policy.
+// violates the unedited rules, and name the user as which this process runs.
 namespace konductor::jobs {
 namespace {
 
@@ -46,7 +45,6 @@ bool has_exceptions(const json& match) {
          !value_at(match, "excludeResourceRules").empty();
 }
 
-/// If something is wrong with the policy, returns it as the end of a sentence.
 std::optional<std::string_view> find_policy_flaw(const json& policy) {
   const json& match = value_at(policy, "spec.matchConstraints");
   if (has_exceptions(match) || !covers_pod_updates(value_at(match, "resourceRules")))
@@ -59,7 +57,6 @@ std::optional<std::string_view> find_policy_flaw(const json& policy) {
   return std::nullopt;
 }
 
-/// If something is wrong with the binding, returns it as the end of a sentence.
 std::optional<std::string_view> find_binding_flaw(const json& binding) {
   if (kube::text_at(binding, "spec.policyName") != pods_name) return "binds another policy";
   if (!list_covers(binding, "spec.validationActions", "Deny")) return "lacks Deny in spec.validationActions";

@@ -5,7 +5,7 @@
 
 #include <string>
 
-/// RBAC lets `konductor pods` patch every Pod. An admission policy "confines" that to our own gates and annotations.
+/// Checks that the pod_policy() is in force.
 namespace konductor::jobs {
 
 /// The responses from which `konductor pods` checks its own admission policy.

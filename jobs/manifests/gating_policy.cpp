@@ -35,7 +35,7 @@ std::string has_the_gate(const Gating& gating) {
   return fmt::format("({}) in {}", gating.gate, cel_gates("object"));
 }
 
-/// Returns what both policies have. Pods that the selectors exclude cost the API server no CEL.
+/// Pods that the selectors exclude cost the API server no CEL.
 json selecting_spec(const Gating& gating, const char* failure_policy) {
   return {{"failurePolicy", failure_policy},
           // The policy never reads its parameter, and acts only while the parameter exists. The parameter must be of a
@@ -56,8 +56,6 @@ std::string gating_patch(const Gating& gating) {
   const auto gate = fmt::format("{{'name': {}}}", gating.gate);
   const auto create_list = add("'/spec/schedulingGates'", "[" + gate + "]");
   const auto append_to_list = add("'/spec/schedulingGates/-'", gate);
-  // The patch creates the list if the Pod has no gates, is empty if the Pod has this gate, and otherwise appends the
-  // gate.
   auto patch = fmt::format("(size(object.spec.?schedulingGates.orValue([])) == 0 ? {} : {} ? [] : {})", create_list,
                            has_the_gate(gating), append_to_list);
   if (gating.annotation.empty()) return patch;
@@ -69,7 +67,6 @@ std::string gating_patch(const Gating& gating) {
                      set_annotation);
 }
 
-/// Returns the mutating policy and its binding. The policy does not match exempt Pods.
 std::vector<json> gate_adder(const Gating& gating) {
   json spec = selecting_spec(gating, "Fail");
   for (const auto& exemption : gating.exemptions)
@@ -78,8 +75,8 @@ std::vector<json> gate_adder(const Gating& gating) {
   return core::mutating_with_binding(gating.name, std::move(spec));
 }
 
-/// Returns the validating policy and its binding. This policy also matches exempt Pods. Its message is a chain of CEL
-/// conditionals, which gives the reason of the first exemption that applies, or else blames the mutating policy.
+/// The message is a chain of CEL conditionals, which gives the reason of the first exemption that applies, or else
+/// blames the mutating policy.
 std::vector<json> warning_twin(const Gating& gating) {
   std::string message = core::cel_text(fmt::format("this Pod does not wait for {}. ", gating.subject)) + " + (";
   for (const auto& exemption : gating.exemptions)
@@ -98,7 +95,6 @@ std::vector<json> warning_twin(const Gating& gating) {
 }  // namespace
 
 std::vector<json> gating_policies(Gating gating) {
-  // core::lock_namespace is konductor-system, the default namespace of Konductor.
   gating.namespaces.requirements.push_back(
       {"kubernetes.io/metadata.name", kube::LabelSelector::Operator::not_in, {"kube-system", core::lock_namespace}});
   // This also exempts mirror Pods, which always have a nodeName.
@@ -110,7 +106,6 @@ std::vector<json> gating_policies(Gating gating) {
   for (json& object : objects) {
     const bool is_binding = object["spec"].contains("policyName");
     if (!is_binding) continue;
-    // The parameter is the ClusterRole of `konductor pods`. Without that role, the policies leave all Pods alone.
     object["spec"]["paramRef"] = {{"name", pods_name}, {"parameterNotFoundAction", "Allow"}};
     // The API server parses a policy's selectors again for each request, but a binding's only if its policy matches.
     object["spec"]["matchResources"] = {{"matchPolicy", "Equivalent"},

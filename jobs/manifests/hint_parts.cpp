@@ -19,8 +19,6 @@
 // that core::adding_to() has labelled for it. Besides real permissions, these roles carry data: a rule with the made-up
 // verb "declare" has a made-up resource, which says what is declared, and one resource name, which is the value. The
 // CEL variable `rules` has all rules of the parameter, and `declared` has those with that verb.
-//
-// key_table() lists the labels and annotations that Konductor knows. With no kinds, it lists those that need no plugin.
 namespace konductor::jobs {
 namespace {
 
@@ -43,7 +41,6 @@ std::vector<std::string> names_in_lists(const core::KindDeclaration& kind) {
   std::vector<std::string> names;
   for (const auto& name : {kind.names.singular, kind.names.plural, kind.names.short_name}) {
     if (name.empty()) continue;
-    // A kind `yields_name` if a kind of another API group has its name. It is then known only as NAME.GROUP.
     if (!kind.yields_name) names.push_back(name);
     if (kind.yields_name || kind.group != core::api_group) names.push_back(name + "." + kind.group);
   }
@@ -156,7 +153,7 @@ json hint(const std::string& all_is_well, const std::string& message) {
   return {{"expression", all_is_well}, {"messageExpression", message}};
 }
 
-/// Returns a policy with this spec, and its binding. It only warns, and does nothing if its parameter does not exist.
+/// The policy only warns, and does nothing if its parameter does not exist.
 std::vector<json> hint_policy(const char* name, json spec) {
   spec["failurePolicy"] = "Ignore";
   spec["paramKind"] = {{"apiVersion", "rbac.authorization.k8s.io/v1"}, {"kind", "ClusterRole"}};

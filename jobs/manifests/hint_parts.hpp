@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-/// Shared parts of the "hints": admission policies that only warn about mistakes in Jobs, Pods and templates.
-/// A policy cannot ask what is installed. So its parameter is one aggregated ClusterRole, whose rules show the
-/// installed programs and plugins. A comment that begins with "CEL:" describes a returned CEL expression.
+/// Shared parts of the "hints": admission policies that only warn about mistakes in Jobs, Pods and templates. A policy
+/// cannot ask what is installed. So its parameter is one aggregated ClusterRole, whose rules show the installed
+/// programs and plugins.
 namespace konductor::jobs {
 
 /// CEL: a list of the object, which is of one of Kubernetes' own kinds, and of its Job and Pod templates.

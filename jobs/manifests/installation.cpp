@@ -18,8 +18,7 @@ std::string name_in_metadata(const json& object) {
   return kube::text_at(object, "metadata.name");
 }
 
-/// Returns one list of an RBAC rule. An absent list counts as a list of one empty string, so that a rule without
-/// resourceNames still yields a Permission in permissions_of().
+/// An absent list counts as a list of one empty string, so that a rule without resourceNames still yields a Permission.
 std::vector<std::string> strings_of_rule(const json& rule, const char* list) {
   if (!rule.contains(list)) return {""};
   std::vector<std::string> texts;
@@ -72,7 +71,7 @@ void Installation::add_policy(const json& policy) {
 
 void Installation::add_binding(const json& binding) {
   bindings_.insert(name_in_metadata(binding));
-  // Only one binding of the guards shows their level, which says whether the guards refuse a write or only warn.
+  // Only one binding of the guards shows their level.
   if (const auto level = core::level_shown_by(binding)) level_ = level;
 }
 

@@ -15,7 +15,6 @@
 #include <string>
 #include <vector>
 
-/// "Guards" are optional admission policies that refuse unsafe writes. "Hints" are policies that only warn.
 namespace konductor::jobs {
 
 /// The ClusterRoles to which each plugin must add rules.

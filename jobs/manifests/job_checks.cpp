@@ -45,7 +45,6 @@ struct IgnoredLimit {
   std::string message;   // CEL
 };
 
-/// Returns the keys of the annotations that list what a Job waits for.
 std::set<std::string> list_keys(Kinds kinds) {
   std::set<std::string> keys = {for_annotation};
   for (const auto& kind : kinds)
@@ -167,7 +166,6 @@ json may_be_wrong(Kinds kinds, const std::set<std::string>& checked) {
                                                                    names_us, is_original, may_add_mistake));
 }
 
-/// Returns the keys of all annotations that the policy for these kinds reads.
 std::set<std::string> read_annotations(Kinds kinds) {
   auto keys = list_keys(kinds);
   keys.insert_range(label_keys(kinds));

@@ -18,18 +18,8 @@
 #include <utility>
 #include <variant>
 
-// Builds the admission policy that keeps a workload from running before `konductor jobs` has started it. Each check_*()
-// function appends the validations for one kind of write. A validation has the form "it does not apply || all is well",
-// and uses the variables that job_variables() explains. A comment with "CEL:" describes a string with a CEL expression.
-//
-// Terms:
-// - A type's `hold` is the field that suspends its objects, such as spec.suspend. `hold.value` suspends an object,
-//   `hold.start` starts it, and `hold.cancel` cancels it without a Pod. The values in `hold.graceful` cancel it too,
-//   but still run its cleanup steps. A value that is absent is a std::monostate.
-// - `konductor jobs` changes the started_annotation in each write that starts an object. If an object keeps its claims
-//   while it is suspended, the running_annotation has the UID of the started object.
-// - Kueue, and not Konductor, starts an object that has the queue_label, if its type is `started_by_kueue`. Kueue waits
-//   for Konductor for as long as Kueue's admission_annotation lists our admission_name.
+// Each check_*() function appends the validations for one kind of write. A validation has the form "it does not apply
+// || all is well", and uses the variables that job_variables() explains.
 namespace konductor::jobs {
 namespace {
 
@@ -111,14 +101,12 @@ bool is_built_in(const WorkloadType& type) {
   return std::ranges::count(built_in_types(), type.resource, &WorkloadType::resource) > 0;
 }
 
-/// Returns the command-line flags that turn the type on, with a space in front.
+/// The result has a space in front.
 std::string flags_for(const WorkloadType& type) {
   if (is_always_on(type)) return {};
   return is_built_in(type) ? " --workloads " + type.singular : " --workload-types FILE";
 }
 
-/// A new object must be suspended. It must also have the field values that its type needs in order to wait, which
-/// WorkloadType::required lists.
 void check_creation(const WorkloadType& type, json& checks) {
   const std::string not_new_or = "!variables.asks || !variables.isNew || ";
   const auto advice = [&type](const char* prefix) {
@@ -195,7 +183,6 @@ void check_queue(const WorkloadType& type, json& checks) {
 /// Applying the original manifest again must not suspend a running object by accident.
 /// A user who does mean to suspend the object also sets the stop_annotation.
 void check_stop(const WorkloadType& type, json& checks) {
-  // Suspending such a type only pauses it, and kills no Pod.
   if (!type.hold.ends_pods) return;
   checks.push_back(job_check(
       fmt::format("!variables.asks || variables.isNew || variables.wasIdle || !({}) || {} || {} || {}",
@@ -212,7 +199,6 @@ void check_annotations(const std::vector<AnnotationCheck>& annotations, const st
         job_check(fmt::format("!variables.isNew || {} || {}", is_exempt, annotation.passes), annotation.message));
 }
 
-/// The number of units must be valid. A running object with one unit for each Pod must not get more Pods.
 void check_units(Kinds kinds, const WorkloadType& type, json& checks) {
   const auto& count = type.pods.count;
   const bool countable = !count.product.empty();
@@ -299,10 +285,8 @@ std::vector<json> job_guards(Kinds kinds, const WorkloadType& type) {
 
 std::vector<json> plugin_job_guards(Kinds kinds, const WorkloadType& type) {
   auto keys = label_keys(kinds);
-  // The wait_label belongs to no plugin.
   std::erase(keys, wait_label);
   auto objects = job_guards(kinds, type);
-  // The first object is the policy, and the second is its binding.
   objects.front()["spec"]["matchConditions"].push_back(
       core::named("asks-this-plugin", has_any("(" + requested_job(type) + ").?metadata.?labels.orValue({})", keys)));
   return core::of_plugin(kinds.front(), std::move(objects));

@@ -20,7 +20,6 @@ inline constexpr const char* restored_label = "velero.io/restore-name";
 /// Returns the labels that make a Job wait.
 std::vector<std::string> label_keys(std::span<const core::KindDeclaration> kinds);
 
-/// CEL: an object of this type with these labels has claims of its own. A child that inherits the labels has none.
 std::string cel_is_labelled(const WorkloadType& type, const std::string& labels);
 
 nlohmann::json cron_job_rule();  // matches creations and updates of CronJobs

@@ -16,13 +16,8 @@
 #include <set>
 #include <string>
 
-// Builds the policy from CEL strings: job_hints() says which requests the policy examines, hint_variables() computes
-// facts about the object, and hints() lists the warnings. Each hint(ALL_IS_WELL, MESSAGE) shows its message unless the
-// first part is true.
-//
 // "Job" means a workload of any built-in type, or the Job template of a CronJob. The API group `batch` tells Jobs and
-// CronJobs from the types of frameworks such as Tekton. may_start(GROUP, PLURAL) is true if Konductor is installed with
-// the permission to start that type. cel_kueue_waits() is true if an annotation tells Kueue to wait for Konductor.
+// CronJobs from the types of frameworks such as Tekton.
 namespace konductor::jobs {
 namespace {
 
@@ -36,7 +31,7 @@ std::string misplaced_keys(const char* keys, const char* of_job) {
   return fmt::format("variables.{}.filter(k, !(k in variables.{}) && variables.near.exists(m, k in m))", keys, of_job);
 }
 
-/// The CEL variables for hints(). with_spelling_hints() adds labelKeys, noteKeys and onlyOnPods, which list our keys.
+/// The CEL variables for hints().
 /// - notes: the Job's annotations; place: the path where its keys belong; near: the maps where keys end up by mistake
 /// - strayLabels, strayNotes: our keys in a wrong map; forPods: annotations that only Pods can use
 /// - idle: our annotations on the Job, which have no effect unless it has a label of Konductor
@@ -126,8 +121,7 @@ std::vector<json> job_hints(std::span<const core::KindDeclaration> kinds) {
   constexpr const char* is_new =
       "oldObject == null || object.kind == 'CronJob' || "
       "object.metadata.?labels.orValue({}) != oldObject.metadata.?labels.orValue({})";
-  // CEL: one test for each type whose objects can be children of another workload, which `skip_if_label` shows. A child
-  // has the labels of its parent, whose author was warned.
+  // A child has the labels of its parent, whose author was warned.
   Keys is_no_child;
   for (const auto& type : built_in_types())
     if (!type.skip_if_label.empty())
@@ -135,13 +129,11 @@ std::vector<json> job_hints(std::span<const core::KindDeclaration> kinds) {
                                      core::cel_text(type.kind), core::cel_list(type.skip_if_label)));
   std::vector<std::string> workloads;
   for (const auto& type : built_in_types()) workloads.push_back(type.kind);
-  // CEL: a list of the metadata blocks of the object and of its templates.
   const auto metadata =
       fmt::format("(request.resource.group == 'batch' ? {} : {})", native_metadata(), framework_metadata(workloads));
-  // CEL: a key resembles one of Konductor's, or Kueue is told to wait for Konductor.
   const auto names_us = has_key_like_ours() + " || " + cel_kueue_waits("dyn(object).metadata.?annotations.orValue({})");
   // The API server evaluates all match conditions of a policy, but stops early within one. So all tests share one
-  // condition. is_small_and() also skips an object with so many keys that the policy's loops would cost too much.
+  // condition.
   const json may_be_wrong = core::named(
       "is-new-and-names-konductor-and-is-no-child",
       fmt::format("({}) && {} && {}", is_new, is_small_and(metadata, names_us), fmt::join(is_no_child, " && ")));

@@ -9,8 +9,8 @@
 
 namespace konductor::jobs {
 
-/// Returns an admission policy and its binding. The policy warns about a workload that would not wait as its author
-/// intends. It refuses nothing, and is installed even without `konductor jobs`.
+/// Returns a hint and its binding. The hint warns about a workload that would not wait as its author intends, and is
+/// installed even without `konductor jobs`.
 std::vector<nlohmann::json> job_hints(std::span<const core::KindDeclaration> kinds);
 
 }  // namespace konductor::jobs

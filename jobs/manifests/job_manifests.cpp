@@ -25,15 +25,12 @@ std::string job_manifests(std::span<const core::KindDeclaration> unsorted, JobMa
     for (const auto& type : types) core::append_objects(documents, job_suspension(type));
     return core::to_yaml_documents(documents);
   }
-  // The two remaining outputs have the admission policy (job_guards()) of each of their types. JobManifests::role also
-  // has the shared roles. JobManifests::workloads instead gives each optional type a role of its own.
   const bool only_additions = which == JobManifests::workloads;
   if (!only_additions) {
     for (const auto& plugin_kinds : core::by_plugin(kinds))
       core::append_objects(documents, core::of_plugin(plugin_kinds.front(), {jobs_role(plugin_kinds)}));
     core::append_objects(documents, {jobs_base_role(types), shared_jobs_role()});
   }
-  // `types` begins with the default_types(), which are always on, and so are no additions.
   for (const auto& type : types.subspan(only_additions ? default_types().size() : 0)) {
     if (only_additions) documents.push_back(workload_role(type));
     core::append_objects(documents, job_guards(kinds, type));

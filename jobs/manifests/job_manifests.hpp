@@ -15,7 +15,7 @@ enum class JobManifests {
   velero       // the rules by which Velero restores Jobs suspended
 };
 
-/// Returns the output of `konductor manifests --jobs WHICH` as YAML documents. `types` is from jobs::enabled_types().
+/// `types` is from jobs::enabled_types().
 std::string job_manifests(std::span<const core::KindDeclaration> kinds, JobManifests which,
                           std::span<const WorkloadType> types);
 

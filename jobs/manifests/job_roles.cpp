@@ -13,9 +13,6 @@
 #include <iterator>
 #include <utility>
 
-// The ClusterRoles of `konductor jobs` are aggregated from parts. core::aggregating_role(NAME) is a role without rules
-// of its own, and core::adding_to(NAMES, role) labels a part so that those roles get its rules. core::job_starters_role
-// is the name konductor-jobs.
 namespace konductor::jobs {
 namespace {
 
@@ -29,7 +26,7 @@ void allow_workload(json& rules, const WorkloadType& type) {
   core::allow(rules, group.c_str(), json::array({plural}), {"get", "list", "watch", "patch"});
   // The controller fails a Job by writing its status.
   if (type.is_batch_job()) core::allow(rules, group.c_str(), json::array({plural + "/status"}), json::array({"patch"}));
-  // `through` is the type of the children that create the workload's Pods. Jobs need no rule here: they are always on.
+  // Jobs need no rule here, because they are always on.
   if (const auto& through = type.pods.through; through && !through->is_batch_job())
     core::allow(rules, through->resource.group.c_str(), json::array({through->resource.plural}), json::array({"list"}));
   if (is_always_on(type)) return;
@@ -46,22 +43,18 @@ json shared_jobs_role() {
 
 json jobs_role(std::span<const KindDeclaration> kinds) {
   json rules = json::array();
-  // The controller creates claims for workloads whose Pods do not exist yet. So it needs act_for_others, a made-up verb
-  // with which the admission policies let a user act for any Pod.
+  // The controller needs act_for_others, because it creates claims for workloads whose Pods do not exist yet.
   core::allow(rules, core::claim_resources(kinds),
               {"get", "list", "watch", "create", "patch", "delete", core::act_for_others});
-  // The controller watches the primitives that must open before a workload can start.
   std::vector<KindDeclaration> watched;
   std::ranges::copy_if(kinds, std::back_inserter(watched), must_be_open);
   core::allow(rules, core::primitive_resources(watched), {"list", "watch"});
-  // For some of these kinds the controller creates a primitive for each Job, from a list in the Job's annotation.
   std::erase_if(watched, [](const auto& kind) { return kind.for_job.word.empty(); });
   core::allow(rules, core::primitive_resources(watched), {"create", "patch"});
-  // If a Job waits without a claim, this controller itself matches the labels of namespaces against allowedNamespaces.
   if (std::ranges::any_of(kinds, is_read_across_namespaces))
     core::allow(rules, "", json::array({"namespaces"}), {"list", "watch"});
   // This part also adds to konductor-jobs-workloads, because that is the only role of `konductor jobs` that aggregates
-  // in an installation of release 0.3.0. of_plugin() later appends the plugin to the name of the part.
+  // in an installation of release 0.3.0.
   return core::adding_to({core::job_starters_role, jobs_workloads_name},
                          core::cluster_role(core::job_starters_role, std::move(rules)));
 }

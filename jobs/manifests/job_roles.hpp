@@ -23,8 +23,8 @@ nlohmann::json jobs_role(std::span<const core::KindDeclaration> kinds);
 nlohmann::json workload_role(const WorkloadType& type);
 
 inline constexpr const char* jobs_installed_name = "konductor-jobs-installed";
-/// Returns a role that shows what is installed, for the admission policies that warn about mistakes. They can read it
-/// as a parameter. It is bound to nobody, and aggregates konductor-jobs, each workload_role(), and konductor-pods-base.
+/// Returns the parameter of the hints, a role that shows what is installed. It is bound to nobody, and aggregates
+/// konductor-jobs, each workload_role(), and konductor-pods-base.
 nlohmann::json jobs_installed_role();
 
 }  // namespace konductor::jobs

@@ -18,15 +18,10 @@
 
 // Builds up to three mutating policies for a type:
 // - The suspend_policy suspends a new object that has a label of Konductor.
-// - The keep_policy undoes an update that would suspend a started object, as when its manifest is applied again.
-//   `konductor jobs` gives each object that it starts the started_annotation. A user who does mean to suspend the
-//   object also sets the stop_annotation.
+// - The keep_policy undoes an update that would suspend a started object, as when its manifest is applied again. A user
+//   who does mean to suspend the object also sets the stop_annotation.
 // - The cron_policy, only for Jobs, marks a CronJob, so that the validating policy accepts a Job template that is not
 //   suspended.
-//
-// A type's `hold` is the field that suspends its objects, such as spec.suspend. `hold.value` suspends an object,
-// `hold.start` starts it, and `hold.cancel` and `hold.graceful` cancel it. A value that is a std::monostate means that
-// the field is absent. A comment with "CEL:" describes a CEL string.
 namespace konductor::jobs {
 namespace {
 
@@ -95,8 +90,6 @@ std::string is_not_of_kueue(const std::string& labels) {  // CEL
   return fmt::format("!({} in {})", core::cel_text(queue_label), labels);
 }
 
-/// A condition: these labels ask `konductor jobs` to start the object. If the object also has Kueue's label, and Kueue
-/// can start its type, then Kueue suspends and starts the object instead.
 json asks(const WorkloadType& type, const std::string& labels) {
   return core::named("asks",
                      cel_is_labelled(type, labels) + (type.started_by_kueue ? " && " + is_not_of_kueue(labels) : ""));
@@ -157,7 +150,7 @@ std::vector<Mutation> mutations_of_custom_type(const WorkloadType& type) {
       {suspend_policy + suffix, core::resource_rule(type.resource, json::array({"CREATE"})),
        json::array({asks(type, own_labels), core::named("may-run", may_run("dyn(object)", hold))}),
        set_hold(hold, hold.value)}};
-  // Suspending a started object of such a type only pauses it. Users do that on purpose, so there is no keep_policy.
+  // Users pause a started object of such a type on purpose, so there is no keep_policy.
   if (!hold.ends_pods) return mutations;
   json keep_conditions =
       is_applied_again(cel_has_value("dyn(object)", hold.path, hold.value) + " && " + may_run("dyn(oldObject)", hold));
@@ -190,7 +183,6 @@ std::vector<json> job_suspension(const WorkloadType& type) {
     }
     all.insert(all.end(), objects.begin(), objects.end());
   }
-  // This role allows nothing. It tells the policies that only warn that new workloads get suspended.
   if (type.is_batch_job()) all.push_back(announcing_role(suspend_policy));
   return all;
 }

@@ -15,9 +15,6 @@
 #include <fmt/format.h>
 #include <utility>
 
-// A plugin's declaration of a kind names most of the kind's annotations: each of `for_job.word`, `units_field`,
-// `wait.round_field` and `given_word` is the part of a key after our `prefix`, or is empty if the kind has no such
-// annotation. rows_of_kind() makes one row for each key, and merge_row() joins the rows that several kinds share.
 namespace konductor::jobs {
 namespace {
 
@@ -84,7 +81,6 @@ std::vector<KeyRow> rows_without_plugins() {
       output_row(On::pod, malformed_label_gate,
                  "The Pod gets this scheduling gate if the value of its label `pod-gate` is malformed."),
       output_row(On::pod, opened_annotation, "Records when Konductor removed its scheduling gates from the Pod.")};
-  // Each annotation that Konductor writes, and that has no row above, gets a general description.
   for (const char* key : output_annotations)
     if (std::ranges::none_of(rows, [key](const KeyRow& row) { return row.keys.front() == key; }))
       rows.push_back(output_row(On::both, key, "Konductor stores internal state here. Do not change it."));
@@ -98,9 +94,6 @@ std::string syntax_of(const core::FieldDeclaration& field) {
   return choices_text(field, "|");
 }
 
-/// Adds the annotations that set a field in the spec of the kind's claims. A field has two keys: `for_all` applies to
-/// all kinds that have the field, and `for_kind` overrides it for this kind. `for_all` is empty if Konductor uses that
-/// key for something else. The help text is the first sentence of the field's description in the CRD.
 void add_field_rows(const core::KindDeclaration& kind, On on, std::vector<KeyRow>& rows) {
   for (const SettableField& field : settable_fields(kind)) {
     const std::string& name = field.name;
@@ -125,7 +118,6 @@ void add_field_rows(const core::KindDeclaration& kind, On on, std::vector<KeyRow
 }
 
 std::vector<KeyRow> rows_of_kind(const core::KindDeclaration& kind) {
-  // The holders of some kinds must report how their work has ended, which only a Job can do.
   const On on = kind.holders_report ? On::job : On::both;
   const std::string& name = kind.names.kind;
   const std::string meaning = "The workload waits for the primitive NAME, and takes what that primitive grants.";

@@ -15,17 +15,6 @@
 #include <string>
 #include <utility>
 
-// Builds the policy from CEL strings: may_mean_to_wait() says which requests the policy examines, pod_hint_variables()
-// computes facts about the object, and pod_hint_checks() lists the warnings. Each hint(ALL_IS_WELL, MESSAGE) shows its
-// message unless the first part is true.
-//
-// A Job waits by a label, but a Pod waits by a scheduling gate: "KIND.sync.konductor.io/NAME" names one primitive, and
-// the wait_gate makes the Pod wait for what its annotations list. Two optional policies add gates to Pods. One turns
-// the pod_gate_label into a gate. The other sort, a "rule", imposes a limit by a gate that begins with the
-// imposed_prefix.
-//
-// may_start("''", "'pods'") is true if `konductor pods` is installed, and is_announced(NAME) is true if that optional
-// policy is installed. native_metadata() lists the metadata blocks of the object and of its templates.
 namespace konductor::jobs {
 namespace {
 
@@ -49,13 +38,11 @@ json types_with_pods() {
   return {{"resourceRules", std::move(rules)}};
 }
 
-/// CEL: the metadata `m` has the pod_gate_label, or an annotation with its key.
 std::string names_pod_label() {
   return fmt::format("m.?labels[?'{0}'].hasValue() || m.?annotations[?'{0}'].hasValue()", pod_gate_label);
 }
 
 /// The match condition, which is all that an ordinary Pod costs. It skips owned Pods, whose template was checked.
-/// is_small_and() skips objects with very many keys, and gives the test the list of metadata blocks as `places`.
 json may_mean_to_wait() {
   const auto has_our_annotation = any_key("m.?annotations", fmt::format("k.startsWith('{}')", prefix));
   const auto test = fmt::format(
@@ -73,8 +60,7 @@ std::string gates_for_labels(const char* labels) {
       labels, wait_label, wait_gate, prefix);
 }
 
-/// The CEL variables for pod_hint_checks(). with_spelling_hints() adds labelKeys, noteKeys, onlyOnPods and onlyOnJobs,
-/// which list our keys, and `maps`, which lists the object's maps of labels and annotations.
+/// The CEL variables for pod_hint_checks().
 /// - notes, ownerNotes: the annotations of the Pod and of its owner; place: the path of the Pod template
 /// - gateNames: the author's gates, and not those of rules; labelGate: a list of the gate for the Pod label, if any
 /// - ours, misspelled, unknown: gates with our domain, with a typo, and of a kind that is not installed
@@ -82,7 +68,6 @@ std::string gates_for_labels(const char* labels) {
 /// - lacking: gates that should replace a label of Konductor; twice: gates that ask for what the Job holds already
 /// - jobAsks: the owner is a Job with a label of Konductor; kinds: the names of the installed kinds; keys: the
 ///   annotations that this policy expects on the Pod
-/// with_spelling_hints() also adds kindNames, which has a list of names for each kind, with the usual name first.
 json pod_hint_variables() {
   const std::string is_ours = cel_is_our_gate("g");
   // CEL: turns each item "KIND/NAME" of the owner's for_annotation into the gate "KIND.sync.konductor.io/NAME".
@@ -198,7 +183,6 @@ std::vector<json> pod_hints(std::span<const core::KindDeclaration> kinds) {
                      {"validations", pod_hint_checks()}};
   // job_hints() checks the spelling on a Job and on its templates.
   const std::string metadata = "request.resource.group == 'batch' ? [] : " + native_metadata();
-  // The bindings leave out the Pods of Kubernetes' own controllers, so that those Pods cost no CEL at all.
   return without_pods_of_templates(
       hint_policy("konductor-pod-hints", with_spelling_hints(kinds, metadata, WaitsBy::scheduling_gate, spec)));
 }

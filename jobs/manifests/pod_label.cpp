@@ -20,16 +20,14 @@ std::string pod_label_manifests() {
                        .subject = fmt::format("what its label {} names", pod_gate_label),
                        .pods = {{{pod_gate_label, kube::LabelSelector::Operator::exists, {}}}},
                        .gate = cel_gate_of_label(fmt::format("object.metadata.labels['{}']", pod_gate_label))});
-  // This role allows nothing. It tells the policies that only warn that this policy is installed.
   objects.push_back(announcing_role(pod_label_name));
   return core::to_yaml_documents(objects);
 }
 
 std::string cel_gate_of_label(const std::string& value) {
-  // The value "wait" becomes the wait_gate, and "KIND.NAME" becomes "KIND.sync.konductor.io/NAME". Any other value
-  // becomes the malformed_label_gate, which never opens. The pattern lets only valid gates pass, because the API server
-  // would refuse a Pod with an invalid gate. "imposed.NAME" is malformed too, because it would yield the gate by which
-  // an administrator's rule imposes a limit. CEL has no `let`, so a list of one element binds the name `v`.
+  // The pattern lets only valid gates pass, because the API server would refuse a Pod with an invalid gate.
+  // "imposed.NAME" is malformed too, because it would yield the gate of a rule. CEL has no `let`, so a list of one
+  // element binds the name `v`.
   return fmt::format(
       "[string({0}).lowerAscii()].map(v, v == 'wait' ? '{1}' : v.matches('^({2}[.])+{2}$') && "
       "!v.startsWith('imposed.') ? v.find('^.*[.]') + '{3}' + v.find('[^.]*$') : '{4}')[0]",

@@ -7,7 +7,6 @@ namespace konductor::jobs {
 
 inline constexpr const char* pod_label_name = "konductor-pod-label";  // of the policies, their bindings, and a role
 
-/// Returns the output of `konductor manifests --pod-label` as YAML documents.
 std::string pod_label_manifests();
 
 /// CEL: the gate for this value of the label, which is a CEL string. It may be the malformed_label_gate.

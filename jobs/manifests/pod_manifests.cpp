@@ -15,8 +15,6 @@
 #include <utility>
 #include <vector>
 
-// The ServiceAccount, the aggregated ClusterRole and their binding are all called `pods_name`. That role gets its rules
-// from pods_base_role() and from the pods_role() of each plugin, which core::adding_to() labels for the aggregation.
 namespace konductor::jobs {
 namespace {
 
@@ -50,7 +48,7 @@ json pods_base_role() {
   // The program checks that its permission to patch Pods is confined.
   for (const char* plural : {"validatingadmissionpolicies", "validatingadmissionpolicybindings"})
     core::allow_named(rules, "admissionregistration.k8s.io", plural, json::array({pods_name}), json::array({"get"}));
-  // The policies that only warn read the role jobs_installed_name to see that `konductor pods` is installed.
+  // The hints read the role jobs_installed_name to see that `konductor pods` is installed.
   return core::adding_to({pods_name, jobs_installed_name}, core::cluster_role("konductor-pods-base", std::move(rules)));
 }
 
@@ -59,8 +57,6 @@ json pods_base_role() {
 std::string pod_manifests(std::span<const core::KindDeclaration> kinds) {
   std::vector<json> documents;
   documents.push_back(pods_account());
-  // pod_policy() confines what `konductor pods` may patch. terms_guard() keeps users from editing the annotation in
-  // which an administrator's rule has imposed a limit on a waiting Pod.
   core::append_objects(documents, pod_policy());
   core::append_objects(documents, terms_guard());
   for (const auto& plugin_kinds : core::by_plugin(kinds))
@@ -71,14 +67,11 @@ std::string pod_manifests(std::span<const core::KindDeclaration> kinds) {
 
 json pods_role(std::span<const core::KindDeclaration> kinds) {
   json rules = json::array();
-  // act_for_others is a made-up verb with which the admission policies let a user write the claims of any Pod.
   core::allow(rules, core::claim_resources(kinds),
               {"get", "list", "watch", "create", "patch", "delete", core::act_for_others});
   core::allow(rules, core::primitive_resources(kinds), {"list", "watch"});
   for (const auto& kind : kinds) {
-    // For such a kind the controller creates a primitive for each Pod, from a list in the Pod's annotation.
     if (!kind.for_job.word.empty()) core::allow(rules, core::primitive_resources({&kind, 1}), {"create", "patch"});
-    // A grant of this kind carries a value. This made-up permission lets pod_policy() accept it as a Pod annotation.
     if (!kind.given_word.empty())
       core::allow_named(rules, core::api_group, given_resource, json::array({kind.given_word}),
                         json::array({given_verb}));

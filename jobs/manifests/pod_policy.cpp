@@ -92,7 +92,6 @@ std::vector<json> pod_policy() {
                           {"variables", confining_variables()},
                           {"validations", confining_checks()}},
                          "Deny");
-  // The first object is the policy. `konductor pods` compares this checksum to find out whether somebody has edited it.
   objects.front()["metadata"]["annotations"][checksum_annotation] = checksum_of_rules(objects.front());
   return objects;
 }

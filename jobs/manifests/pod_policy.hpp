@@ -11,15 +11,14 @@ namespace konductor::jobs {
 /// Name of the service account of `konductor pods`, of its role, of its admission policy, and of their bindings.
 inline constexpr const char* pods_name = "konductor-pods";
 
-/// Some grants carry a value, such as the name of a device, which `konductor pods` writes into a Pod annotation. The
-/// policy accepts sync.konductor.io/NAME if a plugin's role allows this made-up verb on the made-up resource NAME.
+/// `konductor pods` writes the value that a grant carries into a Pod annotation. The policy accepts
+/// sync.konductor.io/NAME if a plugin's role allows this made-up verb on the made-up resource NAME.
 inline constexpr const char* given_verb = "write";
 inline constexpr const char* given_resource = "pod-annotations";
 
 /// The annotation of the policy that has its checksum_of_rules().
 inline constexpr const char* checksum_annotation = "sync.konductor.io/checksum";
 
-/// Returns the admission policy that confines the permission of `konductor pods` to patch Pods, and its binding.
 std::vector<nlohmann::json> pod_policy();
 
 // In a rolling upgrade one release checks the policy of another. So the results of these functions must not change.

@@ -12,10 +12,6 @@
 
 // Velero applies each resource modifier whose conditions match an object of the backup, in the order of the list. So a
 // later rule overrides the patch of an earlier one.
-//
-// A type's `hold` is the field that suspends its objects, such as spec.suspend. `hold.value` suspends an object,
-// `hold.start` starts it, and `hold.cancel` cancels it without a Pod. The values in `hold.graceful` cancel it too, but
-// still run its cleanup steps. A std::monostate stands for no value.
 namespace konductor::jobs {
 namespace {
 
@@ -39,8 +35,8 @@ json modifier_rule(const WorkloadType& type, const json& labels, const FieldValu
   return {{"conditions", std::move(conditions)}, {"mergePatches", json::array({{{"patchData", patch.dump()}}})}};
 }
 
-/// Returns the patch that suspends a restored object. It also lets Velero restore the status if that shows the object's
-/// end. Velero removes the status before it matches a rule, so no rule can select only finished objects.
+/// The patch also lets Velero restore the status if that shows the object's end. Velero removes the status before it
+/// matches a rule, so no rule can select only finished objects.
 json suspending_patch(const WorkloadType& type) {
   json patch = hold_patch(type, type.hold.value);
   const bool ends_by_label =
@@ -50,18 +46,15 @@ json suspending_patch(const WorkloadType& type) {
   return patch;
 }
 
-/// Returns the rule that suspends a child: an object that the controller of a workload creates by server-side apply,
-/// and suspends and resumes together with that parent. Velero restores a child without its owner, and maybe before its
-/// parent. So the rule recognizes a child by its field manager, which is the first in managedFields, because the API
-/// server sorts the entries of server-side apply to the front. The parent's controller resumes the child later.
+/// Velero restores a child without its owner, and maybe before its parent. So the rule recognizes a child by its field
+/// manager, which is the first in managedFields, because the API server sorts the entries of server-side apply to the
+/// front. The parent's controller resumes the child later.
 json child_rule(const WorkloadType::Child& child) {
   json rule = modifier_rule(*child.type, json::array(), /*only_if=*/{}, suspending_patch(*child.type));
   rule["conditions"]["matches"][0] = {{"path", "/metadata/managedFields/0/manager"}, {"value", child.field_manager}};
   return rule;
 }
 
-/// Adds the rules for objects that have the label `key`. They leave out objects with a label of `skip_if_label`, which
-/// have only inherited `key` from a parent workload.
 void add_suspending_rules(const WorkloadType& type, const std::string& key, json& rules) {
   json labels = json::array({label_test(key, "Exists")});
   for (const auto& of_child : type.skip_if_label) labels.push_back(label_test(of_child, "DoesNotExist"));

@@ -21,14 +21,6 @@
 #include <string_view>
 #include <utility>
 
-// A rule gives each selected Pod a scheduling gate, and an annotation of the same name with the rule's "terms". The
-// terms say what the Pod waits for. They are settings, and then the items of --for, as in "key=team-a, until=Ready,
-// KIND/platform/backups=1". The "key" goes into the claims of kinds that tell claims apart by such a value, and
-// --key-from takes it from each Pod.
-//
-// rule_manifests() checks the flags and fills a Gating, from which gating_policies() builds the policies. The members
-// `gate` and `annotation` of a Gating are CEL expressions, and its `exemptions` describe selected Pods that get no
-// gate.
 namespace konductor::jobs {
 namespace {
 
@@ -67,7 +59,6 @@ Result<std::string> checked_terms(const RuleFlags& flags, Kinds kinds) {
   if (flags.key_from && keyed && !plain) return terms;  // a kind requires the key
   if (!plain) return bad_flag("--for", plain.error().detail);
   if (!flags.key_from) return terms;
-  // The key has no effect if the claims get the same fields with it and without it.
   if (!keyed || std::ranges::equal(*plain, *keyed, {}, &Requirement::fields, &Requirement::fields))
     return bad_flag("--key-from",
                     "no item of --for would use the key: its kind takes none, or it has a key of its own");

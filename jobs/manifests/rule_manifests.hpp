@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-/// The admission policies of a rule, which imposes a limit on Pods: see jobs/workloads/imposed.hpp.
+/// The admission policies of a rule.
 namespace konductor::jobs {
 
 inline constexpr const char* rule_name_label = "sync.konductor.io/rule";

@@ -14,12 +14,6 @@
 #include <fmt/ranges.h>
 #include <map>
 
-// Each hint(ALL_IS_WELL, MESSAGE) shows its message unless the first part is true. The expressions use these variables
-// of with_key_variables() in hint_parts.hpp:
-// - labelKeys, noteKeys, onlyOnPods: the labels and annotations that users write; outputKeys: those that Konductor
-//   writes
-// - kindNames: a list of names for each installed kind; takenKinds: the same for the kinds that limit only a workload
-//   that takes a grant, and not one that merely waits for them
 namespace konductor::jobs {
 namespace {
 
@@ -83,7 +77,6 @@ std::string spelling_advice(WaitsBy waits_by) {
       fmt::join(guesses, "), dyn("));
 }
 
-/// Adds the warning about unknown keys that look like Konductor's. It names at most eight of them.
 void add_key_hint(WaitsBy waits_by, json& spec) {
   json& variables = spec["variables"];
   variables.push_back(core::named(
@@ -110,9 +103,9 @@ void add_key_hint(WaitsBy waits_by, json& spec) {
                   "variables.unknownKeys", spelling_advice(waits_by), waits_by == WaitsBy::label ? "job" : "pod")));
 }
 
-/// Warns about items in the wrong list. The for_annotation lists the primitives to take, and the annotations with the
-/// keys `awaited` list objects to wait for. notTaken has the awaited items that should be taken; an item with "=" or
-/// ":" says what it waits for, and so is no mistake. noPrimitives has the items to take that name no kind.
+/// `awaited` has the keys of the annotations that list objects to wait for. notTaken has the awaited items that should
+/// be taken; an item with "=" or ":" says what it waits for, and so is no mistake. noPrimitives has the items to take
+/// that name no kind.
 void add_list_hints(const std::vector<std::string>& awaited, json& spec) {
   const auto items = [](const std::vector<std::string>& keys) {
     return cel_items(fmt::format("{}.map(k, {}.map(m, string(m[k])).join(',')).join(',')", core::cel_list(keys),
@@ -173,7 +166,6 @@ json with_spelling_hints(std::span<const core::KindDeclaration> kinds, const std
   for (const json& own : spec["variables"]) variables.push_back(own);
   spec["variables"] = with_key_variables(kinds, variables);
   add_key_hint(waits_by, spec);
-  // `for_job.word` names the annotation in which a workload lists the objects that it waits for, if the kind has one.
   std::vector<std::string> awaited;
   for (const auto& kind : kinds)
     if (!kind.for_job.word.empty()) awaited.push_back(prefix + kind.for_job.word);

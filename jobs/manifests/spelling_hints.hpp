@@ -8,8 +8,7 @@
 #include <string>
 #include <vector>
 
-/// The warnings that Konductor's warn-only admission policies share: about a misspelled key, and about an item in the
-/// wrong annotation. A comment that begins with "CEL:" describes a returned CEL expression.
+/// The warnings that the hints share: about a misspelled key, and about an item in the wrong annotation.
 namespace konductor::jobs {
 
 /// CEL: a list of the metadata blocks in a framework's object: its own and, for these kinds, those of its templates.
@@ -23,8 +22,7 @@ std::string cel_items(const std::string& list);
 enum class WaitsBy { label, scheduling_gate };
 
 /// Adds the warnings to the spec of a policy. `metadata` is CEL: the list of metadata blocks to check. The policy also
-/// gets the variable `maps`, with all their labels and annotations, and variables that list the valid keys: labelKeys
-/// for labels, noteKeys for annotations, and the others of with_key_variables().
+/// gets the variable `maps`, with all their labels and annotations, and the variables of with_key_variables().
 nlohmann::json with_spelling_hints(std::span<const core::KindDeclaration> kinds, const std::string& metadata,
                                    WaitsBy waits_by, nlohmann::json spec);
 

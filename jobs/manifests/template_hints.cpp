@@ -16,8 +16,7 @@
 #include <utility>
 
 // Three functions list the known mistakes, and template_hints() turns each mistake into one validation. A workload can
-// wait only if it has a label of Konductor from its creation, and is created suspended. is_announced(suspend_policy) is
-// true if the optional policy is installed that suspends such workloads, so that authors need not do it.
+// wait only if it has a label of Konductor from its creation, and is created suspended.
 namespace konductor::jobs {
 namespace {
 
@@ -159,8 +158,6 @@ std::vector<json> template_hints(std::span<const core::KindDeclaration> kinds) {
   const std::vector<std::string> runs = {"PipelineRun", "Workflow"};  // job_hints() checks the spelling on these
   const auto metadata = fmt::format("object.kind in {} ? [] : {}", core::cel_list(runs), framework_metadata(templates));
   templates.insert(templates.end(), runs.begin(), runs.end());
-  // The policy examines only objects that have a key like Konductor's, and not so many keys that it would cost too
-  // much.
   const json may_be_wrong =
       core::named("names-konductor", is_small_and(framework_metadata(templates), has_key_like_ours()));
   const json spec = {{"matchConstraints", {{"resourceRules", std::move(rules)}}},

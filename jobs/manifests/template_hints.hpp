@@ -9,8 +9,8 @@
 
 namespace konductor::jobs {
 
-/// Returns an admission policy and its binding. The policy warns about a label of Konductor on a framework's template
-/// or schedule, if the resulting workloads would not wait as the author intends. It refuses nothing.
+/// Returns a hint and its binding. The hint warns about a label of Konductor on a framework's template or schedule, if
+/// the resulting workloads would not wait as the author intends.
 std::vector<nlohmann::json> template_hints(std::span<const core::KindDeclaration> kinds);
 
 }  // namespace konductor::jobs

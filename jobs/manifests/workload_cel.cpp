@@ -15,9 +15,8 @@
 namespace konductor::jobs {
 namespace {
 
-constexpr int max_hinted_templates = 500;  // cel_maps_at() treats a longer list as empty
+constexpr int max_hinted_templates = 500;
 
-/// CEL: the field at this dotted path, as an optional value.
 std::string cel_field(std::string object, const std::string& path) {
   for (const auto name : std::views::split(path, '.'))
     object += "[?" + core::cel_text(std::string(name.begin(), name.end())) + "]";
@@ -58,7 +57,6 @@ std::string cel_key_asks() {
 std::string cel_ends_without_cleanup(const std::string& object, const WorkloadType::Hold& hold) {
   const auto& path = hold.graceful.cleanup;
   const auto is_graceful = cel_is_one_of(cel_field(object, hold.path), hold.graceful.values);
-  // If the parent of the list of cleanup steps is absent, the cleanup is defined elsewhere, and so is unknown.
   const auto parent = cel_field(object, path.substr(0, path.rfind('.')));
   const auto steps = cel_or(cel_field(object, path), "null");
   return fmt::format("({0} && {1}.hasValue() && ({2} == null || size({2}) == 0))", is_graceful, parent, steps);
@@ -125,8 +123,7 @@ std::string cel_pod_count(const std::string& object, const WorkloadType::Count& 
 
 std::string cel_kueue_waits(const std::string& annotations) {
   constexpr const char* spaces = R"([\s\v\x85\pZ]*)";  // what Go's strings.TrimSpace() removes
-  // The annotation is a list of controllers, separated by commas, and the pattern finds our name in it. The cost grows
-  // with the pattern's length. Two searches in 256 KiB must stay below the limit of one expression.
+  // The cost grows with the pattern's length. Two searches in 256 KiB must stay below the limit of one expression.
   return fmt::format(R"({0}[?{1}].orValue('').matches(r'(^|,){2}\Q{3}\E{2}(,|$)'))", annotations,
                      core::cel_text(admission_annotation), spaces, admission_name);
 }

@@ -5,8 +5,9 @@
 #include <span>
 #include <string>
 
-/// Translates parts of a WorkloadType into CEL. `object`, `labels` and `annotations` are CEL expressions. Names and
-/// values of the type appear only in string literals, so a field may be called `in` or `namespace`.
+/// Translates parts of a WorkloadType into CEL. In this directory, a comment that begins with "CEL:" describes a CEL
+/// expression. `object`, `labels` and `annotations` are CEL expressions. Names and values of the type appear only in
+/// string literals, so a field may be called `in` or `namespace`.
 namespace konductor::jobs {
 
 std::string cel_value(const FieldValue& value);  // a literal
