@@ -10,9 +10,6 @@
 
 #include <chrono>
 
-// check() sends the requests, and confinement_of() judges the responses. The result is `confined`, `unconfined` (the
-// policy is missing, was edited, does not apply to this user, or may not be read), or `unknown` (a request has failed
-// for another reason). Its `why` is a message for users, and is empty if the state is `confined`.
 namespace konductor::jobs {
 namespace {
 
@@ -52,7 +49,7 @@ asio::awaitable<Confinement> ConfinementCheck::at_start() {
     if (found.state == Confinement::State::confined || refusals == refusals_at_start) co_return found;
     co_await pause(between_attempts);
   }
-  co_return Confinement();  // stop() was called, so the state is unknown
+  co_return Confinement();
 }
 
 asio::awaitable<void> ConfinementCheck::repeat() {
@@ -60,7 +57,6 @@ asio::awaitable<void> ConfinementCheck::repeat() {
     co_await pause(between_checks);
     if (stopped_) break;
     const Confinement found = co_await check();
-    // A check without a result keeps the last known state.
     if (found.state == Confinement::State::unknown || found.why == problem_) continue;
     problem_ = found.why;
     if (problem_.empty())
@@ -76,7 +72,6 @@ void ConfinementCheck::stop() {
 }
 
 asio::awaitable<Confinement> ConfinementCheck::check() {
-  // An API server that is still starting refuses requests that it will allow later. Such a refusal counts as `unknown`.
   kube::Request request;
   request.target = "/readyz";
   const auto readiness = co_await client_.send(request, check_deadline);
@@ -92,7 +87,6 @@ asio::awaitable<Confinement> ConfinementCheck::check() {
 }
 
 asio::awaitable<void> ConfinementCheck::pause(kube::Duration time) {
-  // as_tuple() keeps the wait from throwing when stop() cancels the timer.
   const auto waiting = asio::as_tuple(asio::use_awaitable);
   timer_.expires_after(time);
   co_await timer_.async_wait(waiting);

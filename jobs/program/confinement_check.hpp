@@ -11,8 +11,8 @@
 
 namespace konductor::jobs {
 
-/// RBAC lets `konductor pods` patch every Pod. This checks that an admission policy "confines" that to our own gates
-/// and annotations. The client and the executor must outlive this object. Keep it until the event loop has ended.
+/// Checks that the pod_policy() confines the permission to patch Pods. The client and the executor must outlive this
+/// object. Keep it until the event loop has ended.
 class ConfinementCheck {
  public:
   ConfinementCheck(const boost::asio::any_io_executor& executor, kube::KubeClient& client);

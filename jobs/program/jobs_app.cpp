@@ -17,9 +17,6 @@
 namespace konductor::jobs {
 namespace {
 
-/// The process of `konductor jobs` or of `konductor pods`. It is `konductor pods` if its first type is the Pod, which
-/// is then its only type. The base class owns the event loop, the API client, the leader election and the probes, and
-/// calls the overrides below: start() first, and the others from the event loop. The WorkloadRunner does the work.
 class JobsApp final : public core::ControllerProcess {
  public:
   JobsApp(const core::ControllerOptions& options, Configuration configuration)
@@ -49,8 +46,6 @@ class JobsApp final : public core::ControllerProcess {
             "konductor jobs uses the previous types until you restart it, so workloads of a new type do not start"));
   }
 
-  /// RBAC lets `konductor pods` patch every Pod. So the runner starts only if an admission policy confines that
-  /// permission to Konductor's own scheduling gates and annotations.
   boost::asio::awaitable<void> start_if_confined() {
     const Confinement found = co_await confinement_->at_start();
     if (found.state == Confinement::State::unconfined)

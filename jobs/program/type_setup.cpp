@@ -42,7 +42,6 @@ Result<std::vector<WorkloadType>> read_workload_types(const std::vector<std::str
 }
 
 std::optional<kube::ViewEvent> with_advice(kube::ViewEvent event, const WorkloadType& type) {
-  // Jobs and Pods are "native": every cluster has them, so there is no CRD to install and no type to turn off.
   if (event.kind != kube::ViewEvent::Kind::failed || type.is_native()) return event;
   if (event.code == Errc::not_installed) {
     if (is_always_on(type)) return std::nullopt;

@@ -24,10 +24,6 @@ void append_gauge(std::string& out, const std::string& name, std::string_view he
   for (const auto& [labels, value] : series) out += fmt::format("{}{{{}}} {}\n", name, labels, value);
 }
 
-/// Appends two gauges. Each element of `numbers.blocked` is a group of `count` workloads with the same obstacle. The
-/// obstacle names the object at fault, and `refusal` is the message with which the API server refuses the start, if it
-/// does. The cause Obstacle::closed is no error: the workloads wait for their dependencies. It feeds the gauge of the
-/// waiting time, and all other causes feed the gauge of blocked workloads.
 void append_blocked(std::string& out, const WorkloadType& type, const WorkloadMetrics& numbers) {
   std::map<std::string, std::int64_t> blocked;  // by labels: how many workloads an error blocks
   std::map<std::string, std::int64_t> closed;   // by labels: the longest normal wait for dependencies, in seconds
@@ -59,7 +55,6 @@ void append_blocked(std::string& out, const WorkloadType& type, const WorkloadMe
       closed);
 }
 
-/// Appends the gauge of "pending holders": started workloads that hold a claim, but of which no container has started.
 void append_pending(std::string& out, const WorkloadType& type, const WorkloadMetrics& numbers) {
   std::map<std::string, std::int64_t> seconds;  // by labels
   for (const auto& [holder, since, reason] : numbers.pending) {
@@ -83,7 +78,6 @@ WorkloadMetrics collect_metrics(const WorkloadMachine& machine, kube::WallTime n
   WorkloadMetrics numbers{.blocked = machine.blocked_workloads(), .pending = machine.pending_holders(), .now = now};
   for (const auto& [uid, known] : machine.view().workloads()) {
     if (std::ranges::any_of(known.claims, &ManagedClaim::holds)) ++numbers.holding;
-    // `known.workload` is absent if the controller sees only the claims of a workload.
     if (known.workload && known.workload->is_waiting()) ++numbers.waiting;
   }
   return numbers;

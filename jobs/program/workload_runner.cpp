@@ -14,12 +14,8 @@
 #include <cstddef>
 #include <utility>
 
-// The WorkloadMachine has all the state and does no I/O. Its "view" is its copy of the watched objects. Each watch
-// event, each response and the timer call schedule(), which leads to one round in pump().
-//
-// The constructor sets up the watches: the workloads of each type, the claims and the primitives of each kind, and the
-// namespaces. The types are either the Pod alone, or only types of `konductor jobs`, so types.front() stands for the
-// program.
+// Each watch event, each response and the timer call schedule(), which leads to one round in pump(). The types are
+// either the Pod alone, or only types of `konductor jobs`, so types.front() stands for the program.
 namespace konductor::jobs {
 namespace {
 
@@ -50,16 +46,14 @@ WorkloadRunner::WorkloadRunner(asio::any_io_executor executor, kube::KubeClient&
       all_workloads.page = pods_in_a_page;
     }
     add_watch(all_workloads, [this, type](const kube::ViewEvent& event) { machine_.on_workload(event, type); });
-    // Only Jobs and Pods exist in every cluster. The process stays ready if the CRD of another type is missing.
     watches_.back()->is_optional = !types[type].is_native();
     watches_.back()->type = &types[type];
   }
   const auto& kinds = machine_.view().kinds();
   for (std::size_t kind = 0; kind < kinds.size(); ++kind) {
-    if (kinds[kind].mode != core::Mode::observed) {  // an observed kind has no claims
+    if (kinds[kind].mode != core::Mode::observed) {
       kube::WatchSettings claims;
       claims.resource = kinds[kind].claim_resource();
-      // Only the claims that this program has created have the label with a workload's UID.
       claims.label_selector = uid_label_of(types.front());
       claims.by_page = true;
       add_watch(claims, [this, kind](const kube::ViewEvent& event) { machine_.on_claim(kind, event); });
@@ -71,7 +65,6 @@ WorkloadRunner::WorkloadRunner(asio::any_io_executor executor, kube::KubeClient&
       add_watch(primitives, [this, kind](const kube::ViewEvent& event) { machine_.on_primitive(kind, event); });
     }
   }
-  // A primitive can choose by labels which namespaces may use it, so the machine needs the labels of namespaces.
   if (types.front().is_pod() || std::ranges::any_of(kinds, is_read_across_namespaces)) watch_namespaces();
 }
 
@@ -84,8 +77,6 @@ void WorkloadRunner::add_watch(kube::WatchSettings settings, Feed feed) {
   auto watch = std::make_unique<Watch>();
   auto* added = watch.get();
   const auto consume = [this, added, feed = std::move(feed)](const kube::ViewEvent& event) {
-    // `errors` logs and remembers the failures of the watch. with_advice() rewords the failure of a workload type, or
-    // hides one that is expected. The machine always gets the original event.
     if (added->type == nullptr)
       added->errors.see(event);
     else if (const auto advised = with_advice(event, *added->type))
@@ -142,7 +133,6 @@ void WorkloadRunner::pump() {
 }
 
 asio::awaitable<void> WorkloadRunner::send(Outgoing outgoing) {
-  // The pacer limits the rate of requests of the whole process.
   co_await core::wait_for_pacer(pacer_);
   // Each write carries the resourceVersion that it was decided on. So it is safe even if another replica leads by now.
   const auto response = co_await client_.send(outgoing.request, response_timeout);

@@ -20,8 +20,8 @@
 
 namespace konductor::jobs {
 
-/// Drives a WorkloadMachine: feeds it watch events, sends its requests, and wakes it on time. It decides nothing. The
-/// client, the pacer, the configuration and the executor must outlive it. Keep it until the event loop has ended.
+/// The driver of a WorkloadMachine. The client, the pacer, the configuration and the executor must outlive it. Keep it
+/// until the event loop has ended.
 class WorkloadRunner {
  public:
   /// Calls `may_lead` before each round. While that returns false, the machine sends no requests.
