@@ -21,7 +21,6 @@ std::string text_of(const nlohmann::json& value) {
   return value.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
-/// Appends the plugin's installHint, if the kubeconfig has one.
 std::string with_hint(std::string sentence, const ExecPlugin& plugin) {
   const std::string hint = one_line(plugin.install_hint, max_hint_bytes);
   return hint.empty() ? sentence : std::move(sentence) + "; " + hint;
@@ -67,7 +66,6 @@ Result<ExecCredential> parse_credential(const std::string& output, const ExecPlu
   return credential;
 }
 
-/// Returns the message for a run of the plugin that was killed, or that exited with a code other than 0.
 std::string describe_failed_run(const ExecRun& run, const ExecPlugin& plugin) {
   const std::string cause =
       run.signal != 0 ? fmt::format("signal {}", run.signal) : fmt::format("exit code {}", run.exit_code);

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-/// The protocol of exec credential plugins (client.authentication.k8s.io, v1 and v1beta1). kube/os runs the program.
+/// The protocol of exec credential plugins (client.authentication.k8s.io, v1 and v1beta1).
 namespace konductor::kube {
 
 /// The kubeconfig's interactiveMode: whether the program may ask a person at the terminal.

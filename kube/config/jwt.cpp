@@ -17,7 +17,6 @@ namespace {
 
 constexpr std::int64_t last_second = 253'402'300'799;  // the end of the year 9999
 
-/// Returns the text between the two dots of a JWT. It is empty if there are not exactly two.
 std::string_view payload_of(std::string_view jwt) {
   const std::size_t first = jwt.find('.');
   if (first == std::string_view::npos) return {};

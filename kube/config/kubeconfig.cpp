@@ -1,4 +1,3 @@
-// Parses and merges kubeconfig files. resolve() is in kubeconfig_resolve.cpp.
 #include "kube/config/kubeconfig.hpp"
 
 #include "kube/config/yaml_json.hpp"
@@ -54,7 +53,6 @@ bool flag_at(const YAML::Node& map, const std::string& key) {
   return flag;
 }
 
-/// Resolves file names against the directory of the kubeconfig. It only joins strings, and reads no file.
 class PathResolver {
  public:
   explicit PathResolver(std::string_view file) {
@@ -83,7 +81,6 @@ YAML::Node list_at(const YAML::Node& map, const std::string& key) {
   return is_set(value) ? value : YAML::Node(YAML::NodeType::Sequence);
 }
 
-/// Returns the cluster's extension for exec plugins as JSON text, or an empty string.
 std::string read_exec_config(const YAML::Node& cluster) {
   for (const YAML::Node& extension : list_at(cluster, "extensions")) {
     if (!extension.IsMap() || string_at(extension, "name") != "client.authentication.k8s.io/exec") continue;
@@ -226,7 +223,6 @@ KubeconfigFile merge_kubeconfigs(const std::vector<KubeconfigFile>& files) {
     if (!merged.path.empty()) merged.path += ':';
     merged.path += file.path;
     if (merged.current_context.empty()) merged.current_context = file.current_context;
-    // insert() keeps an entry that exists already, so the first file wins.
     merged.clusters.insert(file.clusters.begin(), file.clusters.end());
     merged.users.insert(file.users.begin(), file.users.end());
     merged.contexts.insert(file.contexts.begin(), file.contexts.end());

@@ -1,4 +1,3 @@
-// Implements resolve() of kubeconfig.hpp: picks a context, checks its cluster and user, and makes a ClusterAccess.
 #include "kube/config/kubeconfig.hpp"
 #include "kube/values/base64.hpp"
 #include "kube/values/text.hpp"
@@ -18,7 +17,6 @@ Error bad_config(std::string_view what, const std::string& why) {
   return {Errc::bad_config, std::string(what) + ": " + why};
 }
 
-/// Lists the names for an error message, up to about 500 bytes: "it has a, b".
 template <class T>
 std::string names_in(const KubeconfigFile::ByName<T>& entries) {
   std::string names;
@@ -30,8 +28,7 @@ std::string names_in(const KubeconfigFile::ByName<T>& entries) {
   return names.empty() ? "it has none" : "it has " + names;
 }
 
-/// Returns the PEM text in `data`, which is base64, or else the name of its file. Like kubectl, prefers `data` to
-/// `file`. `field` names the kubeconfig's field in messages.
+/// Like kubectl, prefers `data` to `file`. `field` names the kubeconfig's field in messages.
 Result<PemSource> pem_source(const std::string& data, const std::string& file, const std::string& field) {
   if (data.empty()) return PemSource{.data = {}, .file = file, .field = field};
   const std::string data_field = field + "-data";
@@ -40,9 +37,8 @@ Result<PemSource> pem_source(const std::string& data, const std::string& file, c
   return PemSource{.data = std::move(*decoded), .file = {}, .field = data_field};
 }
 
-/// Returns an error if `user` cannot be used. `what` names the user in the message.
+/// `what` names the kubeconfig's entry in errors, here and in the functions below.
 Result<void> check_user(const KubeconfigFile::User& user, const std::string& what) {
-  // The parser only records unsupported fields and problems of `exec`. They become errors once the user is chosen.
   if (!user.unsupported.empty()) {
     const std::string_view verb = user.unsupported.size() == 1 ? "is" : "are";
     return bad_config(
@@ -60,7 +56,6 @@ Result<void> check_user(const KubeconfigFile::User& user, const std::string& wha
   return {};
 }
 
-/// Copies a cluster's settings into `access`. `what` names the kubeconfig entry in errors, as in apply_user().
 Result<void> apply_cluster(const KubeconfigFile::Cluster& cluster, const std::string& what, ClusterAccess& access) {
   if (cluster.server.empty()) return bad_config(what, "it has no server");
   if (cluster.insecure_skip_tls_verify && (!cluster.ca_data.empty() || !cluster.ca_file.empty()))
@@ -105,9 +100,6 @@ Result<void> apply_user(const KubeconfigFile::User& user, const std::string& wha
 
 }  // namespace
 
-/// Returns the server, the credentials and the namespace of `context`, or of the current context if `context` is empty.
-/// `file` is a parsed kubeconfig, or several merged ones. Certificate, key and token files are only named, and not
-/// read.
 Result<ClusterAccess> resolve(const KubeconfigFile& file, std::string_view context) {
   const std::string prefix = "kubeconfig " + file.path;
   const std::string_view wanted = context.empty() ? std::string_view{file.current_context} : context;

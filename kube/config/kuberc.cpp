@@ -12,14 +12,12 @@
 namespace konductor::kube {
 namespace {
 
-/// Returns the value of credentialPluginPolicy, or an empty string if `policy` is null. A value that is not a string is
-/// returned as JSON, so that it matches no known policy.
 std::string policy_name_of(const nlohmann::json* policy) {
   if (policy == nullptr) return {};
   return policy->is_string() ? policy->get<std::string>() : policy->dump();
 }
 
-/// The arguments are the fields credentialPluginPolicy and credentialPluginAllowlist. Each is null if it is absent.
+/// Each argument is null if its field is absent.
 Result<Allowlist> allowlist_of(const nlohmann::json* policy, const nlohmann::json* entries) {
   const std::string type = policy_name_of(policy);
   if (!type.empty() && type != "AllowAll" && type != "DenyAll" && type != "Allowlist")

@@ -12,7 +12,7 @@ constexpr std::string_view decimal_digits = "0123456789";
 constexpr std::string_view base64_alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 constexpr std::string_view letters_and_digits = base64_alphabet.substr(0, 62);
 
-/// Returns the text after the last slash. Without a slash, npos + 1 is 0, so the result is the whole path.
+/// Without a slash, npos + 1 is 0, so the result is the whole path.
 std::string_view file_name_in(std::string_view path) {
   return path.substr(path.rfind('/') + 1);
 }

@@ -96,7 +96,6 @@ std::pair<std::string, std::optional<std::uint16_t>> split_port(const std::strin
   return {host, parse_number<std::uint16_t>(port)};
 }
 
-/// Returns whether one entry of NO_PROXY matches the target.
 bool entry_matches(const std::string& entry, const Target& target) {
   if (entry == "*") return true;
   if (const auto inside = in_network(entry, target.address)) return *inside;
@@ -161,7 +160,7 @@ Result<Proxy> parse_proxy_url(std::string_view url, const std::string& given_by)
       return bad_url(
           fmt::format("a proxy of the scheme {}; known are http, https and socks5", kube::quoted(url.substr(0, end))));
     }
-    scheme = schemes.begin();  // no scheme means http
+    scheme = schemes.begin();
   } else {
     url.remove_prefix(scheme->prefix.size());
   }

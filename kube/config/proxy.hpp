@@ -10,7 +10,6 @@
 
 namespace konductor::kube {
 
-/// A proxy between a client and the API server.
 struct Proxy {
   enum class Kind { http, https, socks5 };  // https: TLS to the proxy itself
   Kind kind = Kind::http;

@@ -1,10 +1,7 @@
-// With an HTTP proxy, the client sends CONNECT, and a 2xx response opens the tunnel. SOCKS 5 has up to three exchanges:
+// With an HTTP proxy, the client sends CONNECT, and a 2xx response opens the tunnel. SOCKS 5 has up to three exchanges,
+// one for each of its States.
 //
-// 1. The client offers its methods of authentication, and the proxy chooses one (State::socks_method).
-// 2. Only if the proxy chose a password, the client sends its user and password (State::socks_auth).
-// 3. The client names the server, and the proxy replies whether it has connected (State::socks_reply).
-//
-// In the error messages, "it" is the proxy. The caller puts the name of the proxy before each message.
+// In the error messages, "it" is the proxy.
 #include "kube/config/proxy_handshake.hpp"
 
 #include "kube/values/base64.hpp"
@@ -98,7 +95,6 @@ std::string socks_address(const std::string& host) {
   return std::string(1, '\3') + static_cast<char>(name.size()) + name;
 }
 
-/// Encodes the SOCKS request that asks the proxy to connect to `host` and `port`.
 std::string socks_connect_request(const std::string& host, unsigned port) {
   std::string request{socks_version, connect_command, /*reserved=*/0};
   request += socks_address(host);
@@ -107,7 +103,6 @@ std::string socks_connect_request(const std::string& host, unsigned port) {
   return request;
 }
 
-/// Encodes the user and the password for a SOCKS proxy, each after its length (RFC 1929).
 std::string socks_password_request(const Proxy& proxy) {
   std::string request(1, password_auth_version);
   request += static_cast<char>(proxy.user.size());
@@ -201,7 +196,7 @@ Result<ProxyHandshake::Step> ProxyHandshake::feed_http(bool ended) {
     if (!page.empty()) return protocol_error("it sent more than its answer");
     return Step{{}, /*done=*/true};
   }
-  // The proxy has refused. Wait for its error page, so that the message can quote the page.
+  // Wait for the error page of the refusal, so that the message can quote the page.
   if (!ended && page.size() < error_page_size(head)) return Step();
   return refused(*status, refusal_message(head, page));
 }
@@ -233,7 +228,6 @@ Result<ProxyHandshake::Step> ProxyHandshake::feed_socks() {
     state_ = State::socks_reply;
     return Step{connect, /*done=*/false};
   }
-  // The remaining state is State::socks_reply.
   if (code_byte != 0) {
     const Errc code = code_byte == not_allowed_by_rules ? Errc::forbidden : Errc::unavailable;
     return Error{code, "it could not connect: " + std::string(socks_error_message(code_byte))};

@@ -20,7 +20,6 @@ class ProxyHandshake {
 
   ProxyHandshake(Proxy proxy, std::string host, std::uint16_t port, std::string user_agent);
 
-  /// Returns the first bytes to send.
   [[nodiscard]] std::string start() const;
   /// Takes bytes from the proxy. An error ends the handshake; it does not name the proxy.
   Result<Step> feed(std::string_view bytes);

@@ -33,8 +33,6 @@ bool try_spend(std::size_t cost, std::size_t& budget) noexcept {
   return true;
 }
 
-/// Writes `node` to `out`, and subtracts its cost from `budget`. Returns false if the node is nested too deeply, costs
-/// too much, or has a key that is not a scalar.
 bool convert(const YAML::Node& node, int depth, std::size_t& budget, nlohmann::json& out) {
   if (depth > max_depth || !try_spend(1, budget)) return false;
   if (node.IsScalar()) {
