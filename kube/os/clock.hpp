@@ -34,7 +34,6 @@ struct BootWaitTraits {
   static Duration to_wait_duration(const MonoTime& time) noexcept;
 };
 
-/// A timer that waits for a kube::MonoTime.
 using BootTimer = boost::asio::basic_waitable_timer<BootClock, BootWaitTraits, boost::asio::any_io_executor>;
 
 }  // namespace konductor::kube

@@ -26,7 +26,6 @@ struct Environment {
 /// Files with tokens, certificates and keys are read again after this time.
 constexpr std::chrono::seconds max_credential_age{10};
 
-/// The environment variables and files of this process.
 Environment system_environment();
 
 /// The error names the file and the reason: "read PATH: permission denied". It does not repeat a `path` that looks like

@@ -17,7 +17,6 @@
 namespace konductor::kube {
 namespace {
 
-/// Erases the entries that have the name of `variable`, which is "NAME=value".
 void erase_variable(std::vector<std::string>& entries, std::string_view variable) {
   const auto name_in = [](std::string_view entry) { return entry.substr(0, entry.find('=')); };
   std::erase_if(entries, [&](const std::string& entry) { return name_in(entry) == name_in(variable); });

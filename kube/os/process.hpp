@@ -6,7 +6,6 @@
 
 namespace konductor::kube {
 
-/// Returns the path of the running program's file.
 std::string executable_path();
 
 /// Returns the host name with a random suffix, such as "HOST_8f3a91c0b2d47e65", to tell competing processes apart.
