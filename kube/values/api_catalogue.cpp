@@ -19,7 +19,6 @@ using nlohmann::json;
 constexpr std::string_view group_list = "APIGroupDiscoveryList";
 constexpr const char* accept_group_list = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
-// The values of Entry::rank. For a name without a group, find() prefers the type with the lowest rank.
 constexpr int rank_of_own_group = 0;
 constexpr int rank_of_kubernetes = 1;
 constexpr int rank_of_third_party = 2;
@@ -45,7 +44,6 @@ bool has_status(const json& resource) {
                              [](const json& entry) { return text_at(entry, "subresource") == "status"; });
 }
 
-/// Returns "batch/v1", or "v1" for the core group.
 std::string api_version(const std::string& group, const std::string& version) {
   return group.empty() ? version : group + '/' + version;
 }
@@ -121,7 +119,7 @@ Result<ServedType> ApiCatalogue::find(const TypeName& name) const {
     return entry.type.resource.group == found->second.front().type.resource.group;
   });
   // The entries are sorted by rank, and within a group the preferred version comes first. So the first match is the
-  // best one. If nothing matches, the error lists the versions that the server has.
+  // best one.
   std::set<std::string> served_versions;
   for (const auto& [type, rank] : found->second) {
     const auto& [group, version, plural] = type.resource;

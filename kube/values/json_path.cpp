@@ -1,4 +1,3 @@
-// Evaluates a JsonPath. select_values() applies one step to one value. json_path_parser.cpp has JsonPath::parse().
 #include "kube/values/json_path.hpp"
 
 #include <nlohmann/json.hpp>
@@ -85,7 +84,6 @@ void select_values(const json_path::Filter& filter, const json& from, Values& fo
   }
 }
 
-/// Returns the values that `steps` lead to. Each step is applied to all results of the step before it.
 Values follow(const std::vector<json_path::Step>& steps, const json& from) {
   Values values{&from};
   for (const auto& step : steps) {

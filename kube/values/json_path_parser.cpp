@@ -1,11 +1,3 @@
-// Implements JsonPath::parse() of json_path.hpp, by recursive descent. It turns a JSONPath in the syntax of kubectl,
-// such as {.status.conditions[?(@.type=='Ready')].status}, into a list of steps:
-// - Field, for .name and ['name'].
-// - All, for .* and [*].
-// - Descent, for two dots. It selects a value, and all objects and arrays in that value at any depth.
-// - Slice, for [1:3] and for a single index. The end is exclusive, and negative numbers count from the end of the
-//   array.
-// - Filter, for [?(@.path==constant)]. Without a comparison, a filter tests whether the path exists.
 #include "kube/values/json_path.hpp"
 #include "kube/values/text.hpp"
 
@@ -25,7 +17,7 @@ constexpr std::string_view path_blanks = " \t\r\n";
 constexpr std::string_view ends_name = " \t\r\n.,[]$@{}";
 constexpr std::string_view ends_name_in_filter = " \t\r\n.,[]$@{}()!<>=~&|";
 
-/// Parses the text in one pass. Only the first error is kept. It ends the loop in read_steps(), and the steps are then
+/// A recursive descent parser. Only the first error is kept. It ends the loop in read_steps(), and the steps are then
 /// meaningless.
 class Parser {
  public:
@@ -46,7 +38,6 @@ class Parser {
     return steps;
   }
 
-  /// Returns the first error, or an empty string.
   [[nodiscard]] const std::string& problem() const { return problem_; }
 
  private:

@@ -12,7 +12,6 @@ namespace {
 
 constexpr int max_depth = 64;
 
-/// Returns whether arrays and objects are nested deeper than max_depth. Brackets inside of strings do not count.
 bool too_deep(std::string_view text) {
   int depth = 0;
   bool is_in_string = false;

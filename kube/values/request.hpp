@@ -30,7 +30,7 @@ struct ListOptions {
   int limit = 500;               // page size; 0: everything at once
   std::string continue_token;    // metadata.continue of the previous page
   std::string resource_version;  // empty: a consistent read
-  bool metadata_only = false;    // ask for PartialObjectMetadata, as the watch of Pods does
+  bool metadata_only = false;    // ask for PartialObjectMetadata
 };
 
 struct WatchOptions {
@@ -48,7 +48,6 @@ struct Preconditions {
 };
 
 Request get(const Resource& resource, const NamespacedName& object);
-/// Reads only the metadata of the object.
 Request get_metadata(const Resource& resource, const NamespacedName& object);
 Request list(const Resource& resource, std::string_view ns, const ListOptions& options);
 Request watch(const Resource& resource, std::string_view ns, const WatchOptions& options);

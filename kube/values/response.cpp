@@ -64,11 +64,9 @@ int clamp_retry_after(std::int64_t seconds) noexcept {
   return static_cast<int>(std::clamp<std::int64_t>(seconds, 0, max_retry_after_s));
 }
 
-/// Makes the Error for a metav1.Status. `retry_after_s` comes from the Retry-After header. If the Status names a delay
-/// too, the longer one counts.
+/// `retry_after_s` comes from the Retry-After header. If the Status names a delay too, the longer one counts.
 Error error_of(const nlohmann::json& status, int http_status, int retry_after_s, std::string_view operation) {
   Errc code = errc_of(http_status, text_at(status, "reason"));
-  // A 404 that names no object is about the path itself.
   if (code == Errc::not_found && text_at(status, "details.name").empty()) code = Errc::not_installed;
   const std::int64_t requested = integer_at(status, "details.retryAfterSeconds").value_or(0);
   retry_after_s = std::max(retry_after_s, clamp_retry_after(requested));

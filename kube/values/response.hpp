@@ -10,7 +10,6 @@
 
 namespace konductor::kube {
 
-/// An HTTP response as a value.
 struct Response {
   int status = 0;
   std::string body;

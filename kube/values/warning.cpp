@@ -15,7 +15,6 @@ void skip_blanks(std::string_view& text) {
   text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
 }
 
-/// Removes the first token and the blanks after it from `text`, and returns the token.
 std::string_view take_token(std::string_view& text) {
   const std::string_view token = text.substr(0, text.find(' '));
   text.remove_prefix(token.size());

@@ -34,7 +34,6 @@ Result<WatchEvent> parse_watch_line(std::string_view line) {
   const nlohmann::json* object = find_field(event, "object");
   if (object == nullptr || !object->is_object()) return bad_line("has no object", line);
   const std::string_view type_name = text_at(event, "type");
-  // The object of an ERROR event is a metav1.Status. The 500 is used only if that Status has no code.
   if (type_name == "ERROR") return error_of_status(*object, /*http_status=*/500, /*operation=*/{});
   const std::optional<WatchEventType> type = type_of(type_name);
   if (!type) return bad_line("has an unknown type", line);
