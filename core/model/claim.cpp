@@ -16,18 +16,6 @@
 #include <tuple>
 #include <utility>
 
-// parse_claim() reads only the fields that the claim's kind has. The kind's declaration says which these are:
-// - `mode` says whether the kind grants its claims, or only counts them and opens when there are enough.
-// - A kind that `consumes()` uses the units of a grant up, as a rate does. Such a grant must be used within
-//   `use_within`.
-// - In a kind that `orders_work`, newer work displaces older work with the same key.
-// - Each `*_field` is the name that the plugin has chosen for a field of the spec, or is empty if there is no such
-//   field.
-// - `claim_fields` are the fields that the plugin's decisions read. The host only passes their values on.
-// - `given_word` is not empty if grants carry a value, and `offers_X()` is true if the kind has the host's field X.
-//
-// exceeds_limit, units_reserved, done_already, queued, waiting_reason and superseded are reasons of the condition
-// Granted. reasons.hpp defines them.
 namespace konductor::core {
 namespace {
 
@@ -58,7 +46,6 @@ Result<std::string> primitive_namespace(const json& object, const KindDeclaratio
   return named;
 }
 
-/// Returns microseconds, or 0 if the field is absent or malformed.
 std::int64_t duration_at(const json& object, std::string_view path) {
   const auto text = kube::text_at(object, path);
   if (text.empty()) return 0;
@@ -110,33 +97,27 @@ void read_spec(const json& object, const KindDeclaration& kind, Claim& claim) {
   claim.spec.pod_name = kube::text_at(object, "spec.pod.name");
   claim.spec.pod_uid = kube::text_at(object, "spec.pod.uid");
   claim.spec.holder = kube::text_at(object, "spec.holder");
-  if (kind.mode != Mode::granted) return;  // only kinds that grant claims have the fields below
+  if (kind.mode != Mode::granted) return;
   const auto priority = kube::integer_at(object, "spec.priority");
-  claim.spec.priority = priority.value_or(0);  // the primitive's default is not known here; see `by_default`
+  claim.spec.priority = priority.value_or(0);
   claim.spec.by_default = !priority;
   claim.spec.wait = kube::boolean_at(object, "spec.wait").value_or(true);
   claim.spec.ttl = duration_at(object, "spec.ttl");
   claim.spec.renew_time = kube::text_at(object, "spec.renewTime");
-  // With this annotation a client promises to renew a late grant before it uses that grant. The value repeats
-  // spec.renewTime, so the promise no longer applies once a client that does not know the annotation has renewed.
   claim.spec.confirms =
       !kind.consumes() && kube::annotation_at(object, confirms_annotation) == confirms_value(claim.spec.renew_time);
   if (kind.offers_lifetime()) claim.spec.lifetime = parse_claim_lifetime(kube::text_at(object, "spec.lifetime"));
-  // If the plugin declares a field spec.successor itself, the field has the plugin's meaning and the host ignores it.
   if (!kind.own_successor) claim.spec.successor = kube::text_at(object, "spec.successor");
   if (kind.has_outcomes()) claim.spec.outcome = kube::text_at(object, "spec.outcome");
 }
 
-/// Reads the annotations that describe the claim's work (intent.hpp). An annotation that the kind does not support is
-/// ignored. With Intent::reserve, units are set aside for the claim, but are not consumed yet. With Intent::announce,
-/// the claim requests nothing yet, but displaces the claims of older work.
 void read_work(const json& object, const KindDeclaration& kind, Claim& claim) {
   const auto annotation = [&object](const char* key) { return kube::annotation_at(object, key); };
   claim.spec.is_irrevocable = annotation(irrevocable_annotation) == "true";
   if (!kind.consumes() && !kind.orders_work) return;
   const Intent intent = parse_intent(annotation(intent_annotation));
   const Intent supported = kind.consumes() ? Intent::reserve : Intent::announce;
-  if (intent == supported) claim.spec.intent = intent;  // a kind supports only one of the two intents
+  if (intent == supported) claim.spec.intent = intent;
   if (!kind.orders_work) return;
   claim.spec.is_overtaken = !annotation(overtaken_annotation).empty();
   if (annotation(work_annotation).empty()) return;
@@ -160,9 +141,7 @@ void read_participant(const json& object, const KindDeclaration& kind, Claim& cl
     claim.status.participant_reason = kube::text_at(*condition, "reason");
 }
 
-/// Reads the fields of kinds that only count their claims, and open when there are enough.
 void read_counted(const json& object, const KindDeclaration& kind, Claim& claim) {
-  // A primitive that opens repeatedly does so in rounds, and each of its claims names a round.
   if (!kind.wait.round_field.empty())
     claim.spec.round = kube::integer_at(object, "spec." + kind.wait.round_field).value_or(0);
   claim.spec.is_late = kube::annotation_at(object, late_annotation) == "true";

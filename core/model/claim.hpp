@@ -33,8 +33,7 @@ std::string_view to_string(Phase phase) noexcept;
 [[nodiscard]] bool is_terminal(Phase phase) noexcept;
 [[nodiscard]] bool holds(Phase phase) noexcept;
 
-/// A claim is a workload's request to a primitive, such as a lock. This is the parsed API object, reduced to the fields
-/// that Konductor reads. Durations and times are microseconds.
+/// The parsed API object of a claim, reduced to the fields that Konductor reads. Durations and times are microseconds.
 struct Claim {
   struct Metadata {
     kube::NamespacedName name;
@@ -49,12 +48,12 @@ struct Claim {
   struct Spec {
     kube::NamespacedName primitive;
     bool wait = true;
-    std::int64_t units = 1;                               // units that the claim asks for
-    std::int64_t priority = 0;                            // spec.priority, or else its primitive's default
-    bool by_default = false;                              // `priority` is the default, because the spec has none
-    std::int64_t requested_at = 0;                        // spec.requestedAt, limited to the second of `created`
-    std::int64_t ttl = 0;                                 // spec.ttl; 0: not given
-    ClaimLifetime lifetime = ClaimLifetime::unspecified;  // spec.lifetime
+    std::int64_t units = 1;
+    std::int64_t priority = 0;      // spec.priority, or else its primitive's default
+    bool by_default = false;        // `priority` is the default, because the spec has none
+    std::int64_t requested_at = 0;  // spec.requestedAt, limited to the second of `created`
+    std::int64_t ttl = 0;           // spec.ttl; 0: not given
+    ClaimLifetime lifetime = ClaimLifetime::unspecified;
     std::string pod_name;
     std::string pod_uid;
     std::string holder;
@@ -68,7 +67,7 @@ struct Claim {
     bool is_overtaken = false;    // newer work with the same key has started
     bool is_irrevocable = false;  // its work cannot be stopped
     bool is_late = false;         // it was created after its primitive opened
-    bool confirms = false;        // the client that wrote `renew_time` renews a late grant before it uses that grant
+    bool confirms = false;        // the promise of the confirms_annotation applies
     WorkAge work;
   };
   struct Status {
@@ -79,8 +78,8 @@ struct Claim {
     std::int64_t granted_ttl = 0;                                 // status.ttl; 0: not given
     ClaimLifetime granted_lifetime = ClaimLifetime::unspecified;  // status.lifetime, fixed at the grant
     std::optional<std::int64_t> grace;  // status.grace: how long the work may go on after a revocation
-    std::int64_t token = 0;             // fencing token of the grant; 0: never granted
-    std::string bound_uid;              // status.primitiveUID
+    std::int64_t token = 0;             // 0: never granted
+    std::string bound_uid;              // status.primitiveUID; see no_primitive
     std::string granted_at;
     std::int64_t granted_time = 0;   // granted_at, parsed; 0 if the claim does not hold
     std::string reason;              // reason of its condition Granted
@@ -101,14 +100,14 @@ struct Claim {
 
   /// Returns whether the claim has a consumed grant: it used up units, and holds none.
   [[nodiscard]] bool is_used_up() const noexcept { return status.phase == Phase::granted && status.held_units == 0; }
-  /// Returns whether the claim waits for its owner, who has only announced or reserved it so far.
+  /// Returns whether the claim waits for its owner, who has only announced or reserved it so far. It asks for no grant
+  /// until the owner removes its Intent.
   [[nodiscard]] bool stands_by() const noexcept {
     return status.phase == Phase::pending &&
            (spec.intent == Intent::announce || (spec.intent == Intent::reserve && status.is_reserved));
   }
   /// Returns whether the holder has reported its outcome, and the operator has yet to record it.
   [[nodiscard]] bool awaits_record() const noexcept { return holds(status.phase) && !spec.outcome.empty(); }
-  /// Returns whether the claim's primitive is in another namespace.
   [[nodiscard]] bool crosses_namespaces() const noexcept { return spec.primitive.ns != metadata.name.ns; }
   /// Returns whether Pods run under this claim: its own Pod, or those of the controller that manages it. If their
   /// namespace is deleted, these Pods outlive the claim.

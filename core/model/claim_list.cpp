@@ -23,11 +23,9 @@ ListedOption listed_option(const std::string& item, const KindDeclaration& kind)
   ListedOption option{.text = item, .flag = written, .field = written};
   const auto run = std::ranges::find(kind.commands, Action::run, &CommandDeclaration::action);
   if (run == kind.commands.end()) return option;
-  // For example, the name of the field "spec.side" is "side".
   const auto field_name = [](const std::string& path) { return kube::in_lower_case(path.substr(path.find('.') + 1)); };
   // If the written name is a field's name, `option.field` stays as written. If it is a flag's name, `option.flag` does.
-  // The loop finds the other spelling. `claim_fields` are the fields that the plugin reads, and a flag sets
-  // `flag.path`.
+  // The loop finds the other spelling.
   const bool is_flag = std::ranges::count(run->flags, written.name, &FlagDeclaration::name) > 0;
   const bool is_field =
       std::ranges::any_of(kind.claim_fields, [&](const auto& known) { return field_name(known.path) == written.name; });
@@ -67,13 +65,10 @@ std::vector<ListedClaim> parse_claim_list(std::span<const std::string> items, st
 }
 
 const KindDeclaration* kind_named(std::span<const KindDeclaration> kinds, std::string_view name) {
-  // Singular names come first. full_name() is SINGULAR.GROUP. display_name() is the singular alone, unless a kind of
-  // another group has the same singular and keeps it; the kind has then *yielded* its name.
   for (const KindDeclaration& kind : kinds)
     if (name == kind.display_name() || name == kind.full_name()) return &kind;
-  const std::string_view bare = name.substr(0, name.find('.'));  // without the API group
+  const std::string_view bare = name.substr(0, name.find('.'));
   for (const KindDeclaration& kind : kinds) {
-    // A name without a group never means a kind that has yielded its name to a kind of another group.
     const bool is_in_group = bare == name ? !kind.yields_name : name.substr(bare.size() + 1) == kind.group;
     if (is_in_group && !bare.empty() && (bare == kind.names.plural || bare == kind.names.short_name)) return &kind;
   }

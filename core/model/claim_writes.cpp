@@ -8,10 +8,6 @@
 
 #include <utility>
 
-// The operator first records a grant in the primitive's status, as a PendingGrant, and then *publishes* it on the
-// claim.
-// A kind that only counts its claims grants nothing. Its claims have two other conditions: Served says that the wait
-// for the primitive is over, and Participant says how the claim is counted.
 namespace konductor::core {
 namespace {
 
@@ -101,12 +97,10 @@ kube::Request record_primitive(const KindDeclaration& kind, const Claim& claim, 
 kube::Request publish_verdict(const KindDeclaration& kind, const Claim& claim, const WaitVerdict& verdict,
                               kube::WallTime server_now) {
   const bool served = verdict.kind == WaitVerdict::Kind::served;
-  // The reason is the name of the primitive's phase in which such a wait succeeds or fails.
   const std::string& reason = served ? kind.wait.open_phase : kind.wait.failed_phase;
   auto updated = condition(served_condition, served ? "True" : "False", reason, verdict.message, server_now);
   json all = conditions_with(claim, std::move(updated));
-  // A warning means that the primitive has opened without this claim, which makes the claim *surplus*. The warning
-  // replaces any earlier condition Participant.
+  // A warning replaces any earlier condition Participant.
   if (!verdict.warning.empty()) {
     std::erase_if(all.get_ref<json::array_t&>(),
                   [](const json& entry) { return kube::text_at(entry, "type") == participant_condition; });
@@ -136,8 +130,7 @@ kube::Request end_claim(const KindDeclaration& kind, const Claim& claim, const P
 kube::Request resolve_participant(const KindDeclaration& kind, const Claim& claim, const Participant& participant,
                                   kube::WallTime server_now) {
   json status = {{"participant", participant.id}};
-  // `why_by_pod` is set if the claim counts for its Pod alone, so that a retried Pod would count again. Otherwise an
-  // earlier condition Participant, such as that of explain_unresolved(), is removed.
+  // An earlier condition Participant, such as that of explain_unresolved(), is replaced or removed.
   if (!participant.why_by_pod.empty()) {
     status["conditions"] = conditions_with(claim, condition(participant_condition, "False", pod_is_participant_reason,
                                                             by_pod_message(kind, participant.why_by_pod), server_now));

@@ -15,11 +15,11 @@
 /// fails if the claim has changed since the decision. Only bind_to_none() has no resourceVersion.
 namespace konductor::core {
 
-/// Publishes a grant on its claim: phase, token, units, and how long the claim holds.
+/// Writes phase Granted, with the token, the units, and how long the claim holds.
 kube::Request publish_grant(const KindDeclaration& kind, const Claim& claim, const PendingGrant& grant,
                             const GrantTerm& term, const std::string& primitive_uid, kube::WallTime server_now);
 
-/// Writes phase Pending with the reason. A non-empty `primitive_uid` *binds* the claim: no other UID may grant it.
+/// Writes phase Pending with the reason. A non-empty `primitive_uid` binds the claim.
 kube::Request acknowledge(const KindDeclaration& kind, const Claim& claim, const std::string& reason,
                           const std::string& message, const std::string& primitive_uid, kube::WallTime server_now);
 
@@ -45,11 +45,10 @@ struct Revocation {
 kube::Request revoke(const KindDeclaration& kind, const Claim& claim, const Revocation& revocation,
                      kube::WallTime server_now);
 
-/// Writes a terminal phase.
 kube::Request end_claim(const KindDeclaration& kind, const Claim& claim, const PhaseChange& ending,
                         kube::WallTime server_now);
 
-/// Writes status.participant (whom the claim counts for), which is final. Warns if a retried Pod would count again.
+/// Writes status.participant, which is final. Warns if a retried Pod would count again.
 kube::Request resolve_participant(const KindDeclaration& kind, const Claim& claim, const Participant& participant,
                                   kube::WallTime server_now);
 

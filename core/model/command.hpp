@@ -58,7 +58,6 @@ struct CommandDeclaration {
   std::vector<FlagDeclaration> flags;
   std::vector<FixedValue> fixed;
 
-  /// Returns the flag that sets this field, or null.
   [[nodiscard]] const FlagDeclaration* flag_for(const std::string& path) const {
     const auto found = std::ranges::find(flags, path, &FlagDeclaration::path);
     return found == flags.end() ? nullptr : &*found;

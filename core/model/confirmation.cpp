@@ -11,7 +11,6 @@ std::string confirms_value(const std::string& renew_time) {
 }
 
 bool needs_confirmation(const Claim& claim) noexcept {
-  // `spec.confirms` is true while the promise of the confirms_annotation applies.
   if (!claim.spec.confirms || !holds(claim.status.phase)) return false;
   const kube::Duration waited{claim.status.granted_time - claim.metadata.created};
   // A TTL that is no longer than confirm_within already expires the grant of a dead client soon enough.

@@ -11,7 +11,6 @@
 
 namespace konductor::core {
 
-/// The object that an Event is about.
 struct EventSubject {
   std::string kind;
   kube::NamespacedName name;

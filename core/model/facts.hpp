@@ -58,7 +58,7 @@ struct DependencyStatus {
   bool operator==(const DependencyStatus&) const = default;
 };
 
-/// All that a plugin states about one primitive. FactsDeclaration::describe returns it.
+/// All that a plugin states about one primitive.
 struct Facts {
   Usage usage;
   Availability availability{Availability::Answer::not_stated};

@@ -15,7 +15,7 @@ std::string_view unexpanded_variable(std::string_view text) {
   constexpr std::string_view name_characters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
   constexpr auto none = std::string_view::npos;
   for (auto at = text.find('$'); at != none && at + 1 < text.size(); at = text.find('$', at + 1)) {
-    const char first = text[at + 1];  // a bracket, or the first letter of the name
+    const char first = text[at + 1];
     const auto end = std::min(text.find_first_not_of(name_characters, at + 2), text.size());
     if (end == at + 2) continue;  // no name follows the bracket, or the name has only one letter, as in "$A"
     const char next = end < text.size() ? text[end] : ' ';

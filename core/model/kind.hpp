@@ -69,7 +69,9 @@ struct ScalePaths {
   std::string status;
 };
 
-/// The fields of a primitive's status that say when a wait for it ends.
+/// The fields of a primitive's status that say when a wait for it ends. A wait succeeds in the *open phase*, and fails
+/// in the *failed phase*. The condition that explains such a phase has the name of the phase as its type. A wait for a
+/// round succeeds when `served_round_field` has reached that round, whatever the phase is.
 struct WaitDeclaration {
   std::string open_phase;  // empty: clients cannot wait for this kind
   std::string failed_phase;
@@ -108,8 +110,8 @@ struct HintsDeclaration {
   std::vector<FlagHint> flags;
 };
 
-/// All that the host (the operator or kondctl) knows of one kind, copied from its plugin. A kind has up to two CRDs:
-/// the primitive, such as a lock, and the claims that workloads create to use it.
+/// All that the host knows of one kind, copied from its plugin. A kind has up to two CRDs: that of its primitives, and
+/// that of their claims.
 struct KindDeclaration {
   std::string plugin_name;
   std::string plugin_version;
@@ -139,15 +141,16 @@ struct KindDeclaration {
   ForJobDeclaration for_job;
   std::string group = api_group;
   bool yields_name = false;            // a kind of another group took this singular first
-  std::string identity_field;          // in a claim's spec: a key that tells a holder's claims apart; may be empty
+  std::string identity_field;          // in a claim's spec: its key, or *identity*; empty: claims have no keys
   std::string given_word;              // the noun for the value that a grant carries; empty: grants carry none
   std::int64_t use_within = 0;         // microseconds until a consumed grant expires; 0: grants are held
-  bool holders_report = false;         // holders report how their work has ended
+  bool holders_report = false;         // holders report how their work has ended, in spec.outcome
   bool always_waits = false;           // kondctl waits for the grant even without --wait
   bool reports_unused_grants = false;  // holders report a grant that they release before any work began
-  bool orders_work = false;            // claims with an identity say how old their work is, and can be announced
-  bool limits_starts = false;          // a Pod may release its grant once it is ready
-  /// The primitive grants only in its open phase. While it is closed, work holds and requests nothing else.
+  bool orders_work = false;            // newer work displaces older work with the same key; see WorkAge and Intent
+  bool limits_starts = false;          // a Pod may release its held grant once it is ready, while it still runs
+  /// The primitive can close again after it has opened, and grants only in its open phase. While it is closed, work
+  /// that needs it holds and requests nothing else.
   bool closes = false;
   bool offers_name = false;  // the kind gets `yields_name` if any kind of another group has its singular
   /// The host adds some fields to all CRDs. An own_* flag is true if the plugin declares a field of that name itself.
@@ -157,7 +160,7 @@ struct KindDeclaration {
   bool own_lifetime = false;    // spec.lifetime of either, or status.lifetime of a claim
   bool own_not_ready = false;   // status.notReady of the primitive
   bool own_fairness = false;    // spec.fairness of the primitive
-  bool own_namespaces = false;  // spec.allowedNamespaces of the primitive, or spec.namespace of a claim
+  bool own_namespaces = false;  // spec.allowedNamespaces, or spec.namespace or status.primitiveUID of a claim
   bool own_amounts = false;     // status.retryAfterSeconds or status.remainder of a claim
   bool sees_first = false;      // decide() needs only the head of the queue: see decide_on_first()
   /// The plugin's policy, a pure function. It fails if the spec or the state is invalid, or if the plugin breaks its
@@ -177,7 +180,8 @@ struct KindDeclaration {
   /// Returns whether primitives have the host's spec.fairness, which serves namespaces round-robin.
   [[nodiscard]] bool offers_fairness() const { return mode == Mode::granted && !own_fairness; }
   [[nodiscard]] bool scales() const { return !scale.spec.empty(); }
-  /// Returns whether a grant uses its units up, as with a rate, instead of holding them until a release.
+  /// Returns whether a grant uses its units up, as with a rate, instead of holding them until a release. Such a
+  /// *consumed* grant cannot be given back, and expires unless its work starts within `use_within`.
   [[nodiscard]] bool consumes() const { return use_within > 0; }
   /// Returns whether claims have the host's status.retryAfterSeconds and status.remainder.
   [[nodiscard]] bool offers_amounts() const { return consumes() && !own_amounts; }

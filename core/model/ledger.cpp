@@ -36,7 +36,6 @@ Result<PendingGrant> parse_pending(const json& item) {
   return grant;
 }
 
-/// Whether a pending grant can be dropped from the ledger.
 struct Resolution {
   bool is_resolved = false;
   std::string min_seen;  // the resourceVersion that Ledger::seen must reach then; may be empty
@@ -122,8 +121,6 @@ json to_json(const Ledger& ledger) {
   return written;
 }
 
-/// Removes the entries of `pending` that the ledger no longer needs, so that the ledger stays small.
-///
 /// Invariant: each recorded grant that still holds is either in `pending`, or visible on its claim in every cache that
 /// has reached `seen`. covers() keeps a cache that could lack such a grant from deciding, so no operator overlooks a
 /// holder.
@@ -153,7 +150,7 @@ Ledger resolved(const Ledger& ledger, const LedgerView& view) {
 
 bool covers(std::uint64_t view_rv, const Ledger& ledger, const std::optional<Ledger>& own) {
   const auto seen = number_of(ledger.seen);
-  if (seen != 0 && view_rv >= seen) return true;  // 0: not a number
+  if (seen != 0 && view_rv >= seen) return true;
   return own && *own == ledger;
 }
 

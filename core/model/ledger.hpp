@@ -15,7 +15,7 @@
 
 namespace konductor::core {
 
-/// A grant that is recorded on the primitive, but may not be published on its claim yet.
+/// A *pending* grant is recorded on the primitive, but may not be published on its claim yet.
 struct PendingGrant {
   std::string claim;  // "namespace/name"
   std::string uid;
@@ -28,8 +28,7 @@ struct PendingGrant {
   bool operator==(const PendingGrant&) const = default;
 };
 
-/// status.ledger of a primitive: a write-ahead log of grants. The operator records each grant here before it writes the
-/// claim, so a crash or a new leader cannot exceed the limit (docs/internals/grant-protocol.md).
+/// status.ledger of a primitive: a write-ahead log of grants (docs/internals/grant-protocol.md).
 struct Ledger {
   std::int64_t last_token = 0;
   std::string seen;  // a resourceVersion; a cache of claims this new shows each grant that has left `pending`

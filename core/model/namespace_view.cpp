@@ -4,8 +4,6 @@
 
 #include <utility>
 
-// A list arrives as the event `begin`, one `apply` for each namespace, and `synced`. During a list, Store::target() is
-// the new map that the list fills, while Store::objects() is still the previous map. Otherwise both are the same map.
 namespace konductor::core {
 
 std::set<std::string> NamespaceView::on_event(const kube::ViewEvent& event) {

@@ -10,10 +10,6 @@
 #include <algorithm>
 #include <fmt/format.h>
 
-// The operator derives a participant in these steps:
-// 1. It reads the claim's Pod, and calls the first participant_of(). A Pod without a Job counts by its own UID.
-// 2. If that call returns an OwningJob, the operator reads the Job, and calls find_job_deletion() and identity_of().
-// 3. The second participant_of() combines the Job's identity with the Pod's completion index.
 namespace konductor::core {
 namespace {
 
@@ -26,7 +22,6 @@ constexpr std::size_t max_job_name_length = 63;    // Kubernetes creates no Pods
 constexpr std::size_t max_pod_prefix_length = 58;  // Kubernetes cuts generateName to this length
 constexpr std::size_t random_suffix_length = 5;    // random characters at the end of a Pod's name
 
-/// Returns whether the text can be the completion index of a Pod.
 bool is_index(const std::string& text) {
   const bool digits = std::ranges::all_of(text, [](char c) { return c >= '0' && c <= '9'; });
   return digits && !text.empty() && text.size() <= max_index_digits;
@@ -59,7 +54,6 @@ bool may_exist(const kube::OwnerReference& owner) {
   return kube::is_dns_subdomain(owner.name) && !owner.uid.empty() && owner.uid.size() <= max_uid_length;
 }
 
-/// Returns the controller of an object, or null.
 const kube::OwnerReference* controller_of(const kube::ObjectMeta& meta) {
   const auto& owners = meta.owner_references;
   const auto owner = std::ranges::find_if(owners, [](const auto& reference) { return reference.controller; });
@@ -85,7 +79,6 @@ std::string pod_prefix(const std::string& job_name, const std::string& index) {
   return job_name.substr(0, max_pod_prefix_length - end.size()) + end;
 }
 
-/// Returns the flag and the field with which users can name a participant, for messages.
 std::string how_to_name(const KindDeclaration& kind) {
   std::string path = "spec." + kind.participant_field;
   for (const auto& command : kind.commands)
@@ -153,7 +146,6 @@ std::string identity_shown(const std::string& job_name, const NamedPod& pod, con
 }
 
 std::optional<std::string> find_participant_warning(const Claim& claim) {
-  // The reason is empty if the claim lacks the condition, so most claims need no parsing of their conditions.
   if (claim.status.participant_reason.empty()) return std::nullopt;
   for (const json& entry : json::parse(claim.status.conditions, nullptr, /*allow_exceptions=*/false)) {
     if (kube::text_at(entry, "type") != participant_condition || kube::text_at(entry, "status") != "False") continue;

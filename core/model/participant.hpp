@@ -9,8 +9,7 @@
 #include <string>
 #include <variant>
 
-/// A *participant* is whom a claim counts for, such as a Job. Some kinds count these instead of claims, so that a
-/// retried Pod counts once. If a claim names none, these functions derive it from the claim's Pod and Job, without I/O.
+/// These functions derive the participant of a claim that names none from the claim's Pod and Job, without I/O.
 namespace konductor::core {
 
 /// The type of a Pod's controller, by when it replaces the Pod.
@@ -31,7 +30,6 @@ struct GonePod {
   std::string why;  // a clause for a message
 };
 
-/// The Job that controls a Pod.
 struct OwningJob {
   std::string name;
   std::string uid;
@@ -47,14 +45,13 @@ struct JobIdentity {
   std::string why_by_pod;  // why each Pod without an index counts separately; empty: they count as one
 };
 
-/// The Pod that a claim names.
 struct NamedPod {
   std::string name;
   std::string uid;
 };
 
 /// Derives the participant from the Pod. `object` is the Pod that has this name now, or its metadata; null if there is
-/// none. Returns an OwningJob if that Job must be read next.
+/// none. Returns an OwningJob if that Job must be read next, for find_job_deletion() and identity_of().
 std::variant<Participant, OwningJob, GonePod> participant_of(const NamedPod& pod, const nlohmann::json* object);
 
 /// Returns a message if the Job was deleted or replaced. `object` is the Job of that name now, or null.
@@ -64,7 +61,7 @@ std::variant<Participant, OwningJob, GonePod> participant_of(const NamedPod& pod
 /// Job is identified by its controller's UID and its own name. The Jobs of a CronJob keep their own UIDs.
 JobIdentity identity_of(const OwningJob& job, const nlohmann::json& object);
 
-/// Returns the participant of this Pod, which belongs to the Job.
+/// Combines the Job's identity with the Pod's completion index.
 Participant participant_of(const NamedPod& pod, const OwningJob& job, const JobIdentity& identity);
 
 /// The reverse of participant_of(): returns the JobIdentity::id in `participant`, if the Pod's name shows that it

@@ -95,8 +95,8 @@ struct ObservedObject {
   std::shared_ptr<const std::string> json_owner = {};  // owns `json`; shared by dependencies with the same fields
 };
 
-/// A partition is all claims with one value in the kind's first claim field. A partition with more holders than this is
-/// shown as a sum. If there are more partitions than this, those without waiting claims are left out.
+/// A Partition with more holders than this is shown as a sum. If there are more partitions than this, those without
+/// waiting claims are left out.
 inline constexpr std::size_t few_in_partitions = 16;
 
 /// The units that the holders of one partition have together.
@@ -114,7 +114,6 @@ struct LeftOut {
   std::span<const PartitionSum> partitions = {};
 };
 
-/// The input of one decision.
 struct Observation {
   std::string_view ns;
   std::string_view name;
@@ -130,7 +129,6 @@ struct Observation {
   LeftOut left_out = {};
 };
 
-/// The input of FactsDeclaration::describe.
 struct FactsInput {
   Observation primitive;
   bool has_claims = false;
@@ -150,7 +148,6 @@ enum class VerdictKind {
   satisfied       // a waiting claim is denied, because its work is done already
 };
 
-/// The plugin's decision on one claim.
 struct Verdict {
   std::size_t claim = 0;  // index into Observation::claims
   VerdictKind kind = VerdictKind::wait;
@@ -189,7 +186,6 @@ struct Dependency {
   bool operator==(const Dependency&) const = default;
 };
 
-/// The content of a Kubernetes Event.
 struct PlanEvent {
   bool warning = false;
   std::string reason;

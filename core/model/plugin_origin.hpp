@@ -35,8 +35,8 @@ using PluginOrigins = std::map<std::string, PluginOrigin>;
 [[nodiscard]] kube::Resource crd_resource();
 /// The label selector for the CRDs of all plugins.
 inline constexpr const char* our_crds = "app.kubernetes.io/part-of=konductor";
-[[nodiscard]] kube::Request list_our_crds();  // lists the metadata of the CRDs of all plugins
-/// Parses the response to list_our_crds(). Skips the CRDs of claims.
+[[nodiscard]] kube::Request list_our_crds();
+/// Parses the response to list_our_crds(), and skips the CRDs of claims.
 [[nodiscard]] PluginOrigins origins_in(const nlohmann::json& crds);
 
 /// The form in which a leader publishes its plugins: one line of JSON.

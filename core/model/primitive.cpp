@@ -15,7 +15,6 @@ namespace {
 
 using nlohmann::json;
 
-/// Returns the JSON text of the object at `path`, or "{}" if there is no object.
 std::string text_of_object(const json& object, std::string_view path) {
   const json* found = kube::find_path(object, path);
   if (found == nullptr || !found->is_object()) return "{}";
@@ -25,7 +24,6 @@ std::string text_of_object(const json& object, std::string_view path) {
 }  // namespace
 
 std::int64_t default_priority(const KindDeclaration& kind, const Primitive& primitive) noexcept {
-  // With `own_priority`, the plugin declares a field spec.priority itself, and the host ignores that field.
   return kind.mode == Mode::granted && !kind.own_priority ? primitive.priority : 0;
 }
 
@@ -38,7 +36,6 @@ bool may_count(const Primitive& primitive, const Claim& claim) noexcept {
 }
 
 bool may_be_held_elsewhere(const Primitive& primitive) noexcept {
-  // From::same means that the primitive allows only the claims of its own namespace.
   const bool granted = primitive.ledger && primitive.ledger->across_namespaces;
   return granted || primitive.allowed.from != AllowedNamespaces::From::same;
 }

@@ -17,7 +17,6 @@
 
 namespace konductor::core {
 
-/// A primitive is the object that claims refer to, such as a lock. This is the parsed API object.
 struct Primitive {
   kube::NamespacedName name;
   std::string uid;
@@ -31,11 +30,11 @@ struct Primitive {
   AllowedNamespaces allowed;                            // ignored if the kind does not offer it
   bool takes_turns = false;  // spec.fairness is Namespace; ignored if the kind does not offer it
   bool deleting = false;
-  std::string spec;              // JSON text
-  std::string state;             // status.state, the plugin's own memory, as JSON text; "{}" at first
-  std::int64_t state_time = 0;   // microseconds by the server's clock when `state` was decided; 0: never
-  std::optional<Ledger> ledger;  // status.ledger, the write-ahead log of grants
-  std::string ledger_error;      // why status.ledger cannot be read; empty: it can, or there is none
+  std::string spec;             // JSON text
+  std::string state;            // status.state, the plugin's own memory, as JSON text; "{}" at first
+  std::int64_t state_time = 0;  // microseconds by the server's clock when `state` was decided; 0: never
+  std::optional<Ledger> ledger;
+  std::string ledger_error;  // why status.ledger cannot be read; empty: it can, or there is none
   std::shared_ptr<const nlohmann::json> object;
 };
 

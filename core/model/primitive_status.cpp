@@ -10,9 +10,7 @@
 #include <fmt/format.h>
 #include <utility>
 
-// The operator describes the status that it wants as a ShownStatus. difference() compares that with the stored status,
-// and record() turns the difference into one merge patch. In this file, `current` is always a part of the stored
-// status.
+// In this file, `current` is always a part of the stored status.
 //
 // A merge patch merges objects field by field, replaces a list as a whole, and removes a field whose value is null.
 namespace konductor::core {
@@ -103,7 +101,6 @@ bool is_shown_without_identity(const HolderLine& line, const json& current) {
   });
 }
 
-/// Returns the new value of status.holders. `current` is its stored value.
 json lines_of(const std::vector<HolderLine>& holders, const json& current, kube::WallTime now) {
   json lines = json::array();
   for (const auto& line : holders) {
@@ -186,7 +183,6 @@ StatusDifference difference(const Primitive& primitive, const ShownStatus& wante
   if (!wanted.selector.empty()) desired["selector"] = wanted.selector;
   if (wanted.not_ready) desired[not_ready_field] = wanted.not_ready->empty() ? json() : json(*wanted.not_ready);
   if (wanted.with_holders) desired["holders"] = lines_of(wanted.holders, list_or_empty(current, "holders"), server_now);
-  // The patch gets only the fields that differ from the stored status.
   for (const auto& [key, value] : desired.items()) {
     const auto stored = current.find(key);
     const bool is_stored = stored != current.end();

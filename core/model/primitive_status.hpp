@@ -25,7 +25,7 @@ struct HolderLine {
   std::string identity = {};  // the value of the kind's identity_field
 };
 
-/// The desired status of a primitive, without the ledger (the log of grants) and the plugin's stored state.
+/// The desired status of a primitive, without the ledger and the plugin's stored state.
 struct ShownStatus {
   std::string fields = "{}";  // the plugin's own status fields, as a JSON object
   std::vector<PlanCondition> conditions;

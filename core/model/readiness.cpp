@@ -30,20 +30,17 @@ bool is_false(const PlanCondition* condition) {
   return condition != nullptr && condition->status == ConditionStatus::false_;
 }
 
-/// Returns the phase that the status will have after `shown` is written.
 std::string phase_of(const ShownStatus& shown, const Primitive& primitive) {
   const json fields = json::parse(shown.fields, nullptr, /*allow_exceptions=*/false);
   const bool sets_phase = fields.is_object() && fields.contains("phase");
   return sets_phase ? kube::text_at(fields, "phase") : kube::text_at(*primitive.object, "status.phase");
 }
 
-/// Returns whether Ready=False with this reason also sets the condition Stalled to True.
 bool needs_a_person(const std::string& reason) {
   return reason == invalid_spec || reason == ledger_unreadable || reason == plugin_quarantined ||
          reason == unknown_field || reason == tokens_exhausted;
 }
 
-/// Returns whether the plugin's phase explains Ready=False, so that `notReady` is not needed.
 bool phase_suffices(const std::string& phase, const WaitDeclaration& wait, const Plan* plan) {
   // Without a plan the phase is from an earlier decision, and the phase "Ready" would contradict Ready=False.
   if (plan == nullptr || phase.empty() || phase == ready_type) return false;
@@ -87,7 +84,6 @@ std::string withheld_message(kube::WallTime until) {
 std::string shown_phase(const json& primitive, const KindDeclaration& kind) {
   const json* status = kube::find_field(primitive, "status");
   const std::string not_ready = status == nullptr ? std::string{} : kube::text_at(*status, not_ready_field);
-  // With `own_not_ready`, the plugin declares a field notReady itself, and the host ignores that field.
   return not_ready.empty() || kind.own_not_ready ? kube::text_at(primitive, "status.phase") : not_ready;
 }
 
@@ -99,7 +95,6 @@ void explain_readiness(ShownStatus& shown, const KindDeclaration& kind, const Pr
   if (plan != nullptr && was_not_ready && !sets_ready)
     shown.conditions.push_back(
         {ready_type, ConditionStatus::true_, decided_reason, "the plugin makes decisions again"});
-  // Derive the field notReady and the condition Stalled from Ready=False.
   const PlanCondition* ready = find(shown.conditions, ready_type);
   std::string not_ready;
   PlanCondition stalled{stalled_type, ConditionStatus::false_, not_stalled_reason, "no action is needed"};
@@ -110,7 +105,6 @@ void explain_readiness(ShownStatus& shown, const KindDeclaration& kind, const Pr
     if (failed || needs_a_person(ready->reason))
       stalled = {stalled_type, ConditionStatus::true_, ready->reason, ready->message};
   }
-  // An empty `not_ready` removes the field, which is necessary only if the status has that field.
   const bool is_stored = kube::find_path(*primitive.object, std::string("status.") + not_ready_field) != nullptr;
   if ((!not_ready.empty() || is_stored) && !kind.own_not_ready) shown.not_ready = std::move(not_ready);
   if (find(shown.conditions, stalled_type) != nullptr) return;  // the plugin's own condition Stalled has priority

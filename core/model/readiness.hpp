@@ -11,8 +11,8 @@
 #include <optional>
 #include <string>
 
-/// The status fields by which the operator (the plugins' *host*) reports that a primitive is not ready. Without them,
-/// the column PHASE and kstatus could show a healthy object while nothing is granted.
+/// The status fields by which the operator reports that a primitive is not ready. Without them, the column PHASE and
+/// kstatus could show a healthy object while nothing is granted.
 namespace konductor::core {
 
 /// Returns whether the stored status has this condition with the status True.

@@ -4,8 +4,7 @@
 
 namespace konductor::core {
 
-/// Chooses the client's next step towards having all of its consumed grants at the same time. A reservation can be
-/// given back and a grant cannot, but a reservation blocks other clients for as long as it exists.
+/// A reservation can be given back and a grant cannot, but a reservation blocks other clients for as long as it exists.
 ///
 /// Invariants:
 /// 1. A reservation is confirmed only while no claim is absent, waiting or lost, because the function handles those
@@ -29,7 +28,7 @@ namespace konductor::core {
 ReservationStep next_reservation_step(std::span<const ReservationState> states, kube::Duration waited, int yields) {
   using Kind = ReservationStep::Kind;
   const std::size_t none = states.size();
-  const auto first = [states](ReservationState state, std::size_t from = 0) {  // returns an index, or `none`
+  const auto first = [states](ReservationState state, std::size_t from = 0) {
     const auto rest = states.subspan(from);
     return from + static_cast<std::size_t>(std::ranges::find(rest, state) - rest.begin());
   };

@@ -7,8 +7,8 @@
 #include <optional>
 #include <span>
 
-/// A consumed grant, such as one of a rate, expires soon and cannot be given back. So a client that needs several first
-/// reserves them one by one (Intent::reserve), and then confirms them all. See docs/internals/design.md#several-locks.
+/// A client that needs several consumed grants first reserves them one by one (Intent::reserve), and then confirms them
+/// all, because such a grant cannot be given back. See docs/internals/design.md#several-locks.
 namespace konductor::core {
 
 /// A reserved claim expires this long after its last renewal, whatever its lifetime.
@@ -16,7 +16,6 @@ inline constexpr kube::Duration reservation_ttl = std::chrono::seconds{60};
 /// A free primitive grants within this time after the operator acknowledges a claim. A longer wait means it is busy.
 inline constexpr kube::Duration immediate_grant_window = std::chrono::milliseconds{500};
 
-/// The state of the client's claim for one of the grants that it needs.
 enum class ReservationState {
   absent,     // the claim is not created yet
   waiting,    // the claim waits in the queue
@@ -26,7 +25,6 @@ enum class ReservationState {
   lost  // the grant has expired, or the reservation ended after its confirmation
 };
 
-/// The client's next action.
 struct ReservationStep {
   enum class Kind {
     wait,     // do nothing until a claim changes or `wait_for` has passed

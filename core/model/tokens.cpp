@@ -17,8 +17,7 @@ constexpr std::uint64_t large_offset = std::uint64_t{1} << 62U;
 /// The largest resourceVersion after whose token another batch of tokens still fits into 64 bits.
 constexpr std::uint64_t largest_version = largest_token - large_offset - largest_batch;
 
-/// Returns the lowest number from which the next grants may count up. `rv` is the primitive's resourceVersion. The
-/// floor puts the tokens of a recreated primitive above those of the deleted primitive, whose ledger is lost.
+/// Returns the lowest number from which the next grants may count up.
 ///
 /// Invariants, as long as the primitive stays in one store and nobody edits its ledger:
 /// 1. No token is above the bound of the write that records it. The bound of a small version V is V * 1000, and that of

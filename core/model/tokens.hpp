@@ -8,9 +8,8 @@
 #include <optional>
 #include <string>
 
-/// Each grant has a fencing token, a number that grows with every grant. The ledger (status.ledger of the primitive)
-/// stores the last one, but is lost if the primitive is deleted and created again. So tokens also have a floor that
-/// grows with the primitive's resourceVersion. The comment of token_floor() in tokens.cpp has the proof.
+/// The ledger stores the last fencing token, but is lost if the primitive is deleted and created again. So tokens also
+/// have a floor that grows with the primitive's resourceVersion.
 namespace konductor::core {
 
 /// Returns whether `rv` is too large to be multiplied by 1000, as on GKE. Each version then yields one token, not 1000.

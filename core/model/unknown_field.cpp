@@ -20,7 +20,6 @@ const json* keyword_of(const json* schema, std::string_view keyword) {
   return schema == nullptr ? nullptr : kube::find_field(*schema, keyword);
 }
 
-/// Returns the schema of an object's field, or null if `schema` does not describe that field.
 const json* schema_of_field(const json* schema, const std::string& name) {
   const json* named = keyword_of(keyword_of(schema, "properties"), name);
   return named != nullptr ? named : keyword_of(schema, "additionalProperties");

@@ -8,17 +8,10 @@
 #include <algorithm>
 #include <fmt/format.h>
 
-// The operator stores the clock_stamp() of each claim, and sets Sightings::stamp to the current time whenever
-// restarts_clock() is true. upkeep() counts all its deadlines from that time. Two sorts of claims have a deadline other
-// than their TTL:
-// - A claim is "reserved" if it still waits, but its units are set aside for it. It expires after reservation_ttl at
-//   the latest (reservation.hpp).
-// - A grant is "unconfirmed" if it came after a wait, and the client has promised to renew it but has not done so yet.
-//   It expires after confirm_within (confirmation.hpp).
 namespace konductor::core {
 namespace {
 
-constexpr const char* waiting_stamp = "waiting";  // how the stamp of a waiting claim begins
+constexpr const char* waiting_stamp = "waiting";
 
 /// A claim that ends while it is Revoking becomes Revoked. Its reason then says what ended it.
 Phase end_phase(const Claim& claim) {

@@ -50,7 +50,7 @@ struct Upkeep {
 
 /// What this operator process has seen of one claim.
 struct Sightings {
-  kube::MonoTime stamp{};    // when the TTL last restarted, by the process's monotonic clock
+  kube::MonoTime stamp{};    // when restarts_clock() was last true; all deadlines count from it
   bool revoking = false;     // the claim was in the phase Revoking
   bool unconfirmed = false;  // the last change that restarted the TTL was a grant that is_unconfirmed_grant()
 };

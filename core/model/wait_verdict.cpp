@@ -4,9 +4,6 @@
 
 #include <nlohmann/json.hpp>
 
-// The plugin's WaitDeclaration names the phase in which a wait succeeds (`open_phase`) and the phase in which it fails
-// (`failed_phase`). The condition that explains such a phase has the name of the phase as its type. A wait for a round
-// succeeds when the status field `served_round_field` has reached that round, whatever the phase is.
 namespace konductor::core {
 
 namespace {
@@ -39,7 +36,6 @@ WaitVerdict wait_verdict(const json& primitive, const WaitDeclaration& wait, Rou
 }
 
 bool has_stale_phase(const json& primitive, const WaitDeclaration& wait) {
-  // Only a kind with `follows_spec` says that a change of the spec makes its phase stale.
   if (!wait.follows_spec || kube::text_at(primitive, "status.phase").empty()) return false;
   const auto generation = kube::integer_at(primitive, "metadata.generation");
   const auto seen = kube::integer_at(primitive, "status.observedGeneration");

@@ -10,7 +10,7 @@
 
 namespace konductor::core {
 
-/// Some primitives open repeatedly, once for each round. This is the round that a workload waits for, if any.
+/// The round that a workload waits for, if any.
 using Round = std::optional<std::int64_t>;
 
 /// The state of a client's wait for a primitive to open, as the primitive's status shows it.
