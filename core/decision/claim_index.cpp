@@ -4,10 +4,6 @@
 #include <tuple>
 #include <utility>
 
-// A KnownClaim (claim_notes.hpp) is a claim in the operator's cache, and the index only points to it. The queue order
-// is that of served_before(): first the claims for which units are reserved, then by priority, age and name. A claim's
-// *token* is the number of its grant, so later grants have higher tokens.
-//
 // The sets and the sums depend on the claim's content. So each change calls leave() with the old content, and then
 // enter() with the new content.
 namespace konductor::core {
@@ -48,8 +44,8 @@ bool ClaimIndex::GrantedFirst::operator()(const KnownClaim* lhs, const KnownClai
 }
 
 void ClaimIndex::add(KnownClaim& known) {
-  sort();  // the binary searches need sorted vectors; this does nothing unless append() was called
-  if (known.claim.spec.by_default) known.claim.spec.priority = default_priority_;  // the spec has no priority
+  sort();
+  if (known.claim.spec.by_default) known.claim.spec.priority = default_priority_;
   insert(all_, known);
   if (known.claim.status.phase == Phase::pending) insert(waiting_, known);
   enter(known);
@@ -134,7 +130,6 @@ void ClaimIndex::park(const Ordered& claims) {
 void ClaimIndex::enter_partition(KnownClaim& known) {
   const Claim& claim = known.claim;
   const auto& fields = claim.spec.fields;
-  // `fields` has the values of the claim fields that the plugin declares. A claim that has ended is in no partition.
   if (fields.empty() || fields.front().text.empty() || is_terminal(claim.status.phase)) return;
   auto& [value, partition] = *partitions_.try_emplace(fields.front().text).first;
   known.partition = &partition;
@@ -168,7 +163,6 @@ void ClaimIndex::enter(KnownClaim& known) {
   ++holding_;
   held_units_ += units_of(claim);
   add_elsewhere(claim, units_of(claim));
-  // A grant of a rate uses its units up, so such a claim is granted but holds 0 units.
   if (claim.status.held_units > 0) holders_.insert(&known);
   if (claim.status.phase == Phase::revoking || !known.notes.liveness.problem.empty()) open(known);
 }

@@ -13,17 +13,18 @@
 
 namespace konductor::core {
 
-/// The waiting and holding claims of one primitive with the same value (such as a key) in their first claim field.
+/// A *partition*: the waiting and holding claims of one primitive that have the same value, such as a key, in their
+/// first claim field.
 struct Partition {
   std::string_view value;  // refers to its key in ClaimIndex::partitions()
   std::set<KnownClaim*> holders;
   std::int64_t held_units = 0;
   std::size_t waiting = 0;
-  bool is_parked = false;  // its waiting claims stay blocked until one of its claims changes, so decisions skip it
+  bool is_parked = false;  // see ClaimIndex::park()
 };
 
 /// The claims of one primitive in queue order, with running sums, so that a decision need not read every claim. Each
-/// change costs about one binary search.
+/// change costs about one binary search. The index only points to the claims.
 ///
 /// A claim is *open* (dirty) if the next decision must see it: a waiting claim whose status may be out of date, or a
 /// holder that is Revoking or has a liveness problem. A claim that is not open never needs a write.
@@ -54,12 +55,11 @@ class ClaimIndex {
   void close(KnownClaim& known);
   /// Opens all waiting claims. Call this if a decision may now give them another verdict.
   void open_waiting();
-  /// Parks each partition whose waiting claims are all in `claims`, and not open. Decisions skip a parked partition
-  /// until one of its claims is added, changed, removed or opened.
+  /// *Parks* each partition whose waiting claims are all in `claims`, and not open. The plugin has promised that these
+  /// claims stay blocked, so decisions skip the partition until one of its claims is added, changed, removed or opened.
   static void park(const Ordered& claims);
 
   [[nodiscard]] const Ordered& all() const noexcept { return all_; }
-  /// Returns the claims whose phase is Pending.
   [[nodiscard]] const Ordered& waiting() const noexcept { return waiting_; }
   [[nodiscard]] const Open& open_claims() const noexcept { return open_; }
   /// Returns the claims that hold at least one unit, in the order of their tokens.

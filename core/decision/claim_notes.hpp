@@ -26,7 +26,7 @@ struct LastWrite {
   }
 };
 
-/// The search for a claim's participant: the identity, such as a Job, under which retried Pods count only once.
+/// The search for a claim's participant.
 struct ParticipantSearch {
   std::optional<OwningJob> job;      // the Job that owns the claim's Pod; it must be read to find the participant
   std::optional<Participant> found;  // the participant, which must still be written on the claim
@@ -51,7 +51,7 @@ struct ClaimNotes {
   bool ending = false;                         // the write in flight ends the claim
   LastWrite last_write;
   ParticipantSearch participant;
-  bool discarded = false;                        // the claim's primitive no longer needs it
+  bool discarded = false;                        // the plugin no longer needs the claim (VerdictKind::discard)
   HolderLiveness liveness;                       // only for a holder without a TTL
   std::optional<kube::MonoTime> unserved_since;  // since when its primitive in another namespace is unavailable
 };
@@ -62,7 +62,7 @@ struct Partition;
 struct KnownClaim {
   Claim claim;
   ClaimNotes notes;
-  bool open = false;               // the next decision has to see this claim; only ClaimIndex changes this
+  bool open = false;               // only ClaimIndex changes this, and says what it means
   Partition* partition = nullptr;  // null: the claim has ended, or is in no partition; set by ClaimIndex
 
   /// Returns whether the claim is over, or will be when the write in flight is stored.

@@ -5,9 +5,6 @@
 // Two sources feed the cache. The watch delivers a list and then events, and only the watch advances `rv_`. The
 // responses to the operator's own requests arrive through overlay() and tombstone(), and can be ahead of the watch or
 // behind it.
-//
-// A claim's *key* is "namespace/name", and its `rv` is its resourceVersion as a number. A KnownClaim (claim_notes.hpp)
-// is a cached claim together with its *notes*, which are the operator's timers and other in-memory state for that UID.
 namespace konductor::core {
 
 ClaimView::Change ClaimView::begin() {
@@ -27,8 +24,6 @@ ClaimView::Change ClaimView::apply(Claim claim) {
   if (tombstones_.contains(claim.metadata.uid)) return {};
   const bool is_first = known(claim.metadata.key, claim.metadata.uid) == nullptr;
   Change change = put(std::move(claim));
-  // The cache lacked this claim at `complete_up_to`, so the claim was created later. The operator uses that fact to
-  // tell whether a claim is newer than its primitive (operator/policies/binding.hpp).
   if (is_first && change.applied != nullptr) change.applied->notes.newer_than = complete_up_to;
   return change;
 }

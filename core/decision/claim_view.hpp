@@ -40,7 +40,7 @@ class ClaimView {
   /// Sets the priority of this primitive's claims whose spec has none. Call it before each use of their order: the
   /// cache forgets the value when the primitive's last claim is gone.
   void set_default_priority(const kube::NamespacedName& primitive, std::int64_t priority);
-  /// open() makes the plugin's next decision see this claim, until close(). open_waiting() opens all waiting claims.
+  /// These call the functions of the same names on the primitive's ClaimIndex.
   void open(KnownClaim& known);
   void close(KnownClaim& known);
   void open_waiting(const kube::NamespacedName& primitive);
@@ -57,7 +57,6 @@ class ClaimView {
   [[nodiscard]] const ClaimIndex& index(const kube::NamespacedName& primitive) const;
   /// Returns the claims of one primitive in the order in which they are served.
   [[nodiscard]] const Ordered& of(const kube::NamespacedName& primitive) const { return index(primitive).all(); }
-  /// Returns the claims that name this Pod.
   [[nodiscard]] std::vector<KnownClaim*> of_pod(const std::string& pod_uid) const;
   /// Returns the claims of this namespace whose primitives are in other namespaces.
   [[nodiscard]] std::vector<KnownClaim*> crossing_from(const std::string& ns) const;
@@ -66,8 +65,8 @@ class ClaimView {
  private:
   Change put(Claim claim);
   void take_out(const std::string& key, Change& change);
-  void enter(KnownClaim& known);  // adds the claim to `by_primitive_`, `by_pod_` and `crossing_`
-  void leave(KnownClaim& known);  // undoes enter()
+  void enter(KnownClaim& known);
+  void leave(KnownClaim& known);
 
   std::map<std::string, KnownClaim> claims_;  // by key; the addresses of elements are stable
   std::map<kube::NamespacedName, ClaimIndex> by_primitive_;

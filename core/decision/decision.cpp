@@ -13,18 +13,13 @@
 // 1. DecisionBuilder converts the claims into ClaimFacts, the form in which a plugin sees them. decide() shows all
 //    claims. decide_on_first() begins with the head of the queue, and shows more if the plugin asks for more.
 // 2. DecisionBuilder::finish() calls the plugin, and sorts its verdicts into grants and claims that were not served.
-// 3. with_grants() gives each grant its *token*, a number that grows with each grant, and adds the grant to the ledger.
-//
-// claim_index.hpp defines these terms. A claim is *open* if the next decision must see it, for example because its
-// status may be out of date. A *partition* is all claims with the same value, such as a key, in their first claim
-// field. A partition is *parked* if the plugin has promised that its claims stay blocked until one of them changes.
+// 3. with_grants() gives each grant its token, and adds the grant to the ledger.
 //
 // Two members have similar names. `Decision::left_out` counts the waiting claims over the limit `max_claims`, of which
 // the plugin learns nothing. `left_out_` has the sums that the plugin gets instead of single claims.
 namespace konductor::core {
 namespace {
 
-/// Returns stored_facts() together with the facts that are not in the claim's API object.
 ClaimFacts facts_of(const KnownClaim& known, const DecisionInput& input) {
   const Claim& claim = known.claim;
   ClaimFacts facts = stored_facts(claim);
@@ -40,7 +35,6 @@ ClaimState state_of(const Claim& claim) {
   return claim.status.phase == Phase::revoking ? ClaimState::revoking : ClaimState::granted;
 }
 
-/// Collects the claims that the plugin will see. finish() then calls the plugin, and returns the Decision.
 class DecisionBuilder {
  public:
   DecisionBuilder(const DecisionInput& input, std::size_t claims) : input_(input) {
@@ -53,8 +47,8 @@ class DecisionBuilder {
   void add(KnownClaim& known) {
     ++decision_.looked_at;
     const Claim& claim = known.claim;
-    // A participant is the identity under which a claim is counted. The plugin sees a claim only once the claim
-    // stores its participant, because the Pod that identifies it may be gone after a restart of the operator.
+    // The plugin sees a claim only once the claim stores its participant, because the Pod that identifies the
+    // participant may be gone after a restart of the operator.
     if (!input_.kind.participant_field.empty() && claim.participant.empty()) return;
     ClaimFacts facts = facts_of(known, input_);
     if (const auto* entry = take_pending(claim.metadata.uid)) {
@@ -76,12 +70,12 @@ class DecisionBuilder {
     const auto& waiting = claims.waiting();
     std::size_t next = 0;
     while (next < waiting.size() && decision_.waiting < count) add(*waiting[next++]);
-    left_out_.from = facts_.size();  // the position of the first claim that is left out
+    left_out_.from = facts_.size();
     if (next == waiting.size()) return;
     // The open claims further back are shown only because they need a verdict. The plugin must not grant them.
     std::size_t hidden = waiting.size() - next;
     for (auto open = claims.open_claims().lower_bound(waiting[next]); open != claims.open_claims().end(); ++open) {
-      if ((*open)->claim.status.phase != Phase::pending) continue;  // holders can be open too
+      if ((*open)->claim.status.phase != Phase::pending) continue;
       add(**open);
       --hidden;
     }
@@ -141,7 +135,6 @@ class DecisionBuilder {
     observation.claims = facts_;
     observation.observed = input_.observed;
     observation.left_out = left_out_;
-    // This calls the plugin's decide(), and does so twice if a claim only reserves its units (reserving.hpp).
     auto plan = decide_with_reservations(input_.kind, observation);
     if (!plan) return plan.error();
     decision_.plan = std::move(*plan);
@@ -157,12 +150,11 @@ class DecisionBuilder {
   bool try_admit(const KnownClaim& known, ClaimState state) {
     const bool has_ended = state == ClaimState::ended;
     if (!has_ended && state != ClaimState::waiting) return true;  // the plugin always sees a holder
-    // Only the kinds that count claims, instead of granting them, see the claims that have ended.
     if (has_ended && input_.kind.mode != Mode::counted) return false;
     if (!input_.may_be_served(known)) return false;
     if (has_ended || known.notes.discarded) {
-      // A discarded claim is a claim that the plugin no longer needs. Such claims come first in the queue, so they have
-      // their own limit. Under a shared limit, they would displace the newer claims.
+      // Discarded claims come first in the queue, so they have their own limit. Under a shared limit, they would
+      // displace the newer claims.
       ++discarded_or_ended_;
       return discarded_or_ended_ <= input_.max_claims;
     }
@@ -194,7 +186,6 @@ class DecisionBuilder {
     left_out_.waiting = static_cast<std::int64_t>(hidden);
   }
 
-  /// Removes the pending grant of this claim from `pending_`, and returns it. Returns null if the claim has none.
   const PendingGrant* take_pending(const std::string& uid) {
     const auto found = pending_.empty() ? pending_.end() : pending_.find(uid);
     if (found == pending_.end()) return nullptr;
@@ -231,7 +222,7 @@ class DecisionBuilder {
   std::vector<ClaimFacts> facts_;
   std::size_t discarded_or_ended_ = 0;
   std::vector<PartitionSum> sums_;
-  LeftOut left_out_;  // sums of the claims that the plugin does not see
+  LeftOut left_out_;
   Decision decision_;
 };
 
@@ -274,13 +265,11 @@ PhaseChange denial_of(const Verdict* verdict) {
 
 Ledger with_grants(Ledger ledger, const Decision& decision, std::uint64_t primitive_rv,
                    const ClaimView::Ordered& claims) {
-  // The tokens continue from the last token, or from a floor that grows with `primitive_rv`. So they also grow if the
-  // primitive was deleted and created again (tokens.hpp). Take the base before `seen` is raised below, because the
-  // floor of the first grant relies on `seen` still being the primitive's first version.
+  // Take the base before `seen` is raised below, because the floor of the first grant relies on `seen` still being the
+  // primitive's first version.
   auto token = token_base(ledger, primitive_rv);
   // Holders that exist before the first grant come from a deleted primitive of this name, so this ledger never listed
-  // them. `seen` is the resourceVersion that a cache must reach before a decision. Raise it to the version of these
-  // holders, so that no later decision overlooks them.
+  // them. Raise `seen` to the version of these holders, so that no later decision overlooks them.
   if (ledger.last_token == 0 && decision.grants > 0)
     for (const auto* known : claims)
       if (holds(known->claim.status.phase) &&
@@ -289,7 +278,7 @@ Ledger with_grants(Ledger ledger, const Decision& decision, std::uint64_t primit
   for (const auto& verdict : decision.plan.verdicts) {
     if (!is_grant(verdict) || decision.claims[verdict.claim] == nullptr) continue;
     const Claim& claim = decision.claims[verdict.claim]->claim;
-    const bool consumed = verdict.kind == VerdictKind::grant_consume;  // its units are used up, not held
+    const bool consumed = verdict.kind == VerdictKind::grant_consume;
     ++token;
     PendingGrant grant{.claim = claim.metadata.key,
                        .uid = claim.metadata.uid,
@@ -303,8 +292,7 @@ Ledger with_grants(Ledger ledger, const Decision& decision, std::uint64_t primit
     ledger.pending.push_back(std::move(grant));
     ledger.last_token = token;
     if (!claim.crosses_namespaces()) continue;
-    // The claim is in another namespace than its primitive. Its Pods outlive the claim if that namespace is deleted, so
-    // the ledger remembers their units.
+    // The claim's Pods outlive the claim if its namespace is deleted, so the ledger remembers their units.
     ledger.across_namespaces = true;
     if (!consumed && claim.spec.units > 0 && claim.is_for_pods())
       ledger.held_elsewhere[claim.metadata.name.ns] += claim.spec.units;
@@ -357,7 +345,6 @@ ClaimFacts stored_facts(const Claim& claim) {
   const PodState pod = claim.spec.pod_uid.empty() ? PodState::none : PodState::unknown;
   const Intent intent = waits ? claim.spec.intent : Intent::acquire;
   std::string_view wait_reason;
-  // A claim is acknowledged once the operator has written its phase.
   if (waits && claim.status.acknowledged) wait_reason = claim.status.reason;
   return {.state = state_of(claim),
           .uid = claim.metadata.uid,
@@ -369,10 +356,10 @@ ClaimFacts stored_facts(const Claim& claim) {
           .token = claim.status.token,
           .no_wait = !claim.spec.wait,
           .pod = pod,
-          // The ABI reserves the next three members, and the host does not fill them.
+          // The ABI reserves the next three fields, and the host does not fill them.
           .controller_kind = {},
           .controller_uid = {},
-          .completion_index = -1,  // none
+          .completion_index = -1,
           .outcome = claim.spec.outcome,
           .fields = claim.spec.fields,
           .participant = claim.participant,

@@ -17,9 +17,6 @@
 #include <utility>
 #include <vector>
 
-/// A *decision* is one call of a plugin's decide(): it sees a primitive and its claims, and returns a verdict for each.
-/// The operator records each grant in the primitive's *ledger* (status.ledger), and then publishes it on the claim. In
-/// between, the grant is *pending*.
 namespace konductor::core {
 
 struct DecisionInput {
@@ -67,11 +64,10 @@ struct Decision {
 
 /// Calls the plugin with all claims of the primitive.
 Result<Decision> decide(const DecisionInput& input);
-/// Like decide(), but the cost does not grow with the number of claims. The plugin sees the head of the queue, the
-/// claims marked as open (dirty), and sums of all others. Only for kinds with `sees_first`. `view` has `input.claims`.
+/// Like decide(), but the cost does not grow with the number of claims. The plugin sees the head of the queue, the open
+/// claims, and sums of all others. Only for kinds with `sees_first`. `view` has `input.claims`.
 Result<Decision> decide_on_first(const DecisionInput& input, const ClaimView& view);
-/// A partition is all claims with one key. Lets later decisions skip the partitions that the plugin has parked, that
-/// is, found blocked until one of their claims changes. Call this after the verdicts were written.
+/// Parks the partitions that the plugin has found blocked (Verdict::parks). Call this after the verdicts were written.
 void park_partitions(const Decision& decision);
 
 /// Returns the ledger with the grants of this decision added as pending. `claims` are all claims of the primitive.

@@ -11,13 +11,6 @@
 #include <fmt/format.h>
 #include <map>
 
-// *Facts* (core/model/facts.hpp) describe a primitive in a form that is the same for all kinds: how much of its limit
-// is in use, which claims block each waiting claim, and which objects it waits for (its *dependencies*). Most of this
-// file derives the facts for a plugin that has no function `describe`. The source depends on the kind's mode:
-// - Mode::granted: the kind grants claims. The usage comes from fields of the status.
-// - Mode::counted: the kind only counts claims. The usage comes from a printer column.
-// - Mode::observed: the kind has no claims, and waits for other objects. The usage comes from a printer column, and the
-//   dependencies come from status.results and from a trial decision.
 namespace konductor::core {
 namespace {
 
@@ -46,13 +39,11 @@ Usage usage_in_status(const KindDeclaration& kind, const json& object) {
   constexpr std::int64_t absent = -1;
   const std::int64_t used = kube::integer_at(object, "status.inUse").value_or(absent);
   if (kind.scales()) {
-    // The CRD has a scale subresource. `scale.spec` is the path of its field in the spec, which is the limit.
     const std::int64_t scale = kube::integer_at(object, kind.scale.spec).value_or(absent);
     if (used < 0 && scale == 0) return {/*is_stated=*/true, /*limit=*/0, /*used=*/0, "paused"};
     if (used < 0 || scale < 0) return {};
     return {/*is_stated=*/true, /*limit=*/scale, used};
   }
-  // Without a scale subresource, the limit is the available units plus the used units.
   const std::int64_t available = kube::integer_at(object, "status.available").value_or(absent);
   if (used < 0 || available < 0) return {};
   std::int64_t limit = 0;
@@ -63,7 +54,7 @@ Usage usage_in_status(const KindDeclaration& kind, const json& object) {
 
 /// Returns the objects that the plugin would ask for if the primitive were new. This includes satisfied dependencies.
 std::vector<DependencyStatus> dependencies_in_plan(const KindDeclaration& kind, const Primitive& primitive) {
-  // A decision is a pure function, so this trial changes nothing. `state` is what the plugin has stored earlier.
+  // A decision is a pure function, so this trial changes nothing.
   Observation as_new = observation_of(primitive, {});
   as_new.generation = 1;
   as_new.state = "{}";
@@ -112,7 +103,6 @@ std::vector<Blockers> blockers_by_identity(const KindDeclaration& kind, AllClaim
     if (identity.empty()) continue;
     Blockers& blockers = holders[identity];
     if (holds(claim.status.phase)) {
-      // `behind` has the indexes of the blocking claims, and `is_cut` says that this list is truncated.
       blockers.is_cut = blockers.behind.size() == max_blockers;
       if (!blockers.is_cut) blockers.behind.push_back(i);
     } else if (!blockers.behind.empty() && !is_only_queued(claim)) {

@@ -16,7 +16,9 @@ using AllClaims = std::span<const Claim* const>;
 [[nodiscard]] Result<Facts> describe(const KindDeclaration& kind, const Primitive& primitive, kube::WallTime now,
                                      std::optional<AllClaims> claims = std::nullopt);
 
-/// Derives Facts for a plugin that states none, from the status fields that abi/facts.h names. Reads no message.
+/// Derives Facts for a plugin that states none, from the status fields that abi/facts.h names. Reads no message. The
+/// usage of a kind that grants no claims comes from a printer column. The dependencies of a kind that observes objects
+/// come from status.results and from a trial decision.
 [[nodiscard]] Facts derive_facts(const KindDeclaration& kind, const Primitive& primitive);
 
 /// Like the other describe(), for an unparsed API object.

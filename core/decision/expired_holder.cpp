@@ -11,19 +11,16 @@ namespace konductor::core {
 
 bool has_expired_by_default(const Claim& claim, const KindDeclaration& kind, ClaimLifetime of_primitive) {
   if (!is_terminal(claim.status.phase) || claim.status.reason != ttl_expired || claim.metadata.deleting) return false;
-  // Only a claim that was granted has a token. If a kind consumes its units, as a rate does, no Pod holds them.
   const bool was_held_by_pod = claim.status.token != 0 && !claim.spec.pod_uid.empty() && !kind.consumes();
-  // The message recommends `lifetime: Pod`, which only a kind with offers_lifetime() has.
   return was_held_by_pod && kind.offers_lifetime() && claim.spec.lifetime != ClaimLifetime::ttl &&
          of_primitive != ClaimLifetime::ttl;
 }
 
 bool is_acquired_again(const Claim& expired, const Claim& held, const KindDeclaration& kind) {
-  // A claim's identity is its key, if the kind has keys. A claim for another key is for other work.
   if (!holds(held.status.phase) || identity_of(held, kind) != identity_of(expired, kind)) return false;
   const auto granted = kube::parse_rfc3339(expired.status.granted_at);
   if (!granted) return false;
-  const auto from_grant_to_request = held.spec.requested_at - granted->time_since_epoch().count();  // microseconds
+  const auto from_grant_to_request = held.spec.requested_at - granted->time_since_epoch().count();
   return from_grant_to_request >= expired.status.granted_ttl;
 }
 

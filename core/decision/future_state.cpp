@@ -19,12 +19,10 @@ std::optional<kube::WallTime> future_state_ends(const Primitive& primitive, kube
 
 void explain_future_state(Plan& plan, const KindDeclaration& kind, const Primitive& primitive,
                           kube::WallTime server_now) {
-  // A plan waits for a time if it sets `look_again_at`, the time of the next decision.
-  // A kind that consumes units, as a rate does, always needs time: its units refill even while no claim waits.
+  // A kind that consumes units always needs time: its units refill even while no claim waits.
   const bool needs_time = plan.look_again_at.has_value() || kind.consumes();
   auto& conditions = plan.conditions;
   if (!needs_time || !future_state_ends(primitive, server_now)) {
-    // The condition is set to False only if the stored status has it as True. Otherwise it is not written at all.
     if (says_true(primitive, state_from_future))
       conditions.push_back(
           {state_from_future, ConditionStatus::false_, time_passes_reason, "nothing waits for the clock"});

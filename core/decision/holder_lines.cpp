@@ -6,8 +6,6 @@
 #include <string>
 #include <tuple>
 
-// The operator first records a grant in the primitive's ledger, where the grant is *pending*, and then *publishes* it
-// in the claim's status. A grant's *token* is its number, so lower tokens are older grants.
 namespace konductor::core {
 namespace {
 
@@ -15,8 +13,8 @@ struct Held {
   std::int64_t token;
   std::int64_t units;
   const Claim* claim;
-  bool published;            // the claim shows the grant; otherwise only the ledger has it
-  const std::string* given;  // the value that the grant carries, such as the name of an account
+  bool published;
+  const std::string* given;
 };
 
 bool is_earlier(const Held& lhs, const Held& rhs) {
@@ -33,7 +31,6 @@ std::vector<HolderLine> first_holders(const KindDeclaration& kind, const ClaimIn
     const Claim& claim = (*known)->claim;
     all.push_back({claim.status.token, claim.status.held_units, &claim, /*published=*/true, &claim.status.given});
   }
-  // Add the grants that their claims do not show yet. A grant of 0 units has used its units up, and holds nothing.
   for (const auto& grant : ledger.pending) {
     const Claim* claim = view.find(grant.claim);
     const bool claim_exists = claim != nullptr && claim->metadata.uid == grant.uid;

@@ -24,7 +24,6 @@ constexpr const char* on_node = " on node ";
 constexpr const char* unreachable_taint = "node.kubernetes.io/unreachable";
 constexpr const char* out_of_service = "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute";
 
-/// Counts holders, and remembers the first one as an example.
 struct Holders {
   std::size_t count = 0;
   const KnownClaim* first = nullptr;
@@ -113,11 +112,10 @@ bool is_unreachable(const json& node) {
 
 void show_holders(const KindDeclaration& kind, const Primitive& primitive, const std::vector<KnownClaim*>& claims,
                   ShownStatus& shown) {
-  // Only a kind with the operator's field spec.lifetime has such holders.
   if (!kind.offers_lifetime()) return;
-  Holders lost;           // their Pod may be lost
-  Holders asked;          // they were asked to release their claim
-  Holders silent;         // their controller no longer renews their claim
+  Holders lost;
+  Holders asked;
+  Holders silent;
   bool all_known = true;  // this leader has granted or checked each holder with `lifetime: Pod`
   for (const auto* known : claims) {
     const Claim& claim = known->claim;
@@ -130,7 +128,6 @@ void show_holders(const KindDeclaration& kind, const Primitive& primitive, const
     all_known = all_known && known->notes.liveness.known;
   }
   show_silence(kind, primitive, silent, shown);
-  // says_true() returns whether the stored status has the condition with the status True.
   const bool is_stored = says_true(primitive, holder_unreachable);
   const bool may_change = all_known || !is_stored;  // a new leader checks all holders before it changes the condition
   if (may_change && lost.count > 0) {

@@ -20,7 +20,6 @@ struct KnownClaim;
 struct Primitive;
 struct ShownStatus;
 
-/// The operator's checks of whether a holder without a TTL is still alive. Part of ClaimNotes.
 struct HolderLiveness {
   /// Call this when the process becomes the leader: the results of its previous term are stale.
   void forget_result();
@@ -46,7 +45,7 @@ inline constexpr kube::Duration controller_silence = std::chrono::minutes{10};
 
 /// Adds these conditions to `shown`, the status to write, if they are true now or were true in the stored status:
 /// - HolderUnreachable: the Pod of a holder with `lifetime: Pod` may be lost.
-/// - HolderAskedBack: such a holder is Revoking, which means that it was asked to release its claim.
+/// - HolderAskedBack: such a holder is Revoking.
 /// - ControllerSilent: the controller of a claim with `lifetime: UntilReleased` no longer renews the claim.
 void show_holders(const KindDeclaration& kind, const Primitive& primitive, const std::vector<KnownClaim*>& claims,
                   ShownStatus& shown);

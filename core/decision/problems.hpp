@@ -41,8 +41,8 @@ struct Problem {
 /// Returns the column PHASE of kondctl's tables. It also shows problems that an older operator omits from `notReady`.
 [[nodiscard]] std::string phase_column(const nlohmann::json& primitive, const KindDeclaration& kind);
 
-/// `shown` is the status to write. Sets its field notReady, which replaces the phase in the column PHASE, to a problem
-/// that neither field shows yet. Call it after explain_readiness(), when `shown` has all its conditions.
+/// Sets the field notReady of `shown` to a problem that neither this field nor the phase shows yet. Call it after
+/// explain_readiness(), when `shown` has all its conditions.
 void show_problem(ShownStatus& shown, const KindDeclaration& kind, const Primitive& primitive);
 
 }  // namespace konductor::core

@@ -47,7 +47,6 @@ Result<Plan> decide_on_chosen(const KindDeclaration& kind, Observation all, cons
 /// unit. The trial grants R and A, and lets B wait. The second run sees only A, and grants it. In the result, R waits
 /// as UnitsReserved, A is granted, B waits, and the state still has the one unit that R gets when it is confirmed.
 Result<Plan> decide_with_reservations(const KindDeclaration& kind, const Observation& observation) {
-  // Only a kind whose grants use their units up, as with a rate, has reservations.
   const auto reserving =
       kind.consumes() ? std::ranges::count(observation.claims, Intent::reserve, &ClaimFacts::intent) : 0;
   if (reserving == 0 || observation.max_grants == 0) return kind.decide(observation);
@@ -57,7 +56,6 @@ Result<Plan> decide_with_reservations(const KindDeclaration& kind, const Observa
   trial.max_grants = static_cast<std::uint32_t>(
       std::min<std::int64_t>(observation.max_grants + reserving, std::numeric_limits<std::uint32_t>::max()));
   auto plan = kind.decide(trial);
-  // A plan that asks for claims is incomplete. The caller then repeats the decision with more claims.
   if (!plan || plan->asks_for_claims()) return plan;
   // Step 2: turn each grant of a reserving claim into a wait.
   std::vector<bool> chosen(observation.claims.size());  // the claims that really get their grant

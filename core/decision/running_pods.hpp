@@ -8,7 +8,6 @@
 
 namespace konductor::core {
 
-/// The field selector of Pods that have not ended.
 inline constexpr const char* running_pods = "status.phase!=Succeeded,status.phase!=Failed";
 
 /// Lists one Pod that has not ended, if there is any in this namespace. An empty `label_selector` selects all Pods.

@@ -6,8 +6,6 @@
 #include <utility>
 #include <vector>
 
-// A *token* is the number of a grant, and grows with each grant. So the namespace with the lowest last token has waited
-// longest for its turn. The ledger, in the primitive's status, lists each new grant as *pending*.
 namespace konductor::core {
 namespace {
 
@@ -69,7 +67,7 @@ ClaimIndex::Ordered in_turn(const ClaimIndex::Ordered& claims, const std::map<st
 void note_turns(Ledger& ledger, std::int64_t last_token) {
   for (const auto& grant : ledger.pending) {
     if (grant.token <= last_token) continue;
-    std::string ns = grant.claim.substr(0, grant.claim.find('/'));  // `claim` is "namespace/name"
+    std::string ns = grant.claim.substr(0, grant.claim.find('/'));
     auto& token = ledger.served[std::move(ns)];
     token = std::max(token, grant.token);
   }
