@@ -9,8 +9,6 @@
 #include <fmt/format.h>
 #include <memory>
 
-// The host calls the function `describe` of the awaited kind's plugin, which returns the "facts" about a primitive
-// (facts.hpp). Two facts matter here: the availability, and the time at which it changes by itself.
 namespace konductor::core {
 namespace {
 
@@ -19,10 +17,8 @@ std::string cached_text(const CachedObject& object, const char* field) {
   return found == object.values.end() ? "{}" : found->second;
 }
 
-/// Returns an error message if the kind cannot be asked about this value.
 std::optional<std::string> find_awaited_value_problem(const AwaitableKind& kind, const std::string& value) {
   if (value.empty()) return std::nullopt;
-  // `value_word` is the kind's noun for a value that clients can wait for. It is empty if there is no such value.
   if (kind.facts.value_word.empty()) return "this kind takes no value";
   if (!kind.has_identity) return std::nullopt;
   if (const auto problem = find_expansion_problem(value))
@@ -30,7 +26,6 @@ std::optional<std::string> find_awaited_value_problem(const AwaitableKind& kind,
   return std::nullopt;
 }
 
-/// Rebuilds the primitive from its cached fields, and asks its plugin for the facts.
 Result<Facts> ask_kind(const AwaitableKind& kind, const kube::NamespacedName& name, const CachedObject& object,
                        std::string_view value, std::int64_t now) {
   using nlohmann::json;
@@ -74,11 +69,9 @@ void add_availability(ObservedObject& shown, const AwaitableKind& kind, const st
     shown.availability = {Answer::wrong_value, std::move(*problem)};
     return;
   }
-  // A key is compared as claims store it, which is without the prefix "verbatim:" that stored_text() removes.
   auto facts = ask_kind(kind, {ns, shown.name}, object, kind.has_identity ? stored_text(value) : value, now);
   if (!facts) {
     shown.availability = {Answer::no_answer, facts.error().detail};
-    // This code means that the plugin cannot be called at the moment, so the caller should ask again soon.
     if (facts.error().code == Errc::unavailable) shown.changes_at = now + retry_after_us;
     return;
   }

@@ -12,7 +12,6 @@
 /// A plugin can wait for a primitive of another kind. That kind's own plugin then says whether it is available.
 namespace konductor::core {
 
-/// The part of a KindDeclaration that add_availability() needs.
 struct AwaitableKind {
   kube::Resource resource;
   FactsDeclaration facts;

@@ -7,7 +7,6 @@ namespace konductor::core {
 void ListSize::see(const kube::ViewEvent& event) {
   using Kind = kube::ViewEvent::Kind;
   constexpr std::size_t sample_every = 16;  // measuring an object costs nearly as much as parsing it
-  // A list arrives as `begin`, one `apply` for each object, and `synced`. A later `apply` adds or changes an object.
   if (event.kind == Kind::begin) {
     *this = {};
     is_listing_ = true;

@@ -7,10 +7,6 @@
 
 #include <algorithm>
 
-// A list arrives as the event `begin`, one `apply` for each object, and `synced`. During a list, store_.target() is the
-// new set of objects that the list fills, while decisions still see the previous set, store_.objects(). Otherwise both
-// are the same set.
-//
 // Two independent limits protect the memory:
 // - Beyond max_objects, store_object() keeps only the names of new objects, and state() is `too_many`. `has_too_many_`
 //   stays set until a new list fits, even if objects are deleted meanwhile.
@@ -37,7 +33,6 @@ std::string text_of(const json& value) {
   return value.dump(/*indent=*/-1, ' ', /*ensure_ascii=*/false, json::error_handler_t::replace);
 }
 
-/// `owner` has the form KIND/NAME.
 bool is_owned_by(const json& object, const std::string& owner) {
   const json* owners = kube::find_path(object, "metadata.ownerReferences");
   if (owners == nullptr) return false;
@@ -81,7 +76,7 @@ bool CachedObjects::remove(const std::string& name) {
 ObjectWatch::ObjectWatch(WatchTarget target, const FieldNames& fields) : target_(std::move(target)) {
   for (const auto& field : fields) {
     std::optional<kube::JsonPath> path;
-    // A field in braces is a JSONPath. If it cannot be parsed, it is treated as a path with dots.
+    // A JSONPath that cannot be parsed is treated as a path with dots.
     if (field.starts_with('{'))
       if (auto parsed = kube::JsonPath::parse(field)) path = std::move(*parsed);
     fields_.emplace(field, std::move(path));
@@ -115,7 +110,7 @@ std::pair<std::string, std::size_t> ObjectWatch::largest() {
 }
 
 void ObjectWatch::evict(const std::string& field) {
-  if (field.empty()) {  // even the objects without fields are too large: give the watch up
+  if (field.empty()) {
     store_ = {};
     has_too_many_ = false;
     is_given_up_ = true;
@@ -168,7 +163,7 @@ CachedObject ObjectWatch::reduce(const json& whole) {
   return cached;
 }
 
-/// Stores an object, or only its name if there are too many objects. Returns whether the cache changed.
+/// Returns whether the cache changed.
 bool ObjectWatch::store_object(const std::string& name, const json& object) {
   CachedObjects& objects = store_.target();
   const auto known = objects.by_name.find(name);
@@ -201,7 +196,6 @@ ObjectWatch::Change ObjectWatch::on_event(const kube::ViewEvent& event) {
       if (!target_.owner.empty() && !is_owned_by(*event.object, target_.owner))  // it may have lost its owner
         return store_.is_listing() ? Change{} : drop(event);
       const bool changed = store_object(name, *event.object);
-      // finish_list() reports the changes of a list.
       if (store_.is_listing() || !changed) return {};
       if (has_too_many_) return {};  // decisions already see `too_many` instead of the objects
       has_too_many_ = objects().size() > max_objects;

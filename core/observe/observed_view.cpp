@@ -8,26 +8,21 @@
 #include <fmt/format.h>
 
 // The data flows through these steps:
-// 1. resolve() turns each dependency into a Tracked. If the dependency is valid and allowed, it is "watched", and
-//    `resolved.target` is the key of its group. Otherwise `resolved.refused` says why it has no watch.
-// 2. replace() adds the reader to that WatchGroup. The group has an ObjectWatch, which caches the fields that its
-//    readers need. For new fields it starts another ObjectWatch, whose target differs only in `serial`.
+// 1. resolve() turns each dependency into a Tracked. If it is watched, `resolved.target` is the key of its group.
+// 2. replace() adds the reader to that WatchGroup.
 // 3. `pool_` serves the ObjectWatches of all groups from fewer real watches. on_event() routes each event back.
 // 4. shown_to() builds the input of a decision from the caches.
 //
 // Three more mechanisms change what a decision sees:
 // - Deleted objects: a reader sees the last state of such an object until its decision is stored (remember_deleted).
-// - Limits: a field is "evicted" if it was dropped from a cache to save memory (evict_beyond_limit). A dependency gets
-//   `too_many` if it lacks such a field, if the input is too large, or if the quota lets no watch start.
+// - Limits: a dependency gets `too_many` if one of its fields was evicted (evict_beyond_limit), if the input is too
+//   large, or if the quota lets no watch start.
 // - Sharing: an object of another namespace looks absent unless it allows the reader's namespace (hides_all).
-//
-// In a WatchTarget, `ns` is the namespace of the objects, and `tenant` is the namespace of the readers.
 namespace konductor::core {
 namespace {
 
 using nlohmann::json;
 
-/// Returns the key of the WatchGroup that a watch belongs to.
 WatchTarget group_key(WatchTarget target) {
   target.serial = 0;
   return target;
@@ -37,7 +32,6 @@ std::string in_mebibytes(std::size_t bytes) {
   return std::to_string(bytes >> 20U) + " MiB";
 }
 
-/// Returns the values of these fields as one JSON object.
 std::string fields_as_json(const CachedObject& object, const FieldNames& fields) {
   std::string text = "{";
   for (const auto& field : fields) {
@@ -49,7 +43,6 @@ std::string fields_as_json(const CachedObject& object, const FieldNames& fields)
   return text + "}";
 }
 
-/// Returns a warning if the matches of one of these fields were truncated.
 std::optional<std::string> find_truncation_warning(const CachedObject& object, const FieldNames& fields) {
   const auto cut = std::ranges::find_first_of(object.cut, fields);
   if (cut == object.cut.end()) return std::nullopt;
@@ -57,7 +50,6 @@ std::optional<std::string> find_truncation_warning(const CachedObject& object, c
                      kube::JsonPath::max_matches);
 }
 
-/// Returns the RBAC rule that allows the operator to watch this resource.
 std::string rule_for(const kube::Resource& resource) {
   const auto group = resource.group.empty() ? "\"\"" : resource.group;
   return fmt::format("{{apiGroups: [{}], resources: [{}], verbs: [get, list, watch]}}", group, resource.plural);
@@ -73,15 +65,12 @@ ObservedView::Tracked ObservedView::resolve(const kube::NamespacedName& primitiv
   WatchTarget& target = tracked.resolved.target;
   target.object_name = dependency.object_name;
   target.tenant = primitive.ns;
-  // If `scope.shared` is null, decisions may see all namespaces, so no object has to allow the reader.
   tracked.is_shared = settings_.scope.shared != nullptr && !target.ns.empty() && target.ns != primitive.ns;
   if (tracked.is_shared) tracked.fields.insert(SharedObjects::list_field);
   if (kind_to_ask(tracked) != nullptr) tracked.fields.insert(availability_fields.begin(), availability_fields.end());
   return tracked;
 }
 
-/// Returns the kind whose plugin says whether the observed primitive is available. Returns null if the dependency does
-/// not ask that, or if no plugin has the type.
 const AwaitableKind* ObservedView::kind_to_ask(const Tracked& tracked) const {
   if (!tracked.dependency.awaited) return nullptr;
   const auto found = std::ranges::find(settings_.kinds, tracked.resolved.target.resource, &AwaitableKind::resource);
@@ -100,14 +89,14 @@ void ObservedView::forget(const kube::NamespacedName& primitive) {
   if (tracked_.contains(primitive)) replace(primitive, {});
 }
 
-/// Replaces a primitive's dependencies, and updates the watches. An unchanged dependency keeps its deleted objects.
+/// An unchanged dependency keeps its deleted objects.
 void ObservedView::replace(const kube::NamespacedName& primitive, TrackedList list) {
   auto& current = tracked_[primitive];
   const auto before = std::exchange(current, std::move(list));
   const auto is_same = [](const Tracked& lhs, const Tracked& rhs) {
     return lhs.resolved.is_watched() && lhs.resolved == rhs.resolved && lhs.dependency.id == rhs.dependency.id;
   };
-  std::set<WatchTarget> keys;  // of the groups that lose or gain a reader
+  std::set<WatchTarget> keys;
   for (const auto& old : before) {
     if (!old.resolved.is_watched()) continue;
     tenants_.at(primitive.ns).groups.at(old.resolved.target).remove({primitive, old.dependency.id});
@@ -131,11 +120,10 @@ void ObservedView::replace(const kube::NamespacedName& primitive, TrackedList li
   reconcile_pool();
 }
 
-/// Starts and ends the watches of this group. A group without readers is dropped.
+/// A group without readers is dropped.
 void ObservedView::reconcile(const WatchTarget& key) {
   Tenant& tenant = tenants_.at(key.tenant);
   WatchGroup& group = tenant.groups.at(key);
-  // WatchGroup::reconcile() returns true if another watch serves the readers now, which may show other objects.
   tenant.cached_bytes -= group.bytes();
   if (group.reconcile(pool_, serial_))
     for (const auto& reader : group.readers())
@@ -159,7 +147,6 @@ ObservedView::Primitives ObservedView::on_event(const WatchTarget& target, const
   return take_moved();
 }
 
-/// Passes an event to its group, and notes in `affected_` the primitives whose input may have changed.
 void ObservedView::deliver(const WatchTarget& target, const kube::ViewEvent& event) {
   const auto key = group_key(target);
   const auto found = tenants_.find(key.tenant);
@@ -182,7 +169,6 @@ void ObservedView::deliver(const WatchTarget& target, const kube::ViewEvent& eve
   evict_beyond_limit(tenant);
 }
 
-/// Evicts the largest field among all caches of the tenant, until these caches fit into max_tenant_bytes.
 void ObservedView::evict_beyond_limit(Tenant& tenant) {
   while (tenant.cached_bytes > max_tenant_bytes) {
     std::vector<ObjectWatch*> watches;
@@ -284,7 +270,7 @@ const ObservedView::TrackedList& ObservedView::tracked_by(const kube::Namespaced
   return found == tracked_.end() ? none : found->second;
 }
 
-/// Returns the group that serves the dependency. Call this only if `tracked.resolved.is_watched()` is true.
+/// Call this only if `tracked.resolved.is_watched()` is true.
 const WatchGroup& ObservedView::group_of(const Tracked& tracked) const {
   return tenants_.at(tracked.resolved.target.tenant).groups.at(tracked.resolved.target);
 }
@@ -371,7 +357,6 @@ kube::MonoTime ObservedView::retry_evicted(const kube::NamespacedName& primitive
   return next;
 }
 
-/// Returns whether a primitive of the namespace `ns` may see this object.
 bool ObservedView::may_see(const std::string& ns, const Tracked& tracked, const CachedObject& object) const {
   return !tracked.is_shared || settings_.scope.shared->lets_in(object, ns);
 }
@@ -398,8 +383,7 @@ bool ObservedView::update_hidden(const Reader& reader, const std::string& ns) {
   return is_or_was_visible;
 }
 
-/// Returns the entry that says why a dependency has no object. `ns` is the primitive's namespace. The entry must not
-/// reveal whether an object exists that does not allow `ns`.
+/// `ns` is the primitive's namespace. The result must not reveal whether an object exists that does not allow `ns`.
 ObservedObject ObservedView::explain_absence(const std::string& ns, const Tracked& tracked) const {
   ObservedObject entry{
       tracked.resolved.refused, tracked.dependency.id, tracked.dependency.object_name, /*uid=*/{}, /*json=*/{},
@@ -434,7 +418,6 @@ ObservedObject ObservedView::explain_absence(const std::string& ns, const Tracke
   return entry;
 }
 
-/// Appends to `all` the dependency's objects that a primitive in `ns` may see, or else the entry of explain_absence().
 void ObservedView::show(const std::string& ns, const Tracked& tracked, kube::WallTime now, Texts& texts,
                         std::vector<ObservedObject>& all) const {
   const auto has_added_none = [&all, before = all.size()] { return all.size() == before; };

@@ -26,9 +26,8 @@ namespace konductor::core {
 
 /// A cache of the objects that plugins ask to see in their decisions. It does no I/O: the caller runs one watch for
 /// each of targets(), and runs API discovery while seeks_types() is true.
-/// - A *dependency* is a primitive's request for one object or a selection. The primitive is then a *reader*.
-/// - A *group* is the readers of the same objects in one namespace, with the watches that serve them.
-/// - A *tenant* is the primitives of one namespace. They share cached objects, and the limits on memory and watches.
+///
+/// A *tenant* is the primitives of one namespace. They share cached objects, and the limits on memory and watches.
 class ObservedView {
  public:
   static constexpr std::size_t max_input_bytes = ObjectWatch::max_bytes;  // of one decision

@@ -6,8 +6,8 @@
 
 namespace konductor::core {
 
-/// A plugin's decision (its plan) can ask to see other objects: its dependencies. This class delays the plan until they
-/// are cached, or a timeout has passed. Otherwise each restart would briefly publish a decision made without them.
+/// Delays a plan until its dependencies are cached, or a timeout has passed. Otherwise each restart would briefly
+/// publish a decision made without them.
 class PendingDependencies {
  public:
   enum class Next {
@@ -29,7 +29,6 @@ class PendingDependencies {
     return Next::carry_out;
   }
 
-  /// Returns the deadline for Next::wait. Decide again then.
   [[nodiscard]] kube::MonoTime until() const { return since_ + timeout; }
 
  private:

@@ -4,12 +4,9 @@
 #include <fmt/format.h>
 #include <utility>
 
-// A result with the state `present` means only that the dependency may be watched, not that its object exists. Each
-// other state is a refusal. The targets here have no object name, because the caller adds that name.
 namespace konductor::core {
 namespace {
 
-/// Returns whether one of the names, which are written as on a command line, means this resource in any version.
 bool is_among(const kube::Resource& resource, const std::vector<std::string>& names, const kube::ApiCatalogue& types) {
   return std::ranges::any_of(names, [&](const std::string& name) {
     const auto named = types.find({{}, {}, name});

@@ -22,9 +22,9 @@ struct ObservationScope {
   bool secrets = false;  // decisions may see the metadata and the keys of Secrets, but never their values
 };
 
-/// The watch that serves a Dependency (a plugin's request to see other objects), or the reason why it gets none.
+/// The watch that serves a Dependency, or the reason why it gets none.
 struct ResolvedDependency {
-  ObservedState refused = ObservedState::present;  // `present`: not refused
+  ObservedState refused = ObservedState::present;  // `present`: it may be watched, whether or not it exists
   std::string message;                             // why the dependency is refused
   WatchTarget target;                              // the watch, without the name of the object
   FoundType type = {};

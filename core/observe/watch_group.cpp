@@ -2,9 +2,6 @@
 
 #include <algorithm>
 
-// A watch "has" the fields that it was started for, and "has a result" once its first list is complete or was refused.
-// It is "incomplete" if it had too many objects to cache their fields, and the objects would fit now. Each ObjectWatch
-// is only a cache: the WatchPool provides the real watch that feeds it.
 namespace konductor::core {
 namespace {
 
@@ -44,7 +41,6 @@ std::vector<Reader> WatchGroup::readers() const {
 bool WatchGroup::reconcile(WatchPool& pool, std::uint32_t& serial) {
   FieldNames fields;
   for (const auto& [field, count] : readers_by_field_) fields.insert(fields.end(), field);
-  // Drop each watch that a later one replaces, or all of them if no reader is left.
   const auto before = watches_.size();
   for (auto at = watches_.begin(); at != watches_.end();) {
     const auto replaces = [&](const ObjectWatch& later) {
@@ -55,7 +51,6 @@ bool WatchGroup::reconcile(WatchPool& pool, std::uint32_t& serial) {
   }
   const bool has_replaced_watch = watches_.size() < before && is_read();
 
-  // Start a new watch if no watch serves all fields, or if retry() has asked for a new list.
   const auto serves = [&](const ObjectWatch& watch) { return watch.has(fields) && !watch.is_incomplete(); };
   // Only one watch lists at a time. The next one then gets all fields that were added in the meantime.
   const bool may_start = is_read() && (watches_.empty() || watches_.back().has_result());
@@ -66,8 +61,8 @@ bool WatchGroup::reconcile(WatchPool& pool, std::uint32_t& serial) {
     must_list_ = false;
   }
 
-  // Tell the pool which watches were added and removed. A watch that was given up for its size needs no more events. It
-  // stays in `watches_`, so that its readers see `too_many`.
+  // A watch that was given up for its size needs no more events. It stays in `watches_`, so that its readers see
+  // `too_many`.
   std::set<WatchTarget> needed;
   for (const auto& watch : watches_)
     if (!watch.is_given_up()) needed.insert(watch.target());

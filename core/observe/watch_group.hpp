@@ -16,7 +16,7 @@
 
 namespace konductor::core {
 
-/// One primitive's request to see other objects.
+/// A *reader* is a primitive with one of its dependencies.
 struct Reader {
   kube::NamespacedName primitive;
   std::string dependency_id;

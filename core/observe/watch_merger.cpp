@@ -5,12 +5,8 @@
 
 #include <utility>
 
-// A list arrives as the event `begin`, one `apply` for each object, and `synced`. The event `progress` is a bookmark,
-// and a watch retries by itself after `failed`.
-//
-// add(), remove() and route() update the Family of a member, which is all members that can share one watch. Only
-// reconcile() starts watches. Each member is in exactly one of four states: it is in `queued`, is in `parked`, has an
-// `own` watch, or `is_merged`.
+// Only reconcile() starts watches. Each member is in exactly one of four states: it is in `queued`, is in `parked`, has
+// an `own` watch, or `is_merged`.
 //
 // A member changes from its own watch to the shared watch without missing or repeating an event. Two rules ensure this:
 // 1. A member is merged only when its `version` has reached `must_reach`. Its own watch has then delivered everything
@@ -39,7 +35,7 @@ bool is_about_object(const kube::ViewEvent& event) {
 
 }  // namespace
 
-/// Returns the target of the shared watch that can serve `target`. It is the key of `families_`.
+/// Returns the target of the shared watch that can serve `target`.
 WatchTarget WatchMerger::family_of(WatchTarget target) const {
   target.object_name.clear();
   target.owner.clear();
@@ -68,7 +64,6 @@ void WatchMerger::remove(const WatchTarget& member) {
   family.parked.erase(member);
 }
 
-/// Notes that the own watch is no longer in its first list, so it no longer counts against `max_starting`.
 void WatchMerger::finish_starting(Family& family, OwnWatch& watch) {
   if (!watch.is_starting) return;
   watch.is_starting = false;
@@ -76,7 +71,7 @@ void WatchMerger::finish_starting(Family& family, OwnWatch& watch) {
   if (watch.is_batch) family.is_batch_starting = false;
 }
 
-/// Takes the member off its own watch, if it has one. The watch stops with its last member.
+/// The watch stops with its last member.
 void WatchMerger::leave_own(Family& family, const WatchTarget& target, Member& member) {
   if (!member.own) return;
   const auto watch = family.own.find(*member.own);
@@ -95,7 +90,6 @@ bool WatchMerger::may_start_own(const Family& family) const {
   return family.own.size() < settings_.max_own;
 }
 
-/// Returns whether one list of the namespace serves the queued members better than a list for each.
 bool WatchMerger::should_share_list(const Family& family) const {
   // A list of the whole cluster would let the objects of one namespace delay the members of all others.
   if (settings_.across_namespaces || family.queued.size() <= settings_.threshold) return false;
@@ -107,7 +101,6 @@ bool WatchMerger::should_share_list(const Family& family) const {
   return cost_in_single_lists <= family.queued.size();
 }
 
-/// Adds the target with a new serial to the watches that reconcile() returns. Returns that new target.
 WatchTarget WatchMerger::start(WatchTarget target, std::uint32_t& serial) {
   target.serial = ++serial;
   return changes_.start.emplace_back(std::move(target));
@@ -157,7 +150,6 @@ WatchMerger::Changes WatchMerger::reconcile(std::uint32_t& serial) {
       family.version = 0;
       family.size = {};
     }
-    // Parked members try again once the shared watch works or has stopped.
     if (!family.shared || family.state == State::watching) family.queued.merge(family.parked);
     start_queued(key, family, serial);
     if (family.members.empty()) families_.erase(key);
@@ -181,7 +173,6 @@ std::vector<WatchTarget> WatchMerger::route(const WatchTarget& source, const kub
   return {};
 }
 
-/// Handles an event of an own watch that has a single member. Returns this member.
 std::vector<WatchTarget> WatchMerger::on_own_event(Family& family, const WatchTarget& source,
                                                    const kube::ViewEvent& event) {
   OwnWatch& watch = family.own.at(source);
@@ -199,7 +190,6 @@ std::vector<WatchTarget> WatchMerger::on_own_event(Family& family, const WatchTa
   return {target};
 }
 
-/// Returns the members of the batch that get this event.
 std::vector<WatchTarget> WatchMerger::on_batch_event(Family& family, const WatchTarget& source,
                                                      const kube::ViewEvent& event) {
   OwnWatch& batch = family.own.at(source);

@@ -3,7 +3,6 @@
 namespace konductor::core {
 namespace {
 
-/// Passes the watches that one stage starts and stops to the next stage, which is a WatchMerger or the WatchQuota.
 template <class Next>
 void pass_on(const WatchMerger::Changes& changes, Next& next) {
   for (const auto& target : changes.stop) next.remove(target);
