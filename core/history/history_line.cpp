@@ -15,7 +15,7 @@
 namespace konductor::core {
 namespace {
 
-constexpr std::size_t max_value_bytes = 1024;  // longer strings are cut
+constexpr std::size_t max_value_bytes = 1024;
 
 template <class Value>
 struct LineField {
@@ -116,10 +116,9 @@ FieldRead read_exported_number(std::string_view value, Number& number) {
   return error == std::errc{} && rest == value.data() + value.size() ? FieldRead::taken : FieldRead::malformed;
 }
 
-/// Returns the units that the claim requests, which is normally spec.units. Some claims only report units that were
-/// already spent. For such a claim, returns the value of the claim field that a command's spent_units_flag() sets.
+/// Some claims only report units that were already spent. For such a claim, returns the value of the claim field that a
+/// command's spent_units_flag() sets.
 std::int64_t requested_units(const Claim& claim, const KindDeclaration& kind) {
-  // Only a kind whose grants use their units up, as with a rate, has such claims.
   if (!kind.consumes()) return claim.spec.units;
   for (std::size_t i = 0; i < std::min(kind.claim_fields.size(), claim.spec.fields.size()); ++i) {
     const FieldValue& value = claim.spec.fields[i];
@@ -149,12 +148,11 @@ HistoryLine identity_line(const Claim& claim, const KindDeclaration& kind) {
                    .holder = claim.spec.holder,
                    .pod = claim.spec.pod_name,
                    .key = std::string(identity_of(claim, kind))};
-  // `claim_fields` has the fields that the plugin declares, and `spec.fields` has their values in the same order.
   for (std::size_t i = 0; i < std::min(kind.claim_fields.size(), claim.spec.fields.size()); ++i) {
     const FieldDeclaration& field = kind.claim_fields[i];
     if (field.choices.empty() || claim.spec.fields[i].text.empty()) continue;
     if (!line.options.empty()) line.options += ',';
-    const std::string name = field.path.substr(field.path.find('.') + 1);  // "spec.mode" becomes "mode"
+    const std::string name = field.path.substr(field.path.find('.') + 1);
     line.options += name + "=" + claim.spec.fields[i].text;
   }
   return line;
@@ -164,10 +162,10 @@ void add_terms(HistoryLine& line, const Claim& claim, const KindDeclaration& kin
   // A claim holds no units while it waits, after it has ended, or if its grant has used the units up.
   line.units = claim.status.held_units > 0 ? claim.status.held_units : requested_units(claim, kind);
   line.requested_at = kube::WallTime{kube::Duration{claim.spec.requested_at}};
-  if (claim.status.granted_at.empty()) return;  // never granted
+  if (claim.status.granted_at.empty()) return;
   line.item = claim.status.given;
   line.token = claim.status.token;
-  if (claim.status.granted_time != 0) {  // microseconds; 0: only the string is known
+  if (claim.status.granted_time != 0) {
     line.granted_at = kube::WallTime{kube::Duration{claim.status.granted_time}};
   } else if (const auto time = kube::parse_rfc3339(claim.status.granted_at)) {
     line.granted_at = *time;

@@ -48,7 +48,7 @@ struct HistoryLine {
   std::string options = {};  // the claim's fields that have a list of choices: "mode=Write"
   std::string item = {};     // the value that came with the grant, such as an account
   std::int64_t units = 0;
-  std::int64_t token = 0;  // fencing token
+  std::int64_t token = 0;
   std::optional<kube::WallTime> requested_at = {};
   std::optional<kube::WallTime> granted_at = {};
   std::string end = {};  // how the claim ended: end_released, end_withdrawn or its phase
