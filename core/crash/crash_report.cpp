@@ -8,7 +8,6 @@
 namespace konductor::core {
 namespace {
 
-/// Collects lines in a buffer of a fixed size.
 class Lines {
  public:
   explicit Lines(std::span<char> buffer) : buffer_(buffer) {}

@@ -17,7 +17,6 @@ const Type* pointer_at(std::uintptr_t address) {
   return reinterpret_cast<const Type*>(address);  // NOLINT(performance-no-int-to-ptr): the loader keeps numbers
 }
 
-/// An ELF file as the loader has mapped it.
 struct MappedFile {
   std::uintptr_t header = 0;  // the address of the ELF header
   std::uintptr_t bias = 0;    // what the loader has added to the addresses in the file
@@ -46,7 +45,7 @@ struct MappedFile {
         const std::uintptr_t owner = at + sizeof(ElfNoteHeader);
         const std::uintptr_t content = owner + padded(note.n_namesz);
         at = content + padded(note.n_descsz);
-        if (at > end) break;  // the note does not fit into its segment
+        if (at > end) break;
         const bool is_build_id = note.n_type == NT_GNU_BUILD_ID && note.n_namesz == sizeof(ELF_NOTE_GNU) &&
                                  std::memcmp(pointer_at<char>(owner), ELF_NOTE_GNU, sizeof(ELF_NOTE_GNU)) == 0;
         if (is_build_id) return {pointer_at<std::byte>(content), note.n_descsz};

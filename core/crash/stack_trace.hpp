@@ -25,9 +25,9 @@ class StackTrace {
  private:
   static constexpr std::size_t max_handler_frames = 16;
 
-  mcontext_t registers_{};          // as the signal has found them
-  std::uintptr_t interrupted_ = 0;  // the address of the interrupted instruction
-  std::uintptr_t walk_start_ = 0;   // the first address in `walked_` that does not belong to the signal handler
+  mcontext_t registers_{};  // as the signal has found them
+  std::uintptr_t interrupted_ = 0;
+  std::uintptr_t walk_start_ = 0;  // the first address in `walked_` that does not belong to the signal handler
   std::array<const void*, max_handler_frames + max_frames> walked_{};
   std::array<std::uintptr_t, max_frames> addresses_{};
 };
