@@ -26,14 +26,8 @@
 // shut_down(), which stops the work and the election, and then finish(), which stops the event loop.
 //
 // The process also detects a restore of etcd from a backup, after which etcd may have forgotten grants whose work still
-// runs. The sign is a resourceVersion that goes back. With an election, the elector checks the version of its Lease.
-// Without an election, detect_restore() polls. Both report a kube::Restore to on_restore():
-// - none: this is the only state in which the process may write.
-// - suspected: the API server may only be lagging, so the process pauses.
-// - proven: the process writes nothing until a person removes an annotation from the election's Lease, or restarts a
-//   process that has no election.
-// - acknowledged: a person has removed that annotation. The process exits, because its caches are older than the
-//   restore.
+// runs. With an election, the elector checks the version of its Lease. Without an election, detect_restore() polls.
+// Both report a kube::Restore to on_restore().
 namespace konductor::core {
 namespace {
 
@@ -41,11 +35,10 @@ namespace asio = boost::asio;
 
 constexpr std::size_t election_connections = 2;
 
-/// Returns the namespace of the election's Lease. `access` has the namespace of the Pod or of the kubeconfig.
 std::string election_namespace(const ControllerOptions& options, const kube::ClusterAccess& access) {
   if (!options.leader_elect_namespace.empty()) return options.leader_elect_namespace;
   if (!access.ns.empty()) return access.ns;
-  return lock_namespace;  // the constant "konductor-system"
+  return lock_namespace;
 }
 
 kube::ElectorSettings election_settings(const ControllerOptions& options, const kube::ClusterAccess& access,
@@ -61,8 +54,8 @@ kube::ElectorSettings election_settings(const ControllerOptions& options, const 
   settings.retry_period = options.retry_period;
   // docs/backup.md restores etcd with --bump-revision, and restarts only the operator. The Job and Pod controllers may
   // keep running, because they start no work that the operator has not granted.
-  const bool is_operator = process.lock == lock_name;  // `lock_name` is the name of the operator's election
-  settings.accepts_bump = !is_operator;                // whether to keep running after such a restore
+  const bool is_operator = process.lock == lock_name;
+  settings.accepts_bump = !is_operator;
   return settings;
 }
 
@@ -87,10 +80,10 @@ Result<void> ControllerProcess::run(const kube::Environment& environment) {
   auto client = kube::KubeClient::create(context_.get_executor(), *access, environment, transport);
   if (!client) return client.error();
   client_ = std::move(*client);
-  client_->adapt_to_overload();  // after a 429, the client sends fewer requests at a time
+  client_->adapt_to_overload();
   // The election has its own connections, so that a renewal never waits behind other requests.
   election_client_ = client_->sibling(context_.get_executor(), election_connections);
-  election_client_->take_precedence_over(*client_);  // a 429 for the election slows down `client_` instead
+  election_client_->take_precedence_over(*client_);
   spdlog::info("API server {}", client_->origin());
   if (options_.metrics_address != "off") {
     const auto served = serve_probes();
@@ -242,7 +235,7 @@ void ControllerProcess::shut_down() {
   stopping_ = true;
   stop();
   if (elector_) {
-    elector_->stop();  // releases the Lease, and then finish() is called
+    elector_->stop();
   } else {
     finish();
   }

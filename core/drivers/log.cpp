@@ -24,7 +24,6 @@ constexpr std::size_t log_capacity_bytes = std::size_t{4} << 20U;  // about 8,00
 constexpr std::size_t max_message_bytes = 65536;
 constexpr std::size_t max_plugin_line_bytes = 4096;
 
-/// Returns `text` as a quoted JSON string, in which invalid UTF-8 is replaced.
 std::string json_literal_of(const std::string& text) {
   return kube::visible_json(
       nlohmann::json(text).dump(/*indent=*/-1, ' ', /*ensure_ascii=*/false, nlohmann::json::error_handler_t::replace));

@@ -62,8 +62,6 @@ struct LogWriter::Queue {
   std::uint64_t unreported = 0;  // dropped lines that no notice has counted yet
 };
 
-/// The loop of the writing thread. It takes all queued lines, writes them without holding the lock, and then writes a
-/// notice if lines were dropped. It returns when the queue is closed and empty.
 void LogWriter::Queue::run() {
   std::unique_lock lock(mutex);
   while (true) {

@@ -4,7 +4,6 @@
 
 namespace konductor::core {
 
-/// Returns the settings of the watch that feeds a NamespaceView with the labels of all namespaces.
 inline kube::WatchSettings namespace_watch() {
   kube::WatchSettings settings;
   settings.resource = {"", "v1", "namespaces"};

@@ -30,10 +30,10 @@ kube::WatchSettings settings_of(const WatchTarget& target, kube::WatchSettings s
   settings.resource = target.resource;
   settings.ns = target.ns;
   settings.label_selector = target.label_selector;
-  settings.by_page = true;  // deliver each page of a list as it arrives
+  settings.by_page = true;
   // Do not fetch a Secret's data unless a plugin needs its keys.
   settings.metadata_only = is_secrets(target.resource) && !target.with_secret_keys;
-  settings.whole_metadata = true;  // otherwise `metadata_only` keeps only the name, namespace, UID and version
+  settings.whole_metadata = true;
   settings.object_name = target.object_name;
   if (!target.object_name.empty()) settings.field_selector = "metadata.name=" + target.object_name;
   return settings;

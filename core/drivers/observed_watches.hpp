@@ -15,9 +15,9 @@
 
 namespace konductor::core {
 
-/// Does the I/O for an ObservedView, the cache of other Kubernetes objects that plugins read, such as a Job to wait
-/// for. It runs a watch for each target, and polls API discovery while the view has type names to resolve. The client
-/// must outlive this object, and this object must live until is_idle() or until the event loop has ended.
+/// Does the I/O for an ObservedView. It runs a watch for each target, and polls API discovery while the view has type
+/// names to resolve. The client must outlive this object, and this object must live until is_idle() or until the event
+/// loop has ended.
 class ObservedWatches {
  public:
   struct Consumer {
