@@ -36,8 +36,8 @@ constexpr const char* unexpanded_text = R"(\$[A-Z_][A-Z0-9_]+\b|\$\([A-Z0-9_]+\)
 }  // namespace
 
 /// With foreground deletion, the garbage collector deletes a claim as soon as its Pod begins to terminate. The next
-/// holder would then start while the Pod still works. A claim is held in the phases Granted and Revoking. A claim with
-/// the lifetime UntilReleased is exempt: the operator does not expire it with its Pod, so it could never be deleted.
+/// holder would then start while the Pod still works. A claim with the lifetime UntilReleased is exempt: the operator
+/// does not expire it with its Pod, so it could never be deleted.
 std::vector<json> held_claims_policy(std::span<const KindDeclaration> kinds) {
   json rules = json::array();
   for (const auto& kind : kinds)

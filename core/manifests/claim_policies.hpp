@@ -13,8 +13,8 @@ namespace konductor::core {
 /// Keeps the garbage collector from deleting a claim that its Pod still holds.
 std::vector<nlohmann::json> held_claims_policy(std::span<const KindDeclaration> kinds);
 
-/// Warns if a new claim's key (its identity_field) has decomposed Unicode or an unexpanded variable. It refuses
-/// nothing, because clients of previous releases may use such values.
+/// Warns if a new claim's key has decomposed Unicode or an unexpanded variable. It refuses nothing, because clients of
+/// previous releases may use such values.
 std::vector<nlohmann::json> key_hints(std::span<const KindDeclaration> kinds);
 
 }  // namespace konductor::core

@@ -9,9 +9,6 @@
 #include <set>
 #include <sstream>
 
-// Which rules a claim gets depends on what its kind declares. A kind either grants its claims, or only counts them.
-// Many of the host's fields exist only for some kinds: `offers_X()` says that the kind has the host's field X, and
-// `own_X` says that the plugin declares a field X with a meaning of its own.
 namespace konductor::core {
 namespace {
 
@@ -28,13 +25,10 @@ std::string in_cel(const std::string& field) {
   return reserved.contains(field) ? "__" + field + "__" : field;
 }
 
-/// Returns a CEL rule: the field cannot be removed.
 std::string cannot_be_removed(const std::string& field) {
   return fmt::format("!has(oldSelf.{0}) || has(self.{0})", field);
 }
 
-/// Returns the fields of a claim's spec that can never change. They include all fields that the plugin declares.
-/// `primitive_field` has the name of the claim's primitive, and `units_field` the number of units that it requests.
 std::set<std::string> immutable_fields(const KindDeclaration& kind) {
   std::set<std::string> fields = {kind.primitive_field, "pod", "holder", "requestedAt"};
   if (kind.mode == Mode::granted) fields.insert("wait");
@@ -76,7 +70,6 @@ void add_pending_only_rules(std::vector<PlacedRule>& rules, bool with_lifetime) 
   }
 }
 
-/// A holder sets spec.successor to hand its grant over to a waiting claim.
 /// This rule avoids oldSelf, because Kubernetes skips rules with oldSelf when an object is created.
 void add_successor_rule(std::vector<PlacedRule>& rules) {
   rules.push_back(
@@ -92,7 +85,6 @@ void add_write_once_rules(std::vector<PlacedRule>& rules, const std::string& fie
   rules.push_back({"status", cannot_be_removed(field), message});
 }
 
-/// A holder reports the result of its work in spec.outcome. The operator records it, and sets the phase Finished.
 void add_outcome_rules(std::vector<PlacedRule>& rules) {
   const std::string once_message = "spec.outcome cannot be changed once it is set";
   rules.push_back({"spec.outcome", unchanged, once_message});
@@ -110,11 +102,9 @@ void add_outcome_rules(std::vector<PlacedRule>& rules) {
                    "the phase Finished is final; delete this claim and create a new one"});
 }
 
-/// Adds the rules of three optional features: outcomes, values in grants, and the identity_field, which has a key that
-/// tells a holder's claims apart.
 void add_trait_rules(std::vector<PlacedRule>& rules, const KindDeclaration& kind) {
   if (kind.has_outcomes()) add_outcome_rules(rules);
-  if (!kind.given_word.empty()) add_write_once_rules(rules, "given", "granted");  // grants carry a value
+  if (!kind.given_word.empty()) add_write_once_rules(rules, "given", "granted");
   if (kind.identity_field.empty()) return;
   const std::string path = "spec." + kind.identity_field;
   rules.push_back({path, fmt::format("size(self) > 0 && size(bytes(self)) <= {}", max_identity_bytes),
@@ -134,7 +124,7 @@ json::json_pointer rules_at(const std::string& path) {
 }  // namespace
 
 std::vector<PlacedRule> claim_rules(const KindDeclaration& kind, const json& spec) {
-  const bool granted = kind.mode == Mode::granted;  // otherwise the kind only counts its claims
+  const bool granted = kind.mode == Mode::granted;
   std::vector<PlacedRule> rules;
   add_immutable_spec_rules(rules, kind, spec);
   if (granted) add_pending_only_rules(rules, kind.offers_lifetime());
@@ -154,7 +144,6 @@ std::vector<PlacedRule> claim_rules(const KindDeclaration& kind, const json& spe
                      "a claim with lifetime Pod must name its Pod in spec.pod"});
   }
   add_trait_rules(rules, kind);
-  // status.participant says whom a claim counts for, such as a Job, so that a retried Pod is counted only once.
   if (!kind.participant_field.empty()) add_write_once_rules(rules, "participant", "known");
   // Kinds that grant claims have status.primitiveUID too, but there the operator may replace it: see bind_to_none().
   if (!granted && kind.offers_namespaces()) add_write_once_rules(rules, "primitiveUID", "recorded");

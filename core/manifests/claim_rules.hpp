@@ -24,7 +24,6 @@ struct PlacedRule {
 /// rules at each write, and each step of a path copies the schemas of all sibling fields (Structural.Properties).
 [[nodiscard]] std::vector<PlacedRule> claim_rules(const KindDeclaration& kind, const nlohmann::json& spec);
 
-/// Adds the rules to the claim's schema.
 void add_rules_to_schema(nlohmann::json& schema, const std::vector<PlacedRule>& rules);
 
 /// If `served`, the schema in the cluster, lacks one of the rules, returns the message of the first such rule.

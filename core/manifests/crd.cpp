@@ -14,15 +14,11 @@
 #include <fmt/format.h>
 #include <utility>
 
-// This file builds the CRDs. served_schema.cpp has the functions of crd.hpp that examine a CRD of the cluster.
-// Each schema, rule and column comes either from the plugin's declaration, or from the host. A ResourceRole selects one
-// of a kind's two CRDs: that of its primitives, or that of its claims.
 namespace konductor::core {
 namespace {
 
 using nlohmann::json;
 
-/// Makes the schema of `spec` or `status` from the host's properties and the plugin's.
 json section_schema(const std::string& description, json properties, const std::string& fragment_text,
                     json required = json::array()) {
   const std::string text = fragment_text.empty() ? "{}" : fragment_text;
@@ -48,9 +44,8 @@ json plugin_rules(const KindDeclaration& kind, ResourceRole role) {
 
 constexpr const char* phase_path = ".status.phase";
 
-/// Returns the column's path. The column of a primitive's phase shows `notReady` instead, if that is set: the path
-/// matches both fields, and the API server prints the first match. The operator writes a primitive's most urgent
-/// problem into status.notReady, unless the plugin declares a field of that name itself (`own_not_ready`).
+/// The column of a primitive's phase shows `notReady` instead, if that is set: the path matches both fields, and the
+/// API server prints the first match.
 std::string path_of(const ColumnDeclaration& column, const KindDeclaration& kind) {
   const bool is_phase_column = column.role == ResourceRole::primitive && column.json_path == phase_path;
   if (!is_phase_column || kind.own_not_ready) return column.json_path;
@@ -100,10 +95,9 @@ json root_schema(const std::string& description, json spec, json status, json ru
   return schema;
 }
 
-/// Returns the whole CRD. `selectable` lists the fields that a field selector may use.
+/// `selectable` lists the fields that a field selector may use.
 json definition(const KindDeclaration& kind, ResourceRole role, json schema, json columns, json selectable) {
   const Names& names = role == ResourceRole::claim ? kind.claim : kind.names;
-  // These annotations say which plugin the CRD comes from, and for claims, which CRD their primitives have.
   json origin = {{plugin_annotation, kind.plugin_name}, {plugin_version_annotation, kind.plugin_version}};
   if (role == ResourceRole::claim) origin[claims_of_annotation] = crd_name(kind.names, kind.group);
   json crd_names = {{"kind", names.kind},
@@ -137,8 +131,8 @@ std::string upper(std::string text) {
   return text;
 }
 
-/// Gives the schema `status` a default value, because generic tools treat an object without a status as ready. The
-/// schema gets no default if the plugin requires fields in it, which the default would lack.
+/// Generic tools treat an object without a status as ready, so the schema `status` needs a default value. It gets none
+/// if the plugin requires fields in it, which the default would lack.
 void set_default(json& status, json value) {
   if (!status.contains("required")) status["default"] = std::move(value);
 }
@@ -152,7 +146,6 @@ json initial_claim_status() {
   return {{"conditions", json::array({std::move(ready)})}};
 }
 
-/// Returns the plugin's columns, and then the host's, unless the plugin shows the same field.
 json claim_columns(const KindDeclaration& kind) {
   json columns = plugin_columns(kind, ResourceRole::claim);
   const auto add = [&columns](json entry) {
@@ -169,7 +162,7 @@ json claim_columns(const KindDeclaration& kind) {
   add(column("HOLDER", "string", ".spec.holder", "Name of the holder"));
   if (kind.mode == Mode::granted) add(column("TOKEN", "integer", ".status.token", "Fencing token"));
   columns.push_back(age_column());
-  // The column REASON follows the column of the phase, which may be the plugin's own. add() has ensured that it exists.
+  // add() has ensured that a column of the phase exists, which may be the plugin's own.
   const auto phase = std::ranges::find(columns, json(phase_path), [](const json& shown) { return shown["jsonPath"]; });
   columns.insert(phase + 1, column("REASON", "string", R"(.status.conditions[?(@.reason!="Granted")].reason)",
                                    "Reason why the claim waits, is asked to leave, or has ended"));
@@ -217,8 +210,7 @@ json claim_crd(const KindDeclaration& kind) {
       root_schema(kind.claim_description, std::move(spec), std::move(status), plugin_rules(kind, ResourceRole::claim));
   add_rules_to_schema(schema, rules);
   json selectable = json::array({{{"jsonPath", ".spec." + kind.primitive_field}}, {{"jsonPath", ".status.phase"}}});
-  // The identity_field has a claim's key. A client can select by it to find the holder of one key. A kind that consumes
-  // its units, as a rate does, has no holders.
+  // A client can select by the key to find its holder. A kind that consumes its units has no holders.
   if (!kind.identity_field.empty() && kind.identity_field != kind.primitive_field && !kind.consumes())
     selectable.push_back(json::object({{"jsonPath", ".spec." + kind.identity_field}}));
   return definition(kind, ResourceRole::claim, std::move(schema), claim_columns(kind), selectable);

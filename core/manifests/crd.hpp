@@ -12,8 +12,8 @@
 
 namespace konductor::core {
 
-/// Builds the CRD of a kind's primitives. To the plugin's fields it adds those of the *host* (the operator), such as
-/// the conditions and status.ledger, the log of grants. `kind` must have passed check_kind_declaration().
+/// Builds the CRD of a kind's primitives, from the plugin's fields and the host's. `kind` must have passed
+/// check_kind_declaration().
 nlohmann::json primitive_crd(const KindDeclaration& kind);
 /// The same for its claims, with the rules of claim_rules(). The kind must have claims.
 nlohmann::json claim_crd(const KindDeclaration& kind);

@@ -28,7 +28,6 @@ std::optional<WaiterTest> waiter_test(const KindDeclaration& kind) {
     return WaiterTest{count + " <= 0",
                       fmt::format("' has ' + string({0}) + ' waiting claim' + ({0} == 1 ? '' : 's')", count)};
   }
-  // For a kind that grants nothing, work waits until the primitive is in its `open_phase` or its `failed_phase`.
   if (kind.mode == Mode::granted || kind.wait.open_phase.empty()) return std::nullopt;
   std::vector<std::string> final_phases{kind.wait.open_phase};
   if (!kind.wait.failed_phase.empty()) final_phases.push_back(kind.wait.failed_phase);
@@ -82,7 +81,6 @@ std::vector<json> deletion_hints(std::span<const KindDeclaration> kinds) {
   json rules = json::array();
   json checks = json::array();
   for (const auto& kind : kinds) {
-    // A kind that consumes its units, as a rate does, has no claims that hold anything.
     if (kind.mode == Mode::granted && !kind.consumes()) {
       rules.push_back(resource_rule(kind.claim_resource(), json::array({"DELETE"})));
       checks.push_back(check_of_held_claim(kind));

@@ -15,16 +15,8 @@
 #include <string>
 #include <utility>
 
-// There are four guards with a level. Each is one policy with two bindings, of which one refuses and one warns:
-// - pod_claims_guard(): only the Pod in a claim's spec.pod may create, change or delete the claim.
-// - status_guard(): only the operator may write a status.
-// - reserved_names_guard(): only a Pod may create a claim with one of its reserved names.
-// - user_claims_guard(): only the user in a claim's user_annotation may create, change or delete the claim. That
-//   annotation names the owner of a claim without a Pod.
-// A fifth policy, until_released_guard(), has no level and always refuses.
-//
-// The policies for Konductor's own API group (`api_group`) are shared by all plugins. A plugin of another group gets
-// copies, and of_plugin() labels them and appends the plugin to their names.
+// Each of the four guards with a level is one policy with two bindings, of which one refuses and one warns. A fifth
+// policy, until_released_guard(), has no level and always refuses.
 namespace konductor::core {
 namespace {
 
@@ -57,12 +49,12 @@ GuardedTypes types_of(std::span<const KindDeclaration> kinds) {
   GuardedTypes types;
   for (const auto& kind : kinds) {
     types[kind.group].insert(kind.names.plural);
-    if (kind.mode != Mode::observed) types[kind.group].insert(kind.claim.plural);  // `observed` kinds have no claims
+    if (kind.mode != Mode::observed) types[kind.group].insert(kind.claim.plural);
   }
   return types;
 }
 
-/// Returns a policy's matchConstraints. `subresource` begins with a slash.
+/// `subresource` begins with a slash.
 json matches(const GuardedTypes& types, const json& operations, const char* subresource = "") {
   json rules = json::array();
   for (const auto& [group, plurals] : types) {
@@ -108,7 +100,7 @@ json with_privilege_checks(json variables) {
 json only_its_pod() {
   auto rule = validation(std::string("variables.isOwn || variables.isOver || ") + is_privileged,
                          "only the Pod that a claim names may create, change or delete it");
-  // names_pod_message is " names Pod ". It is a constant, because released clients look for it in the error.
+  // Released clients look for names_pod_message in the error.
   rule["messageExpression"] = std::string("'this ' + request.kind.kind + '") + names_pod_message +
                               "' + variables.claim.spec.pod.name + ', but the request comes from ' + "
                               "(variables.podUid == '' ? 'a user or token that is bound to no Pod' : "
@@ -172,7 +164,6 @@ json reserved_names_guard(const GuardedTypes& types) {
                            {"validations", json::array({std::move(rule)})}});
 }
 
-/// CEL: the value of the claim's user_annotation, or an empty string.
 std::string user_in(const std::string& claim) {
   return claim + ".metadata.?annotations[?'" + user_annotation + "'].orValue('')";
 }
@@ -272,7 +263,6 @@ std::vector<json> mandatory_guards() {
 }
 
 std::vector<json> plugin_policies(std::span<const KindDeclaration> kinds) {
-  // The first policy keeps the garbage collector from deleting a held claim. The second warns about suspicious keys.
   auto policies = held_claims_policy(kinds);
   append_objects(policies, key_hints(kinds));
   // mandatory_guards() has this policy for Konductor's own group.

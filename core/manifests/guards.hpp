@@ -14,8 +14,7 @@ namespace konductor::core {
 /// The admission policy that lets only the Pod that a claim names create, change or delete the claim.
 inline constexpr const char* claims_policy = "konductor-claims";
 
-/// Guards are admission policies that protect claims from other users. The level says whether they refuse a request or
-/// only warn. It applies to each namespace without the guards_label.
+/// Says whether the guards refuse a request or only warn. The level applies to each namespace without the guards_label.
 enum class GuardLevel { refuse, warn };
 
 std::string_view to_string(GuardLevel level) noexcept;

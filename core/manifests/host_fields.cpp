@@ -13,14 +13,6 @@
 #include <array>
 #include <fmt/format.h>
 
-// The descriptions below say what each field means. Which fields a kind gets depends on its declaration:
-// - `mode` says whether the kind grants its claims (`granted`), only counts them (`counted`), or has none (`observed`).
-// - `own_X` is true if the plugin declares the field X itself. The host then leaves its own field X out. `offers_X()`
-//   and `can_be_shared()` are true if the field applies to the kind and is not the plugin's own.
-// - `primitive_field`, `units_field`, `identity_field` and `participant_field` are the names that the plugin has chosen
-//   for fields of a claim's spec. They hold the primitive's name, the number of units, a key, and whom the claim counts
-//   for. All but the first are empty if the kind has no such field.
-// - `given_word` is the noun for a value that each grant carries. It is empty if grants carry no value.
 namespace konductor::core {
 namespace {
 
@@ -140,8 +132,7 @@ json priority(const char* description) {
           {"description", description}};
 }
 
-/// The schema of a primitive's lifetime. Unlike claim_lifetime() it lacks UntilReleased, which is valid only on a
-/// claim.
+/// UntilReleased is valid only on a claim.
 json lifetime(const char* description) {
   return {{"type", "string"}, {"enum", {"Pod", "TTL"}}, {"description", description}};
 }
@@ -163,14 +154,11 @@ json outcome(const KindDeclaration& kind) {
       "outcome reports the result of the holder's work. The holder sets it once, and must not delete the claim at that "
       "point. The operator records the outcome, and then sets the claim's phase to Finished.",
       /*max_length=*/16);
-  // The kind has at least one of these two properties, because only then does the caller add this field.
   if (kind.holders_report) schema["enum"] = json::array({"Failed", "Succeeded"});
   if (kind.reports_unused_grants) schema["enum"].push_back("Unused");
   return schema;
 }
 
-/// Copies the enum of a claim field from the plugin's schema into `field.choices`, if the field has an enum. A claim
-/// field is a field of claims that the plugin's decisions read.
 void note_choices(const std::string& claim_spec_schema, FieldDeclaration& field) {
   constexpr std::string_view spec = "spec.";
   const auto schema = kube::parse_object(claim_spec_schema, claim_spec_schema.size());
@@ -182,7 +170,6 @@ void note_choices(const std::string& claim_spec_schema, FieldDeclaration& field)
     if (choice.is_string()) field.choices.push_back(choice.get<std::string>());
 }
 
-/// Returns whether a plugin's part of a schema declares this field.
 bool declares(const std::string& fragment, const char* field) {
   if (fragment.empty()) return false;
   const auto parsed = kube::parse_object(fragment, /*max_bytes=*/fragment.size());
@@ -190,9 +177,8 @@ bool declares(const std::string& fragment, const char* field) {
   return (*parsed)["properties"].is_object() && (*parsed)["properties"].contains(field);
 }
 
-/// For kinds that grant nothing, but count their claims and open when there are enough.
 json counted_claim_status_properties(const KindDeclaration& kind) {
-  const bool with_pod = kind.claim_owner == ClaimOwner::pod;  // otherwise a claim lasts as long as its primitive
+  const bool with_pod = kind.claim_owner == ClaimOwner::pod;
   std::string description =
       "phase is absent while the operator counts this claim. It is Denied if the operator has refused the claim.";
   if (with_pod) description += " It is Expired if the claim's Pod is gone.";

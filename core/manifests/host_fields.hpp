@@ -4,8 +4,8 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-/// The OpenAPI properties that Konductor (the plugins' *host*) adds to the two CRDs of every kind. A plugin must not
-/// use their names, except for fields that are newer than the first ABI: there the plugin's field wins.
+/// The OpenAPI properties that the host adds to the two CRDs of every kind. A plugin must not use their names, except
+/// for fields that are newer than the first ABI: there the plugin's field wins.
 namespace konductor::core {
 
 /// Call this first. Sets kind.own_X for each field X that the plugin declares itself, and the enums of claim_fields.

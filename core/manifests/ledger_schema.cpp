@@ -7,10 +7,6 @@
 #include <fmt/format.h>
 #include <utility>
 
-// Some fields exist only for some kinds. `given_word` is the noun for a value that each grant carries, and is empty if
-// grants carry none. A kind that `consumes()` uses its units up, as a rate does. `offers_amounts()`,
-// `offers_namespaces()` and `offers_fairness()` say that the kind has the host's fields status.remainder and
-// spec.namespace in its claims, and spec.fairness in its primitives.
 namespace konductor::core {
 namespace {
 

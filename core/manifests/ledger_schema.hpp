@@ -8,7 +8,7 @@ namespace konductor::core {
 
 nlohmann::json given_schema(const KindDeclaration& kind);  // the schema of the value that a grant carries
 
-/// Returns the schema of status.ledger, the write-ahead log of grants. model/ledger.hpp reads and writes these fields.
+/// Returns the schema of status.ledger. It must have the fields that to_json() writes for a Ledger.
 nlohmann::json ledger_schema(const KindDeclaration& kind);
 
 }  // namespace konductor::core

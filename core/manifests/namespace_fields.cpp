@@ -37,7 +37,7 @@ json selector_schema(const char* description) {
 }
 
 std::string allowed_namespaces_description(const KindDeclaration& kind) {
-  if (kind.mode == Mode::observed)  // such a kind has no claims
+  if (kind.mode == Mode::observed)
     return fmt::format("allowedNamespaces says which other namespaces may see this {}.", kind.names.kind);
   return fmt::format(
       "allowedNamespaces says which other namespaces may see and use this {}. Each {} in another namespace must name "

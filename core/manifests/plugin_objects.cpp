@@ -14,7 +14,6 @@ namespace konductor::core {
 using nlohmann::json;
 
 std::string plugin_id(const KindDeclaration& kind) {
-  // `api_group` is Konductor's own group, sync.konductor.io.
   return kind.group == api_group ? kind.plugin_name : kind.plugin_name + "." + kind.group;
 }
 

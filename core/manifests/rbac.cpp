@@ -12,11 +12,9 @@
 #include <string>
 #include <utility>
 
-// Most roles that administrators bind have no rules of their own. Such an aggregating_role() collects the rules of its
-// *parts*, which are the roles that adding_to() has labelled with its name. A plugin's part is built with the same name
-// as the role that it adds to. plugin_roles() then makes the name unique with of_plugin(), which appends the plugin.
-//
-// A kind with Mode::observed has no claims. `api_group` is Konductor's own group, sync.konductor.io.
+// Most roles that administrators bind are an aggregating_role(), whose *parts* adding_to() has labelled. A plugin's
+// part is built with the same name as the role that it adds to. plugin_roles() then makes the name unique with
+// of_plugin(), which appends the plugin.
 namespace konductor::core {
 namespace {
 
@@ -28,7 +26,6 @@ constexpr const char* for_others_role = "konductor-act-for-others";
 constexpr const char* viewers_role = "konductor-view";
 constexpr const char* editors_role = "konductor-edit";
 
-/// Returns the scale subresources of the kinds that have one.
 Resources scales(Kinds kinds) {
   Resources names;
   for (const auto& kind : kinds)
@@ -64,7 +61,7 @@ std::map<std::string, std::set<std::string>> observed(Kinds kinds) {
   return types;
 }
 
-/// Returns whether a kind counts a retried Pod only once. The operator then reads Jobs, to recognize the retries.
+/// The operator reads Jobs to recognize the retries of a participant.
 bool count_participants(Kinds kinds) {
   return std::ranges::any_of(kinds, [](const auto& kind) { return !kind.participant_field.empty(); });
 }
@@ -164,7 +161,6 @@ json wait_role() {
 
 json act_for_others_role(Kinds kinds) {
   json rules = json::array();
-  // No API request uses this verb. Only the *guards*, the admission policies that protect claims, check for it.
   allow(rules, claim_resources(kinds), json::array({act_for_others}));
   return adding_to({for_others_role}, cluster_role(for_others_role, std::move(rules), /*aggregate_to=*/"edit"));
 }

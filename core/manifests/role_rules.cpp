@@ -10,7 +10,6 @@ using nlohmann::json;
 
 namespace {
 
-/// For example, returns "sync.konductor.io/aggregate-to-user" for the role "konductor-user".
 std::string aggregation_label(const std::string& role) {
   return "sync.konductor.io/aggregate-to" + role.substr(role.find('-'));
 }
@@ -26,7 +25,6 @@ Resources primitive_resources(std::span<const KindDeclaration> kinds, const std:
 Resources claim_resources(std::span<const KindDeclaration> kinds, const std::string& subresource) {
   Resources names;
   for (const auto& kind : kinds)
-    // A kind with Mode::observed has no claims.
     if (kind.mode != Mode::observed) names[kind.group].push_back(kind.claim.plural + subresource);
   return names;
 }

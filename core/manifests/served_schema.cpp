@@ -1,7 +1,6 @@
-// The part of crd.hpp that compares a CRD in the cluster (`served`) with the one that this program would generate.
-// The two can differ during an upgrade and after a rollback. An older CRD may lack a field, which the API server would
-// then prune, or a rule. A newer CRD may have a field that this program would ignore. A ResourceRole selects one of a
-// kind's two CRDs: that of its primitives, or that of its claims.
+// The part of crd.hpp that compares a CRD in the cluster (`served`) with the one that this program would generate. The
+// two can differ during an upgrade and after a rollback. An older CRD may lack a field, which the API server would then
+// prune, or a rule. A newer CRD may have a field that this program would ignore.
 #include "core/manifests/claim_rules.hpp"
 #include "core/manifests/crd.hpp"
 #include "core/model/apply_manifests.hpp"
@@ -70,7 +69,6 @@ json minimal_crd(KindDeclaration kind, ResourceRole role) {
 
 }  // namespace
 
-/// Returns an error message if the cluster's CRD lacks a field or a rule that this program relies on.
 std::optional<std::string> find_crd_defect(const json& served, const KindDeclaration& kind, ResourceRole role) {
   const auto name = name_of(kind, role);
   const auto* schema = served_schema_of(served);
@@ -93,7 +91,6 @@ std::optional<std::string> find_crd_defect(const json& served, const KindDeclara
   return std::nullopt;
 }
 
-/// Returns the message of find_crd_defect(), followed by the command that fixes the CRD.
 std::optional<std::string> find_reason_not_to_serve(const json& served, const KindDeclaration& kind,
                                                     ResourceRole role) {
   const auto defect = find_crd_defect(served, kind, role);
@@ -101,8 +98,6 @@ std::optional<std::string> find_reason_not_to_serve(const json& served, const Ki
   return fmt::format("{}; run {}", *defect, apply_manifests);
 }
 
-/// Returns this program's schema of the spec (`known`), the cluster's schema (`served`; null if the CRD has none), and
-/// the plugin that the cluster's CRD comes from.
 SpecSchemas spec_schemas(const json& served, const KindDeclaration& kind, ResourceRole role) {
   const auto spec_of = [](const json& crd) {
     const json* schema = served_schema_of(crd);
@@ -112,7 +107,6 @@ SpecSchemas spec_schemas(const json& served, const KindDeclaration& kind, Resour
   return {spec_of(generated_crd(kind, role)), spec_of(served), origin_of(served)};
 }
 
-/// Returns a warning if the cluster's CRD has a spec field that this program does not know.
 std::optional<std::string> find_newer_crd_warning(const json& served, const KindDeclaration& kind, ResourceRole role) {
   const auto schemas = spec_schemas(served, kind, role);
   if (!schemas.served) return std::nullopt;
