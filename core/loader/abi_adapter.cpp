@@ -7,13 +7,6 @@
 #include <utility>
 #include <vector>
 
-// The host describes a decision in C++ types (core/model/plan.hpp): an Observation is the input, which is one primitive
-// with its claims, and a Plan is the output. A plugin uses the C structs konductor_* instead. CInput converts the
-// input. The plugin gives its output to the callbacks of a Sink (sink.hpp), which validates the output and collects it
-// in a Plan. Decider connects the two.
-//
-// `observed` are the other Kubernetes objects that the plugin has asked to see. `left_out` has the sums of the claims
-// that the host has omitted from the input to save time. A *partition* is all claims with the same key or mode.
 namespace konductor::core {
 namespace {
 
@@ -91,7 +84,7 @@ konductor_claim c_claim(const ClaimFacts& claim) {
           .controller_uid = borrow(claim.controller_uid),
           .completion_index = claim.completion_index,
           .outcome = borrow(claim.outcome),
-          .fields = nullptr,  // CInput::fill_claims() sets the fields
+          .fields = nullptr,
           .field_count = 0,
           .participant = borrow(claim.participant),
           .granted_at = claim.granted_at,
@@ -211,7 +204,6 @@ std::string seconds(kube::Duration duration) {
   return fmt::format("{}.{} s", tenths / 10, tenths % 10);
 }
 
-/// Makes one `decide` call after the other, and turns each into a Plan or an Error.
 class Decider {
  public:
   Decider(DecideCall call, const KindDeclaration& kind, std::string subject)
@@ -224,12 +216,11 @@ class Decider {
     if (!result) return result.error();
     const auto [code, took] = *result;
     if (took > decide_limit) return Error{Errc::timeout, decision_name(subject_, input) + " " + too_slow(took).detail};
-    if (!sink_.breach().empty())  // the plugin's output has broken a rule of the ABI
+    if (!sink_.breach().empty())
       return Error{Errc::plugin_incompatible,
                    fmt::format("{} breaks the contract: {}", decision_name(subject_, input), sink_.breach())};
     const auto& left_out = observation.left_out;
-    // The host may have left claims out of the input. The plugin can request them with a KONDUCTOR_SHOW_* return code,
-    // and the caller then repeats the decision. Such a code is an error if the requested claims were not left out.
+    // A KONDUCTOR_SHOW_* return code is an error if the requested claims were not left out.
     Plan retry;
     const bool lacks_claims = left_out.waiting > 0 || left_out.held_units > 0;
     retry.asks_for_more = code == KONDUCTOR_SHOW_MORE && left_out.waiting > 0 && !left_out.is_partitioned;

@@ -49,7 +49,7 @@ std::function<Result<Plan>(const Observation&)> adapt_call(DecideCall call, cons
 /// Calls a plugin's `describe`, in this process or in a child. Returns the result of collect_facts().
 using DescribeCall = std::function<Result<Facts>(const konductor_question&)>;
 
-/// Wraps a plugin's `describe`, which states facts about a primitive. `subject` starts every error message.
+/// Wraps a plugin's `describe`. `subject` starts every error message.
 std::function<Result<Facts>(const FactsInput&)> adapt_describe(DescribeCall call, const KindDeclaration& kind,
                                                                std::string subject);
 

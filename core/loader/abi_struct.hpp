@@ -18,7 +18,7 @@ T copy_growing(const T* from) {
   T copy;
   std::memset(&copy, 0, sizeof(copy));
   std::uint32_t size = 0;
-  std::memcpy(&size, from, sizeof(size));  // struct_size is the first member of each such struct
+  std::memcpy(&size, from, sizeof(size));
   std::memcpy(&copy, from, std::min<std::size_t>(size, sizeof(copy)));
   return copy;
 }

@@ -27,13 +27,6 @@
 #include <vector>
 
 // The child process that runs one plugin: it loads the library, and then answers the host's calls on a socket.
-//
-// The child is the host's own program, started with the arguments `child_argument FILE`. It inherits two descriptors
-// (plugin_child.hpp): `child_socket`, which leads to the parent, and `child_library`, which is the plugin's file. Each
-// message on the socket is a MessageSize and then that many bytes. A request names a task and one of the plugin's
-// kinds. The task is `decide`, or `describe`, which states facts about a primitive, such as its usage.
-//
-// The only public function is serve_if_child() at the end of this file. plugin_process.hpp declares it.
 namespace konductor::core {
 namespace {
 
@@ -78,7 +71,6 @@ void exit_if_plugin_lacked_memory() {
   if (errno == ENOMEM) ::_exit(child_out_of_memory);
 }
 
-/// Sets this process up to run the plugin in `file`: its name, its signals, its limits and its output.
 void become_child(const std::string& file) {
   // If the parent has ended before this call, the next read from the socket fails instead.
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -110,8 +102,7 @@ bool is_parents_library(const std::string& file) {
 
 /// Opens the file that the parent has checked, even if its path was replaced, and returns its kinds.
 Result<std::vector<konductor_kind>> open_parents_library(const std::string& file) {
-  // Limit the memory before dlopen() runs the plugin's code. There is no budget if the memory cannot be measured. A
-  // thread enforces the limit, so limit_own_memory() fails if that thread cannot start.
+  // Limit the memory before dlopen() runs the plugin's code. There is no budget if the memory cannot be measured.
   const auto memory = MemoryBudget::for_child(used_memory(own_process));
   if (memory) {
     const bool is_limited = limit_own_memory(memory->limit());
@@ -128,7 +119,6 @@ Result<std::vector<konductor_kind>> open_parents_library(const std::string& file
   }
   // Check again, because the path may have been replaced between the first check and dlopen().
   if (by_name && !is_parents_library(file)) return Error{Errc::unavailable, file + " is being replaced"};
-  // copy_growing() copies a struct of the ABI, and fills the members that an older plugin lacks with zeros.
   const auto plugin = copy_growing(static_cast<const konductor_plugin*>(symbol));
   name_plugin_in_crash_reports(fmt::format("{} {}", std::string_view(plugin.name.data, plugin.name.size),
                                            std::string_view(plugin.version.data, plugin.version.size)));
@@ -138,9 +128,8 @@ Result<std::vector<konductor_kind>> open_parents_library(const std::string& file
   return kinds;
 }
 
-/// Calls the kind's `describe`, and returns the response for the parent. Returns nothing if the request is malformed,
-/// or if the kind has no `describe`.
-/// `from` is the rest of the request. Its functions number() and text() read the next value into their argument.
+/// Returns the response for the parent. Returns nothing if the request is malformed, or if the kind has no `describe`.
+/// `from` is the rest of the request.
 std::optional<std::string> describe_for_parent(const konductor_kind& kind, WireReader& from, InputReader& inputs) {
   konductor_question question{};
   question.struct_size = sizeof(question);
@@ -155,8 +144,7 @@ std::optional<std::string> describe_for_parent(const konductor_kind& kind, WireR
   return write_facts(collected);
 }
 
-/// Calls the kind's `decide`, and returns the response for the parent. The response is valid until `recorder` is used
-/// again.
+/// Returns the response for the parent, which is valid until `recorder` is used again.
 std::string_view decide_for_parent(const konductor_kind& kind, const konductor_input& input, SinkRecorder& recorder,
                                    const MonoClock& clock) {
   constexpr std::int32_t not_understood = 1;
@@ -173,7 +161,7 @@ int serve_parent(const std::vector<konductor_kind>& kinds, const MonoClock& cloc
   std::vector<char> request;
   std::string buffer;
   InputReader inputs;
-  SinkRecorder recorder;  // serializes the plugin's output for the parent
+  SinkRecorder recorder;
   // This budget starts from the size with the plugin loaded, and grows with the largest request.
   auto memory = MemoryBudget::for_child(used_memory(own_process));
   for (MessageSize size = 0; read_from_parent(&size, sizeof(size));) {
@@ -206,8 +194,6 @@ int serve_parent(const std::vector<konductor_kind>& kinds, const MonoClock& cloc
 
 }  // namespace
 
-/// main() calls this first. If this process is a plugin's child, it serves the parent and returns the exit code.
-/// Otherwise it returns nothing at once. `clock` is this thread's CPU time.
 std::optional<int> serve_if_child(int argc, char** argv, const MonoClock& clock) {
   if (argc != 3 || std::string_view(argv[1]) != child_argument) return std::nullopt;
   struct stat socket{};
@@ -216,7 +202,6 @@ std::optional<int> serve_if_child(int argc, char** argv, const MonoClock& clock)
   become_child(file);
   const auto kinds = open_parents_library(file);
   std::string buffer;
-  // The first message tells the parent why the plugin cannot be opened. An empty message means that the child is ready.
   const std::string greeting = kinds ? std::string{} : kinds.error().detail;
   const bool is_sent = write_to_parent(greeting, buffer);
   if (!is_sent || !kinds) return 1;

@@ -16,16 +16,11 @@
 #include <set>
 #include <vector>
 
-// check_kind_declaration(), near the end of this file, runs the checks in order. A message names the member of the
-// ABI's struct, whose name can differ from that in KindDeclaration: `role` is "place", and several flags are "traits".
-//
-// Many rules depend on the kind's mode. A *granted* kind grants its claims, as a lock does. A *counted* kind only
-// counts its claims, and opens when there are enough. An *observed* kind has no claims, and waits for other objects. A
-// command is a subcommand `kondctl KIND VERB`, and its *action* selects the code of kondctl that runs for it.
+// A message names the member of the ABI's struct, whose name can differ from that in KindDeclaration: `role` is
+// "place", and several flags are "traits".
 namespace konductor::core {
 namespace {
 
-/// Returns the start of a message about a member of a list's item, such as "flags[2].name: ".
 std::string item_prefix(const char* list, std::size_t index, const char* member) {
   return fmt::format("{}[{}].{}: ", list, index, member);
 }
@@ -70,15 +65,12 @@ Result<void> check_claim_names(const KindDeclaration& kind) {
   return {};
 }
 
-/// A participant is the identity, such as a Job, under which the claims of retried Pods count only once.
 Result<void> check_participant_field(const KindDeclaration& kind) {
   if (kind.participant_field.empty() || kind.mode == Mode::counted) return {};
   return bad_declaration(
       "participant_field: only claims of a kind of mode KONDUCTOR_MODE_COUNTED stand for participants");
 }
 
-/// `wait` is optional. It names the phases in which a wait for the primitive succeeds (open) and fails. A primitive
-/// that opens repeatedly counts rounds, and needs three fields for that.
 Result<void> check_wait_declaration(const KindDeclaration& kind) {
   const auto& wait = kind.wait;
   const std::array rounds = {wait.rounds_field, wait.round_field, wait.served_round_field};
@@ -97,7 +89,6 @@ Result<void> check_wait_declaration(const KindDeclaration& kind) {
   return {};
 }
 
-/// Checks the validation rules that the plugin adds to its CRDs.
 Result<void> check_rules(const KindDeclaration& kind) {
   for (std::size_t i = 0; i < kind.rules.size(); ++i) {
     const auto& rule = kind.rules[i];
@@ -131,7 +122,6 @@ Result<void> check_columns(const KindDeclaration& kind) {
   return {};
 }
 
-/// Returns whether the action needs claims that are granted. Other kinds only count their claims, or have none.
 bool is_about_grants(Action action) {
   switch (action) {
     case Action::acquire:
@@ -205,7 +195,6 @@ Result<void> check_flags(const CommandDeclaration& command) {
       return bad_declaration(item_prefix("flags", i, "minimum") + "is above the maximum");
     if (flag.help.empty()) return bad_declaration(item_prefix("flags", i, "help") + "is empty");
   }
-  // `fixed` has the fields that the command always sets to the same JSON value.
   for (std::size_t i = 0; i < command.fixed.size(); ++i) {
     const auto& fixed = command.fixed[i];
     if (!kube::is_dotted_path(fixed.path))
@@ -243,7 +232,6 @@ Result<void> check_observed_types(const KindDeclaration& kind) {
   return {};
 }
 
-/// `for_job` is optional. It lets `konductor jobs` create a primitive from a Job's annotation, whose name is `word`.
 Result<void> check_for_job(const KindDeclaration& kind) {
   const auto& [word, list_field, item_field, job_field] = kind.for_job;
   if (word.empty()) return {};
@@ -257,7 +245,6 @@ Result<void> check_for_job(const KindDeclaration& kind) {
   return {};
 }
 
-/// Hints are what kondctl tells a user who types a name or a flag that the kind does not have.
 Result<void> check_hints(const HintsDeclaration& hints) {
   if (hints.synonyms.size() > KONDUCTOR_MOST_HINTS)
     return bad_declaration(
@@ -293,15 +280,6 @@ Result<void> check_group(const std::string& group) {
   return {};
 }
 
-/// Checks the features that only a granted kind can have, and their combinations:
-/// - `identity_field` is the field of a claim that has its key.
-/// - `given_word` is the noun for a value that comes with each grant, such as an account.
-/// - `use_within` is the time until a grant expires. With it the kind consumes(): a grant uses its units up, as with a
-///   rate, and nothing is held.
-/// - has_outcomes() means that holders report how their work has ended, or that they have not used their grant.
-/// - `closes` means that the primitive grants only in its open phase.
-/// - `sees_first` means that a decision sees the head of the queue, and only a sum of the holders.
-/// - `orders_work` means that claims with a key say how old their work is.
 Result<void> check_grants(const KindDeclaration& kind) {
   constexpr std::int64_t second = 1'000'000;
   const bool uses_grant_features = !kind.identity_field.empty() || !kind.given_word.empty() || kind.use_within != 0 ||

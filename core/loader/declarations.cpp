@@ -13,21 +13,15 @@
 #include <sstream>
 #include <utility>
 
-// A plugin declares itself in C structs (plugin-api/include/konductor/abi). The functions read_* copy these structs
-// into a KindDeclaration, and check that they can be read. A Reader keeps the first error, so the functions
-// continue after an error, and the caller checks once. check_kind_declaration() then validates the content.
-//
-// The ABI has minor versions, which append members to a struct. Such a struct begins with its `struct_size`, and
-// abi_struct.hpp has three helpers for it:
-// - copy_growing() copies the struct, and fills the members that an older plugin lacks with zeros.
-// - member_present() returns whether the struct reaches to a member. Here that is the last required member.
-// - has_unknown_tail() returns whether a newer plugin has set members that this host does not know.
+// The functions read_* copy a plugin's C structs into a KindDeclaration, and check that they can be read. A Reader
+// keeps the first error, so the functions continue after an error, and the caller checks once. check_kind_declaration()
+// then validates the content.
 namespace konductor::core {
 namespace {
 
 constexpr std::size_t max_kinds = 64;
 constexpr std::size_t max_items = 256;
-constexpr std::size_t max_text = std::size_t{256} << 10U;  // 256 KiB
+constexpr std::size_t max_text = std::size_t{256} << 10U;
 
 /// Copies strings and lists out of the ABI's structs, and remembers the first error. `member` names the struct member.
 class Reader {
@@ -102,7 +96,6 @@ class Reader {
   std::string failure_;
 };
 
-/// Names a member for an error message: "flags[2].name".
 std::string item_member(const char* list, std::size_t index, const char* member) {
   return fmt::format("{}[{}].{}", list, index, member);
 }
@@ -120,13 +113,12 @@ Mode mode_of(konductor_mode from, Reader& reader) {
   }
 }
 
-/// Returns the object with which a claim ends: its Pod or its primitive.
 ClaimOwner claim_owner_of(const konductor_kind& from, Reader& reader) {
   switch (from.claim_lifetime) {
     case KONDUCTOR_WITH_POD: return ClaimOwner::pod;
     case KONDUCTOR_WITH_PRIMITIVE: return ClaimOwner::primitive;
     default:
-      if (from.mode == KONDUCTOR_MODE_OBSERVED) return {};  // such a kind has no claims
+      if (from.mode == KONDUCTOR_MODE_OBSERVED) return {};
       if (from.claim_lifetime == 0) {
         reader.fail("claim_lifetime: is missing, expected KONDUCTOR_WITH_POD or KONDUCTOR_WITH_PRIMITIVE");
       } else {
@@ -136,7 +128,6 @@ ClaimOwner claim_owner_of(const konductor_kind& from, Reader& reader) {
   }
 }
 
-/// `sight` says whether a decision needs all claims, or only the head of the queue.
 void read_claim_visibility(const konductor_kind& from, KindDeclaration& kind, Reader& reader) {
   kind.sees_first = from.sight == KONDUCTOR_SEES_FIRST;
   if (!kind.sees_first && from.sight != KONDUCTOR_SEES_ALL)
@@ -221,7 +212,6 @@ void read_command(const konductor_command* given, std::size_t i, KindDeclaration
   if (first_minor && *first_minor <= kind.min_host_minor) {
     kind.commands.push_back(command_of(from, i, reader));
   } else if (kind.min_host_minor == 0) {
-    // `left_out` has the verbs of the dropped commands.
     kind.left_out.push_back(reader.text(from.verb, item_member("commands", i, "verb")));
   } else {
     reader.fail(fmt::format("{}: this host has no action {}", item_member("commands", i, "action"), from.action));
@@ -287,7 +277,6 @@ void read_wait(const konductor_kind& from, KindDeclaration& kind, Reader& reader
   kind.wait.rounds_field = reader.text(wait.rounds_field, "wait.rounds_field");
   kind.wait.round_field = reader.text(wait.round_field, "wait.round_field");
   kind.wait.served_round_field = reader.text(wait.served_round_field, "wait.served_round_field");
-  // For these kinds, the stored phase is stale after a change of the spec.
   kind.wait.follows_spec = kind.mode == Mode::observed || kind.closes;
 }
 
@@ -344,7 +333,6 @@ void read_extensions(const konductor_kind& from, const std::string& subject, Kin
   if (!reader.failure().empty()) return;
   if (const void* hints = find_extension(from, KONDUCTOR_HINTS))
     read_hints(*static_cast<const konductor_hints*>(hints), kind, reader);
-  // The extension for facts has the function `describe`, which states facts about a primitive, such as its usage.
   const auto* const given = facts_extension(from);
   if (given == nullptr) return;
   const auto facts = copy_growing(given);
@@ -382,7 +370,6 @@ Result<KindDeclaration> declare_kind(const konductor_kind& given, std::string_vi
   read_extensions(from, where, kind, reader);
   if (from.decide == nullptr) reader.fail("decide: is a null pointer");
   if (!reader.failure().empty()) return refused(where, reader.failure());
-  // The host adds some fields to all CRDs. This call records in `kind` which of them the plugin declares itself.
   note_own_fields(kind);
   if (const auto checked = check_kind_declaration(kind); !checked) return refused(where, checked.error().detail);
   kind.decide = adapt_decide(from.decide, kind, where, clock);

@@ -5,11 +5,6 @@
 #include "kube/values/resource.hpp"
 #include "kube/values/text.hpp"
 
-// A Dependency (core/model/plan.hpp) has three parts, and each has a check here:
-// - The type is either a `plural` with a version, or a `kind`. API discovery resolves a `kind`, so its version may be
-//   empty.
-// - The selection is exactly one of an object's name, a label selector, and an owner in the form KIND/NAME.
-// - `fields` has the paths of the fields that the plugin wants to see.
 namespace konductor::core {
 namespace {
 

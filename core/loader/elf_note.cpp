@@ -37,7 +37,6 @@ std::string machine_name(unsigned machine) {
   return fmt::format("another machine (ELF machine {})", machine);
 }
 
-/// Returns `size` bytes from `offset`, or nothing if the file ends before.
 std::optional<Bytes> slice(Bytes bytes, std::uint64_t offset, std::uint64_t size) {
   if (offset > bytes.size() || size > bytes.size() - offset) return std::nullopt;
   return bytes.subspan(offset, size);

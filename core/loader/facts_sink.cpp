@@ -27,16 +27,12 @@ class FactsSink {
     facts_.usage = {/*is_stated=*/true, limit, used, take_text(summary)};
   }
 
-  /// States whether a client that waits for the primitive may continue. A plugin may give only the answers from
-  /// KONDUCTOR_AVAILABLE to KONDUCTOR_WRONG_VALUE.
   void availability(konductor_availability answer, konductor_str message, konductor_str since) {
     if (answer < KONDUCTOR_AVAILABLE || answer > KONDUCTOR_WRONG_VALUE)
       return fail(fmt::format("the unknown availability {}", answer));
     facts_.availability = {static_cast<Availability::Answer>(answer), take_text(message), take_text(since)};
   }
 
-  /// States that the waiting `claim` waits for the claims in `behind`. All are indexes into the input's claims. `until`
-  /// is the time at which the claim will be granted if nothing else happens, or 0 if that is unknown.
   void blocked(std::size_t claim, const std::size_t* behind, std::size_t count, std::int64_t until) {
     if (!check_claim(claim)) return;
     if (input_.claims[claim]->state != KONDUCTOR_WAITING) return fail("blockers of a claim that does not wait");
@@ -50,7 +46,6 @@ class FactsSink {
     facts_.blocked.push_back({claim, {kept.begin(), kept.end()}, is_cut, future_or_zero(until)});
   }
 
-  /// States an object for which the primitive waits, and whether that wait is over.
   void dependency(const konductor_dependency* given) {
     if (given == nullptr) return fail("a dependency that is a null pointer");
     if (facts_.dependencies.size() == KONDUCTOR_MOST_DEPENDENCIES)
@@ -64,14 +59,12 @@ class FactsSink {
                                    take_text(copy.message), copy.needs_no_run != 0});
   }
 
-  /// States a time at which a fact changes if nothing else happens. Times are microseconds since the Unix epoch.
   void changes_at(std::int64_t time) {
     if (future_or_zero(time) == 0) return;
     const bool is_earliest = facts_.changes_at == 0 || time < facts_.changes_at;
     if (is_earliest) facts_.changes_at = time;
   }
 
-  /// States a hint for the user who has just written the spec. Remarks over the limit are dropped without an error.
   void remark(konductor_str text) {
     if (facts_.remarks.size() < KONDUCTOR_MOST_REMARKS) facts_.remarks.push_back(take_text(text));
   }
@@ -86,7 +79,6 @@ class FactsSink {
     if (breach_.empty()) breach_ = std::move(what);
   }
 
-  /// Returns whether `index` refers to a claim of the input, and records a breach if it does not.
   bool check_claim(std::size_t index) {
     if (index < input_.claim_count) return true;
     fail(fmt::format("a fact about claim {}, but there are only {} claims", index, input_.claim_count));
@@ -107,7 +99,7 @@ class FactsSink {
   }
 
   const konductor_input& input_;
-  std::vector<bool> has_blockers_;  // by claim
+  std::vector<bool> has_blockers_;
   Facts facts_;
   std::string breach_;
 };

@@ -27,7 +27,6 @@ void send_output_to(int file) {
 
 ForeignCode::ForeignCode()
     : output_(::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1)), was_in_foreign_code_(is_in_foreign_code) {
-  // The static registers both handlers only once.
   [[maybe_unused]] static const int once = std::atexit(refuse_foreign_exit) + std::at_quick_exit(refuse_foreign_exit);
   if (output_ >= 0) divert_output();
   is_in_foreign_code = true;

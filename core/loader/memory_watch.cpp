@@ -53,7 +53,7 @@ std::size_t used_memory(pid_t process) {
 
 bool limit_own_memory(std::size_t bytes) {
   const std::size_t previous_limit = own_memory_limit.exchange(bytes);
-  if (previous_limit != 0) return true;  // the watching thread already runs
+  if (previous_limit != 0) return true;
   // Disable transparent huge pages, because with them the kernel may spend 2 MiB on the first byte of each thread's
   // stack.
   ::prctl(PR_SET_THP_DISABLE, 1UL, 0UL, 0UL, 0UL);

@@ -58,7 +58,6 @@ Result<std::vector<PathInfo>> walk_path(const fs::path& path) {
     std::error_code unreadable;
     const auto target = fs::read_symlink(next, unreadable);
     if (unreadable) return failed(unreadable);
-    // The components of the link's target are resolved next, before the rest of the path.
     remaining.insert(remaining.begin(), target.begin(), target.end());
   }
   return steps;

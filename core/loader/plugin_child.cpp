@@ -60,7 +60,6 @@ std::size_t digest_of(int file) {
   }
 }
 
-/// Returns an empty text if the file cannot be read.
 std::string proc_text(pid_t process, std::string_view name) {
   const int file = ::open(fmt::format("/proc/{}/{}", process, name).c_str(), O_RDONLY | O_CLOEXEC);
   if (file < 0) return {};
@@ -86,7 +85,6 @@ ProcessSample sample_of(pid_t process) {
   return sample;
 }
 
-/// Says how a child has exited. `status` is from waitpid().
 std::string ending_text(int status, const std::optional<MemoryBudget>& memory) {
   if (WIFEXITED(status) && WEXITSTATUS(status) == child_out_of_memory) {
     if (!memory) return "ran out of memory";
@@ -222,7 +220,7 @@ Result<void> PluginChild::start(std::optional<int> output) {
   const auto greeting = receive(timeout);
   if (!greeting) return cannot_start("the start " + greeting.error().detail);
   memory_ = MemoryBudget::for_child(used_memory(pid_));
-  if (greeting->empty()) return {};  // otherwise it is the child's error message
+  if (greeting->empty()) return {};
   end();
   return cannot_start(kube::one_line(*greeting, /*limit=*/500));
 }
@@ -252,7 +250,6 @@ Result<void> PluginChild::send(std::string_view message, ChildTimeout& timeout) 
       rest_of_head.remove_prefix(sent_of_head);
       message.remove_prefix(static_cast<std::size_t>(sent) - sent_of_head);
     } else if (errno == EPIPE || errno == ECONNRESET) {
-      // The child has closed its socket. end() reaps the child, and returns how it has died.
       return Error{Errc::plugin_incompatible, end()};
     } else if (errno != EAGAIN && errno != EINTR) {
       Error failure{Errc::unavailable, "could not be asked for: " + errno_text(errno)};
@@ -302,7 +299,6 @@ Result<void> PluginChild::wait_for(short event, ChildTimeout& timeout) {
   const auto finding = timeout.after_slice(sample_of(pid_));
   // This process may have been suspended since the poll, and the child may have answered meanwhile.
   if (finding == ChildTimeout::Finding::none || ::poll(&ready, 1, /*timeout=*/0) > 0) return {};
-  // A stalled child was stopped by a signal, or waits for the CPU or a disk. That is not the plugin's fault.
   if (finding == ChildTimeout::Finding::stalled) {
     ::kill(pid_, SIGKILL);
     unreaped_.push_back(pid_);  // do not wait: a process that is blocked on a disk cannot even die

@@ -29,15 +29,14 @@
 
 // load_plugin() works in three steps:
 // 1. find_trusted() checks who can change the file.
-// 2. check_before_opening() reads the *note*, which is an ELF note with the plugin's name, version and ABI version. No
-//    code of the plugin has run so far.
-// 3. declare_here() or declare_in_child() opens the library, and copies its *declarations*, which describe its kinds.
+// 2. check_before_opening() reads the ELF note. No code of the plugin has run so far.
+// 3. declare_here() or declare_in_child() opens the library, and copies its declarations.
 namespace konductor::core {
 namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t max_file = std::size_t{256} << 20U;  // 256 MiB
+constexpr std::size_t max_file = std::size_t{256} << 20U;
 constexpr std::chrono::milliseconds constructor_limit{5000};
 
 Error refused_file(const fs::path& file, const std::string& reason) {
@@ -47,8 +46,7 @@ Error refused_file(const fs::path& file, const std::string& reason) {
 /// Returns why the file that `steps` lead to is not trusted, if so. Looks up the user's private group only if the
 /// result depends on it, because a directory service can be slow.
 std::optional<std::string> find_trust_problem_for_user(std::span<const PathInfo> steps) {
-  // The bundle is a directory with kondctl, its libraries and its plugins, for use in any container image. Its plugins
-  // are compared with the owner of kondctl's own file, and not with the current user.
+  // The bundle's plugins are compared with the owner of kondctl's own file, and not with the current user.
   if (runs_from_bundle()) {
     const auto program = walk_path(bundled_program);
     if (!program) return program.error().detail;
@@ -95,9 +93,8 @@ Result<void> check_note(const PluginNote& note, const fs::path& file) {
   return {};
 }
 
-// Reads the symbol only up to its struct_size, because the plugin may be older than this host.
 Result<void> check_symbol(const konductor_plugin& plugin, const PluginNote& note, const fs::path& file) {
-  const auto found = copy_growing(&plugin);  // members that an older plugin lacks are zero in the copy
+  const auto found = copy_growing(&plugin);
   const auto equals = [](konductor_str text, const std::string& expected) {
     return text.data != nullptr && text.size == expected.size() &&
            std::memcmp(text.data, expected.data(), text.size) == 0;
@@ -119,7 +116,6 @@ void keep_open(boost::dll::shared_library library) {
 }
 
 Result<const konductor_plugin*> open(const fs::path& file) {
-  // Opening the library runs its static constructors. Meanwhile this guard diverts stdout, and gives exit() the code 1.
   const ForeignCode foreign_code_guard;
   try {
     std::error_code failed;
@@ -151,7 +147,6 @@ Result<const konductor_plugin*> open(const fs::path& file) {
   }
 }
 
-/// Returns the resolved path of a plugin that may be read.
 Result<fs::path> find_trusted(const fs::path& file, const PluginDirectory& directory) {
   std::error_code failed;
   const auto resolved = fs::canonical(directory.path, failed);
@@ -176,7 +171,6 @@ Result<PluginNote> check_before_opening(const fs::path& file) {
   return note;
 }
 
-/// Opens the library in the calling process, and returns its validated declarations.
 Result<PluginDeclaration> declare_here(const fs::path& file, const PluginNote& note, const MonoClock& clock) {
   const auto plugin = open(file);
   if (!plugin) return plugin.error();
@@ -197,8 +191,7 @@ struct LazyLibrary {
 /// Gives the kinds functions that open the library in this process at their first call.
 void open_at_first_call(PluginDeclaration& plugin, const std::shared_ptr<LazyLibrary>& library) {
   for (std::size_t i = 0; i < plugin.kinds.size(); ++i) {
-    // `function_of` selects `decide` or `describe` from a kind. The result opens the library if necessary, and then
-    // calls the selected function of the kind with the index `i`.
+    // `function_of` selects `decide` or `describe` from a kind.
     const auto deferred = [&](auto function_of) {
       return [library, i, function_of](const auto& input) {
         using Outcome = decltype(function_of(KindDeclaration{})(input));
@@ -217,7 +210,6 @@ void open_at_first_call(PluginDeclaration& plugin, const std::shared_ptr<LazyLib
   }
 }
 
-/// Runs declare_here() in a child process, so that the library's static constructors cannot harm this process.
 Result<PluginDeclaration> declare_in_child(const fs::path& file, const PluginNote& note, const MonoClock& clock) {
   const auto declare = [&] { return write_declaration(declare_here(file, note, clock)); };
   auto found = open_in_child(file.string(), constructor_limit, declare);
@@ -243,7 +235,6 @@ Result<LoadedPlugin> load_plugin(const fs::path& file, const PluginDirectory& di
   if (!resolved) return resolved.error();
   const auto note = check_before_opening(*resolved);
   if (!note) return note.error();
-  // A library that the plugin needs may have static constructors too. The C and C++ runtimes do not count here.
   const bool runs_code = note->has_constructors || !note->needed_library.empty();
   auto declaration = runs_code ? declare_in_child(*resolved, *note, clock) : declare_here(*resolved, *note, clock);
   if (!declaration) return declaration.error();

@@ -18,9 +18,8 @@
 #include <tuple>
 #include <utility>
 
-// The parent's side of the calls of a plugin. child_main.cpp has the child's side, including serve_if_child().
-// A kind has two functions: `decide` makes a decision, and `describe` reports facts about a primitive, such as its
-// limit. decide_in_children() replaces each function with three layers. From the outside to the inside:
+// The parent's side of the calls of a plugin. child_main.cpp has the child's side. decide_in_children() replaces a
+// kind's `decide` and `describe` with three layers. From the outside to the inside:
 // - supervised() logs failures, and falls back to a call in this process.
 // - adapt_call() or adapt_describe() converts between the host's types and the structs of the ABI.
 // - RemotePlugin sends the call to the child.
@@ -38,10 +37,6 @@ std::string copy_of(konductor_str text) {
 /// 2. The call is refused if a FailureBackoff pauses its namespace, or if the RestartBudget allows no new child.
 /// 3. The request is sent to the child. If the child dies, the request is sent once more, to a new child.
 /// 4. A failure is recorded for the steps 1 and 2 of later calls.
-///
-/// A FailureBackoff pauses a namespace that has repeated failures, and pauses all namespaces if several have failures.
-/// Hangs of `decide`, its other failures, and the failures of `describe` each have their own FailureBackoff. The
-/// RestartBudget is a token bucket for the starts of the child.
 class RemotePlugin {
  public:
   RemotePlugin(const LoadedPlugin& plugin, const ChildSettings& settings)
@@ -154,8 +149,7 @@ class RemotePlugin {
     constexpr std::size_t max_failures = 10'000;
     // Errc::unavailable says nothing about the plugin or the object, so the next call may succeed.
     if (error.code == Errc::unavailable) return;
-    // kondctl does not back off. After a hang it never calls this function of the kind again, because a user is
-    // waiting.
+    // kondctl does not back off: see ChildSettings::is_client.
     if (!settings_.is_client) backoff.note_failure(copy_of(call.input.namespace_name), now());
     if (settings_.is_client && error.code == Errc::timeout) hung_kinds_.emplace(std::pair(call.task, call.kind), error);
     if (failures_.size() >= max_failures) failures_.clear();  // bounds the memory; the calls are then tried again
@@ -180,7 +174,6 @@ class RemotePlugin {
 
   [[nodiscard]] kube::MonoTime now() const { return settings_.elapsed ? settings_.elapsed() : kube::MonoTime{}; }
 
-  /// Sends `request_`, and first starts a child if none is alive.
   Result<std::string_view> call_child() {
     if (!child_.check_alive()) {
       restart_budget_.note_start(now());
@@ -208,7 +201,7 @@ class RemotePlugin {
   ChildSettings settings_;
   PluginChild child_;
   RestartBudget restart_budget_;
-  bool start_failed_ = false;  // whether the child's last start has failed
+  bool start_failed_ = false;
   WireWriter request_;
   std::map<std::tuple<ChildTask, std::string, std::string>, Failure> failures_;  // by Call::key()
   std::map<std::pair<ChildTask, std::size_t>, Error> hung_kinds_;                // by kind; only in kondctl
@@ -227,8 +220,6 @@ Function supervised(Function in_child, Function in_process, const std::shared_pt
           warned = std::make_shared<std::set<Errc>>()](const auto& argument) {
     if (!remote->must_call_in_process()) {
       auto result = in_child(argument);
-      // Errc::invalid means that the plugin works, but does not understand the object's spec or state. It is not logged
-      // here.
       if (result || result.error().code == Errc::invalid) return result;
       if (!remote->must_call_in_process()) {  // again, because this call may have failed to start the child
         const bool is_first_with_code = warned->insert(result.error().code).second;
@@ -237,8 +228,8 @@ Function supervised(Function in_child, Function in_process, const std::shared_pt
       }
       remote->warn(result.error().detail + "; the plugin now runs in this process, which ends if the plugin crashes");
     }
-    const InheritanceGuard inheritance_guard;  // restores the resource limits and signals that the plugin changes
-    const ForeignCode foreign_code_guard;      // diverts the plugin's stdout, and gives its exit() the code 1
+    const InheritanceGuard inheritance_guard;
+    const ForeignCode foreign_code_guard;
     return in_process(argument);
   };
 }

@@ -13,19 +13,12 @@
 #include <tuple>
 #include <utility>
 
-// load_plugins() first opens the files as candidates. add_candidates() then resolves two sorts of conflict:
-// - Within one API group, plugins and kinds need unique names. The plugin with the lower precedence is refused.
-// - Kinds of different API groups may have the same singular name, by which users name a kind in commands and labels.
-//   All of them are loaded, but only one keeps the plain name. The others get `yields_name`, and users write them as
-//   SINGULAR.GROUP.
-// A plugin sets `offers_name` on a kind to say that any other kind with the same name takes precedence. The constant
-// `api_group` is Konductor's own group, sync.konductor.io.
 namespace konductor::core {
 namespace {
 
 namespace fs = std::filesystem;
 
-/// Returns every *.so of a directory, sorted. A subdirectory with such a name is included, and refused later.
+/// A subdirectory with such a name is included, and refused later.
 Result<std::vector<fs::path>> libraries_in(const fs::path& directory) {
   std::vector<fs::path> files;
   std::error_code failed;
@@ -39,7 +32,6 @@ Result<std::vector<fs::path>> libraries_in(const fs::path& directory) {
   return files;
 }
 
-/// Returns whether the two plugins have a pair of kinds in the same API group for which `alike` is true.
 template <class Alike>
 bool any_pair_in_same_group(const PluginDeclaration& lhs, const PluginDeclaration& rhs, Alike alike) {
   return std::ranges::any_of(lhs.kinds, [&](const auto& lhs_kind) {
@@ -73,7 +65,6 @@ auto precedence_of(const Candidate& candidate) {
   return std::tuple(gives_way(plugin), candidate.directory, !is_named_for_its_kind(plugin));
 }
 
-/// If `added` cannot be loaded beside `loaded`, returns why.
 std::optional<std::string> find_plugin_conflict(const LoadedPlugin& loaded, const PluginDeclaration& added) {
   const auto any_kinds = [](const auto&, const auto&) { return true; };
   if (loaded.declaration.name == added.name && any_pair_in_same_group(loaded.declaration, added, any_kinds))
@@ -84,7 +75,6 @@ std::optional<std::string> find_plugin_conflict(const LoadedPlugin& loaded, cons
   return std::nullopt;
 }
 
-/// Returns why `added` is refused, if it conflicts with one of the plugins that were accepted before it.
 std::optional<RefusedPlugin> refusal_of(const Candidate& added, std::span<const Candidate> accepted) {
   const PluginDeclaration& plugin = added.plugin.declaration;
   const auto gives_way_to = [&](const Candidate& other) {
@@ -111,9 +101,8 @@ std::optional<RefusedPlugin> refusal_of(const Candidate& added, std::span<const 
   return std::nullopt;
 }
 
-/// Gives each singular name to one kind. All other kinds with that name get `yields_name`.
 void assign_singular_names(std::span<Candidate> plugins) {
-  using Rank = std::tuple<bool, std::size_t, bool>;  // the kind with the lowest rank keeps the name
+  using Rank = std::tuple<bool, std::size_t, bool>;
   std::multimap<Rank, KindDeclaration*> ranked;
   for (Candidate& candidate : plugins)
     for (KindDeclaration& kind : candidate.plugin.declaration.kinds)
@@ -143,7 +132,6 @@ bool load_named_files(const std::set<std::string>& wanted, std::span<const fs::p
   return true;
 }
 
-/// Adds the plugins to the registry. Of those that conflict with each other, all but one are refused.
 void add_candidates(std::vector<Candidate> candidates, PluginRegistry& registry) {
   std::ranges::stable_sort(candidates, {}, precedence_of);
   std::vector<Candidate> accepted;
@@ -159,8 +147,7 @@ void add_candidates(std::vector<Candidate> candidates, PluginRegistry& registry)
   for (Candidate& candidate : accepted) registry.loaded.push_back(std::move(candidate.plugin));
 }
 
-/// Erases the plugin's kinds from `wanted`. A kind with `offers_name` stays wanted, because a plugin of a later
-/// directory can still take its name.
+/// A kind with `offers_name` stays wanted, because a plugin of a later directory can still take its name.
 void erase_found(std::set<std::string>& wanted, const PluginDeclaration& plugin) {
   for (const auto& kind : plugin.kinds)
     if (!kind.offers_name) wanted.erase(kind.names.singular);
@@ -192,8 +179,8 @@ Result<PluginRegistry> load_plugins(std::span<const PluginDirectory> directories
     if (files->empty()) registry.empty.push_back(directory.path.string());
     const auto load = [&](const fs::path& file) { return load_plugin(file, directory, clock); };
     TriedFiles tried;
-    // erase_found() removes the kinds that were found from `wanted`. Once it is empty, `has_enough` is true and `tried`
-    // is empty for each later directory, so none of their files is loaded.
+    // Once erase_found() has emptied `wanted`, `has_enough` is true and `tried` is empty for each later directory, so
+    // none of their files is loaded.
     const bool has_enough = !wants_all && load_named_files(wanted, *files, load, tried);
     if (has_enough && tried.size() < files->size()) registry.is_partial = true;
     for (const auto& file : *files) {

@@ -10,15 +10,14 @@
 #include <array>
 #include <fmt/format.h>
 
-// A plugin declares only its own fields of a CRD, as a *fragment* of an OpenAPI schema. The host adds its fields, such
-// as the conditions. check_kind_schemas() merges each fragment into the host's properties. It then checks that each
-// field which the kind names elsewhere in its declaration exists in the merged schema, with the right type.
+// A plugin declares only its own fields of a CRD, as a *fragment* of an OpenAPI schema. check_kind_schemas() merges
+// each fragment into the host's properties, and looks up the fields that the kind names in the merged schema.
 namespace konductor::core {
 namespace {
 
 using nlohmann::json;
 
-constexpr std::size_t max_schema = std::size_t{256} << 10U;  // 256 KiB
+constexpr std::size_t max_schema = std::size_t{256} << 10U;
 constexpr std::array schema_types = {"array", "boolean", "integer", "number", "object", "string"};
 
 Result<void> check_property(const std::string& path, const json& schema);
@@ -70,7 +69,6 @@ Result<void> check_required(const std::string& path, const json& fragment) {
   return {};
 }
 
-// Validates a fragment, and adds its properties to the host's. Returns the first error.
 Result<void> merge_fragment(const std::string& key, const std::string& text, json& host_properties) {
   if (text.empty()) return {};
   const auto fragment = kube::parse_object(text, max_schema);
@@ -127,7 +125,6 @@ const json* schema_at(const json& root, std::string_view path) {
   }
 }
 
-/// Returns the schema of a whole object, in which schema_at() can look up a path such as "spec.size".
 json object_of(const json& spec, const json& status) {
   return {{"properties", {{"spec", {{"properties", spec}}}, {"status", {{"properties", status}}}}}};
 }
@@ -141,7 +138,6 @@ Result<void> check_scale_path(const char* key, const std::string& path, const ch
   return {};
 }
 
-/// Checks that `properties` has the field `name` with this type. `what` and `of` are for the message.
 Result<void> check_field_type(const char* what, const std::string& name, const json& properties, const char* of,
                               const char* type) {
   const auto found = properties.find(name);
@@ -156,9 +152,6 @@ Result<void> check_phase(const char* what, const std::string& phase, const json&
   return bad_declaration(fmt::format("{}: \"{}\" is none of the phases in status_schema", what, phase));
 }
 
-/// Checks the fields by which a client waits for a primitive. The wait is over when status.phase is `open_phase` or
-/// `failed_phase`; a kind without `open_phase` cannot be waited for. A primitive that opens repeatedly does so in
-/// *rounds*. It then has a boolean that enables rounds, the round in each claim, and the served round in its status.
 Result<void> check_wait_fields(const WaitDeclaration& wait, const json& spec, const json& status,
                                const json& claim_spec) {
   if (wait.open_phase.empty()) return {};
@@ -174,28 +167,26 @@ Result<void> check_wait_fields(const WaitDeclaration& wait, const json& spec, co
   return check_field_type("wait.served_round_field", wait.served_round_field, status, "status_schema", "integer");
 }
 
-/// Checks the two paths of the scale subresource. Both are empty if the kind has no such subresource.
 Result<void> check_scale(const ScalePaths& scale, const json& root) {
   if (scale.spec.empty() && scale.status.empty()) return {};
   if (auto checked = check_scale_path("scale_spec_path", scale.spec, "spec.", root); !checked) return checked;
   return check_scale_path("scale_status_path", scale.status, "status.", root);
 }
 
-/// Checks the plugin's own fields of a claim's spec. merge_fragment() must have accepted the schema.
+/// merge_fragment() must have accepted the schema.
 Result<void> check_own_claim_spec(const KindDeclaration& kind) {
   const auto own = kube::parse_object(kind.claim_spec_schema.empty() ? "{}" : kind.claim_spec_schema, max_schema);
   if (own)
     if (auto checked = check_not_nullable("claim_spec_schema", *own); !checked) return checked;
   const json fields = own ? own->value("properties", json::object()) : json::object();
-  // The identity_field has a key that tells a holder's claims apart. The participant_field says whom a claim counts
-  // for. No kind has both: the first is only for kinds that grant claims, and the second for kinds that count them.
+  // No kind has both fields: the identity_field is only for kinds that grant claims, and the participant_field for
+  // kinds that count them.
   if (!kind.identity_field.empty())
     return check_field_type("identity_field", kind.identity_field, fields, "claim_spec_schema", "string");
   if (kind.participant_field.empty()) return {};
   return check_field_type("participant_field", kind.participant_field, fields, "claim_spec_schema", "string");
 }
 
-/// Checks that the `claim_fields`, which are the fields of claims that the plugin's decisions read, exist.
 Result<void> check_claim_fields(const KindDeclaration& kind, const json& root) {
   for (std::size_t i = 0; i < kind.claim_fields.size(); ++i) {
     const auto& path = kind.claim_fields[i].path;
@@ -253,7 +244,7 @@ Result<void> check_kind_schemas(const KindDeclaration& kind) {
   if (auto checked = merge_fragment("status_schema", kind.status_schema, status); !checked) return checked;
   if (auto checked = check_scale(kind.scale, object_of(spec, status)); !checked) return checked;
   for (const CommandDeclaration& command : kind.commands) {
-    // declaration_check.cpp refuses a reset command without a since_field later.
+    // check_kind_declaration() refuses a reset command without a since_field later.
     if (command.action != Action::reset || kind.since_field.empty()) continue;
     if (const auto checked = check_reset_flag(kind, command, object_of(spec, status)); !checked)
       return prefixed(fmt::format("command \"{}\": ", command.verb), checked.error());

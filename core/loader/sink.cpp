@@ -14,34 +14,20 @@
 #include <optional>
 #include <utility>
 
-// A *breach* is a violation of the ABI's contract by the plugin. fail() records only the first breach, and does not
-// throw. So many functions below continue after fail(); the caller discards the whole Plan.
-//
-// A *verdict* is the plugin's decision on one claim:
-// - wait: the claim stays as it is.
-// - grant: the claim holds its units until it is released.
-// - grant_consume: the claim uses its units up, as with a rate. The kinds that declare `use_within` grant in this way.
-// - deny: a waiting claim is refused.
-// - revoke: a holder is asked to release its claim, within the time `grace`.
-// - discard: a claim that is only counted is no longer needed, and the host deletes it.
-// - finish: the outcome that a holder has reported is recorded, and its claim is over.
-// - satisfied: another holder has already done the work of a waiting claim.
-//
-// An *amount* is a number that the plugin adds to its latest verdict. retry_after is the time until a waiting claim
-// could be granted, and remainder is the number of units that a consumed grant has not counted.
+// fail() records only the first breach, and does not throw. So many functions below continue after fail(); the caller
+// discards the whole Plan.
 namespace konductor::core {
 namespace {
 
-constexpr std::size_t max_object = std::size_t{64} << 10U;  // 64 KiB, of a state or a status
+constexpr std::size_t max_object = std::size_t{64} << 10U;  // of a state or a status
 constexpr std::size_t max_entries = 64;                     // conditions, events, and the fields of a need
-constexpr std::size_t max_needs = 128;                      // a need is a plugin's request to observe objects
+constexpr std::size_t max_needs = 128;
 constexpr std::size_t max_message = 1024;
 constexpr std::size_t max_reason_bytes = 128;
 constexpr std::int64_t max_delay = 366LL * 24 * 3600 * 1'000'000;  // a year in microseconds
 
 std::optional<VerdictKind> verdict_kind(konductor_verdict_kind kind) {
   switch (kind) {
-    // KONDUCTOR_PARK is a wait with the promise that the verdict stays the same. Verdict::parks keeps the difference.
     case KONDUCTOR_WAIT:
     case KONDUCTOR_PARK: return VerdictKind::wait;
     case KONDUCTOR_GRANT: return VerdictKind::grant;
@@ -165,7 +151,6 @@ std::string Sink::take_reason(konductor_str text, bool required, std::string_vie
   return reason;
 }
 
-/// Returns a JSON object as a string. It is a breach if the object has one of the `host_fields`, which the host writes.
 std::string Sink::take_json(konductor_str json, std::string_view what, std::span<const char* const> host_fields) {
   const auto text = take_view(json, what);
   const auto parsed = kube::parse_object(text, max_object);
@@ -178,8 +163,6 @@ std::string Sink::take_json(konductor_str json, std::string_view what, std::span
   return std::string(text);
 }
 
-/// Validates and copies the value that a grant carries. Grants have a value exactly if their kind declares a
-/// given_word, which is the noun for that value.
 std::string Sink::take_given(konductor_str text, VerdictKind kind) {
   const auto given = take_view(text, "the value of a grant");
   const bool needs_value = gives_ && (kind == VerdictKind::grant || kind == VerdictKind::grant_consume);
@@ -213,10 +196,9 @@ std::optional<std::string> Sink::find_report_problem(const ClaimFacts& claim, Ve
 std::optional<std::string> Sink::find_transition_problem(const ClaimFacts& claim, VerdictKind kind) const {
   if (kind == VerdictKind::finish || kind == VerdictKind::satisfied) return find_report_problem(claim, kind);
   if (kind == VerdictKind::grant && consumes_) return " to be held, although its kind declares use_within";
-  // An announced claim only says that newer work exists. It does not request a grant yet.
   if (claim.intent == Intent::announce && (kind == VerdictKind::grant || kind == VerdictKind::grant_consume))
     return ", which is only announced";
-  const bool grants = mode_ == Mode::granted;  // otherwise the kind only counts its claims, and none holds anything
+  const bool grants = mode_ == Mode::granted;
   if (kind == VerdictKind::discard) {
     if (grants) return ", but claims of this kind are not only counted";
     return std::nullopt;
@@ -238,8 +220,6 @@ void Sink::verdict(std::size_t index, const konductor_verdict* given) {
   if (has_verdict_[index]) return fail("gives two verdicts on claim " + std::string(observation_->claims[index].key));
   has_verdict_[index] = true;
 
-  // A plugin that was built with another version of the ABI has a longer or shorter struct. Unknown members must be
-  // zero, and copy_growing() sets missing members to zero.
   if (has_unknown_tail(given)) return fail("gives a verdict with fields that this host does not know");
   const auto copy = copy_growing(given);
   const auto kind = verdict_kind(copy.kind);
@@ -251,8 +231,7 @@ void Sink::verdict(std::size_t index, const konductor_verdict* given) {
     ++grants_;
     if (grants_ > observation_->max_grants)
       return fail(fmt::format("grants more than the {} of this round", observation_->max_grants));
-    // The host may omit waiting claims from a decision's input. The claims from the index `left_out.from` on are behind
-    // an omitted claim in the queue.
+    // The claims from the index `left_out.from` on are behind an omitted claim in the queue.
     if (observation_->left_out.waiting > 0 && index >= observation_->left_out.from)
       return fail(fmt::format("grants claim {} although others come first that it was not shown", claim.key));
   }
@@ -265,9 +244,8 @@ void Sink::verdict(std::size_t index, const konductor_verdict* given) {
 }
 
 Verdict* Sink::take_amount(std::int64_t amount, VerdictKind kind, std::string_view what) {
-  const bool has_new_verdict = plan_.verdicts.size() != verdicts_at_amount_;  // since the previous amount
+  const bool has_new_verdict = plan_.verdicts.size() != verdicts_at_amount_;
   verdicts_at_amount_ = plan_.verdicts.size();
-  // A kind that consumes has amounts, unless its plugin uses the names of their status fields for fields of its own.
   if (!offers_amounts_ && consumes_) {
     fail(fmt::format("gives a {}, although its claim_status_schema has retryAfterSeconds or remainder", what));
   } else if (!offers_amounts_) {
@@ -326,7 +304,6 @@ std::string Sink::take_dependency_text(konductor_str from, std::string_view what
   return {};
 }
 
-/// Records a request to see other objects in later decisions. The ABI calls it a need, and the Plan a Dependency.
 void Sink::need(const konductor_need* given) {
   if (given == nullptr) return fail("gives a need that is a null pointer");
   if (plan_.dependencies.size() >= max_needs) return fail(fmt::format("gives more than {} needs", max_needs));
@@ -346,7 +323,6 @@ void Sink::need(const konductor_need* given) {
   need.label_selector = take_dependency_text(copy.label_selector, "the label selector", malformed);
   need.kind = take_dependency_text(copy.kind, "the kind", malformed);
   need.owner = take_dependency_text(copy.owner, "the owner", malformed);
-  // The plugin observes another primitive, and asks whether a wait for that primitive and `value` is over.
   if (copy.asks_availability != 0) need.awaited = take_dependency_text(copy.value, "the value", malformed);
   if (copy.field_count > 0 && copy.fields == nullptr) return fail("gives a need whose fields are a null pointer");
   if (copy.field_count > max_entries) {

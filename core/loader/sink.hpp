@@ -21,8 +21,8 @@ const void* find_sink_extension(void* /*context*/, konductor_str name) noexcept 
 }
 
 /// Implements konductor_sink, to which a plugin's `decide` gives its output. It validates the output and collects it in
-/// a Plan. It remembers the first breach of the ABI's contract, after which the Plan must not be used. One Sink serves
-/// many decisions, to keep its buffers.
+/// a Plan. It remembers the first *breach*, which is a violation of the ABI's contract, and the Plan must then not be
+/// used. One Sink serves many decisions, to keep its buffers.
 class Sink {
  public:
   explicit Sink(Mode mode);
@@ -69,11 +69,11 @@ class Sink {
   std::string take_dependency_text(konductor_str from, std::string_view what, std::string& malformed);
 
   Mode mode_;
-  bool gives_ = false;           // grants carry a value
-  bool consumes_ = false;        // grants are used up, not held
-  bool holders_report_ = false;  // holders report whether their work has succeeded
-  bool has_outcomes_ = false;    // holders report that, or that a grant was not used
-  bool offers_amounts_ = false;  // retry_after() and remainder() are allowed
+  bool gives_ = false;
+  bool consumes_ = false;
+  bool holders_report_ = false;
+  bool has_outcomes_ = false;
+  bool offers_amounts_ = false;
   konductor_sink c_sink_;
   const Observation* observation_ = nullptr;
   Plan plan_;

@@ -38,7 +38,6 @@ void report(int to, std::string_view text) {
 
 int child_report = -1;  // only in the child: its terminate handler writes here
 
-// Reports the current exception, from a catch block or from std::terminate().
 [[noreturn]] void report_exception() {
   try {
     if (const auto current = std::current_exception()) std::rethrow_exception(current);
@@ -57,7 +56,6 @@ int child_report = -1;  // only in the child: its terminate handler writes here
   const int null = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
   if (null < 0 || ::dup2(null, STDIN_FILENO) < 0) ::close(STDIN_FILENO);
   if (::dup2(STDERR_FILENO, STDOUT_FILENO) < 0) ::close(STDOUT_FILENO);
-  // If the child exceeds its memory limit, a thread that limit_own_memory() starts exits with child_out_of_memory.
   if (const auto memory = MemoryBudget::for_child(used_memory(own_process)))
     std::ignore = limit_own_memory(memory->limit());  // without a thread for that, only the time is limited
   // Remove the crash handlers that were inherited from the parent. The parent reports a crash by the child's signal.

@@ -4,13 +4,10 @@
 
 #include <algorithm>
 
-// *Facts* are what a plugin's function `describe` reports about one primitive, such as its limit and which claims block
-// which. The child process gets them from the plugin with collect_facts(), and sends them to its parent.
 namespace konductor::core {
 namespace {
 
 /// The first number of a response. `stated` is followed by the facts, and the other tags by an error message.
-/// `not_understood`: the plugin does not understand the object. `breach`: the plugin has violated the ABI's contract.
 enum class FactsTag : std::uint8_t { stated, not_understood, breach };
 
 struct FactsWriter : WireWriter {
@@ -28,7 +25,6 @@ struct FactsReader : WireReader {
   void count(auto& list) { list.resize(take_count(/*bytes_each=*/1)); }
 };
 
-/// Writes or reads all members, depending on the type of `wire`.
 void transfer_facts(auto& wire, auto& facts) {
   wire.number(facts.usage.is_stated);
   wire.number(facts.usage.limit);

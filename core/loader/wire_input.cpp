@@ -4,12 +4,8 @@
 #include <span>
 #include <unordered_map>
 
-// The encoding has four parts, in this order:
-// 1. The primitive.
-// 2. Its claims. Each claim is followed by the values of the fields that the plugin reads.
-// 3. The *observed* entries, which are the other objects that the plugin has asked to see.
-// 4. The *partitions*. A partition is a group of claims with the same value in one field, and is sent as a sum of
-//    units.
+// The encoding has four parts, in this order: the primitive, its claims, the observed objects, and the sums of
+// partitions. Each claim is followed by the values of its claim fields.
 namespace konductor::core {
 namespace {
 

@@ -9,11 +9,8 @@
 #include <initializer_list>
 #include <span>
 
-// A plugin gives the output of a decision by calling the functions of a *sink*. In the parent, the class Sink validates
-// these calls, and treats a violation of the ABI's contract as a *breach*. The record_ functions run in the child, and
-// write each call as a SinkCall and its arguments. The replay_ functions run in the parent, and read the same order.
-// A *verdict* is the decision on one claim, an *amount* is a number that is added to a verdict, and a *need* is a
-// request to see other objects.
+// The record_ functions run in the child, and write each call as a SinkCall and its arguments. The replay_ functions
+// run in the parent, and read the same order.
 namespace konductor::core {
 namespace {
 
@@ -77,7 +74,6 @@ Shape shape_of(const Struct* given) {
 void record_verdict(void* context, std::size_t index, const konductor_verdict* given) noexcept {
   auto* const to = begin_call(context, SinkCall::verdict, &SinkRecorder::Record::verdicts_left);
   if (to == nullptr) return;
-  // copy_growing() reads only `struct_size` bytes, because an older plugin has a shorter struct. The rest is zero.
   const auto verdict = given == nullptr ? konductor_verdict{} : copy_growing(given);
   to->number(index);
   to->number(shape_of(given));

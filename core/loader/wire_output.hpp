@@ -17,7 +17,7 @@ namespace konductor::core {
 class SinkRecorder {
  public:
   SinkRecorder();
-  SinkRecorder(const SinkRecorder&) = delete;  // the C struct points to its Recorder
+  SinkRecorder(const SinkRecorder&) = delete;  // the C struct points to its SinkRecorder
   SinkRecorder& operator=(const SinkRecorder&) = delete;
 
   void begin(std::size_t claim_count);
