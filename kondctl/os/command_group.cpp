@@ -30,8 +30,7 @@ struct ChildSetup {
 // Runs after fork() in a process that may have had other threads, so it calls only async-signal-safe functions.
 [[noreturn]] void run_child(const ChildSetup& setup) {
   setpgid(0, 0);
-  // The guard, a watchdog process, kills the group if the parent dies. PR_SET_PDEATHSIG covers the case that the guard
-  // and the parent are killed together.
+  // PR_SET_PDEATHSIG covers the case that the guard process and the parent are killed together.
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != setup.parent) _exit(not_run_code);
   char go = 0;
@@ -77,7 +76,6 @@ Result<void> CommandGroup::start(std::vector<std::string> argv, const std::vecto
   is_empty_ = false;
   on_forked(group_);
   exec_error.close_write_end();
-  // The terminal is free if we are in its foreground, and not part of a pipeline.
   if (foreground_.is_free()) foreground_.lend(group_);
   [[maybe_unused]] const auto written = write(go.write_end(), "g", 1);
   const int code = exec_error.read_failure();
@@ -91,7 +89,7 @@ Result<void> CommandGroup::start(std::vector<std::string> argv, const std::vecto
 void CommandGroup::signal(int number, bool only_first) {
   if (only_first && pid_ > 0) kill(pid_, number);
   if (only_first || is_empty_) return;
-  // The sentinel is an idle process in the group, whose death by SIGINT means Ctrl-C. Our own SIGINT must not reach it.
+  // Our own SIGINT must not reach the sentinel, whose death would be taken for a Ctrl-C.
   if (number == SIGINT) foreground_.end_sentinel();
   kill(-group_, number);
 }
@@ -100,7 +98,7 @@ std::optional<CommandEnd> CommandGroup::on_sigchld() {
   if (is_empty_) return std::nullopt;
   // After the first process has ended, the terminal can still suspend the orphans of the group.
   const idtype_t id_type = pid_ > 0 ? P_PID : P_PGID;
-  const auto id = static_cast<id_t>(group_);  // also the pid of the first process
+  const auto id = static_cast<id_t>(group_);
   int suspended_by = 0;
   siginfo_t seen{};
   while (waitid(id_type, id, &seen, WSTOPPED | WNOHANG) == 0 && seen.si_pid != 0) {

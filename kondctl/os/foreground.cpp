@@ -13,7 +13,6 @@
 namespace konductor::kondctl {
 namespace {
 
-/// Returns the signals that the terminal sends to a whole background group if one of its processes uses the terminal.
 sigset_t request_signals() {
   sigset_t signals;
   sigemptyset(&signals);
@@ -22,7 +21,7 @@ sigset_t request_signals() {
   return signals;
 }
 
-// The sentinel: sleeps until SIGINT kills it. It starts with all signals blocked, and its parent may have had threads.
+// This is the sentinel's main function. It starts with all signals blocked, and its parent may have had threads.
 [[noreturn]] void await_interrupt(pid_t parent) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != parent) _exit(0);

@@ -67,8 +67,6 @@ std::int64_t ns_since_boot() {
 // The guard may be forked while this process has other threads. So the functions from here to run_guard() allocate
 // nothing, and call only async-signal-safe functions.
 
-/// Gives the guard its own session and name, blocks its signals, and closes all files but `socket`, which becomes
-/// `inbox`.
 void detach(int socket) {
   setsid();
   // The guard must survive if somebody kills the program by its name.
@@ -93,7 +91,7 @@ void detach(int socket) {
 bool has_variable(int proc, const char* process, std::string_view variable) {
   const int directory = openat(proc, process, O_RDONLY | O_DIRECTORY);
   if (directory < 0) return false;
-  const ProcessAccess access(directory);  // while it lives, root can read the files of another user's process
+  const ProcessAccess access(directory);
   const int file = openat(directory, "environ", O_RDONLY);
   close(directory);
   if (file < 0) return false;
@@ -148,7 +146,7 @@ bool kill_groups_of(const Descendants& descendants) {
   const bool is_sent =
       pidfd >= 0 && (syscall(SYS_pidfd_send_signal, pidfd, orders.signal, nullptr, 0) == 0 || errno == ESRCH);
   if (!is_sent && orders.target != no_target && orders.target != only_descendants) kill(orders.target, orders.signal);
-  if (orders.target >= 0) _exit(0);  // no group, so no descendants to look for
+  if (orders.target >= 0) _exit(0);
   // One scan can miss a group that is made meanwhile, and a process in exec() shows no environment.
   constexpr int max_scans = 100;
   constexpr int pause_ms = 10;
@@ -176,7 +174,6 @@ bool has_deadline_passed(const pollfd& timer, const Orders& orders) {
   return (timer.revents & POLLIN) != 0 && read(timer.fd, &expirations, sizeof expirations) > 0;
 }
 
-/// The guard's main loop. Kills the target when the deadline passes, or when kondctl's end of the socket closes.
 [[noreturn]] void run_guard(int socket, std::string_view variable) {
   // Read the session and the group before detach() changes them, while they are still those of kondctl.
   const Descendants descendants{variable, getsid(0), getpgrp()};
@@ -194,7 +191,7 @@ bool has_deadline_passed(const pollfd& timer, const Orders& orders) {
         if (received < 0 && errno == EINTR) continue;
         break;  // kondctl has ended
       }
-      if (orders.signal == 0) _exit(0);  // kondctl has called done()
+      if (orders.signal == 0) _exit(0);
       if (orders.target > 0 && pidfd < 0) pidfd = static_cast<int>(syscall(SYS_pidfd_open, orders.target, 0));
       const itimerspec at{{0, 0}, {orders.kill_at_ns / ns_per_second, orders.kill_at_ns % ns_per_second}};
       timerfd_settime(timer, TFD_TIMER_ABSTIME, &at, nullptr);
@@ -216,7 +213,7 @@ Result<std::unique_ptr<GroupGuard>> GroupGuard::start() {
 
 GroupGuard::~GroupGuard() {
   if (socket_ >= 0) close(socket_);
-  // Reap an idle guard. It would stay a zombie if process 1 does not reap orphans.
+  // An idle guard would stay a zombie if process 1 does not reap orphans.
   const bool is_idle = target_ == no_target && pid_ > 0;
   if (is_idle) kill(pid_, SIGKILL);
   reap(is_idle ? 0 : WNOHANG);
@@ -261,20 +258,20 @@ void GroupGuard::watch_process(pid_t process, int signal) {
 
 void GroupGuard::kill_at(kube::MonoTime time) {
   kill_at_ = time;
-  if (pid_ < 0 && target_ < 0) ensure_running();  // a group is watched, but the guard has ended
+  if (pid_ < 0 && target_ < 0) ensure_running();
   send_orders();
 }
 
 void GroupGuard::done() {
   target_ = no_target;
   done_ = true;
-  const Orders dismissal;  // its signal is 0, so the guard exits without killing anything
+  const Orders dismissal;
   send(socket_, &dismissal, sizeof dismissal, MSG_NOSIGNAL | MSG_DONTWAIT);
 }
 
 void GroupGuard::send_orders() const {
   if (target_ == no_target) return;
-  std::int64_t at = 0;  // never
+  std::int64_t at = 0;
   if (kill_at_) {
     const auto since_boot = std::chrono::duration_cast<std::chrono::nanoseconds>(kill_at_->time_since_epoch());
     at = std::max<std::int64_t>(1, since_boot.count());  // at least 1, because 0 means never
@@ -284,7 +281,6 @@ void GroupGuard::send_orders() const {
   if (send(socket_, &orders, sizeof orders, MSG_NOSIGNAL | MSG_DONTWAIT) < 0 && pid_ > 0) kill(pid_, SIGKILL);
 }
 
-/// Starts a guard if none runs and one is still needed. Returns false only if that start fails.
 bool GroupGuard::ensure_running() {
   reap(WNOHANG);
   // Past the deadline a new guard would end at once, again and again. kondctl then kills the group itself.

@@ -51,7 +51,7 @@ class GroupGuard {
   std::string variable_;
   pid_t pid_ = -1;  // of the guard; -1: none runs
   int socket_ = -1;
-  pid_t target_ = 0;  // what to kill: see Orders::target in group_guard.cpp
+  pid_t target_ = 0;  // see Orders::target
   int signal_ = 0;
   bool done_ = false;
   std::optional<kube::MonoTime> kill_at_;  // absent: only when this process is gone

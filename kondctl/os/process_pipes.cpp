@@ -17,12 +17,11 @@
 
 // When the command of `kondctl run` has exited, kondctl waits for the processes that still read its output, such as
 // gzip in `dump > >(gzip)`. To find them, it matches the input pipe of each process with the pipes that other processes
-// write. This file collects these pipes. "The work" is the command with its descendants.
+// write. This file collects these pipes.
 
 namespace konductor::kondctl {
 namespace {
 
-/// What a descriptor that refers to a pipe has open.
 struct PipeEnd {
   PipeId pipe = 0;
   bool is_named = false;
@@ -67,7 +66,6 @@ ProcessPipes pipes_of(int pid, const OwnPipes& own) {
   const std::string directory = fmt::format("/proc/{}", pid);
   const int opened = open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   if (opened < 0) return {.are_hidden = true};  // /proc is mounted with hidepid, or the process has just exited
-  // While `access` lives, root can read the files of another user's process.
   const ProcessAccess access(opened);
   close(opened);
   // The link `exe` needs the same permission as the descriptors, and exists whichever descriptors are closed.

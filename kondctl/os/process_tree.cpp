@@ -84,7 +84,6 @@ WorkProcesses ProcessTree::list(pid_t command_group, const std::vector<pid_t>& o
   }
 }
 
-/// Visits the descendants breadth-first.
 WorkProcesses ProcessTree::walk(std::vector<pid_t> children, pid_t command_group, const std::vector<pid_t>& own) const {
   // Skip the children that are not the command's: our helpers, the processes that are older than the command, and the
   // groups of programs that kondctl runs through kube::ChildProcess, such as a credential plugin.
@@ -111,7 +110,6 @@ WorkProcesses ProcessTree::walk(std::vector<pid_t> children, pid_t command_group
     // Reading `stat` would wait for a process that is in exec(), which can hang on a mount. `status` does not wait.
     // A process whose status is unreadable is listed too, because it may well be running.
     if (const auto text = kube::read_file(fmt::format("/proc/{}/status", pid))) parse_process_status(*text, process);
-    // The command can itself run kondctl, which then has a guard, its watchdog process.
     process.is_kondctl = process.name == guard_name || process.name == kondctl_name;
     if (!process.is_zombie && process.group != getpgrp()) listed.push_back(std::move(process));
   }

@@ -9,7 +9,6 @@
 namespace konductor::kondctl {
 namespace {
 
-/// Returns the signals without those that our parent made us ignore.
 sigset_t not_ignored(std::span<const int> numbers) {
   sigset_t handled;
   sigemptyset(&handled);
@@ -58,7 +57,7 @@ PendingSignals::PendingSignals(const boost::asio::any_io_executor& executor, std
   const int file = signalfd(-1, &handled_, SFD_CLOEXEC | SFD_NONBLOCK);
   if (file < 0) return;
   file_.assign(file);
-  // The wait only wakes the event loop. The handler does not read the signalfd, because that would consume the signal.
+  // The handler does not read the signalfd, because that would consume the signal.
   file_.async_wait(boost::asio::posix::stream_descriptor::wait_read, [](const boost::system::error_code&) {});
 }
 
