@@ -10,7 +10,6 @@
 namespace konductor::kondctl {
 namespace {
 
-// The host of a standalone call: sends each request at once, and opens a stream for each watch.
 class DirectHost : public Call::Host {
  public:
   explicit DirectHost(Call& call) : call_(call), session_(call.session()) {}
@@ -53,7 +52,7 @@ class DirectHost : public Call::Host {
 
   Call& call_;
   Session& session_;
-  // One watch for each claim of the call. The key is the claim's index, which StartWatch calls its lane.
+  // The key is StartWatch::lane.
   std::map<std::size_t, std::optional<WatchStream>> streams_;
 };
 
@@ -67,7 +66,6 @@ void Call::start(Host& host) {
 void Call::dispatch(const MachineEvent& event) {
   if (has_ended()) return;
   if (is_in_step_) {
-    // resume() itself has caused this event, which can only be Woken. carry_out() delivers it later, by the timer.
     must_wake_ = true;
     return;
   }
@@ -82,7 +80,6 @@ void Call::dispatch(const MachineEvent& event) {
   if (is_last) host_->on_end(code(), warning_);
 }
 
-// Sets the timer, and passes the requests and the watch of a step to the host. Each step replaces the previous timer.
 void Call::carry_out(MachineStep& step) {
   timer_.cancel();
   if (must_wake_) step.wake_at = kube::mono_now();

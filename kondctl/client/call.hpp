@@ -38,7 +38,7 @@ class Call {
   /// Passes an event to the machine. Inside of resume() only Woken is allowed; it is delivered after the current step.
   void dispatch(const MachineEvent& event);
   [[nodiscard]] virtual std::vector<int> signals() const { return fatal_signals(); }
-  virtual void on_signal(int number);  // by default, passes Signalled to the machine
+  virtual void on_signal(int number);
 
   [[nodiscard]] Session& session() const { return session_; }
   [[nodiscard]] ExitCode code() const { return code_.value_or(ExitCode::failed); }
@@ -59,9 +59,9 @@ class Call {
   Session& session_;
   Host* host_ = nullptr;
   kube::BootTimer timer_;
-  bool is_in_step_ = false;       // resume() is running
-  bool must_wake_ = false;        // dispatch() was called inside of resume()
-  std::optional<ExitCode> code_;  // set by end()
+  bool is_in_step_ = false;
+  bool must_wake_ = false;  // dispatch() was called inside of resume()
+  std::optional<ExitCode> code_;
   std::string warning_;
 };
 

@@ -26,7 +26,6 @@ class Console {
   void print(std::string_view text);  // a result, unchanged
   /// Returns whether a result could not be written: the disk is full, or the reader has gone.
   [[nodiscard]] bool has_failed() const;
-  /// Prints why the command fails, and stores the cause.
   void error(std::string_view message, const ErrorCause& cause = {});
   /// Stores the cause of an error that is printed separately. advise() chooses its advice by the stored causes.
   void add_cause(const ErrorCause& cause);
@@ -55,9 +54,9 @@ class Console {
   int verbosity_;
   bool quiet_;
   bool may_block_ = true;
-  std::string errors_;              // all error messages so far, one on each line
-  std::vector<ErrorCause> causes_;  // the causes of these errors
-  std::set<std::string> warnings_;  // the warnings that were printed
+  std::string errors_;  // all error messages so far, one on each line
+  std::vector<ErrorCause> causes_;
+  std::set<std::string> warnings_;
 };
 
 }  // namespace konductor::kondctl

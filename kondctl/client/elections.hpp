@@ -16,7 +16,6 @@ namespace konductor::kondctl {
 boost::asio::awaitable<Result<nlohmann::json>> async_send_once(Session& session, kube::Request request,
                                                                std::string operation);
 
-/// Gets a leader-election Lease with send_once().
 [[nodiscard]] Result<nlohmann::json> read_election(Session& session, const kube::NamespacedName& lease);
 boost::asio::awaitable<Result<nlohmann::json>> async_read_election(Session& session, const kube::NamespacedName& lease);
 

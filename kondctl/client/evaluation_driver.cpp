@@ -63,9 +63,8 @@ void EvaluationDriver::dispatch(const EvaluationEvent& event) {
   EvaluationStep step = machine_.resume(event, session_.client->now());
   for (const Note& note : step.notes) session_.console.note(note.text, note.topic);
   outcome_ = std::move(step.finish);
-  // The watches are changed in a posted handler, because dispatch() may run inside the callback of a watch, and a
-  // watch must not be stopped from its own callback.
-  // follow() starts and stops watches to match the targets, and runs API discovery while the machine seeks types.
+  // The watches are changed in a posted handler, because dispatch() may run inside the callback of a watch, and a watch
+  // must not be stopped from its own callback.
   boost::asio::post(session_.io, [this] {
     if (!outcome_) return watches_.follow(machine_.watch_targets(), machine_.seeks_types());
     watches_.stop();

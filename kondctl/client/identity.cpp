@@ -68,7 +68,7 @@ std::optional<std::string> find_reason_to_ignore_pod(const ProcessEnvironment& e
   const bool has_pod_variables = !env.pod_name.empty() || !env.pod_uid.empty() || !env.pod_namespace.empty();
   // With the Pod's own token, the cluster is the Pod's. Without a mounted CA, there is nothing to compare with.
   if (!has_pod_variables || !env.token.empty() || env.own_ca.empty()) return std::nullopt;
-  if (kube::share_a_block(env.own_ca, env.cluster_ca)) return std::nullopt;  // a common certificate: the same cluster
+  if (kube::share_a_block(env.own_ca, env.cluster_ca)) return std::nullopt;
   return "POD_NAME, POD_NAMESPACE and POD_UID are ignored, because the kubeconfig is for another cluster than this "
          "Pod's: its certificate-authority is not the service account's ca.crt";
 }

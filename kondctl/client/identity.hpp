@@ -12,12 +12,12 @@ namespace konductor::kondctl {
 
 /// What this process knows of its Pod and host. identify() derives the holder of its claims from this.
 struct ProcessEnvironment {
-  std::string token;          // the Pod's service account token; empty unless kondctl authenticates with it
-  std::string own_ca;         // the mounted service account's CA; empty if none is mounted
-  std::string cluster_ca;     // the CA of the cluster that kondctl connects to
-  std::string pod_name;       // $POD_NAME
-  std::string pod_namespace;  // $POD_NAMESPACE
-  std::string pod_uid;        // $POD_UID
+  std::string token;       // the Pod's service account token; empty unless kondctl authenticates with it
+  std::string own_ca;      // the mounted service account's CA; empty if none is mounted
+  std::string cluster_ca;  // the CA of the cluster that kondctl connects to
+  std::string pod_name;
+  std::string pod_namespace;
+  std::string pod_uid;
   std::string user;
   std::string host;
   std::string mounts;         // mountinfo of this process (proc(5)); empty if it cannot be read

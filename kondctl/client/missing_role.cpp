@@ -1,7 +1,6 @@
-// The three public functions share these terms. A permission is the verb, resource, namespace and user that the API
-// server has named in its 403; an empty namespace means the whole cluster. Konductor installs three ClusterRoles that
-// an administrator can bind: konductor-user for working with claims, konductor-view for reading Konductor's objects,
-// and konductor-wait for reading the Kubernetes types that workloads usually wait for.
+// Konductor installs three ClusterRoles that an administrator can bind: konductor-user for working with claims,
+// konductor-view for reading Konductor's objects, and konductor-wait for reading the Kubernetes types that workloads
+// usually wait for.
 #include "kondctl/client/missing_role.hpp"
 
 #include "core/manifests/rbac.hpp"
@@ -47,7 +46,6 @@ json rule_for(const KindDeclaration& kind, json resources, json verbs) {
   return {{"apiGroups", json::array({kind.group})}, {"resources", std::move(resources)}, {"verbs", std::move(verbs)}};
 }
 
-// Returns whether the permission concerns the kind's primitives or claims, or a subresource such as PLURAL/status.
 bool is_about_kind(const KindDeclaration& kind, const kube::MissingPermission& permission) {
   if (permission.group != kind.group) return false;
   const std::string plural = permission.resource.substr(0, permission.resource.find('/'));
@@ -73,14 +71,12 @@ bool only_reads(Action action) {
          action == Action::evaluate;
 }
 
-// Returns a role for the whole action if that covers `permission`, and otherwise a role with only `permission`.
 RoleRules rules_for(const KindDeclaration& kind, Action action, const kube::MissingPermission& permission) {
   // The role's name includes a foreign API group, because two groups may have a resource of the same name.
   const std::string group = kind.group == core::api_group ? "" : "." + kind.group;
   const std::string prefix = "konductor-" + kind.names.plural + group;
   RoleRules role;
   if (uses_claims(action)) {
-    // core::user_role() returns the part of konductor-user that concerns the given kinds.
     role = {prefix + "-user", core::user_role({&kind, 1})["rules"]};
   } else if (only_reads(action)) {
     json resources = json::array({kind.names.plural});
@@ -144,7 +140,6 @@ std::vector<std::string> commands_to_observe(const kube::MissingPermission& perm
   const std::string bind_view_role = binding_command(permission, "--clusterrole", view_role_name);
   if (bind_view_role.empty()) return {};  // the user is anonymous, or has a name that is unsafe in a shell
   if (permission.group == core::api_group) return {bind_view_role};
-  // The type belongs to another API group. Bind konductor-wait if it covers the type, and otherwise create a role.
   const json installed = core::wait_role();
   if (covers(installed["rules"], permission))
     return {binding_command(permission, "--clusterrole", installed["metadata"]["name"])};

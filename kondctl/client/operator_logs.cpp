@@ -110,7 +110,6 @@ Result<void> read_operator_log(Session& session, const OperatorLog& log,
                         [&session](const std::exception_ptr&) { session.io.stop(); });
   session.io.restart();
   session.io.run();
-  // `refusal` is set if the API server has responded with a status other than 200.
   if (refusal) {
     const auto classified = kube::classify(*refusal, operation);
     // classify() succeeds for each 2xx status, but only a response with 200 has the log.

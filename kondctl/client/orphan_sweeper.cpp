@@ -1,9 +1,6 @@
 // A process marks its claims with two labels (ProcessMark): its network namespace, and the name of an abstract unix
 // socket that it keeps bound. The kernel frees that name when the process ends. A sweep lists the claims that have our
 // network namespace but another socket, and deletes those of this container whose socket is free.
-//
-// A temporary NameLock probes a socket: take() binds the name, or returns false if another process has bound it, and
-// the destructor frees the name again.
 #include "kondctl/client/orphan_sweeper.hpp"
 
 #include "kondctl/os/name_lock.hpp"
@@ -40,7 +37,7 @@ bool can_bind_process_socket(const std::string& name) {
 
 const ProcessMark& OrphanSweeper::mark_of_parent() {
   if (mark_) return *mark_;
-  // The mark stays empty unless all checks pass. It is stored in either case, so the warning is printed only once.
+  // The mark is stored even if it stays empty, so that the warning is printed only once.
   ProcessMark& mark = mark_.emplace();
   const std::string name = kube::system_environment().variable(parent_socket_variable).value_or("");
   const std::string network = fmt::format("{}-{}", environment_.boot_id, environment_.network);
@@ -64,14 +61,12 @@ const ProcessMark& OrphanSweeper::mark_of_parent() {
 Orphans OrphanSweeper::sweep(const ClaimRequest& request, MonoTime since) {
   Sweep& state = sweeps_[list_marked_claims(request)];
   const MonoTime now = kube::mono_now();
-  // The first call starts the sweep. Another one starts only if run() has set `not_before` after a transient error.
   if (now >= state.not_before) {
     state.is_running = true;
     state.started = now;
     state.not_before = MonoTime::max();
     kube::run_in_background(io_.get_executor(), run(request, state));
   }
-  // A slow sweep delays the claim only for max_sweep_wait.
   if (state.is_running) return now < state.started + max_sweep_wait ? Orphans::unknown : Orphans::none;
   return state.deleted_at > since ? Orphans::deleted : Orphans::none;
 }

@@ -50,7 +50,6 @@ ProcessEnvironment read_process_environment(const kube::ClusterAccess& access, c
   process.pod_uid = variable("POD_UID");
   process.user = kube::user_name(environment);
   process.host = kube::host_name();
-  // Only a Pod needs the mounts: identify() finds the name of its container in them.
   if (!process.token.empty() || !process.pod_uid.empty())
     if (auto mounts = environment.read_file("/proc/self/mountinfo")) process.mounts = std::move(*mounts);
   if (auto id = environment.read_file("/proc/sys/kernel/random/boot_id"))
@@ -72,11 +71,9 @@ Session::Session(std::shared_ptr<Cluster> cluster, const GlobalOptions& its_glob
       io(cluster_->io),
       client(cluster_->client.get()),
       ns_(global.ns) {
-  // With --holder, kondctl does not act as a Pod, so it does not matter that the variables of the Pod are ignored.
   if (const auto reason = find_reason_to_ignore_pod(cluster_->process_environment); reason && !options.claim.holder)
     console.note(*reason);
-  // Without -n, the namespace is the Pod's, or else the kubeconfig's. --holder makes kondctl ignore the Pod, and so can
-  // change which primitive a name means. The rest of this function warns of that, also for each claim of --with.
+  // --holder makes kondctl ignore the Pod, and so can change which primitive a name means.
   if (!ns_.empty()) return;
   const auto holder = identity();
   ns_ = holder && !holder->pod_namespace.empty() ? holder->pod_namespace : cluster_->default_ns;
@@ -110,7 +107,6 @@ Result<std::unique_ptr<Session>> Session::open(const GlobalOptions& global, cons
   if (!client) return client.error();
   cluster->client = std::move(*client);
   cluster->client->on_warning([&console](const std::string& text) { console.warning(text); });
-  // From now on, the client returns a 401 or 403 that may be temporary, as from a starting API server, as retryable.
   cluster->client->retry_transient_refusals();
   cluster->process_environment = read_process_environment(*access, environment);
   cluster->orphans =
@@ -205,7 +201,6 @@ Result<std::vector<nlohmann::json>> Session::list(const kube::Resource& resource
     pages.set_next_page(query);
     auto page = send(kube::list(resource, ns, query), operation, until);
     if (!page) {
-      // If the page was too large, request a smaller one. If the list has expired, start it again, but only once.
       if (pages.reduce_after(page.error())) continue;
       if (!pages.restart_after(page.error())) return page.error();
       objects.clear();
@@ -236,19 +231,17 @@ kube::NamespacedName Session::primitive() const {
 
 Result<std::string> Session::claim_ns(const Identity& holder) const {
   const ClaimOptions& claim = options.claim;
-  // `claim.claim` is the name of an existing claim, from --claim [NAMESPACE/]CLAIM.
   if (!claim.claim.empty()) return claim.claim_ns.empty() ? ns_ : claim.claim_ns;
   return namespace_of_claim(holder, ns_, has_explicit_claim_ns());
 }
 
 std::string Session::advice_on_pod() const {
-  if (options.claim.holder) return {};  // with --holder, kondctl does not act as a Pod
+  if (options.claim.holder) return {};
   return advice_on_pod_variables(cluster_->process_environment, console.causes());
 }
 
 bool Session::is_wrong_pod_namespace(const kube::MissingPermission& permission) const {
   const ProcessEnvironment& process = cluster_->process_environment;
-  // A Pod is unproven if POD_NAME and POD_UID name it, but no mounted service account shows that it is in this cluster.
   if (options.claim.holder || !process.has_unproven_pod() || permission.ns != process.pod_namespace) return false;
   const bool is_service_account = permission.user.starts_with(service_account_prefix);
   const bool is_of_that_namespace =

@@ -22,7 +22,6 @@
 
 namespace konductor::kondctl {
 
-/// Stores the result of a coroutine in `target`, for Session::run_until_done().
 template <class Value, class Target>
 boost::asio::awaitable<void> store_result(boost::asio::awaitable<Value> work, Target& target) {
   Value value = co_await std::move(work);
@@ -57,7 +56,6 @@ class Session {
   [[nodiscard]] std::unique_ptr<Session> sibling(const GlobalOptions& its_global, const ActionOptions& its_options,
                                                  Console& its_console, kube::MonoTime start) const;
 
-  /// Runs the event loop until `work` has ended.
   void run_until_done(boost::asio::awaitable<void> work);
   /// Like run_until_done(), but a termination signal closes the connections and then ends the process.
   void run_interruptibly(boost::asio::awaitable<void> work);
@@ -102,7 +100,6 @@ class Session {
   [[nodiscard]] kube::MonoTime ready_at() const { return ready_at_.value_or(started); }
   /// Returns when to give up: `started` plus --timeout, or without that flag ready_at() plus `fallback`.
   [[nodiscard]] kube::MonoTime deadline(kube::Duration fallback) const;
-  /// Returns the settings for a state machine: --timeout, a random seed, and the interval of progress messages.
   [[nodiscard]] MachineSettings machine_settings() const;
   static constexpr kube::Duration default_timeout = std::chrono::seconds{10};       // for a get, a list or a write
   static constexpr kube::Duration claim_update_timeout = std::chrono::seconds{30};  // with retries after conflicts

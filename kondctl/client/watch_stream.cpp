@@ -13,7 +13,6 @@
 
 namespace konductor::kondctl {
 
-// The state of the stream. The reading coroutine shares it, so it can outlive the WatchStream.
 class WatchStream::Reader {
  public:
   Reader(kube::Request request, Hooks hooks) : request_(std::move(request)), hooks_(std::move(hooks)) {}

@@ -25,7 +25,7 @@ class WatchStream {
 
  private:
   class Reader;
-  std::shared_ptr<Reader> reader_;  // shared with its coroutine
+  std::shared_ptr<Reader> reader_;  // shared with its coroutine, which can outlive the stream
 };
 
 }  // namespace konductor::kondctl

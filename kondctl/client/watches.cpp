@@ -20,8 +20,7 @@ kube::WatchDriver& Watches::start(kube::WatchSettings settings, kube::WatchDrive
   auto driver = std::make_shared<kube::WatchDriver>(session_.io.get_executor(), *session_.client, std::move(settings),
                                                     std::move(consumer));
   if (has_stopped_) driver->stop();
-  // The driver starts in a posted handler. Inside of the event loop, a direct co_spawn would call the consumer before
-  // start() has returned.
+  // Inside of the event loop, a direct co_spawn would call the consumer before start() has returned.
   boost::asio::post(session_.io, [&loop = session_.io, driver] {
     boost::asio::co_spawn(loop, driver->run(),
                           [driver](const std::exception_ptr& exception) { kube::rethrow_if_failed(exception); });
