@@ -6,11 +6,8 @@
 #include <fmt/format.h>
 #include <utility>
 
-// A Call (client/call.hpp) is one running command. dispatch() passes an event to resume(), and then performs the
-// requests and timers of the step that resume() returns. The event Woken only makes the state machine run again.
-//
 // A ClaimCall goes through these stages:
-// 1. It refuses a reentry, which is a claim that could only wait for a claim of this command's own caller.
+// 1. It refuses a reentry.
 // 2. The HoldingSession acquires the claims. Each step of each claim passes through the hook `inspect`.
 // 3. The subclass does its work, and learns from each HoldNotice whether the claims are still held.
 // 4. The subclass calls release(), and the call ends when the HoldingSession has released the claims.
@@ -21,8 +18,6 @@ namespace {
 /// Takes a host-local lock on the claim that the step begins to use. If another process of this holder in the same Pod
 /// or on the same machine has that lock, the step is replaced by an error.
 void reserve_claim(NameLock& lock, ClaimStep& step, const std::string& ns) {
-  // `step.claim` is the UID of the claim. It is set only in a step from which on this process uses or deletes that
-  // claim.
   if (!step.claim) return;
   const auto taken = lock.take("konductor/" + *step.claim);
   if (taken && *taken) return;
@@ -54,7 +49,6 @@ ClaimCall::ClaimCall(Session& session, ClaimPlan plan) : Call(session), plan_(st
 }
 
 void ClaimCall::begin() {
-  // A caller is an outer `run`, or an outer block of an SDK. If no caller holds a claim, no reentry is possible.
   if (plan_.claims.front().request.callers.empty()) return start_acquiring();
   spawn(acquire_unless_reentrant());
 }
@@ -75,7 +69,6 @@ void ClaimCall::start_acquiring() {
   dispatch(Woken{});
 }
 
-/// Sees each step of a claim up to its grant or refusal, and may change the step before the HoldingSession acts on it.
 void ClaimCall::inspect(ClaimStep& step, const std::string& ns, Keeper keeper) {
   const ActionOptions& options = session().options;
   // Only `run` and --stdio can skip work that is done already. For other verbs, exit code 0 would look like a grant.
@@ -107,13 +100,11 @@ MachineStep ClaimCall::resume(const MachineEvent& event, Now now) {
   if (step.granted)
     for (const Note& note : std::exchange(step.notes, {})) session().console.note(note.text, note.topic);
   for (const HoldNotice& notice : step.notices) {
-    // An `expiring` claim was not renewed in time, but it is not lost yet, because a late renewal can still save it.
+    // An `expiring` claim is not lost yet, because a late renewal can still save it.
     is_lost_ = !notice.allows_work() && notice.state != HoldNotice::State::expiring;
     on_notice(notice);
   }
   step.wake_at = earlier(step.wake_at, on_time(now.mono));
-  // `finish` is set only if the work will never start. `released` is set when the release is over, and has a warning if
-  // claims may be left behind.
   if (step.finish) end_without_grant(*step.finish);
   if (step.released) end(exit_code(), *step.released);
   return std::move(static_cast<MachineStep&>(step));
@@ -124,7 +115,6 @@ void ClaimCall::release(WorkEnded work) {
   dispatch(Woken{});
 }
 
-/// --conflict-exit-code replaces the exit code for a claim that is not available now.
 void ClaimCall::end_without_grant(ExitCode code) {
   end(code == ExitCode::not_available ? static_cast<ExitCode>(session().options.claim.conflict_exit_code) : code);
 }

@@ -12,18 +12,11 @@
 #include <vector>
 
 // Events reach the RunMachine (`run_`) from three sources: the notices about the claims, the passing of time, and
-// signals. resume_run() passes each event on, and executes the machine's actions. The other members are:
-// - `command_` is the command's process group. Its foreground() lends the terminal to the command. It also keeps the
-//   sentinel in that group, an idle process that reveals a Ctrl-C by dying.
-// - `guard_` controls the guard process. The guard and the sentinel are children of kondctl, but no part of the work.
-// - `tree_` lists the command's descendants. Those that outlive the command's first process are leftovers.
-// - `inspector_` adds the open pipes to such a listing, so that the machine can tell which leftovers read the command's
-//   output. A survivor is a leftover that reads a pipe but may never exit, and so continues without the claim.
+// signals. resume_run() passes each event on, and executes the machine's actions.
 
 namespace konductor::kondctl {
 namespace {
 
-/// Returns whether each grant will be used up at once, as a unit of a rate is.
 bool holds_nothing(const ActionOptions& options) {
   return options.kind->consumes() && std::ranges::all_of(options.with, holds_nothing);
 }
@@ -103,16 +96,15 @@ void CommandCall::execute(const RunAction& action) {
 }
 
 void CommandCall::start_command() {
-  // claims().granted() is in the order of acquisition. granted().front() is the main claim of the command line.
+  // claims().granted() is in the order of acquisition, whereas granted() begins with the main claim.
   auto variables = grant_variables(claims().granted(), granted().front(), session().ns());
-  if (!holds_nothing(session().options)) variables.push_back(guard_->variable());  // lets the guard find the processes
-  tree_.adopt_orphans();  // descendants that lose their parent become children of kondctl
+  if (!holds_nothing(session().options)) variables.push_back(guard_->variable());
+  tree_.adopt_orphans();
   const auto started =
       command_.start(session().options.user_command, variables, [this](pid_t group) { guard_->watch(group); });
   if (!started) {
     resume_run(CommandNotStarted{shell_code_for(started.error()), started.error().detail});
   } else if (const int requests = command_.foreground().open_requests(); requests >= 0) {
-    // The descriptor is readable when a process of kondctl's own group, such as a pager, needs the terminal back.
     terminal_requests_.assign(requests);
     await_terminal_request();
   }
@@ -151,10 +143,10 @@ void CommandCall::on_signal(int number) {
 }
 
 void CommandCall::on_child_signal() {
-  // SIGCHLD can come from the guard, the command, the sentinel or an orphan. A guard that has ended is started again.
+  // SIGCHLD can come from the guard, the command, the sentinel or an orphan.
   if (!guard_->on_sigchld())
     session().console.error("the guard process of the command has ended, and kondctl cannot start it again");
-  const auto first_exit = command_.on_sigchld();  // set if the command's first process has just ended
+  const auto first_exit = command_.on_sigchld();
   // While the command has the terminal, Ctrl-C does not reach kondctl. poll_interrupt() normally detects it. But a
   // program in raw terminal mode reads the key and raises SIGINT itself, and then only its death shows the Ctrl-C.
   if (first_exit && first_exit->signal == SIGINT && first_exit->had_terminal && !is_interrupted_)
@@ -182,7 +174,6 @@ void CommandCall::reap_children() {
   if (command_.forget_if_empty()) guard_->forget_group();
 }
 
-// Reaps the children that have exited, and returns the command's descendants that still live.
 WorkProcesses CommandCall::list_processes() {
   if (command_.group() < 0) return {};  // the command has not started
   reap_children();

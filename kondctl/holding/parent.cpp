@@ -37,7 +37,6 @@ Parent::Parent(Session& session, std::optional<int> pid, const Hooks& hooks)
   std::signal(SIGCHLD, SIG_DFL);  // SIG_IGN may be inherited
   catch_signals(child_signals_, std::array{SIGCHLD});
   await_signals(child_signals_, [this, &console = session.console](int) {
-    // on_sigchld() starts the guard again if it was killed, and returns false if that fails.
     if (guard_ && link_.has_parent() && !guard_->on_sigchld())
       console.error("the guard process has ended, and kondctl cannot start it again");
   });
@@ -79,12 +78,11 @@ void Parent::remove(CallId call) {
   if (const auto old = by_call_.extract(call)) by_time_.erase(old.mapped());
 }
 
-/// Tells the guard to signal the parent at the earliest deadline. `by_time_` must not be empty.
+/// `by_time_` must not be empty.
 void Parent::arm_guard() {
   if (armed_ == *by_time_.begin()) return;
   armed_ = *by_time_.begin();
   const auto [time, signal, call] = *armed_;
-  // kill_at() only sets the time. watch_process() says which process gets which signal then.
   guard_->kill_at(time);
   guard_->watch_process(pid(), signal);
 }

@@ -19,16 +19,14 @@ void ParentCall::finish(WorkEnded work) {
 void ParentCall::on_acquire_step(const ClaimStep& step) {
   if (!step.waiting.empty()) parent_.say(id_, {{"event", "waiting"}, {"message", step.waiting}});
   if (step.finish) retry_after_s_ = std::max(retry_after_s_, step.finish->retry_after_s);
-  // A claim can end without a grant because another holder has done the work already.
   if (step.finish && step.finish->is_done_already)
     parent_.say(id_, {{"event", "done"}, {"message", step.finish->message}});
 }
 
-// A notice says that the claims are granted or renewed, or that the work must stop. Each notice but `overdue` becomes a
-// line to the parent. With --signal-parent, each such notice also moves the time at which the guard, a watchdog
-// process, signals the parent. So the work stops before the claims expire, even if kondctl is frozen.
+// With --signal-parent, each notice but `overdue` moves the time at which the guard process signals the parent. So the
+// work stops before the claims expire, even if kondctl is frozen.
 void ParentCall::on_notice(const HoldNotice& notice) {
-  if (notice.state == HoldNotice::State::overdue) {  // the time to stop is over, and the parent still works
+  if (notice.state == HoldNotice::State::overdue) {
     if (signal_ != 0) parent_.signal_now(signal_);
     return parent_.cancel_signal(id_);
   }
@@ -37,7 +35,6 @@ void ParentCall::on_notice(const HoldNotice& notice) {
     const std::vector<GrantedClaim> all = granted();
     line = grants_to_json(all);
     line["claimNamespace"] = all.front().request.claim.ns;
-    // A grant is used up if its kind consumes the units, as with a rate.
     if (std::ranges::all_of(all, &ClaimOutcome::Grant::is_used_up, &GrantedClaim::grant)) {
       line.update({{"event", "granted"}, {"usedUp", true}});
       parent_.say(id_, std::move(line));

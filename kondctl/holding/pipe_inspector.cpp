@@ -10,8 +10,8 @@
 namespace konductor::kondctl {
 namespace {
 
-// How long add_pipes() waits for the thread. Ordinary processes are inspected in less than a millisecond, so the first
-// call normally adds their pipes.
+// Ordinary processes are inspected in less than a millisecond, so the first call of add_pipes() normally adds their
+// pipes.
 constexpr std::chrono::milliseconds inspection_wait{20};
 
 std::future<PipesByPid> start_inspection(const WorkProcesses& processes) {

@@ -10,7 +10,7 @@
 #include <fmt/format.h>
 
 // The check has three steps:
-// 1. Read the callers' claims. `request.callers` has their names, which an outer `run` or an SDK has passed down.
+// 1. Read the callers' claims.
 // 2. If any of them holds the requested primitive, read the primitive.
 // 3. Run the kind's plugin locally (a dry run) on the new claim, once with these holders and once without them. The
 //    claim is refused only if it waits in the first run, and not in the second.
@@ -18,13 +18,10 @@
 namespace konductor::kondctl {
 namespace {
 
-// Returns whether the claim's name suggests that it holds the requested primitive. A kind that consumes its units, as
-// with a rate, has no holders.
 bool may_be_on_primitive(const ClaimRequest& request, const std::string& claim) {
   return !request.kind->consumes() && claim.starts_with(claim_name_prefix(request.primitive.name));
 }
 
-// Returns the claims that this process's callers hold on the requested primitive.
 boost::asio::awaitable<std::vector<core::Claim>> claims_of_callers(Session& session, const ClaimRequest& request,
                                                                    MonoTime until) {
   std::vector<core::Claim> held;
@@ -40,7 +37,6 @@ boost::asio::awaitable<std::vector<core::Claim>> claims_of_callers(Session& sess
   co_return held;
 }
 
-/// Returns whether the plugin, in a dry run with only these holders, leaves the requested claim waiting.
 bool waits_behind(const std::vector<core::Claim>& holders, const ClaimRequest& request, core::Primitive primitive,
                   kube::WallTime now) {
   auto object = compose_claim(request, now);  // never sent, so the server's metadata is made up
@@ -52,7 +48,7 @@ bool waits_behind(const std::vector<core::Claim>& holders, const ClaimRequest& r
   if (!inner) return false;
   std::vector<const core::Claim*> claims = {&*inner};
   for (const core::Claim& holder : holders) claims.push_back(&holder);
-  primitive.ledger.reset();  // forget the operator's record of grants, so that only `holders` count
+  primitive.ledger.reset();  // so that only `holders` count
   const auto verdicts = dry_run(claims, *request.kind, primitive, now);
   if (!verdicts) return false;
   const auto ends_the_wait = [&inner](const auto& claim_and_verdict) {
@@ -61,7 +57,7 @@ bool waits_behind(const std::vector<core::Claim>& holders, const ClaimRequest& r
   return std::ranges::none_of(*verdicts, ends_the_wait);
 }
 
-/// Refuses the claim if `held`, the callers' claims, are the only reason why it would wait. `object` is the primitive.
+/// `object` is the primitive.
 std::optional<ClaimOutcome> evaluate_reentry(Session& session, const ClaimRequest& request,
                                              const std::vector<core::Claim>& held, Result<nlohmann::json> object) {
   const std::string reason =
@@ -78,7 +74,6 @@ std::optional<ClaimOutcome> evaluate_reentry(Session& session, const ClaimReques
   if (waits_even_without_callers) return std::nullopt;
   // Use the exit code that the command would have had without this check. An endless wait becomes a usage error.
   ExitCode code = session.options.claim.timeout ? ExitCode::timed_out : ExitCode::usage;
-  // `tries_once` means --timeout 0, with which a claim that is not available counts as a timeout.
   if (!request.wait) code = request.tries_once ? ExitCode::timed_out : ExitCode::not_available;
   // A caller uses the very claim that this process would use, and two processes cannot share a claim.
   if (std::ranges::count(request.callers, request.claim.name) > 0) code = ExitCode::usage;

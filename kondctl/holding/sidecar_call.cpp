@@ -3,10 +3,11 @@
 #include <csignal>
 #include <utility>
 
-// The state goes from `waiting` to `held`, and a signal then leads to `releasing`. A HoldNotice can report a problem:
-// - `expiring`: the claims were not renewed in time. A late renewal leads back to `held`.
-// - `revoking` or `lost`: the operator takes a claim back, or the claim is gone. The other processes have until the
-//   notice's `ends_at` to stop, and on_time() then releases the claims.
+// The state goes from `waiting` to `held`, and a signal then leads to `releasing`. A HoldNotice can lead to three
+// further states:
+// - In the state `expiring`, a late renewal leads back to `held`.
+// - In the states `revoking` and `lost`, the other processes have until the notice's `ends_at` to stop, and on_time()
+//   then releases the claims.
 //
 // The ready file exists, and /readyz succeeds, only in the state `held`. release({}) reports no success, because
 // kondctl does not know how the work of the other processes has ended.
@@ -77,7 +78,6 @@ void SidecarCall::set_state(State state) {
   if (state != State::held) return ready_file_.remove();
   const ClaimOutcome::Grant grant = granted().front().grant;
   std::string content = grant.claim + "\n";
-  // `given` is the value that the primitive has assigned with the grant, such as the name of a device.
   if (!grant.given.empty()) content += grant.given + "\n";
   const auto written = ready_file_.write(content);
   if (written) return;
