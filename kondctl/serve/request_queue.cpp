@@ -54,7 +54,7 @@ RequestQueue::RequestQueue(Session& session, std::function<void()> drained)
       renewals_(session.client->sibling(session.io.get_executor(), connections_for_renewals)),
       retry_timer_(session.io.get_executor()),
       stall_timer_(session.io.get_executor()) {
-  renewals_->retry_transient_refusals();  // a temporary 401 or 403 becomes a retryable error
+  renewals_->retry_transient_refusals();
   // A 429 on either client slows down only session.client, so that renewals never wait.
   session.client->adapt_to_overload();
   renewals_->take_precedence_over(*session.client);
@@ -118,7 +118,6 @@ void RequestQueue::advance() {
   if (is_empty()) drained_();
 }
 
-/// If calls are queued, makes sure that advance() runs when stall_timeout has passed without a response.
 void RequestQueue::watch_for_stall() {
   if (!queue_.has_calls()) return;
   stall_timer_.expires_at(last_response_at_ + stall_timeout);

@@ -12,22 +12,20 @@
 
 // A ServedCall goes through these stages:
 // 1. queue() waits until the RequestQueue admits the call.
-// 2. start_call() creates `call_`, the Call that runs the command's state machine. For `acquire` and `hold` this is a
-//    ParentCall, which holds claims for work in the parent process.
+// 2. start_call() creates `call_`, the Call that runs the command's state machine.
 // 3. `call_` does its I/O through send() and watch(), which use the queue and the watches that all calls share.
 // 4. on_end() passes unfinished deletions to the queue, and writes the last JSON line of the call.
 
 namespace konductor::kondctl {
 namespace {
 
-/// Returns how long a response may be cached. A ClaimMachine copes with a primitive that has changed since.
+/// A ClaimMachine copes with a primitive that has changed since its response was cached.
 Duration reuse_for(Operation op) {
   if (op == Operation::identify) return std::chrono::minutes{1};
   if (op == Operation::get_primitive) return std::chrono::seconds{1};
   return Duration{0};
 }
 
-// Appends the valid entries of `more`: the UIDs or names of claims that the parent holds around this call.
 void add_enclosing(std::vector<std::string>& all, const std::vector<std::string>& more) {
   for (std::string& uid : parse_enclosing(enclosing_list(more))) all.push_back(std::move(uid));
 }
@@ -76,12 +74,10 @@ Result<std::unique_ptr<Call>> ServedCall::make_claim_call(MonoTime started) {
   plan->started = started;
   has_process_label_ = options_.claim.slot.empty();  // with --slot the claim may be that of an earlier process
   for (RequiredClaim& required : plan->claims) {
-    add_enclosing(required.request.callers, line_.callers);   // names of claims
-    add_enclosing(required.request.enclosing, line_.inside);  // UIDs of claims
+    add_enclosing(required.request.callers, line_.callers);
+    add_enclosing(required.request.enclosing, line_.inside);
     if (!has_process_label_) continue;
     required.request.process = services_.watches.process();
-    // This hook sees each step before the grant. `leaves_claim` means that the wait has ended, but the claim may
-    // remain.
     required.inspect = [this, kind = required.request.kind, claim = required.request.claim](const ClaimStep& step) {
       if (!step.finish || !step.finish->leaves_claim) return;
       // The claim's UID may be unknown. The deletion needs no precondition, because the name is random.
@@ -89,7 +85,6 @@ Result<std::unique_ptr<Call>> ServedCall::make_claim_call(MonoTime started) {
       unconfirmed_deletions_.emplace(deletion.target, deletion);
     };
   }
-  // A nested call waits while its caller holds other claims, so it can be part of a deadlock.
   if (plan->is_nested()) services_.deadlocks.add(console_, [this] { return claim_call_->awaited(); });
   auto call = std::make_unique<ParentCall>(*session_, std::move(*plan), services_.parent, line_.id);
   claim_call_ = call.get();
@@ -115,14 +110,12 @@ void ServedCall::send(MachineStep::SendRequest sending) {
       for (const std::string& warning : response->warnings) console_.warning(warning);
     call_->dispatch(ResponseReceived{id, response});
   };
-  // Only a call that gets claims may use cached responses.
   const Duration reuse = claim_call_ != nullptr ? reuse_for(sending.op) : Duration{0};
   services_.requests.send(flow_key_of(options_, invocation_.global.ns),
                           {std::move(sending), weak_from_this(), while_open(reply), reuse});
 }
 
 void ServedCall::watch(MachineStep::StartWatch watching) {
-  // A lane is the index of a claim. The new watch replaces the lane's previous watch; an unknown key is ignored.
   SharedWatch::Key& key = watches_[watching.lane];
   services_.watches.unsubscribe(key);
   key = services_.watches.subscribe(watching, has_process_label_,
@@ -134,7 +127,7 @@ void ServedCall::on_end(ExitCode code, const std::string& warning) {
   services_.deadlocks.remove(console_);
   for (const auto& [lane, key] : watches_) services_.watches.unsubscribe(key);
   for (const auto& [target, deletion] : unconfirmed_deletions_) services_.requests.delete_until_done(deletion);
-  advise(*session_, code, services_.kinds);  // writes hints, such as a missing RBAC role, to `console_`
+  advise(*session_, code, services_.kinds);
   CallOutcome outcome{code, finish_reason_, console_.errors(), warning,
                       claim_call_ == nullptr ? 0 : claim_call_->retry_after_s()};
   if (!unconfirmed_deletions_.empty()) {

@@ -25,8 +25,6 @@ constexpr std::size_t max_calls = 50'000;
 constexpr CallId no_call = 0;  // for lines about the server itself
 constexpr Duration drain_timeout = std::chrono::seconds{30};
 
-// Reads the JSON lines of the parent process, usually an SDK. Each line begins or ends a "call", which is one kondctl
-// command that a ServedCall runs. When the input or the parent ends, the server ends all calls and then stops.
 class Server {
  public:
   Server(Session& session, const ServeOptions& options, std::span<const core::KindDeclaration> kinds)
@@ -69,8 +67,7 @@ class Server {
     auto invocation = commands_.parse(line);
     if (invocation) {
       // Two commands succeed without an API request: one whose --retry-after has already passed, and a report of 0
-      // spent units. `has_work` is a Result<bool>: an error for an invalid --retry-after, and false if its time has
-      // passed.
+      // spent units.
       const auto has_work = resolve_retry_after(*invocation->if_action(), kube::wall_now());
       const bool has_nothing_to_do = has_work && (!*has_work || reports_no_units(*invocation->if_action()));
       if (has_nothing_to_do) return parent_.say(line.id, line_fields(CallOutcome{}));
@@ -110,7 +107,7 @@ class Server {
       if (!call->is_held()) call->finish({}, "kondctl got a signal");  // may erase from calls_, hence the copy
   }
 
-  /// Ends all calls. Waiting calls end first, or they would be granted what the holding calls release.
+  /// Waiting calls end first, or they would be granted what the holding calls release.
   void close(const std::string& reason) {
     if (is_closed_) return;
     is_closed_ = true;
@@ -125,7 +122,6 @@ class Server {
     stop_if_done();
   }
 
-  /// Stops the event loop once all calls have ended. Pending deletions get drain_timeout to finish.
   void stop_if_done() {
     if (!is_closed_ || !calls_.empty()) return;
     if (requests_.is_empty()) return session_.io.stop();

@@ -1,4 +1,3 @@
-// make_wait_call() of served_call.hpp: the commands of `kondctl serve` that join or wait, and hold no claim.
 #include "kondctl/client/cluster_kinds.hpp"
 #include "kondctl/client/evaluation_driver.hpp"
 #include "kondctl/protocol/wait/remote_join_machine.hpp"
@@ -31,7 +30,6 @@ class EvaluationCall : public Call {
 
   boost::asio::awaitable<void> evaluate() {
     ConditionWait& condition_wait = wait_.emplace(session(), kinds_);
-    // A condition may name a kind that the cluster has, but whose plugin this kondctl lacks. The user gets a warning.
     if (condition_wait.has_unknown_types()) {
       const MissingKinds missing = co_await async_find_missing_kinds(session(), kinds_);
       if (!has_ended()) condition_wait.warn_of_missing_plugins(missing);
@@ -68,7 +66,6 @@ Result<std::unique_ptr<Call>> make_wait_call(Session& session, std::span<const c
   // Without the name of a primitive, the flags describe the conditions, and kondctl evaluates them itself.
   if (session.options.name.empty()) return std::unique_ptr<Call>(std::make_unique<EvaluationCall>(session, kinds));
   WaitRequest request = wait_request_for(session);
-  // To join is to create a claim that the primitive only counts as a participant.
   if (session.options.action == core::Action::join) {
     const auto target = resolve_claim_target(session, session.options);
     if (!target) return target.error();

@@ -14,12 +14,11 @@ namespace konductor::kondctl {
 
 WatchHub::WatchHub(Session& session) : session_(session), timer_(session.io.get_executor()) {
   std::random_device random;
-  process_ = random_slot(std::uint64_t{random()} << 32U | random());  // turns the number into a string
+  process_ = random_slot(std::uint64_t{random()} << 32U | random());
 }
 
 SharedWatch::Key WatchHub::subscribe(const MachineStep::StartWatch& watching, bool has_label, Subscriber subscriber) {
   const Scope scope{watching.resource, {watching.object.ns, has_label ? "" : watching.object.name}};
-  // The timer stops when no watch is left, so the first watch starts it again.
   if (watches_.empty()) tick_later();
   subscriptions_[++last_key_] = {scope, std::move(subscriber)};
   carry_out(scope, watches_[scope].watch.subscribe(last_key_, watching, kube::mono_now()));
@@ -33,7 +32,6 @@ void WatchHub::unsubscribe(SharedWatch::Key key) {
   if (shared != watches_.end()) shared->second.watch.unsubscribe(key, kube::mono_now());
 }
 
-/// Executes a step of the scope's SharedWatch: posts each event to its subscriber, and opens a new stream if asked to.
 void WatchHub::carry_out(const Scope& scope, SharedWatch::Step step) {
   for (auto& [key, event] : step.events)
     boost::asio::post(session_.io, std::bind_front(subscriptions_.at(key).subscriber, std::move(event)));
@@ -64,7 +62,6 @@ void WatchHub::open(const Scope& scope) {
                         WatchStream::Hooks{changed, ended});
 }
 
-// Once a second, drops the watches that nobody uses any more, and lets the other watches act on their deadlines.
 void WatchHub::tick_later() {
   timer_.expires_after(std::chrono::seconds{1});
   timer_.async_wait([this](const boost::system::error_code& error) {
