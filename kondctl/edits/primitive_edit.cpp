@@ -13,10 +13,6 @@
 #include <set>
 #include <string_view>
 
-// Each element of `fields` is a path, such as "spec.size", with a value as JSON text. The element comes either from a
-// flag, or from a fixed value, which the plugin's command always sets. command.flag_for() returns the flag that sets a
-// path, or null. In a path, "[]" stands for an element of a list.
-
 namespace konductor::kondctl {
 namespace {
 
@@ -161,7 +157,6 @@ std::optional<std::string> find_no_effect_warning(const core::KindDeclaration& k
   using Kind = core::WaitVerdict::Kind;
   // A kind that only observes other objects is evaluated again after a change of its spec.
   if (kind.mode == core::Mode::observed) return std::nullopt;
-  // The verdict is what a client that waits for this object would learn. `served` means that the object has opened.
   const auto verdict = core::wait_verdict(object, kind.wait, /*round=*/{});
   const std::string why = verdict.message.empty() ? "" : ": " + verdict.message;
   if (verdict.kind == Kind::failed)

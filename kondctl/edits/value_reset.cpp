@@ -18,7 +18,7 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::string_view in_element = "[].";  // in a flag's path, between a list and a field: "spec.resets[].value"
+constexpr std::string_view in_element = "[].";
 
 /// Returns whether the plugin has applied the current spec. The operator also writes status.observedGeneration without
 /// a decision, so the condition Ready must agree.
@@ -29,7 +29,7 @@ bool is_applied(const json& primitive, const core::KindDeclaration& kind) {
   // warning about a holder.
   const std::string& not_ready = kube::text_at(primitive, std::string("status.") + core::not_ready_field);
   const bool cannot_decide = !not_ready.empty() && kube::condition_of(primitive, not_ready) == nullptr;
-  if (cannot_decide && !kind.own_not_ready) return false;  // own_not_ready: the plugin has a field of that name itself
+  if (cannot_decide && !kind.own_not_ready) return false;
   const json* ready = kube::condition_of(primitive, "Ready");
   if (ready == nullptr) return true;
   return kube::text_at(*ready, "status") == "True" && kube::integer_at(*ready, "observedGeneration") == generation;
@@ -71,8 +71,6 @@ std::optional<std::string> ValueReset::find_count_problem() const {
 
 Result<std::optional<std::string>> ValueReset::find_refusal(const json& primitive, kube::WallTime now) const {
   using Answer = core::Availability::Answer;
-  // describe() is an optional function of the plugin. It says whether a value is available, which means that a client
-  // that waits for this value could continue. Only such a value has something to reset.
   if (!kind_.facts.describe) return std::nullopt;
   const auto stored = core::parse_primitive(std::make_shared<const json>(primitive));
   if (!stored) return stored.error();
@@ -83,7 +81,7 @@ Result<std::optional<std::string>> ValueReset::find_refusal(const json& primitiv
     const auto facts = kind_.facts.describe({core::observation_of(*stored, now), /*has_claims=*/false, status, value});
     if (!facts) return facts.error();
     const core::Availability& availability = facts->availability;
-    // If the plugin states no answer, the reset is allowed.
+    // Only a value that is available has something to reset. If the plugin states no answer, the reset is allowed.
     if (availability.answer == Answer::available || availability.answer == Answer::not_stated) continue;
     return availability.message.empty() ? value + " is not available" : availability.message;
   }
@@ -105,7 +103,6 @@ std::string ValueReset::since(const json& primitive, kube::WallTime now) const {
 }
 
 json ValueReset::patch(const json& primitive, const std::string& since) const {
-  // Once the plugin has applied the spec, the earlier elements have had their effect, and the patch drops them.
   json list = is_applied(primitive, kind_) ? json::array() : list_of(primitive);
   for (const std::string& value : values_)
     list.push_back(json::object({{value_field_, value}, {kind_.since_field, since}}));
