@@ -1,6 +1,3 @@
-// A command line is `kondctl KIND VERB ...`, where a plugin declares the kind and its verbs, or it begins with a
-// built-in command. Built-in commands are of two sorts (command_tree.hpp). A reserved word, such as `status`, is always
-// the built-in command. A view word, such as `why`, is the built-in command unless a kind has that name.
 #include "kondctl/commands/arguments.hpp"
 
 #include "kondctl/commands/command_tree.hpp"
@@ -18,7 +15,7 @@ using Words = std::vector<std::string>;
 constexpr const char* help_word = "help";
 constexpr const char* version_flag = "--version";
 
-// Returns whether the next argument is the value of this option. Only options that can precede the verb matter here.
+// This list has only the options that can precede the verb.
 bool takes_value(std::string_view option) {
   constexpr std::array<std::string_view, 10> with_value{
       "--workload-types",   "-n", "--namespace", "--context",  "--kubeconfig", "--plugin-dir",
@@ -26,7 +23,6 @@ bool takes_value(std::string_view option) {
   return std::find(with_value.begin(), with_value.end(), option) != with_value.end();
 }
 
-// Replaces `help` with --help in `kondctl help ...`, and in `kondctl KIND help` unless the kind has such a verb.
 Words with_help(Words words, std::span<const KindDeclaration> kinds) {
   const std::vector<std::size_t> positions = leading_positions(words, 2);
   const auto is_help = [&](std::size_t nth) { return positions.size() > nth && words[positions[nth]] == help_word; };
@@ -56,7 +52,6 @@ Words with_kind_and_name(Words words, std::span<const KindDeclaration> kinds) {
   return words;
 }
 
-// Replaces KIND.GROUP with the name under which the kind's commands are registered.
 Words with_kind_word(Words words, std::span<const KindDeclaration> kinds) {
   const std::vector<std::size_t> positions = leading_positions(words, 2);
   if (positions.empty()) return words;

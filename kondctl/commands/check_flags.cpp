@@ -30,7 +30,6 @@ Result<kube::NamespacedName> parse_account(std::string_view argument) {
 }  // namespace
 
 const core::CommandDeclaration* command_to_try(const core::KindDeclaration& kind) {
-  // The kind must grant claims, must not use units up, and must not record how the work of a holder has ended.
   if (kind.mode != core::Mode::granted || kind.consumes() || kind.has_outcomes()) return nullptr;
   for (const auto action : {core::Action::run, core::Action::acquire, core::Action::hold})
     if (const auto* command = command_for(kind, action)) return command;
@@ -47,11 +46,8 @@ Result<void> take_check_flags(const RawCommandLine& raw, std::span<const core::K
     if (global.ns.empty()) global.ns = options.account.ns;
   }
   if (!raw.has("try")) return {};
-  // The value of --try has the syntax of --with. claims_in_flag() returns at least one claim.
   const auto claims = claims_in_flag(raw.text("try"), kinds);
   if (claims.size() > 1) return Error{Errc::bad_config, "--try takes one primitive. For another one, run check again"};
-  // options_for() returns the options of a command that would request this claim. The text describes the accepted kinds
-  // in its error.
   auto trial =
       options_for(claims.front(), kinds, {command_to_try, "whose grants use nothing up and do not count as a run"});
   if (!trial)

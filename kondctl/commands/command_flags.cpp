@@ -1,7 +1,3 @@
-// The flags of all commands; CommandTree::Impl is declared in command_tree_impl.hpp. A host flag is built into kondctl,
-// and a declared flag comes from a kind's plugin. A Leaf is a command that can be run, and its Action selects the
-// built-in code that runs for it. CLI11 stores the values of all flags, unchecked, in `raw_`.
-//
 // If a host flag and a declared flag have the same name, the one that is added first stays. So a host flag that is
 // guarded by declares() gives way to the plugin's flag, and add_declared_flags() skips a flag whose name is taken.
 #include "kondctl/commands/command_line.hpp"
@@ -42,11 +38,9 @@ CLI::Option* add_list_flag(CLI::App& app, const std::string& flag, std::vector<s
 
 }  // namespace
 
-/// Adds the host flags of the action, then the declared flags, and last the host flags of `create`, `set` and `delete`.
 void CommandTree::Impl::add_flags(CLI::App& app, const Leaf& leaf) {
   const bool acquires = leaf.action == Action::acquire || leaf.action == Action::run || leaf.action == Action::hold;
   if (acquires) add_acquire_flags(app, leaf);
-  // A kind that consumes uses the units of a grant up, so no claim stays held.
   if (leaf.action == Action::acquire && !leaf.kind->consumes()) add_kept_claim_flags(app, leaf);
   if (leaf.action == Action::run) add_run_flags(app, leaf);
   if (leaf.action == Action::run || leaf.action == Action::hold) add_with_flag(app, leaf.command);
@@ -78,8 +72,6 @@ void CommandTree::Impl::add_flags(CLI::App& app, const Leaf& leaf) {
     app.add_flag("--ignore-not-found", raw_.ignore_not_found, "Exit with 0 if the object does not exist");
 }
 
-/// Adds the flags for those of `ttl`, `priority` and `lifetime` that Konductor adds to the spec of the kind's
-/// primitives.
 void CommandTree::Impl::add_primitive_flags(CLI::App& app, const KindDeclaration& kind) {
   for (const std::string& field : host_fields(kind)) {
     if (app.get_option_no_throw("--" + field) != nullptr) continue;  // the plugin declares it
@@ -97,8 +89,8 @@ void CommandTree::Impl::add_primitive_flags(CLI::App& app, const KindDeclaration
 
 void CommandTree::Impl::add_acquire_flags(CLI::App& app, const Leaf& leaf) {
   const KindDeclaration& kind = *leaf.kind;
-  // Some kinds wait even without --wait. `hold` is exempt, because `hold --stdio` reports "busy" and "done" as
-  // different events, so its caller may try without waiting.
+  // `hold` is exempt from `always_waits`, because `hold --stdio` reports "busy" and "done" as different events, so its
+  // caller may try without waiting.
   const bool always_waits = kind.always_waits && leaf.action != Action::hold;
   if (always_waits) {
     app.add_flag("--wait", raw_.wait, "Has no effect: this command always waits");
@@ -122,8 +114,7 @@ void CommandTree::Impl::add_acquire_flags(CLI::App& app, const Leaf& leaf) {
   if (!declares(leaf.command, "note"))
     add_host_flag(app, "note", "TEXT",
                   "Tell other people why you have the claim, such as a pipeline's URL; at most 256 bytes");
-  // --work-created is for kinds that prefer newer work. `run` and `hold` always have the flag, because their --with may
-  // name such a kind.
+  // `run` and `hold` always have --work-created, because their --with may name a kind that prefers newer work.
   if ((kind.orders_work || leaf.action != Action::acquire) && !declares(leaf.command, "work-created"))
     add_host_flag(app, "work-created", "TIME",
                   "When the work was created, such as its commit, so that a retry displaces no newer work: "
@@ -227,8 +218,6 @@ void CommandTree::Impl::add_stdio_flags(CLI::App& app, const CommandDeclaration*
                 "With --parent-pid: send this signal, such as KILL, if the parent's work outlasts the claim");
 }
 
-/// Adds the flags that name an existing claim. A kind either grants claims, which `acquire` creates, or only counts
-/// claims, which `join` creates.
 void CommandTree::Impl::add_known_claim_flags(CLI::App& app, const Leaf& leaf) {
   const KindDeclaration& kind = *leaf.kind;
   const bool granted = kind.mode == core::Mode::granted;
@@ -249,7 +238,6 @@ void CommandTree::Impl::add_slot_flags(CLI::App& app, const CommandDeclaration* 
 }
 
 void CommandTree::Impl::add_join_flags(CLI::App& app, const KindDeclaration& kind) {
-  // `open_phase` is the phase of the primitive that ends a wait. It is empty if clients cannot wait for this kind.
   const std::string& open = kind.wait.open_phase;
   if (!open.empty())
     app.add_flag(
@@ -262,7 +250,6 @@ void CommandTree::Impl::add_join_flags(CLI::App& app, const KindDeclaration& kin
   add_host_flag(app, "holder", "TEXT", holder_help);
 }
 
-/// Adds a host flag that takes a value. `flag` has no dashes, and is the key of that value in raw_.host_flags.
 CLI::Option* CommandTree::Impl::add_host_flag(CLI::App& app, const std::string& flag, const std::string& placeholder,
                                               const std::string& help) {
   const auto store = [this, flag](const std::string& text) { raw_.host_flags[flag] = text; };
@@ -270,13 +257,11 @@ CLI::Option* CommandTree::Impl::add_host_flag(CLI::App& app, const std::string& 
 }
 
 void CommandTree::Impl::add_declared_flags(CLI::App& app, const Leaf& leaf) {
-  // A participant is the name under which a worker joins or leaves. `participant_path` is the field that stores it.
   const bool has_participant = leaf.action == Action::join || leaf.action == Action::release;
   const std::string participant_path = has_participant ? "spec." + leaf.kind->participant_field : std::string{};
   const core::FlagDeclaration* retry_after = retry_after_flag(*leaf.kind, *leaf.command);
   for (const core::FlagDeclaration& flag : leaf.command->flags) {
     std::string name = "--" + flag.name;
-    // Skip a flag whose name is taken by a host flag, a global flag or an earlier declared flag.
     if (app.get_option_no_throw(name) != nullptr || app_.get_option_no_throw(name) != nullptr) continue;
     if (!flag.letter.empty()) name.insert(0, "-" + flag.letter + ",");
     std::string help =
@@ -296,7 +281,7 @@ void CommandTree::Impl::add_declared_flags(CLI::App& app, const Leaf& leaf) {
     if (flag.type == core::ValueType::boolean) option->expected(0, 1)->default_str("true");
     option->type_name(flag.placeholder.empty() ? "VALUE" : flag.placeholder);
     // A required flag is not needed if a name can replace the flags, as in `evaluate`, or if --retry-after sets the
-    // same field. declared_flags.cpp checks these two cases after parsing.
+    // same field. These two cases are checked after parsing.
     const bool has_alternative = retry_after != nullptr && retry_after->path == flag.path;
     option->required(flag.required && !leaf.name_optional && !has_alternative);
   }

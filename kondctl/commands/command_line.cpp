@@ -1,10 +1,5 @@
-// Turns the arguments into typed options. parse_command_line() expands shortcuts, cuts off the user's command after
-// `--`, and lets CLI11 match the rest into a RawCommandLine of strings. Then each take_*() function validates some of
-// these flags and stores their values.
-//
-// A plugin declares each command `kondctl KIND VERB`, with flags of its own ("declared" flags) and an Action, which
-// selects the built-in code that runs. The Action `evaluate` waits for conditions that either a named primitive or the
-// declared flags state. raw.has() and raw.text() read the built-in flags; text() is empty for an absent flag.
+// parse_command_line() expands shortcuts, cuts off the user's command after `--`, and lets CLI11 match the rest into a
+// RawCommandLine of strings. Then each take_*() function validates some of these flags and stores their values.
 #include "kondctl/commands/command_line.hpp"
 
 #include "kondctl/commands/arguments.hpp"
@@ -72,7 +67,6 @@ Result<void> check_namespace(const std::string& ns) {
   return Error{Errc::bad_config, fmt::format("the namespace {} is invalid: {}", kube::quoted(ns), *problem)};
 }
 
-// `list` has no name, and `evaluate` may have none.
 Result<void> take_name(const RawCommandLine& raw, ActionOptions& options) {
   const bool is_optional = options.action == Action::list || options.action == Action::evaluate;
   if (is_optional && raw.name.empty()) return {};
@@ -105,8 +99,7 @@ Result<void> take_duration(const RawCommandLine& raw, const std::string& flag, I
   return {};
 }
 
-// `--timeout 0` means "ask once, and do not wait". It sets `tries_once` instead of a deadline, because the command
-// still needs time for one response from the cluster.
+// `--timeout 0` sets no deadline, because the command still needs time for one response from the cluster.
 Result<void> take_timeout(const RawCommandLine& raw, ClaimOptions& claim) {
   if (!raw.has("timeout") || !is_zero_duration(raw.text("timeout")))
     return take_duration(raw, "timeout", timeout_range, claim.timeout);
@@ -196,14 +189,13 @@ Result<void> take_action(const RawCommandLine& raw, const std::string& participa
   if (const auto ok = take_name(raw, options); !ok) return ok;
   if (const auto ok = check_name_or_conditions(raw, options); !ok) return ok;
   if (const auto ok = take_claim_flags(raw, options.claim); !ok) return ok;
-  // Some kinds wait even without --wait. `hold --stdio` is exempt: it reports "busy" and "done" as different events, so
-  // its caller may try without waiting.
+  // `hold --stdio` is exempt from `always_waits`, because it reports "busy" and "done" as different events, so its
+  // caller may try without waiting.
   options.claim.wait = options.claim.wait || (options.kind->always_waits && !raw.stdio);
   if (const auto ok = take_declared_flags(raw, participant, options); !ok) return ok;
   return normalize_names(options);
 }
 
-// Validates the arguments, and fills `invocation` with the options of the chosen command.
 Result<void> take_options(const RawCommandLine& raw, std::span<const core::KindDeclaration> kinds,
                           const std::string& participant, Invocation& invocation) {
   const auto dry_run = parse_dry_run(raw.has("dry-run") ? raw.text("dry-run") : "none");
@@ -216,7 +208,7 @@ Result<void> take_options(const RawCommandLine& raw, std::span<const core::KindD
   auto& options = invocation.options;
   switch (raw.purpose) {
     case Purpose::action:
-      if (raw.waiting) {  // `status KIND --waiting`, for which take_view_flags() stores WaitingListOptions
+      if (raw.waiting) {
         if (const auto ok = take_view_flags(raw, invocation); !ok) return ok;
         return take_action(raw, participant, std::get<WaitingListOptions>(options).target);
       }
@@ -245,7 +237,6 @@ bool is_boolean_flag(const core::CommandDeclaration* command, const std::string&
          });
 }
 
-// Returns whether `word` is kondctl's own --dry-run of `create`, and not a plugin's flag of that name.
 bool is_built_in_dry_run(const core::CommandDeclaration* command, const std::string& word) {
   if (word != "--dry-run" || command == nullptr || command->action != Action::create) return false;
   return std::ranges::count(command->flags, word.substr(2), &core::FlagDeclaration::name) == 0;
@@ -286,7 +277,6 @@ std::size_t end_of_own_args(std::span<const std::string> args, const core::Comma
   if (command == nullptr) return args.size();
   const auto dashes = static_cast<std::size_t>(std::ranges::find(args, "--") - args.begin());
   if (command->action == Action::run) return dashes;
-  // Apart from `run`, only the waits and `join` can run a command.
   if (!may_become_command(command->action)) return args.size();
   // The user's command is optional after a wait, where `--` may also precede global flags.
   const bool has_word_after_dashes = dashes + 1 < args.size() && !args[dashes + 1].starts_with('-');
@@ -317,7 +307,6 @@ CommandLine parse_command_line(std::span<const std::string> args, std::span<cons
   const std::vector<std::string> expanded = as_commands(args, kinds);
   if (const auto unknown = find_unknown_command_error(expanded, kinds)) return usage_error(*unknown);
   CommandTree tree(kinds, program);
-  // `command` is null for a built-in command, such as `status`.
   const core::CommandDeclaration* command = command_of(expanded, kinds);
   const std::size_t end = end_of_own_args(expanded, command, kinds);
   auto raw = tree.parse(with_kubectl_syntax(std::span(expanded).first(end), command));
@@ -325,7 +314,6 @@ CommandLine parse_command_line(std::span<const std::string> args, std::span<cons
   Invocation invocation;
   if (const auto ok = take_options(std::get<RawCommandLine>(raw), kinds, participant, invocation); !ok)
     return usage_error(ok.error().detail);
-  // Only an action on a kind can have a user's command and --with.
   ActionOptions* options = invocation.if_action();
   if (options == nullptr) return invocation;
   std::vector<std::string>& user_command = options->user_command;

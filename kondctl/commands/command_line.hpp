@@ -20,7 +20,7 @@ struct PluginOptions {
 
 using CommandLine = std::variant<Invocation, EarlyExit>;
 
-/// Names the participant if no flag does. A participant is a worker that joins a primitive, and is counted once.
+/// Names the participant if no flag does.
 inline constexpr const char* participant_variable = "KONDUCTOR_PARTICIPANT";
 
 /// Parses the arguments after the program's name, without I/O. `kinds` must outlive the result. `participant` is the

@@ -1,5 +1,3 @@
-// The free functions of command_tree.hpp: which words are built-in commands, and which verbs a kind supports. A verb is
-// the second word of `kondctl KIND VERB`. A plugin declares it with an Action, which selects the built-in code to run.
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/commands/command_tree.hpp"
 
@@ -11,15 +9,12 @@ namespace {
 
 using core::KindDeclaration;
 
-// A kind that is named like one of these built-in commands gets no commands of its own.
 constexpr std::array<std::string_view, 7> reserved_words{"plugin",     "version", "status", "help",
                                                          "completion", "explain", "man"};
-// These built-in commands give way to a kind of the same name, because older plugins may have such a kind.
 constexpr std::array<std::string_view, 6> view_words{"why", "top", "dashboard", "history", "serve", "check"};
 
 }  // namespace
 
-// Returns all words that a command line can begin with.
 std::vector<std::string> first_words(std::span<const KindDeclaration> kinds) {
   std::vector<std::string> words(reserved_words.begin(), reserved_words.end());
   words.insert(words.end(), view_words.begin(), view_words.end());
@@ -36,8 +31,6 @@ bool is_view_word(std::string_view word, std::span<const KindDeclaration> kinds)
   return std::ranges::find(view_words, word) != view_words.end() && kind_named(kinds, word) == nullptr;
 }
 
-// Returns the fields that Konductor itself adds to the spec of the kind's primitives. A kind that grants no claims has
-// none. `own_priority` means that the plugin declares a field of that name itself.
 std::vector<std::string> host_fields(const KindDeclaration& kind) {
   if (kind.mode != core::Mode::granted) return {};
   std::vector<std::string> fields = {"ttl"};
@@ -46,7 +39,6 @@ std::vector<std::string> host_fields(const KindDeclaration& kind) {
   return fields;
 }
 
-// Some commands only report how many units were spent. Returns whether this is such a command, and the number is 0.
 bool reports_no_units(const ActionOptions& options) {
   const auto* flag = options.command == nullptr ? nullptr : spent_units_flag(*options.kind, *options.command);
   if (flag == nullptr) return false;
@@ -54,12 +46,10 @@ bool reports_no_units(const ActionOptions& options) {
   return field != options.fields.end() && field->json == "0";
 }
 
-// Returns whether kondctl implements the action, and the kind has what the action needs. `claim.plural` is empty if the
-// kind has no claims, and `wait.open_phase` is empty if clients cannot wait for the kind.
 bool is_usable(const KindDeclaration& kind, core::Action action) {
   using core::Action;
   if (!has_action(action)) return false;
-  const bool counted = kind.mode == core::Mode::counted;  // its claims join and are counted, but are never granted
+  const bool counted = kind.mode == core::Mode::counted;
   switch (action) {
     case Action::acquire:
     case Action::run:

@@ -1,10 +1,6 @@
-// Registers all commands with CLI11, parses the arguments, and turns CLI11's exceptions into helpful usage errors.
-// CommandTree::Impl is declared in command_tree_impl.hpp, and command_flags.cpp adds most flags.
-//
-// Each CLI::App is one command. A "host" command is built into kondctl. Each kind gets a group, `kondctl KIND`, whose
-// subcommands are the verbs that its plugin declares; `groups_` maps each group to its kind. Each command that can be
-// run has a Leaf in `leaves_`, which says what the command means. CLI11 stores the values of all commands in `raw_`,
-// and parse() adds the meaning of the Leaf that was matched.
+// Each CLI::App is one command. Each kind gets a group, `kondctl KIND`, whose subcommands are the verbs that its plugin
+// declares. CLI11 stores the values of all commands in `raw_`, and parse() adds the meaning of the Leaf that was
+// matched.
 #include "kondctl/commands/command_tree_impl.hpp"
 #include "kondctl/commands/example.hpp"
 #include "kondctl/commands/help_page.hpp"
@@ -64,12 +60,10 @@ std::string with_dashes(std::span<const std::string> args, const std::string& na
   return line;
 }
 
-// Returns whether a subcommand of `parent` already has this name or alias.
 bool is_taken(CLI::App& parent, const std::string& word) {
   return !parent.get_subcommands([&word](CLI::App* command) { return command->check_name(word); }).empty();
 }
 
-// Returns the heading under which `kondctl --help` lists a built-in command.
 const char* heading_for(const std::string& command) {
   for (const char* word : {"status", "why", "top", "dashboard", "history"})
     if (command == word) return "See who holds and who waits";
@@ -87,8 +81,7 @@ CommandTree::Impl::Impl(std::span<const KindDeclaration> kinds, const std::strin
   app_.require_subcommand(1);
   app_.footer(exit_code_help);
   add_globals();
-  // The help of --keep recommends the `run` of the first kind whose holders report how their work has ended. That
-  // command must be known before add_kind() adds the flags.
+  // add_kind() needs `run_once_command_` for the help of --keep.
   for (const KindDeclaration& kind : kinds) {
     const CommandDeclaration* run = kind.holders_report ? command_for(kind, Action::run) : nullptr;
     if (run != nullptr && run_once_command_.empty())
@@ -102,8 +95,8 @@ CommandTree::Impl::Impl(std::span<const KindDeclaration> kinds, const std::strin
   group_commands();
 }
 
-// Sets the heading under which --help lists each command, which CLI11 calls its group.
-// Call this last: CLI11 gives a new subcommand the group of its parent.
+// CLI11 calls the heading under which --help lists a command its group. Call this last: CLI11 gives a new subcommand
+// the group of its parent.
 void CommandTree::Impl::group_commands() {
   const std::string kinds_heading =
       fmt::format("Kinds (`{} KIND --help` lists the commands of a kind)", app_.get_name());
@@ -124,8 +117,8 @@ void CommandTree::Impl::add_globals() {
   app_.add_option("-o,--output", raw_.format, "Output format: json, yaml, name, wide or table")->type_name("FORMAT");
   app_.add_flag("-v,--verbose", raw_.global.verbosity, "Print each step on stderr")->default_str("");
   app_.add_flag("-q,--quiet", raw_.global.quiet, "Print only errors on stderr");
-  // parse_plugin_options() has read the next two flags before the plugins were loaded. They are added here only so that
-  // CLI11 accepts them and shows their help. So they share one variable, which is never read.
+  // parse_plugin_options() has already read the next two flags. They are added here only so that CLI11 accepts them and
+  // shows their help.
   app_.add_option("--plugin-dir", plugin_dir_,
                   "Directory of plugins; may be repeated (default: $KONDUCTOR_PLUGIN_DIR, else "
                   "beside the installation)")
@@ -186,7 +179,6 @@ void CommandTree::Impl::add_host_commands(std::span<const KindDeclaration> kinds
 }
 
 void CommandTree::Impl::add_view_commands(std::span<const KindDeclaration> kinds) {
-  // Returns null if a plugin's kind has taken the command's name.
   const auto add_view = [&](const std::string& word, Purpose purpose, const std::string& help) -> CLI::App* {
     if (!is_view_word(word, kinds)) return nullptr;
     CLI::App* command = add_command(app_, word, help);
@@ -288,7 +280,6 @@ std::variant<RawCommandLine, EarlyExit> CommandTree::Impl::parse(std::span<const
     app_.exit(help, out, err);
     return EarlyExit{ExitCode::done, out.str(), err.str()};
   } catch (const CLI::RequiredError& error) {
-    // If a command is missing, show the list of commands.
     const CLI::App& innermost = parsed_command();
     const bool lacks_subcommand = innermost.get_require_subcommand_min() > 0;
     if (!lacks_subcommand) return usage_error(kube::one_line(error.what()) + " (see --help)");
@@ -312,7 +303,6 @@ std::variant<RawCommandLine, EarlyExit> CommandTree::Impl::parse(std::span<const
   return usage_error(missing_command);
 }
 
-// Returns the error for a misplaced or unknown flag, if there is one.
 std::optional<std::string> CommandTree::Impl::find_unknown_flag_error() const {
   const std::vector<std::string> rest = app_.remaining(/*recurse=*/true);
   const std::vector<std::string> known = known_flags(app_);
@@ -333,14 +323,12 @@ std::optional<std::string> CommandTree::Impl::find_unknown_flag_error() const {
   return fmt::format("there is no flag {} here{}", kube::quoted(flag), did_you_mean(flag, known));
 }
 
-// Returns the innermost subcommand that was parsed.
 const CLI::App& CommandTree::Impl::parsed_command() const {
   const CLI::App* innermost = &app_;
   while (!innermost->get_subcommands().empty()) innermost = innermost->get_subcommands().front();
   return *innermost;
 }
 
-// Returns the error for extra arguments, with a correction for common mistakes.
 std::string CommandTree::Impl::unexpected_argument_error(std::span<const std::string> args) const {
   constexpr std::size_t max_bytes = 200;
   const std::vector<std::string> rest = app_.remaining(/*recurse=*/true);
@@ -381,7 +369,6 @@ CommandDescription CommandTree::Impl::describe() const {
   });
 }
 
-// Adds what completion and the manual need: the command's kind, and the possible values of its arguments and flags.
 void CommandTree::Impl::add_values(CommandDescription& description, const Leaf& leaf) const {
   description.kind = leaf.kind;
   description.takes_any_object = leaf.purpose == Purpose::why;
@@ -394,8 +381,6 @@ void CommandTree::Impl::add_values(CommandDescription& description, const Leaf& 
   if (OptionDescription* lifetime = description.option("--lifetime")) lifetime->values = {"pod", "ttl"};
   if (OptionDescription* dry_run = description.option("--dry-run")) dry_run->values = {"client", "server", "none"};
   if (leaf.command == nullptr) return;
-  // The flags of these actions set fields of the primitive. Those of other actions are looked up in the schema of
-  // claims.
   const bool of_primitive =
       leaf.action == Action::create || leaf.action == Action::set || leaf.action == Action::evaluate;
   for (const core::FlagDeclaration& flag : leaf.command->flags) {

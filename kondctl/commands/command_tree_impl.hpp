@@ -16,8 +16,7 @@
 
 namespace konductor::kondctl {
 
-/// The implementation of CommandTree. command_tree.cpp has the commands, and command_flags.cpp has their flags. A
-/// "host" command or flag is built into kondctl, and a "declared" one comes from a kind's plugin.
+/// A "host" command or flag is built into kondctl, and a "declared" one comes from a kind's plugin.
 class CommandTree::Impl {
  public:
   Impl(std::span<const core::KindDeclaration> kinds, const std::string& program);
@@ -59,7 +58,7 @@ class CommandTree::Impl {
   void add_history_flags(CLI::App& app);
   void add_hold_flags(CLI::App& app);
   void add_stdio_flags(CLI::App& app, const core::CommandDeclaration* command);
-  void add_known_claim_flags(CLI::App& app, const Leaf& leaf);  // the flags that name an existing claim
+  void add_known_claim_flags(CLI::App& app, const Leaf& leaf);
   void add_slot_flags(CLI::App& app, const core::CommandDeclaration* command, const std::string& help);
   void add_join_flags(CLI::App& app, const core::KindDeclaration& kind);
   void add_primitive_flags(CLI::App& app, const core::KindDeclaration& kind);
@@ -67,9 +66,8 @@ class CommandTree::Impl {
                              const std::string& help);
   void add_declared_flags(CLI::App& app, const Leaf& leaf);
 
-  // CLI11 stores the values of all commands here; only one command is parsed.
   RawCommandLine raw_;
-  std::string plugin_dir_;                   // never read: parse_plugin_options() has taken these flags before
+  std::string plugin_dir_;                   // never read
   std::string run_once_command_;             // for help: the `run` of a kind that records successes; may be empty
   std::vector<std::string> first_examples_;  // for `kondctl --help`
   CLI::App app_{"Acquires and releases Konductor's synchronization primitives."};

@@ -52,7 +52,7 @@ void replay_word(ParseState& state, GlobalOptions& global, const std::string& wo
   } else if (word.starts_with('-')) {
     const std::size_t equals = word.find('=');
     const OptionDescription* option = find_option(state, word.substr(0, equals));
-    if (option == nullptr || option->placeholder.empty()) return;  // unknown, or it takes no value
+    if (option == nullptr || option->placeholder.empty()) return;
     if (equals == std::string::npos) {
       state.pending_option = option;
     } else {
@@ -101,7 +101,7 @@ void complete_object(Completion& completion, const std::vector<std::string>& pos
   split_off_namespace(completion);
 }
 
-// Completes the value of an option. The placeholder in its help, such as FILE, says which names to look up.
+// The placeholder in the option's help, such as FILE, says which names to look up.
 void add_values(Completion& completion, const OptionDescription& option) {
   for (const std::string& value : option.values) add_if_matching(completion, value, "");
   if (option.placeholder == "FILE" || option.placeholder == "DIR") completion.lookup = Lookup::files;
@@ -138,7 +138,7 @@ Completion complete(const CommandDescription& root, std::span<const std::string>
     return completion;
   }
   const std::size_t equals = completion.prefix.find('=');
-  if (completion.prefix.starts_with('-') && equals != std::string::npos) {  // --option=VALUE
+  if (completion.prefix.starts_with('-') && equals != std::string::npos) {
     const OptionDescription* option = find_option(state, completion.prefix.substr(0, equals));
     completion.before = completion.prefix.substr(0, equals + 1);
     completion.prefix.erase(0, equals + 1);
@@ -149,8 +149,7 @@ Completion complete(const CommandDescription& root, std::span<const std::string>
     add_options(completion, state);
     return completion;
   }
-  // The last word is a subcommand or a positional argument. The cases below add up, and a later lookup replaces an
-  // earlier one.
+  // The cases below add up, and a later lookup replaces an earlier one.
   const CommandDescription& command = *state.path.back();
   if (state.positionals.empty()) {
     for (const CommandDescription& subcommand : command.commands)

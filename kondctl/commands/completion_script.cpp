@@ -1,5 +1,3 @@
-// Implements completion_script() of completion.hpp, which returns the script that `kondctl completion SHELL` prints. At
-// each TAB the script calls `kondctl __complete -- WORDS`.
 #include "kondctl/commands/completion.hpp"
 
 namespace konductor::kondctl {

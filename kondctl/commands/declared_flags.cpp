@@ -1,11 +1,4 @@
-// Each declared flag has a path, such as "spec.size". This file validates the values, and appends them to
-// ActionOptions::fields as pairs of a path and JSON text. take_declared_flags() works in three steps:
-// 1. take_spec_fields() takes the command's fixed values and all declared flags that were given.
-// 2. take_primitive_flags() adds the built-in flags of `create` and `set`.
-// 3. take_round() and take_participant() copy two of these values into ActionOptions::claim, where kondctl itself needs
-//    them.
-//
-// `evaluate` is the action that waits for conditions. Either a primitive of the given name or the flags state them.
+// This file validates the values of the declared flags, and appends them to ActionOptions::fields.
 #include "kondctl/commands/declared_flags.hpp"
 
 #include "kondctl/commands/command_line.hpp"
@@ -32,11 +25,9 @@ bool writes_primitive(Action action) {
   return action == Action::create || action == Action::set;
 }
 
-// Takes boolean flags that each select one value of an enum field, such as --left for "Left".
 Result<void> take_choices(const RawCommandLine& raw, const std::string& schema, ActionOptions& options) {
   std::map<std::string, std::string> chosen;  // field path to flag name
   for (const core::FlagDeclaration& flag : options.command->flags) {
-    // choice_of() returns the enum value, or an empty string for a flag of another sort.
     const std::string choice = raw.has_declared(flag.name) ? choice_of(schema, flag) : std::string{};
     if (choice.empty()) continue;
     const auto is_on = parse_declared_flag(flag, raw.declared(flag.name));
@@ -49,7 +40,6 @@ Result<void> take_choices(const RawCommandLine& raw, const std::string& schema, 
   return {};
 }
 
-// Takes the flag that tells a holder's claims on one primitive apart, such as --key.
 Result<void> take_identity(const core::FlagDeclaration& flag, const std::string& text, ActionOptions& options) {
   const auto identity = parse_identity(flag.name, text);
   if (!identity) return identity.error();
@@ -60,7 +50,6 @@ Result<void> take_identity(const core::FlagDeclaration& flag, const std::string&
   return {};
 }
 
-// Takes the values of an ordinary flag. There are several only if the flag may be repeated.
 Result<void> take_values(const core::FlagDeclaration& flag, const std::vector<std::string>& texts, bool sets_claim_spec,
                          ActionOptions& options) {
   const std::string& schema = sets_claim_spec ? options.kind->claim_spec_schema : options.kind->spec_schema;
@@ -75,7 +64,6 @@ Result<void> take_values(const core::FlagDeclaration& flag, const std::vector<st
   return {};
 }
 
-// `flag` is --retry-after, or null. Another flag sets the same field, and the user must give exactly one of the two.
 Result<void> take_retry_after(const RawCommandLine& raw, const core::FlagDeclaration* flag, ActionOptions& options) {
   if (flag == nullptr) return {};
   // flag_for() returns the first flag of the field, and retry_after_flag() has made sure that this is the other flag.
@@ -89,8 +77,6 @@ Result<void> take_retry_after(const RawCommandLine& raw, const core::FlagDeclara
 Result<void> take_spec_fields(const RawCommandLine& raw, ActionOptions& options) {
   if (options.command == nullptr) return {};
   options.fields = options.command->fixed;
-  // The flags of `create`, `set`, `evaluate` and `reset` set fields of a primitive's spec. All others set those of a
-  // claim.
   const bool sets_claim_spec =
       !writes_primitive(options.action) && options.action != Action::evaluate && options.action != Action::reset;
   const std::string& schema = sets_claim_spec ? options.kind->claim_spec_schema : options.kind->spec_schema;
@@ -109,7 +95,6 @@ Result<void> take_spec_fields(const RawCommandLine& raw, ActionOptions& options)
   return take_choices(raw, schema, options);
 }
 
-// For `create` and `set`: turns --ttl, --priority and --lifetime into spec fields, and checks that none is missing.
 Result<void> take_primitive_flags(ActionOptions& options) {
   if (!writes_primitive(options.action)) return {};
   if (options.claim.ttl) options.fields.push_back({"spec.ttl", kube::quoted(kube::to_string(*options.claim.ttl))});
@@ -120,7 +105,6 @@ Result<void> take_primitive_flags(ActionOptions& options) {
     const auto missing = find_missing_flag(*options.kind, *options.command, options.fields);
     return missing ? Error{Errc::bad_config, missing->sentence} : Result<void>{};
   }
-  // This is `set`, which needs at least one field. Otherwise the error lists all flags that set one.
   if (!options.fields.empty()) return {};
   std::vector<std::string> flags;
   flags.reserve(options.command->flags.size());
@@ -135,7 +119,6 @@ const core::FlagDeclaration* flag_for_field(const ActionOptions& options, const 
   return options.command->flag_for("spec." + field);
 }
 
-// Takes the participant, the name under which a worker joins or leaves, from its flag or else from the environment.
 Result<void> take_participant(const RawCommandLine& raw, const std::string& from_environment, ActionOptions& options) {
   const core::FlagDeclaration* flag = flag_for_field(options, options.kind->participant_field);
   const bool has_participant = options.action == Action::join || options.action == Action::release;
@@ -155,7 +138,6 @@ Result<void> take_participant(const RawCommandLine& raw, const std::string& from
   return {};
 }
 
-// Takes the round to join or to wait for, if the kind's primitives open again and again in numbered rounds.
 Result<void> take_round(const RawCommandLine& raw, ActionOptions& options) {
   const core::FlagDeclaration* flag = flag_for_field(options, options.kind->wait.round_field);
   if (flag == nullptr || !raw.has_declared(flag->name)) return {};

@@ -15,7 +15,7 @@ using core::Action;
 constexpr std::int64_t example_number = 3;
 constexpr std::int64_t example_microseconds = std::chrono::microseconds{std::chrono::minutes{5}}.count();
 
-// Returns " --NAME VALUE" with a value that the flag accepts. The bounds of a duration are in microseconds.
+// The bounds of a duration are in microseconds.
 std::string with_value(const core::FlagDeclaration& flag) {
   std::string name = " --" + flag.name;
   switch (flag.type) {
@@ -31,7 +31,7 @@ std::string with_value(const core::FlagDeclaration& flag) {
 
 // Returns the built-in flags that this action needs, or that users give most often.
 std::string typical_flags(const core::KindDeclaration& kind, Action action) {
-  std::string wait = kind.always_waits ? "" : " --wait";  // some kinds wait even without the flag
+  std::string wait = kind.always_waits ? "" : " --wait";
   switch (action) {
     case Action::acquire: return wait;
     case Action::run: return wait + " -- sleep 60";
@@ -39,7 +39,6 @@ std::string typical_flags(const core::KindDeclaration& kind, Action action) {
     case Action::renew:
     case Action::release: return " --claim CLAIM";
     case Action::hand_over: return " --to CLAIM";
-    // Without an open phase, the kind has nothing to wait for, and `join` has no --wait.
     case Action::join: return kind.wait.open_phase.empty() ? "" : " --wait";
     case Action::evaluate:
     case Action::wait_for_phase: return " --timeout 30m";
@@ -64,7 +63,7 @@ std::string example(const core::KindDeclaration& kind, const core::CommandDeclar
 }
 
 std::vector<std::string> first_examples(std::span<const core::KindDeclaration> kinds) {
-  // The actions are in the order of preference. A kind that is named like a built-in command has no commands.
+  // The actions are in the order of preference.
   for (const Action use : {Action::run, Action::acquire, Action::join, Action::evaluate, Action::wait_for_phase}) {
     for (const core::KindDeclaration& kind : kinds) {
       const core::CommandDeclaration* create = command_for(kind, Action::create);

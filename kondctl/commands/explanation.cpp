@@ -125,8 +125,7 @@ std::string unknown_kind_message(const std::string& word, std::span<const KindDe
                      did_you_mean(word, known));
 }
 
-// Finds the schema of the primitive or claim that `word` names. An empty `group` means any API group. A kind with
-// `yields_name` is found only with its group, because a kind of another group has the same name.
+// An empty `group` means any API group.
 Result<KindSchema> find_kind(std::span<const KindDeclaration> kinds, const std::string& word,
                              const std::string& group) {
   constexpr const char* schema_path = "openAPIV3Schema";
@@ -147,7 +146,7 @@ Result<KindSchema> find_kind(std::span<const KindDeclaration> kinds, const std::
   return Error{Errc::bad_config, unknown_kind_message(word, kinds, known)};
 }
 
-// `parent` is the field in which `word` was not found; it is empty at the top level. `known` are the fields there.
+// `parent` is the field in which `word` was not found; it is empty at the top level.
 Error unknown_field_error(const std::string& kind, const std::string& parent, const std::string& word,
                           const std::vector<std::string>& known) {
   const std::string where = parent.empty() ? kind : fmt::format("{} field {}", kind, kube::quoted(parent));

@@ -34,7 +34,6 @@ std::string format_duration(std::int64_t value) {
   return kube::to_string(kube::Duration{value});
 }
 
-// If `value` is outside of the allowed range, returns a message that describes the range.
 std::optional<std::string> find_range_problem(std::int64_t value, IntegerRange range,
                                               std::string (*format_bound)(std::int64_t)) {
   if (value >= range.minimum && value <= range.maximum) return std::nullopt;
@@ -81,7 +80,6 @@ bool is_zero_duration(std::string_view text) {
 }
 
 bool may_repeat(const core::FlagDeclaration& flag) {
-  // In a path, "[]" stands for the elements of a list.
   return flag.path.find("[]") != std::string::npos;
 }
 
@@ -115,8 +113,7 @@ std::string choice_of(const std::string& spec_schema, const core::FlagDeclaratio
 
 Result<std::string> parse_identity(std::string_view flag, std::string_view text) {
   const std::string_view value = kube::trimmed(text);
-  // stored_text() removes the prefix "verbatim:", which users put before a name that looks like an unexpanded variable.
-  // The result keeps that prefix, because normalize_names() needs to see it.
+  // The result keeps the prefix "verbatim:", because normalize_names() needs to see it.
   if (const auto problem = core::find_identity_problem(core::stored_text(value))) return flag_error(flag, *problem);
   // In `--key $UNSET --wait` the shell drops the value, and --wait would become the key.
   if (value == "--wait" || value == "--timeout") return flag_error(flag, "has no value before " + std::string(value));
@@ -148,13 +145,12 @@ Result<std::string> parse_declared_flag(const core::FlagDeclaration& flag, std::
 
 Result<std::string> parse_flag_of(const core::CommandDeclaration& command, const core::FlagDeclaration& flag,
                                   std::string_view text) {
-  // reset_flag() is the flag of `reset` that names the keys to reset. A key is given in the form that a claim stores.
+  // A key to reset is given in the form that a claim stores.
   if (&flag == reset_flag(command)) {
     const auto identity = parse_identity(flag.name, text);
     if (!identity) return identity.error();
     return parse_declared_flag(flag, core::stored_text(*identity));
   }
-  // A rate such as "100/min" in an integer flag gets an error that shows the equivalent with --per.
   if (const auto error = find_rate_error(command, flag.name, text)) return Error{Errc::bad_config, *error};
   return parse_declared_flag(flag, text);
 }

@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::size_t page_width = 100;
 
-// Returns the words of a line. A command in backticks counts as one word if it fits into `width`, for users to copy.
+// A command in backticks counts as one word if it fits into `width`, for users to copy.
 std::vector<std::string> unbreakable_parts(const std::string& line, std::size_t width) {
   std::vector<std::string> parts;
   std::istringstream words(line);
@@ -48,7 +48,6 @@ std::string wrapped_for_page(const std::string& text, std::size_t indent = 0) {
   return result;
 }
 
-// Returns a row of a table of flags or commands. If the name reaches `column`, the description begins on the next line.
 std::string help_row(const std::string& name, const std::string& description, std::size_t column) {
   std::string text = "  " + name;
   if (description.empty()) return text + "\n";

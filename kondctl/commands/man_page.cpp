@@ -94,7 +94,6 @@ std::string man_page(const CommandDescription& root, const std::string& version)
   for (const CommandDescription& command : root.commands) {
     text += ".TP\n" + bold(command.name) + "\n" + escaped(command.summary) + "\n";
     if (const std::string flags = options_text(command); !flags.empty()) text += ".RS\n" + flags + ".RE\n";
-    // Only the command of a kind has verbs to list, and a page of its own.
     if (command.kind == nullptr) continue;
     for (const CommandDescription& verb : command.commands) text += ".br\n" + usage(command.name, verb) + "\n";
     pages_of_kinds.push_back(bold("kondctl-" + command.name) + "(1)");

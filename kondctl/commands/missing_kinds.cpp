@@ -103,19 +103,15 @@ std::optional<std::string> MissingKinds::find_message_about(std::string_view wor
 std::vector<std::string> unknown_kind_words(std::span<const std::string> args,
                                             std::span<const core::KindDeclaration> kinds) {
   std::vector<std::string> words;
-  // Collect each word that stands where a kind is expected, and at the end drop those that name a known kind.
   for (const std::string& value : given_to("--with", args))
     for (const core::ListedClaim& claim : claims_in_flag(value, kinds)) words.push_back(claim.text);
-  // These are the first two arguments that are not options, after shortcuts such as `help KIND` have been rewritten.
   const std::vector<std::string> first = leading_words(as_commands(args, kinds), 2);
-  // A kind can stand in `check --try KIND/NAME`, after `status`, `man` or `explain`, and as the first word.
   if (!first.empty() && first[0] == "check" && is_view_word(first[0], kinds)) words = given_to("--try", args);
   if (first.size() == 2 && (first[0] == "status" || first[0] == "man")) words.push_back(first[1]);
   if (first.size() == 2 && first[0] == "explain") words.push_back(first[1].substr(0, first[1].find('.')));
-  // Reserved words and view words are the built-in commands.
   if (!first.empty() && !is_reserved_word(first[0]) && !is_view_word(first[0], kinds)) words.push_back(first[0]);
   for (std::string& word : words) {
-    const std::string kind = word.substr(0, word.find('/'));  // the KIND of KIND/NAME
+    const std::string kind = word.substr(0, word.find('/'));
     word = kube::in_lower_case(kube::trimmed(kind));
   }
   std::erase_if(words, [kinds](const std::string& word) { return kind_named(kinds, word) != nullptr; });

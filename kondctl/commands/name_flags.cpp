@@ -11,9 +11,7 @@
 namespace konductor::kondctl {
 namespace {
 
-/// Checks `name`, and replaces it with the form that a claim stores. An empty name means that the flag was not given.
-/// Users put the prefix "verbatim:" before a name that only looks like an unexpanded variable, such as "$(POD_NAME)".
-/// find_expansion_problem() then accepts the name, and stored_text() removes the prefix.
+/// An empty name means that the flag was not given.
 Result<void> resolve_name(const std::string& flag_name, core::Action action, std::string& name) {
   using core::Action;
   if (name.empty()) return {};
@@ -41,8 +39,6 @@ Result<void> resolve_field(const std::string& spec_field, std::string& name, Act
 }  // namespace
 
 Result<void> normalize_names(ActionOptions& options) {
-  // The identity, such as --key, tells a holder's claims apart. The participant is the name under which a worker joins.
-  // A plugin declares the flags for both, and the kind names their fields in the claim's spec.
   ClaimOptions& claim = options.claim;
   if (const auto ok = resolve_field(options.kind->identity_field, claim.identity, options); !ok) return ok;
   if (const auto ok = resolve_field(options.kind->participant_field, claim.participant, options); !ok) return ok;

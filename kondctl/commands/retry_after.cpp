@@ -62,11 +62,10 @@ std::optional<kube::Duration> parse_retry_delay(std::string_view text, kube::Wal
 }  // namespace
 
 std::optional<kube::Duration> parse_retry_after(std::string_view text, kube::WallTime now) {
-  // This starts at 0, so a time in the past gives a delay of 0.
   kube::Duration max_delay{0};
   if (const auto date = parse_any_http_date(text)) return std::max(max_delay, *date - now);
   if (const auto date = kube::parse_rfc3339(kube::trimmed(text))) return std::max(max_delay, *date - now);
-  // If a proxy adds the header again, HTTP clients join the values with ", ". The longest delay counts.
+  // If a proxy adds the header again, HTTP clients join the values with ", ".
   for (std::size_t from = 0; from <= text.size();) {
     const std::size_t end = std::min(text.find(", ", from), text.size());
     const auto delay = parse_retry_delay(kube::trimmed(text.substr(from, end - from)), now);
@@ -79,11 +78,9 @@ std::optional<kube::Duration> parse_retry_after(std::string_view text, kube::Wal
 
 const core::FlagDeclaration* retry_after_flag(const core::KindDeclaration& kind,
                                               const core::CommandDeclaration& command) {
-  // A command that pauses a primitive requests no units: its claim only tells the primitive something.
   if (!asks_for_no_units(kind, command)) return nullptr;
   for (const core::FlagDeclaration& flag : command.flags) {
     if (flag.name != "retry-after" || flag.type != core::ValueType::duration) continue;
-    // flag_for() returns the first flag that sets the field. If that is another flag, this one is its alternative.
     const bool is_alternative = command.flag_for(flag.path) != &flag;
     if (is_alternative) return &flag;
   }

@@ -18,13 +18,12 @@ Error not_served(std::string why) {
   return {Errc::bad_config, std::move(why)};
 }
 
-/// Fails if `serve` does not offer this command. After a success, invocation.if_action() is never null.
+/// After a success, invocation.if_action() is never null.
 Result<void> check_served(const Invocation& invocation) {
   using core::Action;
   const ActionOptions* options = invocation.if_action();
   const Action action = options == nullptr ? Action::show : options->action;  // `show` is not served either
   const bool waits = action == Action::wait_for_phase || action == Action::evaluate;
-  // A kind that consumes uses the units of a grant up, as with a rate, so nothing is left to hold after `acquire`.
   const bool takes_units = action == Action::acquire && options->kind->consumes();
   const bool is_served = action == Action::hold || action == Action::join || waits || takes_units;
   if (!is_served) return not_served("serve has only `hold`, and the commands that take units, join or wait");
@@ -40,7 +39,6 @@ Result<void> check_served(const Invocation& invocation) {
 ServedCommands::ServedCommands(std::span<const core::KindDeclaration> kinds, int parent, std::string participant)
     : kinds_(with_hold({kinds.begin(), kinds.end()})), parent_(parent), participant_(std::move(participant)) {}
 
-/// `call.args` is the main command line. `call.with` has a command line for each further claim that is held with it.
 Result<Invocation> ServedCommands::parse(const BeginCall& call) {
   auto main = parse_one(call.args);
   if (!main) return main;

@@ -16,9 +16,7 @@
 #include <utility>
 #include <vector>
 
-// A command line is either `kondctl KIND VERB [NAME]`, or begins with a built-in command such as `status`. In this
-// file, `words` are the first three arguments that are not flags. Each plugin chooses its own verbs, and maps each verb
-// to an Action. A plugin also lists synonyms of its kind, which are the names that other tools use for it.
+// In this file, `words` are the first three arguments that are not flags.
 
 namespace konductor::kondctl {
 namespace {
@@ -85,8 +83,7 @@ const std::string& intended_kind(const std::vector<std::string>& words, std::spa
   return first_is_verb ? words[1] : words[0];
 }
 
-// Returns the error for a word that should be a kind. `built_in` means that the first word is a command such as
-// `status`, so the kind is the second word.
+// `built_in` means that the first word is a command such as `status`, so the kind is the second word.
 std::string unknown_kind(const std::vector<std::string>& words, bool built_in, std::span<const KindDeclaration> kinds) {
   const std::string& word = words[built_in ? 1 : 0];
   if (kinds.empty())
@@ -108,17 +105,15 @@ std::string unknown_kind(const std::vector<std::string>& words, bool built_in, s
 std::optional<std::string> find_unknown_command_error(std::span<const std::string> args,
                                                       std::span<const KindDeclaration> kinds) {
   const std::vector<std::string> words = leading_words(args, 3);
-  // A view word is a built-in command, such as `why` or `top`, that is followed by neither a kind nor a verb.
   if (words.empty() || is_view_word(words.front(), kinds)) return std::nullopt;
   const std::string& first = words.front();
-  const bool built_in = is_reserved_word(first);  // any other built-in command, such as `status` or `plugin`
+  const bool built_in = is_reserved_word(first);
   const KindDeclaration* kind = kind_named(kinds, built_in && words.size() > 1 ? words[1] : first);
   const bool wants_kind = !built_in || (first == "status" && words.size() > 1);
   if (wants_kind && kind == nullptr) return unknown_kind(words, built_in, kinds);
   if (first == "plugin" && words.size() > 1 && words[1] != "list" && words[1] != "verify")
     return fmt::format("plugin has no command {}; it has: list, verify", kube::quoted(words[1]));
   if (built_in || words.size() < 2) return std::nullopt;
-  // The first word is a known kind, so only its verb is left to check.
   const std::vector<std::string> verbs = verbs_of(*kind);
   if (std::ranges::find(verbs, words[1]) != verbs.end()) return std::nullopt;
   if (verbs.empty())

@@ -9,12 +9,11 @@ Result<void> take_view_flags(const RawCommandLine& raw, Invocation& invocation) 
   const auto given = [&raw](const char* flag) { return raw.has(flag) ? std::optional(raw.text(flag)) : std::nullopt; };
   const Format format = invocation.global.output;
   const GraphScope scope{raw.all_namespaces, raw.type_files};
-  // The user can name an object as TYPE/NAME, or as TYPE NAME. `topic` is the first argument, and `name` the second.
   const std::string object = raw.name.empty() ? raw.topic : raw.topic + "/" + raw.name;
   if (raw.waiting) {  // `status --waiting`; the caller sets the target if a kind is named
     if (raw.watch) return invalid("--waiting cannot be used with --watch: `kondctl top` shows the queues live");
     invocation.options = WaitingListOptions{scope, /*target=*/{}};
-  } else if (raw.purpose == Purpose::overview) {  // `status` without a kind
+  } else if (raw.purpose == Purpose::overview) {
     invocation.options = OverviewOptions{raw.all_namespaces, raw.watch};
   } else if (raw.purpose == Purpose::history) {
     if (format == Format::name) return invalid("history has no -o name: use -o json");
@@ -25,7 +24,7 @@ Result<void> take_view_flags(const RawCommandLine& raw, Invocation& invocation) 
     if (raw.all_namespaces && !raw.topic.empty())
       return invalid("-A cannot be used with an object: use -n to select its namespace");
     invocation.options = WhyOptions{scope, object};
-  } else if (format != Format::table && format != Format::wide) {  // only `top` and `dashboard` are left
+  } else if (format != Format::table && format != Format::wide) {
     return invalid("this command has no other output format: use `kondctl status --waiting -o json`");
   } else if (raw.purpose == Purpose::top) {
     invocation.options = TopOptions{scope, raw.once, raw.filter};

@@ -13,9 +13,6 @@
 
 // An item of --with is KIND/NAME[=UNITS], and may be followed by flags of that kind, after commas. options_for()
 // rewrites the item as a command line of its own, and passes that line to kondctl's ordinary parser.
-//
-// The parameter `run` is the main command, which is either `run` or `hold`. A kind has `holders_report` if its holders
-// report at the release whether their work has succeeded.
 
 namespace konductor::kondctl {
 namespace {
@@ -28,7 +25,6 @@ Error invalid_claim(std::string why) {
   return {Errc::bad_config, std::move(why)};
 }
 
-/// Returns the kind's command `run`, or null if the kind has none or grants no claims.
 const CommandDeclaration* command_to_run(const KindDeclaration& kind) {
   return kind.mode == core::Mode::granted ? command_for(kind, Action::run) : nullptr;
 }
@@ -51,7 +47,6 @@ Result<std::string> declared_flag_argument(const core::ListedOption& option, con
 
 std::vector<core::ListedClaim> claims_in_flag(std::string_view value, std::span<const KindDeclaration> kinds) {
   std::vector<std::string> words;
-  // Split the value at its commas. Even an empty value gives one word, so that the result is never empty.
   while (words.empty() || !kube::trimmed(value).empty()) {
     words.emplace_back(value.substr(0, value.find(',')));
     value.remove_prefix(std::min(words.back().size() + 1, value.size()));
@@ -111,11 +106,9 @@ Result<std::vector<ActionOptions>> parse_with_flags(std::span<const std::string>
           fmt::format("--with {}: this kind records at the release whether the work has succeeded. Use `run` or "
                       "`hold --stdio`",
                       kube::quoted(claim.text)));
-    // The claim takes the built-in flags of the main command, and keeps only its identity, such as its --key.
     ClaimOptions merged = run.claim;
     merged.identity = added->claim.identity;
-    // `added->claim.wait` is true for a kind that always waits, even without --wait. That rule does not apply to
-    // --stdio.
+    // --stdio is exempt from `always_waits`, as it is for the main claim.
     merged.wait = merged.wait || (added->claim.wait && !holding.stdio);
     added->claim = std::move(merged);
     result.push_back(std::move(*added));

@@ -60,8 +60,6 @@ Result<kube::WallTime> parse_work_created(std::string_view value) {
                        "prints the time of a commit");
 }
 
-// The flag has an effect only on a claim whose kind prefers newer work (`orders_work`), and which has a key
-// (`identity`). The command is valid if at least one of its claims is such a claim.
 Result<void> check_work_created(std::span<const ActionOptions* const> claims, kube::WallTime now) {
   constexpr std::chrono::minutes clock_skew{1};
   const ActionOptions* dated = nullptr;  // a claim with the flag, if possible of a kind that uses it
