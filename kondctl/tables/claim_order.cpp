@@ -19,11 +19,6 @@
 #include <memory>
 #include <set>
 
-// decide_locally() gives the plugin the same input as the operator would. The plugin's plan has *verdicts*, such as
-// "grant" or "wait", each for one claim and in the order in which the plugin serves the claims.
-// The *ledger* is the operator's record of grants in the primitive's status. A *pending* grant is in the ledger, but
-// may not be written on its claim yet.
-
 namespace konductor::kondctl {
 namespace {
 
@@ -38,7 +33,6 @@ std::vector<const core::Claim*> live_claims(const GroupedClaims& claims) {
 /// Returns the claims that block the claim at `index`: those that the plugin names, or else all holders.
 core::Blockers blockers_of(std::size_t index, core::AllClaims claims, const core::KindDeclaration& kind,
                            const nlohmann::json& object, kube::WallTime now) {
-  // describe() asks the plugin for its facts about the primitive, which can say whom each claim waits for.
   if (const auto facts = core::describe(kind, std::make_shared<const nlohmann::json>(object), now, claims)) {
     const auto stated = std::ranges::find(facts->blocked, index, &core::Blockers::claim);
     if (stated != facts->blocked.end()) return *stated;
@@ -80,11 +74,10 @@ std::optional<LocalDecision> decide_locally(std::span<const core::Claim* const> 
     by_key.emplace(claim->metadata.key, claim);
   }
   view.set_default_priority(primitive.name, core::default_priority(kind, primitive));
-  const core::Ledger no_grants;  // a ledger is the operator's record of grants in the primitive's status
+  const core::Ledger no_grants;
   const core::Ledger& ledger = primitive.ledger ? *primitive.ledger : no_grants;
   const auto& by_age = view.of(primitive.name);  // by priority, and then by age
   // The claims must be in the order in which the operator would pass them to the plugin.
-  // With `spec.fairness: Namespace` (takes_turns), that order is round-robin by namespace.
   const auto ordered = primitive.takes_turns && kind.offers_fairness() ? core::in_turn(by_age, ledger.served) : by_age;
   constexpr auto unlimited = std::numeric_limits<std::uint32_t>::max();
   auto decision = core::decide({.kind = kind,
@@ -116,7 +109,6 @@ bool is_left_out(const core::Claim& claim) {
 std::string confirmed_message(const core::Claim& claim, const core::Verdict& verdict) {
   if (verdict.kind != core::VerdictKind::wait || core::reason_of(&verdict) != claim.status.reason) return {};
   if (!verdict.message.empty()) return verdict.message;
-  // The plugin gave no message. A claim without a specific reason gets the generic message, and any other its reason.
   return core::is_only_queued(claim) ? core::default_wait_message : claim.status.reason;
 }
 
@@ -171,7 +163,6 @@ void sort_by_plugin_order(GroupedClaims& claims, const core::KindDeclaration& ki
   const PresentQueue queue(live_claims(claims), kind, *parsed, now);
   for (ListedClaim& shown : claims.waiting) {
     shown.present_message = queue.message_of(shown.view.claim);
-    // A claim without spec.priority is shown with the default priority of its primitive.
     if (auto& spec = shown.view.claim.spec; spec.by_default) spec.priority = core::default_priority(kind, *parsed);
   }
   std::ranges::stable_sort(claims.waiting, {},

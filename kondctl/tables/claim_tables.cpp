@@ -20,15 +20,6 @@
 #include <tuple>
 #include <utility>
 
-// The columns depend on the kind's declaration (core/model/kind.hpp). Each of these names is empty if the kind lacks
-// the feature:
-// - `units_field` is the claim's field for the number of units that the claim requests.
-// - `given_word` is the noun for a value that a grant carries. The value itself is the claim's status.given.
-// - `participant_field` names whom a claim counts for, with a kind that counts claims instead of granting them.
-//
-// A kind that consumes() uses units up at the grant, as a rate does, so nobody holds them. A kind that `closes` grants
-// only while it is open.
-
 namespace konductor::kondctl {
 
 namespace {
@@ -39,7 +30,6 @@ using nlohmann::json;
 constexpr std::size_t max_holder_bytes = 60;
 constexpr std::size_t max_reason_bytes = 200;
 
-// Renders the rows. Drops `units_column` if the kind's claims always have one unit.
 std::string render_with_optional_units(std::vector<Row>& rows, const core::KindDeclaration& kind,
                                        std::ptrdiff_t units_column) {
   if (kind.units_field.empty())
@@ -57,19 +47,18 @@ void add_column(std::vector<Row>& rows, const std::string& title, const std::vec
     rows[i + 1].insert(rows[i + 1].end() - 1, kube::one_line(text_of(claims[i].view.claim), max_reason_bytes));
 }
 
-// Adds a column for each of the kind's string claim fields, and one for the value that a grant carries.
 void add_kind_columns(std::vector<Row>& rows, const std::vector<ListedClaim>& claims,
                       const core::KindDeclaration& kind) {
   for (std::size_t field = 0; field < kind.claim_fields.size(); ++field) {
     const std::string& path = kind.claim_fields[field].path;
-    // `spec.fields` has the order of `claim_fields`. Its `text` is empty unless the field is a string.
+    // `spec.fields` has the order of `claim_fields`.
     add_column(rows, path.substr(path.rfind('.') + 1), claims,
                [field](const core::Claim& claim) { return claim.spec.fields[field].text; });
   }
   add_column(rows, kind.given_word, claims, [](const core::Claim& claim) { return claim.status.given; });
 }
 
-// Appends the column NOTE, if a claim has one. It comes last, because a long note would push other columns away.
+// The column NOTE comes last, because a long note would push other columns away.
 void add_note_column(std::vector<Row>& rows, const std::vector<ListedClaim>& claims) {
   if (std::ranges::all_of(claims, [](const ListedClaim& shown) { return shown.view.note.empty(); })) return;
   // The column before it may have no title, and only rarely a cell.
@@ -83,7 +72,7 @@ std::int64_t round_of(const json& claim, const core::KindDeclaration& kind) {
   return kube::integer_at(claim, "spec." + kind.wait.round_field).value_or(0);
 }
 
-// Returns how a counted claim ended, or why its participant (the name under which it is counted) is unknown.
+// Returns how a counted claim ended, or why its participant is unknown.
 std::string remark_on(const ListedClaim& shown, const core::KindDeclaration& kind) {
   const core::Claim& claim = shown.view.claim;
   if (core::is_terminal(claim.status.phase))
@@ -157,7 +146,6 @@ GroupedClaims sorted_claims(std::vector<json> objects, const core::KindDeclarati
   GroupedClaims claims;
   for (json& object : objects) {
     auto view = parse_claim_snapshot(object, kind);
-    // A claim whose grant has used its units up neither holds nor waits, so no table shows it.
     if (!view || view->claim.spec.primitive != primitive || view->claim.is_used_up()) continue;
     const core::Phase phase = view->claim.status.phase;
     ListedClaim listed{std::move(*view), std::make_shared<const json>(std::move(object))};
@@ -262,7 +250,7 @@ std::string counted_claims_table(const std::vector<ListedClaim>& counted, const 
                                  const json& primitive, kube::WallTime now) {
   if (counted.empty()) return "nobody has joined\n";
   const bool has_participants = !kind.participant_field.empty();
-  const bool rounds = has_rounds(primitive, kind.wait);  // the primitive opens repeatedly, once in each round
+  const bool rounds = has_rounds(primitive, kind.wait);
   std::vector<Row> rows(1);
   if (has_participants) rows[0].push_back(column_title(kind.participant_field));
   if (rounds) rows[0].push_back(column_title(kind.wait.round_field));

@@ -8,9 +8,9 @@ namespace konductor::kondctl {
 /// What a piece of output means. The terminal's palette gives the actual colour.
 enum class Colour {
   none,
-  good,       // green
-  attention,  // yellow
-  bad,        // red
+  good,
+  attention,
+  bad,
 };
 
 [[nodiscard]] std::string colourize(std::string_view text, Colour colour);

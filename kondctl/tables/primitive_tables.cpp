@@ -17,8 +17,6 @@ using nlohmann::json;
 
 constexpr std::size_t max_phase_bytes = 128;
 
-// Returns the printer columns of the primitive's CRD; `kind.columns` also has those of the claim's CRD. As in kubectl,
-// a column with a priority above 0 is shown only with `-o wide`.
 std::vector<const core::ColumnDeclaration*> columns_of(const core::KindDeclaration& kind, const TableOptions& shape) {
   std::vector<const core::ColumnDeclaration*> columns;
   for (const core::ColumnDeclaration& column : kind.columns)
@@ -83,8 +81,6 @@ std::string cell_of(const json& primitive, const core::ColumnDeclaration& column
 Colour phase_colour(const json& primitive, const core::KindDeclaration& kind) {
   const std::string phase = core::phase_column(primitive, kind);
   if (phase.empty()) return Colour::none;
-  // A kind that clients can wait for names the phases in which such a wait fails and succeeds. Otherwise both are
-  // empty.
   if (phase == kind.wait.failed_phase) return Colour::bad;
   if (phase == kind.wait.open_phase) return Colour::good;
   if (condition_with(primitive, "Ready", "False") != nullptr) return Colour::bad;

@@ -18,7 +18,6 @@ std::size_t width(std::string_view text) {
       std::count_if(text.begin(), text.end(), [](char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; }));
 }
 
-// Leaves out the smaller unit if it is 0.
 std::string two_units(std::int64_t count, const char* unit, std::int64_t rest, const char* smaller) {
   return std::to_string(count) + unit + (rest != 0 ? std::to_string(rest) + smaller : "");
 }

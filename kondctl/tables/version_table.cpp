@@ -26,8 +26,7 @@ struct KindVersions {
 };
 
 std::vector<KindVersions> versions_by_kind(const PluginVersions& versions) {
-  // Collect each kind that any component has. This map, like each component's PluginOrigins, is keyed by the CRD's
-  // name.
+  // This map, like each component's PluginOrigins, is keyed by the CRD's name.
   std::map<std::string, std::string> plugins;
   for (const auto* component :
        {&versions.crds, &versions.in_operator, &versions.in_jobs, &versions.in_pods, &versions.here}) {
@@ -62,9 +61,7 @@ bool is_older_version(const Version& lhs, const Version& rhs) {
   return !rhs_release.starts_with(lhs_release + "-") && strverscmp(lhs_release.c_str(), rhs_release.c_str()) < 0;
 }
 
-/// Compares the CRD with the operator.
 std::optional<VersionMismatch> advice_on_operator(const KindVersions& kind) {
-  // A comparison with "" is true only if the component is known to lack the kind, and false for an unknown version.
   if (kind.in_operator == "" && (is_present(kind.crd) || kind.is_crd_unversioned))
     return VersionMismatch{"the operator lacks it, so its objects grant nothing",
                            "install it there, or look for `refused` in the operator's log"};
@@ -81,7 +78,6 @@ std::optional<VersionMismatch> advice_on_operator(const KindVersions& kind) {
           *kind.in_operator, kind.plugin)};
 }
 
-/// Compares the CRD with the operator, and then each client with the version that the cluster offers.
 std::vector<VersionMismatch> advice_on(const KindVersions& kind) {
   std::vector<VersionMismatch> all;
   if (auto mismatch = advice_on_operator(kind)) all.push_back(std::move(*mismatch));
