@@ -10,13 +10,7 @@
 // 2. add_present() adds the claims that exist now, because their grants may be older than the log.
 // 3. report() estimates the ends that the log lacks, and sorts the rows.
 //
-// Only the leader among the operator's replicas logs lines, and a new leader may log an event again. A recording is one
-// leader's series of numbered lines about one kind. From these numbers, Coverage finds the repeated lines, and the
-// gaps, which are the times for which lines may be missing.
-//
-// Every line has `at`, the time at which the operator learned of the event. A `consumed` line is a grant that uses its
-// units up, as with a rate, so no end follows. A row has the state `unknown` while only its grant has been seen. A
-// query is a "moment" if it asks for one point in time (--at).
+// Only the leader among the operator's replicas logs lines, and a new leader may log an event again.
 
 namespace konductor::kondctl {
 namespace {
@@ -24,7 +18,6 @@ namespace {
 using core::HistoryEvent;
 using core::HistoryLine;
 
-// These three limits bound the memory of `forgettable_`, `earlier_` and `dropped_`.
 constexpr std::size_t max_forgettable = 20'000;
 constexpr std::size_t max_earlier = 2'000'000;
 constexpr std::size_t max_drops = 10'000;
@@ -68,8 +61,7 @@ std::vector<HistoryLine> without_repetitions(std::vector<HistoryLine> changes) {
 }
 
 /// Sets the bounds for the end of a claim whose end was not logged. That end lies in a gap, or after the log.
-/// The claim still held at `ended_after`, and was gone at `ended_before`. The latter stays unset if the claim may
-/// exist.
+/// `ended_before` stays unset if the claim may exist.
 void estimate_end(HistoryRow& row, const std::optional<CoveredTime>& covered, const PresentClaims& present) {
   const kube::WallTime last_seen = *row.line.at;
   row.ended_after = last_seen;
@@ -81,7 +73,6 @@ void estimate_end(HistoryRow& row, const std::optional<CoveredTime>& covered, co
     row.ended_before = covered->gaps.back().to;  // from there to the present, the log would show the end
 }
 
-/// A leader logs a heartbeat line at least every core::history_heartbeat, even if nothing happens.
 /// Returns the time that the newest line of a live log must have reached: that of the last heartbeat or known grant
 /// that had time to arrive. If the newest line is older, the operator hangs, or its log is blocked.
 kube::WallTime expected_activity(const PresentClaims& present) {
@@ -224,7 +215,6 @@ void HistoryCollector::add_change(HistoryLine&& line) {
   }
 }
 
-/// Adds the claims that exist now: the waits of those that wait, and a row for each holder.
 void HistoryCollector::add_present(const PresentClaims& present, HistoryReport& report) {
   for (const core::Claim& claim : present.claims) {
     HistoryLine line = core::identity_line(claim, *query_.kind);

@@ -9,8 +9,7 @@ namespace {
 constexpr std::size_t max_runs = 100'000;                 // lines that would need more count as missing
 constexpr std::int64_t max_seq = std::int64_t{1} << 53U;  // larger numbers are not exact in all JSON tools
 
-/// Returns the cause of the gap that follows if this line is the last of its recording. A leader that stops recording
-/// in an orderly way logs a `stopped` line with the reason.
+/// Returns the cause of the gap that follows if this line is the last of its recording.
 LogGap::Cause cause_after(const core::HistoryLine& line) {
   if (line.event != core::HistoryEvent::stopped) return LogGap::Cause::log_ends;
   if (line.reason == core::stop_not_leading) return LogGap::Cause::no_leader;
@@ -63,7 +62,6 @@ std::optional<CoveredTime> Coverage::covered() const {
     bool is_first;  // the span begins with line 1 of its recording
     LogGap after;   // the gap after the span, if no other span covers it; `after.from` ends the span
   };
-  // Turn each run into a span of time.
   std::vector<Span> spans;
   for (const auto& [name, runs] : recordings_) {
     kube::WallTime reached = kube::WallTime::min();

@@ -28,8 +28,8 @@ struct CoveredTime {
   std::vector<LogGap> gaps;     // oldest first
 };
 
-/// Computes which time the log lines of one kind cover. A leader numbers its lines in a series, called a recording.
-/// Lines with consecutive numbers form a run, and cover the time between them. Lines may come in any order, and repeat.
+/// Computes which time the log lines of one kind cover. Lines with consecutive numbers form a run, and cover the time
+/// between them. Lines may come in any order, and repeat.
 class Coverage {
  public:
   enum class Seen { first, again, unsure };  // `unsure`: the line has no number, or there are too many gaps to note it

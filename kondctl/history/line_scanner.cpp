@@ -194,7 +194,6 @@ void LineScanner::close(char delimiter) {
   open_.pop_back();
 }
 
-/// Discards all open objects, because the text is not JSON here. The next `{` starts a new object.
 void LineScanner::abandon() {
   for (const Container& object : open_) unreadable_ += object.has_marker ? 1 : 0;
   open_.clear();

@@ -21,7 +21,6 @@ class LineScanner {
   explicit LineScanner(Sink sink, int nesting = 0) : sink_(std::move(sink)), nesting_(nesting) {}
 
   void feed(std::string_view text);
-  /// Call this at the end of the text.
   void finish();
   /// Returns how many history lines were cut or malformed.
   [[nodiscard]] std::uint64_t unreadable() const { return unreadable_; }

@@ -100,7 +100,6 @@ Result<HistoryQuery> parse_history_query(std::string_view object, const HistoryO
   if (flags.holder && flags.holder->empty()) return Error{Errc::bad_config, "--holder is empty: give a name"};
   if (flags.summary && flags.at)
     return Error{Errc::bad_config, "--summary cannot be used with --at: it needs a time range, so use --since"};
-  // A summary needs units that are held for some time. A kind that consumes uses its units up at the grant.
   if (flags.summary && (query->kind->mode != core::Mode::granted || query->kind->consumes()))
     return summary_refusal(*query->kind);
   query->is_summary = flags.summary;

@@ -17,16 +17,6 @@
 #include <string_view>
 #include <utility>
 
-// Renders a HistoryReport: first as text, then as JSON. Both forms have three parts:
-// 1. The claims and the changes of the object. With --summary, the levels of use take their place. A level is a number
-//    of units that were held at once, and UseLevels says how long each level lasted. level_covering() returns the
-//    lowest level that was not exceeded for a given share of the time.
-// 2. How long the claims have waited.
-// 3. Which time the log covers, and its gaps, in which grants and ends may be missing.
-//
-// The measured time of a summary is the covered time without the gaps. A query is a "moment" if it asks for one point
-// in time (--at). A row's `line.end` says how the claim ended, such as "Released".
-
 namespace konductor::kondctl {
 namespace {
 
@@ -118,8 +108,7 @@ void drop_empty_columns(std::vector<Row>& table) {
 
 std::string table_of_claims(const HistoryReport& report, bool is_wide) {
   const core::KindDeclaration& kind = *report.query.kind;
-  // The kind names two columns: the key that a claim asks for (`line.key`), and the value that comes with a grant
-  // (`line.item`). A column is hidden by leaving all of its cells empty, because drop_empty_columns() then removes it.
+  // A column is hidden by leaving all of its cells empty, because drop_empty_columns() then removes it.
   std::vector<Row> table{{"GRANTED", "ENDED", "HELD", "WAITED", "NAMESPACE", "HOLDER",
                           column_title(kind.identity_field), column_title(kind.given_word), "OPTIONS", "UNITS", "TOKEN",
                           "CLAIM", "POD", "END"}};
@@ -227,7 +216,6 @@ void add_use(std::vector<std::string>& lines, const UseSummary& use) {
                                 count_of(use.uncertain_ends, "holder")));
 }
 
-/// Says which part of the log's time the summary leaves out.
 void add_unmeasured(std::vector<std::string>& lines, const HistoryReport& report, const UseSummary& use) {
   if (use.levels.empty()) return;  // a summary has levels only if `report.covered` is set
   if (use.from > std::max(report.query.from, report.covered->from))

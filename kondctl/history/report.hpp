@@ -15,7 +15,7 @@ namespace konductor::kondctl {
 
 /// One claim in the report. The claim was granted if its line has `granted_at`.
 struct HistoryRow {
-  enum class State { unknown, holds, consumed, ended };  // `unknown`: no end is logged; `consumed`: one-time grant
+  enum class State { unknown, holds, consumed, ended };  // `unknown`: no end is logged
   State state = State::unknown;
   core::HistoryLine line;  // `at` is its end, or the present for a claim that holds
   // Only for `unknown`: the claim still held at `ended_after`, and was gone at `ended_before`.

@@ -6,10 +6,6 @@
 
 // summarize() turns each holder into two changes of the units in use, one at its grant and one at its end. It then
 // sweeps over these changes, once for all holders and once for each key that the claims name.
-//
-// `report.covered` is the time range of the log, and its gaps are the times for which lines may be missing. If the log
-// lacks the end of a holder, the holder still held at `ended_after`, and was gone at `ended_before`, if that is known.
-// Otherwise the end is `line.at`.
 
 namespace konductor::kondctl {
 namespace {
@@ -66,7 +62,6 @@ UseSummary sweep_changes(const UseChanges& changes, const MeasuredTime& measured
   UseSummary use;
   kube::WallTime since = kube::WallTime::min();
   std::int64_t level = 0;
-  // Accounts for the current level, which has lasted from `since` until `time`.
   const auto stay_until = [&](kube::WallTime time) {
     const auto first = measured.first_from(since);
     if (!first || *first >= time) return;
@@ -116,7 +111,6 @@ UseSummary summarize(const HistoryReport& report) {
   std::map<std::string_view, UseChanges> by_key;
   std::size_t uncertain_ends = 0;
   for (const HistoryRow& row : report.rows) {
-    // A consumed grant uses its units up, as with a rate, and holds nothing.
     if (!row.line.granted_at || row.state == HistoryRow::State::consumed) continue;
     // An end is uncertain if it is not logged, and the claim may have held for a further part of the measured time.
     if (row.ended_after &&
