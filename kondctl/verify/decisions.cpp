@@ -29,7 +29,6 @@ constexpr std::int64_t year = std::int64_t{366} * 86'400'000'000;  // microsecon
 constexpr std::size_t many_claims = 10'000;
 constexpr std::uint32_t many_grants = 64;
 
-// Serializes a plan, so that two plans can be compared.
 std::string text_of(const Plan& plan) {
   std::string text =
       fmt::format("{} {} {}", plan.state.value_or(""), plan.status.value_or(""), plan.look_again_at.value_or(0));
@@ -47,22 +46,16 @@ bool is_not_understood(const Result<Plan>& plan) {
   return !plan && plan.error().code == Errc::invalid;
 }
 
-// Returns the object with a value of the wrong type in the field `name`.
 std::string with_wrong_type(json object, const std::string& name) {
   object[name] = object[name].is_string() ? json::array({true}) : json("rubbish");
   return object.dump();
 }
 
-/// Runs the checks on one kind. `decide` and `describe` are the plugin's functions. For each spec that `decide`
-/// understands, the checker builds a World, which is a simulated primitive with its claims, and then:
+/// For each spec that `decide` understands, the checker builds a World, and then:
 ///  1. simulate() adds and ends random claims, and lets time pass. After each such step, the decisions must come to
 ///     rest (converge()), stay at rest (check_stays_idle()), and grant nothing beyond the limit (within_limit()).
 ///  2. check_wrong_types() passes values of the wrong type in the spec and in the state.
 /// At the end, check_many_claims() makes one decision with a very long queue.
-///
-/// A decision returns a Plan: a verdict for each claim, the primitive's status, the plugin's private state, and
-/// optionally the time of the next decision (`look_again_at`). It may grant at most `max_grants` claims. A kind that
-/// `closes` may grant only while status.phase is its open phase.
 ///
 /// The first fault ends the run. fail() records the fault, and the member function then returns false or nullopt.
 class DecisionChecker {
@@ -127,7 +120,6 @@ class DecisionChecker {
     return false;
   }
 
-  // Checks that a decision succeeded, is repeatable, and has a valid status. Returns the first fault.
   std::optional<std::string> find_plan_problem(const World& world, const Result<Plan>& plan) {
     if (is_not_understood(plan))
       return "decide understood this spec at first, but not after its own decisions: " + plan.error().detail;
@@ -143,7 +135,6 @@ class DecisionChecker {
     return std::nullopt;
   }
 
-  // For a kind that closes: returns an error if the plan grants outside of the open phase.
   std::optional<std::string> find_closing_problem(const World& world, const Plan& plan) {
     const std::string phase = world.phase_after(plan);
     if (phase == kind_.wait.open_phase) return std::nullopt;
@@ -165,7 +156,7 @@ class DecisionChecker {
     return std::min(*plan->look_again_at - world.now(), kind_.closes ? 100 * year : year);
   }
 
-  // Makes one decision, checks it, and applies it. Returns what has changed, or nullopt after a fault.
+  // Returns nullopt after a fault.
   std::optional<World::Change> step(World& world) {
     const auto plan = decide(world);
     auto problem = find_plan_problem(world, plan);
@@ -230,12 +221,12 @@ class DecisionChecker {
                 "write when something ends, not how long it still takes");
   }
 
-  // Checks that `describe` succeeds and is repeatable, both without and with the claims. Some kinds let a client wait
-  // for a value, and have a `value_word`. Such a kind is also asked about a value that it cannot know.
+  // Checks that `describe` succeeds and is repeatable, both without and with the claims. A kind with a `value_word` is
+  // also asked about a value that it cannot know.
   bool check_facts(const World& world) {
     if (!kind_.facts.describe) return true;
     for (const bool with_claims : {false, true}) {
-      const char* value = with_claims || kind_.facts.value_word.empty() ? "" : "rubbish";  // an unknown value
+      const char* value = with_claims || kind_.facts.value_word.empty() ? "" : "rubbish";
       const auto facts = world.describe_primitive(with_claims, value);
       if (!facts) return fail(world, facts.error().detail);
       if (const auto again = world.describe_primitive(with_claims, value); !again || *again != *facts)

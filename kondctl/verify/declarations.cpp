@@ -17,7 +17,6 @@ using core::Action;
 using core::ValueType;
 using nlohmann::json;
 
-/// The primitive or the claim of a kind.
 struct Resource {
   std::string kind;
   json schema;
@@ -81,8 +80,6 @@ std::vector<std::string> check_declarations(const core::KindDeclaration& kind) {
     note("the name " + kind.names.singular, "is a command of kondctl, so nobody can type the kind's commands");
   for (const core::CommandDeclaration& command : kind.commands) {
     const Action action = command.action;
-    // A command's flags and fixed values set fields of the primitive or of the claim. A fixed value is one that the
-    // command always sets. A kind in Mode::observed has no claims.
     const bool edits_spec =
         action == Action::create || action == Action::set || action == Action::evaluate || action == Action::reset;
     const bool sets_nothing = action == Action::show || action == Action::list || action == Action::delete_;

@@ -61,7 +61,6 @@ bool is_listed(const json& schema, const char* list, const json& value) {
   return values != nullptr && std::find(values->begin(), values->end(), value) != values->end();
 }
 
-// Returns the smallest and the largest integer of a schema.
 std::pair<std::int64_t, std::int64_t> integer_range(const json& schema) {
   const bool narrow = kube::text_at(schema, "format") == "int32";
   const std::int64_t type_max =
@@ -150,7 +149,6 @@ json random_object(const json& schema, RandomSource& random, std::size_t optiona
 
 }  // namespace
 
-// The constants and shifts are those of SplitMix64.
 std::size_t RandomSource::below(std::size_t count) {
   state_ += 0x9e3779b97f4a7c15U;
   std::uint64_t mixed = (state_ ^ (state_ >> 30U)) * 0xbf58476d1ce4e5b9U;

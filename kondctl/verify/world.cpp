@@ -1,6 +1,3 @@
-// Kinds differ in their Mode: the plugin grants their claims, only counts them, or observes other objects and has no
-// claims. A Plan is the result of a decision. It has a verdict for each claim, the plugin's private state, the
-// primitive's status, and the dependencies, which are the other objects that the plugin wants to observe.
 #include "kondctl/verify/world.hpp"
 
 #include "core/decision/description.hpp"
@@ -23,8 +20,6 @@ using nlohmann::json;
 constexpr std::int64_t one_second = 1'000'000;
 constexpr std::int64_t world_created = 1'800'000'000 * one_second;  // in January 2027
 
-// Returns a value for a field that the plugin has declared in its claims. A duration, in microseconds, and a boolean
-// are both stored in `integer`.
 core::FieldValue random_field(const core::FieldDeclaration& field, const json& claim_schema, RandomSource& random) {
   const json* schema = schema_of(claim_schema, field.path);
   json value;
@@ -56,7 +51,7 @@ World::World(const core::KindDeclaration& kind, std::string spec, std::uint32_t 
     : kind_(kind), spec_(std::move(spec)), max_grants_(max_grants), now_(world_created) {}
 
 void World::add_claims(std::size_t count, const json& schema, RandomSource& random) {
-  if (kind_.mode == core::Mode::observed) return;  // such a kind has no claims
+  if (kind_.mode == core::Mode::observed) return;
   const bool granted = kind_.mode == core::Mode::granted;
   for (std::size_t i = 0; i < count; ++i) {
     Claim claim;
@@ -82,7 +77,7 @@ void World::end_some(RandomSource& random) {
     const bool waits = claim.facts.state == ClaimState::waiting;
     if (!claim.outcome.empty() || !random.percent(waits ? 10 : 50)) continue;
     if (!waits && kind_.reports_unused_grants && random.percent(30)) {
-      claim.outcome = "Unused";  // the holder has released its grant before any work began
+      claim.outcome = "Unused";
     } else if (!waits && kind_.holders_report && random.percent(80)) {
       claim.outcome = random.percent(50) ? "Succeeded" : "Failed";
     } else {
@@ -108,7 +103,6 @@ core::ClaimFacts World::facts_of(const Claim& claim) {
 Result<core::Plan> World::decide(const std::string& spec, const std::string& state) const {
   std::vector<core::ClaimFacts> claims;
   std::ranges::transform(claims_, std::back_inserter(claims), facts_of);
-  // No other object exists in a World. `malformed` says why a dependency is invalid, and is empty for a valid one.
   std::vector<core::ObservedObject> observed(dependencies_.size());
   for (std::size_t i = 0; i < dependencies_.size(); ++i) {
     observed[i].state =
@@ -171,7 +165,7 @@ void World::apply_verdict(const core::Verdict& verdict, Change& change) {
       claim.facts.state = ClaimState::granted;
       claim.facts.token = ++last_token_;
       claim.facts.granted_at = now_;
-      if (verdict.kind == VerdictKind::grant_consume) claim.facts.units = 0;  // the units are used up, not held
+      if (verdict.kind == VerdictKind::grant_consume) claim.facts.units = 0;
       claim.given = verdict.given;
       claim.reason.clear();
       break;

@@ -24,7 +24,7 @@ class World {
     std::size_t grants = 0;
     bool ends_claim = false;
     bool holder_or_dependency = false;  // a holder was revoked, or the dependencies have changed
-    bool state = false;                 // the JSON that the plugin keeps between decisions
+    bool state = false;
     bool status = false;
 
     [[nodiscard]] bool affects_next_decision() const {
@@ -64,10 +64,10 @@ class World {
   struct Claim {
     core::ClaimFacts facts;  // its string_views are unset: facts_of() points them at the members below
     std::string name;
-    std::string key;          // "NAMESPACE/NAME"
-    std::string participant;  // whom the claim is counted for, if the kind counts claims
-    std::string outcome;      // what its holder has reported; empty: nothing yet
-    std::string given;        // the value that its grant carries
+    std::string key;  // "NAMESPACE/NAME"
+    std::string participant;
+    std::string outcome;  // what its holder has reported; empty: nothing yet
+    std::string given;
     std::string reason;
     std::vector<core::FieldValue> fields;
   };
