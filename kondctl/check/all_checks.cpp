@@ -13,10 +13,6 @@
 #include <fmt/format.h>
 #include <utility>
 
-// The Evidence holds the responses to all requests of `kondctl check`, each as a JSON body or an error. A CheckLine has
-// the name of the check, its status, a message, and a fix. This file has the order of the checks, and the checks of the
-// API server and of --try. The other functions of the header are defined in installed.cpp, rule_checks.cpp and
-// holders.cpp.
 namespace konductor::kondctl {
 namespace {
 
@@ -32,8 +28,7 @@ std::string fix_for_try(const TriedClaim& tried) {
   }
 }
 
-/// Judges `--try`, which acquires and releases one claim. The claim "is answered" if the operator has granted it, or
-/// has said that the primitive is not free. Both show that the operator works.
+/// A grant and the response that the primitive is not free both show that the operator works.
 CheckLine check_try(const TriedClaim& tried) {
   const auto ms = [](kube::Duration time) { return std::chrono::ceil<std::chrono::milliseconds>(time).count(); };
   if (tried.outcome.leaves_claim || !tried.release_error.empty())

@@ -8,12 +8,12 @@ namespace konductor::kondctl {
 /// Needs only Evidence::server, version and caller. If this check fails, evaluate_checks() skips all others.
 [[nodiscard]] CheckLine check_server(const Evidence& evidence);
 
-// These check the objects that the manifests install. Each returns at least one line.
+// Each of the following checks of the installed objects returns at least one line.
 [[nodiscard]] CheckLine check_crds(const Evidence& evidence);  // needs only API discovery, which every user may read
 [[nodiscard]] CheckLines check_schemas(const Evidence& evidence);
 [[nodiscard]] CheckLines check_plugins(const Evidence& evidence);
 [[nodiscard]] CheckLines check_roles(const Evidence& evidence);
-/// Checks the mandatory admission policies. Guards are the optional ones, which protect the claims of others.
+/// Checks the mandatory admission policies.
 [[nodiscard]] CheckLines check_policies(const Evidence& evidence);
 [[nodiscard]] CheckLines check_guards(const Evidence& evidence);
 /// Returns at least one line for each rule that imposes a limit on Pods, and none if no rule is known.

@@ -10,10 +10,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-// The Evidence holds the responses to all requests of `kondctl check`, each as a JSON body or an error.
-// `evidence.elections` has each controller's Lease in coordination.k8s.io, which elects its leading replica. A
-// controller gets one line: check_election() judges its Lease, by check_leader() or check_vacancy(), and
-// check_controller() then adds the readiness of its Deployment.
 namespace konductor::kondctl {
 namespace {
 
@@ -27,7 +23,7 @@ constexpr std::array<Controller, 3> controllers{{{core::lock_name, "operator", "
                                                  {core::jobs_lock_name, "jobs", "no suspended Job starts"},
                                                  {core::pods_lock_name, "pods", "no scheduling gate opens"}}};
 
-/// Returns the controller's Deployment in the namespace `ns`, or null. An empty `ns` means any namespace.
+/// An empty `ns` means any namespace.
 const nlohmann::json* deployment_of(const JsonResponse& deployments, const std::string& ns,
                                     const std::string& controller) {
   for (const nlohmann::json& deployment : items_of(deployments))
@@ -55,9 +51,9 @@ CheckLine check_leader(const Evidence& evidence, const Controller& controller) {
           "upgrade the older one"};
 }
 
-/// Returns the line for a controller without a leader. That is a failure only if the controller should run. The
-/// operator must always run, and the optional controllers must run if they are installed. A Lease does not prove that
-/// a controller is installed, because the Lease remains after an uninstall.
+/// A controller without a leader is a failure only if the controller should run. The operator must always run, and the
+/// optional controllers must run if they are installed. A Lease does not prove that a controller is installed, because
+/// the Lease remains after an uninstall.
 CheckLine check_vacancy(const Evidence& evidence, const Controller& controller, const std::string& why) {
   const bool has_led = evidence.elections.at(controller.name).has_value();  // its Lease exists
   const bool is_operator = std::string_view(controller.name) == core::lock_name;
@@ -99,7 +95,6 @@ CheckLine check_election(const Evidence& evidence, const Controller& controller)
     return {controller.check, CheckStatus::failed, leadership.why,
             "follow the steps of that page; a restart does not help"};
   if (lease || is_not_found(lease)) return check_vacancy(evidence, controller, leadership.why);
-  // The Lease could not be read, so the leader is unknown.
   CheckLine line = line_for_error(controller.check, lease.error());
   line.message = leadership.why;
   if (std::string_view(controller.name) == core::lock_name && !evidence.tried)

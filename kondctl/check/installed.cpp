@@ -13,14 +13,6 @@
 #include <fmt/ranges.h>
 #include <utility>
 
-// Checks what the manifests install: CRDs, plugins, roles, mandatory admission policies, and optional ones ("guards").
-// all_checks.hpp declares the check_*() functions. Each compares the cluster with what this kondctl and its plugins
-// expect, and returns CheckLines: the name of the check, a status, a message, and a fix.
-//
-// The Evidence holds the responses to all requests of `kondctl check`, each as a JSON body or an error. served_kinds()
-// are the kinds of this kondctl that the cluster serves, and installation_in() summarizes the cluster's roles and
-// policies. A controller is named by its Lease for the leader election: core::lock_name is the operator, and
-// jobs_lock_name and pods_lock_name are `konductor jobs` and `konductor pods`.
 namespace konductor::kondctl {
 namespace {
 
@@ -30,7 +22,6 @@ std::string apply_again(const std::string& command = core::apply_manifests) {
   return "apply the chart or the manifests again, or run " + command;
 }
 
-/// Returns the plugins that the controller's leader has published on its Lease, by the names of their CRDs.
 std::optional<core::PluginOrigins> plugins_in(const Evidence& evidence, const char* controller) {
   return plugins_of_leader(
       Result<nlohmann::json>(boost::system::in_place_value, lease_of_leader(evidence, controller)));
@@ -56,10 +47,9 @@ CheckLines ok_if_empty(const CheckLines& problems, const char* check, const std:
   return {{check, CheckStatus::ok, message}};
 }
 
-/// A kind has up to two CRDs, and `role` selects that of its primitives or that of its claims.
 std::optional<CheckLine> problem_of_crd(const Evidence& evidence, const KindDeclaration& kind,
                                         core::ResourceRole role) {
-  if (role == core::ResourceRole::claim && kind.mode == core::Mode::observed) return std::nullopt;  // has no claims
+  if (role == core::ResourceRole::claim && kind.mode == core::Mode::observed) return std::nullopt;
   const std::string name = core::crd_name(role == core::ResourceRole::claim ? kind.claim : kind.names, kind.group);
   for (const nlohmann::json& crd : items_of(evidence.crds)) {
     if (kube::text_at(crd, "metadata.name") != name) continue;
@@ -124,7 +114,6 @@ CheckLine check_crds(const Evidence& evidence) {
           apply_again()};
 }
 
-/// Checks that the CRDs have the fields that the plugins of this kondctl declare.
 CheckLines check_schemas(const Evidence& evidence) {
   if (!evidence.crds) return {line_for_error("schemas", evidence.crds.error())};
   CheckLines lines;
@@ -134,8 +123,6 @@ CheckLines check_schemas(const Evidence& evidence) {
   return ok_if_empty(lines, "schemas", "the CRDs have all fields that this kondctl knows");
 }
 
-/// Checks that kondctl, the CRDs and the three leaders have the same versions of the plugins. A difference that affects
-/// only this kondctl (`is_local`) is a warning.
 CheckLines check_plugins(const Evidence& evidence) {
   PluginVersions versions{core::origins_of(evidence.kinds), /*crds=*/std::nullopt,
                           plugins_in(evidence, core::lock_name), plugins_in(evidence, core::jobs_lock_name),
@@ -156,7 +143,6 @@ CheckLines check_plugins(const Evidence& evidence) {
   return ok_if_empty(lines, "plugins", "kondctl, the CRDs and the leaders have the same versions");
 }
 
-/// Checks that the aggregated ClusterRoles exist, and have the rules of each plugin.
 CheckLines check_roles(const Evidence& evidence) {
   const jobs::Installation installation = installation_in(evidence);
   CheckLines lines = check_each_plugin(evidence, "roles", "its rules in the ClusterRole",
@@ -175,7 +161,6 @@ CheckLines check_roles(const Evidence& evidence) {
   return ok_if_empty(lines, "roles", "the ClusterRoles have the rules of each plugin");
 }
 
-/// Checks the admission policies that every installation needs.
 CheckLines check_policies(const Evidence& evidence) {
   if (const auto error = error_of_admission(evidence)) return {line_for_error("policies", *error)};
   const jobs::Installation installation = installation_in(evidence);
@@ -195,8 +180,6 @@ CheckLines check_policies(const Evidence& evidence) {
   return ok_if_empty(lines, "policies", "the required admission policies and their bindings exist");
 }
 
-/// Checks the guards, if any are installed. They protect claims from other users, and their level says whether they
-/// refuse a request or only warn.
 CheckLines check_guards(const Evidence& evidence) {
   if (const auto error = error_of_admission(evidence)) return {line_for_error("guards", *error)};
   const jobs::Installation installation = installation_in(evidence);

@@ -13,8 +13,6 @@
 #include <map>
 #include <utility>
 
-// The Evidence holds the responses to all requests of `kondctl check`, each as a JSON body or an error. For each kind
-// it has an ObjectLists, with the primitives and with the claims that have no status ("unanswered").
 namespace konductor::kondctl {
 namespace {
 
@@ -31,16 +29,14 @@ std::map<kube::NamespacedName, ObjectProblem> problems_in(const ObjectLists& lis
   std::map<kube::NamespacedName, ObjectProblem> problems;
   for (const nlohmann::json& primitive : items_of(lists.primitives)) {
     const nlohmann::json* condition = condition_with(primitive, "Ready", "False");
-    // A kind that `closes` grants only while its primitive is open. A closed primitive is still ready, and has the
-    // condition Stalled if it will not open again.
+    // A closed primitive is still ready, and has the condition Stalled if it will not open again.
     if (condition == nullptr && lists.kind.closes) condition = condition_with(primitive, "Stalled", "True");
     if (condition == nullptr) continue;
     const auto verdict = core::wait_verdict(primitive, lists.kind.wait, /*round=*/{});
-    // The verdict says whether a client would still wait for the primitive to open. If not, the primitive has opened or
-    // failed for good, and so is not stalled. That does not hold for a kind that can close again.
+    // A primitive that has opened or failed for good is not stalled. That does not hold for a kind that can close
+    // again.
     if (verdict.kind != core::WaitVerdict::Kind::waiting && !lists.kind.closes) continue;
     const std::string& reason = kube::text_at(*condition, "reason");
-    // With these two reasons the operator reports that it makes no progress on the primitive.
     const bool is_stalled = reason == core::decision_stalled || reason == core::grant_not_published;
     problems.insert(
         {{kube::text_at(primitive, "metadata.namespace"), kube::text_at(primitive, "metadata.name")},
@@ -76,7 +72,6 @@ CheckLines check_objects(const Evidence& evidence) {
     }
   }
   CheckLines lines;
-  // Each reason gets one line, which names the first object and counts the others.
   for (auto& [reason, same] : by_reason) {
     lines.push_back(std::move(same.front()));
     if (same.size() > 1) lines.back().message += fmt::format(" ({} objects have {})", same.size(), reason);

@@ -9,10 +9,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-// `kondctl check` sends one access_review() for each of the needed_permissions(), and stores the responses in
-// `evidence.reviews`. check_permissions() then judges them. The checked user is the ServiceAccount `evidence.account`
-// if --service-account names one, and otherwise the caller. A jobs::Permission has an API group, a resource, a verb,
-// and an object's name or "".
 namespace konductor::kondctl {
 namespace {
 
@@ -41,7 +37,6 @@ std::string describe_permissions(const VerbsByResource& permissions) {
 
 std::set<jobs::Permission> needed_permissions(const Evidence& evidence, const CheckOptions& check) {
   if (!check.trial) return jobs::permissions_of(core::user_role(served_kinds(evidence)));
-  // With --try, only that kind counts, and the permissions on primitives are needed only for the one that it names.
   const ActionOptions& tried = *check.trial;
   const bool is_local = tried.name_ns.empty() || tried.name_ns == evidence.ns;  // kondctl reads no foreign primitive
   std::set<jobs::Permission> permissions;
@@ -73,7 +68,6 @@ CheckLine check_permissions(const Evidence& evidence) {
   constexpr const char* check = "permissions";
   const std::string user = checked_user(evidence);
   const std::string who = user.empty() ? "your user" : user;
-  // `subject` is the response to a GET of the ServiceAccount, or else of the namespace.
   if (is_not_found(evidence.subject)) {
     std::string what = "namespace " + evidence.ns;
     if (!evidence.account.name.empty()) what = "service account " + kube::to_string(evidence.account);

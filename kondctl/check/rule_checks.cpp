@@ -1,14 +1,4 @@
-// Implements check_rules() of all_checks.hpp, which returns the lines of `kondctl check` about rules. It checks that
-// each rule makes the Pods that it selects wait, and that these Pods can start. It does no I/O: the Evidence has the
-// responses of the API server, and each JsonResponse in it is a body or an error.
-//
-// A rule is a MutatingAdmissionPolicy that gives new Pods a scheduling gate, and an annotation with the rule's terms.
-// The terms list requirements, and each requirement names a primitive that the Pod must wait for. The controller
-// `konductor pods` later removes the scheduling gate. A ValidatingAdmissionPolicy of the same name accompanies each
-// rule. A PodRule with an empty name stands for the optional policy that turns a label of a Pod into a
-// scheduling gate.
-//
-// findings_of() runs the checks of one rule, and check_rules() merges the lines of all rules.
+// This file checks that each rule makes the Pods that it selects wait, and that these Pods can start.
 #include "core/manifests/rbac.hpp"
 #include "core/model/reasons.hpp"
 #include "jobs/claims/requirements.hpp"
@@ -72,7 +62,6 @@ std::optional<CheckLine> problem_of_policy(const Evidence& evidence, const PodRu
     if (!*list) return line_for_error(rules_check, list->error());
   if (rule.policy == nullptr) return fails("the MutatingAdmissionPolicy is missing", apply_rule_again);
   if (rule.binding == nullptr) return fails("the MutatingAdmissionPolicyBinding is missing", apply_rule_again);
-  // No rule acts without the ClusterRole of `konductor pods`.
   if (is_not_found(seen.role))
     return fails(fmt::format("the ClusterRole {} does not exist", core::pods_lock_name),
                  "install `konductor pods`, as docs/install.md#let-pods-wait says");
@@ -81,7 +70,6 @@ std::optional<CheckLine> problem_of_policy(const Evidence& evidence, const PodRu
   if (selected_namespaces(rule, evidence).empty())
     return CheckLine{rules_check, CheckStatus::warning, "no namespace is selected, so no Pod is limited",
                      "label a namespace, or correct the selector of namespaces"};
-  // The trial is a dry run that creates a selected Pod. If that request has failed, findings_of() mentions it.
   const auto trial = seen.trials.find(rule.object_name);
   if (trial == seen.trials.end() || !trial->second || has_gate_of(rule, **trial->second)) return std::nullopt;
   if (time_at(*rule.policy, "metadata.creationTimestamp") > evidence.now - policy_delay)
@@ -154,7 +142,6 @@ std::optional<CheckLine> check_selected_pods(const Evidence& evidence, const Pod
     if (!pod.has_terms) skipped.push_back(pod);
     // If admission has put the scheduling gate back, the Pod has the annotation of a start, but still waits.
     const bool waits = !pod.was_opened || reason == jobs::start_refused;
-    // core::waiting_reason is the reason of a normal wait, which needs no action from the user.
     if (pod.has_terms && waits && !reason.empty() && reason != core::waiting_reason) stuck.push_back(pod);
   }
   const auto name_pods = [](const std::vector<SelectedPod>& pods) {
@@ -171,13 +158,12 @@ std::optional<CheckLine> check_selected_pods(const Evidence& evidence, const Pod
                    fmt::format("it does not limit {}: see docs/impose.md#what-a-rule-does-not-do", name_pods(skipped))};
 }
 
-/// Names the Pods that did not wait, because somebody has removed the rule's scheduling gate. Konductor removes its
-/// waiting note, an annotation, together with the scheduling gates. So a Pod that still has the note was not started by
-/// Konductor. A Pod without the note is named only if it is certain that the Pod holds no claim.
+/// Names the Pods that did not wait, because somebody has removed the rule's scheduling gate. A Pod that still has its
+/// waiting note was not started by Konductor. A Pod without the note is named only if it is certain that the Pod holds
+/// no claim.
 CheckLines check_ungated_pods(const Evidence& evidence, const PodRule& rule) {
   const auto ungated = evidence.rules.ungated.find(rule.object_name);
   if (ungated == evidence.rules.ungated.end()) return {};
-  // Gaps say why a list was not read to its end, and lines_for() reports them.
   CheckLines lines = lines_for(rules_check, ungated->second.gaps);
   std::vector<kube::NamespacedName> did_not_wait;
   bool needs_unread_claims = false;
@@ -256,7 +242,6 @@ CheckLine check_namesakes(const Evidence& evidence, const PodRule& rule, const j
           "create it in each namespace, or write KIND/NAMESPACE/NAME in the rule for one limit that all share"};
 }
 
-/// Checks that the primitive of one requirement exists, and that the selected Pods can use it.
 std::optional<CheckLine> check_primitive(const Evidence& evidence, const PodRule& rule,
                                          const jobs::Requirement& requirement) {
   const auto list = evidence.rules.primitives.find(to_string(requirement));
@@ -272,8 +257,7 @@ std::optional<CheckLine> check_primitive(const Evidence& evidence, const PodRule
     const bool is_meant = requirement.ns.empty() ? selected.contains(found.ns) : found.ns == requirement.ns;
     if (!is_meant) continue;
     namesakes[found.ns] = jobs::parse_watched_primitive(object, *requirement.kind).state;
-    // A held grant lasts while the Pod runs. With lifetime: TTL it needs renewals, and nobody renews the claim of a
-    // gated Pod.
+    // With lifetime: TTL a held grant needs renewals, and nobody renews the claim of a gated Pod.
     if (namesakes[found.ns].needs_renewals && requirement.is_held())
       return CheckLine{rules_check, CheckStatus::failed,
                        fmt::format("{} has lifetime: TTL, so no Pod can wait for it", to_string(found)),
@@ -296,7 +280,6 @@ CheckLines findings_of(const Evidence& evidence, const PodRule& rule) {
   if (std::ranges::count(lines, CheckStatus::failed, &CheckLine::status) == 0)
     if (auto line = check_selected_pods(evidence, rule)) lines.push_back(std::move(*line));
   std::ranges::move(check_ungated_pods(evidence, rule), std::back_inserter(lines));
-  // These are the validating policies and bindings. enforces() means that one of each has this name.
   if (evidence.policies && evidence.bindings && !installation_in(evidence).enforces(rule.object_name))
     lines.push_back({rules_check, CheckStatus::warning,
                      "the ValidatingAdmissionPolicy or its binding is missing, so nothing reports Pods that pass",

@@ -1,12 +1,3 @@
-// A rule is an admission policy that makes Pods wait although their manifests do not ask for it. It gives each Pod that
-// it selects a scheduling gate, and an annotation of the same name with the rule's terms: the primitives to wait for.
-// The mutating policy selects the Pods by their labels, and its binding selects the namespaces. The rule's "twin" is a
-// ValidatingAdmissionPolicy of the same name.
-//
-// The "policy for the label" is not a rule, but is checked like one. It turns the label jobs::pod_gate_label, which the
-// author of a Pod sets, into a scheduling gate. Its PodRule has an empty name.
-//
-// The Evidence has the responses that `kondctl check` has read so far. Nothing in this file does I/O.
 #include "kondctl/check/rules.hpp"
 
 #include "jobs/claims/imposed_limits.hpp"
@@ -70,7 +61,6 @@ std::optional<kube::Labels> labels_of_trial(const PodRule& rule) {
   if (const std::string_view label = "label:"; rule.key_from.starts_with(label))
     labels.emplace(rule.key_from.substr(label.size()), trial_word);
   for (const auto& [key, op, values] : selector.requirements) {
-    // The API server has validated the selector, so `in` has at least one value.
     if (op == Operator::in) labels[key] = values.front();
     if (op == Operator::exists) labels.emplace(key, trial_word);
   }
@@ -82,8 +72,8 @@ std::optional<kube::Labels> labels_of_trial(const PodRule& rule) {
 std::vector<PodRule> pod_rules_in(const Evidence& evidence) {
   const std::string_view prefix = jobs::rule_objects_prefix;
   std::map<std::string, PodRule> found;
-  // A rule has a validating and a mutating policy of the same name. The mutating policies are read last, so the entry
-  // of a validating policy remains only if the mutating policy is missing.
+  // The mutating policies are read last, so the entry of a validating policy remains only if the mutating policy is
+  // missing.
   for (const JsonResponse* list : {&evidence.policies, &evidence.rules.policies}) {
     const bool is_mutating = list == &evidence.rules.policies;
     for (const nlohmann::json& policy : items_of(*list)) {

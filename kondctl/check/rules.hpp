@@ -8,10 +8,13 @@
 #include <string>
 #include <vector>
 
-/// Finds the rules of jobs/workloads/imposed.hpp in the Evidence, and composes the requests about them.
+/// Finds the rules of jobs/workloads/imposed.hpp in the Evidence, and composes the requests about them. A rule's
+/// mutating policy selects the Pods by their labels, and its binding selects the namespaces. The rule's "twin" is a
+/// ValidatingAdmissionPolicy of the same name.
 namespace konductor::kondctl {
 
-/// A rule, or the policy for the label of Pods. Its pointers are valid as long as the Evidence.
+/// A rule, or the "policy for the label", which turns a Pod's jobs::pod_gate_label into a scheduling gate. Its pointers
+/// are valid as long as the Evidence.
 struct PodRule {
   std::string name;         // empty: the policy for the label
   std::string object_name;  // of its policies and bindings
