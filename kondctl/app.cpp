@@ -43,10 +43,8 @@
 #include <utility>
 
 // kondctl's top level. Read it from run() at the end of the file:
-// 1. load_and_parse() loads the plugins, which declare most commands, and parses the arguments. The result is an
-//    EarlyExit (help or a usage error), or an Invocation: the global options and the options of one command.
-// 2. CommandRunner runs that command. An "action" is a command of one kind, `kondctl KIND VERB`. A Session is a
-//    command's connection to the cluster.
+// 1. load_and_parse() loads the plugins, which declare most commands, and parses the arguments.
+// 2. CommandRunner runs that command.
 // 3. If a command such as `wait` has succeeded, run() execs the user's command that follows `--`.
 namespace konductor::kondctl {
 namespace {
@@ -64,7 +62,6 @@ auto directories_for(const PluginOptions& plugin_options) {
                                   variable("KONDUCTOR_PLUGIN_DIR"), kube::executable_path());
 }
 
-// With `wanted`, the loader may leave out the plugins of other kinds, and then sets `is_partial`.
 Result<core::PluginRegistry> load_if_needed(const PluginOptions& plugin_options, std::set<std::string> wanted = {}) {
   if (!plugin_options.needs_plugins) return core::PluginRegistry{};
   return core::load_plugins(directories_for(plugin_options), kube::thread_now, std::move(wanted));
@@ -84,7 +81,6 @@ std::set<std::string> named_kinds(const PluginOptions& plugin_options, std::span
   return kinds;
 }
 
-/// The plugins, and the command line as parsed with their kinds.
 struct LoadedCommandLine {
   core::PluginRegistry plugins;
   std::unique_ptr<const std::vector<core::KindDeclaration>> kinds;  // `line` points into this vector
@@ -113,8 +109,7 @@ bool may_fill_screen(std::span<const std::string> args) {
          is_terminal(StandardFile::error);
 }
 
-// Loads plugins and parses the arguments. Each plugin takes about a millisecond to load, so this first tries with only
-// the plugins of the named kinds.
+// Each plugin takes about a millisecond to load, so this first tries with only the plugins of the named kinds.
 Result<LoadedCommandLine> load_and_parse(const std::vector<std::string>& args, const std::string& program) {
   PluginOptions plugin_options = parse_plugin_options(args);
   // `plugin verify` loads only the file that it is given.
@@ -123,7 +118,7 @@ Result<LoadedCommandLine> load_and_parse(const std::vector<std::string>& args, c
   if (plugin_options.needs_plugins && !plugin_options.kind.empty()) kube::warm_up_tls();
   const auto parse_with = [&](core::PluginRegistry plugins) {
     LoadedCommandLine result;
-    // This makes the kinds call their plugins in child processes. It must come before the kinds are copied.
+    // This must come before the kinds are copied.
     core::decide_in_children(plugins, {.warn = std::bind_front(&PluginWarnings::add, result.warnings),
                                        .elapsed = kube::mono_now,
                                        .is_client = true,
@@ -163,7 +158,6 @@ ExitCode run_action(Session& session, std::span<const core::KindDeclaration> kin
     case core::Action::set: return set(session);
     case core::Action::reset: return reset(session);
     case core::Action::delete_: return remove(session);
-    // with_operator_note() also warns if no operator is the leader.
     case core::Action::list: return with_operator_note(session, session.options.watch, [&] { return list(session); });
     default: return with_operator_note(session, session.options.watch, [&] { return show(session); });
   }
@@ -189,7 +183,6 @@ std::string display_name(const std::string& base_name) {
   return base_name.starts_with(plugin) ? "kubectl " + base_name.substr(plugin.size()) : "kondctl";
 }
 
-/// Runs the command of an Invocation: a visitor of its options.
 struct CommandRunner {
   const LoadedCommandLine& loaded;
   const GlobalOptions& global;
@@ -262,9 +255,7 @@ struct CommandRunner {
     return ExitCode::done;
   }
 
-  /// Opens a session, logs in, runs `verb`, and prints advice on its errors. `options` is no_action for a command that
-  /// is not an action. `lists_all_kinds` says that the command reads every kind, which changes the advice on a missing
-  /// permission.
+  /// `lists_all_kinds` says that the command reads every kind, which changes the advice on a missing permission.
   ExitCode in_session(const ActionOptions& options, bool lists_all_kinds,
                       const std::function<ExitCode(Session&)>& verb) const {
     const auto opened = Session::open(global, options, console, started);
@@ -286,9 +277,7 @@ struct CommandRunner {
     return code;
   }
 
-  /// Runs one of the verbs that show who waits for what, such as `why` or `top`.
   template <class Options>
-  /// Their Catalogue has the loaded kinds and the types of workloads.
   ExitCode run_graph_verb(ExitCode (*verb)(Session&, const Options&, const Catalogue&), const Options& options,
                           const ActionOptions& target = no_action, bool lists_all_kinds = false) const {
     return in_session(target, lists_all_kinds, [&](Session& session) {
@@ -307,7 +296,6 @@ bool report_missing_kind(ExitCode code, std::span<const std::string> args, const
   return message.has_value();
 }
 
-// After a command has failed, says why the plugins that it may have needed are not loaded.
 void report_unloaded_plugins(ExitCode code, std::span<const std::string> args, const LoadedCommandLine& loaded,
                              Console& console) {
   if (code == ExitCode::done) return;
@@ -315,7 +303,6 @@ void report_unloaded_plugins(ExitCode code, std::span<const std::string> args, c
     console.error(message);
 }
 
-// Prints the help or the usage error of a command line that runs no command.
 void print_early_exit(const EarlyExit& early_exit, std::span<const std::string> args, const LoadedCommandLine& loaded,
                       Console& console) {
   const bool is_error = early_exit.code == ExitCode::usage;
@@ -338,7 +325,6 @@ int exit_code(Console& console, ExitCode code) {
   return static_cast<int>(ExitCode::failed);
 }
 
-// Reports that the user's command cannot be executed, with the exit code that a shell would have.
 int report_not_run(const Error& error) {
   Console(std::cout, std::cerr, {}).error(error.detail);
   return shell_code_for(error);
@@ -389,13 +375,12 @@ int run(const std::string& program, const std::vector<std::string>& args, kube::
   const std::string base_name = program.substr(program.rfind('/') + 1);
   if (base_name.starts_with(kubectl_completion)) return complete(args, started, Completer::kubectl);
   if (!args.empty() && args.front() == completion_command) return complete(args, started, Completer::script);
-  std::optional<InheritedState> inheritance;  // open files and signal state at the start, for the user's command
+  std::optional<InheritedState> inheritance;
   if (std::ranges::find(args, "--") != args.end()) inheritance.emplace();
   std::vector<std::string> user_command;
   const int code = run_kondctl_command(base_name, args, started, user_command);
   if (code != 0 || user_command.empty() || !inheritance) return code;
-  // exec_command() returns only if it fails. The plugins' child processes have ended and were reaped, so the user's
-  // command inherits none.
+  // The plugins' child processes have ended and were reaped, so the user's command inherits none.
   return report_not_run(exec_command(std::move(user_command), *inheritance));
 }
 

@@ -13,18 +13,11 @@
 #include <fmt/format.h>
 #include <utility>
 
-// acquire() and print_grants() are declared in claim_verbs.hpp. Terms:
-// - A grant is `adopted` if an earlier process of the same holder has created its claim.
-// - A grant `is_used_up` if it has consumed its units, as with a rate. Nothing is held, and nothing has to be released.
-// - `given` is a value that the grants of some kinds carry, and the kind's `given_word` is the noun for that value.
-// - The kind's `identity_field` is a key that tells claims apart. `options.claim.identity` is its value, as from --key.
-
 namespace konductor::kondctl {
 namespace {
 
 using core::KindDeclaration;
 
-/// The call of `acquire`: ends at the grant, and leaves the claim held.
 class AcquireCall : public ClaimCall {
  public:
   using ClaimCall::ClaimCall;
@@ -56,7 +49,7 @@ void print_acceptance(Session& session, std::span<const GrantedClaim> claims) {
   const std::string requested = describe_fields(options.fields);
   const std::string subject = options.kind->names.singular + " " + kube::to_string(request.primitive);
   std::string text = fmt::format("accepted by {}: {}", subject, requested.empty() ? options.command->verb : requested);
-  if (grant.remainder > 0) {  // the units that did not fit
+  if (grant.remainder > 0) {
     text += ", remainder " + std::to_string(grant.remainder);
     if (options.claim.identity.empty()) {
       session.console.note(fmt::format("warning: {} had no room for {} of the units, and has not counted them", subject,
@@ -88,7 +81,7 @@ void warn_of_expiry(Session& session, const ClaimRequest& request, const ClaimOu
                                    kube::to_rfc3339(expires_at), kube::to_string(grant.ttl)));
 }
 
-// Releases a claim whose grant could not be printed. The user does not know its name, and so cannot release it.
+// The user does not know the name of a claim whose grant could not be printed, and so cannot release that claim.
 ExitCode release_unreported(Session& session, const ClaimRequest& request, const ClaimOutcome::Grant& grant) {
   const KindDeclaration& kind = *session.options.kind;
   const std::string why =
@@ -125,7 +118,6 @@ void print_grants(Session& session, std::span<const GrantedClaim> claims) {
   print_claim(session, claims.front().request.claim, grants_to_json(claims), text);
 }
 
-// Waits for the grant by calling `run`, prints the grant, and tells the user when the claim will expire.
 ExitCode acquire(Session& session, ClaimPlan plan, const RunClaimCall& run) {
   if (const auto ok = check_lifetime(session, plan.claims.front().request); !ok)
     return report(session.console, ok.error());
@@ -138,9 +130,8 @@ ExitCode acquire(Session& session, ClaimPlan plan, const RunClaimCall& run) {
     return ExitCode::done;
   }
   print_grants(session, claims);
-  // has_failed() means that the result could not be written to standard output.
   if (session.console.has_failed()) return release_unreported(session, request, grant);
-  if (grant.is_used_up) return ExitCode::done;  // the units are consumed, as with a rate, so nothing can expire
+  if (grant.is_used_up) return ExitCode::done;
   if (request.pod) {
     if (grant.lifetime != core::ClaimLifetime::pod) warn_of_expiry(session, request, grant);
   } else {

@@ -1,5 +1,3 @@
-// advise() of actions.hpp: after a command has ended, prints hints about a flag that was probably meant, credentials,
-// and RBAC. It chooses the hints by the causes that the console has recorded with each error of the command.
 #include "kondctl/client/missing_role.hpp"
 #include "kondctl/commands/name_flags.hpp"
 #include "kondctl/verbs/actions.hpp"
@@ -25,7 +23,6 @@ bool has_not_waited(const Session& session, ExitCode code) {
   const ActionOptions& options = session.options;
   // With --stdio the caller is a program, such as an SDK, and gets no such hint.
   if (!options.claim.timeout || options.claim.wait || options.claim.holding.stdio) return false;
-  // To join is to create a claim that the primitive only counts. `open_phase` is empty if the kind never opens.
   // Joining succeeds at once. Only a kind that opens later has something to wait for.
   if (options.action == core::Action::join) return code == ExitCode::done && !options.kind->wait.open_phase.empty();
   return has_reason(session, ErrorReason::would_wait);  // --conflict-exit-code may have replaced `code`
@@ -41,7 +38,6 @@ void advise(const Session& session, ExitCode code, std::span<const core::KindDec
   const auto permission = fatal_missing_permission(session);
   // The user may have written KIND/NAME for NAMESPACE/NAME. That gives NotFound, or Forbidden in that "namespace".
   const bool is_forbidden_there = permission && permission->ns == session.options.name_ns;
-  // With `command_exited`, the exit code is that of the user's command under `run`, and says nothing about kondctl.
   const bool has_found_nothing = !session.command_exited && (code == ExitCode::no_such_object || is_forbidden_there);
   if (const auto note = kind_as_namespace(session.options); !note.empty() && has_found_nothing)
     session.console.error(note);
@@ -49,7 +45,6 @@ void advise(const Session& session, ExitCode code, std::span<const core::KindDec
       has_reason(session, ErrorReason::unauthenticated) || (permission && is_anonymous(*permission));
   if (session.withholds_credentials() && lacks_credentials)
     return session.console.note("the credentials of the kubeconfig are not sent to an http:// server: use https://");
-  // Variables such as POD_NAME and POD_NAMESPACE may name the wrong Pod. A role is not the fix for a wrong namespace.
   if (const std::string advice = session.advice_on_pod(); !advice.empty()) session.console.error(advice);
   if (!permission || session.is_wrong_pod_namespace(*permission)) return;
   if (is_anonymous(*permission))

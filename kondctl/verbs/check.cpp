@@ -21,11 +21,6 @@
 #include <random>
 #include <utility>
 
-// check_cluster() is declared in actions.hpp. This file only reads, and judges nothing. gather_evidence() has the order
-// of the steps. The functions of kondctl/check say which objects to read, often from the evidence so far.
-// A JsonResponse is the body of a response or the error of its request. A failed request is evidence too, so its error
-// is stored like a body.
-
 namespace konductor::kondctl {
 namespace {
 
@@ -58,7 +53,7 @@ class EvidenceReader {
     for (int count = 0; count < max_pages; ++count) {
       pages.set_next_page(options);
       const JsonResponse page = (*this)(kube::list(list.resource, list.ns, options), "list " + list.resource.plural);
-      if (!page && pages.reduce_after(page.error())) continue;  // the page was too large, so request a smaller one
+      if (!page && pages.reduce_after(page.error())) continue;
       if (!page) {
         gaps.error = page.error();
         return;
@@ -106,7 +101,6 @@ void read_controllers(EvidenceReader& read, const Session& session, Evidence& ev
         name, read(kube::get(kube::lease_resource(), {evidence.operator_ns, name}), "get the election of " + name));
 }
 
-/// Asks the API server whether the service account of the options, or else the caller, has each needed permission.
 void read_permissions(EvidenceReader& read, const Session& session, const CheckOptions& options, Evidence& evidence) {
   evidence.ns = session.ns();
   evidence.account = options.account;
@@ -133,8 +127,6 @@ void read_objects(EvidenceReader& read, const Session& session, Evidence& eviden
       evidence.objects_ns = session.ns();
       return read.list(resource, evidence.objects_ns, field_selector);
     };
-    // `unanswered` begins as a JSON null. For a kind that grants, it becomes the claims on which no operator has
-    // written.
     evidence.objects.push_back({kind, list(kind.primitive_resource(), {}), std::make_shared<const nlohmann::json>()});
     if (kind.mode == core::Mode::granted)
       evidence.objects.back().unanswered = list(kind.claim_resource(), unanswered_claims);
@@ -162,8 +154,6 @@ void read_primitives_of(const PodRule& rule, EvidenceReader& read, Evidence& evi
                                                         "metadata.name=" + requirement.primitive));
 }
 
-/// Reads the rules that make Pods wait, which are MutatingAdmissionPolicies, and the objects that these rules refer to.
-/// Then creates a Pod in a dry run, to see what each rule does.
 void read_rules(EvidenceReader& read, Session& session, Evidence& evidence) {
   const std::string version = admission_version_in(evidence.discovery);
   if (version.empty()) return;
@@ -178,8 +168,6 @@ void read_rules(EvidenceReader& read, Session& session, Evidence& evidence) {
     read_primitives_of(rule, read, evidence);
     if (rule.policy != nullptr && !rule.name.empty())
       seen.pods.emplace(rule.object_name, read(list_selected_pods(rule), "list Pods"));
-    // The list above has only metadata. Read whole Pods only if one of them may have lost its scheduling gate without
-    // being started by Konductor.
     if (!may_have_ungated_pods(rule, evidence)) continue;
     UngatedPods& ungated = seen.ungated[rule.object_name];
     read.scan(whole_selected_pods(rule, evidence), ungated.gaps,
@@ -192,7 +180,6 @@ void read_rules(EvidenceReader& read, Session& session, Evidence& evidence) {
   session.client->on_warning([&console = session.console](const std::string& text) { console.warning(text); });
 }
 
-/// The call of `check --try`: releases its claim as soon as the claim is granted.
 class TrialCall : public ClaimCall {
  public:
   using ClaimCall::ClaimCall;
@@ -219,8 +206,8 @@ TriedClaim try_claim(const Session& check_session, ActionOptions options) {
   }
   ClaimRequest& request = plan->claims.front().request;
   request.holder = "kondctl-check";
-  request.keeps_denied_claim = false;  // a denied trial leaves no claim behind
-  // Some kinds prefer the newest work. Date the trial to 1970, so that it displaces no real work.
+  request.keeps_denied_claim = false;
+  // Date the trial to 1970, so that it displaces no real work.
   if (request.kind->orders_work) request.work_created = kube::WallTime{kube::Duration{1}};
   request.callers.clear();  // skips kondctl's check for a self-deadlock, so that the operator decides
   // This hook sees each step up to the grant or the refusal, so the last time that it stores is that of the decision.

@@ -18,14 +18,6 @@
 #include <random>
 #include <utility>
 
-// Two different things are called "identity" here:
-// - `target.identity` is the holder. Its `key` identifies the holder, and its `slot` tells several claims of one holder
-//   apart. It `is_stable` if the next kondctl process would derive the same claim name.
-// - `options.claim.identity` is the value of a flag such as --key, which goes into the kind's `identity_field`.
-//
-// `options.claim` has all flags about the claim, so `options.claim.claim` is the value of --claim. `options.name_ns` is
-// the NAMESPACE of a primitive that was given as NAMESPACE/NAME.
-
 namespace konductor::kondctl {
 namespace {
 
@@ -62,7 +54,6 @@ std::string other_claims_of_holder(Session& session, const ClaimTarget& target, 
   std::vector<ClaimSnapshot> claims;
   for (const nlohmann::json& object : *listed) {
     auto snapshot = parse_claim_snapshot(object, kind);
-    // If the user gave a flag such as --key, skip claims with another value.
     const std::string& wanted = session.options.claim.identity;
     if (!wanted.empty() && kube::text_at(object, "spec." + kind.identity_field) != wanted) continue;
     if (snapshot && snapshot->claim.spec.primitive == session.primitive()) claims.push_back(std::move(*snapshot));
@@ -109,8 +100,6 @@ Result<ClaimTarget> resolve_claim_target(const Session& session, const ActionOpt
     }
     name_own_claim(target, claim_name({target.identity.key, target.primitive, target.identity.slot, flags.identity}));
     if (is_per_process) target.reserved_name.clear();  // a random name cannot be taken by another user
-    // With these labels, another process of the Pod can find out that the holding process has died, and delete the
-    // claim.
     if (is_per_process && target.identity.pod && !options.kind->consumes())
       target.mark = session.orphans().mark_of_parent();
   }
@@ -190,14 +179,11 @@ ClaimRequest claim_request_for(const ActionOptions& options, const ClaimTarget& 
   if (request.kind->orders_work) request.work_created = options.claim.work_created;
   request.wait = options.claim.wait;
   request.confirms_grant = options.claim.confirms_grant;
-  // Some commands only report something to the primitive, such as spent units. A retry must not count these units
-  // twice.
   request.starts_work = options.command == nullptr || !asks_for_no_units(*options.kind, *options.command);
   request.counts_once = !request.starts_work && spent_units_flag(*options.kind, *options.command) != nullptr;
   request.keeps_denied_claim = !options.claim.holding.stdio;  // a program may try in a loop, each time with a new claim
-  request.may_truncate = options.claim.retry_after.has_value();  // shorten a --retry-after that is too long
+  request.may_truncate = options.claim.retry_after.has_value();
   request.fields = options.fields;
-  // A surrounding `kondctl run` passes the UIDs and the names of its claims in these two environment variables.
   request.enclosing = parse_enclosing(kube::system_environment().variable(enclosing_variable).value_or(""));
   request.callers = parse_enclosing(kube::system_environment().variable(callers_variable).value_or(""));
   return with_default_terms(std::move(request));

@@ -20,11 +20,10 @@ namespace {
 ClaimSettings claim_settings(Session& session, const ActionOptions& options) {
   ClaimSettings settings;
   static_cast<MachineSettings&>(settings) = session.machine_settings();
-  // An orphan is a claim whose holding process has died, for example before this container restarted.
   settings.delete_orphans = std::bind_front(&OrphanSweeper::sweep, &session.orphans());
   settings.state_of_script = state_of_script;
-  // A log needs no queue position. The exception is a kind that `closes`, which grants only while it is open: there
-  // the log should say when the primitive opens.
+  // A log needs no queue position. The exception is a kind that `closes`: there the log should say when the primitive
+  // opens.
   const bool shows_position = session.global.stderr_is_terminal || options.kind->closes;
   if (session.global.quiet || !shows_position) return settings;
   settings.describe_position = [&session, &options](const nlohmann::json& primitive, const nlohmann::json& claims,
@@ -39,7 +38,6 @@ ClaimSettings claim_settings(Session& session, const ActionOptions& options) {
 Result<ClaimPlan> plan_claims(Session& session) {
   const HoldingOptions& holding = session.options.claim.holding;
   if (const auto ok = check_parent(holding.parent, holding.parent_signal); !ok) return ok.error();
-  // --with can add further claims. All commands acquire claims in the same global order, which prevents deadlocks.
   const auto order = in_acquisition_order(session.options, session.ns());
   if (!order) return order.error();
   if (const auto ok = check_work_created(*order, session.client->server_now()); !ok) return ok.error();
@@ -53,10 +51,10 @@ Result<ClaimPlan> plan_claims(Session& session) {
     // With --timeout 0 the claim does not wait. The operator denies such a claim if it cannot grant it at once, so the
     // claim cannot be granted after kondctl has given up.
     if (session.options.claim.tries_once) {
-      request.tries_once = request.wait;  // with --wait, such a denial is reported as a timeout
+      request.tries_once = request.wait;
       request.wait = false;
     }
-    const bool has_identity = !options->claim.identity.empty();  // a flag such as --key was given
+    const bool has_identity = !options->claim.identity.empty();
     ClaimSettings settings = claim_settings(session, *options);
     // The kubelet restarts a container, but nothing restarts a cancelled script, whose grant would only block others.
     settings.stays_queued = target->is_container;
@@ -71,7 +69,7 @@ ExitCode run_claim_verb(Session& session, std::span<const core::KindDeclaration>
   const auto run = [&session, kinds, is_nested = plan->is_nested()](ClaimCall& call) {
     std::signal(SIGPIPE, SIG_IGN);  // the claims must be released even if nobody reads our output
     std::optional<DeadlockSearch> search;
-    if (is_nested) {  // a caller of this process holds other claims, so this wait can be part of a deadlock
+    if (is_nested) {
       search.emplace(session, kinds);
       search->add(session.console, [&call] { return call.awaited(); });
     }
@@ -80,12 +78,12 @@ ExitCode run_claim_verb(Session& session, std::span<const core::KindDeclaration>
   if (session.options.action == core::Action::acquire) return acquire(session, std::move(*plan), run);
   session.console.never_block();  // claims must be renewed in time, even if nobody reads the output
   if (session.options.action == core::Action::hold) return hold(session, std::move(*plan), run);
-  auto guard = GroupGuard::start();  // the verb is `run`; the guard process kills its command if kondctl dies
+  auto guard = GroupGuard::start();
   if (!guard) return report(session.console, guard.error());
   CommandCall command(session, std::move(*plan), std::move(*guard));
   const ExitCode code = run(command);
-  command.outlive_survivors();  // as process 1, waits for processes that the exit of kondctl would kill
-  command.pass_on_interrupt();  // if only the command has received Ctrl-C, signals the calling script too
+  command.outlive_survivors();
+  command.pass_on_interrupt();
   return code;
 }
 

@@ -12,7 +12,7 @@ Result<ClaimPlan> plan_claims(Session& session);
 /// Runs the session's verb. `kinds` must have all kinds if this process waits inside a `run`, for the deadlock search.
 ExitCode run_claim_verb(Session& session, std::span<const core::KindDeclaration> kinds);
 
-/// Runs the event loop until the call, which is one command's work, has ended. Searches for deadlocks meanwhile.
+/// Runs the event loop until the call has ended. Searches for deadlocks meanwhile.
 using RunClaimCall = std::function<ExitCode(ClaimCall& call)>;
 ExitCode acquire(Session& session, ClaimPlan plan, const RunClaimCall& run);
 ExitCode hold(Session& session, ClaimPlan plan, const RunClaimCall& run);

@@ -1,6 +1,3 @@
-// print_completions() of actions.hpp. complete() parses the words up to the cursor, and returns a Completion. That has
-// the candidates that need no I/O, such as flags, and a `lookup`, which says which names to add from the API server.
-// For the word "job/re", the Completion's `type` is "job", its `prefix` is "re", and its `before` is "job/".
 #include "jobs/workloads/workload_table.hpp"
 #include "kondctl/commands/check_flags.hpp"
 #include "kondctl/commands/completion.hpp"
@@ -44,7 +41,7 @@ struct ObjectType {
   bool can_be_tried = false;  // `check --try` accepts it
 };
 
-/// Returns the types that `why` accepts. Pods come last, because there may be too many to list within lookup_timeout.
+/// Pods come last, because there may be too many to list within lookup_timeout.
 std::vector<ObjectType> object_types(const CommandDescription& commands) {
   std::vector<ObjectType> types;
   for (const jobs::WorkloadType& type : jobs::built_in_types())
@@ -66,8 +63,7 @@ std::vector<ObjectType> object_types(const CommandDescription& commands) {
   return types;
 }
 
-/// Returns the resources to list. The lookups `objects` (for `why`) and `objects_to_try` (for `check --try`) complete
-/// TYPE/NAME. If the user has not finished the type yet, each type that matches so far is listed.
+/// If the user has not finished the type yet, each type that matches so far is listed.
 std::vector<NameSource> sources_for(const Completion& completion, const CommandDescription& commands) {
   if (completion.lookup == Lookup::namespaces) return {{namespaces}};
   if (completion.lookup == Lookup::service_accounts) return {{kube::Resource{"", "v1", "serviceaccounts"}}};
@@ -123,7 +119,6 @@ ExitCode print_completions(const CommandDescription& commands, std::span<const s
                            kube::MonoTime started, Completer completer) {
   const Completion completion = complete(commands, words);
   const bool files = completion.lookup == Lookup::files;
-  // kondctl's own shell scripts offer files if they see ":files". kubectl expects a Cobra directive in the last line.
   if (files && completer == Completer::script) console.print(":files\n");
   for (const Completion::Candidate& word : completion.candidates) console.print(completion_line(word.text, word.help));
   if (!files && completion.lookup != Lookup::nothing)

@@ -37,7 +37,6 @@ void warn_of_unchecked_namespaces(const EvaluationMachine& machine, Session& ses
   }
 }
 
-/// Returns the spec that the flags describe. No primitive with this spec is stored.
 nlohmann::json evaluated_spec(const Session& session) {
   return compose_change(session.options.fields)["spec"];
 }

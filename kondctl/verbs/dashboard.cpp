@@ -11,8 +11,8 @@
 #include <memory>
 #include <utility>
 
-// dashboard() is declared in graph_verbs.hpp. It runs until a signal or an error:
-// 1. `survey_` lists and watches the cluster's objects, and keeps them in a cache, the inventory.
+// The dashboard serves the graph of waits on localhost, under a secret path. It runs until a signal or an error:
+// 1. `survey_` fills the inventory.
 // 2. When the inventory is complete, and after later changes, on_change() builds the graph again. The first call also
 //    starts the HTTP server, so the address is printed only when there is something to show.
 // 3. respond() answers the browser's requests from `graph_` and `feed_`. Everything runs on one thread.
@@ -27,7 +27,6 @@ std::string name_of_cluster(const Session& session) {
   return context.empty() ? session.client->origin() : kube::one_line(context);
 }
 
-// `kondctl dashboard`: serves the graph of who waits for what on localhost, under a secret path.
 class Dashboard {
  public:
   Dashboard(Session& session, const DashboardOptions& options, const Catalogue& catalogue)
@@ -43,9 +42,8 @@ class Dashboard {
   void on_change() {
     const Snapshot cluster{survey_.inventory(), session_.client->server_now()};
     graph_ = Graph();  // free the old graph first, so that the new one reuses its memory
-    // With Workers::involved, a workload or Pod gets a node only if it holds, waits, or is waited for.
     graph_ = build_graph(cluster.inventory, Workers::involved, cluster.now);
-    survey_.notify_at(graph_.valid_until);  // the graph can also change by time alone
+    survey_.notify_at(graph_.valid_until);
     feed_.update(graph_, cluster);
     if (!server_) listen();
   }
@@ -79,7 +77,7 @@ class Dashboard {
   Graph graph_;
   Feed feed_;  // the data that the page polls
   std::unique_ptr<kube::ProbeServer> server_;
-  Survey survey_;  // watches the cluster, and calls on_change()
+  Survey survey_;
 };
 
 }  // namespace

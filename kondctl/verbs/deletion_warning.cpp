@@ -42,12 +42,10 @@ std::string describe_waiters(const std::vector<ListedClaim>& waiting) {
   return fmt::format("{} ({} and {} more)", count_text, fmt::join(names, ", "), waiting.size() - named);
 }
 
-/// If the primitive had waiters, or may have had some, returns a message about them without its subject.
 std::optional<std::string> find_waiters(const core::KindDeclaration& kind, const json& primitive,
                                         std::optional<std::vector<json>> claims) {
   if (kind.mode != core::Mode::granted) {
     // This kind grants nothing. Its waiters only watch the primitive, so kondctl cannot know whether there are any.
-    // `open_phase` is the phase that ends a wait. It is empty if clients cannot wait for this kind.
     const bool is_awaited = !kind.wait.open_phase.empty() &&
                             core::wait_verdict(primitive, kind.wait, {}).kind == core::WaitVerdict::Kind::waiting;
     if (!is_awaited) return std::nullopt;
@@ -58,7 +56,6 @@ std::optional<std::string> find_waiters(const core::KindDeclaration& kind, const
     if (sorted.waiting.empty()) return std::nullopt;
     return describe_waiters(sorted.waiting);
   }
-  // The claims could not be listed. Some kinds have the number of waiting claims in the primitive's status.
   if (!core::counts_waiting(kind)) return "may have waiting claims, which kondctl could not list";
   const auto count = kube::integer_at(primitive, fmt::format("status.{}", core::waiting_field)).value_or(0);
   if (count <= 0) return std::nullopt;

@@ -27,9 +27,7 @@
 #include <utility>
 #include <vector>
 
-// The public functions are declared in actions.hpp. `options.fields` are the paths and values that the command's flags
-// set. kube::strict() adds the query "?fieldValidation=Strict", so that the API server refuses unknown fields. That is
-// why a further parameter is appended with "&".
+// kube::strict() adds the query "?fieldValidation=Strict". That is why this file appends further parameters with "&".
 
 namespace konductor::kondctl {
 namespace {
@@ -77,16 +75,16 @@ void print_remarks(Session& session, const json& object) {
   if (session.global.quiet) return;
   if (const auto warning = find_spec_warning(kind, object, session.client->server_now()))
     session.console.warning(*warning);
-  if (!kind.facts.describe) return;  // the plugin does not describe its primitives, so it has no remarks
+  if (!kind.facts.describe) return;
   const auto facts = core::describe(kind, std::make_shared<const json>(object), session.client->server_now());
   if (!facts)
     return session.console.detail(fmt::format("cannot describe {}: {}", subject(session), facts.error().detail));
   for (const std::string& remark : facts->remarks) session.console.note(remark);
 }
 
-/// For a kind that closes, which grants only while it is open: tries the write as a dry run first, and returns an error
-/// if the user's input is wrong. Other kinds get a warning after the write. That would be too late here, because a typo
-/// could close a primitive that is in use, or end an emergency stop.
+/// For a kind that `closes`, this tries the write as a dry run first, and returns an error if the user's input is
+/// wrong. Other kinds get a warning after the write. That would be too late here, because a typo could close a
+/// primitive that is in use, or end an emergency stop.
 Result<void> check_before_write(Session& session, kube::Request write, const char* verb) {
   const ActionOptions& options = session.options;
   const core::KindDeclaration& kind = *options.kind;
@@ -94,7 +92,7 @@ Result<void> check_before_write(Session& session, kube::Request write, const cha
   const kube::MonoTime until = session.deadline(Session::default_timeout);
   write.target += "&dryRun=All";
   const auto tried = session.send(write, fmt::format("{} {}", verb, resource_text(session)), until);
-  // --until must be in the future. The check comes after the request, whose response tells the API server's time.
+  // This check comes after the request, whose response tells the API server's time.
   const kube::WallTime now = session.client->server_now();
   if (auto checked = check_until_flag(kind, *options.command, options.fields, now); !checked) return checked;
   if (!tried && is_retryable(tried.error().code)) return tried.error();
@@ -110,7 +108,7 @@ Result<void> check_before_write(Session& session, kube::Request write, const cha
   return Error{Errc::bad_config, fmt::format("nothing was written to {}: {}", subject(session), *problem)};
 }
 
-/// Warns if the deleted primitive had waiters. The deletion has succeeded, so nothing here fails the command.
+/// The deletion has succeeded, so nothing here fails the command.
 void warn_of_waiters(Session& session, const json& object, kube::MonoTime until) {
   constexpr auto list_timeout = std::chrono::seconds{3};
   const core::KindDeclaration& kind = *session.options.kind;
@@ -131,8 +129,6 @@ void warn_of_waiters(Session& session, const json& object, kube::MonoTime until)
   if (const auto warning = find_deletion_warning(kind, object, std::move(claims))) session.console.warning(*warning);
 }
 
-// Resets single values, such as keys: appends them with a timestamp to a list in the spec, which the operator applies.
-// Retries after a conflict, and while that list is full.
 ExitCode reset_values(Session& session, const ValueReset& reset) {
   const kube::Resource resource = session.options.kind->primitive_resource();
   const kube::NamespacedName name = session.primitive();
@@ -157,7 +153,6 @@ ExitCode reset_values(Session& session, const ValueReset& reset) {
     // The previous patch may be stored: if its response was lost, its retry has met a conflict.
     if (!since.empty() && reset.is_stored(*object, since)) return succeed(*object);
     const kube::WallTime now = session.client->exact_now().server;
-    // The Result has an error if the plugin could not be asked, and a message if a value has nothing to reset.
     const auto refusal = reset.find_refusal(*object, now);
     if (!refusal) return refuse(ExitCode::failed, refusal.error().detail);
     if (refusal->has_value()) return refuse(ExitCode::refused, **refusal);
@@ -179,7 +174,6 @@ ExitCode reset_values(Session& session, const ValueReset& reset) {
 
 }  // namespace
 
-// Implements `create --dry-run=client`, which needs no cluster.
 ExitCode print_manifest(const ActionOptions& options, const GlobalOptions& global, Console& console) {
   json object = compose_primitive(*options.kind, options.name, options.fields);
   // As with kubectl, the manifest has a namespace only if the user has named one.
@@ -211,7 +205,6 @@ ExitCode create(Session& session) {
 ExitCode set(Session& session) {
   const ActionOptions& options = session.options;
   const kube::NamespacedName name = session.primitive();
-  // A flag for a nested field may create its parent object in the spec. `before` is read to warn of that.
   const auto implied = implied_objects(*options.command, options.fields);
   Result<json> before(boost::system::in_place_value, json::object());
   if (!implied.empty()) {
@@ -245,8 +238,6 @@ ExitCode set(Session& session) {
   return ExitCode::done;
 }
 
-// Resets the single values that the flags name. Without such flags, resets the whole primitive: the kind's
-// `since_field` is the time from which the primitive counts, and it is set to now.
 ExitCode reset(Session& session) {
   const core::KindDeclaration& kind = *session.options.kind;
   const ValueReset value_reset(kind, *session.options.command, session.options.fields);
@@ -264,7 +255,7 @@ ExitCode reset(Session& session) {
   return ExitCode::done;
 }
 
-// Implements `delete`. It reads the primitive first, because the output and the warning about waiters need the object.
+// The primitive is read first, because the output and the warning about waiters need the object.
 ExitCode remove(Session& session) {
   const core::KindDeclaration& kind = *session.options.kind;
   const kube::NamespacedName name = session.primitive();
@@ -273,7 +264,6 @@ ExitCode remove(Session& session) {
     const auto object =
         session.send(kube::get(kind.primitive_resource(), name), "get " + resource_text(session), until);
     if (!object && object.error().code == Errc::not_found && session.options.ignore_not_found) {
-      // The user may have written KIND/NAME, which kondctl reads as NAMESPACE/NAME.
       if (const auto note = kind_as_namespace(session.options); !note.empty()) session.console.note(note);
       return ExitCode::done;
     }

@@ -1,5 +1,3 @@
-// The wait verb of a kind that observes other objects. With a name it waits for that primitive. Without one, kondctl
-// itself evaluates the conditions that the flags describe. evaluate() is declared in actions.hpp.
 #include "kondctl/client/cluster_kinds.hpp"
 #include "kondctl/client/evaluation_driver.hpp"
 #include "kondctl/os/signals.hpp"
@@ -14,14 +12,13 @@ ExitCode evaluate(Session& session, std::span<const core::KindDeclaration> kinds
   const ActionOptions& options = session.options;
   if (!options.name.empty()) return wait(session);
   ConditionWait condition_wait(session, kinds);
-  // A condition may name a kind that the cluster has, but whose plugin this kondctl lacks. The user gets a warning.
   if (condition_wait.has_unknown_types()) {
-    // This object blocks the signals during the look-up. A signal stays pending, and the wait handles it later.
+    // A signal that arrives during the look-up stays pending, and the wait handles it later.
     const PendingSignals signals(session.io.get_executor(), fatal_signals());
     condition_wait.warn_of_missing_plugins(find_missing_kinds(session, kinds));
   }
   const WaitOutcome outcome = EvaluationDriver(session, condition_wait.machine()).run();
-  condition_wait.report(outcome);  // prints errors and warnings, but not the result
+  condition_wait.report(outcome);
   if (outcome.code != ExitCode::done) return outcome.code;
   const Format format = session.global.output;
   if (is_structured(format)) {

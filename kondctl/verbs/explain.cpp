@@ -1,6 +1,6 @@
-// `kondctl explain`: describes a kind or a field, or the labels and annotations that make a Job or a Pod wait.
-// explain_topic() is declared in actions.hpp. A *key* is the name of such a label, annotation or scheduling gate, and a
-// KeyRow describes the keys that have the same meaning.
+// `kondctl explain`: describes a kind or a field, or the labels and annotations that make a Job or a Pod wait. A *key*
+// is the name of such a label, annotation or scheduling gate, and a KeyRow describes the keys that have the same
+// meaning.
 #include "core/model/claim_list.hpp"
 #include "jobs/manifests/key_table.hpp"
 #include "jobs/workloads/workload_table.hpp"
@@ -62,8 +62,6 @@ std::string key_sections(std::vector<KeyRow> table, KeyRow::On on) {
 }  // namespace
 
 Result<std::string> explain_topic(std::span<const core::KindDeclaration> kinds, const std::string& topic) {
-  // explain() describes a plugin's kind or one of its fields. It fails for any other topic, which may then be a
-  // workload.
   auto kind_text = explain(kinds, topic);
   const std::string word = kube::in_lower_case(kube::trimmed(topic.substr(0, topic.find('.'))));
   const auto workload = workload_named(word);

@@ -14,7 +14,6 @@
 namespace konductor::kondctl {
 namespace {
 
-/// Returns all built-in types of workloads, and the types in the files of --workload-types.
 Result<std::vector<jobs::WorkloadType>> workload_types(const std::vector<std::string>& paths) {
   std::vector<std::string> names;
   for (const jobs::WorkloadType& type : jobs::built_in_types()) names.push_back(type.singular);
@@ -40,13 +39,10 @@ ExitCode with_catalogue(Session& session, const GraphScope& scope, std::span<con
 
 Inventory inventory_for(const Session& session, const GraphScope& scope, const Catalogue& catalogue) {
   const std::string ns = scope.all_namespaces ? std::string{} : session.primitive().ns;
-  // The sources are the lists that fill the inventory. With PodDetail::partial, only Pending Pods are read in full.
   return {catalogue, ns, initial_sources(catalogue, ns, operator_namespace(), PodDetail::partial)};
 }
 
 ExitCode survey_once(Session& session, Inventory inventory, const std::function<ExitCode(const Inventory&)>& show) {
-  // A Survey lists the objects, and calls `changed` when the inventory is complete. finish() makes run() return that
-  // code.
   Survey survey(session, std::move(inventory), Survey::Mode::once,
                 {.changed = [&] { survey.finish(show(survey.inventory())); },
                  .failed = [&](const Error& error) { survey.finish(report(session.console, error)); }});

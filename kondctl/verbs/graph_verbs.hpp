@@ -7,7 +7,7 @@
 #include <memory>
 #include <span>
 
-/// The verbs that show who waits for what. A Catalogue has the known types, and an Inventory has their listed objects.
+/// The verbs that show who waits for what.
 namespace konductor::kondctl {
 
 ExitCode why(Session& session, const WhyOptions& options, const Catalogue& catalogue);

@@ -1,6 +1,5 @@
 // The verbs that ask a holder to give up its claim. hand_over() lists the primitive's claims, finds the holder and the
-// successor of --to among them, and writes the successor's name into the holder's claim. hand_over() is
-// declared in actions.hpp. `options.claim` has all flags about the claim, so `options.claim.claim` is --claim.
+// successor of --to among them, and writes the successor's name into the holder's claim.
 #include "core/model/primitive.hpp"
 #include "kondctl/protocol/create/claim_codec.hpp"
 #include "kondctl/protocol/hold/handover.hpp"
@@ -24,7 +23,7 @@ constexpr const char* any_successor = "*";  // the next claim in the queue
 
 /// The holder that the command line means, and the namespace where its claim is expected.
 struct HolderTarget {
-  NamedHolder named;  // {claim's name, spec.holder, claim's namespace}; each part is empty if it is not known
+  NamedHolder named;
   std::string ns;
 };
 
@@ -91,7 +90,7 @@ Result<KnownClaims> list_claims(Session& session, const HolderTarget& wanted, ku
     return get_named_claims(session, wanted, listed.error(), until);
   if (!listed) return listed.error();
   KnownClaims known;
-  const bool has_explicit_ns = session.has_explicit_claim_ns();  // both -n and NAMESPACE/NAME were given
+  const bool has_explicit_ns = session.has_explicit_claim_ns();
   const auto elsewhere = has_explicit_ns ? Result<bool>(false) : may_involve_other_namespaces(session, wanted, until);
   if (!elsewhere) return elsewhere.error();
   if (has_explicit_ns) known.scope_note = fmt::format("; only claims of namespace {} were searched", wanted.ns);
@@ -105,7 +104,6 @@ Result<KnownClaims> list_claims(Session& session, const HolderTarget& wanted, ku
   return known;
 }
 
-// Reports that no claim matches. If some claims could not be listed, says so: the match may be among them.
 ExitCode report_no_match(Session& session, const Error& error, const KnownClaims& known) {
   if (error.code != Errc::not_found) return report(session.console, error);
   if (!known.list_error)

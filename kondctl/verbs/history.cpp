@@ -1,8 +1,5 @@
 // `kondctl history`: reads the primitive's current claims, then the operator's log from its Pods or from the files of
-// --from, and prints who held the primitive when.
-// The operator logs a line for each grant and for the end of each claim. These lines are "the history", and each has
-// the field core::history_marker. A LogReader finds them in a log, and a HistoryCollector joins them into one row for
-// each claim. An "export" is a file of --from. actions.hpp declares history().
+// --from, and prints who held the primitive when. An "export" is a file of --from.
 #include "core/model/primitive.hpp"
 #include "kondctl/client/elections.hpp"
 #include "kondctl/client/operator_logs.hpp"
@@ -56,7 +53,7 @@ CurrentState read_current_state(Session& session, const HistoryQuery& query, boo
   // A shared primitive may have holders in other namespaces. If the list of all namespaces fails, the result has the
   // claims of the primitive's own namespace, and `why_unknown` stays set because claims may be missing.
   const bool is_shared = object && core::may_be_held_elsewhere(*object);
-  auto listed = list(is_shared ? "" : query.object.ns);  // "": all namespaces
+  auto listed = list(is_shared ? "" : query.object.ns);
   if (!listed) current.claims.why_unknown = listed.error().detail;
   if (!listed && is_shared) listed = list(query.object.ns);
   if (!listed) return current;
@@ -71,7 +68,6 @@ using ChunkConsumer = std::function<bool(std::string_view)>;
 
 enum class LogContent { history, unreadable_history, no_history };
 
-/// Passes the lines of one log to the collector. `read` calls its argument with each chunk of the log.
 Result<LogContent> collect_log(HistoryCollector& collector, Console& console, const std::string& name,
                                const std::function<Result<void>(const ChunkConsumer&)>& read) {
   bool has_lines = false;
@@ -158,11 +154,9 @@ Error too_many_rows(const HistoryQuery& query) {
                       HistoryCollector::max_rows, query.is_summary ? "" : ", --at")};
 }
 
-/// Prints the report. Fails if neither the cluster nor the log knows the primitive.
 ExitCode print_history_report(Console& console, Format format, const HistoryQuery& query, const HistoryReport& result,
                               const CurrentState& current) {
-  // --summary is not possible for grants that use up their units, as those of a rate do.
-  // A plugin may consume units although its kind does not declare it.
+  // A plugin may consume units although its kind does not declare it, so --summary is checked again here.
   if (query.is_summary && std::ranges::count(result.rows, HistoryRow::State::consumed, &HistoryRow::state) > 0)
     return report(console, summary_refusal(*query.kind));
   console.print(is_structured(format) ? to_text(as_json(result), format) : as_text(result, format == Format::wide));

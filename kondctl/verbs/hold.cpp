@@ -1,6 +1,4 @@
 // `kondctl KIND hold`: holds claims for other processes, as a sidecar, or with --stdio for the parent process (an SDK).
-// A "call" is the work of one command: it waits for the claims, renews them, and releases them. hold() chooses the
-// call, and `run` drives the event loop until the call has ended. claim_verbs.hpp declares hold().
 #include "kondctl/holding/parent_call.hpp"
 #include "kondctl/holding/sidecar_call.hpp"
 #include "kondctl/verbs/claim_verbs.hpp"
@@ -25,7 +23,7 @@ class StdioCall : public ParentCall {
 
   [[nodiscard]] const std::string& finish_reason() const { return finish_reason_; }
 
-  // Ends the wait, or releases the claims. `work` says how the parent's work has ended; {} if that is not known.
+  // `work` is {} if it is not known how the parent's work has ended.
   void finish_once(WorkEnded work, const std::string& reason) {
     if (!finish_reason_.empty()) return;
     finish_reason_ = reason;
@@ -34,7 +32,7 @@ class StdioCall : public ParentCall {
 
   void on_input(std::string_view bytes) {
     Console& console = session().console;
-    // Empty `bytes` mean the end of the input. A line break is added then, because the last line may lack one.
+    // A line break is added at the end of the input, because the last line may lack one.
     const auto lines = input_.feed(bytes.empty() ? "\n" : bytes);
     if (!lines) {
       input_ = kube::LineSplitter(max_input_line_bytes);
@@ -66,7 +64,6 @@ ExitCode hold_for_parent(Session& session, ClaimPlan plan, const RunClaimCall& r
   Parent parent(session, session.options.claim.holding.parent,
                 {.read = [&call](std::string_view bytes) { call->on_input(bytes); },
                  .gone = [&call](const std::string& reason) { call->finish_once({}, reason); }});
-  // The guard is a process that sends the signal of --signal-parent in time, even if kondctl is frozen.
   if (session.options.claim.holding.parent_signal != 0)
     if (const auto ok = parent.start_guard(); !ok) return report(session.console, ok.error());
   call.emplace(session, std::move(plan), parent, CallId{0});

@@ -1,5 +1,3 @@
-// The verbs that list primitives: `KIND list` and `status`.
-// actions.hpp declares both functions.
 #include "kondctl/client/cluster_kinds.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
 #include "kondctl/verbs/actions.hpp"
@@ -95,13 +93,11 @@ ExitCode list_all(Session& session, const ListScope& scope) {
 
 }  // namespace
 
-// `kondctl KIND list`: shows the primitives of one kind.
 ExitCode list(Session& session) {
   const ListScope scope{{session.options.kind}, session.options.all_namespaces};
   return session.options.watch ? watch_lists(session, scope) : list_all(session, scope);
 }
 
-// `kondctl status` without a name: shows the primitives of all loaded kinds, and warns if no operator leads.
 ExitCode overview(Session& session, const OverviewOptions& options, std::span<const KindDeclaration> kinds) {
   if (kinds.empty()) {
     session.console.error("no plugin is loaded, so there is no kind to show");

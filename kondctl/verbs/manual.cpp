@@ -1,4 +1,3 @@
-// `kondctl man`: prints the manual page of kondctl or of one kind, or writes all pages into a directory.
 #include "kondctl/commands/hints.hpp"
 #include "kondctl/commands/man_page.hpp"
 #include "kondctl/commands/suggestion.hpp"
@@ -15,7 +14,6 @@
 namespace konductor::kondctl {
 namespace {
 
-// Returns the parent command of each kind, as in `kondctl KIND`. Each of these groups has a page of its own.
 std::vector<const CommandDescription*> groups_of(const CommandDescription& commands) {
   std::vector<const CommandDescription*> groups;
   for (const CommandDescription& command : commands.commands)
@@ -51,7 +49,6 @@ ExitCode print_manual(const CommandDescription& commands, const ManualOptions& o
     return ExitCode::done;
   }
   for (const CommandDescription* group : groups) {
-    // The word may be a synonym of this kind's name, and the error then suggests the kind. The braces make a span.
     if (const auto error = find_synonym_error(options.kind, {group->kind, 1}))
       return report(console, {Errc::bad_config, *error});
   }

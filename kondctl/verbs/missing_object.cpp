@@ -70,7 +70,6 @@ std::string create_command(const core::KindDeclaration& kind, const kube::Namesp
 
 void advise_on_missing_objects(const Session& session, ExitCode code) {
   if (session.global.quiet) return;
-  // The targets are the command's own primitive, and each further primitive that it names with --with KIND/NAME.
   std::vector<const ActionOptions*> targets{&session.options};
   for (const ActionOptions& other : session.options.with) targets.push_back(&other);
   // If NAMESPACE/NAME looks like KIND/NAME, kind_as_namespace() has a hint about that, and `create` is not suggested.
@@ -82,7 +81,6 @@ void advise_on_missing_objects(const Session& session, ExitCode code) {
   for (const ActionOptions* target : targets) {
     const std::string command = create_command(*target->kind, primitive_of(*target, session), session.global);
     if (command.empty()) continue;
-    // A kind that `closes` grants claims only while its primitive is open.
     const char* const caution = target->kind->closes ? ". Without further flags it may be open at once" : "";
     session.console.note(fmt::format("if the name and the namespace are correct, create it: `{}`{}", command, caution));
   }

@@ -49,7 +49,7 @@ std::string units_left(const json& object, const core::KindDeclaration& kind, ku
 
 std::string summary_table(const json& object, const core::KindDeclaration& kind, bool colours, kube::WallTime now) {
   std::vector<Row> rows;
-  CellColours tints;  // by row and column
+  CellColours tints;
   for (const core::ColumnDeclaration& column : kind.columns) {
     if (column.role != core::ResourceRole::primitive) continue;
     const std::string value = cell_of(object, column, kind, now);
@@ -87,13 +87,11 @@ json as_json(const json& object, const ObjectClaims& claims, const core::KindDec
   }
   if (claims.counted) shown["claims"] = objects_of(*claims.counted);
   // Without the field claimsHidden, the output would look as if the claims that kondctl may not list did not exist.
-  // `claim.plural` is empty for a kind that has no claims.
   const bool unknown = !claims.granted && !claims.counted && !kind.claim.plural.empty();
   if (unknown || claims.own_namespace_only) shown["claimsHidden"] = true;
   return shown;
 }
 
-/// Returns the tables of the claims. If the claims are unknown, it shows the holders that the primitive's status lists.
 std::string as_text(const json& object, const ObjectClaims& claims, const core::KindDeclaration& kind,
                     kube::WallTime now) {
   if (claims.granted) {

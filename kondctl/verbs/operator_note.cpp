@@ -1,4 +1,3 @@
-// Warns if no operator leads, because `status` then shows stale objects. With --watch it follows the election's Lease.
 #include "core/manifests/rbac.hpp"
 #include "kondctl/client/elections.hpp"
 #include "kondctl/verbs/actions.hpp"
@@ -17,7 +16,6 @@ Leadership read_leadership(Session& session, const kube::NamespacedName& lease) 
 
 }  // namespace
 
-// Runs `status`, which prints the command's output, and returns its exit code. actions.hpp declares this function.
 ExitCode with_operator_note(Session& session, bool watch, const std::function<ExitCode()>& status) {
   if (session.global.quiet) return status();
   const kube::NamespacedName lease{operator_namespace(), core::lock_name};
@@ -27,7 +25,7 @@ ExitCode with_operator_note(Session& session, bool watch, const std::function<Ex
     if (const auto note = find_operator_leader_warning(read_leadership(session, lease))) session.console.note(*note);
     return code;
   }
-  // A Survey watches objects, here only the election's object. It does so in the event loop that status() runs.
+  // The survey runs in the event loop of status().
   std::optional<std::string> last_note;
   std::optional<Survey> survey;
   const auto note_change = [&] {

@@ -1,4 +1,3 @@
-// `kondctl plugin list`. A kind with `yields_name` is called NAME.GROUP, because another group's kind has its name.
 #include "kondctl/tables/table.hpp"
 #include "kondctl/verbs/actions.hpp"
 
@@ -23,7 +22,6 @@ std::vector<std::string> kind_names(const core::LoadedPlugin& plugin) {
   return names;
 }
 
-// Returns the word that names each kind on the command line, as in `kondctl KIND list`.
 std::vector<std::string> command_names(const core::LoadedPlugin& plugin) {
   std::vector<std::string> names;
   names.reserve(plugin.declaration.kinds.size());
@@ -39,7 +37,6 @@ void print_name_conflicts(const core::LoadedPlugin& plugin, Console& console) {
   }
 }
 
-// Returns the plugin's commands that this kondctl does not implement, each as "KIND VERB".
 std::vector<std::string> unsupported_commands(const core::LoadedPlugin& plugin) {
   std::vector<std::string> commands;
   for (const core::KindDeclaration& kind : plugin.declaration.kinds)

@@ -1,8 +1,5 @@
-// `kondctl plugin verify`: loads one plugin, checks its declarations, and runs its decisions in a child process on
-// generated scenarios ("worlds").
-// `decide` is the plugin's function that grants claims, and its "facts" are what it says about a primitive, such as how
-// much of the limit is in use. A fault fails the verification. A note does not: most notes name a check that could not
-// be made. actions.hpp declares verify_plugin().
+// `kondctl plugin verify` loads one plugin, checks its declarations, and runs its decisions in a child process. A fault
+// fails the verification. A note does not: most notes name a check that could not be made.
 #include "core/loader/plugin_process.hpp"
 #include "core/loader/plugin_registry.hpp"
 #include "kondctl/commands/flag_value.hpp"
@@ -39,7 +36,6 @@ struct Verification {
   std::vector<std::string> notes;
 };
 
-// Loads the file into this process, and makes the plugin's decisions run in a child process.
 Result<core::PluginRegistry> load_in_child(const std::string& file, std::span<const std::string> trusted,
                                            const core::ChildSettings& settings) {
   const std::size_t slash = file.rfind('/');
@@ -60,8 +56,6 @@ std::string rounding_message(const verify::RoundedInteger& rounded) {
       rounded.written, rounded.path, rounded.stored);
 }
 
-// Checks the kind's declarations, and adds their faults and the findings of `report` to `result`. `report.worlds`
-// counts only the worlds whose spec the plugin has understood. `has_spec`: the worlds were made from --spec.
 void verify_kind(const core::KindDeclaration& kind, const verify::DecisionReport& report, bool has_spec,
                  Verification& result) {
   std::vector<std::string> faults = verify::check_declarations(kind);
@@ -88,7 +82,6 @@ void verify_kind(const core::KindDeclaration& kind, const verify::DecisionReport
         kind.full_name()));
   if (grants_claims && !report.has_usage)
     result.notes.push_back(kind.full_name() + " states no usage in its facts, so its limit was not checked");
-  // A kind that `closes` may grant claims only while its primitive is open.
   if (kind.closes && !report.was_closed)
     result.notes.push_back(fmt::format(
         "{} was never closed while a claim waited, so it was not checked that it grants nothing then. Give a spec that "

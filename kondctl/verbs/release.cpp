@@ -1,6 +1,3 @@
-// `kondctl KIND release`: finds the claim that the command line means, and deletes it.
-// A ClaimTarget has the names of the primitive and of the claim, and the identity of the holder. Without --claim, the
-// claim's name is derived from that identity. actions.hpp declares release().
 #include "jobs/claims/managed_claim.hpp"
 #include "kondctl/client/elections.hpp"
 #include "kondctl/commands/name_flags.hpp"
@@ -19,12 +16,10 @@
 namespace konductor::kondctl {
 namespace {
 
-// Returns the claim to release, for a kind that only counts its claims. The claim's name is derived as `join` does it.
 Result<ClaimTarget> resolve_joined_claim(const Session& session) {
   const ClaimOptions& flags = session.options.claim;
   auto target = resolve_claim_target(session, session.options);
   if (!target || !flags.claim.empty()) return target;
-  // An identity that is not stable has a random part, so this process cannot derive the name that `join` has used.
   if (!target->identity.is_stable && flags.participant.empty()) {
     const std::string flag = flags.participant_flag.empty() ? "" : fmt::format(" or {} TEXT", flags.participant_flag);
     return Error{
@@ -119,14 +114,12 @@ ExitCode release(Session& session) {
   while (true) {
     const auto lookup = find_matching_claim(session, *target, "release", until);
     if (const auto* code = std::get_if<ExitCode>(&lookup)) {
-      // The lookup has printed its error. ExitCode::done means that there is no claim, and --ignore-not-found is set.
       if (*code != ExitCode::done) return *code;
       warn_if_primitive_is_missing(session, *target);
       print_nothing_released(session, *target);
       return ExitCode::done;
     }
     const auto& [existing, found] = std::get<MatchingClaim>(lookup);
-    // The claim's UID is a precondition of the deletion. NotFound counts as success, because the claim is gone.
     const auto deleted = session.send(
         kube::delete_object(kind.claim_resource(), existing.claim, {found.view.claim.metadata.uid, {}}),
         fmt::format("delete {} {}", to_string(kind.claim_resource()), kube::to_string(existing.claim)), until);

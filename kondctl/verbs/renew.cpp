@@ -1,6 +1,3 @@
-// `kondctl KIND renew`: finds the claim that the command line means, and patches its renewal time once.
-// A ClaimTarget has the names of the primitive and of the claim, and a ClaimSnapshot is a parsed claim. actions.hpp
-// declares renew().
 #include "kondctl/protocol/create/claim_codec.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/claim_target.hpp"
@@ -43,7 +40,6 @@ void print_renewed(Session& session, const ClaimTarget& target, const ClaimSnaps
       "renewals stop, acquire it with --lifetime ttl");
 }
 
-// A renewal counts only if the claim is still granted, and is not being revoked or deleted.
 ExitCode report_renewed(Session& session, const ClaimTarget& target, const nlohmann::json& response) {
   const auto snapshot = parse_claim_snapshot(response, *session.options.kind);
   if (!snapshot) return report(session.console, snapshot.error());
@@ -78,9 +74,7 @@ ExitCode renew(Session& session) {
     if (const auto* failure = std::get_if<ExitCode>(&lookup)) return *failure;
     const auto& [existing, found] = std::get<MatchingClaim>(lookup);
     const core::Claim& claim = found.view.claim;
-    // A claim that has ended is not patched. report_renewed() reports it as lost.
     if (core::is_terminal(claim.status.phase)) return report_renewed(session, existing, *found.object);
-    // The operator ignores a repeated value, so the new time differs from the stored one and from the last attempt's.
     renewed = renewal_time(claim.spec.renew_time, renewed, session.client->server_now());
     const auto patch =
         kube::merge_patch(kind.claim_resource(), existing.claim, compose_renewal(claim.metadata.uid, renewed));

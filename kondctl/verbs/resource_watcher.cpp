@@ -22,7 +22,6 @@ std::size_t ResourceWatcher::add(Source source) {
   return index;
 }
 
-// A list arrives as the event `begin`, one event for each object, and `synced`. The events of the watch follow.
 void ResourceWatcher::on_event(std::size_t source, const kube::ViewEvent& event) {
   if (event.kind == kube::ViewEvent::Kind::failed) return fail(source, event);
   State& state = states_[source];
@@ -34,7 +33,6 @@ void ResourceWatcher::on_event(std::size_t source, const kube::ViewEvent& event)
     state.listing = false;
   }
   consumer_(source, event);
-  // The console has failed if the output cannot be written.
   if (session_.console.has_failed()) stop(ExitCode::failed);
 }
 

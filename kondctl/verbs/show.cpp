@@ -1,4 +1,3 @@
-// `kondctl status KIND NAME`: prints one primitive with its claims.
 #include "core/model/primitive.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/object_status.hpp"
@@ -18,7 +17,7 @@ using nlohmann::json;
 // primitive's namespace. If that is forbidden too, the result has no claims.
 Result<ObjectClaims> listed_claims(Session& session, const json& object, kube::MonoTime until) {
   const core::KindDeclaration& kind = *session.options.kind;
-  if (kind.claim.plural.empty()) return ObjectClaims{};  // the kind has no claims
+  if (kind.claim.plural.empty()) return ObjectClaims{};
   const std::string selector = "spec." + kind.primitive_field + "=" + session.options.name;
   const auto list = [&](const std::string& ns) { return session.list(kind.claim_resource(), ns, selector, until); };
   const std::string own_ns = session.primitive().ns;

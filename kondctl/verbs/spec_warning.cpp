@@ -40,7 +40,7 @@ std::string correcting_command(const core::KindDeclaration& kind, const kube::Na
 constexpr std::size_t max_cause_bytes = 500;  // leaves room for the command in a warning
 
 // Calls the plugin as if the primitive had just been created: without claims, and without the state that the plugin
-// keeps between decisions. The error Errc::invalid means that the plugin does not understand the spec.
+// keeps between decisions.
 Result<core::Plan> decide_as_new(const core::KindDeclaration& kind, const core::Primitive& primitive,
                                  kube::WallTime now) {
   core::Observation as_new = core::observation_of(primitive, now);

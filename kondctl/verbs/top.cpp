@@ -1,6 +1,3 @@
-// `kondctl top`, which graph_verbs.hpp declares. An Inventory is a cache of the cluster's objects, and a Survey fills
-// it by lists and watches. The graph of who waits for what is built from the inventory. TopState has what the user has
-// chosen with keys, such as the selected row and the filter.
 #include "kondctl/os/full_screen.hpp"
 #include "kondctl/verbs/graph_verbs.hpp"
 #include "kondctl/verbs/output.hpp"
@@ -13,7 +10,6 @@
 namespace konductor::kondctl {
 namespace {
 
-// The full-screen `kondctl top`: rebuilds the graph of who waits for what after each change, and redraws it.
 class LiveTop {
  public:
   LiveTop(Session& session, Inventory inventory, TopState state)
@@ -31,7 +27,6 @@ class LiveTop {
   void on_change() {
     graph_ = Graph();  // free the old graph first, so that the new one reuses its memory
     graph_ = build_graph(survey_.inventory(), Workers::involved, session_.client->server_now());
-    // Time alone can outdate the graph, so on_change() is also called then.
     survey_.notify_at(graph_.valid_until);
     // Select the first row explicitly, so that the selection stays on it when the order changes.
     if (state_.selected.empty()) state_ = apply_key(std::move(state_), {Key::Kind::home}, graph_, /*page=*/0);
@@ -62,7 +57,7 @@ class LiveTop {
   TopState state_;
   Graph graph_;
   std::optional<FullScreen> screen_;
-  Survey survey_;  // watches the cluster, and calls on_change()
+  Survey survey_;
 };
 
 }  // namespace
@@ -73,7 +68,6 @@ ExitCode top(Session& session, const TopOptions& options, const Catalogue& catal
   state.filter = options.filter;
   if (!options.once && FullScreen::is_possible())
     return LiveTop(session, std::move(empty_inventory), std::move(state)).run();
-  // Without a full screen, print one frame. It has no warning about stale data and no window size to fit into.
   return survey_once(session, std::move(empty_inventory), [&](const Inventory& inventory) {
     const kube::WallTime now = session.client->server_now();
     const Graph graph = build_graph(inventory, Workers::involved, now);

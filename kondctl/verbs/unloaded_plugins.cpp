@@ -18,7 +18,7 @@ std::vector<std::string> explain_unloaded_plugins(const core::PluginRegistry& pl
   if (plugins.refused.size() > messages.size())
     messages.push_back(
         fmt::format("{} plugins were refused in all; `kondctl plugin list` shows each cause", plugins.refused.size()));
-  for (const std::string& directory : plugins.empty)  // the directories without any plugin file
+  for (const std::string& directory : plugins.empty)
     messages.push_back(
         fmt::format("there is no plugin in {}: no file there ends in .so. Install the plugins as "
                     "docs/using-plugins.md says, or name their directory with --plugin-dir",

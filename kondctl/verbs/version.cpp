@@ -1,5 +1,4 @@
-// `kondctl version`. The operator and the controllers publish their versions and plugins on their election Leases.
-// actions.hpp declares print_version().
+// The operator and the controllers publish their versions and plugins on their election Leases.
 #include "core/manifests/rbac.hpp"
 #include "kondctl/client/elections.hpp"
 #include "kondctl/tables/version_table.hpp"
@@ -68,8 +67,7 @@ ExitCode print_version(const VersionOptions& options, const GlobalOptions& globa
   if (!as_object) console.print(fmt::format("kondctl {}\n", own_release));
   auto [operator_release, plugins] =
       options.client_only ? ClusterVersions{} : read_cluster_versions(global, console, started);
-  // The table compares each kind's version in the cluster with that of kondctl's own plugins (`here`). Loading these
-  // plugins is slow, so it is done only if the cluster has reported versions.
+  // Loading kondctl's own plugins is slow, so it is done only if the cluster has reported versions.
   const bool has_kinds = plugins.crds || plugins.in_operator;
   if (has_kinds) {
     const auto loaded = build.load_plugins();

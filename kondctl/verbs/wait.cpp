@@ -1,7 +1,3 @@
-// The verbs that wait for a primitive's phase. `join` first creates a claim, which counts as one participant.
-// An outcome is "served" if the primitive has let its waiters pass. Some primitives do that in numbered rounds.
-// drive() runs a state machine, which sends the requests, until the machine has an outcome. actions.hpp declares both
-// verbs.
 #include "kondctl/client/call.hpp"
 #include "kondctl/protocol/wait/remote_join_machine.hpp"
 #include "kondctl/verbs/actions.hpp"
@@ -47,7 +43,6 @@ nlohmann::json join_as_json(const Session& session, const WaitRequest& request, 
   return result;
 }
 
-// `outcome.joined` is empty if no claim was created or found. A claim is `adopted` if an earlier `join` has created it.
 std::string join_message(const Session& session, const WaitRequest& request, const WaitOutcome& outcome) {
   if (!outcome.joined) return wait_message(request, outcome) + "; nothing was created\n";
   const std::string subject = subject_of(request);
@@ -107,10 +102,8 @@ ExitCode join(Session& session) {
   const WaitRequest request = join_request_for(session, *target);
   const WaitOutcome outcome = drive_join(session, request);
   if (outcome.code == ExitCode::done) print_joined(session, request, outcome);
-  // `user_command` is the command after "--", which the caller of join() starts.
   if (outcome.code == ExitCode::done && !request.wait && !session.options.user_command.empty())
     session.console.note("the command starts now; with --wait it would wait for " + subject_of(request));
-  // An identity that is not stable has a random part, so the next run derives another claim name.
   if (outcome.joined && !target->identity.is_stable && session.options.claim.participant.empty()) {
     const std::string& flag = session.options.claim.participant_flag;
     const std::string other_flag = flag.empty() ? std::string{} : fmt::format(" or {} TEXT", flag);

@@ -30,12 +30,10 @@ WaitRequest wait_request_for(const Session& session) {
   request.primitive = session.primitive();
   request.round = options.claim.round;
   request.round_flag = "--round";
-  // A command with the action `evaluate` waits for other objects, which a primitive or the command's flags name.
   if (options.action == core::Action::evaluate) {
     request.failure = ExitCode::not_met;
     request.advice = kind_as_namespace_hint(options);
   }
-  // Messages name the flag for the round as the plugin has declared it.
   if (options.command == nullptr) return request;
   if (const auto* flag = options.command->flag_for("spec." + request.kind->wait.round_field))
     request.round_flag = "--" + flag->name;
@@ -53,8 +51,8 @@ void name_joining_claim(const Session& session, ClaimTarget& target) {
     return;
   }
   const Identity& identity = target.identity;
-  // The slot tells several claims of one holder apart, so each round gets its own claim.
-  // A holder without a stable identity has a random slot, so that each run of the command is a new participant.
+  // Each round has its own slot, and so gets its own claim. A holder without a stable identity has a random slot, so
+  // that each run of the command is a new participant.
   const std::string slot = identity.is_stable ? round : identity.slot + "/" + round;
   name_own_claim(target, claim_name({identity.key, target.primitive, slot}));
 }

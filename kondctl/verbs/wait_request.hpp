@@ -3,8 +3,7 @@
 #include "kondctl/protocol/wait/wait_machine.hpp"
 #include "kondctl/verbs/claim_target.hpp"
 
-/// Turns the options of `wait` and `join` into a WaitRequest. To join is to create a claim that the primitive counts
-/// as one participant. A primitive that opens repeatedly does so in numbered rounds.
+/// Turns the options of `wait` and `join` into a WaitRequest.
 namespace konductor::kondctl {
 
 /// Returns a request that only waits, for the primitive and the round of the command line.

@@ -1,4 +1,3 @@
-// watch_lists() of watch.hpp: prints all primitives of some kinds, and then a row for each change.
 #include "kondctl/tables/primitive_tables.hpp"
 #include "kondctl/verbs/output.hpp"
 #include "kondctl/verbs/resource_watcher.hpp"
@@ -38,7 +37,6 @@ class WatchedKind {
                {session.global.output == Format::wide, scope.all_namespaces, scope.with_kind, session.global.colours}) {
   }
 
-  // A list arrives as `begin`, one `apply` for each object, and `synced`. Later events come from the watch.
   void on_event(const ViewEvent& event) {
     switch (event.kind) {
       case ViewEvent::Kind::begin: known_.begin_list(); break;
@@ -62,7 +60,6 @@ class WatchedKind {
     if (const auto gone = known_.target().extract(key)) print({*gone.mapped()}, "deleted");
   }
 
-  // Prints the first list as one table. After a later list it prints the objects that have changed or are gone.
   void finish_list() {
     const bool is_first = !known_.is_synced();
     Objects before = known_.finish_list();
@@ -109,7 +106,7 @@ class WatchedKind {
   const core::KindDeclaration& kind_;
   const core::KindDeclaration*& last_printed_;
   StreamingTable table_;
-  kube::Store<Objects> known_;  // target() is the running list's objects, or else the current ones
+  kube::Store<Objects> known_;
 };
 
 }  // namespace
@@ -130,7 +127,7 @@ ExitCode watch_lists(Session& session, const ListScope& scope) {
       [&session, &remaining_sources](std::size_t, const Error& error) {
         report(session.console, error);
         --remaining_sources;
-        return remaining_sources > 0;  // the watch continues while any kind is left
+        return remaining_sources > 0;
       });
   return watcher.run();
 }

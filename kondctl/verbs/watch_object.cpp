@@ -1,9 +1,6 @@
-// watch_object() of watch.hpp. There are two watches: one of the primitive, and one of its claims. The second starts
-// when the primitive has arrived, because the primitive says whether other namespaces may have claims on it. Each
-// change calls show_soon(), and nothing is printed before both the primitive and its claims are known.
-//
-// Each watch begins with a list, and lists again after some errors. A list arrives as the event `begin`, one `apply`
-// for each object, and `synced`. `kind_.claim.plural` is empty for a kind that has no claims.
+// There are two watches: one of the primitive, and one of its claims. The second starts when the primitive has arrived,
+// because the primitive says whether other namespaces may have claims on it. Each change calls show_soon(), and nothing
+// is printed before both the primitive and its claims are known.
 #include "core/model/primitive.hpp"
 #include "kondctl/verbs/object_status.hpp"
 #include "kondctl/verbs/output.hpp"
@@ -32,7 +29,6 @@ using nlohmann::json;
 
 constexpr std::chrono::milliseconds debounce_time{200};  // changes within this time are shown together
 
-// `status KIND NAME --watch`: watches one primitive and its claims, and prints the status again after each change.
 class WatchedObject {
  public:
   explicit WatchedObject(Session& session)
@@ -201,7 +197,6 @@ class WatchedObject {
   const core::KindDeclaration& kind_;
   std::shared_ptr<const json> object_;
   ClaimWatch claim_watch_;
-  // Events change target(), which is the unfinished list if there is one. objects() never has a partial list.
   kube::Store<Claims> claims_;
   bool object_listed_ = false;  // the latest list has contained the primitive
   bool claims_known_ = false;   // the claims were listed, or never will be

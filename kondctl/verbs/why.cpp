@@ -1,7 +1,3 @@
-// `why` and `status --waiting`: list the objects once (an Inventory), build the graph of who waits for what, and print.
-// survey_once() fills the inventory, and then calls its last argument. The "subject" is the node, or the claim, that
-// the user asks about. A link leads from a node to what that node waits for. `graph.hidden` has the warnings that say
-// why the graph may be incomplete. graph_verbs.hpp declares the verbs.
 #include "kondctl/client/elections.hpp"
 #include "kondctl/verbs/graph_verbs.hpp"
 #include "kondctl/verbs/output.hpp"
@@ -44,7 +40,6 @@ void drop_unrelated_warnings(Graph& graph, const Subject& subject, const Catalog
   auto unrelated = *catalogue.plugin_warnings;  // by the plugin's name
   std::vector<NodeId> next = {subject.node};
   if (subject.claim) next.insert(next.end(), {graph.links[*subject.claim].from, graph.links[*subject.claim].to});
-  // Visit all nodes that the subject waits for, and take the plugin of each node's kind out of `unrelated`.
   std::set<NodeId> seen;
   while (!next.empty() && !unrelated.empty()) {
     const NodeId node = next.back();
@@ -68,7 +63,6 @@ ExitCode print_report(Session& session, const Report& why, const Graph& graph) {
   return ExitCode::done;
 }
 
-/// `why` without an object: prints the root causes of all problems in the namespace.
 ExitCode explain_namespace(Session& session, const GraphScope& scope, const Catalogue& catalogue) {
   const std::string ns = scope.all_namespaces ? std::string{} : session.ns();
   Inventory wanted(catalogue, ns, initial_sources(catalogue, ns, operator_namespace(), PodDetail::whole));
@@ -97,7 +91,6 @@ ExitCode why(Session& session, const WhyOptions& options, const Catalogue& catal
   });
 }
 
-/// `status --waiting`: lists the work that waits for one primitive, for one kind, or for anything.
 ExitCode list_waiting(Session& session, const WaitingListOptions& options, const Catalogue& catalogue) {
   const ActionOptions& target = options.target;
   // This is a filter, in which an empty type or name matches every primitive.
