@@ -19,8 +19,6 @@ void ClaimList::add(core::Claim claim, const core::ClaimView& view) {
 
 void ClaimList::apply_to(core::ClaimView& view, std::uint64_t rv,
                          const std::function<void(const core::ClaimView::Change&)>& on_change) && {
-  // begin() starts a list in the view. finish_list() removes the claims that were passed to neither keep() nor apply(),
-  // unless they are newer than the list.
   on_change(view.begin());
   for (std::string& key : unchanged_) view.keep(std::move(key));
   for (std::vector<core::Claim>& block : blocks_)

@@ -16,7 +16,7 @@ namespace konductor::engine {
 class ClaimList {
  public:
   void add(core::Claim claim, const core::ClaimView& view);
-  /// Replaces the content of `view` with this list, whose resourceVersion is `rv`. Calls `on_change` for each change.
+  /// Replaces the content of `view` with this list, whose resourceVersion is `rv`.
   void apply_to(core::ClaimView& view, std::uint64_t rv,
                 const std::function<void(const core::ClaimView::Change&)>& on_change) &&;
 

@@ -6,12 +6,6 @@
 
 #include <algorithm>
 
-// The tracker combines two sources. `alive_` has the Pods that the watch shows. `referenced_` has an element for each
-// Pod that a claim names, with the result of the last lookup, or with `gone` once the Pod has left the watch.
-//
-// `alive_` is a kube::Store. During a list, its target() collects the new set of Pods, while its objects() keeps the
-// previous set until finish_list(). At all other times, both are the same set.
-
 namespace konductor::engine {
 namespace {
 
@@ -57,8 +51,6 @@ void PodTracker::progress(std::uint64_t rv) noexcept {
   rv_ = std::max(rv_, rv);
 }
 
-// This is called for each change of a claim, but the claim counts only once. An empty `uid` means that the claim names
-// no Pod.
 void PodTracker::refer(const std::string& uid, const std::string& claim_uid) {
   if (uid.empty()) return;
   const bool is_new_claim = pod_of_.emplace(claim_uid, uid).second;
@@ -120,7 +112,7 @@ bool PodTracker::is_unresolved(const std::string& uid) const {
 
 bool PodTracker::needs_lookup(const std::string& uid) const {
   if (!is_unresolved(uid)) return false;
-  const auto found = referenced_.find(uid);  // an unresolved Pod is always in this map
+  const auto found = referenced_.find(uid);
   // If a lookup that is newer than the watch has found the Pod alive, the watch only has to catch up.
   return found->second.state == core::PodState::unknown || found->second.rv <= rv_;
 }

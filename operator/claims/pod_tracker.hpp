@@ -31,10 +31,10 @@ class PodTracker {
   void finish_list(std::uint64_t rv);
   void progress(std::uint64_t rv) noexcept;
 
-  /// Adds a reference from the claim to the Pod, which lasts until forget_claim().
+  /// Adds a reference from the claim to the Pod, which lasts until forget_claim(). A claim counts only once, however
+  /// often this is called for it. An empty `uid` means that the claim names no Pod.
   void refer(const std::string& uid, const std::string& claim_uid);
   void forget_claim(const std::string& claim_uid);
-  /// Adds a reference to this Pod.
   void refer(const std::string& uid);
   /// Removes a reference to this Pod. Returns true if it was the last one.
   bool forget(const std::string& uid);

@@ -8,10 +8,7 @@
 
 #include <algorithm>
 
-// A kind's mode says what the kind does with claims. `granted` grants them one by one, `counted` only counts them, and
-// `observed` has no claims. `kind.wait` names the values of status.phase that mean open and failed. Its `open_phase` is
-// empty if clients cannot wait for the kind. This file also looks for conditions whose types are these phase names, to
-// learn when the phase has changed.
+// The conditions whose types are the open phase and the failed phase show when the phase has changed.
 
 namespace konductor::engine {
 namespace {
@@ -27,7 +24,6 @@ std::optional<kube::WallTime> last_transition(const nlohmann::json& primitive, s
 
 std::optional<Blockage> blockage_in_status(const core::KindDeclaration& kind, const nlohmann::json& primitive) {
   if (is_open_or_failed(kind, primitive)) return std::nullopt;
-  // problems_of() returns the most serious problem first.
   for (auto& problem : core::problems_of(primitive)) {
     // This condition says that a holder was asked to release its grant, which is normal during a hand-over.
     if (problem.type == core::holder_asked_back) continue;

@@ -13,30 +13,18 @@
 #include <algorithm>
 #include <utility>
 
-// Statistics combines four mechanisms:
-// 1. Gauges. Each claim has a Stage, and adds its wait or its units to the gauges of its object. When the claim
-//    changes, put() subtracts the old contribution and adds the new one.
-// 2. Totals. count_transition(), count_opening() and forget_claim() count events, and only on the leader.
-// 3. The limit of series. An object has Prometheus series of its own exactly if it has `totals`. The other objects are
-//    part of `sum_` and `sum_totals_`. `sum_` is a running sum, so leave_sum() must precede each change of an object's
-//    limit or state, and join_sum() must follow it.
-// 4. Blockages. blocked() computes them for each scrape.
-//
-// Two sorts of kinds can be closed. In a kind without claims, clients wait for the object to open, and a closed object
-// counts as one wait (`closed_since`). A kind with `closes` has claims, but grants them only while the object is open,
-// so a wait counts as a delay only from the opening (`counts_from`).
+// `sum_` is a running sum, so leave_sum() must precede each change of an object's limit or state, and join_sum() must
+// follow it.
 
 namespace konductor::engine {
 namespace {
 
-/// Returns the primitive's limit. `scale.spec` is the path of that field, if the kind has the subresource scale.
 std::int64_t limit_of(const core::KindDeclaration& kind, const core::Primitive& primitive) {
   return kind.scales() ? kube::integer_at(*primitive.object, kind.scale.spec).value_or(0) : 0;
 }
 
 const ClaimTotals zero_totals;
 
-/// Returns whether an object that a primitive waits for is of this kind.
 bool names_kind(const core::DependencyStatus& dependency, const core::KindDeclaration& kind) {
   const std::string type = kube::in_lower_case(dependency.type);
   return (type == kind.names.singular || type == kind.names.plural) &&
@@ -71,20 +59,17 @@ void Statistics::put(const core::Primitive& primitive) {
   object.facts.reset();
   object.blockage = blockage_in_status(kind_, *primitive.object);
   object.holder_expired = core::says_true(primitive, core::holder_expired);
-  // Compute the new values of the members that affect the sum, but keep the old values for leave_sum().
   const std::int64_t limit = limit_of(kind_, primitive);
   const bool open_or_failed = is_open_or_failed(kind_, *primitive.object);
   const auto closed = closed_since(kind_, primitive);
   const kube::WallTime counts_from = start_of_waits(object);
   // A summed object gets its own series when it changes, if the limit allows that by now.
-  // try_allot_series() may take the series away from another object.
   const bool gets_series = !object.totals && try_allot_series(primitive.name.ns);
   const bool is_unchanged = object.exists && object.gauges.limit == limit &&
                             object.is_open_or_failed == open_or_failed && object.closed_since == closed &&
                             object.gauges.counts_from == counts_from;
   if (is_unchanged && !gets_series) return;
   if (open_or_failed && !object.is_open_or_failed) count_opening(object);
-  // Take the old values out of the sum, store the new values, and put these into the sum.
   leave_sum(object);
   set_closed(object, closed);
   object.exists = true;
@@ -191,7 +176,6 @@ std::vector<ObjectMetrics> Statistics::object_metrics(kube::WallTime now, std::u
   };
   all.reserve(with_series_.size() + 1);
   for (const auto& [name, object] : with_series_) {
-    // The first scrape of a new series reports zeros, so that Prometheus sees the first totals as an increase.
     const bool is_new = std::max(object->serial, lead_serial_) > scraped;
     append(&name, object->gauges, is_new ? zero_totals : *object->totals, object->is_open_or_failed);
     if (const auto* facts = facts_of(*object, now)) all.back().usage = facts->usage;
@@ -217,8 +201,6 @@ std::vector<BlockedObject> Statistics::blocked(kube::WallTime now,
       ++unnamed[{object.blockage.cause, object.blockage.reason}];
     }
   };
-  // `unwritable` has the primitives for which the writes of the operator keep failing. The loop removes those that it
-  // visits from this copy.
   std::set<kube::NamespacedName> unwritable_left = unwritable;
   for (const auto& known : objects_) {
     const auto& [name, object] = known;
@@ -241,7 +223,7 @@ std::vector<BlockedObject> Statistics::blocked(kube::WallTime now,
   return all;
 }
 
-/// Returns the plugin's description of the object, cached until its `changes_at` (0: never). Null if the plugin fails.
+/// Returns null if the plugin fails.
 const core::Facts* Statistics::facts_of(const Object& object, kube::WallTime now) const {
   auto& facts = object.facts;
   if (facts && (facts->changes_at == 0 || now.time_since_epoch().count() < facts->changes_at)) return facts.get();
@@ -265,7 +247,6 @@ bool Statistics::waits_for_closed_object(const Objects::value_type& object, kube
   });
 }
 
-/// Records the duration of all waits that end because the object has opened.
 void Statistics::count_opening(const Object& object) {
   auto* totals = totals_of(object);
   const auto opened = opened_at(kind_, *object.stored);
@@ -273,15 +254,13 @@ void Statistics::count_opening(const Object& object) {
   for (const auto since : object.gauges.waiting) totals->waited.add(*opened - since);
 }
 
-/// Counts a closed object of a kind without claims as one wait. Such an object has no other waits, so clear() removes
-/// only that one.
+/// A closed object of a kind without claims has no other waits, so clear() removes only the wait that stands for it.
 void Statistics::set_closed(Object& object, std::optional<kube::WallTime> since) {
   if (object.closed_since) object.gauges.waiting.clear();
   object.closed_since = since;
   if (since) object.gauges.waiting.insert(*since);
 }
 
-/// Returns the new value of the object's Gauges::counts_from.
 kube::WallTime Statistics::start_of_waits(const Object& object) const {
   if (!kind_.closes) return {};
   if (kube::text_at(*object.stored, "status.phase") != kind_.wait.open_phase) return kube::WallTime::max();
@@ -292,12 +271,10 @@ kube::WallTime Statistics::start_of_waits(const Object& object) const {
 }
 
 Statistics::Stage Statistics::stage_of(const core::Claim& claim) const {
-  // A claim that was granted but holds no units has used them up.
   if (core::holds(claim.status.phase)) return claim.status.held_units > 0 ? Stage::holds : Stage::ended;
   if (core::is_terminal(claim.status.phase) || claim.metadata.deleting) return Stage::ended;
   // The primitive is open for this claim, and the claim's owner waits only for another primitive.
   if (kind_.closes && claim.status.is_reserved) return Stage::announced;
-  // A claim with the intent `announce` requests nothing yet. It only displaces the claims of older work.
   return claim.spec.intent == core::Intent::announce ? Stage::announced : Stage::waits;
 }
 
@@ -315,8 +292,7 @@ void Statistics::Gauges::subtract(const TrackedClaim& claim) {
   if (claim.stage == Stage::holds) in_use -= claim.units;
 }
 
-/// Returns the claim as the sum stores it. The sum has no `counts_from` for each object, so the object's is applied
-/// here.
+/// The sum has no `counts_from` for each object, so the object's is applied here.
 Statistics::TrackedClaim Statistics::as_summed(TrackedClaim claim) {
   claim.since = claim.object->second.gauges.delay_start(claim.since);
   return claim;
@@ -334,7 +310,6 @@ void Statistics::subtract(const TrackedClaim& claim) {
   if (is_summed(object)) sum_.subtract(as_summed(claim));
 }
 
-/// Adds a change of a claim to the totals. `before` is the claim's previous state, and `claim` is its new state.
 void Statistics::count_transition(const TrackedClaim& before, const core::Claim& claim, core::PodState pod,
                                   kube::WallTime now) {
   auto* totals = totals_of(before.object->second);
@@ -344,9 +319,7 @@ void Statistics::count_transition(const TrackedClaim& before, const core::Claim&
     ++totals->grants;
     totals->waited.add(kube::Duration{claim.status.granted_time} - before.since.time_since_epoch());
   }
-  // A denial does not count if its reason is that another holder has already done the work.
   if (claim.status.phase == core::Phase::denied && !core::is_done_already(claim, kind_)) ++totals->denials;
-  // Revoked is the phase in which a Revoking claim ends when its TTL expires or its Pod ends.
   if (claim.status.phase == core::Phase::expired || claim.status.phase == core::Phase::revoked) ++totals->expiries;
   if (before.stage != Stage::holds || !core::is_terminal(claim.status.phase)) return;
   totals->held.add(now - before.since);
@@ -369,7 +342,7 @@ void Statistics::leave_sum(const Object& object) {
     sum_.waiting.erase(sum_.waiting.find(object.gauges.delay_start(since)));
 }
 
-/// Returns the totals in which this object's events are counted. Null: they are not counted.
+/// Returns null if the object's events are not counted.
 ClaimTotals* Statistics::totals_of(const Object& object) {
   if (!leading_ || !object.exists) return nullptr;
   return object.totals ? object.totals.get() : &sum_totals_;

@@ -22,7 +22,6 @@
 
 namespace konductor::engine {
 
-/// Counts durations in buckets.
 struct Histogram {
   // Manual on konductor_object_wait_seconds: The buckets of both histograms end at 0.1, 1, 3, 10, 30, 60, 90 and 120
   // seconds, at 5, 10, 20 and 30 minutes, and at 1, 2, 6 and 24 hours.
@@ -72,10 +71,10 @@ struct BlockedObject {
 /// them, so no scrape iterates over all claims. Objects beyond the limit of Prometheus series are reported as one sum.
 class Statistics {
  public:
-  /// At most `max_objects` objects get series of their own; the others are summed. `kind` must outlive this object.
+  /// `kind` must outlive this object.
   Statistics(const core::KindDeclaration& kind, std::size_t max_objects) : kind_(kind), max_objects_(max_objects) {}
 
-  /// Sets whether this process is the leader. Only the leader counts totals, so that replicas do not count twice.
+  /// Only the leader counts totals, so that replicas do not count twice.
   void lead(bool leading);
 
   /// Call this when the object is new or has changed.
