@@ -9,7 +9,7 @@
 namespace konductor::engine {
 namespace {
 
-constexpr auto buffer_time = std::chrono::minutes{1};  // a takeover needs 17 s with the default flags
+constexpr auto buffer_time = std::chrono::minutes{1};  // a takeover needs 9 s with the default flags
 constexpr std::size_t max_buffered = 4096;
 constexpr kube::Duration recording_overlap{1};  // a reader joins two recordings only if they overlap
 constexpr auto heartbeat_after_drop = std::chrono::seconds{1};
@@ -25,9 +25,6 @@ void HistoryLog::on_watch_event(bool after_gap, kube::WallTime now) {
 /// - Recording (`recording_` is set): the process leads, and logs each entry at once with the next number.
 /// - Buffering (`buffered_since_` is set): the watches are up to date, but no recording has begun.
 /// - In a gap (neither is set): the watches may have missed changes.
-///
-/// This function first ends the recording if it must, then logs or buffers the entries, then begins a recording if it
-/// can, and finally handles the heartbeat. end_recording() does nothing if no recording is in progress.
 std::string HistoryLog::advance(std::vector<HistoryEntry> entries, State state, kube::Now now) {
   std::string out;
   const auto gap_start = std::exchange(gap_start_, std::nullopt);
@@ -89,12 +86,12 @@ void HistoryLog::buffer(HistoryEntry entry) {
   }
 }
 
-/// Appends one line to `out`. `repeated`: the previous leader may have logged the entry too.
+/// `repeated` means that the previous leader may have logged the entry too.
 void HistoryLog::write(std::string& out, const HistoryEntry& entry, bool repeated, kube::WallTime now) {
   std::string fields;
   core::append_fields(fields, {.kind = kind_});
   fields += entry.fields;
-  const std::int64_t seq = recording_.empty() ? 0 : ++seq_;  // 0: the line has no number
+  const std::int64_t seq = recording_.empty() ? 0 : ++seq_;
   core::append_fields(fields, {.at = entry.at, .recording = recording_, .seq = seq, .repeated = repeated});
   out += core::history_text(entry.event, fields, now);
 }

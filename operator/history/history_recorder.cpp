@@ -4,12 +4,8 @@
 
 #include <nlohmann/json.hpp>
 
-// The first half of this file tracks claims. A claim's Stage only moves forward, from `waits` to `holds` or `consumed`,
-// and then to `ended`. A claim may skip a stage, and each move adds at most one entry. The second half tracks the
-// primitives that clients can wait for. Their WaitVerdict says whether such a wait continues, is `served` because the
-// primitive has opened, or has failed.
-//
-// The initial lists run through the same code, to learn the current state, but add no entries.
+// A claim's Stage only moves forward, from `waits` to `holds` or `consumed`, and then to `ended`. A claim may skip a
+// stage, and each move adds at most one entry.
 namespace konductor::engine {
 
 using core::HistoryEvent;
@@ -35,7 +31,7 @@ void HistoryRecorder::put(const core::Claim& claim, kube::WallTime now) {
     known.fields = std::string();  // no further entry needs them
     return;
   }
-  // A holder that is asked to leave may then delete its claim. end_deleted() reports this reason with the release.
+  // A holder that is asked to leave may then delete its claim.
   if (phase == core::Phase::revoking) known.revocation_reason = claim.status.reason;
   if (known.stage != Stage::waits) return;
   if (!known.granted) known.granted = now;
@@ -57,7 +53,7 @@ void HistoryRecorder::remove(const core::Claim& claim, kube::WallTime now) {
   claims_.erase(found);
 }
 
-/// Ends the claims that were marked as gone. After a list, the watch no longer shows their deletion.
+/// After a list, the watch no longer shows the deletion of the claims that were marked as gone.
 void HistoryRecorder::end_list() {
   std::erase_if(claims_, [this](const auto& item) {
     if (item.second.gone_at) end_deleted(item.second, *item.second.gone_at);
@@ -66,7 +62,7 @@ void HistoryRecorder::end_list() {
   claims_listed_ = true;
 }
 
-/// Copies the units, time, item and fencing token of the grant. A claim that ends without a grant has only its units.
+/// A claim that ends without a grant has only its units.
 void HistoryRecorder::read_grant(TrackedClaim& known, const core::Claim& claim) const {
   core::HistoryLine terms;
   core::add_terms(terms, claim, kind_);
@@ -95,7 +91,7 @@ void HistoryRecorder::end_deleted(const TrackedClaim& known, kube::WallTime at) 
 }
 
 void HistoryRecorder::on_primitive(const kube::ViewEvent& event, kube::WallTime now) {
-  if (!enabled_ || kind_.wait.open_phase.empty()) return;  // without an open phase, the kind never opens
+  if (!enabled_ || kind_.wait.open_phase.empty()) return;
   switch (event.kind) {
     case kube::ViewEvent::Kind::begin:
       for (auto& [uid, known] : primitives_) known.is_listed = false;
