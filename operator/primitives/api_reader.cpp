@@ -11,14 +11,6 @@
 #include <utility>
 #include <vector>
 
-// This file has two reads, which share `State::reading` and the back-off:
-// 1. get_primitive() reads the primitive. Its response proves that the primitive is absent, or that the cached
-//    primitive is at least as new as the claims that were known when the GET was sent.
-// 2. request_page() and finish_list() list the primitive's claims, and merge them into the cache. The cache is then
-//    complete for this primitive up to the rv of the list, even if the watch lags.
-//
-// The list covers all namespaces (`everywhere`) if core::may_be_held_elsewhere(): the primitive allows claims of other
-// namespaces, or has ever granted one. Otherwise the list covers only the primitive's namespace.
 namespace konductor::engine {
 namespace {
 
@@ -28,7 +20,6 @@ constexpr const char* repeated_token = "the API server sent the same continue to
 
 }  // namespace
 
-/// A result of true does not mean that the read is complete. next_write() holds back the next write until it is.
 bool ApiReader::reread_after_failure(Entry& entry, kube::Now now) {
   const auto& state = states_[entry];
   if (!state.must_reread || state.reading) return true;
@@ -92,8 +83,7 @@ void ApiReader::on_response(const SentReread& sent, const Result<kube::Response>
   }
 }
 
-/// Does not check for a free slot in the Outbox. The caller of list_claims() has done that, and each later page takes
-/// the slot of the previous page.
+/// Each page after the first takes the Outbox's slot of the previous page.
 void ApiReader::request_page(const Entry& entry, SentPage page) {
   auto& state = states_[entry];
   state.reading = true;
@@ -130,7 +120,6 @@ void ApiReader::on_response(SentPage page, const Result<kube::Response>& respons
   const auto rv = kube::parse_resource_version(kube::text_at(*list, "metadata.resourceVersion")).value_or(0);
   const auto* items = kube::find_path(*list, "items");
   if (rv == 0 || items == nullptr || !items->is_array()) return fail({Errc::protocol_violation, not_comparable, 0});
-  // take() stores the continue token for the next page.
   if (!page.list.take(*list, response->body.size())) return fail({Errc::protocol_violation, repeated_token, 0});
   for (const auto& item : *items) {
     auto claim = use_.fields.parse_claim(item, now.mono);
@@ -143,7 +132,6 @@ void ApiReader::on_response(SentPage page, const Result<kube::Response>& respons
   finish_list(entry, page, rv, on_change);
 }
 
-/// Removes the cached claims that the complete list lacks, unless they are newer than the list. Then notes its rv.
 void ApiReader::finish_list(const Entry& entry, const SentPage& page, std::uint64_t rv, const OnChange& on_change) {
   auto& state = states_[entry];
   state.list_error.clear();

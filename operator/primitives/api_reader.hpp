@@ -16,7 +16,7 @@
 namespace konductor::engine {
 
 /// Reads a primitive or its claims directly from the API server, when the watch caches ("views") may be stale, and
-/// remembers what each read has proved. At most one request is in flight for each primitive. "rv" is a resourceVersion.
+/// remembers what each read has proved. At most one request is in flight for each primitive.
 class ApiReader {
  public:
   using OnChange = std::function<void(const core::ClaimView::Change&)>;
@@ -44,13 +44,15 @@ class ApiReader {
     use_.back_off.after(states_[entry].retry, error, now);
   }
 
-  /// Reads the primitive again after a write that has failed. Returns false if that request has to wait.
+  /// Reads the primitive again after a write that has failed. Returns false if that request has to wait. A result of
+  /// true does not mean that the read is complete: next_write() holds back the next write until it is.
   bool reread_after_failure(Entry& entry, kube::Now now);
   /// Sends a GET of the primitive, unless a request is in flight. Returns false if the Outbox had no free slot.
   bool get_primitive(Entry& entry, Priority priority, kube::Now now);
   /// Returns true if a GET that was sent at `since` or later did not find the primitive. Otherwise arranges such a GET.
   bool confirm_absence(Entry& entry, kube::MonoTime since, kube::Now now);
   /// Begins a consistent list of the primitive's claims. It will contain all claims that were created before `time`.
+  /// The caller must have checked that the Outbox has a free slot.
   void list_claims(const Entry& entry, kube::WallTime time) { request_page(entry, {entry.name, time}); }
 
   void on_response(const SentReread& sent, const Result<kube::Response>& response, kube::Now now);
@@ -83,8 +85,8 @@ class ApiReader {
 
  private:
   struct State {
-    bool must_reread = false;  // the primitive must be read again
-    bool reading = false;      // a GET of the primitive, or a list of its claims, is in flight
+    bool must_reread = false;
+    bool reading = false;  // a GET of the primitive, or a list of its claims, is in flight
     kube::Retry retry;
     std::string last_error;
     std::optional<kube::MonoTime> sent_at;    // when the last GET of the primitive was sent

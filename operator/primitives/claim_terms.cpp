@@ -19,11 +19,9 @@ core::GrantTerm ClaimTerms::term_of(const core::Claim& claim, const std::optiona
 
 bool ClaimTerms::admits(const core::Claim& claim, const core::Primitive* primitive) const {
   if (!claim.crosses_namespaces()) return true;
-  // The operator writes the primitive's UID (`bound_uid`) on a claim of another namespace before it counts the claim.
   if (kind_.mode == core::Mode::counted && !claim.status.bound_uid.empty()) return true;  // already counted
   if (primitive == nullptr) return false;
   if (primitive->allowed.includes(namespaces_.labels_of(claim.metadata.name.ns))) return true;
-  // `ledger->pending` has the grants that are stored on the primitive, but perhaps not yet on their claims.
   const auto is_recorded = [&claim](const core::PendingGrant& grant) { return grant.uid == claim.metadata.uid; };
   return primitive->ledger && std::ranges::any_of(primitive->ledger->pending, is_recorded);
 }

@@ -11,7 +11,6 @@
 
 namespace konductor::engine {
 
-/// Ends and deletes claims, through the Outbox.
 class ClaimWriter {
  public:
   struct Uses {  // collaborators, which must outlive this object

@@ -10,13 +10,6 @@
 #include <fmt/format.h>
 #include <utility>
 
-// Besides the call of the plugin in decide_at(), this file has four mechanisms:
-// 1. Pacing. cooldown_end() is the latest of three times: the primitive's pause after a decision on many claims, its
-//    slice of the namespace's rate limit (reserve_time()), and a short pause of all primitives after a hang.
-// 2. Failures. accept() reports a failed call. A *quarantine* stops the decisions until the primitive's spec changes.
-// 3. Dependencies. A *plan* is the plugin's answer, and its *dependencies* are other objects that the plugin asks to
-//    see. ObservedView (`use_.observed`) caches these objects, and follow_plan() tells it which are needed.
-// 4. The standby, which is a replica that does not lead; see observe_as_standby().
 namespace konductor::engine {
 namespace {
 
@@ -85,7 +78,6 @@ UnknownFields::Findings Decider::check_fields(Entry& entry, const core::Ledger* 
 Result<core::Decision> Decider::decide_at(kube::WallTime time, const Entry& entry, const PolicyInput& policy_input,
                                           kube::Now now) const {
   const auto observed = use_.observed.shown_to(entry.name, time);
-  // Each grant needs space in the ledger, which holds at most `batch` grants that are not yet written on their claims.
   const auto max_grants =
       policy_input.withholds_grants ? 0 : core::free_slots_in(policy_input.ledger, use_.settings.batch);
   const bool is_fair = entry.primitive->takes_turns && use_.kind.offers_fairness();  // namespaces take turns
@@ -94,10 +86,8 @@ Result<core::Decision> Decider::decide_at(kube::WallTime time, const Entry& entr
   const auto may_be_served = [&](const core::KnownClaim& known) {
     return !known.is_ending() && policy_input.is_eligible(known.claim) && !use_.fields.hides(known.claim);
   };
-  // Returns when a holder's TTL expires, in microseconds by the server's clock. Other claims have no deadline (0).
   const auto end_of_ttl = [&](const core::KnownClaim& known) -> std::int64_t {
     if (!core::holds(known.claim.status.phase)) return 0;
-    // `seen.stamp` is when the operator last saw the TTL restart, for example by a renewal.
     const auto remaining = known.notes.seen.stamp + use_.terms.term_of(known.claim, entry.primitive).ttl - now.mono;
     return (now.server + remaining).time_since_epoch().count();
   };
@@ -115,12 +105,10 @@ Result<core::Decision> Decider::decide_at(kube::WallTime time, const Entry& entr
                                   .deadline = end_of_ttl};
   // Some plugins need only the first waiting claims. That shortcut relies on the cache's order, which fairness changes.
   auto decision = use_.kind.sees_first && !is_fair ? core::decide_on_first(input, use_.claims) : core::decide(input);
-  // If the plugin's stored state has a time in the future, the plugin's clock stands still. A condition then says so.
   if (decision) core::explain_future_state(decision->plan, use_.kind, *entry.primitive, now.server);
   return decision;
 }
 
-/// Uses up the primitive's time slice. Errc::timeout means that the plugin has hung.
 void Decider::note_decision(const Entry& entry, const Result<core::Decision>& decision, kube::MonoTime now) {
   states_[entry].time_slice.reset();
   // Two hangs in one round would keep the operator from renewing its leader lock.
@@ -185,8 +173,8 @@ bool Decider::follow_plan(Entry& entry, const core::Decision& decision, kube::No
   return true;
 }
 
-/// Returns whether the plan may be carried out. It may not if the plugin has decided without objects that it asks for,
-/// unless the wait for these objects has timed out (pending_dependencies.hpp).
+/// The plan may not be carried out if the plugin has decided without objects that it asks for, unless the wait for
+/// these objects has timed out.
 bool Decider::watch_dependencies(Entry& entry, const std::vector<core::Dependency>& dependencies, kube::Now now) {
   auto& observed = use_.observed;
   const bool changed = observed.want(entry.name, dependencies);
@@ -206,7 +194,6 @@ bool Decider::watch_dependencies(Entry& entry, const std::vector<core::Dependenc
   return next == core::PendingDependencies::Next::carry_out;
 }
 
-/// Drops the primitive's dependencies, and returns its unused time slice to the namespace.
 void Decider::stop_observing(const Entry& entry) {
   use_.observed.forget(entry.name);
   use_.primitives.enqueue_changed(use_.observed.take_moved());
@@ -226,7 +213,7 @@ void Decider::on_primitive_gone(const Entry& entry) {
 void Decider::observe_as_standby(const std::function<Result<core::Decision>(const Entry&)>& preview, kube::Now now) {
   const auto& kind = use_.kind;
   auto& observed = use_.observed;
-  if (kind.mode != core::Mode::observed && kind.observes.empty()) return;  // the kind has no dependencies
+  if (kind.mode != core::Mode::observed && kind.observes.empty()) return;
   if (now.mono >= takeover_.noted + takeover_time) {
     observed.forget_gone(takeover_.moment);
     takeover_ = {observed.moment(), now.mono};

@@ -22,8 +22,8 @@
 namespace konductor::engine {
 
 /// Calls the plugin for decisions, and does the work around each call: rate limits, quarantine after a crash, watches
-/// of the objects that a decision depends on, and requeues. `ledger` is the primitive's log of grants, or null if the
-/// kind has none. The order is obstacles_of(), check_fields(), decide_at(), accept(), follow_plan().
+/// of the objects that a decision depends on, and requeues. `ledger` is null if the kind has none. The order is
+/// obstacles_of(), check_fields(), decide_at(), accept(), follow_plan().
 class Decider {
  public:
   /// What a ServingPolicy adds to the input of a decision.
@@ -79,7 +79,8 @@ class Decider {
   void forget(const kube::NamespacedName& primitive) { states_.forget(primitive); }
 
   [[nodiscard]] Counts counts(const Entry& entry) const { return states_[entry].counts; }
-  /// Returns whether the plugin has crashed, hung or broken its contract on this generation of the primitive.
+  /// Returns whether the plugin has crashed, hung or broken its contract on this generation of the primitive. Such a
+  /// quarantine stops the decisions until the primitive's spec changes.
   [[nodiscard]] bool is_quarantined(const Entry& entry) const;
 
  private:

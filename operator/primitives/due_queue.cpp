@@ -19,8 +19,6 @@ void DueQueue::add(core::KnownClaim& known, kube::MonoTime at) {
 void DueQueue::defer(core::KnownClaim& known, Priority priority) {
   if (known.notes.deferred) return;
   known.notes.deferred = true;
-  // `over`: the claim's TTL or Pod has ended it. `participant.found`: the identity under which the claim is counted is
-  // known, and only has to be written.
   const bool is_urgent = core::holds(known.claim.status.phase) || known.notes.over || known.notes.participant.found;
   const std::string& key = known.claim.metadata.key;
   if (priority == Priority::cleanup) {
@@ -59,17 +57,15 @@ core::KnownClaim* DueQueue::take_due(core::ClaimView& claims, kube::MonoTime now
   if (!is_due(now)) return nullptr;
   auto* known = claims.known(deadlines_.top().second);
   deadlines_.pop();
-  known->notes.due = kube::MonoTime::max();  // no deadline
+  known->notes.due = kube::MonoTime::max();
   return known;
 }
 
 std::optional<Priority> DueQueue::next_deferred() const {
-  // Both queues send with Priority::end. `urgent_` only comes first in take_deferred().
   if (!urgent_.empty() || !ends_.empty()) return Priority::end;
   return cleanups_.empty() ? std::nullopt : std::optional(Priority::cleanup);
 }
 
-/// next_deferred() must have returned a priority, so one of the three queues is not empty.
 core::KnownClaim* DueQueue::take_deferred(core::ClaimView& claims) {
   auto* keys = &urgent_;
   if (keys->empty()) keys = &ends_;

@@ -40,7 +40,8 @@ class DueQueue {
   core::KnownClaim* take_due(core::ClaimView& claims, kube::MonoTime now);
   /// Returns the priority of the request that the next deferred claim needs. Nullopt: no claim is deferred.
   [[nodiscard]] std::optional<Priority> next_deferred() const;
-  /// Removes the next deferred claim and returns it. Null: it is gone, or no longer deferred.
+  /// Removes the next deferred claim and returns it. Null: it is gone, or no longer deferred. next_deferred() must have
+  /// returned a priority.
   core::KnownClaim* take_deferred(core::ClaimView& claims);
 
   /// Drops stale deadlines that have passed. After that, is_due() is exact.

@@ -34,8 +34,6 @@ void Entry::wait_for_slot(Priority priority, kube::MonoTime at) {
   requeue_at(at);
 }
 
-/// An Attempt of the Outbox fails in one of two ways. `not_before`: this claim must wait until `attempt.at`, for
-/// example in a back-off. `no_free_slot`: too many requests are in flight.
 void Entry::requeue_if_unsent(core::KnownClaim& known, const Attempt& attempt) {
   if (attempt.result == Attempt::Result::not_before) due.add(known, attempt.at);
   if (attempt.result == Attempt::Result::no_free_slot) wait_for_slot(attempt.priority, attempt.at);
@@ -62,7 +60,6 @@ bool Entry::begin_reconcile(const core::ClaimView& claims, const Outbox& outbox,
   const bool can_send = deferred_ && outbox.has_free_slot(*deferred_);
   const bool needs_reconcile = enqueued_ || now >= requeue_at_ || can_send || due.is_due(now);
   if (!needs_reconcile) return false;
-  // A deadline is stale if its claim is gone or has got another deadline.
   // Stale deadlines stay until they have passed, which can take a whole TTL. If there are too many, rebuild the queue.
   constexpr std::size_t spare_deadlines = 1000;
   if (due.size() > 2 * claims.of(name).size() + spare_deadlines) due.add_all();

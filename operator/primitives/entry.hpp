@@ -21,7 +21,7 @@ class Entry {
  public:
   explicit Entry(const kube::NamespacedName& key) : name(key), due(key) {}
 
-  /// Reconciles the primitive in the next round, that is, in the next KindMachine::work().
+  /// Reconciles the primitive in the next round.
   void enqueue() noexcept { enqueued_ = true; }
   /// Like enqueue(), and makes this claim due.
   void enqueue_claim(core::KnownClaim& known, kube::MonoTime now);
@@ -55,9 +55,7 @@ class Entry {
   [[nodiscard]] std::optional<Priority> deferred() const noexcept { return deferred_; }
   /// Returns the time before which no decision is made.
   [[nodiscard]] kube::MonoTime cooldown_end() const noexcept { return cooldown_end_; }
-  /// Returns how often on_input_change() was called.
   [[nodiscard]] std::uint64_t input_changes() const noexcept { return input_changes_; }
-  /// Returns whether the primitive exists and is not being deleted.
   [[nodiscard]] bool is_live() const noexcept { return primitive && !primitive->deleting; }
 
   const kube::NamespacedName name;
@@ -87,7 +85,6 @@ class PerPrimitive {
     const auto found = states_.find(entry.name);
     return found == states_.end() ? none : found->second;
   }
-  /// Call this when the Entry is dropped.
   void forget(const kube::NamespacedName& primitive) { states_.erase(primitive); }
 
  private:

@@ -8,7 +8,7 @@ namespace {
 constexpr std::size_t max_remembered_events = 64;
 constexpr std::size_t max_namespaces = 1000;
 
-/// Returns a warning for a Pod that still runs after its claim has expired: another holder may now work beside it.
+/// Warns a Pod that still runs after its claim has expired, because another holder may now work beside it.
 core::Announcement event_for_running_pod(const core::KindDeclaration& kind, const core::Claim& claim,
                                          const core::PhaseChange& ending) {
   const auto name = claim.crosses_namespaces() ? kube::to_string(claim.spec.primitive) : claim.spec.primitive.name;
@@ -34,8 +34,6 @@ core::EventSubject subject_of(const core::KindDeclaration& kind, const core::Cla
 std::vector<core::Announcement> events_for_end(const core::KindDeclaration& kind, const core::Primitive* primitive,
                                                const core::Claim& claim, const core::PhaseChange& ending,
                                                core::PodState pod) {
-  // `done_already` denies a claim because another holder has done its work. `not_now` denies a claim with `wait:
-  // false`.
   const bool is_done =
       ending.phase == core::Phase::finished || (kind.holders_report && ending.reason == core::done_already);
   if (ending.reason == core::not_now || is_done) return {};
@@ -55,7 +53,6 @@ std::vector<core::Announcement> events_for_end(const core::KindDeclaration& kind
 
 void EventRecorder::publish(const std::vector<core::Announcement>& events, kube::Now now) {
   for (const auto& event : events) {
-    // next() only asks the rate limiter. The total rate is charged below, once the namespace's rate allows the Event.
     if (!outbox_.has_free_slot(Priority::best_effort) || total_.next(now.mono) > now.mono) return;
     if (by_namespace_.size() > max_namespaces) by_namespace_.clear();  // bounds the memory
     auto& pacer = by_namespace_.try_emplace(event.subject.name.ns, /*per_second=*/2, /*burst=*/50).first->second;

@@ -15,9 +15,6 @@ std::pair<std::string, std::string> name_and_uid_of_pod(const core::Claim& claim
 
 }  // namespace
 
-/// `claim` can matter in two ways. If it has expired and its Pod still runs, it gets a record. If it holds, it may
-/// replace the expired claims of its Pod. A claim has expired *by default* if neither it nor its primitive asked for
-/// `lifetime: TTL`.
 void ExpiredHolders::update(Entry& entry, const core::Claim& claim, kube::MonoTime now) {
   const std::string& uid = claim.metadata.uid;
   const auto lifetime = entry.primitive ? entry.primitive->lifetime : core::ClaimLifetime::unspecified;
@@ -33,7 +30,7 @@ void ExpiredHolders::update(Entry& entry, const core::Claim& claim, kube::MonoTi
   if (!is_new) return;
   auto& of_pod = pods_[entry.name][pod];
   of_pod.insert(uid);
-  if (of_pod.size() > 1) return;  // the search below runs only for the Pod's first record
+  if (of_pod.size() > 1) return;
   // A new leader may have reconciled the Pod's later claim first.
   for (const auto* other : use_.claims.of_pod(claim.spec.pod_uid))
     if (other->claim.spec.primitive == entry.name) drop_replaced(entry, other->claim, now);
@@ -49,8 +46,6 @@ void ExpiredHolders::drop_replaced(Entry& entry, const core::Claim& held, kube::
   const std::vector<std::string> uids(pod->second.begin(), pod->second.end());  // drop() changes the set
   for (const std::string& uid : uids) {
     auto* expired = use_.claims.known(records_.at(uid).claim_key, uid);
-    // `held` replaces only a claim that was granted at least one TTL before `held` was requested. An earlier request is
-    // for other work of the same Pod.
     if (expired == nullptr || !core::is_acquired_again(expired->claim, held, use_.kind)) continue;
     replaced_.insert(uid);
     drop(uid);

@@ -22,12 +22,11 @@ struct Outgoing {
   kube::Request request;
 };
 
-/// A write of a primitive's status.
 struct SentStatusWrite {
   kube::NamespacedName primitive;
   std::string primitive_uid;
-  std::string resource_version;              // version of the primitive that the write was based on
-  std::optional<core::Ledger> ledger;        // the primitive's log of grants, if the write has it
+  std::string resource_version;  // version of the primitive that the write was based on
+  std::optional<core::Ledger> ledger;
   bool covered = false;                      // the write is from a decision whose cache showed all earlier grants
   std::uint64_t observed_at = 0;             // the counter ObservedView::moment() at the decision
   std::size_t grants = 0;                    // number of new grants

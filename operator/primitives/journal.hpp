@@ -17,7 +17,7 @@ struct KindLogLine {
   std::string text;
 };
 
-/// The metrics of a whole kind. operator/program/metrics.cpp has the help text of each.
+/// The metrics of a whole kind.
 struct KindCounters {
   std::uint64_t decisions = 0, records = 0, grants = 0, denials = 0, expiries = 0, conflicts = 0, failed_writes = 0;
   std::uint64_t failed_events = 0, throttled = 0;
@@ -27,7 +27,6 @@ struct KindCounters {
   bool quarantined = false, withholds_grants = false;
 };
 
-/// Collects the log lines and the counters of a KindMachine.
 class Journal {
  public:
   using Level = KindLogLine::Level;
@@ -39,7 +38,6 @@ class Journal {
     constexpr std::size_t max_lines = 1000;  // limit between two calls of take(); more lines would say the same
     if (lines_.size() < max_lines) lines_.push_back({level, kind_ + ": " + std::move(text)});
   }
-  /// Returns the lines since the last call.
   std::vector<KindLogLine> take() { return std::exchange(lines_, {}); }
 
   KindCounters counters;
@@ -60,7 +58,7 @@ class BackOff {
     retry.fail(error, pauses_, now.mono);
     journal_.log(Journal::Level::warning, error.detail);
   }
-  [[nodiscard]] kube::Duration first() const noexcept { return pauses_.first; }  // the pause after a first failure
+  [[nodiscard]] kube::Duration first() const noexcept { return pauses_.first; }
   [[nodiscard]] kube::Duration max_delay() const noexcept { return pauses_.max; }
 
  private:

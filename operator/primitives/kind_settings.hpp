@@ -12,7 +12,6 @@
 
 namespace konductor::engine {
 
-/// The limits and intervals of a KindMachine.
 struct KindSettings {
   std::string component = "konductor";  // source of the Events
   std::uint32_t batch = 128;            // max. grants per status write; below the 1000 tokens per version

@@ -2,8 +2,7 @@
 
 namespace konductor::engine {
 
-/// Everything that can block the next decision on a primitive. The ledger is a log in the primitive's status: a grant
-/// stays there until its claim shows it. Its `seen` is the resourceVersion that the view (cache) of claims must reach.
+/// Everything that can block the next decision on a primitive.
 struct Obstacles {
   bool cooling_down = false;       // a rate limit delays the next decision
   bool no_free_slot = false;       // the Outbox cannot take another request
@@ -25,7 +24,7 @@ enum class Step {
   wait_for_slot,
   report_quarantine,
   report_unreadable_ledger,
-  store_ledger,  // write the ledger without new grants
+  store_ledger,
   report_dropped_ledger,
   report_no_tokens,
   refresh_view,

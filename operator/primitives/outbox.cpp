@@ -5,11 +5,6 @@
 
 #include <algorithm>
 
-// has_free_slot() holds the limits, and send() and finish_request() keep the counters for them. A kind *grants* if its
-// mode is core::Mode::granted. The other kinds only count their claims, or have none.
-//
-// try_write() and try_remove() allow one request for each claim at a time: write() sets the claim's `notes.busy`, and
-// next_request() then returns max() until KindMachine has handled the response.
 namespace konductor::engine {
 namespace {
 
@@ -17,7 +12,6 @@ constexpr std::size_t max_events_in_flight = 8;
 constexpr int too_many_requests = 429;
 constexpr auto max_pause = std::chrono::seconds{2};
 
-/// Returns whether the request counts towards the limit of Priority::end.
 bool counts_as_end(const InFlight& context) {
   if (const auto* write = std::get_if<SentClaimWrite>(&context)) return write->ends;
   return std::holds_alternative<SentPodLookup>(context) || std::holds_alternative<SentParticipantLookup>(context) ||
@@ -77,7 +71,6 @@ bool Outbox::has_free_slot(Priority priority) const noexcept {
     case Priority::grant: return busy < parallel_;
     case Priority::end: return busy < parallel_ && ends_ < max_ends;
     case Priority::cleanup: return busy < half;
-    // Only Events check the pause here. For the other requests, KindMachine::work() reconciles nothing during it.
     case Priority::best_effort: return events_ < max_events_in_flight && in_flight_.size() < half && !paused_until_;
   }
   return false;
@@ -109,17 +102,13 @@ Attempt Outbox::try_remove(core::KnownClaim& known, const std::function<kube::Re
   return {};
 }
 
-/// Three flags describe the request:
-/// - `removes`: it deletes the claim instead of writing its status.
-/// - `write.ending`: it ends the claim, by a status or by a delete. The claim counts as ending while it is in flight.
-/// - `uses_end_slot`: it counts towards the limit of Priority::end, whether or not it ends the claim.
 void Outbox::write(core::KnownClaim& known, bool removes, ClaimWrite write) {
   const core::Claim& claim = known.claim;
   known.notes.busy = true;
   known.notes.ending = write.ending;
-  // The limit also covers a write on a holder, such as a request to leave. In a kind without grants it covers every
-  // write of a claim, to leave slots for the write of the primitive. A delete is exempt, because try_remove() has
-  // already applied the stricter limit of Priority::cleanup.
+  // The limit of Priority::end also covers a write on a holder, such as a request to leave. In a kind without grants it
+  // covers every write of a claim, to leave slots for the write of the primitive. A delete is exempt, because
+  // try_remove() has already applied the stricter limit of Priority::cleanup.
   const bool uses_end_slot =
       !removes && (write.ending || core::holds(claim.status.phase) || mode_ != core::Mode::granted);
   send(SentClaimWrite{.primitive = claim.spec.primitive,

@@ -39,12 +39,10 @@ struct Attempt {
 /// response arrives. The Outbox never retries: the caller does, as the Attempt says.
 class Outbox {
  public:
-  /// A request, and the context for handling its response.
   struct Draft {
     InFlight context;
     kube::Request request;
   };
-  /// A write of a claim's status.
   struct ClaimWrite {
     kube::Request request;
     bool ending = false;                            // the write ends the claim
@@ -54,8 +52,8 @@ class Outbox {
   /// `parallel` is the number of slots.
   Outbox(std::uint32_t parallel, core::Mode mode);
 
-  /// KindMachine::work() calls this in each round. While `ends_first_until` is set, requests that end claims may take
-  /// all slots. The Outbox never compares it with `now`: the caller passes nullopt once that time has come.
+  /// Call this in each round. While `ends_first_until` is set, requests that end claims may take all slots. The Outbox
+  /// never compares it with `now`: the caller passes nullopt once that time has come.
   void begin_round(kube::MonoTime now, std::optional<kube::MonoTime> ends_first_until);
   /// Returns the requests to send now.
   std::vector<Outgoing> take() { return std::exchange(out_, {}); }
@@ -99,9 +97,9 @@ class Outbox {
   std::vector<Outgoing> out_;
   std::map<std::uint64_t, InFlight> in_flight_;
   std::uint64_t next_id_ = 1;
-  std::size_t ends_ = 0;                            // requests in flight that count towards the limit of Priority::end
-  std::size_t events_ = 0;                          // Events in flight
-  std::optional<kube::MonoTime> ends_first_until_;  // see begin_round(); the time serves only more_slots_at()
+  std::size_t ends_ = 0;    // requests in flight that count towards the limit of Priority::end
+  std::size_t events_ = 0;  // Events in flight
+  std::optional<kube::MonoTime> ends_first_until_;
   std::optional<kube::MonoTime> paused_until_;
   std::uint64_t throttled_ = 0;
   ForbiddenTracker forbidden_writes_;

@@ -10,12 +10,8 @@
 #include <algorithm>
 #include <utility>
 
-// The watch shows a list as `begin`, one `apply` for each primitive, and `synced`. Responses to the operator's own
-// requests also arrive through put(), so states can arrive out of order. The higher resourceVersion ("rv") wins, and
-// `Entry::gone_uid` keeps a late response from restoring a deleted primitive.
-//
-// An entry is scheduled in one of three ways. ReconcileQueue::touch() only makes the next round check its schedule.
-// Entry::enqueue() requests a reconcile. Entry::resync() also makes all claims of the primitive due.
+// Responses to the operator's own requests also arrive through put(), so states can arrive out of order. The higher
+// resourceVersion ("rv") wins, and `Entry::gone_uid` keeps a late response from restoring a deleted primitive.
 namespace konductor::engine {
 namespace {
 
@@ -28,7 +24,7 @@ std::shared_ptr<const json> trimmed(const json& object, const core::KindDeclarat
        {"spec", "status", "metadata.name", "metadata.namespace", "metadata.uid", "metadata.resourceVersion",
         "metadata.generation", "metadata.creationTimestamp", "metadata.deletionTimestamp"})
     if (const json* value = kube::find_path(object, path)) kube::set_path(result, path, *value);
-  // Konductor creates some primitives for a single Job. Keep the owner and the annotation by which they are recognized.
+  // Keep the owner and the annotation by which such a primitive is recognized.
   if (core::is_made_for_job(kind, object)) {
     result["metadata"]["ownerReferences"].push_back(*kube::find_path(object, "metadata.ownerReferences[0]"));
     // is_made_for_job() checks only that this annotation is not empty, so a placeholder replaces its value.
@@ -132,7 +128,6 @@ void PrimitiveView::resync_namespace(const std::string& ns) {
 std::vector<kube::NamespacedName> PrimitiveView::drop_unused(const std::function<bool(const Entry&)>& has_request) {
   std::vector<kube::NamespacedName> dropped;
   std::erase_if(maybe_unused_, [&](const kube::NamespacedName& name) {
-    // Returning true removes the name from `maybe_unused_`: the entry has a primitive again, or is dropped.
     Entry& known = entries_.at(name);
     if (known.primitive) return true;
     if (has_request(known) || !use_.claims.of(name).empty()) return false;

@@ -31,14 +31,11 @@ class PrimitiveView {
   };
   explicit PrimitiveView(const Uses& uses) : use_(uses) {}
 
-  /// Takes an event of the watch of primitives.
   void on_event(const kube::ViewEvent& event);
   /// Takes a primitive from the watch or a response, unless the view has a newer state or knows that it is gone.
   void put(const std::shared_ptr<const nlohmann::json>& object);
-  /// Call this when the primitive of this entry no longer exists.
   void mark_gone(Entry& entry);
 
-  /// Returns true once all primitives were listed.
   [[nodiscard]] bool is_synced() const noexcept { return synced_; }
 
   /// Returns the entry of this name, and creates it if necessary. The next round checks whether it needs a reconcile.

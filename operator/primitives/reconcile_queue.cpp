@@ -2,13 +2,7 @@
 
 #include <algorithm>
 
-// An Entry holds its own schedule. This queue only indexes the schedules, so that a round need not look at each entry:
-// - `touched_` has the entries whose schedule may have changed.
-// - `deadlines_` has the other entries, by the time of their next reconcile or of their stall timer.
-// - `waiting_` has the entries whose request found no free slot in the Outbox. Entry::deferred() is its priority.
-// - `awaiting_view_` has the entries that wait until the cache of claims has advanced.
-//
-// reindex() updates all four after each visit.
+// An Entry holds its own schedule. This queue only indexes the schedules, so that a round need not look at each entry.
 namespace konductor::engine {
 namespace {
 
@@ -52,7 +46,7 @@ void ReconcileQueue::stop_waiting(const Entry& entry, Position& position) {
   position.waiting.reset();
 }
 
-/// Updates the indexes after a visit of the entry. An entry that still waits for a slot keeps its ticket.
+/// An entry that still waits for a slot keeps its ticket.
 void ReconcileQueue::reindex(Entry& entry) {
   Position& position = positions_[&entry];
   touched_.erase(&entry);
@@ -70,7 +64,6 @@ void ReconcileQueue::reindex(Entry& entry) {
 
 /// Removes the next entry that has a free slot, or returns null. Tickets above `last_ticket` wait for the next round.
 Entry* ReconcileQueue::take_waiting(const Outbox& outbox, std::uint64_t last_ticket) {
-  // Priority::grant is the highest priority. If it has no free slot, no other priority has one.
   if (!outbox.has_free_slot(Priority::grant)) return nullptr;
   // Visit each namespace once, beginning after the namespace that got the last slot.
   auto ns = waiting_.upper_bound(last_namespace_);

@@ -49,7 +49,7 @@ class ReconcileQueue {
   Entry* take_waiting(const Outbox& outbox, std::uint64_t last_ticket);
 
   std::unordered_map<const Entry*, Position> positions_;
-  Entries touched_;      // the next round visits them
+  Entries touched_;      // the entries whose schedule may have changed
   Deadlines deadlines_;  // of the entries that are not touched
   Entries awaiting_view_;
   std::map<std::string, Waiting> waiting_;  // by namespace

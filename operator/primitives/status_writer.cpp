@@ -15,9 +15,6 @@
 #include <fmt/ranges.h>
 #include <utility>
 
-// record(), store_ledger() and report_not_ready() build a Content. write() compares it with the stored status, and
-// decides when to write. send() sends the request, and on_response() checks what the API server has stored.
-//
 // A change has one of three urgencies:
 // - A *required* change is sent at once: grants, a new state of the plugin, or a ledger that is not stored yet.
 // - An *important* change, such as a new phase or condition, is limited by `important_pacer`.
@@ -27,9 +24,6 @@
 // - The server refuses the plugin's fields (`refused`). Writes then leave out these fields, so that grants continue.
 // - The server drops the ledger (`dropped_ledger_uid`). Nothing is granted until a write shows that it is stored.
 // - The server accepts a write, but stores nothing. Writes that are not required then pause until `quiet_until`.
-//
-// `entry.stall` is a timer that reports a primitive without decisions. It is stopped here as soon as the stored status
-// shows a decision, or why there is none. A *hot loop* is a series of writes in which each write causes the next.
 namespace konductor::engine {
 namespace {
 
@@ -38,7 +32,6 @@ using nlohmann::json;
 constexpr auto refused_retry_delay = std::chrono::seconds{30};  // pause before a refused status is sent again
 constexpr auto min_retry_delay = std::chrono::milliseconds{5};
 
-/// Adds a condition, and removes the earlier one of the same type.
 void set_condition(std::vector<core::PlanCondition>& conditions, core::PlanCondition condition) {
   std::erase_if(conditions, [&](const auto& other) { return other.type == condition.type; });
   conditions.push_back(std::move(condition));
@@ -56,7 +49,6 @@ bool may_be_about_fields(const Error& error) {
   return error.code == Errc::invalid && !kube::is_about_field(error, "status.ledger");
 }
 
-/// Returns the warning about a hot loop, with the fields that the last write changes.
 std::string hot_loop_message(const kube::NamespacedName& primitive, const json& changed, bool changes_state) {
   std::vector<std::string> fields;
   if (changes_state) fields.emplace_back("status.state");
@@ -94,12 +86,12 @@ bool StatusWriter::record(Entry& entry, const core::Ledger* ledger, const core::
   if (!is_required && std::ranges::count(decision.plan.verdicts, core::VerdictKind::finish, &core::Verdict::kind) > 0)
     use_.event_recorder.publish_new(states_[entry].published_events, subject_of(use_.kind, primitive),
                                     content.shown.events, now);
-  const auto& refused = states_[entry].refused;  // the server refuses the plugin's fields, so write without them
+  const auto& refused = states_[entry].refused;
   if (refused && (is_required || now.mono < refused->try_again)) {
     core::leave_out_fields(content.shown, *refused);
     entry.requeue_at(std::max(refused->try_again, now.mono + min_retry_delay));
   } else {
-    core::retract_refusal(content.shown, primitive);  // the write has the fields, so StatusStored=False is cleared
+    core::retract_refusal(content.shown, primitive);
   }
   core::show_problem(content.shown, use_.kind, primitive);  // may set status.notReady, so it needs all conditions
   write(entry, ledger, content, now);
@@ -161,7 +153,6 @@ core::ShownStatus StatusWriter::status_of(const Entry& entry, const core::Decisi
   return shown;
 }
 
-/// Sends the status if it differs from the stored one. Grants, state and a new ledger go at once; the rest is paced.
 void StatusWriter::write(Entry& entry, const core::Ledger* ledger, const Content& content, kube::Now now) {
   const auto& primitive = *entry.primitive;
   auto& status = states_[entry];
@@ -170,7 +161,7 @@ void StatusWriter::write(Entry& entry, const core::Ledger* ledger, const Content
   const bool is_required =
       content.grants > 0 || content.state || first_ledger || status.dropped_ledger_uid == primitive.uid;
   if (diff.empty()) status.unwritten_since.reset();
-  if (!is_required && diff.empty()) {  // nothing to write
+  if (!is_required && diff.empty()) {
     // No write is needed, so a missing permission no longer matters.
     status.forbidden.clear();
     status.hot_loop.end();
@@ -179,7 +170,6 @@ void StatusWriter::write(Entry& entry, const core::Ledger* ledger, const Content
     if (content.covered && observed.forget_seen(entry.name, observed.moment())) entry.enqueue();
     return;
   }
-  // Wait until this change may be written, and for a free slot.
   if (!is_required && status.quiet_until && now.mono < *status.quiet_until)
     return entry.requeue_at(*status.quiet_until);
   if (!status.unwritten_since) status.unwritten_since = now.mono;
@@ -187,7 +177,6 @@ void StatusWriter::write(Entry& entry, const core::Ledger* ledger, const Content
   if (!is_required && now.mono < at) return entry.requeue_at(at);
   if (!use_.outbox.has_free_slot(Priority::grant))
     return entry.wait_for_slot(Priority::grant, use_.outbox.more_slots_at());
-  // The write is sent now. Update the pacing, and check for a hot loop.
   status.last_write = now.mono;
   status.unwritten_since.reset();
   if (!is_required && diff.is_important) status.important_pacer.reserve(now.mono);
@@ -200,8 +189,7 @@ void StatusWriter::write(Entry& entry, const core::Ledger* ledger, const Content
   send(entry, ledger, content, diff);
 }
 
-/// Returns when a minor change may be written: one that affects neither the phase nor a condition. A kind that counts
-/// its claims also waits for a pause between new claims, but for at most `max_intervals`.
+/// A kind that counts its claims also waits for a pause between new claims, but for at most `max_intervals`.
 kube::MonoTime StatusWriter::next_minor_write(const Entry& entry) const {
   constexpr int max_intervals = 4;
   const auto interval = use_.settings.status_interval;
@@ -253,17 +241,16 @@ std::shared_ptr<const json> StatusWriter::on_response(Entry& entry, const SentSt
   }
   status.forbidden.clear();
   if (sent.with_fields) status.refused.reset();
-  // Check that the server has stored the ledger as it was sent.
   const auto stored = core::parse_ledger(*object);
   if (sent.ledger && (!stored || *stored != sent.ledger)) {
-    // The CRD's schema drops the ledger, so limits could be exceeded. Nothing is granted until the schema is fixed.
+    // The CRD's schema drops the ledger, so limits could be exceeded.
     status.dropped_ledger_uid = sent.primitive_uid;
     status.store_again = retry_at;
     status.own_ledger.reset();
     use_.journal.log(Journal::Level::error, name + ": " + core::ledger_not_stored());
     return std::make_shared<const json>(*object);
   }
-  // The decision is stored. So the last states of the deleted objects that it saw can go, and its Events are published.
+  // The decision is stored, so the last states of the deleted objects that it saw can go.
   if (sent.covered) use_.observed.forget_seen(entry.name, sent.observed_at);
   use_.event_recorder.publish(sent.announce, now);
   if (entry.primitive) {

@@ -28,8 +28,8 @@ struct NotReadyCause {
   std::string message;
 };
 
-/// Writes the status of primitives. It has three parts: the ledger (the log of grants; null for kinds without grants),
-/// the plugin's state, and the fields and conditions for users (ShownStatus). Only the last part may be delayed.
+/// Writes the status of primitives. It has three parts: the ledger (null for kinds without grants), the plugin's state,
+/// and the fields and conditions for users (ShownStatus). Only the last part may be delayed.
 class StatusWriter {
  public:
   struct Uses {  // collaborators, which must outlive this object
@@ -79,7 +79,7 @@ class StatusWriter {
 
  private:
   struct State {
-    bool writing = false;  // a write is in flight
+    bool writing = false;
     std::optional<kube::MonoTime> last_write;
     std::optional<kube::MonoTime> unwritten_since;               // since when a change waits to be written
     kube::Pacer important_pacer{/*per_second=*/1, /*burst=*/5};  // for changes of the phase or a condition
@@ -94,7 +94,6 @@ class StatusWriter {
     HotLoopDetector hot_loop;
     std::uint64_t input_changes = 0;  // Entry::input_changes() as `hot_loop` knows it
   };
-  /// The content of one write.
   struct Content {
     core::ShownStatus shown;
     std::optional<core::NewState> state = {};

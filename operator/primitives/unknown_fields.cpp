@@ -26,10 +26,10 @@ constexpr kube::Duration max_schema_wait = std::chrono::seconds{5};
 }  // namespace
 
 const core::SpecSchemas& UnknownFields::schemas_for(const Id& id) const {
-  return id.second.empty() ? schemas_.primitive : schemas_.claim;  // no claim UID: the primitive itself
+  return id.second.empty() ? schemas_.primitive : schemas_.claim;
 }
 
-/// Adds, updates or removes the suspect for this object. A state that is older than the known one is ignored.
+/// A state that is older than the known one is ignored.
 void UnknownFields::check(const Id& id, const nlohmann::json& object, Suspect candidate) {
   if (const auto* spec = kube::find_field(object, "spec")) {
     candidate.field = core::first_unknown(*spec, schemas_for(id), core::CrdRead::before_object);
@@ -90,12 +90,11 @@ UnknownFields::Findings UnknownFields::findings_for(Entry& entry,
                                                     const std::function<Role(const core::Claim&)>& role_of,
                                                     kube::MonoTime now) {
   const Id primitive_id{entry.name, {}};
-  // Claims are checked in parse_claim(). The primitive is checked here, whenever its spec has changed.
   if (auto& checked = checked_specs_[entry]; checked != entry.primitive->spec) {
     checked = entry.primitive->spec;
     check(primitive_id, *entry.primitive->object, {/*claim_key=*/{}, /*rv=*/0, /*since=*/now});
   }
-  // Visit the suspects of this primitive. The primitive itself comes first, because its Id has an empty UID.
+  // The primitive itself comes first among its suspects, because its Id has an empty UID.
   Findings findings;
   for (auto item = suspects_.lower_bound(primitive_id); item != suspects_.end() && item->first.first == entry.name;
        ++item) {

@@ -6,7 +6,6 @@
 
 namespace konductor::engine {
 
-/// The outcome of a write, according to its response.
 enum class WriteOutcome {
   stored,
   gone,      // the object does not exist
