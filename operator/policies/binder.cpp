@@ -6,12 +6,6 @@
 
 #include <fmt/format.h>
 
-// add() collects candidates, and bind_claims() checks them before a decision. These rules come from binding.hpp:
-// - A waiting claim needs a binding if it is bound to another UID, or is unbound and may be older than the primitive.
-// - Before the primitive's first grant, decisions wait for all bindings, because the limit is at stake. After that only
-//   the order of the queue is at stake, so they wait for a limited time, or not at all if each write is refused.
-//
-// `ledger.last_token` is the fencing token of the last grant, so 0 means that the primitive has never granted.
 namespace konductor::engine {
 namespace {
 
@@ -36,10 +30,9 @@ bool Binder::bind_claims(Entry& entry, const core::Ledger& ledger, kube::Now now
   std::erase_if(bindings.claims, [&](const std::string& key) {  // drops the claims that no decision has to wait for
     auto* known = use_.claims.known(key);
     if (!lacks_binding(known, *entry.primitive, ledger)) return true;
-    // core::no_primitive is a value that matches no UID, so no primitive can grant a claim that is bound to it.
     // If the claim's namespace is not allowed, AccessEnforcer binds the claim to core::no_primitive. Only the first
-    // grant waits for that write. It does not wait for claims that are newer than the primitive, because any user
-    // could then delay the grant by creating such claims.
+    // grant waits for that write. It does not wait for claims that are newer than the primitive, because any user could
+    // then delay the grant by creating such claims.
     if (!use_.terms.admits(known->claim, &*entry.primitive)) {
       const bool is_bound_to_none = known->claim.status.bound_uid == core::no_primitive;
       return has_granted || is_bound_to_none || is_certainly_newer(known->notes.newer_than, ledger);
@@ -59,8 +52,6 @@ bool Binder::bind_claims(Entry& entry, const core::Ledger& ledger, kube::Now now
   return false;
 }
 
-/// Writes the primitive's UID on the claim, together with the default reason for a wait. The binding of a claim to
-/// another UID is overwritten only after a GET of the primitive that was sent after the operator saw this claim.
 void Binder::bind(Entry& entry, core::KnownClaim& known, kube::Now now) {
   const auto& uid = entry.primitive->uid;
   if (may_bind(known.claim, use_.reader.claims_rv_at_last_get(entry))) {
@@ -70,14 +61,13 @@ void Binder::bind(Entry& entry, core::KnownClaim& known, kube::Now now) {
     };
     entry.requeue_if_unsent(known, use_.outbox.try_write(known, Priority::grant, write, now.mono));
   } else {
-    // The claim is bound to another UID, which may belong to a newer primitive that the cache does not have yet.
     use_.reader.get_primitive(entry, Priority::grant, now);
   }
 }
 
 /// Before the first grant, one claim that cannot be bound blocks the whole primitive, so users must see the reason.
 std::optional<NotReadyCause> Binder::find_binding_problem(const Entry& entry, const core::Ledger& ledger) const {
-  if (ledger.last_token != 0) return std::nullopt;  // something was granted
+  if (ledger.last_token != 0) return std::nullopt;
   for (const auto& key : states_[entry].claims) {
     const auto* known = use_.claims.known(key);
     if (known == nullptr) continue;

@@ -11,8 +11,7 @@
 
 namespace konductor::engine {
 
-/// Binds waiting claims to their primitive: writes its UID into their status. A frozen leader then cannot give them a
-/// grant of a deleted primitive of the same name. binding.hpp has the rules. `ledger` is the primitive's log of grants.
+/// Binds waiting claims to their primitive, by the rules of binding.hpp.
 class Binder {
  public:
   struct Uses {  // collaborators, which must outlive this object
@@ -31,7 +30,6 @@ class Binder {
   bool bind_claims(Entry& entry, const core::Ledger& ledger, kube::Now now);
   void forget(const kube::NamespacedName& primitive) { states_.forget(primitive); }
 
-  /// Returns whether some claims may still have to be bound.
   [[nodiscard]] bool has_claims(const Entry& entry) const { return !states_[entry].claims.empty(); }
   /// Returns why claims cannot be bound. Nullopt: no persistent problem is known.
   [[nodiscard]] std::optional<NotReadyCause> find_binding_problem(const Entry& entry, const core::Ledger& ledger) const;

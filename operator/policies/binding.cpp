@@ -4,10 +4,7 @@
 
 #include <chrono>
 
-// `bound_uid` is the claim's status.primitiveUID, and `acknowledged` means that the operator has written a phase on the
-// claim. `created` has only whole seconds, so a claim of the same second as its primitive does not count as newer.
-// In the ledger, `last_token` is 0 until the first grant, and `seen` is the resourceVersion ("rv") that the cache of
-// claims must reach before a decision.
+// `created` has only whole seconds, so a claim of the same second as its primitive does not count as newer.
 
 namespace konductor::engine {
 
@@ -43,8 +40,8 @@ bool may_bind(const core::Claim& claim, std::uint64_t claims_rv_at_last_get) noe
 }
 
 kube::MonoTime binding_deadline(const core::Ledger& ledger, bool all_refused, kube::MonoTime since) noexcept {
-  constexpr auto max_view_lag = std::chrono::seconds{30};    // normally a cache lags for less time
-  if (ledger.last_token == 0) return kube::MonoTime::max();  // nothing was granted yet
+  constexpr auto max_view_lag = std::chrono::seconds{30};  // normally a cache lags for less time
+  if (ledger.last_token == 0) return kube::MonoTime::max();
   return all_refused ? kube::MonoTime::min() : since + max_view_lag;
 }
 

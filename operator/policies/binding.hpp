@@ -9,7 +9,7 @@
 #include <string>
 
 /// The rules for binding a waiting claim: writing the UID of its primitive into `status.primitiveUID`. The race:
-/// 1. A leader records a grant in the primitive's ledger (its log of grants), and freezes before it writes the claim.
+/// 1. A leader records a grant in the primitive's ledger, and freezes before it writes the claim.
 /// 2. The primitive is deleted and created again, with an empty ledger.
 /// 3. The old leader wakes up and writes the grant on the claim. The new primitive has not counted this holder.
 /// So older claims are bound to the new primitive before its first grant, and step 3 fails.

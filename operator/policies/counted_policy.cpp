@@ -8,18 +8,8 @@
 #include <fmt/format.h>
 #include <utility>
 
-// prepare() works on one claim, and serve() on the whole primitive. They combine these mechanisms:
-// - A claim counts for a *participant*, such as a Job, so that a retried Pod counts once. ParticipantFinder derives the
-//   participant of an *unresolved* claim, which has none yet.
-// - A claim whose participant is its Pod stops counting if the Pod is replaced. ReplacementCheck finds that out.
-// - A claim of another namespace counts only after it is *bound*: bind() has written the primitive's UID on it.
-//   core::may_count() checks that binding, or for other claims that they are not meant for a deleted primitive.
-// - A timeout of the plugin must not overlook a claim that came in time. So decision_time() holds back the plugin's
-//   clock while claims cannot be counted yet, and must_list() demands a list of the claims at a timeout.
-// - apply_verdicts() denies claims, marks those that the plugin *discards* for deletion, and publishes results.
-//
-// The plugin's *state* is its own memory in the primitive's status. core::plan_time() raises a time to that of the
-// stored state, so that the plugin's clock never runs backwards.
+// A timeout of the plugin must not overlook a claim that came in time. So decision_time() holds back the plugin's clock
+// while claims cannot be counted yet, and must_list() demands a list of the claims at a timeout.
 namespace konductor::engine {
 
 CountedPolicy::CountedPolicy(const Uses& uses)
@@ -27,14 +17,12 @@ CountedPolicy::CountedPolicy(const Uses& uses)
       finder_({uses.kind, uses.claims, uses.primitives, uses.led_since, uses.outbox, uses.journal, uses.back_off}),
       replacements_({uses.kind, uses.claims, uses.primitives, uses.pods, uses.writer, uses.outbox, uses.back_off}) {}
 
-/// Waits until nothing blocks a decision, calls the plugin, stores the new status, and then writes the claims.
 void CountedPolicy::serve(Entry& entry, kube::Now now) {
   finder_.drop_resolved(entry);
   std::erase_if(unbound_[entry], [this](const std::string& key) {
     const auto* known = use_.claims.known(key);
     return known == nullptr || known->is_ending() || !known->claim.status.bound_uid.empty();
   });
-  // Wait for earlier requests about the primitive, and for everything else that blocks a decision.
   if (!entry.is_live() || !use_.reader.reread_after_failure(entry, now)) return;
   if (!replacements_.begin_decision(entry, now)) return;
   if (unbound_[entry].empty() && !finder_.is_searching(entry)) replacements_.record(entry, now);
@@ -42,19 +30,16 @@ void CountedPolicy::serve(Entry& entry, kube::Now now) {
   auto& decider = use_.decider;
   if (const auto step = next_step(decider.obstacles_of(entry, now)); step != Step::decide)
     return decider.handle_obstacle(entry, /*ledger=*/nullptr, step, now);
-  // Do not decide if the primitive or a counted claim has a field that the plugin does not know.
   const auto role_of = [&entry](const core::Claim& claim) {
     const bool counts = !core::is_terminal(claim.status.phase) && core::may_count(*entry.primitive, claim);
     return counts ? UnknownFields::Role::counts : UnknownFields::Role::none;
   };
   if (decider.check_fields(entry, /*ledger=*/nullptr, role_of, now).stop) return;
-  // Decide. accept() reports a failed call, and follow_plan() returns false while the plan awaits observed objects.
   const auto time = decision_time(entry, now);
   const auto decision = decide(entry, time, now);
   if (!decider.accept(entry, /*ledger=*/nullptr, decision, now)) return;
   if (must_list(entry, *decision, now)) return list_claims(entry, std::max(time, now.server), now);
   if (!decider.follow_plan(entry, *decision, now)) return;
-  // Write the primitive's status, and then the claims.
   auto shown = use_.status.status_of(entry, *decision, find_readiness_problem(entry, now));
   const bool state_changes = use_.status.record(entry, /*ledger=*/nullptr, *decision, std::move(shown), now);
   apply_verdicts(entry, *decision, state_changes, now);
@@ -86,8 +71,8 @@ bool CountedPolicy::prepare(Entry& entry, core::KnownClaim& known, kube::Now now
   return true;
 }
 
-/// Writes the primitive's UID on a claim of another namespace, before the claim is counted. The UID later shows whether
-/// the primitive that counted the claim is gone.
+/// A claim of another namespace is bound before it is counted. The UID later shows whether the primitive that counted
+/// the claim is gone.
 void CountedPolicy::bind(Entry& entry, core::KnownClaim& known, kube::Now now) {
   const core::Claim& claim = known.claim;
   if (!entry.is_live() || claim.status.phase != core::Phase::pending || claim.metadata.deleting) return;
@@ -108,7 +93,6 @@ void CountedPolicy::deny_as_too_old(Entry& entry, core::KnownClaim& known, kube:
   entry.defer_if_unsent(known, use_.writer.deny(entry, known, older, Priority::cleanup, now));
 }
 
-/// Deletes a claim that its primitive no longer needs, once the operator has known it for `keep_terminal`.
 void CountedPolicy::discard(Entry& entry, core::KnownClaim& known, kube::Now now) {
   const auto at = known.notes.first_seen + use_.settings.keep_terminal;
   if (now.mono < at) return entry.due.add(known, at);
@@ -143,12 +127,11 @@ kube::WallTime CountedPolicy::decision_time(const Entry& entry, kube::Now now) c
   return core::plan_time(*entry.primitive, time);
 }
 
-/// Calls the plugin. If there are more than `max_claims` claims, the plugin does not see the youngest claims, so no
-/// timeout may expire. The plugin then decides again, for the time of its last stored state. Each claim that the plugin
-/// discards makes room for another claim in a later decision.
+/// If there are more than `max_claims` claims, the plugin does not see the youngest claims, so no timeout may expire.
+/// The plugin then decides again, for the time of its last stored state. Each claim that the plugin discards makes room
+/// for another claim in a later decision.
 Result<core::Decision> CountedPolicy::decide(const Entry& entry, kube::WallTime time, kube::Now now) const {
   auto decision = decide_at(time, entry, now);
-  // `left_out` is the number of claims that the plugin has not seen.
   if (!decision || decision->left_out == 0) return decision;
   const kube::WallTime created{kube::Duration{entry.primitive->created}};
   return decide_at(core::plan_time(*entry.primitive, created), entry, now);
@@ -177,7 +160,7 @@ void CountedPolicy::list_claims(Entry& entry, kube::WallTime time, kube::Now now
         fmt::format("the timeout is over, but the operator cannot list the claims that arrived in time: {}", *failure);
     use_.status.report_not_ready(entry, /*ledger=*/nullptr, {claims_not_listed_reason, std::move(message)}, now);
   }
-  use_.reader.list_claims(entry, time);  // the list will have all claims that were created before `time`
+  use_.reader.list_claims(entry, time);
 }
 
 std::optional<core::PlanCondition> CountedPolicy::find_readiness_problem(const Entry& entry, kube::Now now) const {
@@ -201,10 +184,8 @@ std::optional<core::PlanCondition> CountedPolicy::find_binding_problem(const Ent
   return std::nullopt;
 }
 
-/// Writes the plugin's verdicts on the claims. `state_changes`: the decision has a state that is not stored yet.
+/// `state_changes` means that the decision has a state that is not stored yet.
 void CountedPolicy::apply_verdicts(Entry& entry, const core::Decision& decision, bool state_changes, kube::Now now) {
-  // `unserved` has the waiting claims that the plugin saw. A verdict is null if the plugin said nothing about the
-  // claim.
   for (const auto& [known, verdict] : decision.unserved) {
     if (!core::is_refusal(verdict)) continue;
     entry.requeue_if_unsent(*known, use_.writer.deny(entry, *known, core::denial_of(verdict), Priority::end, now));
@@ -218,7 +199,6 @@ void CountedPolicy::apply_verdicts(Entry& entry, const core::Decision& decision,
       known->notes.discarded = discarded;
       entry.due.add(*known, now.mono);
     }
-    // `served` is the status of the claim's condition Served, which publish_verdict() writes.
     if (known->claim.status.served.empty()) publish_verdict(entry, *known, verdict, now);
   }
 }
@@ -226,8 +206,8 @@ void CountedPolicy::apply_verdicts(Entry& entry, const core::Decision& decision,
 /// Copies the primitive's result (open or failed) to a claim. The result comes from the stored primitive, because
 /// another operator could still overrule a result that is not stored yet.
 ///
-/// A claim is *surplus* if the primitive has opened without it, and its owner then gets a warning. A claim is *late* if
-/// its client created it after the primitive had opened; that client waits to learn whether the claim is surplus.
+/// The owner of a surplus claim gets a warning, because the primitive has opened without that claim. The client of a
+/// late claim waits to learn whether the claim is surplus.
 void CountedPolicy::publish_verdict(Entry& entry, core::KnownClaim& known, const core::Verdict* decided,
                                     kube::Now now) {
   const bool is_surplus =
@@ -235,9 +215,8 @@ void CountedPolicy::publish_verdict(Entry& entry, core::KnownClaim& known, const
   // Only surplus, late and cross-namespace claims need a copy. The owners of all other claims read the primitive.
   if (!is_surplus && !known.claim.spec.is_late && !known.claim.crosses_namespaces()) return;
   const auto& wait = use_.kind.wait;
-  if (wait.open_phase.empty()) return;  // clients cannot wait for this kind
+  if (wait.open_phase.empty()) return;
   const auto& primitive = *entry.primitive->object;
-  // Some primitives open once for each round. The result is then that of the claim's own round.
   const auto round = core::has_rounds(primitive, wait) ? core::Round(known.claim.spec.round) : core::Round();
   auto verdict = core::wait_verdict(primitive, wait, round);
   if (verdict.kind == core::WaitVerdict::Kind::waiting) return;

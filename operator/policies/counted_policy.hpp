@@ -25,7 +25,7 @@ class CountedPolicy final : public ServingPolicy {
     const PodTracker& pods;
     const ClaimTerms& terms;
     Statistics& statistics;
-    const kube::MonoTime& led_since;  // when this process last became the leader
+    const kube::MonoTime& led_since;
     ApiReader& reader;
     Decider& decider;
     StatusWriter& status;
@@ -58,7 +58,7 @@ class CountedPolicy final : public ServingPolicy {
   void discard(Entry& entry, core::KnownClaim& known, kube::Now now);
 
   Uses use_;
-  ParticipantFinder finder_;  // finds the identity under which a claim is counted
+  ParticipantFinder finder_;
   ReplacementCheck replacements_;
   PerPrimitive<std::set<std::string>> unbound_;  // keys of other namespaces' claims that still need bind()
 };

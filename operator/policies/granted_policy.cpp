@@ -15,20 +15,7 @@
 #include <fmt/format.h>
 #include <utility>
 
-// serve() is the entry point. It publishes the recorded grants, and takes the step that next_step() chooses. If nothing
-// blocks a decision, decide() calls the plugin, records the new grants, and writes the other verdicts on the claims.
-//
-// - `ledger.pending` has the grants that are recorded, but may not be published yet. A variable `ledger` is a working
-//   copy from ledger_of(), and `entry.primitive->ledger` is the stored ledger.
-// - A claim is *bound* if its status has the UID of a primitive, and then no other primitive of that name may grant it.
-//   belongs_to() accepts a claim that is bound to this primitive, or is unbound and newer than the primitive.
-// - A claim is *acknowledged* once the operator has written a phase on it. core::acknowledge() writes why it waits.
-// - A *reservation* sets units aside for a waiting claim, whose owner requests the grant later.
-// - An *outcome* is a holder's report of how its work has ended. The plugin keeps outcomes in its *state*, which is its
-//   own memory in the primitive's status.
-// - Grants are *withheld* for a while after the operator's start, if it runs with --withhold-grants.
-// - `notes.busy` means that a write of the claim is in flight. If a request cannot be sent now, requeue_if_unsent()
-//   schedules another reconcile, which repeats the request.
+// A variable `ledger` is a working copy from ledger_of(), and `entry.primitive->ledger` is the stored ledger.
 namespace konductor::engine {
 namespace {
 
@@ -74,7 +61,6 @@ bool GrantedPolicy::prepare(Entry& entry, core::KnownClaim& known, kube::Now /*n
   return true;
 }
 
-/// Publishes recorded grants, removes the first obstacle to a decision, and decides if no obstacle is left.
 void GrantedPolicy::serve(Entry& entry, kube::Now now) {
   if (!entry.primitive) return handle_missing_primitive(entry, now);
   if (!entry.is_live() || !use_.reader.reread_after_failure(entry, now)) return;
@@ -84,10 +70,9 @@ void GrantedPolicy::serve(Entry& entry, kube::Now now) {
   if (publish_grants(entry, ledger, now)) return entry.enqueue();
   if (const auto at = use_.status.next_write(entry); now.mono < at) return entry.requeue_at(at);
   const bool is_covered = covers_ledger(entry, ledger);
-  const auto& last_written = use_.status.own_ledger(entry);  // the last ledger that this process has stored
+  const auto& last_written = use_.status.own_ledger(entry);
   const bool is_own = last_written && last_written == entry.primitive->ledger;
   // Units that another namespace has released are free only after a check that its Pods do not outlive their claims.
-  // account() also updates `ledger`, and returns false while the decision should wait for that check.
   if (!terminating_.account(entry, ledger, {is_own, is_covered}, now)) return;
   const auto step = next_step(obstacles_of(entry, ledger, is_covered, now));
   switch (step) {
@@ -111,7 +96,6 @@ void GrantedPolicy::serve(Entry& entry, kube::Now now) {
   // No requeue is needed here, because each response enqueues the primitive.
   if (step == Step::wait_for_responses || is_reservation_in_flight(entry)) return;
   reserving_.forget(entry.name);
-  // Claims that may be older than the primitive first get its UID ("binding"); binding.hpp says why.
   if (step == Step::bind_claims) {
     const bool may_continue = bind_claims(entry, ledger, now);
     if (!may_continue || is_batch_in_flight(ledger, now)) return;
@@ -124,10 +108,8 @@ bool GrantedPolicy::may_serve(const core::Primitive& primitive, const core::Clai
   return belongs_to(claim, primitive.uid, primitive.created) && use_.terms.admits(claim, &primitive);
 }
 
-/// Calls the plugin, records its grants in the ledger, and writes its other verdicts on the claims.
 void GrantedPolicy::decide(Entry& entry, const core::Ledger& ledger, kube::Now now) {
   const auto decision = call_plugin(entry, ledger, now);
-  // accept() reports a failed call. follow_plan() returns false while the plan awaits objects that it asked to see.
   if (!use_.decider.accept(entry, &ledger, decision, now) || !use_.decider.follow_plan(entry, *decision, now)) return;
   const auto& primitive = *entry.primitive;
   auto next = core::with_grants(ledger, *decision, primitive.rv, use_.claims.of(entry.name));
@@ -163,7 +145,6 @@ void GrantedPolicy::forget(const kube::NamespacedName& primitive) {
   reserving_.forget(primitive);
 }
 
-/// Returns the primitive's ledger without the grants that are published or obsolete, or an initial ledger.
 core::Ledger GrantedPolicy::ledger_of(const Entry& entry) const {
   const auto& primitive = *entry.primitive;
   const core::Ledger initial{/*last_token=*/0, /*seen=*/primitive.resource_version, {}};
@@ -179,8 +160,8 @@ bool GrantedPolicy::covers_ledger(const Entry& entry, const core::Ledger& ledger
   return stored ? core::covers(rv, *stored, use_.status.own_ledger(entry)) : core::covers(rv, ledger, std::nullopt);
 }
 
-/// Call this if the view of the claims is older than the ledger. Waits briefly for the watch, and then lists the
-/// claims. If a list has shown that the ledger was copied from another cluster, lowers the ledger's versions instead.
+/// If a list has shown that the ledger was copied from another cluster, this lowers the ledger's versions instead of
+/// waiting for a newer view.
 void GrantedPolicy::refresh_view(Entry& entry, kube::Now now) {
   if (const auto rebased = rebased_ledger(*entry.primitive, use_.reader.list_version(entry)))
     return use_.status.replace_ledger(entry, *rebased, rebase_event(*entry.primitive->ledger, *rebased));
@@ -192,7 +173,6 @@ void GrantedPolicy::refresh_view(Entry& entry, kube::Now now) {
   use_.reader.list_claims(entry, now.server);
 }
 
-/// Returns false if a decision has to wait until claims are bound.
 bool GrantedPolicy::bind_claims(Entry& entry, const core::Ledger& ledger, kube::Now now) {
   if (binder_.bind_claims(entry, ledger, now)) return true;
   if (const auto why = binder_.find_binding_problem(entry, ledger))
@@ -200,7 +180,7 @@ bool GrantedPolicy::bind_claims(Entry& entry, const core::Ledger& ledger, kube::
   return false;
 }
 
-/// Publishes recorded grants on their claims. Returns true if it has sent a request.
+/// Returns true if it has sent a request.
 bool GrantedPolicy::publish_grants(Entry& entry, const core::Ledger& ledger, kube::Now now) {
   const auto& primitive = *entry.primitive;
   if (!primitive.ledger_error.empty() || use_.withholding.is_active(now.mono)) return false;
@@ -210,7 +190,7 @@ bool GrantedPolicy::publish_grants(Entry& entry, const core::Ledger& ledger, kub
     // ledger_of() has dropped the grants of deleted claims. So if a claim is missing here, the view is behind.
     if (known == nullptr) entry.wait_for_newer_view();
     if (known == nullptr || known->claim.status.phase != core::Phase::pending) continue;
-    if (!belongs_to(known->claim, primitive.uid, primitive.created)) continue;  // see binding.hpp
+    if (!belongs_to(known->claim, primitive.uid, primitive.created)) continue;
     const auto write = [&] -> Outbox::ClaimWrite {
       const auto term = use_.terms.term_of(known->claim, entry.primitive);
       return {core::publish_grant(use_.kind, known->claim, grant, term, primitive.uid, now.server)};
@@ -251,7 +231,6 @@ bool GrantedPolicy::is_batch_in_flight(const core::Ledger& ledger, kube::Now now
   });
 }
 
-/// Returns a condition if the primitive is not ready for a reason that the plugin does not know.
 std::optional<core::PlanCondition> GrantedPolicy::find_readiness_problem(const Entry& entry, kube::Now now) const {
   if (const auto& until = use_.withholding.active_until())
     return core::PlanCondition{"Ready", core::ConditionStatus::false_, core::grants_withheld,
@@ -280,8 +259,6 @@ std::optional<std::string> GrantedPolicy::find_stall_cause(const Entry& entry, k
                      use_.reader.ledger_view(entry).rv);
 }
 
-/// Adds the list of holders to the status that will be written, and the conditions about holders that have expired or
-/// may be lost.
 void GrantedPolicy::show_holders(const Entry& entry, const core::Ledger& ledger, core::ShownStatus& shown) const {
   const auto& claims = use_.claims.index(entry.name);
   shown.with_holders = true;
@@ -300,10 +277,7 @@ void GrantedPolicy::show_holders(const Entry& entry, const core::Ledger& ledger,
   core::show_holders(use_.kind, *entry.primitive, {open.begin(), open.end()}, shown);
 }
 
-/// Writes the plugin's verdicts on the waiting claims that got no grant; a null verdict means "keep waiting". open()
-/// shows a claim to the next decision again. close() lets decisions skip a claim whose status is up to date.
-/// `decision.complete` means that the plugin made fewer grants than it was allowed to, so no other claim can be granted
-/// now. Otherwise a claim without a verdict may only have missed this batch.
+/// Unless the decision is complete, a claim without a verdict may only have missed this batch.
 void GrantedPolicy::apply_verdicts(Entry& entry, const core::Decision& decision, kube::Now now) {
   const auto& withheld_until = use_.withholding.active_until();
   for (const auto& [known, verdict] : decision.unserved) {
@@ -313,9 +287,7 @@ void GrantedPolicy::apply_verdicts(Entry& entry, const core::Decision& decision,
     } else if (gets_reservation(claim, verdict)) {
       publish_reservation(entry, *known, *verdict, now);
     } else if (core::is_refusal(verdict) || (!claim.spec.wait && decision.complete)) {
-      // The plugin has refused the claim, or the claim has `wait: false` and cannot be granted now.
       use_.claims.open(*known);
-      // A kind with an `identity_field` lets each claim give a key in its spec.
       // A refusal may be about the claim's key. The primitive's spec decides about keys, and may just have changed. So
       // a GET must first confirm the cached primitive.
       if (core::is_refusal(verdict) && !use_.kind.identity_field.empty() && !confirm_primitive(entry, claim, now))
@@ -334,10 +306,9 @@ void GrantedPolicy::apply_verdicts(Entry& entry, const core::Decision& decision,
     }
   }
   revoke_holders(entry, decision, now);
-  core::park_partitions(decision);  // later decisions skip the groups of claims that the plugin has set aside
+  core::park_partitions(decision);
 }
 
-/// Writes on a claim that its units are set aside, until its owner asks for the grant.
 void GrantedPolicy::publish_reservation(Entry& entry, core::KnownClaim& known, const core::Verdict& verdict,
                                         kube::Now now) {
   const core::Claim& claim = known.claim;

@@ -12,10 +12,8 @@
 
 namespace konductor::engine {
 
-/// Serves kinds that grant claims one by one (docs/internals/grant-protocol.md). A grant is first *recorded* in the
-/// ledger, a log in the primitive's status. A later reconcile *publishes* it: writes it on the claim. It then leaves
-/// the ledger, so a decision needs a view (cache) of the claims that *covers* the ledger: is new enough to show those
-/// grants.
+/// Serves kinds that grant claims one by one (docs/internals/grant-protocol.md). A published grant leaves the ledger,
+/// so a decision needs a view of the claims that is new enough to show those grants.
 class GrantedPolicy final : public ServingPolicy {
  public:
   struct Uses {  // collaborators, which must outlive this object
@@ -69,11 +67,10 @@ class GrantedPolicy final : public ServingPolicy {
   void explain_wait(Entry& entry, core::KnownClaim& known, const core::PhaseChange& waits,
                     const std::string& primitive_uid, kube::Now now);
   void request_revocation(Entry& entry, core::KnownClaim& known, const core::Verdict& verdict, kube::Now now);
-  // In granted_policy_undecided.cpp.
   void handle_missing_primitive(Entry& entry, kube::Now now);
   bool handle_unknown_fields(Entry& entry, const core::Ledger& ledger, kube::Now now);
 
-  static constexpr auto explained_after = std::chrono::milliseconds{250};  // see explain_wait()
+  static constexpr auto explained_after = std::chrono::milliseconds{250};
 
   Uses use_;
   Binder binder_;

@@ -5,16 +5,12 @@
 #include <fmt/format.h>
 #include <functional>
 
-// These two members of GrantedPolicy (granted_policy.hpp) handle claims that the plugin never sees: their primitive is
-// missing, or a field in use is unknown to the plugin. A claim that may wait is *explained*: explain_wait() writes on
-// it why it waits. A claim with `wait: false` is denied instead.
-//
-// Both functions may visit all claims of the primitive. They then call cool_down(), which delays the next visit in
-// proportion to the number of claims.
+// These two members of GrantedPolicy handle claims that the plugin never sees: their primitive is missing, or a field
+// in use is unknown to the plugin.
 namespace konductor::engine {
 
-/// Writes on waiting claims that their primitive does not exist, and denies claims with `wait: false`. The cache may
-/// lag, so confirm_absence() first requires a GET that was sent after the operator saw the claim.
+/// The cache may lag, so a claim is told that its primitive does not exist only after a GET that was sent after the
+/// operator saw the claim.
 void GrantedPolicy::handle_missing_primitive(Entry& entry, kube::Now now) {
   if (now.mono < entry.cooldown_end()) return entry.requeue_at(entry.cooldown_end());
   entry.cool_down(use_.claims.of(entry.name).size(), now.mono);
@@ -29,9 +25,8 @@ void GrantedPolicy::handle_missing_primitive(Entry& entry, kube::Now now) {
     const bool is_explained = claim.spec.wait && claim.status.acknowledged && claim.status.reason == waits.reason;
     const bool is_waiting = claim.status.phase == core::Phase::pending && !claim.metadata.deleting;
     if (!is_waiting || is_explained) continue;
-    if (claim.crosses_namespaces()) continue;  // AccessEnforcer handles the claims of other namespaces
+    if (claim.crosses_namespaces()) continue;
     const auto first_seen = known->notes.first_seen;
-    // As in explain_wait(), nothing is written on a claim that has waited for only a moment.
     if (now.mono < first_seen + explained_after) {
       entry.requeue_at(first_seen + explained_after);
     } else if (!use_.reader.confirm_absence(entry, first_seen, now)) {
@@ -49,8 +44,6 @@ void GrantedPolicy::handle_missing_primitive(Entry& entry, kube::Now now) {
 /// queue, because an upgrade may be in progress. Returns whether the plugin may decide on the other claims.
 bool GrantedPolicy::handle_unknown_fields(Entry& entry, const core::Ledger& ledger, kube::Now now) {
   using Role = UnknownFields::Role;
-  // An unknown field in a claim that `counts` stops all decisions. In a claim that `waits`, it blocks only that claim.
-  // A claim that is used up has consumed its grant, and holds nothing.
   const auto role_of = [&](const core::Claim& claim) {
     if (core::holds(claim.status.phase)) return claim.is_used_up() ? Role::none : Role::counts;
     const bool has_pending_grant = std::ranges::count(ledger.pending, claim.metadata.uid, &core::PendingGrant::uid) > 0;
@@ -69,9 +62,8 @@ bool GrantedPolicy::handle_unknown_fields(Entry& entry, const core::Ledger& ledg
   };
   const auto findings = use_.decider.check_fields(entry, &ledger, std::ref(role_of), now);
   for (const auto& [known, message] : findings.waiting) explain_or_deny(*known, message);
-  // `stop` is set if no decision may be made. Its value is the message, which all waiting claims then get.
   if (!findings.stop) return true;
-  if (findings.stop->empty()) return false;  // the CRD is being read again, so there is no message yet
+  if (findings.stop->empty()) return false;
   entry.cool_down(use_.claims.of(entry.name).size(), now.mono);
   // Other namespaces must not learn the names of holders.
   const std::string anonymous_message =

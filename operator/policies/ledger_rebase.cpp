@@ -7,9 +7,8 @@
 #include <fmt/format.h>
 #include <string>
 
-// A ledger has two sorts of resourceVersions: `seen`, which the cache of claims must reach before a decision, and the
-// version of the claim in each `pending` grant, which is a grant that its claim may not show yet. A *store* is the
-// database of an API server, such as etcd. A version of 0 means that the resourceVersion is not a number.
+// A *store* is the database of an API server, such as etcd. A version of 0 means that the resourceVersion is not a
+// number.
 namespace konductor::engine {
 namespace {
 
@@ -26,9 +25,8 @@ bool is_ledger_ahead(const core::Primitive& primitive, std::uint64_t claims_rv) 
   return primitive.ledger && primitive.rv != 0 && newest_version(*primitive.ledger) > std::max(primitive.rv, claims_rv);
 }
 
-/// Translates a ledger that was copied from another store into the resourceVersions of this store. Within one store,
-/// the versions in a ledger are older than the write that stored the ledger. So a version that is above both the
-/// primitive's version and that of a later list must come from another store.
+/// Within one store, the versions in a ledger are older than the write that stored the ledger. So a version that is
+/// above both the primitive's version and that of a later list must come from another store.
 ///
 /// Invariants that the rebase keeps:
 /// 1. A cache that has reached `seen` shows each grant that has left `pending`. The list was requested after the

@@ -7,9 +7,8 @@
 #include <cstdint>
 #include <optional>
 
-/// A primitive's ledger (its log of grants) has resourceVersions that the cache of claims must reach before a decision.
-/// If it is copied to a cluster that counts from a lower number, they must be lowered.
-/// docs/internals/grant-protocol.md has the rules.
+/// A primitive's ledger has resourceVersions that the cache of claims must reach before a decision. If it is copied to
+/// a cluster that counts from a lower number, they must be lowered. docs/internals/grant-protocol.md has the rules.
 namespace konductor::engine {
 
 /// Returns whether the stored ledger has a version above both the primitive's own and `claims_rv`.

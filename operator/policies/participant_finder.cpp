@@ -24,13 +24,7 @@
 // 3. Write the participant on the claim.
 //
 // If the Pod or the Job is gone, other claims may still reveal the participant. Otherwise the claim is *lost* and is
-// never counted, and `search.gone` says why. explain() writes the claim's condition Participant if the claim is lost,
-// or if RBAC forbids a lookup. `search` is the claim's `notes.participant`, which exists only in memory.
-//
-// A participant is a Pod's UID or the id of a Job, with "/INDEX" appended if the Pod has a completion index. A Job's id
-// is its UID, or its controller's UID and its own name if that controller can create the Job again
-// (core/model/participant.hpp). A claim `names_itself` if its spec gives the participant, so it says nothing about its
-// Pod or Job.
+// never counted, and `search.gone` says why.
 namespace konductor::engine {
 namespace {
 
@@ -110,12 +104,10 @@ bool is_lost_reason(const std::string& reason) {
   return reason == pod_lost || reason == job_lost;
 }
 
-/// Returns whether the claim will never be counted, because the Pod or the Job that identifies it is gone.
 bool is_lost(const core::KnownClaim& known) {
   return !known.notes.participant.gone.empty() || is_lost_reason(known.claim.status.participant_reason);
 }
 
-/// Returns whether the claim is not ending, and is for this primitive and not for a deleted one of this name.
 bool is_countable(const core::KnownClaim& known, const core::Primitive& primitive) {
   return !known.is_ending() && core::may_count(primitive, known.claim);
 }
@@ -129,7 +121,6 @@ void ParticipantFinder::find(Entry& entry, core::KnownClaim& known, kube::Now no
   const core::Claim& claim = known.claim;
   if (is_lost_reason(claim.status.participant_reason)) return;  // the claim already says that it is never counted
   if (search.job && !search.found) resolve_from_cache(entry, known);
-  // Wait while a request about the claim is in flight, or until its back-off is over.
   if (const auto at = known.next_request(); now.mono < at) return entry.due.add(known, at);
   if (search.found) {
     const auto write = [&] -> Outbox::ClaimWrite {
@@ -143,7 +134,6 @@ void ParticipantFinder::find(Entry& entry, core::KnownClaim& known, kube::Now no
   explain(entry, known, search.job ? job_lost : pod_lost, core::gone_message(use_.kind, search.gone), now);
 }
 
-/// Finds the participant without a request, if that is possible.
 void ParticipantFinder::resolve_from_cache(const Entry& entry, core::KnownClaim& known) const {
   auto& search = known.notes.participant;
   if (const auto job = jobs_.find(job_cache_key(known.claim, *search.job)); job != jobs_.end()) {
@@ -154,7 +144,6 @@ void ParticipantFinder::resolve_from_cache(const Entry& entry, core::KnownClaim&
   }
 }
 
-/// Sends a GET for the Pod's Job if that is known, and otherwise for the Pod.
 void ParticipantFinder::send_lookup(Entry& entry, core::KnownClaim& known, kube::Now now) {
   const auto& job = known.notes.participant.job;
   auto& forbidden = job ? forbidden_jobs_ : forbidden_pods_;
@@ -178,8 +167,7 @@ void ParticipantFinder::send_lookup(Entry& entry, core::KnownClaim& known, kube:
   known.notes.busy = true;
 }
 
-/// Writes on the claim why its participant is unknown, once for each reason. If the write fails, KindMachine resets
-/// `search.explained`, so that the write is repeated.
+/// Writes on the claim why its participant is unknown, once for each reason.
 void ParticipantFinder::explain(Entry& entry, core::KnownClaim& known, const std::string& reason,
                                 const std::string& message, kube::Now now) {
   auto& search = known.notes.participant;
@@ -208,7 +196,7 @@ void ParticipantFinder::on_response(const SentParticipantLookup& sent, const Res
   const bool is_job = sent.is_job;
   const auto& ns = sent.object.ns;
   const auto object = object_or_null(response, (is_job ? "get jobs " : "get pods ") + kube::to_string(sent.object));
-  const auto error = object.error();  // an empty Error if the lookup has succeeded
+  const auto error = object.error();
   // RBAC applies to a whole namespace, so one refusal also pauses the lookups for the other claims there.
   auto& forbidden = is_job ? forbidden_jobs_ : forbidden_pods_;
   const auto probe_at = now.mono + use_.back_off.max_delay();
@@ -270,7 +258,6 @@ void ParticipantFinder::learn_from_job(const Entry& entry, core::KnownClaim& kno
   if (kube::integer_at(*job, "spec.completions")) jobs_[job_cache_key(known.claim, owner)] = std::move(identity);
 }
 
-/// Returns the cause for the message of find_counting_problem(). Unlike explain(), this writes nothing.
 std::string ParticipantFinder::explain_unresolved_participant(const core::KnownClaim& known) const {
   const auto& search = known.notes.participant;
   if (known.notes.last_write.fails_persistently()) return known.notes.last_write.error;
@@ -286,7 +273,7 @@ std::string ParticipantFinder::explain_unresolved_participant(const core::KnownC
   return refusal.empty() ? "the API server refused the lookup; the operator tries again" : refusal;
 }
 
-/// Returns the claims whose participant is unknown. Each decision calls this, so it must not scan all claims.
+/// Each decision calls this, so it must not scan all claims.
 std::vector<const core::KnownClaim*> ParticipantFinder::unresolved(const Entry& entry) const {
   std::vector<const core::KnownClaim*> all;
   for (const auto& key : unresolved_[entry]) {
@@ -310,7 +297,7 @@ std::optional<core::PlanCondition> ParticipantFinder::find_counting_problem(cons
   for (const auto* known : claims) {
     const auto unwritable = use_.outbox.forbidden_writes().message(known->claim.metadata.name.ns);
     const bool explained = !known->notes.participant.reason.empty() || !known->claim.status.participant_reason.empty();
-    if (!explained && !known->notes.last_write.fails_persistently() && unwritable.empty()) continue;  // no problem
+    if (!explained && !known->notes.last_write.fails_persistently() && unwritable.empty()) continue;
     if (is_lost(*known)) ++gone;
     if (unknown == 0) {
       const std::string cause = unwritable.empty() ? explain_unresolved_participant(*known) : unwritable;
@@ -320,7 +307,6 @@ std::optional<core::PlanCondition> ParticipantFinder::find_counting_problem(cons
   }
   if (unknown == 0) {
     const bool has_just_begun = !claims.empty() && now.mono < use_.led_since + lookup_timeout;
-    // stored_refusal() returns the stored condition Ready=False if it has this reason.
     return has_just_begun ? core::stored_refusal(*entry.primitive, core::participants_unknown) : std::nullopt;
   }
   const auto& noun = unknown == 1 ? use_.kind.claim.singular : use_.kind.claim.plural;
@@ -332,13 +318,12 @@ std::optional<core::PlanCondition> ParticipantFinder::find_counting_problem(cons
   return core::PlanCondition{"Ready", core::ConditionStatus::false_, core::participants_unknown, std::move(message)};
 }
 
-/// core::plan_time() raises the result to the time of the plugin's stored state, so that time never runs backwards.
 kube::WallTime ParticipantFinder::decision_time(const Entry& entry, kube::Now now) const {
   auto time = now.server;
   for (const auto* known : unresolved(entry)) {
     const auto since = std::max(known->notes.first_seen, use_.led_since);
     if (is_lost(*known) || now.mono >= since + lookup_timeout) continue;
-    time = std::min(time, kube::WallTime{kube::Duration{known->claim.spec.requested_at - 1}});  // 1 µs earlier
+    time = std::min(time, kube::WallTime{kube::Duration{known->claim.spec.requested_at - 1}});
   }
   return core::plan_time(*entry.primitive, time);
 }

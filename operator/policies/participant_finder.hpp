@@ -12,16 +12,15 @@
 
 namespace konductor::engine {
 
-/// Some kinds count who has arrived. A participant is the identity under which a claim is counted, so that a retried
-/// Pod counts once. For a claim that names only a Pod, this class derives it from the Pod and its Job, and writes it on
-/// the claim. That is final, so the class never guesses if a lookup is forbidden.
+/// For a claim that names only a Pod, this class derives the participant from the Pod and its Job, and writes it on the
+/// claim. That is final, so the class never guesses if a lookup is forbidden.
 class ParticipantFinder {
  public:
   struct Uses {  // collaborators, which must outlive this object
     const core::KindDeclaration& kind;
     core::ClaimView& claims;
     PrimitiveView& primitives;
-    const kube::MonoTime& led_since;  // when this process last became the leader
+    const kube::MonoTime& led_since;
     Outbox& outbox;
     Journal& journal;
     BackOff back_off;

@@ -9,8 +9,7 @@
 
 namespace konductor::engine {
 
-/// The part of a reconcile that depends on the kind's core::Mode. GrantedPolicy grants claims one by one, and
-/// CountedPolicy only counts them. A KindMachine chooses its policy when it is constructed.
+/// The part of a reconcile that depends on the kind's core::Mode.
 class ServingPolicy {
  public:
   virtual ~ServingPolicy() = default;
@@ -29,7 +28,6 @@ class ServingPolicy {
   }
   /// Handles the response to a lookup that this policy has sent.
   virtual void on_response(const InFlight& context, const Result<kube::Response>& response, kube::Now now) = 0;
-  /// Call this when the Entry is dropped.
   virtual void forget(const kube::NamespacedName& primitive) = 0;
 
  protected:

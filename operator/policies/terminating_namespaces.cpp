@@ -31,7 +31,6 @@ std::int64_t units_in(const UnitsByNamespace& units, const std::string& ns) {
   return found == units.end() ? 0 : found->second;
 }
 
-/// Returns a GET of the namespace, or a LIST of its running Pods.
 kube::Request lookup_request(const std::string& ns, bool lists_pods) {
   if (!lists_pods) return kube::get_metadata({"", "v1", "namespaces"}, {"", ns});
   return core::list_running_pod(ns, /*label_selector=*/{});
@@ -42,12 +41,10 @@ kube::Request lookup_request(const std::string& ns, bool lists_pods) {
 UnitsByNamespace held_elsewhere(const core::ClaimView& claims, const kube::NamespacedName& primitive,
                                 const core::Ledger& ledger) {
   auto held = claims.index(primitive).held_elsewhere();
-  // `across_namespaces` is set from the first grant to a claim of another namespace on.
   if (!ledger.across_namespaces) return held;
   for (const auto& grant : ledger.pending) {
     const auto ns = grant.claim.substr(0, grant.claim.find('/'));
     const auto* known = claims.known(grant.claim, grant.uid);
-    // Nothing to add if the claim already shows its grant, or is not for Pods.
     const bool is_settled = known != nullptr && (core::holds(known->claim.status.phase) || !known->claim.is_for_pods());
     if (ns != primitive.ns && grant.units > 0 && !is_settled) held[ns] += grant.units;
   }
@@ -81,8 +78,6 @@ void TerminatingNamespaces::add_grants(Check& check, std::int64_t recorded) {
 /// - `check.held_at_lookup` is what `check.units` falls to if the lookup in flight frees the released units.
 /// - `ledger.held_elsewhere` is input and output: it comes in with the stored number, and goes out with `check.units`.
 /// - `state.recorded` is a copy of that input. It shows the next call whether the stored number has changed.
-///
-/// `ledger.last_token` is the fencing token of the last grant, so it changes with each grant.
 bool TerminatingNamespaces::account(Entry& entry, core::Ledger& ledger, Stored stored, kube::Now now) {
   auto held = held_elsewhere(use_.claims, entry.name, ledger);
   auto& state = states_[entry];
@@ -143,9 +138,8 @@ bool TerminatingNamespaces::try_end_wait(Entry& entry, kube::Now now) {
 /// It should wait unless the namespace is known to be terminating, because the response will probably free units.
 bool TerminatingNamespaces::look_up(Entry& entry, const std::string& ns, std::int64_t held, kube::Now now) {
   auto& check = states_[entry].by_namespace.at(ns);
-  // The Pods of a terminating namespace may run for a long time, so the decision does not wait for its lookups.
   const bool may_decide = check.is_terminating;
-  if (check.held_at_lookup) return may_decide;  // a lookup is in flight
+  if (check.held_at_lookup) return may_decide;
   // During a back-off or the pause between two polls, no response is near, so the decision does not wait.
   if (now.mono < check.retry.not_before) {
     entry.requeue_at(check.retry.not_before);
@@ -192,7 +186,6 @@ void TerminatingNamespaces::on_response(Entry& entry, const SentNamespaceLookup&
     return;
   }
   check.error.clear();
-  // Step 3 of the list at the top of this file: Pods still run, so pause and read the namespace again.
   if (check.lists_pods && object && core::shows_running_pod(*object)) {
     check.lists_pods = false;  // the Pods may belong to a new namespace of this name
     check.retry = {};

@@ -14,7 +14,7 @@ namespace konductor::engine {
 using UnitsByNamespace = std::map<std::string, std::int64_t>;
 
 /// Returns the units that Pods outside of the primitive's namespace hold: by their claims, or by grants that are so far
-/// only in the ledger, the log of grants in the primitive's status.
+/// only in the ledger.
 [[nodiscard]] UnitsByNamespace held_elsewhere(const core::ClaimView& claims, const kube::NamespacedName& primitive,
                                               const core::Ledger& ledger);
 
@@ -76,7 +76,7 @@ class TerminatingNamespaces {
 
   Uses use_;
   PerPrimitive<State> states_;
-  std::uint64_t lookups_ = 0;  // sent so far
+  std::uint64_t lookups_ = 0;
 };
 
 }  // namespace konductor::engine
