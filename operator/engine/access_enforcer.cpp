@@ -13,27 +13,18 @@
 // explains the wait on the claim, waits for the claim's namespace to be cached, and denies the claim after a GET has
 // confirmed the state of the primitive. A claim with `wait: false` skips the explanation, unless its namespace is not
 // cached.
-//
-// This file uses these terms:
-// - `entry` is the cached state of the claim's primitive. `known` is the cached claim, and `known.notes` is what this
-//   process remembers about the claim.
-// - A claim is bound when its status has the UID of the primitive that serves it. The special value core::no_primitive
-//   says that no primitive serves the claim.
-// - entry.due.add() schedules the next call of enforce() for the claim. entry.defer_if_unsent() does so if a request
-//   could not be sent now, for example because too many requests are in flight.
 
 namespace konductor::engine {
 namespace {
 
 using nlohmann::json;
 
-/// When a claim has been unserved for this long, the operator writes on the claim why it waits.
 constexpr auto explain_delay = std::chrono::milliseconds{250};
 /// When a claim has been unserved for this long, the operator denies the claim, even if it has `wait: true`.
 constexpr auto deny_delay = std::chrono::seconds{30};
 
-/// Returns whether the claim was bound to a primitive before, which means that its status has the primitive's UID.
-/// Such a claim may have waited for a long time, so its delays do not count from the time when it was first seen.
+/// A claim that was served before may have waited for a long time, so its delays do not count from the time when it was
+/// first seen.
 bool was_served(const core::Claim& claim) {
   return !claim.status.bound_uid.empty() && claim.status.bound_uid != core::no_primitive;
 }
@@ -84,7 +75,6 @@ bool AccessEnforcer::enforce(Entry& entry, core::KnownClaim& known, kube::Now no
   return true;
 }
 
-/// Returns whether the primitive that counted the claim seems to be gone.
 bool AccessEnforcer::has_lost_primitive(const Entry& entry, const core::Claim& claim) const {
   const bool is_counted =
       use_.kind.mode == core::Mode::counted && claim.status.phase == core::Phase::pending && !claim.metadata.deleting;
@@ -101,7 +91,7 @@ void AccessEnforcer::remove(Entry& entry, core::KnownClaim& known, kube::Now now
   if (confirm_primitive(entry, known, *since, now)) use_.writer.remove(entry, known, now);
 }
 
-/// Sets `unserved_since` while the claim is unserved, or else clears it. The metrics leave unserved claims out.
+/// The metrics leave unserved claims out.
 void AccessEnforcer::update_unserved_since(const Entry& entry, core::KnownClaim& known, kube::Now now) {
   const core::Claim& claim = known.claim;
   auto& since = known.notes.unserved_since;
@@ -109,7 +99,6 @@ void AccessEnforcer::update_unserved_since(const Entry& entry, core::KnownClaim&
   // This test ignores `deleting`, so a deleted claim that a finalizer keeps also stays unserved. The primitive's first
   // grant waits until explain_wait() has bound that claim.
   if (claim.status.phase != core::Phase::pending || use_.terms.admits(claim, primitive)) {
-    // The claim is no longer unserved, so the metrics include it again.
     if (since) use_.statistics.put(claim, known.notes.pod, now.server);
     since.reset();
     return;

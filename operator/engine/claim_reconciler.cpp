@@ -6,27 +6,21 @@
 #include <optional>
 #include <string>
 
-// `entry` is the cached state of one primitive, and `entry.due` schedules its claims. `known` is a cached claim, and
-// `known.notes` is what this process remembers about the claim. The Outbox limits the number of requests in flight. If
-// a claim's request finds no free slot there, the claim is deferred until a slot is free.
-//
 // The kind and the claim's lifetime together decide what can end a claim:
 // - A TTL ends a claim with lifetime TTL that is not renewed in time. Only kinds that grant claims have TTLs.
 // - The end of its Pod ends a claim if the kind's claims are owned by Pods, unless the lifetime is UntilReleased.
 // - No timeout ends a holder with lifetime Pod or UntilReleased. The PodChecker only reports if its Pod is unreachable,
 //   or if its controller no longer renews it.
-// - A consumed grant, such as one of a rate, uses its units up and is never released. remove_consumed() deletes its
-//   claim.
 
 namespace konductor::engine {
 
 void ClaimReconciler::reconcile_due_claims(Entry& entry, kube::Now now) {
   auto& claims = use_.claims;
-  if (entry.due.take_all(claims)) {  // something has changed that concerns all claims
+  if (entry.due.take_all(claims)) {
     use_.policy.begin_resync(entry);
     for (auto* known : claims.of(entry.name)) reconcile(entry, *known, now);
   } else {
-    while (const auto priority = entry.due.next_deferred()) {  // claims whose request had found no free slot
+    while (const auto priority = entry.due.next_deferred()) {
       if (!use_.outbox.has_free_slot(*priority)) {
         entry.wait_for_slot(*priority, use_.outbox.more_slots_at());
         break;
@@ -37,14 +31,8 @@ void ClaimReconciler::reconcile_due_claims(Entry& entry, kube::Now now) {
   }
 }
 
-/// Sends the request that the claim needs now, or notes when it will need one. The steps are:
-/// 1. Update the state of the claim's Pod. ExpiredHolders notes whether the claim has expired while its Pod still runs.
-/// 2. Let the AccessEnforcer and the policy look at the claim. The policy's prepare() keeps its own records of the
-///    claim, so it is called even for a claim that the AccessEnforcer is denying or deleting (`is_rejected`).
-/// 3. Ask core::upkeep() whether the claim ends now (`end`), has ended so long ago that it is deleted (`remove`), or
-///    must be checked again at a later time (`due`).
-/// 4. Act on that answer. try_release_record() refuses the deletion while the expired claim is the last record of a Pod
-///    that still runs.
+/// The policy's prepare() keeps its own records of the claim, so it is called even for a claim that the AccessEnforcer
+/// is denying or deleting (`is_rejected`).
 void ClaimReconciler::reconcile(Entry& entry, core::KnownClaim& known, kube::Now now) {
   const core::Claim& claim = known.claim;
   auto& notes = known.notes;
@@ -57,7 +45,7 @@ void ClaimReconciler::reconcile(Entry& entry, core::KnownClaim& known, kube::Now
   // The operator never looks up the Pod of a claim that outlives its Pod. So only some replicas would know that the Pod
   // is gone, and decisions must not depend on that.
   if (!ends_with_pod && notes.pod == core::PodState::gone) notes.pod = core::PodState::unknown;
-  notes.over = false;  // whether its TTL or Pod has ended the claim; computed below
+  notes.over = false;
   const bool is_rejected = use_.access.enforce(entry, known, now);
   if (!use_.policy.prepare(entry, known, now) || is_rejected) return;
   if (claim.awaits_record()) return;  // the holder has reported an outcome; the policy stores it and ends the claim
@@ -81,9 +69,8 @@ void ClaimReconciler::reconcile(Entry& entry, core::KnownClaim& known, kube::Now
   if (due.remove && use_.expired.try_release_record(claim)) use_.writer.remove(entry, known, now);
 }
 
-/// Deletes the claim of a one-time grant, which is never released, after twice the time in which it had to be used.
+/// The claim is deleted after twice the time in which its grant had to be used.
 void ClaimReconciler::remove_consumed(Entry& entry, core::KnownClaim& known, kube::Now now) {
-  // `seen.stamp` is when this process saw the grant, or a later renewal. `use_within` is in microseconds.
   const auto at = known.notes.seen.stamp + 2 * kube::Duration{use_.kind.use_within};
   if (now.mono < at) return entry.due.add(known, at);
   if (!known.claim.metadata.deleting) use_.writer.remove(entry, known, now);

@@ -1,5 +1,3 @@
-// This file has three parts. First, KindMachine::Impl applies watch events to its caches, and enqueues the affected
-// primitives. Second, work() reconciles these primitives in one round. Third, KindMachine forwards its calls to Impl.
 #include "operator/engine/kind_machine.hpp"
 
 #include "kube/values/json_fields.hpp"
@@ -12,21 +10,6 @@
 #include <chrono>
 #include <fmt/format.h>
 #include <utility>
-
-// kind_machine_impl.hpp declares Impl and its members. This file uses these terms:
-// - An Entry is the cached state of one primitive, with the schedule of its reconciles. primitives_.entry() creates a
-//   missing Entry. enqueue(), on_input_change() and resync() all schedule a reconcile for the next round, and resync()
-//   also makes all claims of the primitive due. touch_all() returns all entries, and makes the next round check each.
-// - A watch sends a list as `begin`, an `apply` for each object, and `synced`. `progress` is a bookmark, and `failed`
-//   says that the list or watch will be retried.
-// - The kind's mode says whether it grants claims (`granted`), only counts them (`counted`), or has none (`observed`).
-//   `policy_` is the part of a reconcile that depends on the mode. It asks the plugin for a decision.
-// - `observed_` caches the other objects that the plugin's decisions ask to see, in any mode.
-// - `recorder_` produces the entries for `kondctl history`. `fields_` tracks fields that this operator does not know.
-// - `outbox_` collects the requests of a round. It has a limited number of slots for requests in flight, and is paused
-//   while the API server's Retry-After lasts.
-// - `withholding_` implements --withhold-grants, which delays all grants after a restore of etcd.
-// - A primitive is stalled if its claims wait, but the operator has been unable to decide for some time.
 
 namespace konductor::engine {
 namespace {
@@ -66,7 +49,6 @@ std::unique_ptr<ServingPolicy> KindMachine::Impl::make_policy() {
 // Events of the watches
 
 void KindMachine::Impl::on_primitive(const kube::ViewEvent& event, kube::Now now) {
-  // Only the first call counts, so the delay begins with the first event of this watch.
   withholding_.start(now.mono);
   primitives_.on_event(event);
   recorder_.on_primitive(event, now.server);
@@ -79,13 +61,13 @@ void KindMachine::Impl::on_claim(const kube::ViewEvent& event, kube::Now now) {
     case kube::ViewEvent::Kind::remove: {
       auto claim = fields_.parse_claim(*event.object, now.mono);
       if (!claim) {
-        journal_.log(Journal::Level::warning, "left out: " + claim.error().detail);  // malformed
+        journal_.log(Journal::Level::warning, "left out: " + claim.error().detail);
         // The view has still seen this resourceVersion. But during a list, the view advances only at `synced`.
         if (!claim_list_) claims_.progress(rv_of(event));
       } else if (event.kind == kube::ViewEvent::Kind::remove) {
         recorder_.remove(*claim, now.server);
         on_claim_change(claims_.remove(*claim), now);
-      } else if (claim_list_) {  // a list is in progress; its claims are applied together at `synced`
+      } else if (claim_list_) {
         claim_list_->add(std::move(*claim), claims_);
       } else {
         on_claim_change(claims_.apply(std::move(*claim)), now);
@@ -107,7 +89,6 @@ void KindMachine::Impl::on_claim(const kube::ViewEvent& event, kube::Now now) {
   primitives_.queue().on_newer_view();
 }
 
-/// Passes a change of the ClaimView to the other parts, and enqueues the affected claims and primitives.
 void KindMachine::Impl::on_claim_change(const core::ClaimView::Change& change, kube::Now now) {
   for (const auto& uid : change.gone) {
     recorder_.mark_gone(uid, now.server);
@@ -121,7 +102,7 @@ void KindMachine::Impl::on_claim_change(const core::ClaimView::Change& change, k
     auto& notes = change.applied->notes;
     // Restart the claim's TTL on this process's own clock if the claim is new, or was reserved, granted, renewed or
     // ended.
-    const bool is_new = notes.stamp.empty();  // `stamp` is a fingerprint of the last such change
+    const bool is_new = notes.stamp.empty();
     if (is_new) notes.first_seen = now.mono;
     if (core::was_granted_since(notes.stamp, *claim)) notes.liveness.known = true;  // its Pod was running a moment ago
     if (core::restarts_clock(notes.stamp, *claim, notes.seen.revoking)) {
@@ -169,15 +150,14 @@ void KindMachine::Impl::enqueue_claims_of_pod(const std::string& uid, kube::Now 
 
 /// If the labels of a namespace have changed, enqueues its claims and primitives that refer to other namespaces.
 void KindMachine::Impl::on_namespace(const kube::ViewEvent& event, kube::Now now) {
-  // refusal() is the API server's message while it forbids the watch of namespaces. Any primitive may be affected when
-  // that message changes.
+  // Any primitive may be affected when the refusal of the watch of namespaces changes.
   const auto refusal = namespaces_.refusal();
   const auto changed = namespaces_.on_event(event);
   if (refusal != namespaces_.refusal()) primitives_.enqueue_all();
   for (const auto& ns : changed) {
     primitives_.enqueue_changed(observed_.on_namespace(ns));
     for (auto* known : claims_.crossing_from(ns)) {
-      // The primitive may now admit the claim, or no longer admit it. open() makes the next decision look at the claim.
+      // The primitive may now admit the claim, or no longer admit it.
       if (known->claim.status.phase == core::Phase::pending) claims_.open(*known);
       primitives_.entry(known->claim.spec.primitive).enqueue_claim(*known, now.mono);
     }
@@ -223,7 +203,6 @@ bool KindMachine::Impl::synced() const {
 }
 
 std::vector<Outgoing> KindMachine::Impl::work(kube::Now now) {
-  // 1. Log when the withholding of grants begins or ends. update() returns true once for each of these changes.
   if (kind_.mode == core::Mode::granted && withholding_.update(now)) {
     if (withholding_.active_until()) {
       const auto time = std::chrono::duration_cast<std::chrono::seconds>(settings_.withhold_grants);
@@ -232,13 +211,10 @@ std::vector<Outgoing> KindMachine::Impl::work(kube::Now now) {
       journal_.log(Journal::Level::warning, "grants are no longer withheld");
     }
   }
-  // 2. Begin the round of requests.
   const auto caught_up = led_since_ + catch_up_time;
   const bool is_catching_up = leading_ && now.mono < caught_up;
   outbox_.begin_round(now.mono, is_catching_up ? std::optional(caught_up) : std::nullopt);
-  // 3. A standby only previews its decisions, to start the watches that it will need as the leader. The leader
-  // reconciles the primitives that are due. expect_decision() starts or stops a primitive's stall timer, and
-  // report_stall() reports a timer that has run out.
+  // A standby only previews its decisions, to start the watches that it will need as the leader.
   if (!leading_ && synced())
     decider_.observe_as_standby([&](const Entry& entry) { return policy_->preview(entry, now); }, now);
   if (leading_ && !outbox_.paused_until() && synced()) {
@@ -252,18 +228,14 @@ std::vector<Outgoing> KindMachine::Impl::work(kube::Now now) {
       report_stall(entry, now);
     }
   }
-  // 4. Drop the entries that have no primitive, no claim and no request in flight.
   drop_unused();
   return outbox_.take();
 }
 
-/// Reconciles one primitive: first the TTLs and Pods of its claims, then the plugin's decision. The primitive is live
-/// if it exists and is not being deleted.
 void KindMachine::Impl::reconcile(Entry& entry, kube::Now now) {
   claim_reconciler_.reconcile_due_claims(entry, now);
   if (entry.is_live()) {
     claims_.set_default_priority(entry.name, core::default_priority(kind_, *entry.primitive));
-    // Book the next decision against the namespace's rate limit for decisions with large inputs.
     decider_.reserve_time(entry, now.mono);
   } else {
     decider_.on_primitive_gone(entry);

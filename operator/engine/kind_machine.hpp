@@ -81,7 +81,6 @@ class KindMachine {
   [[nodiscard]] std::optional<std::string> find_missing_permission() const;
   /// Returns the primitives for which the leader's writes keep failing, for example because of RBAC or a webhook.
   [[nodiscard]] std::set<kube::NamespacedName> unwritable(kube::MonoTime now) const;
-  /// Returns the metrics of single objects.
   [[nodiscard]] const Statistics& statistics() const;
 
  private:

@@ -20,7 +20,6 @@ class KindMachine::Impl {
  public:
   Impl(core::KindDeclaration kind, KindSettings settings);
 
-  // KindMachine forwards its calls to these functions, and kind_machine.hpp documents them.
   void on_primitive(const kube::ViewEvent& event, kube::Now now);
   void on_claim(const kube::ViewEvent& event, kube::Now now);
   void on_pod(const kube::ViewEvent& event, kube::Now now);
@@ -46,18 +45,15 @@ class KindMachine::Impl {
 
  private:
   [[nodiscard]] core::ObservedView::Settings observed_settings() const;
-  // In kind_machine.cpp: events, and a round of work.
   [[nodiscard]] std::unique_ptr<ServingPolicy> make_policy();
   void on_claim_change(const core::ClaimView::Change& change, kube::Now now);
   void enqueue_claims_of_pod(const std::string& uid, kube::Now now);
   void reconcile(Entry& entry, kube::Now now);
   void drop_unused();
 
-  // In kind_machine_responses.cpp.
   void on_claim_write(const SentClaimWrite& about, const Result<kube::Response>& response, kube::Now now);
   [[nodiscard]] std::optional<std::string> find_missing_permission_for(const Entry& entry) const;
 
-  // In kind_machine_stalls.cpp.
   void expect_decision(Entry& entry, kube::Now now) const;
   void report_stall(Entry& entry, kube::Now now);
   [[nodiscard]] std::string stall_cause(const Entry& entry, kube::Now now) const;
@@ -66,9 +62,9 @@ class KindMachine::Impl {
   const core::KindDeclaration kind_;
   const KindSettings settings_;
   bool leading_ = false;
-  kube::MonoTime led_since_{};                          // when this process last became the leader
-  Withholding withholding_{settings_.withhold_grants};  // --withhold-grants
-  Journal journal_{kind_.display_name()};               // log lines and counters
+  kube::MonoTime led_since_{};  // when this process last became the leader
+  Withholding withholding_{settings_.withhold_grants};
+  Journal journal_{kind_.display_name()};
   Statistics statistics_{kind_, settings_.metrics_objects};
   HistoryRecorder recorder_{kind_, settings_.keeps_history};
 

@@ -7,18 +7,9 @@
 #include <utility>
 #include <variant>
 
-// This part of KindMachine::Impl (kind_machine_impl.hpp) does three things:
-// 1. on_response() passes each response to the part that has sent the request. A Sent* struct (in_flight.hpp) is what
-//    the Outbox has remembered about that request.
-// 2. on_claim_write() handles the responses to all writes and deletes of claims, whichever part has sent them.
-// 3. find_missing_permission() and unwritable() report the requests that keep failing.
-//
-// An Entry is the cached state and the schedule of one primitive. A KnownClaim is a cached claim with its `notes`,
-// which exist only in the operator's memory.
 namespace konductor::engine {
 namespace {
 
-/// A visitor of a variant, made of lambdas.
 template <class... Cases>
 struct Overloaded : Cases... {
   using Cases::operator()...;
@@ -26,7 +17,6 @@ struct Overloaded : Cases... {
 template <class... Cases>
 Overloaded(Cases...) -> Overloaded<Cases...>;
 
-/// Notes that no write of the claim is in flight any longer, and how the write has ended.
 void note_outcome(core::ClaimNotes& notes, WriteOutcome outcome, const std::string& error) {
   const bool failed = outcome != WriteOutcome::stored && outcome != WriteOutcome::conflict;
   notes.busy = false;
@@ -53,7 +43,6 @@ bool is_about_object(const Error& error) {
 void KindMachine::Impl::on_response(std::uint64_t id, const Result<kube::Response>& response, kube::Now now) {
   const auto context = outbox_.finish_request(id, response, now.mono);
   if (!context) return;
-  // Some responses contain the current state of the primitive. Null means that the response has none.
   const auto cache = [this](const std::shared_ptr<const nlohmann::json>& primitive) {
     if (primitive) primitives_.put(primitive);
   };
@@ -85,8 +74,6 @@ void KindMachine::Impl::on_response(std::uint64_t id, const Result<kube::Respons
   std::visit(dispatch, *context);
 }
 
-/// Updates the claim's notes and the cache of claims, and schedules the retry if the request has failed. A tombstone
-/// removes a claim from the cache, and keeps late watch events from restoring it.
 void KindMachine::Impl::on_claim_write(const SentClaimWrite& sent, const Result<kube::Response>& response,
                                        kube::Now now) {
   auto& entry = primitives_.entry(sent.primitive);
@@ -97,7 +84,6 @@ void KindMachine::Impl::on_claim_write(const SentClaimWrite& sent, const Result<
   if (sent.removes && (outcome == WriteOutcome::stored || outcome == WriteOutcome::gone))
     return on_claim_change(claims_.tombstone(sent.claim_key, sent.claim_uid), now);
   const auto retry_at = now.mono + settings_.retry_max;
-  // Track whether RBAC forbids status writes in this namespace.
   if (!sent.removes) {
     const auto error = object.error();  // an empty Error if the write has succeeded
     const bool allowed = object || is_about_object(error);
@@ -130,7 +116,6 @@ void KindMachine::Impl::on_claim_write(const SentClaimWrite& sent, const Result<
   }
 }
 
-/// If the operator may not write the status of this primitive, or of its claims, returns the server's message.
 std::optional<std::string> KindMachine::Impl::find_missing_permission_for(const Entry& entry) const {
   if (entry.primitive && !status_.missing_permission(entry).empty()) return status_.missing_permission(entry);
   std::string refusal = outbox_.forbidden_writes().message(entry.name.ns);
@@ -138,8 +123,6 @@ std::optional<std::string> KindMachine::Impl::find_missing_permission_for(const 
   return refusal;
 }
 
-/// Returns the server's message for the first primitive that lacks a permission. A standby writes nothing, so it
-/// reports nothing.
 std::optional<std::string> KindMachine::Impl::find_missing_permission() const {
   if (!leading_) return std::nullopt;
   for (const auto& [name, entry] : primitives_.entries())
@@ -147,8 +130,6 @@ std::optional<std::string> KindMachine::Impl::find_missing_permission() const {
   return std::nullopt;
 }
 
-/// Returns the primitives that the leader cannot serve: a permission is missing, requests about the primitive or one of
-/// its claims keep failing, or no decision was made in time (a stall).
 std::set<kube::NamespacedName> KindMachine::Impl::unwritable(kube::MonoTime now) const {
   std::set<kube::NamespacedName> names;
   if (!leading_) return names;
@@ -163,7 +144,6 @@ std::set<kube::NamespacedName> KindMachine::Impl::unwritable(kube::MonoTime now)
     if (is_blocked) {
       names.insert(name);
     } else if (entry.had_failing_write) {
-      // Open claims are those that the next decision has to see.
       const auto& open_claims = claims_.index(name).open_claims();
       if (std::ranges::any_of(open_claims, is_refused)) names.insert(name);
     }

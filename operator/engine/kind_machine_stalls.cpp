@@ -5,12 +5,10 @@
 #include <fmt/format.h>
 #include <string>
 
-// This part of KindMachine::Impl (kind_machine_impl.hpp) reports stalls: claims wait for a primitive, but the leader
-// has made no decision within core::stall_timeout. Each reconcile calls expect_decision(), which starts the primitive's
-// timer unless it runs already. StatusWriter stops the timer when the status shows a decision, or why there is none.
+// This part of KindMachine::Impl reports stalls: claims wait for a primitive, but the leader has made no decision
+// within core::stall_timeout.
 namespace konductor::engine {
 
-/// Runs the stall timer while claims wait, unless the primitive's phase has already ended their wait.
 void KindMachine::Impl::expect_decision(Entry& entry, kube::Now now) const {
   const bool has_waiting_claims = entry.is_live() && !claims_.index(entry.name).waiting().empty();
   if (has_waiting_claims && !is_open_or_failed(kind_, *entry.primitive->object)) {
@@ -20,8 +18,6 @@ void KindMachine::Impl::expect_decision(Entry& entry, kube::Now now) const {
   }
 }
 
-/// If the timer has expired, logs the cause and sets the condition Ready=False. fire() also sets the timer again, so
-/// the report is repeated until the stall ends.
 void KindMachine::Impl::report_stall(Entry& entry, kube::Now now) {
   if (!entry.stall.fire(now.mono) || !entry.is_live()) return;
   const auto message = fmt::format("claims wait, but the operator could not decide for {} s: {}",

@@ -9,19 +9,9 @@
 
 #include <utility>
 
-// This file has three independent checks. Each keeps its state in the claim's `notes`, which exist only in memory.
-// 1. look_up_pod() and on_lookup_response() find out whether a Pod has ended. A Pod is *unresolved* if the watch of
-//    running Pods does not show it, and no lookup has found that it has ended.
-// 2. check_liveness() and on_liveness_response() poll the Pod and the node of a holder with lifetime Pod.
-// 3. check_controller() notices when a holder with lifetime UntilReleased is no longer renewed.
-//
-// Checks 2 and 3 set `notes.liveness.problem`, which the next decision turns into a condition of the primitive.
-// `liveness.known` means that this leader has a result for the holder. `entry.due.add()` schedules the claim's next
-// reconcile, which calls these functions again.
 namespace konductor::engine {
 namespace {
 
-/// Returns the Pod that the claim names, as "namespace/name".
 std::string pod_named_by(const core::Claim& claim) {
   return claim.metadata.name.ns + "/" + claim.spec.pod_name;
 }
@@ -46,7 +36,6 @@ void PodChecker::look_up_pod(Entry& entry, core::KnownClaim& known, kube::Now no
   pods.begin_lookup(claim.spec.pod_uid);
 }
 
-/// Notes that the Pod does not exist, on each claim that gives both the UID and the name that were looked up.
 void PodChecker::note_missing_pod(const SentPodLookup& sent) {
   for (auto* known : use_.claims.of_pod(sent.pod_uid))
     if (pod_named_by(known->claim) == sent.pod) known->notes.names_no_pod = true;
@@ -76,9 +65,8 @@ void PodChecker::on_lookup_response(const SentPodLookup& sent, const Result<kube
   }
 }
 
-/// Returns how often to check the Pod and the node of a holder with lifetime Pod, whose claim is not renewed.
 kube::Duration PodChecker::liveness_interval(const Entry& entry, const core::Claim& claim) const {
-  // The interval is the TTL that the claim would have with lifetime TTL. A `ttl` of 0 means that none is set.
+  // The interval is the TTL that the claim would have with lifetime TTL.
   return core::requested_ttl(claim, entry.primitive ? entry.primitive->ttl : 0, use_.settings.default_ttl);
 }
 
@@ -104,16 +92,15 @@ void PodChecker::check_liveness(Entry& entry, core::KnownClaim& known, kube::Now
 }
 
 void PodChecker::check_controller(Entry& entry, core::KnownClaim& known, kube::Now now) {
-  // `seen.stamp` is when the operator last saw a change that restarts the claim's TTL, such as a renewal.
   const auto silent_at = known.notes.seen.stamp + core::controller_silence;
   if (now.mono < silent_at) entry.due.add(known, silent_at);
   const std::string problem = now.mono < silent_at ? "" : "was not renewed by the controller that keeps it";
   if (known.notes.liveness.problem == problem) return;
   known.notes.liveness.problem = problem;
-  use_.claims.open(known);  // the next decision must see the claim
+  use_.claims.open(known);
 }
 
-/// A check reads the Pod, then its node if the Pod looks fine. It sets `liveness.problem`; empty means healthy.
+/// A check reads the Pod, then its node if the Pod looks fine.
 void PodChecker::on_liveness_response(Entry& entry, core::KnownClaim& known, const SentLivenessCheck& sent,
                                       const Result<kube::Response>& response, kube::Now now) {
   auto& liveness = known.notes.liveness;
@@ -142,7 +129,7 @@ void PodChecker::on_liveness_response(Entry& entry, core::KnownClaim& known, con
   const bool has_changed = liveness.problem != problem;
   liveness.known = true;
   liveness.problem = std::move(problem);
-  if (has_changed) use_.claims.open(known);  // show it to the next decision
+  if (has_changed) use_.claims.open(known);
   // A previous leader's condition HolderUnreachable is cleared only after the first check of each holder.
   const bool may_clear = is_first && entry.primitive && core::says_true(*entry.primitive, core::holder_unreachable);
   if (has_changed || may_clear) entry.enqueue();
