@@ -44,10 +44,6 @@
 #include <utility>
 #include <vector>
 
-// run(), at the end of this file, dispatches on the subcommand, which is `options.task`:
-// - The tasks `stage_*` copy kondctl or a plugin into a Pod from an init container, or check the copied plugins.
-// - The task `manifests` prints YAML. Its *guards* are the admission policies that protect claims.
-// - The task `run` is the operator (App). The tasks `jobs` and `pods` are the controllers of Jobs and Pods.
 namespace konductor::engine {
 namespace {
 
@@ -69,7 +65,6 @@ Result<core::PluginRegistry> load(const Options& options, const kube::Environmen
                                environment.variable("KONDUCTOR_PLUGIN_DIR").value_or(""), kube::executable_path());
   auto registry = core::load_plugins(directories, kube::thread_now);
   if (!registry) return registry;
-  // `is_replaced`: a plugin with precedence has the same kind, so the refusal is only a warning.
   for (const auto& refused : registry->refused)
     spdlog::log(refused.is_replaced ? spdlog::level::warn : spdlog::level::err, "plugin refused: {}", refused.reason);
   for (const auto& directory : registry->empty)
@@ -88,7 +83,6 @@ Result<core::PluginRegistry> load(const Options& options, const kube::Environmen
   return registry;
 }
 
-/// Prints the admission policies that add scheduling gates to Pods, for --impose or for --pod-label.
 int print_gating(const Options& options, std::span<const core::KindDeclaration> kinds) {
   const auto text = options.rule ? jobs::rule_manifests(*options.rule, kinds) : jobs::pod_label_manifests();
   if (!text) return fail_startup(text.error());
@@ -138,8 +132,6 @@ std::size_t connections_for(const core::PluginRegistry& registry) {
 }
 
 /// The operator's process: a KindRunner for each kind, and the watches and background checks that all kinds share.
-/// The base class connects to the API server, runs the leader election, serves the probes and metrics, and calls the
-/// overrides below. A KindRunner does the I/O for one kind.
 class App final : public core::ControllerProcess {
  public:
   /// `options` and `registry` must outlive this object.
@@ -219,7 +211,6 @@ class App final : public core::ControllerProcess {
     pods_ = watch_for_all(pods, pods_health_, &KindRunner::on_pod);
   }
 
-  /// Starts a watch, and passes its events to all KindRunners.
   std::unique_ptr<kube::WatchDriver> watch_for_all(const kube::WatchSettings& settings, core::WatchHealth& health,
                                                    void (KindRunner::*sink)(const kube::ViewEvent&)) {
     const auto feed = [this, &health, sink](const kube::ViewEvent& event) {
@@ -231,8 +222,6 @@ class App final : public core::ControllerProcess {
     return watch;
   }
 
-  /// Starts the runner that writes a status on the objects whose plugin is not loaded. `served` names the CRDs that
-  /// have a plugin.
   void start_missing_plugins() {
     std::set<std::string> served;
     for (const auto& runner : runners_) {
@@ -268,11 +257,9 @@ class App final : public core::ControllerProcess {
     for (const auto& runner : runners_) {
       const auto& machine = runner->machine();
       const auto& kind = machine.kind();
-      // Two series must not have the same labels. `yields_name`: a kind of another group took this singular first.
+      // Two series must not have the same labels.
       const bool is_taken = std::ranges::count(result.kinds, kind.names.kind, &KindMetrics::kind) > 0;
       const auto label = kind.yields_name || is_taken ? kind.names.kind + "." + kind.group : kind.names.kind;
-      // The serial of the previous scrape shows which series are new. A new series first reports totals of zero,
-      // because Prometheus does not count a first sample as an increase.
       const auto serial = machine.statistics().serial();
       auto& last_serial = scraped_.try_emplace(label, serial).first->second;
       const auto scraped = std::exchange(last_serial, serial);
@@ -296,10 +283,9 @@ class App final : public core::ControllerProcess {
   core::WatchHealth crds_health_;
 };
 
-/// Runs the operator, or the controller of Jobs or Pods, until the process is told to stop.
 Result<void> run_controller(const Options& options, core::PluginRegistry& registry,
                             std::vector<jobs::WorkloadType> types, const kube::Environment& environment) {
-  const core::BackgroundLog log;  // while this object lives, a thread writes the log
+  const core::BackgroundLog log;
   const auto warn = [](const core::PluginWarning& warning) { spdlog::warn("{}", warning.message); };
   core::decide_in_children(registry, {.warn = warn, .elapsed = kube::mono_now, .output = log.plugin_output()});
   if (options.task == Task::run) return App(options, registry).run(environment);

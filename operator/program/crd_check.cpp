@@ -37,11 +37,11 @@ bool CrdCheck::note_change(const kube::ViewEvent& event) {
 }
 
 boost::asio::awaitable<std::optional<core::KindSchemas>> CrdCheck::run() {
-  std::optional<std::string> problem;  // why the kind cannot be served
-  std::optional<std::string> newer;    // a warning that a CRD is newer than this program
+  std::optional<std::string> problem;
+  std::optional<std::string> newer;
   core::KindSchemas schemas;
   for (const auto role : {core::ResourceRole::primitive, core::ResourceRole::claim}) {
-    if (role == core::ResourceRole::claim && kind_.mode == core::Mode::observed) continue;  // it has no claims
+    if (role == core::ResourceRole::claim && kind_.mode == core::Mode::observed) continue;
     const auto name = core::crd_name(role == core::ResourceRole::primitive ? kind_.names : kind_.claim, kind_.group);
     const auto request = kube::get(core::crd_resource(), kube::NamespacedName{"", name});
     const auto response = co_await client_.send(request, crd_deadline);

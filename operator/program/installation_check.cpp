@@ -14,9 +14,6 @@
 
 #include <chrono>
 
-// A plugin's manifests add rules to some shared ClusterRoles, and install admission policies ("guards") that protect
-// its claims. read() collects these roles, the policies and their bindings in a jobs::Installation. report() then asks
-// that Installation which parts each plugin lacks.
 namespace konductor::engine {
 namespace {
 
@@ -26,8 +23,7 @@ constexpr auto before_first_check = std::chrono::seconds{10};  // an installatio
 constexpr auto between_checks = std::chrono::minutes{5};
 constexpr auto check_deadline = std::chrono::seconds{10};
 
-/// Returns a Warning Event about the CRD of `kind`. Kubernetes keeps the Events of cluster-scoped objects in the
-/// namespace default.
+/// Kubernetes keeps the Events of cluster-scoped objects in the namespace default.
 core::Announcement incomplete_plugin(const core::KindDeclaration& kind, const std::string& why) {
   const kube::NamespacedName crd{"default", core::crd_name(kind.names, kind.group)};
   return {{"CustomResourceDefinition", crd, /*uid=*/"", /*resource_version=*/"", "apiextensions.k8s.io/v1"},
@@ -69,7 +65,6 @@ asio::awaitable<Result<jobs::Installation>> InstallationCheck::read() {
   for (const char* name : jobs::checked_roles) {
     const auto request = jobs::get_cluster_role(name);
     const auto role = co_await send(request, "get a ClusterRole");
-    // A role that does not exist is no error of the check. The Installation then lacks that role.
     if (!role && role.error().code != Errc::not_found) co_return role.error();
     if (role) installation.add_role(*role);
   }

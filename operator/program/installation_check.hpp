@@ -25,7 +25,6 @@ class InstallationCheck {
   InstallationCheck(const boost::asio::any_io_executor& executor, kube::KubeClient& client, kube::Pacer& pacer,
                     std::span<const core::KindDeclaration> kinds);
 
-  /// Runs until stop().
   boost::asio::awaitable<void> run();
   void stop();
 
@@ -38,7 +37,7 @@ class InstallationCheck {
   kube::Pacer& pacer_;
   const std::vector<std::vector<core::KindDeclaration>> plugins_;  // the kinds of each plugin
   kube::BootTimer timer_;
-  std::uint64_t events_ = 0;  // Events written so far
+  std::uint64_t events_ = 0;
   bool stopped_ = false;
 };
 

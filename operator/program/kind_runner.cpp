@@ -14,15 +14,7 @@
 #include <random>
 #include <utility>
 
-// Each input goes to the KindMachine, and then calls schedule(), which posts one run_round(). The inputs are:
-// - the watches of the kind's primitives and claims, through feed();
-// - the watches of Pods and namespaces, which all kinds share, through on_pod() and on_namespace();
-// - the watches of "observed" objects, which are other objects that the plugin asks to see, through observe();
-// - the schemas of the kind's CRDs, through read_crds();
-// - the responses to the machine's requests, through send(), and the timer.
-//
-// `history_` turns the machine's records of grants and releases into numbered log lines (docs/inspect.md). It also logs
-// a periodic heartbeat line, which shares the timer with the machine.
+// Each input goes to the KindMachine, and then calls schedule(), which posts one run_round().
 namespace konductor::engine {
 namespace {
 
@@ -43,7 +35,6 @@ kube::WatchSettings watch_of(const kube::Resource& resource) {
 std::optional<HistoryLog> history_log_of(const core::KindDeclaration& kind, const KindSettings& settings) {
   if (!settings.keeps_history) return std::nullopt;
   std::random_device random;
-  // The random text makes the names in this log unique among all processes and kinds.
   return HistoryLog(core::history_name(kind), fmt::format("{:08x}{:04x}", random(), random() & 0xffffU));
 }
 
@@ -77,13 +68,11 @@ KindRunner::KindRunner(asio::any_io_executor executor, kube::KubeClient& client,
       timer_(executor_),
       observed_(executor_, client_, observe()) {}
 
-/// Returns the callback of a watch. It updates the state in `watched`, and passes each event to `sink` of the machine.
 kube::WatchDriver::Consumer KindRunner::feed(Sink sink, Watched& watched) {
   return [this, sink, &watched](const kube::ViewEvent& event) {
     using Kind = kube::ViewEvent::Kind;
     const kube::Now now = client_.now();
     watched.health.see(event);
-    // A watch sends `begin` before it lists all objects, and `synced` after the last object of that list.
     if (event.kind == Kind::begin) watched.is_listing = true;
     if (event.kind == Kind::synced) watched.is_listing = false;
     const bool after_gap = event.kind == Kind::begin || event.kind == Kind::failed;  // changes may have been missed
@@ -109,7 +98,6 @@ asio::awaitable<void> KindRunner::run() {
     co_await timer_.async_wait(await_tuple);
   }
   if (stopped_) co_return;
-  // A kind in the mode `observed` has no claims.
   if (machine_.kind().mode != core::Mode::observed) kube::run_in_background(executor_, claims_.watch.run());
   co_await primitives_.watch.run();
 }
@@ -162,7 +150,6 @@ void KindRunner::schedule() {
   });
 }
 
-/// Runs one round of the machine, and carries out its requests, watches, log lines and timer.
 void KindRunner::run_round() {
   if (stopped_) return;
   if (const bool is_leader = may_lead_(); is_leader != leading_) {
@@ -170,7 +157,6 @@ void KindRunner::run_round() {
     machine_.lead(is_leader, client_.now());
   }
   for (auto& outgoing : machine_.work(client_.now())) kube::run_in_background(executor_, send(std::move(outgoing)));
-  // The machine asks for the CRDs to be read again by returning true.
   if (machine_.begin_schema_read(client_.now().mono)) kube::run_in_background(executor_, read_crds());
   watch_dependencies();
   for (const auto& line : machine_.take_log()) write_log(line);
@@ -188,7 +174,6 @@ void KindRunner::log_history() {
   if (!lines.empty() && !core::log_verbatim(lines)) history_->on_dropped(now.mono);
 }
 
-/// Returns the callbacks for the watches of observed objects, and for the API discovery that finds their types.
 core::ObservedWatches::Consumer KindRunner::observe() {
   return {.on_event =
               [this](const core::WatchTarget& target, const kube::ViewEvent& event) {
@@ -206,7 +191,6 @@ core::ObservedWatches::Consumer KindRunner::observe() {
               }};
 }
 
-/// Starts and stops the watches of observed objects, so that exactly those run that the machine needs now.
 void KindRunner::watch_dependencies() {
   const auto& targets = machine_.watch_targets();
   observed_.follow(targets, machine_.seeks_types());

@@ -20,8 +20,8 @@
 
 namespace konductor::engine {
 
-/// Does the I/O of a KindMachine, the controller of one kind: passes it watch events, sends its requests, runs its
-/// timer. The client and the executor must outlive this object, which must live until the event loop has ended.
+/// Does the I/O of a KindMachine: passes it watch events, sends its requests, runs its timer. The client and the
+/// executor must outlive this object, which must live until the event loop has ended.
 class KindRunner {
  public:
   /// Calls `may_lead` before each round. While that returns false, the machine sends no requests. All runners share the

@@ -8,8 +8,6 @@
 #include <cstdio>
 #include <exception>
 
-// The program `konductor`. run(), from app.hpp, carries out the subcommand, or runs the operator. print_result() writes
-// to standard output, and returns the exit code.
 int main(int argc, char** argv) {
   using namespace konductor::engine;
   konductor::core::report_crashes("konductor");

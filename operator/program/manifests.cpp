@@ -1,4 +1,3 @@
-// Guards are admission policies that protect claims. Hints are admission policies that warn of likely mistakes.
 #include "operator/program/manifests.hpp"
 
 #include "core/manifests/crd.hpp"
@@ -30,16 +29,14 @@ namespace {
 std::vector<nlohmann::json> objects_of_kinds(std::span<const core::KindDeclaration> kinds) {
   std::vector<nlohmann::json> objects;
   for (const auto& kind : core::sorted_by_name(kinds)) {
-    // with_portable_enums() replaces the enums that YAML 1.1 parsers would refuse. An observed kind has no claims.
     objects.push_back(core::with_portable_enums(core::primitive_crd(kind)));
     if (kind.mode != core::Mode::observed) objects.push_back(core::with_portable_enums(core::claim_crd(kind)));
   }
-  for (const auto& own : core::by_plugin(kinds)) {  // `own`: the kinds of one plugin
+  for (const auto& own : core::by_plugin(kinds)) {
     core::append_objects(objects, core::plugin_roles(own));
     core::append_objects(objects, core::plugin_policies(own));
-    // of_plugin() labels and names objects as those of one plugin, which any of its kinds identifies. The operator's
-    // InstallationCheck does not require the deletion hints, so a plugin with the manifests of an earlier release works
-    // too.
+    // The operator's InstallationCheck does not require the deletion hints, so a plugin with the manifests of an
+    // earlier release works too.
     core::append_objects(objects, core::of_plugin(own.front(), core::deletion_hints(own)));
   }
   return objects;

@@ -75,8 +75,7 @@ KindMetrics metrics_of(const KindMachine& machine, std::string label, kube::Now 
                       .objects = statistics.object_metrics(now.server, scraped),
                       .mode = kind.mode,
                       .is_held = kind.mode == core::Mode::granted && !kind.consumes()};
-  // `blocked` has the primitives that cannot serve their claims, including missing ones that claims wait for. Until
-  // the watches have listed all objects, each primitive seems to be missing.
+  // Until the watches have listed all objects, each primitive seems to be missing.
   if (machine.synced()) metrics.blocked = statistics.blocked(now.server, machine.unwritable(now.mono));
   return metrics;
 }
@@ -92,7 +91,6 @@ std::string render(const Metrics& metrics) {
   }
   std::map<std::string, std::uint64_t> throttled;
   for (const auto& kind : metrics.kinds) throttled[kind.kind] = kind.counters.throttled;
-  // konductor_throttled_total counts the responses 429 of the API server.
   core::append_throttled(out, metrics.throttled, throttled);
   append_object_metrics(out, metrics.kinds);
   core::append_metric_header(out, "konductor_plugin_info", "gauge", "Plugins that are loaded");

@@ -9,7 +9,6 @@
 
 namespace konductor::engine {
 
-/// The metrics of one kind.
 struct KindMetrics {
   std::string kind;
   std::string plugin;
@@ -26,7 +25,6 @@ struct KindMetrics {
 [[nodiscard]] KindMetrics metrics_of(const KindMachine& machine, std::string label, kube::Now now,
                                      std::uint64_t scraped);
 
-/// Everything that one scrape of /metrics reports.
 struct Metrics {
   bool leading = false;
   bool synced = false;

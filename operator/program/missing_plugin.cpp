@@ -40,7 +40,6 @@ std::map<std::string, std::set<std::string>> unserved_in_other_groups(const json
   std::map<std::string, std::set<std::string>> plurals;
   for (const auto& crd : list_in(crds, "items")) {
     const std::string& name = kube::text_at(crd, "metadata.name");
-    // The name of a CRD is PLURAL.GROUP.
     const auto dot = name.find('.');
     if (dot != std::string::npos && !served.contains(name)) plurals[name.substr(dot + 1)].insert(name.substr(0, dot));
   }
@@ -104,8 +103,7 @@ kube::Request no_plugin_request(const UnservedType& type, const Primitive& objec
   shown.conditions = {{"Ready", core::ConditionStatus::false_, no_plugin, message},
                       {"Stalled", core::ConditionStatus::true_, no_plugin, message}};
   shown.not_ready = no_plugin;
-  // No plugin declares this kind, so record() gets a declaration that has only the names. record() builds the write of
-  // the status, and difference() returns the parts of `shown` that the stored status lacks.
+  // No plugin declares this kind, so record() gets a declaration that has only the names.
   core::KindDeclaration kind;
   kind.names = {type.kind, type.plural, {}, {}};
   kind.group = type.group;

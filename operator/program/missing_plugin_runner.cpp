@@ -15,12 +15,7 @@
 #include <iterator>
 #include <utility>
 
-// A scan visits each API group (scan_all), each type of that group without a plugin (scan_group), and the objects of
-// that type (scan_type). Another installation of the operator may have the plugin, so a type takes two scans:
-// 1. The first scan sends a "probe", which resets status.observedGeneration of one object. An operator that serves the
-//    kind sets that field again at once.
-// 2. The second scan follows after `probe_timeout`. If the field is set again, the action is `leave`, and later scans
-//    skip the type. Otherwise the action is `report`, which sets Ready=False on the objects.
+// A type takes two scans. The first scan sends a probe, and the second scan looks at the result after `probe_timeout`.
 namespace konductor::engine {
 namespace {
 
@@ -111,7 +106,6 @@ asio::awaitable<Result<void>> MissingPluginRunner::scan_group(std::string group,
 asio::awaitable<Result<void>> MissingPluginRunner::scan_type(const UnservedType& type) {
   const auto objects = co_await list(type);
   if (!objects) co_return objects.error();
-  // The UID is empty if the previous scan has sent no probe. `step.objects` is empty for the action `leave`.
   const auto step = no_plugin_step(*objects, earlier_probes_[type.name()]);
   if (step.action == Action::leave) {
     served_by_others_.insert(type.name());
@@ -150,12 +144,10 @@ asio::awaitable<Result<std::vector<core::Primitive>>> MissingPluginRunner::list(
     pages.set_next_page(options);
     const auto request = kube::list(resource, "", options);
     const auto page = co_await send(request, operation);
-    // If the page was too large, request it again with fewer objects.
     if (!page && pages.reduce_after(page.error())) continue;
     if (!page) co_return page.error();
     auto found = primitives_in(*page);
-    // A page without primitives belongs to a type of claims, whose list can be very long. take() advances to the next
-    // page, and returns false if the server repeats its continue token.
+    // A page without primitives belongs to a type of claims, whose list can be very long.
     if (found.empty() || !pages.take(*page)) break;
     std::ranges::move(found, std::back_inserter(all));
     if (!pages.has_more()) break;

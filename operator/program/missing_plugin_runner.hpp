@@ -26,7 +26,6 @@ class MissingPluginRunner {
   MissingPluginRunner(const boost::asio::any_io_executor& executor, kube::KubeClient& client, kube::Pacer& pacer,
                       std::set<std::string> served, std::function<bool()> may_lead);
 
-  /// Runs until stop().
   boost::asio::awaitable<void> run();
   void stop();
 

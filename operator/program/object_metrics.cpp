@@ -11,16 +11,11 @@
 #include <string_view>
 #include <vector>
 
-// In the names of these metrics, an "object" is a primitive. Only a limited number of objects of each kind get series
-// of their own. One more ObjectMetrics, whose `name` is null, has the sums of all other objects.
-//
 // An object has two pairs of numbers. `limit` and `in_use` are the units that the operator itself counts. `usage.limit`
-// and `usage.used` are what the plugin reports, and the metrics call them "capacity" and "used". `usage.is_stated` is
-// false if the plugin reports nothing. `KindMetrics::blocked` lists the objects that cannot serve their claims.
+// and `usage.used` are what the plugin reports, and the metrics call them "capacity" and "used".
 namespace konductor::engine {
 namespace {
 
-/// The metrics of one object, with the labels that all its series share.
 struct Row {
   std::string labels;  // begins with "{", and has no "}" yet
   const ObjectMetrics* values;
@@ -99,7 +94,7 @@ std::string labels_of(const KindMetrics& kind, const kube::NamespacedName& name)
 }
 
 std::vector<Row> rows_of(std::span<const KindMetrics> kinds) {
-  const kube::NamespacedName all_others;  // the sums have an empty namespace and name
+  const kube::NamespacedName all_others;
   std::vector<Row> rows;
   for (const auto& kind : kinds)
     for (const auto& object : kind.objects)
@@ -115,7 +110,6 @@ double utilization_of(const ObjectMetrics& object) {
   return used > 0 ? 1 : 0;
 }
 
-/// Returns the label `le` of each bucket.
 std::vector<std::string> bucket_labels() {
   std::vector<std::string> labels;
   labels.reserve(Histogram::bounds.size() + 1);
@@ -167,13 +161,11 @@ void append_blocked(std::string& out, std::span<const KindMetrics> kinds) {
     for (const auto& object : kind.blocked) {
       const auto labels = fmt::format(R"({},cause="{}",reason="{}")", labels_of(kind, object.name),
                                       object.blockage.cause, core::escaped(object.blockage.reason));
-      // `objects` is 1, except in an entry without a name, which stands for all objects beyond the limit of series.
       append_series(out, name, labels, object.objects);
     }
   }
 }
 
-/// Returns false if the metric does not apply to this object, so that its series is left out.
 bool has_series(const IntegerMetric& metric, const Row& row) {
   if (metric.name == limit_name) return row.kind->has_limit;
   if (metric.name == holder_expired_name) return row.values->holder_expired > 0;

@@ -19,9 +19,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-// parse_options(), at the end of this file, declares all flags with the add_ functions, and lets CLI11 parse them. Most
-// flags write directly into Options. The others go into DurationFlags and ManifestFlags first, and the two overloads of
-// parse_flags() check them afterwards. fallthrough() lets a subcommand accept the flags of the main command.
 namespace konductor::engine {
 namespace {
 
@@ -55,14 +52,12 @@ Result<void> parse_duration(const char* flag, const std::string& text, Duration&
   return {};
 }
 
-/// Checks that the list has only names of other controllers' scheduling gates. CLI11 requires that a validator returns
-/// its error message, or an empty string for a valid value.
+/// CLI11 requires that a validator returns its error message, or an empty string for a valid value.
 std::string validate_other_gates(const std::string& list) {
   const auto is_name_char = [](unsigned char c) {
     return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.' || c == '/';
   };
   for (const std::string& name : jobs::split_list(list)) {
-    // parse_gate_name() accepts only Konductor's own scheduling gates.
     if (jobs::parse_gate_name(name) || !std::ranges::all_of(name, is_name_char))
       return fmt::format(
           "{} is not the name of another controller's scheduling gate. Copy it from the Pod's spec.schedulingGates",
@@ -71,7 +66,6 @@ std::string validate_other_gates(const std::string& list) {
   return {};
 }
 
-/// Checks that the times of leader election fit together, and that the lock's record can store them.
 Result<void> check_election(const Options& options) {
   const auto flag_with_value = [](const char* flag, Duration value) {
     return fmt::format("{} {}", flag, kube::to_string(value));
@@ -116,7 +110,7 @@ void add_election(CLI::App& app, Options& options, DurationFlags& durations) {
       ->capture_default_str();
 }
 
-/// Adds the flags about metrics and the log. Returns --metrics-address.
+/// Returns --metrics-address.
 CLI::Option* add_reports(CLI::App& app, Options& options) {
   auto* metrics = app.add_option("--metrics-address", options.metrics_address,
                                  "Address for /metrics, /healthz and /readyz: IP:PORT, [IPv6]:PORT, :PORT, or \"off\"")
@@ -273,7 +267,6 @@ CLI::App* add_jobs(CLI::App& app, Options& options) {
   return command;
 }
 
-/// `metrics` is the flag --metrics-address. If the user leaves it out, the subcommand has a default of its own.
 void add_pods(CLI::App& app, Options& options, const CLI::Option* metrics) {
   auto* pods = app.add_subcommand("pods",
                                   "Remove the scheduling gates of Pods when the claims that they ask for are "

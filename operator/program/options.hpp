@@ -21,7 +21,6 @@ enum class Task { run, jobs, pods, manifests, stage_bundle, stage_self, stage_co
 inline constexpr const char* default_jobs_metrics_address = "127.0.0.1:9473";
 inline constexpr const char* default_pods_metrics_address = "127.0.0.1:9475";
 
-/// The options on the operator's command line.
 struct Options : core::ControllerOptions {
   Task task = Task::run;
   std::string help;                              // the text to print for Task::help

@@ -17,7 +17,7 @@ using FilesByName = std::map<fs::path, fs::path>;
 
 constexpr auto staged_mode = fs::perms::all & ~(fs::perms::group_write | fs::perms::others_write);  // 0755
 
-/// A callback for dl_iterate_phdr(), which adds a loaded library to `files`, a FilesByName. 0 continues the iteration.
+/// This is a callback for dl_iterate_phdr(). Returning 0 continues the iteration.
 int note_library(dl_phdr_info* library, std::size_t /*size*/, void* files) {
   const fs::path path = library->dlpi_name;
   const bool is_loader = library->dlpi_addr == getauxval(AT_BASE);  // AT_BASE is the dynamic loader's address
