@@ -9,7 +9,6 @@ namespace konductor::kube {
 /// Monotonic time as a value. kube/os reads it from CLOCK_BOOTTIME; tests and the simulation supply their own.
 using MonoTime = std::chrono::time_point<std::chrono::steady_clock, std::chrono::microseconds>;
 
-/// The current time by both clocks.
 struct Now {
   MonoTime mono;
   /// The API server's wall clock: its last Date header plus our monotonic time since then. Use it only for deadlines

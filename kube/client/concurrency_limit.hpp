@@ -19,7 +19,7 @@ class ConcurrencyLimit {
 
   /// `others` is the number of requests that are still in flight.
   void on_response(const Response& response, std::size_t others, MonoTime now);
-  [[nodiscard]] std::size_t at(MonoTime now) const;  // the limit at that time
+  [[nodiscard]] std::size_t at(MonoTime now) const;
 
  private:
   std::size_t max_;

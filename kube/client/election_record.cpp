@@ -13,11 +13,7 @@
 #include <string_view>
 #include <utility>
 
-// Each write of the Lease has two jobs: its spec says who leads, and its annotations carry the program's version, its
-// plugins, and the restored_annotation. Nobody leads while the Lease has that annotation.
-//
-// `versions_` notices a restore of etcd when the Lease's resourceVersion goes back (restore_detection.hpp). The restore
-// is then `suspected`, because the API server may only lag. It is `proven` once the Lease has the annotation.
+// Nobody leads while the Lease has the restored_annotation.
 
 namespace konductor::kube {
 namespace {
@@ -128,14 +124,13 @@ Request ElectionRecord::release(WallTime now) {
 }
 
 Request ElectionRecord::annotate(WallTime now) {
-  // The spec does not change. annotations() writes this time as the value of the restored_annotation.
+  // annotations() writes this time as the value of the restored_annotation.
   renew_time_ = std::max(now, renew_time_);
   return patch(nlohmann::json::object());
 }
 
-/// Returns the fields that each write of a holder sets. The renewTime grows by at least a microsecond, because a patch
-/// that changes nothing makes no new resourceVersion. The other candidates recognize a renewal by its new
-/// resourceVersion.
+/// The renewTime grows by at least a microsecond, because a patch that changes nothing makes no new resourceVersion.
+/// The other candidates recognize a renewal by its new resourceVersion.
 nlohmann::json ElectionRecord::next_spec(WallTime now) {
   renew_time_ = std::max(now, renew_time_ + std::chrono::microseconds{1});
   return {{"holderIdentity", identity_},

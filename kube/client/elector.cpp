@@ -10,14 +10,8 @@
 // has seen no change for lease_duration, which is longer. For example, with the default settings, a leader that sent
 // its last renewal at 0 s stops leading at 5 s, and a standby takes over at 8 s at the earliest.
 //
-// record_ (election_record.hpp) is the Lease as this process last saw it, and builds the requests. Each patch has the
-// last seen resourceVersion as its precondition, so it meets a conflict if the Lease has changed. record_.free_at() is
-// when the Lease expires without a renewal. record_.is_ours() means that the Lease names this process. A process that
-// has stopped leading may still be named there, and then acquires the Lease again without waiting.
-//
-// record_ also notices that etcd was restored from a backup, because the Lease's resourceVersion then goes back
-// (restore_detection.hpp). This process then halts: it does not lead, and it writes an annotation to the Lease that
-// halts the other processes too.
+// A process that has stopped leading may still be named in the Lease, and then acquires the Lease again without
+// waiting.
 #include "kube/client/elector.hpp"
 
 #include "kube/client/retry.hpp"
@@ -91,7 +85,6 @@ Elector::Action Elector::on(const Shutdown&, Now now) {
   return state_ == State::leading ? release(now) : read(State::checking_before_release, now);
 }
 
-/// Returns the Lease in the response, and stores it in record_. After a failure, updates problem_.
 Result<nlohmann::json> Elector::observe_response(const Result<Response>& response, MonoTime now) {
   const std::string operation = record_.describe(verb_);
   if (!response) {
@@ -163,13 +156,11 @@ Elector::Action Elector::on_checked_before_release(const Result<nlohmann::json>&
 
 Elector::Action Elector::on_released(const Result<nlohmann::json>& lease, Now now) {
   const bool conflict = !lease && lease.error().code == Errc::conflict;
-  // Only the first conflict leads to another attempt.
   if (!conflict || release_conflicted_) return finish();
   release_conflicted_ = true;
   return read(State::checking_before_release, now);
 }
 
-/// Takes over the Lease if it is free. Otherwise waits until it may be free.
 Elector::Action Elector::try_acquire(Now now) {
   const MonoTime free_at = record_.free_at();
   if (record_.holder().empty() || record_.is_ours() || now.mono >= free_at) {
@@ -179,7 +170,6 @@ Elector::Action Elector::try_acquire(Now now) {
   return wait(State::waiting, std::min(next_poll, free_at));
 }
 
-/// Leads after a successful write. The renew deadline counts from when that write was sent.
 Elector::Action Elector::lead(Now now) {
   renewal_sent_at_ = last_sent_at_;
   leading_ = now.mono < deadline();
@@ -212,8 +202,6 @@ Elector::Action Elector::release(Now now) {
   return write(State::releasing, "release", record_.release(now.server), now);
 }
 
-/// Here and in write(), send() and wait(), `next` is the state that the machine enters. `verb` is the name of the
-/// request in messages.
 Elector::Action Elector::read(State next, Now now) {
   verb_ = "get";
   return send(next, record_.get(), now);

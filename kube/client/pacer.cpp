@@ -5,7 +5,6 @@
 namespace konductor::kube {
 namespace {
 
-/// Returns the time between two requests at this rate, or 0 if there is no limit.
 Duration interval_at_rate(int per_second) {
   if (per_second <= 0) return Duration{0};
   return std::chrono::duration_cast<Duration>(std::chrono::seconds{1}) / per_second;

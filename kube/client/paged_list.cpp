@@ -17,7 +17,7 @@ constexpr int size_divisor = 8;
 constexpr std::size_t max_growth = 4;
 
 /// Returns the new size limit after a page of `objects` took `bytes`. It aims at half of max_page_bytes, as a margin.
-/// The transport aborts a page above max_page_bytes (8 MiB). The limit never shrinks here, only in reduce_after().
+/// The limit never shrinks here, only in reduce_after().
 int grown_size_limit(int size_limit, std::size_t objects, std::size_t bytes) {
   const auto before = static_cast<std::size_t>(size_limit);
   const std::size_t objects_that_fit = objects * (max_page_bytes / 2) / bytes;
@@ -28,7 +28,7 @@ int grown_size_limit(int size_limit, std::size_t objects, std::size_t bytes) {
 
 int PagedList::next_size() const {
   const int wanted = restarted_ ? size_after_restart_ : page_size_;
-  if (size_limit_ == 0) return wanted;  // no page was too large
+  if (size_limit_ == 0) return wanted;
   return wanted == 0 ? size_limit_ : std::min(wanted, size_limit_);
 }
 
@@ -50,7 +50,6 @@ bool PagedList::take(const nlohmann::json& page, std::size_t bytes) {
 
 bool PagedList::reduce_after(const Error& error) {
   const int requested = next_size();
-  // A page cannot be smaller than one object.
   if (!is_too_large(error) || requested == 1) return false;
   const bool was_unpaginated = requested == 0;
   const int default_page_size = ListOptions{}.limit;

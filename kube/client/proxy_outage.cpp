@@ -55,8 +55,6 @@ void ProxyOutage::correct(const Request& request, Response& response, bool has_a
 
   const std::string& message = text_at(body, "message");
   const bool has_foreign_message = !message.empty() && !is_unknown_path(message);
-  // A proxy is to blame if the API server's responses have had an Audit-Id, or the message is not the API server's, or
-  // this resource type was served before. Otherwise pass the 404 on: the CRD may really be missing.
   const bool is_suspect =
       served_types_.empty() ? suspects_from_start_ : served_types_.contains(type_path_of(request.target));
   if (!has_seen_audit_id_ && !has_foreign_message && !is_suspect) {

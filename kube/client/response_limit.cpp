@@ -8,7 +8,7 @@
 namespace konductor::kube {
 namespace {
 
-/// Returns the parameter `limit` of a request's target, or 0. Values are percent-encoded, so none looks like a key.
+/// Values in a target are percent-encoded, so none looks like a key.
 int limit_parameter(std::string_view target) {
   int objects = 0;
   for (const std::string_view key : {"?limit=", "&limit="})

@@ -13,7 +13,6 @@ Duration doubled(Duration first, int times, int max_doublings) {
 }  // namespace
 
 void Retry::fail(const Error& error, const Pauses& pauses, MonoTime now) {
-  // If the server rejects the request itself (400, 422), an early retry does not help.
   Duration pause = pauses.max;
   if (is_retryable(error.code)) pause = std::min(doubled(pauses.first, failures, /*max_doublings=*/10), pauses.max);
   ++failures;

@@ -5,7 +5,6 @@
 
 namespace konductor::kube {
 
-/// The back-off state of one object whose requests fail.
 struct Retry {
   /// The pause doubles from `first` to `max`. After an error that is not retryable, it is `max` at once.
   struct Pauses {

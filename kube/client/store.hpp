@@ -15,7 +15,6 @@ class Store {
  public:
   /// Call this at ViewEvent::Kind::begin. It drops the pages of a list that was not finished.
   void begin_list() { listed_.emplace(); }
-  /// Drops the pages of a list that has failed.
   void abandon_list() { listed_.reset(); }
   /// Call this at ViewEvent::Kind::synced. Returns the previous objects.
   Objects finish_list() {

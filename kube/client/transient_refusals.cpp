@@ -10,15 +10,9 @@
 #include <fmt/format.h>
 #include <string_view>
 
-// on_response() returns a Refusal, so that the caller retries, in three cases:
-//
-// 1. A create has met a conflict, which comes from a ResourceQuota.
-// 2. An admission plugin of a starting server has not filled its cache yet (ErrorReason::server_starting).
-// 3. The server denies an access (401, or a 403 of authorization) that it allowed before, for less than `timeout`.
-//
-// Only the third case needs state. Each response that is not a denial, even a 404 or a 409, shows that the request
-// passed authorization, and allow() records that. The first denial after that decides, by was_allowed(), whether the
-// whole series of denials counts as temporary. A temporary denial is also a sign of a restart, like a disconnect.
+// Each response that is not a denial, even a 404 or a 409, shows that the request passed authorization, and allow()
+// records that. The first denial after that decides, by was_allowed(), whether the whole series of denials counts as
+// temporary. A temporary denial is also a sign of a restart, like a disconnect.
 
 namespace konductor::kube {
 namespace {
@@ -87,7 +81,7 @@ std::optional<TransientRefusals::Refusal> TransientRefusals::on_response(const R
     return std::nullopt;
   }
   const Access access = access_of(request);
-  // classify() turns an error status into an Error. The empty Error of a success matches none of the checks below.
+  // The empty Error of a success matches none of the checks below.
   const Error error = status >= 400 ? classify(response, /*operation=*/{}).error() : Error{};
   const bool is_denied = status == 401 || (status == 403 && is_authorization_error(error, response));
   if (!is_denied) allow(access);

@@ -4,16 +4,6 @@
 // The consumer's view is always complete up to resource_version_, so a new watch can continue from that version. For
 // example, after a list at version 10 and an event at version 12, a stream that was cut is reopened from 12. If the
 // server has compacted that version (410), or if events may have been missed, the machine lists again.
-//
-// The consumer keeps a cache of the objects, the view, and updates it from ViewEvents, the deltas (view_event.hpp). A
-// list gives `begin`, one `apply` for each object, and `synced`. A watch gives `apply`, `remove` and `progress`. Each
-// back-off gives `failed`. The functions that return a Step also enter the state for its action.
-//
-// Two more mechanisms take part:
-//
-// - list_ (paged_list.hpp) has the continue token and the page size. It reduces the size after a page was too large,
-//   and restarts the list once if the token has expired.
-// - With poll_every, a 403 makes the machine poll with lists or GETs instead (mode_). It never returns to watching.
 #include "kube/client/watch_machine.hpp"
 
 #include "kube/values/json_fields.hpp"
@@ -102,7 +92,6 @@ WatchMachine::Step WatchMachine::on(const ListReceived& event, const Context& co
   // relist() promises a list that was sent after the call.
   if (relist_requested_) return start_list();
   if (std::optional<Error> problem = buffer_page(*page)) return on_failed_list(*problem, context);
-  // take() records the version and the continue token of the page.
   if (!list_.take(*page, event.response->body.size()))
     return on_failed_list(violation(describe("list") + ": the server gave the same continue token twice"), context);
   if (list_.has_more()) {
@@ -124,7 +113,6 @@ WatchMachine::Step WatchMachine::on_get_response(Result<nlohmann::json> object, 
   return after_list();
 }
 
-/// Delivers the complete list. Then opens the watch, or in a polling mode waits for the next list.
 WatchMachine::Step WatchMachine::after_list() {
   std::vector<ViewEvent> deltas = finish_list();
   if (mode_ == ReadMode::watch) return {open_watch().action, std::move(deltas)};
@@ -233,12 +221,10 @@ void WatchMachine::on_healthy_stream() {
 }
 
 WatchMachine::Step WatchMachine::start_list() {
-  // The new list keeps only the reduced page size of the previous one.
   list_ = list_.again();
   return request_first_page();
 }
 
-/// Requests the first page, and drops the pages that came before.
 WatchMachine::Step WatchMachine::request_first_page() {
   buffer_.clear();
   begin_delivered_ = false;
@@ -274,7 +260,7 @@ WatchMachine::Step WatchMachine::open_watch() {
   return {OpenWatch{kube::watch(settings_.resource, settings_.ns, options), settings_.idle_timeout}, {}};
 }
 
-/// Buffers the objects of one page, or returns why the page is malformed. A malformed list must never count as empty.
+/// A malformed list must never count as empty.
 std::optional<Error> WatchMachine::buffer_page(nlohmann::json& page) {
   if (version_of(page).empty()) return violation(describe("list") + ": the answer has no resourceVersion");
   const auto items = page.find("items");
@@ -296,7 +282,7 @@ void WatchMachine::buffer_object(nlohmann::json& object) {
 
 std::vector<ViewEvent> WatchMachine::flush_buffer() {
   std::vector<ViewEvent> deltas;
-  deltas.reserve(buffer_.size() + 2);  // with `begin` and `synced`
+  deltas.reserve(buffer_.size() + 2);
   if (!begin_delivered_) {
     begin_delivered_ = true;
     deltas.push_back(view_event(ViewEvent::Kind::begin, nullptr, {}));
@@ -331,8 +317,6 @@ std::optional<Error> WatchMachine::check_version(const std::string& version) con
   return std::nullopt;
 }
 
-/// Errc::expired is a 410. If it comes for a later page, list_ restarts the list once. Any other first 410 also lists
-/// again at once, and a second one backs off.
 WatchMachine::Step WatchMachine::on_failed_list(const Error& error, const Context& context) {
   must_list_ = true;
   if (list_.restart_after(error)) return request_first_page();
@@ -350,7 +334,6 @@ WatchMachine::Step WatchMachine::on_failed_stream(const Error& error, const Cont
   if (error.code == Errc::forbidden && settings_.poll_every > Duration{0})
     return fall_back_to_polling(ReadMode::list, error);
   // After these errors, a watch from resource_version_ would fail again or could miss events.
-  // Errc::not_installed means that the server does not serve the resource type, for example because its CRD is gone.
   const bool cannot_resume = error.code == Errc::forbidden || error.code == Errc::expired ||
                              error.code == Errc::protocol_violation || error.code == Errc::not_installed;
   must_list_ = must_list_ || cannot_resume;

@@ -18,7 +18,6 @@
 
 namespace konductor::kube {
 
-/// Which objects a WatchMachine lists and watches, and its timeouts.
 struct WatchSettings {
   Resource resource;
   std::string ns;  // empty: all namespaces, or cluster-scoped
@@ -115,7 +114,7 @@ class WatchMachine {
     double jitter;
   };
 
-  /// How the objects are read. With poll_every, a 403 makes the machine fall back from watch to list, or to get.
+  /// With poll_every, a 403 makes the machine fall back from watch to list, or to get. It never returns to watching.
   enum class ReadMode { watch, list, get };
 
   Step on(const Started& event, const Context& context);
