@@ -12,16 +12,9 @@
 #include <utility>
 #include <vector>
 
-// load_config() has three steps:
-//
-// 1. find_cluster() reads a kubeconfig and picks a context with resolve(), or else uses the Pod's service account.
-// 2. add_proxy() applies HTTPS_PROXY and the related variables.
-// 3. apply_kuberc() checks the exec plugin, a program that prints credentials, against kuberc. That is kubectl's file
-//    of preferences, in which a user can restrict which exec plugins may run.
-//
-// In step 1, Errc::not_found means that no kubeconfig is configured. Only this code lets find_cluster() fall back to
-// the service account. Users sometimes give the content of a kubeconfig where its path belongs. looks_like_content()
-// guesses that, and the error then does not repeat the value, which may contain secrets.
+// Errc::not_found means that no kubeconfig is configured. Only this code lets find_cluster() fall back to the service
+// account. Users sometimes give the content of a kubeconfig where its path belongs. The error about such a value does
+// not repeat it, because it may contain secrets.
 
 namespace konductor::kube {
 
@@ -29,7 +22,6 @@ namespace {
 
 const std::string service_account_directory = "/var/run/secrets/kubernetes.io/serviceaccount/";
 
-/// The error for a value of `source` that is the content of a kubeconfig instead of its path.
 Error content_error(std::string_view source) {
   return {Errc::bad_config, fmt::format("{}: {}", source, content_is_no_path)};
 }
@@ -50,7 +42,6 @@ Result<KubeconfigFile> from_files(const std::vector<KubeconfigFile>& files, cons
   return file;
 }
 
-/// Reads and merges the files in `list`, the value of $KUBECONFIG.
 Result<KubeconfigFile> from_list(std::string_view list, const std::string& context, const Environment& environment) {
   const std::string original_list(list);
   const bool is_content = looks_like_content(original_list);
@@ -74,7 +65,7 @@ Result<KubeconfigFile> from_list(std::string_view list, const std::string& conte
   return from_files(files, context);
 }
 
-/// Returns the value of a variable that has two spellings. Like kubectl, prefers the upper-case name.
+/// Like kubectl, this prefers the upper-case name.
 std::string variable_of(const Environment& environment, const std::string& upper, const std::string& lower) {
   const auto value = environment.variable(upper);
   if (value && !value->empty()) return *value;
@@ -104,7 +95,6 @@ Result<ClusterAccess> from_pod(const Environment& environment) {
   return access;
 }
 
-/// Reads $KUBECONFIG or ~/.kube/config. After Errc::not_found the caller tries the Pod's service account.
 Result<KubeconfigFile> from_default_files(const std::string& context, const Environment& environment) {
   const auto list = environment.variable("KUBECONFIG");
   if (list && !list->empty()) return from_list(*list, context, environment);
@@ -147,7 +137,6 @@ Result<ClusterAccess> find_cluster(const ConfigOptions& options, const Environme
   return by_account;
 }
 
-/// Takes a proxy from the environment, unless the kubeconfig has a proxy-url.
 Result<void> add_proxy(ClusterAccess& access, const Environment& environment) {
   if (access.proxy) return {};
   ProxyVariables variables;
@@ -166,8 +155,8 @@ std::string path_of_command(const std::string& command) {
   return file ? std::filesystem::path(*file).lexically_normal().string() : "";
 }
 
-/// Returns an error if the user's kuberc does not let the exec plugin run. Finds the file like kubectl.
-/// It may also change `access`: it sets the warning, or makes the path of the plugin absolute.
+/// This finds the user's kuberc like kubectl. It may also change `access`: it sets the warning, or makes the path of
+/// the plugin absolute.
 Result<void> apply_kuberc(ClusterAccess& access, const Environment& environment) {
   if (!access.exec) return {};
   const std::string explicit_path = environment.variable("KUBERC").value_or("");
@@ -186,10 +175,9 @@ Result<void> apply_kuberc(ClusterAccess& access, const Environment& environment)
   const auto refuse = [&](std::string_view why) {
     return Error{Errc::bad_config, fmt::format("{} may not run: kuberc {}: {}", name_of(*access.exec), path, why)};
   };
-  // The Result holds an optional list of commands. No list allows all plugins, and an empty list allows none.
   const auto allowlist = parse_kuberc(*text);
   if (!allowlist) return refuse(allowlist.error().detail);
-  if (!*allowlist) return {};  // no restriction
+  if (!*allowlist) return {};
   if ((*allowlist)->empty())
     return refuse("credentialPluginPolicy is DenyAll. If you trust the plugin, allow it in that file");
   // Run exactly the path that was checked: after a symlink, ".." leads elsewhere than in the normalized path.

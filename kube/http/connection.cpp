@@ -18,7 +18,7 @@
 
 // open() builds a connection from up to four layers, each on top of the one before:
 //
-// 1. TCP to the proxy if there is one, or else to the server. A Dialer tries the addresses of the host.
+// 1. TCP to the proxy if there is one, or else to the server.
 // 2. TLS to the proxy, if the proxy's URL is https:// (proxy_tls_).
 // 3. A tunnel through the proxy. A forward proxy, which is an HTTP proxy for an http:// server, needs no tunnel,
 //    because it gets the requests themselves.
@@ -85,7 +85,7 @@ class Connection::Impl : public std::enable_shared_from_this<Impl> {
   std::optional<TlsStream> tls_;        // over proxy_tls_ if that exists, else over socket_
   BootTimer timer_;
   MonoTime until_ = MonoTime::max();
-  bool closed_ = false;   // close() was called
+  bool closed_ = false;
   bool expired_ = false;  // the timer, not the server, ended the operation
 };
 
@@ -115,7 +115,6 @@ std::string Connection::Impl::connect_operation() const {
   return server_->proxy ? fmt::format("{} through the proxy {}", where, server_->proxy->origin) : where;
 }
 
-/// Closes the connection, and turns the failure into an Error.
 Error Connection::Impl::close_with_error(const std::string& operation, const error_code& code) {
   const bool given_up = closed_ || code == asio::error::operation_aborted;
   close();
@@ -126,12 +125,10 @@ Error Connection::Impl::close_with_error(const std::string& operation, const err
     return Error{Errc::unauthorized,
                  fmt::format("{}: the server does not accept the client certificate: {}", operation, message_of(code))};
   }
-  // is_cut(): the peer closed the connection without a TLS shutdown.
   if (is_cut(code)) return Error{Errc::unavailable, operation + ": connection cut"};
   return Error{Errc::unavailable, operation + ": " + message_of(code)};
 }
 
-/// Closes the connection, and puts the names of the server and the proxy before the error.
 Error Connection::Impl::abort_open(const Error& error) {
   close();
   return prefixed(connect_operation() + ": ", error);
@@ -155,7 +152,6 @@ asio::awaitable<Result<void>> Connection::Impl::connect(NameLookup& names) {
   co_return Result<void>();
 }
 
-/// Asks the proxy for a tunnel to the server, by HTTP CONNECT or SOCKS 5.
 asio::awaitable<Result<void>> Connection::Impl::tunnel() {
   ProxyHandshake handshake(*server_->proxy, server_->host, server_->port, "konductor");
   std::array<char, 4096> buffer;
@@ -179,7 +175,6 @@ asio::awaitable<Result<void>> Connection::Impl::handshake(TlsStream& tls, const 
   const auto code = co_await tls.handshake(host);
   if (!code) co_return Result<void>();
   if (closed_ || expired_) co_return close_with_error(connect_operation(), code);
-  // explain() returns an error with advice, for example about a wrong certificate, or nothing if TLS is not the cause.
   auto explained = tls.explain(code, connect_operation() + ": ");
   if (!explained) co_return close_with_error(connect_operation(), code);
   close();

@@ -2,9 +2,8 @@
 // or given back goes to idle_, and wakes the first Waiter. Only the first Waiter may take an idle connection, even if
 // the connection was opened for another Waiter.
 //
-// limit_ (concurrency_limit.hpp) is the number of connections that requests may use at a time. It drops while the
-// server is overloaded, and grows again with time, which is why limit_.at() takes the time. server_ includes the
-// client's certificate, so a connection with another Server object has old credentials, and is not kept.
+// server_ includes the client's certificate, so a connection with another Server object has old credentials, and is not
+// kept.
 #include "kube/http/connection_pool.hpp"
 
 #include "kube/os/clock.hpp"
@@ -28,7 +27,7 @@ namespace {
 
 /// Shorter than the idle limits of API servers and load balancers.
 constexpr Duration max_idle = std::chrono::seconds{30};
-constexpr std::size_t max_opening = 8;  // connections that are being opened at the same time
+constexpr std::size_t max_opening = 8;
 /// A waiter and the attempt to open its connection have the same deadline. The waiter stays this much longer, so that
 /// it reports the attempt's specific error instead of the queue's timeout.
 constexpr Duration connect_grace = std::chrono::seconds{1};
@@ -120,7 +119,7 @@ asio::awaitable<Result<ConnectionPool::Loan>> ConnectionPool::wait_in_queue(Wait
 }
 
 ConnectionPool::Loan ConnectionPool::borrow_for_stream(bool takes_idle) {
-  drop_stale();  // so that stale connections do not count as a surplus
+  drop_stale();
   // A stream does not take an idle connection away from a request that waits.
   if (waiters_.empty() && (takes_idle || has_surplus())) {
     if (auto idle = take_idle(/*counts_to_limit=*/false)) return std::move(*idle);
@@ -154,7 +153,6 @@ void ConnectionPool::close() {
   for (const auto& waiter : waiters_) waiter->timer.cancel();
 }
 
-/// Closes the connections that have been idle for too long, and those that the server has closed.
 void ConnectionPool::drop_stale() {
   const auto oldest = mono_now() - max_idle;
   std::erase_if(idle_, [oldest](const Idle& idle) { return idle.since < oldest || !idle.connection->usable(); });
@@ -183,9 +181,8 @@ void ConnectionPool::wake_first() {
   if (!waiters_.empty()) waiters_.front()->timer.cancel();
 }
 
-/// Starts opening a connection for each waiter that has none coming, as far as the limits allow.
 void ConnectionPool::open_for_waiters() {
-  bool has_unassigned_connection = preparing_ != nullptr;  // the one that prepare() is opening
+  bool has_unassigned_connection = preparing_ != nullptr;
   for (const auto& waiter : waiters_) {
     if (closed_ || opening_count_ >= max_opening || lent_count_ + opening_count_ >= limit_.at(mono_now())) return;
     if (has_unassigned_connection) {
@@ -199,7 +196,7 @@ void ConnectionPool::open_for_waiters() {
   }
 }
 
-/// `requester` gets the error if the connection cannot be opened. It is null for prepare().
+/// `requester` gets the error if the connection cannot be opened.
 void ConnectionPool::start_opening(const std::shared_ptr<Waiter>& requester, MonoTime until) {
   ++opening_count_;
   auto connection = make_connection();

@@ -37,7 +37,6 @@ class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
     [[nodiscard]] bool reused() const { return reused_; }
     /// Closes the connection, and opens a new one in its place.
     boost::asio::awaitable<Result<void>> renew(MonoTime until);
-    /// Returns the connection to the pool, for the next request.
     void give_back();
 
    private:
@@ -96,8 +95,8 @@ class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
   std::shared_ptr<const Server> server_;
   NameLookup names_;
   ConcurrencyLimit limit_;
-  std::size_t lent_count_ = 0;     // loans that count towards limit_
-  std::size_t opening_count_ = 0;  // connections that are being opened
+  std::size_t lent_count_ = 0;  // loans that count towards limit_
+  std::size_t opening_count_ = 0;
   bool closed_ = false;
   std::vector<Idle> idle_;                       // the last used one is at the end
   const Connection* preparing_ = nullptr;        // the connection that prepare() is opening, or null

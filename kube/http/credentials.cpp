@@ -4,14 +4,6 @@
 
 #include <utility>
 
-// The credentials have three sources, and each source caches and reloads by itself:
-//
-// - server_ provides the Server, which is the address with the TLS settings: the trusted CAs and the client
-//   certificate.
-// - token_ provides the bearer token from the kubeconfig or from a token file.
-// - exec_ runs an exec plugin, a program that prints a token or a client certificate. If the kubeconfig has such a
-//   plugin (plugin_), exec_ replaces token_.
-
 namespace konductor::kube {
 
 namespace asio = boost::asio;
@@ -45,7 +37,6 @@ asio::awaitable<Result<Credentials::Snapshot>> Credentials::current(MonoTime unt
   if (exec_) {
     auto from_plugin = co_await exec_->get(until, now);
     if (!from_plugin) co_return from_plugin.error();
-    // New connections use the certificate of this credential. If the credential has none, an earlier one is dropped.
     const auto applied = server_.use_plugin_certificate(**from_plugin, *plugin_, mono_now());
     if (!applied) {
       exec_->discard(*from_plugin, applied.error());
@@ -58,14 +49,10 @@ asio::awaitable<Result<Credentials::Snapshot>> Credentials::current(MonoTime unt
     if (!authorization) co_return authorization.error();
     snapshot.authorization = std::move(*authorization);
   }
-  // This call reads the certificate files again if they are due.
   snapshot.server = server_.server(mono_now());
   co_return snapshot;
 }
 
-/// `refused` is what the failed request used. Each renew() of a source reads its files again, and returns whether the
-/// result differs from `refused`. exec_->refuse() drops the plugin's credential so that the plugin runs again, and
-/// returns whether a retry will get a new credential.
 bool Credentials::renew(const Snapshot& refused, Rejected why) {
   const bool tls_files_changed = server_.renew(refused.server, mono_now());
   if (why == Rejected::server) return tls_files_changed;

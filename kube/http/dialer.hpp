@@ -18,7 +18,7 @@ namespace konductor::kube {
 class Dialer {
  public:
   Dialer(boost::asio::any_io_executor executor, const Endpoints& endpoints);
-  ~Dialer();  // calls cancel()
+  ~Dialer();
   Dialer(const Dialer&) = delete;
   Dialer& operator=(const Dialer&) = delete;
 

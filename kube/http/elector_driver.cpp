@@ -9,9 +9,6 @@
 #include <utility>
 #include <variant>
 
-// The Elector (elector.hpp) is the leader election as a state machine without I/O. Each resume() gives it an event, and
-// returns its next action: Send a request, Wait until a time, or Done. run() executes these actions one at a time.
-//
 // stop() only interrupts the current action. send() and wait() then resume the Elector with Shutdown instead of the
 // action's result. The Elector may still return Send actions after that, to release the Lease, and these run as usual.
 
@@ -44,7 +41,6 @@ Elector::Action ElectorDriver::resume(const Elector::Event& event) {
   return action;
 }
 
-/// Returns true exactly once after stop(). The caller then sends Shutdown to the elector.
 bool ElectorDriver::take_shutdown() {
   if (!stop_requested_ || shutting_down_) return false;
   shutting_down_ = true;

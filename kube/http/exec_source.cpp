@@ -11,12 +11,8 @@
 #include <utility>
 #include <vector>
 
-// An exec plugin is a program that the kubeconfig names, and that prints a credential. get() returns the cached
-// credential, or else starts a Run of the plugin and waits for it. When the plugin exits, the Run only stores its
-// outcome and wakes its callers. collect_run() then moves the outcome into the cache: credential_ or failure_.
-//
-// Two pauses limit how often the plugin runs. no_run_before_ applies after the plugin has failed, and
-// ignore_rejections_until_ applies after the server has rejected a credential.
+// When the plugin exits, its Run only stores the outcome and wakes the callers. collect_run() then moves the outcome
+// into the cache: credential_ or failure_.
 
 namespace konductor::kube {
 
@@ -29,7 +25,6 @@ constexpr Duration pause_after_failure = std::chrono::seconds{1};
 
 }  // namespace
 
-/// One run of the exec plugin, and the callers that wait for its credential.
 struct ExecSource::Run {
   /// Registers a caller's timer, which finish() cancels to wake the caller.
   class Waiting {
@@ -58,8 +53,6 @@ struct ExecSource::Run {
 ExecSource::ExecSource(asio::any_io_executor executor, ExecPlugin plugin, const ExecCluster& cluster,
                        const TerminalAccess& terminal_access)
     : executor_(std::move(executor)), plugin_(std::move(plugin)) {
-  // can_prompt means that stdin is a terminal from which the plugin may read. plugin_.interaction is the kubeconfig's
-  // interactiveMode.
   const bool interactive = terminal_access.can_prompt && plugin_.interaction != Interaction::never;
   no_terminal_ = !terminal_access.can_prompt && plugin_.interaction == Interaction::always;
   command_.argv = plugin_.args;
@@ -84,7 +77,7 @@ void ExecSource::close() {
 bool ExecSource::refuse(const Credential& refused, MonoTime now) {
   if (credential_ != refused) return true;  // already replaced or dropped
   if (now < ignore_rejections_until_) return false;
-  ignore_rejections_until_ = now + max_credential_age;  // 10 s
+  ignore_rejections_until_ = now + max_credential_age;
   credential_ = nullptr;
   return true;
 }
@@ -94,7 +87,6 @@ void ExecSource::discard(const Credential& useless, const Error& why) {
   record_failure(why);
 }
 
-/// Stores the error and returns it. Its code may become Errc::unavailable, after which callers retry.
 Error ExecSource::record_failure(Error failure) {
   // The plugin has worked before in this process, so its configuration is right and the failure is temporary.
   if (has_succeeded_ && failure.code != Errc::cancelled) failure.code = Errc::unavailable;
@@ -103,7 +95,6 @@ Error ExecSource::record_failure(Error failure) {
   return failure;
 }
 
-/// Starts the plugin, or returns the run that is already in progress.
 Result<std::shared_ptr<ExecSource::Run>> ExecSource::start() {
   if (run_ && !run_->outcome) return run_;
   if (no_terminal_) return plugin_error(plugin_, "needs a terminal (interactiveMode: Always), and there is none");

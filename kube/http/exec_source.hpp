@@ -24,7 +24,7 @@ class ExecSource {
 
   ExecSource(boost::asio::any_io_executor executor, ExecPlugin plugin, const ExecCluster& cluster,
              const TerminalAccess& terminal_access);
-  ~ExecSource();  // calls close()
+  ~ExecSource();
   ExecSource(const ExecSource&) = delete;
   ExecSource& operator=(const ExecSource&) = delete;
 

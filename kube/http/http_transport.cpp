@@ -23,17 +23,8 @@
 #include <iterator>
 #include <utility>
 
-// send() and stream() have the same steps. They serialize the request, borrow a connection from the ConnectionPool,
-// write the request, and feed the bytes that arrive to a ResponseParser. A Loan is a borrowed connection. Its
-// destructor closes the connection, unless give_back() has returned it to the pool. A stream never gives its connection
-// back. A connection is "reused" if it was idle in the pool, so the server may have closed it meanwhile.
-//
-// Three other mechanisms take part:
-//
-// - With `expects_stream`, send() opens a spare connection in advance, and the next stream() takes it (has_spare_).
-// - A forward proxy is an HTTP proxy for an http:// server. It gets the requests themselves, without a tunnel, so its
-//   credentials go into each request, and its 407 arrives as the response.
-// - ProxyOutage sees each response. It turns the 404 of an access proxy that cannot reach the API server into a 503.
+// A forward proxy gets the requests themselves, without a tunnel. So its credentials go into each request, and its 407
+// arrives as the response.
 
 namespace konductor::kube {
 
@@ -71,7 +62,6 @@ class ResponseParser final : public http::basic_parser<false> {
     body_limit(max_body);
   }
 
-  /// Returns whether the server has sent anything yet.
   [[nodiscard]] bool started() const { return started_; }
   [[nodiscard]] bool has_unparsed_bytes() const { return !unparsed_.empty(); }
   [[nodiscard]] const Response& response() const { return response_; }
@@ -106,7 +96,6 @@ class ResponseParser final : public http::basic_parser<false> {
     }
   }
   void deliver_response() {
-    // This call may change the status and the body. Only the API server sends the header Audit-Id.
     outage_.correct(request_, response_, has_audit_id_);
     if (sink_ != nullptr) sink_->on_response(response_);
   }
@@ -193,7 +182,6 @@ Result<std::string> serialize(const Request& request, std::string_view authoriza
   return head + "\r\n\r\n" + request.body;
 }
 
-/// The error for a response that is truncated, too large or not HTTP.
 Error bad_response(const std::string& origin, const error_code& code, const ResponseParser& parser) {
   if (code == http::error::body_limit) return response_too_large(origin, parser.max_body());
   if (code == http::error::partial_message || code == http::error::end_of_stream) {
@@ -299,7 +287,6 @@ asio::awaitable<Result<Response>> HttpTransport::Impl::send(std::shared_ptr<Impl
   }
   for (;;) {
     loan->connection().expire_at(until);
-    // A page of a list gets a lower size limit than max_body, because the caller can request a smaller page.
     ResponseParser parser(request, *self->settings_.proxy_outage, max_response_bytes(request, self->settings_.max_body),
                           /*sink=*/nullptr);
     auto done = co_await self->exchange(*loan, *text, parser, /*idle=*/Duration::zero());
@@ -340,14 +327,12 @@ asio::awaitable<Result<void>> HttpTransport::Impl::stream(std::shared_ptr<Impl> 
   if (has_spare && loan.reused()) self->pool_->prepare();
   const Stoppable stoppable(sink.stop, loan);
   loan.connection().expire_at(mono_now() + idle);
-  // Unless the pool had an idle connection, it has returned one that is not open yet.
   if (!loan.connection().usable()) {
     auto opened = co_await loan.connection().open(self->pool_->names());
     if (!opened) co_return opened;
   }
   ResponseParser parser(request, *self->settings_.proxy_outage, self->settings_.max_body, &sink);
   auto done = co_await self->exchange(loan, *text, parser, idle);
-  // If the server had already closed the reused connection, retry once on a new one.
   const bool was_closed = !done && done.error().code == Errc::unavailable && !parser.started() && loan.reused();
   if (!was_closed) co_return done;
   auto renewed = co_await loan.renew(mono_now() + idle);

@@ -63,7 +63,7 @@ class HttpTransport {
  public:
   HttpTransport(const boost::asio::any_io_executor& executor, std::shared_ptr<const Server> server,
                 TransportSettings settings);
-  ~HttpTransport();  // calls close()
+  ~HttpTransport();
   HttpTransport(const HttpTransport&) = delete;
   HttpTransport& operator=(const HttpTransport&) = delete;
 

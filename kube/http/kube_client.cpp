@@ -5,17 +5,6 @@
 
 #include <boost/asio/this_coro.hpp>
 
-// send() and stream() add these steps around the HttpTransport:
-//
-// 1. current_credentials() gets a Snapshot: the Authorization header, and the TLS settings for new connections.
-// 2. record_response() sets the estimate of the server's clock from the Date header, and slows requests down after a
-//    429.
-// 3. If the credentials were rejected, Credentials::renew() reloads them, and the request is sent once more if they
-//    have changed. Rejected::client means that the server refused us, and Rejected::server that we refused its
-//    certificate.
-// 4. If refusals_ is set, it turns a temporary refusal into a retryable Error. An example is the 403 of a starting API
-//    server for a request that was allowed before. on_disconnect() tells refusals_ that the server may be restarting.
-
 namespace konductor::kube {
 
 namespace asio = boost::asio;
@@ -40,7 +29,6 @@ Result<std::unique_ptr<KubeClient>> KubeClient::create(const asio::any_io_execut
 std::unique_ptr<KubeClient> KubeClient::sibling(const asio::any_io_executor& executor, std::size_t connections) const {
   TransportSettings settings = settings_;
   settings.max_connections = connections;
-  // The sibling does not open a spare connection for the stream that this client expects.
   settings.expects_stream = false;
   return std::unique_ptr<KubeClient>(new KubeClient(executor, credentials_, std::move(settings)));
 }
@@ -59,7 +47,6 @@ asio::awaitable<Result<Credentials::Snapshot>> KubeClient::current_credentials(M
   co_return snapshot;
 }
 
-/// Reloads the credentials if either side has refused the other's certificate. Returns true if they have changed.
 bool KubeClient::renew_after_tls_error(const Credentials::Snapshot& used, const Error& error) {
   // `error` comes from the transport, so no response arrived. TLS reports a refused client certificate as
   // Errc::unauthorized, and a server certificate that cannot be verified as Errc::bad_config.
@@ -67,7 +54,6 @@ bool KubeClient::renew_after_tls_error(const Credentials::Snapshot& used, const 
   return error.code == Errc::bad_config && credentials_->renew(used, Credentials::Rejected::server);
 }
 
-/// Updates the clock and the concurrency limit from a response, and reports its warnings.
 void KubeClient::record_response(const Response& response, MonoTime sent) {
   clock_.learn(response.date, sent, mono_now());
   if (response.status == status_throttled) ++throttled_;
@@ -76,7 +62,6 @@ void KubeClient::record_response(const Response& response, MonoTime sent) {
   for (const std::string& warning : response.warnings) on_warning_(warning);
 }
 
-/// Passes the response to refusals_. If the response is a temporary refusal, reports its warning and returns its error.
 std::optional<Error> KubeClient::check_transient_refusal(const Request& request, const Response& response) {
   if (!refusals_) return std::nullopt;
   const auto refusal = refusals_->on_response(request, response, mono_now());
@@ -103,7 +88,7 @@ asio::awaitable<Result<Response>> KubeClient::send(const Request& request, Durat
     const MonoTime sent = mono_now();
     auto response = co_await transport_->send(request, used->authorization, until - sent);
     if (response) record_response(*response, sent);
-    if (!is_retry) {  // retry once if the credentials were rejected and have changed since
+    if (!is_retry) {
       const bool got_401 = response && response->status == status_unauthorized;
       if (got_401 && credentials_->renew(*used, Credentials::Rejected::client)) continue;
       if (!response && renew_after_tls_error(*used, response.error())) continue;

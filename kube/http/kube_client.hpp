@@ -43,10 +43,9 @@ class KubeClient {
 
   /// Runs the exec plugin, if any, ahead of the requests and their deadlines. The next request reports a failure.
   boost::asio::awaitable<void> log_in(MonoTime until);
-  /// Like send() and stream() of HttpTransport, with credentials. `idle` is the maximum silence of the stream.
+  /// Like send() and stream() of HttpTransport, with credentials.
   boost::asio::awaitable<Result<Response>> send(const Request& request, Duration deadline);
   boost::asio::awaitable<Result<void>> stream(const Request& request, const StreamSink& sink, Duration idle);
-  /// Opens a connection in advance for a later request.
   void prepare() { transport_->prepare(); }
   /// Ends all calls with Errc::cancelled. Later calls fail too.
   void close();
@@ -68,7 +67,6 @@ class KubeClient {
   /// Returns how many 429 responses this client has received.
   [[nodiscard]] std::uint64_t throttled() const { return throttled_; }
 
-  /// Reads both clocks.
   [[nodiscard]] Now now();
   /// Like now(), but with our own, finer wall clock if that agrees with the server's: see with_exact_time().
   [[nodiscard]] Now exact_now();

@@ -6,7 +6,6 @@
 
 namespace konductor::kube {
 
-/// What a handler of ProbeServer returns.
 struct ProbeResponse {
   int status = 200;
   std::string body;

@@ -32,7 +32,6 @@ using boost::system::error_code;
 
 namespace {
 
-/// What one connection may use.
 struct ConnectionLimits {
   std::size_t max_head_bytes;
   Duration timeout;
@@ -49,7 +48,6 @@ constexpr int send_buffer_for_slow_readers = 128 << 10;
 constexpr std::size_t max_connections = 32;
 constexpr Duration accept_pause = std::chrono::milliseconds{100};
 
-// A listen address as the user wrote it, and the name of its flag.
 struct AddressFlag {
   std::string_view text;
   std::string_view flag;
@@ -176,7 +174,7 @@ void ProbeServer::Impl::close() {
   while (!sessions_.empty()) sessions_.front()->close();  // close() removes the session from sessions_
 }
 
-// Closes one connection if the limit is reached. Clients that connect and send nothing must not keep a probe out.
+// Clients that connect and send nothing must not keep a probe out.
 void ProbeServer::Impl::evict_if_full() {
   if (sessions_.size() < max_connections) return;
   const auto idle = std::ranges::find_if(sessions_, [](const Session* session) { return !session->has_request; });
@@ -210,7 +208,6 @@ asio::awaitable<void> ProbeServer::Impl::serve(std::shared_ptr<Impl> self, tcp::
   session->has_request = true;
   // A head that is too long is passed on as an empty head, to which reply_to() responds with a 400.
   const std::size_t head_size = is_head_too_long ? 0 : size;
-  // reply_to() parses the head, calls the handler, and serializes the response.
   const ProbeReply reply = reply_to(std::string_view(head).substr(0, head_size), handler_);
   std::array<asio::const_buffer, 2> rest{asio::buffer(reply.head), asio::buffer(reply.body)};
   while (asio::buffer_size(rest) > 0) {

@@ -9,8 +9,7 @@ namespace konductor::kube {
 
 namespace {
 
-/// Returns the PEM text of `source`, which is inline data or a file, with a name for messages. An empty source, such as
-/// a kubeconfig without a client certificate, gives an empty text.
+/// An empty source, such as a kubeconfig without a client certificate, gives an empty text.
 Result<NamedPem> load_pem(const PemSource& source, PemUse use, const Environment& environment) {
   if (source.empty()) return NamedPem{};
   NamedPem pem{source.data, source.field + " (inline data)"};

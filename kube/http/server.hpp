@@ -13,7 +13,8 @@
 
 namespace konductor::kube {
 
-/// An API server: its address, its proxy, and the TLS settings with our certificate.
+/// An API server: its address, its proxy, and the TLS settings with our certificate. A Server is immutable, so
+/// comparing two pointers shows whether anything has changed.
 struct Server {
   std::string host;  // name or IP literal, without brackets
   std::uint16_t port = 443;
@@ -29,7 +30,7 @@ struct Server {
 /// Reads the certificates and keys that `access` names, and checks their BEGIN and END lines.
 Result<TlsSettings> read_tls_settings(const ClusterAccess& access, const Environment& environment);
 
-/// Makes the server that `access` names. Checks and loads the TLS settings.
+/// Checks and loads the TLS settings.
 Result<std::shared_ptr<const Server>> make_server(const ClusterAccess& access, const TlsSettings& settings);
 
 }  // namespace konductor::kube

@@ -3,9 +3,6 @@
 #include <chrono>
 #include <utility>
 
-// A Server is an immutable value with the API server's address, its proxy and the loaded TLS settings. When the
-// settings change, apply() creates a new Server, so comparing two pointers shows whether anything has changed.
-
 namespace konductor::kube {
 
 namespace {
@@ -56,7 +53,7 @@ Result<void> ServerSource::apply(TlsSettings settings) {
 }
 
 std::shared_ptr<const Server> ServerSource::server(MonoTime now) {
-  // If the new files are unusable, the old ones stay in use. The user sees an error once the server rejects those.
+  // The user sees an error about unusable new files only once the server rejects the old ones.
   if (now >= read_again_) static_cast<void>(read(now));
   return server_;
 }
@@ -70,7 +67,6 @@ Result<void> ServerSource::use_plugin_certificate(const ExecCredential& credenti
                                                   MonoTime now) {
   if (!access_.server.tls) return {};
   if (credential.key.empty()) {
-    // The credential has only a token. Drop the certificate of an earlier credential, if there is one.
     if (plugin_certificate_.text.empty()) return {};
     plugin_certificate_ = {};
     plugin_key_ = {};

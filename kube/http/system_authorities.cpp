@@ -54,7 +54,6 @@ std::vector<std::string> files_in_directories(const std::string& directories) {
 std::vector<std::string> system_authorities(const Environment& environment, const std::string& already_loaded_file) {
   const std::string directories = environment.variable("SSL_CERT_DIR").value_or("");
   auto files = files_in_directories(directories.empty() ? system_directories : directories);
-  // The bundle is SSL_CERT_FILE if that is set, or else the first of the system bundles that exists.
   std::string bundle = environment.variable("SSL_CERT_FILE").value_or("");
   for (const char* path : system_bundles) {
     std::error_code ignored;

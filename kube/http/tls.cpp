@@ -26,12 +26,6 @@
 #include <thread>
 #include <variant>
 
-// This file has three parts:
-// 1. SessionTicket lets a new connection resume the TLS session of an earlier connection.
-// 2. make_tls_context() loads the trusted CAs, and then the client's certificate and key. warm_up_tls() initializes
-//    OpenSSL before that, on another thread.
-// 3. TlsStream does the handshake, the reads and the writes of one connection, and explains a failed handshake.
-
 namespace konductor::kube {
 
 namespace asio = boost::asio;
@@ -79,7 +73,7 @@ class SessionTicket {
   /// Sessions are copied, because OpenSSL invalidates the original if a connection closes without a TLS shutdown.
   using Copy = std::unique_ptr<SSL_SESSION, decltype(&SSL_SESSION_free)>;
   static constexpr std::chrono::minutes lifetime{10};
-  static constexpr std::chrono::hours min_validity{24};  // no ticket is kept if a server certificate expires sooner
+  static constexpr std::chrono::hours min_validity{24};
 
   Copy session_{nullptr, SSL_SESSION_free};
   MonoTime until_;
@@ -190,7 +184,6 @@ bool load_matching_key(SSL_CTX* context, const std::string& pem) {
   return is_loaded;
 }
 
-/// Loads the client's certificate and its key. Both may be absent.
 Result<void> load_identity(asio::ssl::context& context, const NamedPem& certificate, const NamedPem& key) {
   if (certificate.text.empty() && key.text.empty()) return {};
   if (key.text.empty()) {
@@ -281,8 +274,8 @@ Result<std::shared_ptr<TlsContext>> make_tls_context(const TlsSettings& settings
 
 class TlsStream::Impl {
  public:
-  using Direct = asio::ssl::stream<tcp::socket&>;  // TLS over a socket
-  using Nested = asio::ssl::stream<Direct&>;       // TLS inside the TLS to a proxy
+  using Direct = asio::ssl::stream<tcp::socket&>;
+  using Nested = asio::ssl::stream<Direct&>;
 
   Impl(tcp::socket& below, std::shared_ptr<TlsContext> tls)
       : context(std::move(tls)), stream(std::in_place_type<Direct>, below, context->context) {}

@@ -22,7 +22,6 @@ struct NamedPem {
   bool operator==(const NamedPem&) const = default;
 };
 
-/// The certificates and keys of a TLS connection.
 struct TlsSettings {
   NamedPem authorities;  // trusted CAs; empty: those of the system
   NamedPem certificate;  // client certificate with its chain; empty: none

@@ -15,11 +15,6 @@
 #include <utility>
 #include <variant>
 
-// The WatchMachine (watch_machine.hpp) makes all decisions. It takes an Event, which says what has happened, and
-// returns the next Action. run() executes one action at a time: list() handles SendList, watch() handles OpenWatch, and
-// wait() handles Wait. Each of the three passes its outcome to resume(), and returns the machine's next action. The
-// fourth action, KeepReading, asks for the next line of the open stream, so watch() handles it itself.
-//
 // relist() and stop() interrupt the current action by cancelling its stream or timer. If an action is cancelled and
 // this driver was not the cause, the program is shutting down, and the driver stops too.
 
@@ -53,7 +48,6 @@ WatchDriver::WatchDriver(asio::any_io_executor executor, KubeClient& client, Wat
       timer_(executor_),
       random_(std::random_device{}()) {}
 
-/// Passes `event` to the machine, delivers the resulting changes to the consumer, and returns the next action.
 Machine::Action WatchDriver::resume(const Machine::Event& event) {
   const double jitter = std::uniform_real_distribution<double>(0.0, 1.0)(random_);
   Machine::Step step = machine_.resume(event, mono_now(), jitter);
@@ -95,7 +89,7 @@ asio::awaitable<Machine::Action> WatchDriver::list(const Request& request) {
   if (stopped_) co_return Machine::KeepReading();  // run() returns without executing this action
   if (response) listed_bytes_ += response->body.size();
   Machine::Action next = resume(Machine::ListReceived{std::move(response)});
-  // Each page of a list is a SendList of its own. After a long list, return the freed memory to the kernel.
+  // After a long list, return the freed memory to the kernel.
   const bool is_list_over = !std::holds_alternative<Machine::SendList>(next);
   if (is_list_over) {
     if (listed_bytes_ >= long_list_bytes) trim_heap();
