@@ -7,7 +7,6 @@
 #include <optional>
 #include <string_view>
 
-/// One claim as a decision sees it.
 namespace konductor::plugin {
 
 constexpr konductor_str str(std::string_view text) noexcept {

@@ -54,7 +54,6 @@ class World {
     }
     throw std::out_of_range("there is no claim " + std::string(name));
   }
-  /// Deletes a claim.
   void release(const std::string& name) {
     const TestClaim* gone = &claim(name);
     claims_.remove_if([gone](const TestClaim& test_claim) { return &test_claim == gone; });
