@@ -21,7 +21,7 @@ constexpr kube::Duration max_pause = std::chrono::minutes{10};
 constexpr std::size_t max_traced = 16;
 constexpr const char* cannot_search = "this wait may be a deadlock, but kondctl cannot check that: ";
 
-/// Warns the call if it is deadlocked. Returns whether the call needs no further checks.
+/// Returns whether the call needs no further checks.
 bool trace_wait(Graph& graph, const Inventory& inventory, const ClaimRequest& request, Console& console,
                 kube::WallTime now) {
   const ObjectQuery query{{request.kind->claim.singular, request.claim.ns, request.claim.name}, request.kind};
@@ -73,7 +73,6 @@ void DeadlockSearch::search() {
       std::ranges::min_element(waiters_, {}, [](const auto& entry) { return entry.second.due; })->second;
   if (first.due > now)
     return search_after(std::clamp<kube::Duration>(first.due - now, std::chrono::seconds{1}, first_pause));
-  // The survey lists the objects into the inventory, and then calls report() or fail().
   const std::string ns = first.awaited()->claim.ns;
   Inventory inventory(catalogue_, ns, initial_sources(catalogue_, ns, operator_namespace(), PodDetail::partial));
   survey_.emplace(session_, std::move(inventory), Survey::Mode::once,
@@ -99,7 +98,6 @@ void DeadlockSearch::report(const std::string& ns) {
 
 void DeadlockSearch::fail(const std::string& ns, const Error& error) {
   search_after(first_pause);
-  // take_due() has set the time of the next check, so after a transient error the call is checked again then.
   for (const auto& [console, request] : take_due(ns)) {
     if (is_retryable(error.code)) continue;
     console->note(cannot_search + error.detail);

@@ -11,8 +11,8 @@
 namespace konductor::kondctl {
 
 /// Warns a call (a kondctl command that waits while its caller holds another claim) if it is in a deadlock, or waits
-/// behind one. A call is first checked after 30 s, and then at growing intervals. One survey, which lists all objects
-/// of a namespace, serves all calls there. Surveys are costly, so they are at least 30 s apart.
+/// behind one. A call is first checked after 30 s, and then at growing intervals. One survey serves all calls in a
+/// namespace. Surveys are costly, so they are at least 30 s apart.
 class DeadlockSearch {
  public:
   using Awaited = std::function<const ClaimRequest*()>;  // the claim for which the call waits at the moment, or null

@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 #include <utility>
 
-// A source is one list-and-watch, and its listing is what the inventory has stored from it. Three mechanisms cooperate:
+// Three mechanisms cooperate:
 // - on_event() passes each event to the inventory. The inventory may then want more sources, which start_readers()
-//   starts. The inventory is complete when each source is listed, or has an error that a retry would not fix.
+//   starts.
 // - notify_soon() and notify() combine changes into calls of `changed`, with a pause between the calls.
 // - tick() runs each second. Until the first `changed` it fails the survey if the lists make no progress. After that,
 //   an error only marks the data as stale.
@@ -46,7 +46,7 @@ Survey::Survey(Session& session, Inventory inventory, Mode mode, Hooks hooks)
 }
 
 void Survey::start_readers() {
-  if (readers_.size() == inventory_.listings().size()) return;  // the inventory has no new source
+  if (readers_.size() == inventory_.listings().size()) return;
   for (const auto& entry : inventory_.listings()) {
     const Source& source = entry.first;
     Reader& reader = readers_[source];
@@ -95,7 +95,7 @@ void Survey::tick() {
     if (error || watches_.has_stopped()) return;
     tick();
     const std::optional<Error> problem = current_error();
-    if (!has_notified_) {  // the first lists are still running
+    if (!has_notified_) {
       // Give up after 10 s if a list reports errors, and after 30 s if the lists are only slow.
       const kube::Duration timeout = problem ? Session::default_timeout : Session::claim_update_timeout;
       if (kube::mono_now() >= last_progress_ + timeout) fail(problem.value_or(timeout_error(session_)));
@@ -117,7 +117,7 @@ void Survey::relist_expired_leases() {
     const Inventory::Listing& listing = inventory_.listings().at(source);
     if (source.content != Source::Content::election || listing.objects().empty() || reader.relisting_since) continue;
     const kube::WallTime ends = std::get<Election>(*listing.objects().begin()->second).ends;
-    // `current_at` is when the listing was last known to be up to date. If that is after `ends`, the expiry is certain.
+    // If the listing was up to date after `ends`, the expiry is certain.
     const bool was_seen_expired = listing.current_at > ends;
     if (was_seen_expired || session_.client->server_now() <= ends) continue;
     reader.relisting_since = kube::mono_now();

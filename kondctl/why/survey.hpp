@@ -12,7 +12,7 @@
 
 namespace konductor::kondctl {
 
-/// Fills an Inventory, the cache of objects behind `kondctl why`, by lists and watches. Mode::once only lists.
+/// Fills an Inventory by lists and watches. Mode::once only lists.
 class Survey {
  public:
   enum class Mode { once, live };

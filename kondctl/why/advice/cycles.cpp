@@ -1,14 +1,4 @@
 // Describes cycles of the wait-for graph, and suggests how to break a deadlock.
-// wait_analysis.hpp declares both functions.
-//
-// A worker is a workload, a Pod or a process outside of Pods (`holder_type`). A WaitLink leads from a worker to the
-// primitive that it waits for, and a HoldLink leads from a primitive to a worker that holds it. A ChildLink leads from
-// a worker to its child, such as a Job's Pod. A DependencyLink leads from a primitive to an object that it observes.
-// open_links() are the outgoing links whose wait is not over. chain_links() also leave out "duplicates", which are
-// gated Pods that wait exactly as a sibling does.
-//
-// A claim `is_of_gate` if `konductor pods` has created it for a Pod's scheduling gate. It is `imposed` if a rule, which
-// is an admission policy, requires it of the Pod.
 #include "kondctl/why/advice/queue_fixes.hpp"
 #include "kondctl/why/advice/wait_analysis.hpp"
 #include "kondctl/why/graph/imposed_rules.hpp"
@@ -45,7 +35,6 @@ std::vector<LinkId> links_within(const Graph& graph, const std::vector<NodeId>& 
   return links;
 }
 
-/// Returns the claim with which a Pod below the holder waits at its scheduling gate for what the holder has.
 const Link* gate_claim_below(const Graph& graph, const Link& held) {
   std::set<NodeId> seen;
   std::vector<LinkId> next = graph.open_links<ChildLink>(held.to);
@@ -67,7 +56,6 @@ std::optional<Fix> fix_for_double_request(const Graph& graph, const std::vector<
     if (!held.is<HoldLink>()) continue;
     const ObjectRef& holder = graph.nodes[held.to].ref;
     const std::string primitive = graph.subject(held.from);
-    // The first case: a Pod holds the primitive through its scheduling gate, and also waits for the same primitive.
     if (held.claim().is_of_gate && graph.link_between(held.to, held.from)) {
       const bool is_imposed = held.claim().imposed.has_value();
       const std::string held_by = is_imposed ? "the " + name_rules(rules_of(held)) : "its scheduling gate";
@@ -76,7 +64,6 @@ std::optional<Fix> fix_for_double_request(const Graph& graph, const std::vector<
                                               "the manifest, and then delete the Pod",
                                               primitive, held_by, to_remove));
     }
-    // The second case: a workload holds the primitive, and one of its Pods waits for it at a scheduling gate.
     const Link* waits = gate_claim_below(graph, held);
     if (waits == nullptr) continue;
     std::string again = "its Pods ask again by a scheduling gate. Keep only one of the two";
@@ -92,7 +79,7 @@ std::optional<Fix> fix_for_double_request(const Graph& graph, const std::vector<
 }
 
 /// With WaitLink, returns the newest wait of a process outside of Pods. With HoldLink, returns the newest hold of a
-/// workload or Pod. It prefers workers that may be ended, which are those that are not in Graph::must_finish.
+/// workload or Pod. It prefers workers that may be ended.
 template <class Type>
 const Link* newest_among(const Graph& graph, const std::vector<LinkId>& links) {
   const auto rank = [&](const Link& link) { return std::pair(graph.may_be_ended(link.worker()), link.since); };
@@ -114,7 +101,6 @@ const char* verb_for_link(const Link& link) {
 
 }  // namespace
 
-/// Returns "a waits for widget x, which is held by b, which waits for ...".
 std::string describe_cycle(const Graph& graph, const std::vector<NodeId>& cycle) {
   constexpr std::size_t max_links = 24;
   const std::vector<LinkId> links = links_within(graph, cycle);
@@ -150,8 +136,8 @@ std::string describe_cycle(const Graph& graph, const std::vector<NodeId>& cycle)
 Fix fix_for_deadlock(const Graph& graph, const std::vector<NodeId>& deadlock) {
   const std::vector<LinkId> links = links_within(graph, deadlock);
   if (auto fix = fix_for_double_request(graph, links)) return std::move(*fix);
-  // A worker may not be ended if a primitive awaits the outcome of its work. If such a holder is the only choice, it is
-  // still named here, and findings.cpp replaces the fix by a warning.
+  // If a holder that may not be ended is the only choice, it is still named here, and protect_unfinished_work()
+  // replaces the fix by a warning.
   const Link* held = newest_among<HoldLink>(graph, links);
   const Link* waits = newest_among<WaitLink>(graph, links);
   if (held != nullptr && (graph.may_be_ended(held->to) || waits == nullptr))

@@ -1,14 +1,5 @@
 // Each answer takes the part of the graph that its subject reaches (a Subgraph), and collects the problems in it. A
-// worker is a workload, a Pod or a process. A program is the operator, `konductor jobs` or `konductor pods`.
-//
-// A Cause has a reason, a message and fixes, and building the graph has already set the causes of single nodes and
-// links. A Finding is a cause with the nodes that it is about. A cause is not reported before its `normal_until`. A
-// remark is a cause about a setting that may not do what the user expects. "Uncounted work" is Pods that run outside of
-// a limit. "Home" is the namespace that the user asks about; it is empty for all namespaces.
-//
-// A WaitLink leads from a worker to a primitive, a HoldLink from a primitive to its holder, and a ChildLink from a
-// worker to its child. queue() has the WaitLinks that end at a primitive. A link is "met" when its wait is over. A
-// "duplicate" is a gated Pod that waits exactly as a sibling does, and is left out in favour of that sibling.
+// program is the operator, `konductor jobs` or `konductor pods`.
 #include "kondctl/why/advice/findings.hpp"
 
 #include "core/model/reasons.hpp"
@@ -32,7 +23,6 @@ namespace {
 
 constexpr std::size_t max_findings = 10;
 
-/// The messages for a program that does not respond.
 struct ProgramMessages {
   const char* reason;
   const char* vacancy;  // if it has no leader; null: use find_operator_leader_warning()
@@ -117,7 +107,7 @@ Subgraph subgraph_of_home(const Graph& graph) {
   return scope;
 }
 
-/// Returns the causes of the nodes and links. It skips failed holders, because their claims will soon end.
+/// Failed holders are skipped, because their claims will soon end.
 std::vector<Finding> causes_in(const Graph& graph, const Subgraph& scope, kube::WallTime now) {
   std::vector<Finding> found;
   std::set<NodeId> seen;
@@ -131,7 +121,6 @@ std::vector<Finding> causes_in(const Graph& graph, const Subgraph& scope, kube::
   for (const LinkId id : scope.links) {
     const Link& link = graph.links[id];
     std::optional<Cause> cause = graph.nodes[link.to].cause;
-    // `correction` is set if `to` does not exist, and says how to correct its name in `from`.
     if (cause && link.correction) cause->fixes.insert(cause->fixes.begin(), *link.correction);
     report(link.cause, link.worker());
     const bool is_over = link.is<HoldLink>() && cause && cause->reason == failed_reason;
@@ -166,8 +155,6 @@ void merge_program_findings(const Graph& graph, const ProgramMessages& messages,
   found.insert(found.begin(), std::move(merged));
 }
 
-/// Calls merge_program_findings() for each program. A workload is "managed" if `konductor jobs` starts it or releases
-/// its claims, and a Pod is managed if `konductor pods` does that.
 void check_programs(const Graph& graph, const Subgraph& scope, bool needs_operator, std::vector<Finding>& found) {
   bool has_jobs = false;
   bool has_pods = false;
@@ -182,7 +169,6 @@ void check_programs(const Graph& graph, const Subgraph& scope, bool needs_operat
   merge_program_findings(graph, operator_messages, graph.operator_leader, needs_operator, found);
 }
 
-/// Returns at most `limit` of the deadlocks and stuck rollouts that have a node in the scope.
 std::vector<Finding> deadlocks_in(const Graph& graph, const Subgraph& scope, std::size_t limit) {
   std::vector<Finding> found;
   const auto is_reached = [&scope](NodeId id) { return scope.contains[id]; };
@@ -228,7 +214,6 @@ std::vector<std::pair<NodeId, Finding>> idle_holders_in(const Graph& graph, cons
     const std::string message = fmt::format("{} keeps {} meanwhile", graph.label(link.to), graph.subject(link.from));
     std::vector<Fix> fixes = {how_to_free(graph, link)};
     const auto* holder = std::get_if<WorkerNode>(&graph.nodes[link.to].role);
-    // `timeout_fix` is about a Job's pending timeout. It is not offered for a kind whose grants use up their units.
     if (holder != nullptr && holder->timeout_fix && !graph.nodes[link.from].kind()->consumes())
       fixes.push_back(*holder->timeout_fix);
     found.emplace_back(*idle, Finding{{in_use_reason, message, std::move(fixes)}, {link.from}});
@@ -236,7 +221,6 @@ std::vector<std::pair<NodeId, Finding>> idle_holders_in(const Graph& graph, cons
   return found;
 }
 
-/// Explains the waits of a scope without problems, once for each awaited node.
 std::vector<Finding> normal_waits_in(const Graph& graph, const Subgraph& scope, kube::WallTime now) {
   std::vector<Finding> found;
   if (auto cycle = possible_deadlock_in(graph, scope)) found.push_back(std::move(*cycle));
@@ -252,10 +236,8 @@ std::vector<Finding> normal_waits_in(const Graph& graph, const Subgraph& scope, 
   return found;
 }
 
-/// Returns all problems in the subgraph, the most urgent first.
-/// fold_failures() merges the failures that follow from another one. A throttled holder keeps a grant while it waits
-/// long for a unit of a rate. Causes with hidden_reason, which say that the user lacks a permission, go after the other
-/// causes.
+/// Returns all problems in the subgraph, the most urgent first. Causes with hidden_reason, which say that the user
+/// lacks a permission, go after the other causes.
 std::vector<Finding> problems_in(const Graph& graph, const Subgraph& scope, std::size_t max_deadlocks,
                                  kube::WallTime now) {
   std::vector<Finding> causes = causes_in(graph, scope, now);
@@ -279,12 +261,10 @@ void append_uncounted_work(const Graph& graph, const Concerns& concerns, std::ve
                        [&concerns](const Finding& finding) { return std::ranges::any_of(finding.nodes, concerns); });
 }
 
-/// Appends the uncounted work of the primitives that are in the home namespace, or have a holder or waiter there.
 void append_uncounted_at_home(const Graph& graph, std::vector<Finding>& found) {
   append_uncounted_work(graph, [&graph](NodeId id) { return graph.concerns_home(id); }, found);
 }
 
-/// Returns the nearest remark of each reason.
 std::vector<Finding> remarks_in(const Graph& graph, const Subgraph& scope) {
   std::vector<Finding> found;
   std::set<std::string> reasons;
@@ -337,7 +317,6 @@ std::vector<Finding> findings_for(const Graph& graph, const Subject& subject, ku
     if (cause && cause->reason == core::runs_without_claim_reason && !scope.contains[waiter])
       found.push_back({*cause, {waiter}});
   }
-  // Only the nearest idle holder is reported. Normal waits are explained only if there is no problem.
   if (auto idle = idle_holders_in(graph, scope, now); !idle.empty()) found.push_back(std::move(idle.front().second));
   if (found.empty()) found = normal_waits_in(graph, scope, now);
   append_uncounted_work(graph, [&scope](NodeId id) { return scope.contains[id]; }, found);
@@ -353,7 +332,7 @@ std::vector<Finding> root_causes_in(const Graph& graph, kube::WallTime now) {
   const Subgraph scope = subgraph_of_home(graph);
   std::vector<Finding> found = problems_in(graph, scope, std::numeric_limits<std::size_t>::max(), now);
   std::erase_if(found, [](const Finding& finding) { return is_harmless(finding.cause); });
-  fold_similar(graph, found);  // keeps three findings of each group of similar ones
+  fold_similar(graph, found);
   // If a cause keeps a holder from working, the cause also gets the fix that frees the holder's grant.
   std::map<NodeId, Finding> idle;  // by the node that has the cause
   for (auto& [blamed, holder] : idle_holders_in(graph, scope, now)) idle.emplace(blamed, std::move(holder));
@@ -376,7 +355,6 @@ std::vector<Finding> root_causes_in(const Graph& graph, kube::WallTime now) {
     found.push_back(std::move(*by_replicas));
   }
   append_uncounted_at_home(graph, found);
-  // Programs that do not respond come first, and then the causes that concern the most nodes.
   std::ranges::stable_sort(found, std::greater{}, [](const Finding& finding) {
     return std::pair(is_about_program(finding.cause), finding.nodes.size() + finding.cause.blocked_workers.size());
   });

@@ -1,6 +1,4 @@
-// `waits` is the link from a waiting worker to the primitive. The primitive's outgoing `links` lead to its holders, and
-// its queue() has the links of the waiting claims. The `stored` members are copies of the primitive and of each claim,
-// which the graph keeps for dry runs. If the primitive has such a copy, each claim with a position has one too.
+// If the primitive has a `stored` copy, each claim with a position has one too.
 #include "kondctl/why/advice/forecast.hpp"
 
 #include "kondctl/tables/claim_order.hpp"
@@ -44,7 +42,6 @@ std::optional<Forecast> Forecast::of(const Graph& graph, LinkId waits, kube::Wal
 }
 
 std::int64_t Forecast::highest_priority() const {
-  // A claim whose spec has no priority (`by_default`) gets the default of its primitive.
   const std::int64_t usual = core::default_priority(*primitive_->kind(), *primitive_->as<PrimitiveNode>().stored);
   const auto priority_of = [&](LinkId id) {
     const core::Claim::Spec& spec = graph_->links[id].claim().stored->spec;
@@ -70,7 +67,7 @@ std::optional<Forecast::Outcome> Forecast::decide(const Change& change) const {
   const std::unordered_set<LinkId> ended(change.without.begin(), change.without.end());
   std::vector<const core::Claim*> claims = {&ours};
   std::unordered_map<const core::Claim*, LinkId> link_of;
-  for (const auto* group : {&primitive_->links, &ahead_}) {  // the holders, and the claims ahead
+  for (const auto* group : {&primitive_->links, &ahead_}) {
     for (const LinkId id : *group) {
       const core::Claim* claim = graph_->links[id].claim().stored.get();
       if (claim == nullptr || ended.contains(id)) continue;  // null: the link has no claim, as that of a dependency

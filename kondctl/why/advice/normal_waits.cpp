@@ -1,11 +1,6 @@
 // Explains waits in which nothing is broken: a primitive is in use, or awaited work is still running.
-// Begin at explain_normal_wait(), which wait_analysis.hpp declares. It chooses one of three explanations: in_progress()
-// if no holder is in the way, held_by_replicas() if the holders never end by themselves, and otherwise in_use().
-//
-// A worker is a workload, a Pod or a process outside of Pods (`holder_type`). A WaitLink leads from a worker to the
-// primitive that it waits for, and a HoldLink leads from a primitive to a worker that holds it. A DependencyLink leads
-// from a primitive to an object that it observes. next_links() of a wait are the links that block it. `is_healthy` says
-// that the caller has found nothing suspicious, so that the message may say "nothing is broken".
+// explain_normal_wait() chooses one of three explanations: in_progress() if no holder is in the way, held_by_replicas()
+// if the holders never end by themselves, and otherwise in_use().
 #include "kondctl/why/advice/queue_fixes.hpp"
 #include "kondctl/why/advice/wait_analysis.hpp"
 #include "kondctl/why/graph/imposed_rules.hpp"
@@ -18,7 +13,6 @@
 namespace konductor::kondctl {
 namespace {
 
-/// Returns whether the link ends at a worker (a workload, Pod or process) that neither waits nor is seen to work.
 bool is_unseen(const Graph& graph, const Link& link) {
   const Node& node = graph.nodes[link.to];
   return node.is<WorkerNode>() && !node.as<WorkerNode>().is_seen_working && !graph.waits(link.to);
@@ -37,7 +31,6 @@ std::string about_unseen(const Graph& graph, const std::vector<LinkId>& links) {
   return unseen ? fmt::format(". kondctl cannot see whether {} is working", graph.label(*unseen)) : std::string{};
 }
 
-/// Returns the end of a message, which says what must happen before the claim is granted.
 std::string unblocking_event(const Graph& graph, const Link& waits, const std::vector<LinkId>& holders,
                              std::optional<LinkId> in_the_way) {
   if (in_the_way) {  // capacity is free, but a claim ahead in the queue blocks this one
@@ -55,12 +48,10 @@ std::string unblocking_event(const Graph& graph, const Link& waits, const std::v
   return ", and the queue moves when a holder ends";
 }
 
-/// `holders` are the HoldLinks that block `waits` and whose workers do not wait.
 Finding in_use(const Graph& graph, const Link& waits, const std::vector<LinkId>& holders, QueueAdvice advice,
                bool is_healthy) {
   const auto& primitive = graph.nodes[waits.to].as<PrimitiveNode>();
   const LinkClaim& claim = waits.claim();
-  // Some kinds have a limit for each key. `claim.key` is then a phrase such as "key eu".
   const bool is_for_key = claim.blockers && !claim.blockers->empty() && !claim.key.empty();
   std::string state;
   if (primitive.capacity && primitive.used > *primitive.capacity) {
@@ -78,11 +69,10 @@ Finding in_use(const Graph& graph, const Link& waits, const std::vector<LinkId>&
   return found;
 }
 
-/// Explains a queue behind replicas, such as a Deployment's Pods, and drops the `fixes` that do not help there. No
-/// replica ends, so a higher priority helps only together with a higher limit. Deleting a replica does not help,
-/// because its controller creates it again.
+/// Explains a queue behind replicas, and drops the `fixes` that do not help there. No replica ends, so a higher
+/// priority helps only together with a higher limit. Deleting a replica does not help, because its controller creates
+/// it again.
 Cause held_by_replicas(const Graph& graph, const Link& held, std::vector<Fix> fixes) {
-  // The remark is about a Pod that never finishes, and claims the primitive because of a label.
   if (const auto& label = graph.nodes[held.from].as<PrimitiveNode>().remark)
     return {held_by_replicas_reason,
             fmt::format("{} is held by replicas, which do not end by themselves. {}", graph.subject(held.from),
@@ -93,7 +83,6 @@ Cause held_by_replicas(const Graph& graph, const Link& held, std::vector<Fix> fi
   std::erase_if(fixes,
                 [&](const Fix& fix) { return !has_limit_fix || fix.ended_worker || fix.effect == Fix::Effect::none; });
   fixes.push_back(hint("If a rollout waits for this, let it end an old Pod first, by maxUnavailable: 1"));
-  // With such a kind, a Pod may release its grant as soon as the Pod is ready.
   if (graph.nodes[held.from].kind()->limits_starts)
     fixes.push_back(limit_only_starts(held, "the Pods and their template"));
   return {held_by_replicas_reason,
@@ -122,7 +111,6 @@ std::string as_clause(const std::string& text) {
   return text.starts_with("is ") || text.starts_with("has ") ? ", which " + text : after_colon(text);
 }
 
-/// Explains a wait that no holder's end would help: the awaited work still runs, or the primitive is not open yet.
 Cause in_progress(const Graph& graph, LinkId id, bool is_healthy, kube::WallTime now) {
   const Link& link = graph.links[id];
   const Node& node = graph.nodes[link.to];
@@ -132,7 +120,6 @@ Cause in_progress(const Graph& graph, LinkId id, bool is_healthy, kube::WallTime
     return {not_followed_reason,
             fmt::format("the chain ends at {}, which kondctl why does not read", subject),
             {hint("The log of the Pod that waits says how it stands")}};
-  // Position 0 means that the link has no known place in a queue.
   std::vector<Fix> fixes = link.position() == 0 ? std::vector<Fix>{} : advise_on_queue(graph, id, {}, now).fixes;
   if (auto ordered = hint_on_ordered_pods(graph, link)) {
     fixes.push_back(std::move(*ordered));
@@ -154,7 +141,6 @@ Cause in_progress(const Graph& graph, LinkId id, bool is_healthy, kube::WallTime
   return {in_progress_reason, std::move(message), std::move(fixes)};
 }
 
-/// Returns the HoldLinks among `links` whose workers do not wait themselves.
 std::vector<LinkId> working_holders(const Graph& graph, std::vector<LinkId> links) {
   std::erase_if(links,
                 [&graph](LinkId id) { return !graph.links[id].is<HoldLink>() || graph.waits(graph.links[id].to); });
@@ -163,12 +149,10 @@ std::vector<LinkId> working_holders(const Graph& graph, std::vector<LinkId> link
 
 }  // namespace
 
-/// Returns whether each worker at the end of these links waits itself, or is seen to work.
 bool are_seen_working(const Graph& graph, const std::vector<LinkId>& links) {
   return std::ranges::none_of(links, [&graph](LinkId id) { return is_unseen(graph, graph.links[id]); });
 }
 
-/// Returns whether only replicas block the link, and at least one of them does not wait itself.
 bool waits_for_replicas(const Graph& graph, const Link& link) {
   const std::vector<LinkId> next = graph.next_links(link);
   const auto is_of_replica = [&graph](LinkId id) {
@@ -177,7 +161,6 @@ bool waits_for_replicas(const Graph& graph, const Link& link) {
   return std::ranges::all_of(next, is_of_replica) && !working_holders(graph, next).empty();
 }
 
-/// Explains what will end the wait or dependency link `id`. Returns nothing if a later link of the chain explains it.
 std::optional<Finding> explain_normal_wait(const Graph& graph, LinkId id, bool is_healthy, kube::WallTime now) {
   const Link& link = graph.links[id];
   const Node& node = graph.nodes[link.to];

@@ -1,13 +1,5 @@
 // advise_on_queue() tries three kinds of fix: a higher priority, a higher limit, and the end of a holder or of a claim
-// ahead. `forecast.after({without, priority, limit})` predicts the result if the claims of `without` had ended, and if
-// the waiting claim had this priority and the primitive this limit. In the result, `is_served` means that the claim is
-// granted, and `moves` means that the claim or a claim ahead is granted.
-//
-// A worker is a workload, a Pod or a process outside of Pods (`holder_type`). A WaitLink leads from a worker to the
-// primitive that it waits for, and a HoldLink leads from a primitive to a worker that holds it. A claim `is_of_gate` if
-// `konductor pods` has created it for a Pod's scheduling gate. It is `imposed` if an admission policy requires it of
-// the Pod. A fix with Effect::changes loses no work and no protection, and one with Effect::owners_decision weakens a
-// protection.
+// ahead.
 #include "kondctl/why/advice/queue_fixes.hpp"
 
 #include "core/decision/description.hpp"
@@ -47,7 +39,6 @@ std::optional<LinkId> waiter_in_the_way(const Graph& graph, const Link& link, co
   if (forecast.unchanged().is_served || !forecast.after({/*without=*/ahead}).is_served) return std::nullopt;
   std::vector<LinkId> suspects(ahead.begin(),
                                ahead.begin() + static_cast<std::ptrdiff_t>(std::min(ahead.size(), max_tried)));
-  // If the plugin itself names a waiting claim as the blocker, that claim is tried first.
   if (const auto named = graph.waiter_ahead_of(link)) suspects.insert(suspects.begin(), *named);
   for (const LinkId suspect : suspects) {
     std::vector<LinkId> others = ahead;
@@ -126,7 +117,6 @@ Fix priority_fix(const Graph& graph, const Link& link, const Forecast& forecast,
 }
 
 /// Returns the fix with the lowest limit at which the claim is granted now, together with `priority` if that is set.
-/// There is none if the kind has no limit to scale, or if the claim would be granted without a higher limit.
 std::optional<Fix> limit_fix(const Graph& graph, const Link& link, const Forecast& forecast,
                              std::optional<std::int64_t> priority) {
   const Node& primitive = graph.nodes[link.to];
@@ -149,12 +139,10 @@ Fix end_of_waiter(const Graph& graph, const Link& waits) {
   return waiter.type == holder_type ? release_of(graph, waits, std::move(text)) : deletion_fix(waiter, std::move(text));
 }
 
-/// Suggests ending a holder, if the end of that holder alone moves the queue towards this claim.
 Fix end_of_a_holder(const Graph& graph, const Link& link, std::vector<LinkId> holders,
                     const std::optional<Forecast>& forecast) {
   const std::int64_t lacking = missing_units(graph, link);
   std::erase_if(holders, [&](LinkId id) { return graph.links[id].claim().units < lacking; });
-  // Prefer the holders that may be ended: no primitive awaits the outcome of their work.
   std::ranges::stable_partition(holders, [&graph](LinkId id) { return graph.may_be_ended(graph.links[id].to); });
   holders.resize(std::min(holders.size(), max_tried));
   const bool is_behind_blocked_claim = lacking > 0 && link.position() > 1;  // then it is enough that the queue moves
@@ -172,9 +160,7 @@ Fix end_of_a_holder(const Graph& graph, const Link& link, std::vector<LinkId> ho
 
 QueueAdvice advise_on_queue(const Graph& graph, LinkId id, const std::vector<LinkId>& holders, kube::WallTime now) {
   const Link& link = graph.links[id];
-  // A kind that `closes` grants nothing while its primitive is closed.
   if (holders.empty() && graph.nodes[link.to].kind()->closes) return {};  // no priority opens it sooner
-  // There is no forecast if, for example, the user may not list all claims. Then no priority or limit is suggested.
   const std::optional<Forecast> forecast = Forecast::of(graph, id, now);
   QueueAdvice advice{forecast ? waiter_in_the_way(graph, link, *forecast) : graph.waiter_ahead_of(link), {}};
   if (forecast && forecast->unchanged().is_served) return advice;  // the operator is about to grant it
@@ -200,7 +186,6 @@ QueueAdvice advise_on_queue(const Graph& graph, LinkId id, const std::vector<Lin
                          graph.label(link.from), graph.subject(*full)),
              status_command(graph.nodes[*full].ref)));
   }
-  // Hints and the fixes that end work go last.
   std::ranges::stable_partition(advice.fixes, [](const Fix& fix) {
     return fix.effect == Fix::Effect::changes || fix.effect == Fix::Effect::owners_decision;
   });
@@ -218,11 +203,10 @@ std::int64_t missing_units(const Graph& graph, const Link& waits) {
 /// Suggests deleting a Job or Pod, not its claim, because it would keep working without the claim.
 Fix how_to_free(const Graph& graph, const Link& held) {
   const Node& holder = graph.nodes[held.to];
-  // A holder is `hidden` if the user may not list it.
   if (holder.presence == Node::Presence::hidden)
     return hint("If the queue cannot wait, ask the owner of a holder in namespace " +
                 shell_quoted(held.claim().object.ns));
-  if (holder.ref.type == holder_type)  // a process outside of Pods
+  if (holder.ref.type == holder_type)
     return release_of(graph, held,
                       fmt::format("Only if the process {} is gone, release its claim", graph.label(held.to)));
   if (holder.presence == Node::Presence::missing || holder.is_done)
@@ -240,7 +224,6 @@ Fix release_of(const Graph& graph, const Link& link, std::string text) {
   if (has_safe_names)
     return disruptive_fix(worker, std::move(text),
                           release_command(*primitive.kind(), {primitive.ref.ns, primitive.ref.name}, name));
-  // kubectl_command() quotes the names for a shell.
   const ObjectRef claim{kube::to_string(primitive.kind()->claim_resource()), name.ns, name.name};
   return disruptive_fix(worker, std::move(text), kubectl_command("delete", claim));
 }

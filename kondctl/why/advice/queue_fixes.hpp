@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-/// Fixes for a claim that waits in a healthy queue. A Forecast, a dry run of the plugin, checks that each works.
+/// Fixes for a claim that waits in a healthy queue. A Forecast checks that each works.
 namespace konductor::kondctl {
 
 struct QueueAdvice {

@@ -1,7 +1,4 @@
-// A link leads from a node to the node that it waits for, and is "met" when that wait is over. A HoldLink leads from a
-// primitive to its holder, and a ChildLink from a worker to its child, such as a Job's Pod. A DependencyLink leads from
-// a primitive to an object that it observes, or from a failed workload to the primitive that stopped it. So a failure
-// spreads backwards along DependencyLinks. A hint is a fix with Effect::none, which changes nothing.
+// A failure spreads backwards along DependencyLinks.
 #include "kondctl/why/advice/root_causes.hpp"
 
 #include <algorithm>
@@ -90,7 +87,6 @@ std::vector<NodeId> Consequences::behind(const std::vector<NodeId>& causes) cons
         continue;
       }
       if (has_failed(graph_.nodes[link.to])) continue;  // a failed holder soon releases its claim
-      // Some kinds have a limit for each key. The key is empty for the other kinds.
       if (!followed.emplace(link.from, link.claim().key).second) continue;
       for (const LinkId waits : incoming_[link.from])  // a holder delays only the claims that it blocks
         if (graph_.is_blocked_by(graph_.links[waits], id)) add(graph_.links[waits].from);
@@ -137,8 +133,7 @@ void fold_failures(const Graph& graph, std::vector<Finding>& found) {
       if (is_root != takes_only_roots || folded.contains(root)) continue;
       std::vector<NodeId> failed = consequences.failed_with(root);
       folded.insert(failed.begin(), failed.end());
-      // origin_of() is the node itself, unless Konductor has created the primitive from a workload's annotation.
-      // Put primitives made for a workload last. One command can then delete all failed workloads.
+      // Primitives that were made for a workload go last, so that one command can delete all failed workloads.
       std::ranges::stable_partition(failed, [&graph](NodeId id) { return graph.origin_of(id) == id; });
       failed.insert(failed.begin(), root);
       finding.cause.fixes = steps_for(graph, failed);

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-/// One cause often blocks many workers (workloads, Pods, processes). This separates the cause from its consequences.
+/// One cause often blocks many workers. This separates the cause from its consequences.
 namespace konductor::kondctl {
 
 /// Follows links backwards, from a cause to the nodes that wait for it. The graph must outlive this object.

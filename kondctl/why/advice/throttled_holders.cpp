@@ -1,9 +1,3 @@
-// Finds throttled holders: work that keeps a lock while it waits long for a consumable grant, such as a unit of a rate.
-// wait_analysis.hpp declares throttled_holders(). "Long" is jobs::long_wait.
-//
-// A worker is a workload, a Pod or a process outside of Pods (`holder_type`). A WaitLink leads from a worker to the
-// primitive that it waits for, and a HoldLink leads from a primitive to a worker that holds it. WaitLink::granted_at is
-// when time alone will grant the claim, if the plugin knows that.
 #include "jobs/claims/claim_step.hpp"
 #include "kondctl/why/advice/queue_fixes.hpp"
 #include "kondctl/why/advice/wait_analysis.hpp"
@@ -48,10 +42,8 @@ Cause cause_of_throttled_holder(const Graph& graph, const Link& held, const Link
 
 }  // namespace
 
-/// Finds the throttled workers among the waits of `links`. Returns one finding for each primitive that such a worker
-/// holds, if that delays another claim.
 std::vector<Finding> throttled_holders(const Graph& graph, const std::vector<LinkId>& links, kube::WallTime now) {
-  std::map<NodeId, LinkId> throttled;  // by worker
+  std::map<NodeId, LinkId> throttled;
   for (const LinkId id : links)
     if (is_long_throttled(graph, graph.links[id], now)) throttled.emplace(graph.links[id].from, id);
   if (throttled.empty()) return {};
@@ -60,7 +52,7 @@ std::vector<Finding> throttled_holders(const Graph& graph, const std::vector<Lin
     if (link.is<ChildLink>() && graph.nodes[link.from].ref.type == holder_type && throttled.contains(link.to))
       throttled.emplace(link.from, throttled.at(link.to));
   std::vector<Finding> found;
-  std::set<NodeId> named;  // primitives that already have a finding
+  std::set<NodeId> named;
   for (LinkId id = 0; id < graph.links.size(); ++id) {
     const Link& held = graph.links[id];
     if (!held.is<HoldLink>() || !throttled.contains(held.to) || named.contains(held.from)) continue;

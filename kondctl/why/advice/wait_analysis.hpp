@@ -15,7 +15,8 @@ namespace konductor::kondctl {
 [[nodiscard]] Fix fix_for_deadlock(const Graph& graph, const std::vector<NodeId>& deadlock);
 
 /// Finds holders that block other workers while they wait long for a consumable grant, such as a unit of a rate. It
-/// considers only the waits among `links`, and returns one finding for each primitive that they hold.
+/// considers only the waits among `links`, and returns one finding for each primitive that they hold, if that delays
+/// another claim.
 [[nodiscard]] std::vector<Finding> throttled_holders(const Graph& graph, const std::vector<LinkId>& links,
                                                      kube::WallTime now);
 
@@ -27,7 +28,7 @@ namespace konductor::kondctl {
 [[nodiscard]] std::optional<Finding> explain_normal_wait(const Graph& graph, LinkId id, bool is_healthy,
                                                          kube::WallTime now);
 
-/// Returns whether a link is blocked only by replicas, such as a Deployment's Pods, which do not end by themselves.
+/// Returns whether only replicas block the link, and at least one of them does not wait itself.
 [[nodiscard]] bool waits_for_replicas(const Graph& graph, const Link& link);
 
 }  // namespace konductor::kondctl

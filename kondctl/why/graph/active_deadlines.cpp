@@ -1,7 +1,6 @@
-// A Job's activeDeadlineSeconds also counts the time for which its Pods wait behind scheduling gates.
-// This step of build_graph(), which build_steps.hpp declares, tells the user so in two cases. While the Job runs, each
-// gated Pod gets a remark with the time that is left. After the Job has exceeded its deadline, the cause of its failure
-// says whether a Pod was still gated.
+// A Job's activeDeadlineSeconds also counts the time for which its Pods wait behind scheduling gates. This step of
+// build_graph() tells the user so in two cases. While the Job runs, each gated Pod gets a remark with the time that is
+// left. After the Job has exceeded its deadline, the cause of its failure says whether a Pod was still gated.
 #include "jobs/claims/reasons.hpp"
 #include "kondctl/why/graph/build_steps.hpp"
 #include "kube/values/text.hpp"
@@ -44,7 +43,6 @@ bool is_name_of_pod(std::string_view name, const WorkloadFacts& job) {
   return has_index && name.size() == digits + 1 + random_length;
 }
 
-/// What the Events of `konductor pods` say about one Pod.
 struct GateEvents {
   std::optional<kube::WallTime> last;
   bool has_started = false;
@@ -65,7 +63,6 @@ void explain_exceeded_deadline(Graph& graph, NodeId id, const WorkloadFacts& job
     has_events = true;
     if (!pod->second.has_started) queued = ObjectRef{pod_type, name.ns, pod->first.name};
   }
-  // Add nothing if the Events show that each Pod has started, or if the Job's Pods have no scheduling gate.
   if (!queued && (has_events || !job.gates_its_pods)) return;
   Cause& cause = *graph.nodes[id].cause;
   if (cause.message.ends_with('.')) cause.message.pop_back();
@@ -82,7 +79,6 @@ void explain_exceeded_deadline(Graph& graph, NodeId id, const WorkloadFacts& job
 
 void explain_active_deadlines(Graph& graph, const Snapshot& cluster) {
   GateEventsByPod events;
-  // RefusalFacts is the type for every Event that the inventory keeps. Here `workload` is the Pod.
   const auto add_event = [&events](const auto&, const auto&, const RefusalFacts& event) {
     GateEvents& pod = events[{event.workload.ns, event.workload.name}];
     pod.last = std::max(pod.last, event.time);

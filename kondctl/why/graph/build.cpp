@@ -1,6 +1,3 @@
-// An Inventory is the cache of listed objects, and a Snapshot offers look-ups in it at one time. The "facts" of an
-// object are what the inventory has parsed from it. The graph has a node for each primitive and each worker, and a link
-// from each node to what it waits for. build_steps.hpp describes each step that build_graph() calls.
 #include "kondctl/why/graph/build.hpp"
 
 #include "core/manifests/rbac.hpp"
@@ -12,8 +9,7 @@
 namespace konductor::kondctl {
 namespace {
 
-/// Runs the primitive's plugin on only the claims of `links`. Returns the links whose claims would not have to wait.
-/// Returns all links if the plugin cannot decide.
+/// Implements WhatIf.
 std::vector<LinkId> resolved_among(const Graph& graph, const Snapshot& cluster, NodeId primitive,
                                    const std::vector<LinkId>& links) {
   const auto* facts = cluster.primitive_at(graph.nodes[primitive]);
@@ -27,8 +23,7 @@ std::vector<LinkId> resolved_among(const Graph& graph, const Snapshot& cluster, 
     link_of.emplace(claims.back(), id);
   }
   core::Primitive without_others = facts->primitive;
-  // The ledger is the operator's record of grants in the primitive's status. The plugin would count the grants that
-  // are pending there as holders.
+  // The plugin would count the pending grants of the ledger as holders.
   if (without_others.ledger) without_others.ledger->pending.clear();
   const auto verdicts = dry_run(claims, *graph.nodes[primitive].kind(), without_others, cluster.now);
   if (!verdicts) return links;
@@ -46,7 +41,6 @@ void count_waiters(Graph& graph) {
       primitive->waiting = std::max(primitive->waiting, primitive->queue.size());
 }
 
-/// Finds deadlocks and stuck rollouts. Both searches use `what_if` to ask a plugin which of some claims it would grant.
 void add_deadlocks(Graph& graph, const Snapshot& cluster) {
   const WhatIf what_if = [&](NodeId id, const auto& links) { return resolved_among(graph, cluster, id, links); };
   graph.deadlocks = find_deadlocks(graph, what_if);
@@ -59,13 +53,6 @@ void add_deadlocks(Graph& graph, const Snapshot& cluster) {
 
 }  // namespace
 
-/// There are four stages. The order matters, because each step relies on what the steps before it have added:
-/// 1. The primitives, and then their claims, which link them to holders and waiters.
-/// 2. The waits without a claim, of workloads and of Pods. `facts.gated` is set for a Pod with a scheduling gate of
-///    Konductor, and describes that Pod as a workload.
-/// 3. The dependencies of primitives and the owners of workers, and the causes why single nodes make no progress.
-/// 4. The deadlocks, which need all links, and then the remarks for the user.
-/// `graph.hidden` collects the warnings that say why the graph may be incomplete.
 Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime now) {
   const Snapshot cluster{inventory, now};
   Graph graph;  // Stage 1: the leaders and gaps, and then the primitives and their claims.
@@ -83,7 +70,7 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   const NodeId primitive_count = graph.nodes.size();  // so far the graph has only the primitives that exist
   add_claims(graph, cluster);
   // Stage 2: the waits without a claim.
-  FirstWaits firsts;  // workloads with equal requirements form a queue, in which only the first has a claim
+  FirstWaits firsts;
   inventory.each<WorkloadFacts>(Source::Content::workloads, [&](const Source&, const auto&, const auto& facts) {
     record_first_wait(graph, facts, firsts);
   });
@@ -102,7 +89,7 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   });
   // Stage 3: dependencies, owners, and the causes of single nodes.
   explain_refused_starts(graph, cluster);
-  evaluate_gate_holders(graph, cluster);  // reports stuck Pods that hold a claim through a scheduling gate
+  evaluate_gate_holders(graph, cluster);
   find_uncounted_pods(graph, cluster);
   for (NodeId id = 0; id < primitive_count; ++id)
     add_dependencies(graph, cluster, id, cluster.primitive_at(graph.nodes[id])->dependencies);
@@ -113,13 +100,13 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   evaluate_progress(graph, cluster);
   find_ignored_revocations(graph, cluster);
   explain_active_deadlines(graph, cluster);
-  find_work_that_must_finish(graph, cluster);  // no advice may end a worker whose outcome a primitive awaits
-  advise_on_missing(graph);                    // says how to create a missing primitive, or to correct its name
+  find_work_that_must_finish(graph, cluster);
+  advise_on_missing(graph);
   count_waiters(graph);
-  // Stage 4: deadlocks and remarks.
+  // Stage 4: the deadlocks, which need all links, and then the remarks.
   add_deadlocks(graph, cluster);
-  mark_duplicates(graph, cluster);  // groups the gated Pods of an owner that wait in the same way
-  add_rules(graph, cluster);        // names the admission policies because of which Pods wait or hold
+  mark_duplicates(graph, cluster);
+  add_rules(graph, cluster);
   remark_on_labelled_replicas(graph, cluster);
   add_remarks(graph, cluster);
   if (const auto* warnings = inventory.catalogue().plugin_warnings)

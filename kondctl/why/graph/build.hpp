@@ -5,7 +5,7 @@
 
 namespace konductor::kondctl {
 
-/// Which workers (workloads, Pods and processes) get a node.
+/// Which workers get a node.
 enum class Workers {
   involved,  // only workers that hold, wait, or are waited for
   all        // every workload and Pod, so that the user can ask about any of them

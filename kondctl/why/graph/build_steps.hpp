@@ -9,7 +9,7 @@
 /// The parts of build_graph(). Each step reads the snapshot, and relies on what the steps before it have added.
 namespace konductor::kondctl {
 
-// These return a node, and first add it if the graph lacks it. A worker is a workload, a Pod or a process.
+// These return a node, and first add it if the graph lacks it.
 NodeId add_primitive(Graph& graph, const Snapshot& cluster, const core::KindDeclaration& kind,
                      const kube::NamespacedName& name);
 NodeId add_worker(Graph& graph, const Snapshot& cluster, const Incarnation& incarnation);

@@ -11,7 +11,6 @@
 #include <utility>
 #include <vector>
 
-/// Why work does not proceed, and what the user can do about it.
 namespace konductor::kondctl {
 
 using NodeId = std::size_t;  // index into Graph::nodes
@@ -52,7 +51,7 @@ struct Fix {
 [[nodiscard]] inline Fix disruptive_fix(const ObjectRef& worker, std::string text, std::string command) {
   return {Fix::Effect::ends_work, std::move(text), std::move(command), worker};
 }
-[[nodiscard]] Fix deletion_fix(const ObjectRef& worker, std::string text);  // disruptive_fix() with `kubectl delete`
+[[nodiscard]] Fix deletion_fix(const ObjectRef& worker, std::string text);
 
 /// Returns "TEXT: COMMAND", after "[ends work]" or "[owner's decision]" if the fix has that effect.
 [[nodiscard]] std::string line_of(const Fix& fix);

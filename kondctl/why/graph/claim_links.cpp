@@ -1,10 +1,5 @@
 // Turns claim objects into links: a HoldLink for each grant, and a WaitLink for each claim in a queue. A reserved claim
-// has units set aside for it until its owner is ready to start, so it counts as a holder. Begin at add_claims().
-//
-// A worker is a workload, a Pod or a process. A WaitLink leads from a worker to the primitive, and a HoldLink leads
-// from the primitive to a worker. Graph::connect() adds each link to the `links` of its start, and each WaitLink also
-// to the primitive's `queue`. A ClaimRecord is a listed claim, and its `view` has the parsed object. primitive_at() is
-// null if the primitive does not exist or the user may not list it. A Cause says why work does not proceed.
+// has units set aside for it until its owner is ready to start, so it counts as a holder.
 #include "core/decision/description.hpp"
 #include "core/model/reasons.hpp"
 #include "core/model/released_messages.hpp"
@@ -41,7 +36,6 @@ std::int64_t bounded(std::int64_t units) {
   return std::clamp<std::int64_t>(units, 0, std::numeric_limits<std::int32_t>::max());
 }
 
-/// Sorts the waiting claims into the order in which the plugin would grant them, and returns its view of the queue.
 PresentQueue order_as_served(Claims& waiting, const Claims& holding, const core::KindDeclaration& kind,
                              const PrimitiveFacts* facts, kube::WallTime now) {
   std::ranges::sort(waiting, core::served_before,
@@ -75,7 +69,6 @@ std::vector<Fix> fixes_for_refusal(const Graph& graph, const Link& link, const s
                           graph.edit_command(link.to))};
 }
 
-/// Returns a cause if no operator has answered the claim, or if the operator cannot grant it as it is.
 std::optional<Cause> cause_of_wait(const Graph& graph, const Link& link, const ClaimSnapshot& view) {
   const std::string& reason = view.claim.status.reason;
   const bool is_refusal =
@@ -114,7 +107,6 @@ LinkClaim link_claim(const ClaimRecord& record, const Node& primitive, std::int6
           .note = record.view.note};
 }
 
-/// Returns whether a replica has got this claim from kondctl, and keeps it for as long as the replica runs.
 bool is_held_for_life(const ClaimRecord& record, const PodFacts* pod, const Node& primitive) {
   // A pending Pod may release the claim in a later init container.
   if (record.is_of_gate || pod == nullptr || !pod->is_replica() || pod->phase == "Pending") return false;
@@ -133,7 +125,7 @@ void add_hold(Graph& graph, const Snapshot& cluster, NodeId primitive, const Cla
   Link link{primitive, holder, HoldLink{link_claim(record, graph.nodes[primitive], units)}};
   link.as<HoldLink>().is_of_replica =
       is_held_for_life(record, cluster.pod_at(graph.nodes[holder]), graph.nodes[primitive]);
-  link.may_end = claim.status.is_reserved;  // a link that may end is never part of a deadlock
+  link.may_end = claim.status.is_reserved;
   if (claim.status.is_reserved) link.message = "reserved";
   if (claim.status.granted_time != 0) link.since = from_microseconds(claim.status.granted_time);
   if (claim.status.phase == core::Phase::revoking) link.message = "asked to leave";
@@ -144,7 +136,6 @@ LinkId add_wait(Graph& graph, const Snapshot& cluster, NodeId primitive, const C
                 std::string message) {
   const Claim& claim = record.view.claim;
   const NodeId waiter = add_owner_of(graph, cluster, record);
-  // A claim "is only queued" if its reason says no more than that it waits in the queue.
   const bool is_generic = message == core::default_wait_message || message == claim.status.reason;
   Link link{waiter, primitive,
             WaitLink{.claim = link_claim(record, graph.nodes[primitive], claim.spec.units),
@@ -155,8 +146,6 @@ LinkId add_wait(Graph& graph, const Snapshot& cluster, NodeId primitive, const C
   return graph.connect(std::move(link));
 }
 
-/// Describes a claim that neither holds nor waits, and so gets no link. A claim "stands by" if it waits for its own
-/// owner, who has only announced or reserved it so far.
 IdleClaim idle_claim(const core::KindDeclaration& kind, const ClaimSnapshot& view) {
   const Claim& claim = view.claim;
   if (!core::is_terminal(claim.status.phase) && !claim.stands_by())
@@ -178,7 +167,6 @@ void add_facts(Graph& graph, const Snapshot& cluster, NodeId id, const std::opti
                                     claims ? std::optional<core::AllClaims>(shown) : std::nullopt);
   node = with_usage(cluster, std::move(node), facts);
   if (!facts) return;
-  // `claim` and `behind` are indexes into `links`. `until` is when time alone will grant the claim, or 0.
   for (const core::Blockers& blockers : facts->blocked) {
     Link& link = graph.links[links[blockers.claim]];
     auto* wait = std::get_if<WaitLink>(&link.type);  // null for a reserved grant
@@ -215,8 +203,7 @@ void add_hidden_holders(Graph& graph, const Snapshot& cluster, NodeId id) {
 /// Stores what a Forecast needs. The graph outlives the inventory's objects, so it must own or share them.
 void store_for_forecasts(Graph& graph, const Snapshot& cluster, NodeId id, const std::vector<LinkId>& claims) {
   auto primitive = std::make_shared<core::Primitive>(cluster.primitive_at(graph.nodes[id])->primitive);
-  // The ledger is the operator's record of grants in the primitive's status. The plugin would count the grants that
-  // are pending there as holders.
+  // The plugin would count the pending grants of the ledger as holders.
   if (primitive->ledger) primitive->ledger->pending.clear();
   graph.nodes[id].as<PrimitiveNode>().stored = std::move(primitive);
   for (const LinkId claim : claims) {
@@ -226,7 +213,6 @@ void store_for_forecasts(Graph& graph, const Snapshot& cluster, NodeId id, const
   }
 }
 
-/// Adds the claims of a primitive whose kind grants them.
 void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims& claims) {
   const core::KindDeclaration& kind = *graph.nodes[id].kind();
   const PrimitiveFacts* facts = cluster.primitive_at(graph.nodes[id]);
@@ -277,7 +263,6 @@ void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
   if (kind.consumes() && held > 0) node.state.insert(0, fmt::format("{} reserved; ", held));
 }
 
-/// Returns whether the claim names a Pod that has finished, was deleted, or was replaced by a Pod of the same name.
 bool has_lost_its_pod(const Snapshot& cluster, const Claim& claim) {
   if (claim.spec.pod_name.empty()) return false;
   const ObjectRef pod{pod_type, claim.metadata.name.ns, claim.spec.pod_name};
@@ -317,12 +302,10 @@ void link_nested_claims(Graph& graph, const Snapshot& cluster) {
   }
   for (LinkId id = 0; id < claim_link_count; ++id) {
     if (!graph.links[id].is<WaitLink>()) continue;
-    // `inside` has the UIDs of the claims that are held by each `kondctl run` around the waiting process.
     for (const std::string& uid : cluster.claim_at(graph, id)->inside) {
       if (!held.contains(uid)) continue;
       const Link& outer = graph.links[held.at(uid)];
       Link& inner = graph.links[id];
-      // A nested wait is one for the same primitive that the outer `run` holds.
       if (outer.from == inner.to) inner.as<WaitLink>().is_nested = true;
       if (outer.to != inner.from && !graph.link_between(outer.to, inner.from))
         graph.connect({.from = outer.to, .to = inner.from, .type = ChildLink{}, .since = inner.since});
@@ -338,8 +321,7 @@ void add_claims(Graph& graph, const Snapshot& cluster) {
     if (graph.nodes[id].is<PrimitiveNode>()) by_primitive.try_emplace(id);
   const auto collect = [&](const Source& source, const auto&, const ClaimRecord& record) {
     const Claim& claim = record.view.claim;
-    // These claims neither hold nor wait: those that have ended, those whose grant has used up its units, and those
-    // that the owner has announced but not yet requested.
+    // These claims neither hold nor wait.
     const bool is_only_announced = claim.stands_by() && !claim.status.is_reserved;
     if (core::is_terminal(claim.status.phase) || claim.is_used_up() || is_only_announced)
       return graph.idle_claims.push_back(idle_claim(*source.kind, record.view));

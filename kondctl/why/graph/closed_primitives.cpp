@@ -1,7 +1,5 @@
 // Explains primitives of kinds that open and close repeatedly. A closed primitive is not a problem. It is a problem if
 // the plugin says that the phase should have changed, but no operator has written the new phase.
-// Such a kind `closes`. The "facts" are the plugin's answer, computed for the present time, to whether a client may
-// continue. build_steps.hpp declares both functions.
 #include "core/decision/description.hpp"
 #include "core/model/reasons.hpp"
 #include "core/model/wait_verdict.hpp"
@@ -18,7 +16,6 @@
 namespace konductor::kondctl {
 namespace {
 
-/// Returns whether the plugin's answer disagrees with the phase that is stored in the primitive's status.
 bool contradicts(const core::Facts& facts, bool is_stored_as_open) {
   using Answer = core::Availability::Answer;
   const Answer answer = facts.availability.answer;
@@ -28,8 +25,6 @@ bool contradicts(const core::Facts& facts, bool is_stored_as_open) {
 
 }  // namespace
 
-/// Returns whether work must take the primitive for closed. That is also so if it does not exist or is not ready, but
-/// not if the user may not list it.
 bool counts_as_closed(const Snapshot& cluster, const Node& primitive) {
   if (!primitive.kind()->closes) return false;
   const auto* stored = cluster.primitive_at(primitive);
@@ -38,7 +33,6 @@ bool counts_as_closed(const Snapshot& cluster, const Node& primitive) {
          condition_with(*stored->primitive.object, "Ready", "False") != nullptr;
 }
 
-/// Sets the messages of the primitive's waits, and reports a stored phase that should have changed by now.
 void explain_closing(Graph& graph, const Snapshot& cluster, NodeId id, const core::Facts& facts) {
   Node& node = graph.nodes[id];
   const auto* stored = cluster.primitive_at(node);
@@ -53,7 +47,6 @@ void explain_closing(Graph& graph, const Snapshot& cluster, NodeId id, const cor
   }
   const nlohmann::json& object = *stored->primitive.object;
   const std::string phase = kube::one_line(kube::text_at(object, "status.phase"));
-  // A stale phase was computed for a previous spec.
   if (core::has_stale_phase(object, node.kind()->wait)) {
     node.state += ", but no operator has seen its last change yet";
     return;

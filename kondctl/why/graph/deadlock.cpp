@@ -1,7 +1,3 @@
-// A worker is a workload, a Pod or a process. A link leads `from` a node `to` the node that must continue first: from a
-// worker to the primitive that it waits for (a WaitLink), or from a primitive to a holder. A node's `links` are its
-// outgoing links, and a primitive's queue() has the WaitLinks that end there. A link `is_met` if its wait is over. It
-// `may_end` if it can end although `to` is stuck, for example because a Job gives its claim back.
 #include "kondctl/why/graph/deadlock.hpp"
 
 #include <algorithm>
@@ -40,7 +36,6 @@ class Reduction {
         unresolved_(graph.nodes.size()) {
     std::iota(unresolved_.begin(), unresolved_.end(), NodeId{0});
     for (NodeId id = 0; id < graph.nodes.size(); ++id) clear_unrelated_waits(id);
-    // Repeat until no sweep unblocks anything. The costly sweep runs only if the cheap sweep has found nothing.
     while (sweep(Effort::cheap) || sweep(Effort::dry_runs)) continue;
   }
 
@@ -76,13 +71,12 @@ class Reduction {
     for (const LinkId waits : graph_.nodes[id].queue()) {
       const Link& link = graph_.links[waits];
       const bool asks_for_more = !link.as<WaitLink>().is_nested && std::ranges::binary_search(holders, link.from);
-      // `blockers` are the claims that the plugin names as in the way. They are absent if the plugin does not say.
       const bool has_no_blocker = link.claim().blockers && link.claim().blockers->empty();
-      is_clear_[waits] = link.position() == 0 || has_no_blocker || asks_for_more;  // 0: no known place in the queue
+      is_clear_[waits] = link.position() == 0 || has_no_blocker || asks_for_more;
     }
   }
 
-  /// Visits each unresolved node, and drops it once nothing is left to learn. Returns whether anything was unblocked.
+  /// Visits each unresolved node, and drops it once nothing is left to learn.
   bool sweep(Effort effort) {
     bool has_progress = false;
     std::erase_if(unresolved_, [&](NodeId id) {
@@ -97,7 +91,7 @@ class Reduction {
         can_progress_[id] = true;
         has_progress = true;
       }
-      if (!has_grants(id)) return can_progress;  // the node has no queue of claims
+      if (!has_grants(id)) return can_progress;
 
       const bool all_holders_can_end = stuck_links == 0;
       if (all_holders_can_end) {
@@ -111,7 +105,7 @@ class Reduction {
     return has_progress;
   }
 
-  /// Marks the links as able to end. Returns whether there were any.
+  /// Returns whether there were any links.
   bool clear(const std::vector<LinkId>& links) {
     for (const LinkId id : links) is_clear_[id] = true;
     return !links.empty();
@@ -141,9 +135,9 @@ class Reduction {
 
   const Graph& graph_;
   const WhatIf& what_if_;
-  std::vector<bool> is_clear_;                       // by link: it can end
-  std::vector<bool> can_progress_;                   // by node: it can end, or change
-  std::vector<NodeId> unresolved_;                   // the nodes that the next sweep visits
+  std::vector<bool> is_clear_;      // by link: it can end
+  std::vector<bool> can_progress_;  // by node: it can end, or change
+  std::vector<NodeId> unresolved_;
   std::map<NodeId, std::size_t> last_dry_run_size_;  // by primitive: how many links its last dry run had
 };
 
@@ -155,7 +149,7 @@ void visit_post_order(const Neighbours& next, NodeId start, std::vector<bool>& v
   visited[start] = true;
   std::vector<std::pair<NodeId, std::size_t>> path = {{start, 0}};
   while (!path.empty()) {
-    auto& [node, done] = path.back();  // `done` counts the neighbours that were tried
+    auto& [node, done] = path.back();
     if (done == next[node].size()) {
       order.push_back(node);
       path.pop_back();

@@ -1,10 +1,5 @@
 // Links a primitive to its dependencies: the objects that it waits for, such as a Job that must complete. A dependency
 // names one object, or selects several. An UnreadNode stands in for objects that kondctl has not read.
-// Begin at add_dependencies(), which build_steps.hpp declares.
-//
-// The plugin may report the Progress of each dependency. With `not_judged` it does not, and kondctl looks at the object
-// itself. A link "is met" when its wait is over. listing_for() is the list of all objects of a type in a namespace, and
-// facts_of() is one object in it. Both are null if kondctl has not read that list.
 #include "core/manifests/rbac.hpp"
 #include "core/model/reasons.hpp"
 #include "kondctl/commands/command_tree.hpp"
@@ -54,12 +49,11 @@ std::optional<NodeId> node_for(Graph& graph, const Snapshot& cluster, const Obje
     return add_primitive(graph, cluster, *kind, {ref.ns, ref.name});
   // A list of Pods may lack those that have ended.
   const bool is_read = ref.type == pod_type ? cluster.facts_of(ref) != nullptr : cluster.listing_for(ref) != nullptr;
-  // A built-in controller of Pods, such as a Deployment, gets a worker's node even if kondctl has not read it.
   if (!is_read && !is_owner_of_pods(ref)) return std::nullopt;
   return add_worker(graph, cluster, {ref, {}});
 }
 
-/// Returns the nodes of the objects that a dependency names or selects. Falls back to a single UnreadNode.
+/// Returns the nodes of the objects that a dependency names or selects.
 std::vector<NodeId> nodes_for(Graph& graph, const Snapshot& cluster, NodeId primitive,
                               const core::DependencyStatus& dependency) {
   const ObjectRef ref{type_name_of(dependency.type, dependency.group, cluster.inventory.catalogue()),
@@ -80,7 +74,6 @@ std::vector<NodeId> nodes_for(Graph& graph, const Snapshot& cluster, NodeId prim
   const std::string what = ref.type + " " + dependency.label_selector + dependency.owner;
   // The primitive's status does not say which objects match, so kondctl applies the selector itself.
   const auto labels = required_labels(dependency.label_selector);
-  // Only workloads are matched. Pods get an UnreadNode.
   const auto* listing = labels && ref.type != pod_type ? cluster.listing_for(ref) : nullptr;
   if (listing == nullptr) return {add_unread_node(graph, primitive, what, {})};
   std::vector<NodeId> found;
@@ -109,7 +102,6 @@ void add_dependency(Graph& graph, const Snapshot& cluster, NodeId from, NodeId t
   link.is_met = primitive.is_done || is_satisfied;
   link.may_end = status.is_selection();  // an object that is created later may also match the selector
   // Drop the message if the primitive has failed: its results are final, and the object may have been created again.
-  // A failed primitive has the tone `bad`.
   if (primitive.tone != Colour::bad) link.message = kube::one_line(status.message, max_message_length);
   if (!link.is_met && !target.cause && target.presence == Node::Presence::missing) {
     target.tone = Colour::bad;
@@ -158,8 +150,6 @@ void offer_permission(Cause& cause, const Catalogue& catalogue,
 
 }  // namespace
 
-/// Links the primitive `id` to the objects that it waits for, and improves its cause if an object is missing or the
-/// operator may not read it.
 void add_dependencies(Graph& graph, const Snapshot& cluster, NodeId id,
                       std::vector<core::DependencyStatus> dependencies) {
   // If several dependencies name the same object, only the first gets a link. The unmet dependencies go first, so that

@@ -12,17 +12,13 @@
 
 // Finds Pods that still run although their claim has expired, so that a limit no longer counts them.
 //
-// add_expired_holders() is a step of build_graph(), and is declared in build_steps.hpp. It first finds such Pods from
-// the claims. Then it adds one finding for each affected primitive to Graph::uncounted_work. A finding is a cause with
-// the nodes that it is about. The operator reports the same Pods in the primitive's condition HolderExpired.
+// The operator reports the same Pods in the primitive's condition HolderExpired.
 
 namespace konductor::kondctl {
 namespace {
 
-/// Returns whether the Pod of the expired claim holds the primitive again, with a new claim.
 bool holds_again(const Graph& graph, const Snapshot& cluster, NodeId primitive, const core::Claim& expired) {
   const Node& node = graph.nodes[primitive];
-  // The links of a primitive lead `to` its holders.
   return std::ranges::any_of(node.links, [&](LinkId id) {
     if (graph.nodes[graph.links[id].to].ref.name != expired.spec.pod_name) return false;
     const auto* held = cluster.claim_at(graph, id);
@@ -31,7 +27,6 @@ bool holds_again(const Graph& graph, const Snapshot& cluster, NodeId primitive, 
   });
 }
 
-/// Adds the running Pods that have an expired claim and no new one. Returns their nodes by primitive.
 std::map<NodeId, std::set<NodeId>> add_expired_pods(Graph& graph, const Snapshot& cluster) {
   std::map<NodeId, std::set<NodeId>> pods;
   const auto add = [&](const Source& source, const kube::NamespacedName& name, const ClaimRecord& record) {
@@ -78,7 +73,6 @@ std::optional<Cause> cause_of_expiry(const Graph& graph, const Snapshot& cluster
 
 }  // namespace
 
-/// Reports each primitive that has a running Pod with an expired claim.
 void add_expired_holders(Graph& graph, const Snapshot& cluster) {
   auto pods = add_expired_pods(graph, cluster);
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
@@ -90,7 +84,6 @@ void add_expired_holders(Graph& graph, const Snapshot& cluster) {
     if (expired_pods.size() == 1 && !graph.nodes[id].kind()->holders_report)
       cause->fixes.push_back(
           deletion_fix(graph.nodes[*expired_pods.begin()].ref, "If its work does harm, end the Pod"));
-    // The finding is about the primitive, the Pods, and those of their owners that the graph has.
     std::set<NodeId> workers = expired_pods;
     for (const NodeId pod : expired_pods) {
       const auto* facts = cluster.pod_at(graph.nodes[pod]);

@@ -24,21 +24,13 @@
 #include <chrono>
 #include <utility>
 
-// Each read_ function turns one object of the API server into the struct of facts.hpp that the inventory keeps. The
-// Catalogue has the kinds and the workload types that kondctl knows. A jobs::Workload is a parsed Job, a Pod, or
-// another type that Konductor can suspend. It `has_suspend_value` if its spec.suspend, or the like, stops it, and its
-// `manager` is its spec.managedBy.
-//
-// A rule is an admission policy that imposes a claim on Pods. It gives each Pod a scheduling gate, and an annotation of
-// the same name with the rule's terms. rule_in() returns the rule's name from either of them.
-
 namespace konductor::kondctl {
 namespace {
 
 using kube::text_at;
 using nlohmann::json;
 
-/// Returns the workload for which `konductor jobs` has created the claim. It records that in a label and annotations.
+/// Returns the workload for which `konductor jobs` has created the claim.
 std::optional<Incarnation> workload_of(const json& claim, const Catalogue& catalogue) {
   const std::string& name = kube::entry_at(claim, "metadata.annotations", jobs::job_name_annotation);
   const std::string& uid = kube::label_at(claim, jobs::job_uid_label);
@@ -65,7 +57,7 @@ WaitingNote parse_waiting_note(std::string_view text, const jobs::Requirements& 
   for (std::size_t i = 0; i < needs.all.size() && !note.message.empty() && !note.requirement; ++i) {
     const auto& imposed = needs.all[i].imposed;
     const std::string name = (imposed ? to_string(*imposed) + ": " : "") + to_string(needs.all[i]);
-    const bool is_shared = !needs.all[i].is_own();  // "own": Konductor creates the primitive for this workload alone
+    const bool is_shared = !needs.all[i].is_own();
     if (is_shared && (note.message.starts_with(name + ":") || note.message.starts_with(name + " ")))
       note.requirement = i;
   }
@@ -144,7 +136,6 @@ std::string type_name_of(const std::string& kind, const std::string& group, cons
   const std::string full = group.empty() ? short_name : short_name + "." + group;
   if (const auto* primitive = kind_named(catalogue.kinds, full)) return primitive->display_name();
   if (const auto* type = jobs::find_workload_type(full, catalogue.types)) return type->singular;
-  // kondctl does not know this type. It gets its group if a known kind or workload type has the same short name.
   const bool is_taken = kind_named(catalogue.kinds, short_name) != nullptr ||
                         jobs::find_workload_type(short_name, catalogue.types) != nullptr;
   return is_taken ? full : builtin_type(short_name).value_or(short_name);

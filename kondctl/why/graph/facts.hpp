@@ -94,7 +94,6 @@ struct DeploymentFacts {
 /// a UID, or id_of() the workload if its type labels Pods only with a name.
 [[nodiscard]] std::vector<std::string> creators_of(const nlohmann::json& pod, const Catalogue& catalogue);
 
-/// Returns the rules whose scheduling gates a Pod has.
 [[nodiscard]] std::vector<std::string> rules_in_gates(const jobs::Workload& pod);
 
 [[nodiscard]] DeploymentFacts read_deployment(const nlohmann::json& object);

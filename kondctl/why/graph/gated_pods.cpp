@@ -14,23 +14,13 @@
 #include <utility>
 
 // Pods that wait behind a scheduling gate of Konductor, or hold a claim through one. `konductor pods` manages them.
-//
-// The public functions are independent steps of build_graph(), and are declared in build_steps.hpp. The terms are:
-// - A Pod is "gated" while it has a scheduling gate of Konductor. PodFacts::gated then points to the Pod, read as a
-//   workload. The Pod is "opened" once `konductor pods` has removed its scheduling gates (PodFacts::opened).
-// - A claim `is_of_gate` if `konductor pods` has created it for a scheduling gate. It is `imposed` if a rule, which is
-//   an administrator's admission policy, requires it. The rule's terms then apply instead of the Pod's annotations.
-// - A WaitLink leads `from` a Pod `to` a primitive, and a HoldLink from a primitive to a Pod. A ChildLink leads from an
-//   owner to its Pod. open_links() returns the links from a node whose wait is not over.
-// - A Cause is not reported before its `normal_until`.
 
 namespace konductor::kondctl {
 namespace {
 
 constexpr std::chrono::minutes usual_start{5};  // from the removal of scheduling gates until the Pod is ready
 
-/// Returns whether kondctl has all plugins, and may list the claims of each kind that grants. Only then does a claim
-/// that kondctl has not found really not exist.
+/// If this returns false, a claim that kondctl has not found may still exist.
 bool sees_all_claims(const Snapshot& cluster, const std::string& ns) {
   const Catalogue& catalogue = cluster.inventory.catalogue();
   return catalogue.missing.empty() && std::ranges::all_of(catalogue.kinds, [&](const core::KindDeclaration& kind) {
@@ -47,8 +37,7 @@ std::vector<Fix> fixes_for_unready_holder(const Link& held, const ObjectRef& pod
       fmt::format("{} {}={}m", kubectl_command("annotate", pod), jobs::ready_timeout_annotation, usual_start.count()))};
 }
 
-/// `held` is the claim that a Pod keeps after its scheduling gates were removed. Reports a Pod that is not ready in
-/// time.
+/// `held` is the claim that a Pod keeps after its scheduling gates were removed.
 void evaluate_opened_pod(Graph& graph, Link& held, const PodFacts& pod, const OpenedPod& opened) {
   Node& node = graph.nodes[held.to];
   const bool is_pending = pod.phase == "Pending";
@@ -56,14 +45,12 @@ void evaluate_opened_pod(Graph& graph, Link& held, const PodFacts& pod, const Op
   const auto& imposed = held.claim().imposed;
   const bool is_until_ready = imposed ? imposed->holds_until_ready : opened.holds_until_ready;
   const bool has_ready_timeout = imposed ? imposed->ready_timeout.has_value() : opened.has_ready_timeout;
-  // A replica is a Pod that its controller, such as a Deployment, keeps running.
   held.as<HoldLink>().is_of_replica = !is_until_ready && pod.is_replica();
   held.as<HoldLink>().is_until_ready = is_until_ready;
   if (!is_until_ready) return;
   // The Pod counts as managed, because `konductor pods` must still release its claim.
   node.as<WorkerNode>().is_managed = true;
   held.message = "until it is ready";
-  // `may_end` tells the search for deadlocks that the hold can end although the Pod is stuck.
   // A running Pod can get ready while one of its processes waits. An init container that waits prevents that.
   held.may_end = has_ready_timeout || !is_pending;
   if (has_ready_timeout || opened.is_ready) return;
@@ -75,8 +62,7 @@ void evaluate_opened_pod(Graph& graph, Link& held, const PodFacts& pod, const Op
             /*normal_until=*/node.cause ? kube::WallTime{} : opened.since + usual_start};
 }
 
-/// Returns a string that is equal for Pods that wait for the same things for the same reasons. An "own" primitive is
-/// created for one Pod alone, so the objects that it lists are compared instead of its name.
+/// Returns a string that is equal for Pods that wait for the same things for the same reasons.
 std::string wait_signature(const Graph& graph, NodeId id, const WorkloadFacts& facts) {
   const Node& pod = graph.nodes[id];
   std::string text = fmt::format("{} {} {} {}", pod.cause ? pod.cause->reason : "", pod.is_deadlocked,
@@ -93,7 +79,7 @@ std::string wait_signature(const Graph& graph, NodeId id, const WorkloadFacts& f
   return text;
 }
 
-/// Returns the Pod's lowest position in any queue, or the maximum if it has none. Position 0 means that it has none.
+/// Returns the Pod's lowest position in any queue, or the maximum if it has none.
 std::size_t best_position_of(const Graph& graph, NodeId id) {
   std::size_t best = std::numeric_limits<std::size_t>::max();
   for (const LinkId link : graph.nodes[id].links)
@@ -101,7 +87,6 @@ std::size_t best_position_of(const Graph& graph, NodeId id) {
   return best;
 }
 
-/// The claims that `konductor pods` has created for one Pod.
 struct GateClaims {
   std::ptrdiff_t held = 0;
   std::optional<NodeId> awaited;  // a primitive for which a claim still waits
@@ -111,7 +96,6 @@ struct GateClaims {
 /// Otherwise returns an empty string. `konductor pods` writes its Warnings on the same conditions.
 std::string how_uncounted(const Graph& graph, const Snapshot& cluster, const Node& node, const GateClaims& claims) {
   const PodFacts& pod = *cluster.pod_at(node);
-  // The Pod has started normally. `claims_to_hold` counts the claims that it must keep until it ends.
   if (pod.opened) {
     const bool has_lost = claims.held < pod.opened->claims_to_hold && sees_all_claims(cluster, node.ref.ns);
     return has_lost ? "lacks a claim that it was started with, so a limit does not count it" : "";
@@ -121,8 +105,8 @@ std::string how_uncounted(const Graph& graph, const Snapshot& cluster, const Nod
         "has not waited, because somebody has removed its scheduling gates. {} counts it only from its turn on",
         graph.subject(*claims.awaited));
   if (claims.held > 0) {
-    // A normal start removes the waiting note, the annotation that says why the Pod waits. So only that note is proof:
-    // the Pod's owner may have removed the annotation that shows a normal start.
+    // A normal start removes the waiting note. So only that note is proof: the Pod's owner may have removed the
+    // annotation that shows a normal start.
     if (!pod.has_waiting_note) return {};
     return "has not waited, because somebody has removed its scheduling gates. It has got its claim since";
   }
@@ -134,7 +118,6 @@ std::string how_uncounted(const Graph& graph, const Snapshot& cluster, const Nod
 
 }  // namespace
 
-/// Adds a gated Pod and its waits. `firsts` is only passed on to add_waits().
 void add_gated_pod(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts, const FirstWaits& firsts) {
   const kube::NamespacedName& name = facts.job.name;
   add_worker(graph, cluster, {{pod_type, name.ns, name.name}, {}});
@@ -148,7 +131,6 @@ void add_gated_pod(Graph& graph, const Snapshot& cluster, const WorkloadFacts& f
   }
 }
 
-/// Reports opened Pods that do not get ready, and gated Pods that hold all that they need but are not started.
 void evaluate_gate_holders(Graph& graph, const Snapshot& cluster) {
   std::map<NodeId, kube::WallTime> last_grants;  // by Pod, for Pods that are still gated
   for (Link& held : graph.links) {
@@ -158,11 +140,9 @@ void evaluate_gate_holders(Graph& graph, const Snapshot& cluster) {
     if (pod->gated) last_grants[held.to] = std::max(last_grants[held.to], held.since.value_or(cluster.now));
     if (!pod->opened) continue;
     evaluate_opened_pod(graph, held, *pod, *pod->opened);
-    // A wait is nested if a process in the Pod waits for the same primitive that the Pod holds.
     for (const LinkId waits : graph.open_links<WaitLink>(held.to))
       if (graph.links[waits].to == held.from) graph.links[waits].as<WaitLink>().is_nested = true;
   }
-  // A gated Pod that waits for nothing should start within reply_grace after its last grant.
   for (const auto& [id, granted] : last_grants) {
     if (graph.nodes[id].cause || !graph.open_links(id).empty()) continue;
     graph.nodes[id].cause =
@@ -173,7 +153,6 @@ void evaluate_gate_holders(Graph& graph, const Snapshot& cluster) {
   }
 }
 
-/// Reports Pods without scheduling gates that have not had their turn, or have lost a claim.
 void find_uncounted_pods(Graph& graph, const Snapshot& cluster) {
   std::map<NodeId, GateClaims> by_pod;
   for (const Link& link : graph.links) {
@@ -195,9 +174,8 @@ void find_uncounted_pods(Graph& graph, const Snapshot& cluster) {
   }
 }
 
-/// Groups the gated Pods of an owner that wait in the same way. `why` shows only the first in the queue of each group.
 void mark_duplicates(Graph& graph, const Snapshot& cluster) {
-  std::map<std::pair<NodeId, std::string>, std::vector<NodeId>> groups;  // by owner and wait_signature()
+  std::map<std::pair<NodeId, std::string>, std::vector<NodeId>> groups;
   for (const Link& link : graph.links) {
     const PodFacts* pod = link.is<ChildLink>() ? cluster.pod_at(graph.nodes[link.to]) : nullptr;
     if (pod != nullptr && pod->gated)

@@ -9,17 +9,9 @@
 #include <string_view>
 #include <utility>
 
-// This file also defines members of Link (link.hpp) and Node (node.hpp). A link says that `from` waits for `to`:
-// - A WaitLink leads from a worker to a primitive, and a HoldLink from a primitive to its holder. Both have a claim.
-// - A DependencyLink leads from a primitive to an object that it observes, and a ChildLink from an owner to its child.
-//
-// Node::links has only the links from a node. Node::queue() has the unmet WaitLinks to a primitive. The "blockers" of a
-// waiting claim are the links of the claims that are in its way, if the plugin names them.
-
 namespace konductor::kondctl {
 namespace {
 
-/// Returns whether the plugin has listed the blockers of this claim, and the list has no waiting claim.
 bool names_only_holders(const Graph& graph, const Link& link) {
   const auto& blockers = link.claim().blockers;
   return blockers && std::ranges::all_of(*blockers, [&graph](LinkId id) { return graph.links[id].is<HoldLink>(); });
@@ -79,7 +71,6 @@ LinkId Graph::connect(Link link) {
   from.links.push_back(id);
   const bool is_queued = link.is<WaitLink>() && !link.is_met;
   if (is_queued) nodes[link.to].as<PrimitiveNode>().queue.push_back(id);
-  // Node::since is the start of the oldest wait of the node or of its children. waits() tests whether it is set.
   if (link.since && (is_queued || link.is<ChildLink>()))
     from.since = std::min(*link.since, from.since.value_or(kube::WallTime::max()));
   links.push_back(std::move(link));
@@ -147,7 +138,6 @@ std::string Graph::position_text(const Link& link) const {
 std::string Graph::explain_unmet_wait(const Link& link) const {
   constexpr std::size_t max_named = 2;
   const Node& primitive = nodes[link.to];
-  // Prefer the wait's own message. Otherwise give the primitive's state, and the objects that the primitive waits for.
   if (!link.message.empty() && primitive.presence != Node::Presence::missing) return link.message;
   const std::vector<LinkId> unmet = open_links<DependencyLink>(link.to);
   std::vector<std::string> named;

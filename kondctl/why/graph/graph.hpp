@@ -36,9 +36,9 @@ struct IdleClaim {
   std::string state;
 };
 
-/// The wait-for graph behind `why`, `status --waiting`, `top` and the dashboard. Its nodes are primitives and workers
-/// (workloads, Pods, processes). A link is "met" when its wait is over. A chain is a path along unmet links.
-/// Messages and states in the graph are safe to print on a terminal. ObjectRef and Node::id are not.
+/// The wait-for graph behind `why`, `status --waiting`, `top` and the dashboard. Its nodes are primitives and workers.
+/// A link is "met" when its wait is over. A chain is a path along unmet links. Messages and states in the graph are
+/// safe to print on a terminal. ObjectRef and Node::id are not.
 struct Graph {
   std::string home;  // the namespace that the graph is about; empty: all
   std::vector<Node> nodes;
@@ -86,7 +86,7 @@ struct Graph {
   [[nodiscard]] bool may_be_ended(NodeId worker) const { return !must_finish.contains(id_of(nodes[worker].ref)); }
   /// Returns the node that the user edits to change this one: the workload that a primitive was made for, or itself.
   [[nodiscard]] NodeId origin_of(NodeId node) const;
-  [[nodiscard]] std::string edit_command(NodeId node) const;  // `kubectl edit` for origin_of()
+  [[nodiscard]] std::string edit_command(NodeId node) const;
   [[nodiscard]] bool waits(NodeId node) const { return nodes[node].since.has_value(); }  // itself, or a child of it
   /// Returns whether the primitive, one of its holders or one of its waiters is in the namespace `home`.
   [[nodiscard]] bool concerns_home(NodeId primitive) const;

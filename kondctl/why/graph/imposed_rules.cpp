@@ -11,10 +11,6 @@
 #include <set>
 #include <utility>
 
-// A rule gives a Pod a scheduling gate, and an annotation with the rule's terms. The functions of imposed_rules.hpp put
-// the names of rules into messages. add_rules() is a step of build_graph(), and is declared in build_steps.hpp. A
-// remark is a Cause that informs the user, although nothing is broken. A worker is a workload, a Pod or a process.
-
 namespace konductor::kondctl {
 namespace {
 
@@ -57,7 +53,6 @@ Rules rules_of(const Graph& graph, NodeId node) {
   const Node& subject = graph.nodes[node];
   if (subject.is<WorkerNode>()) return {subject.as<WorkerNode>().rules.begin(), subject.as<WorkerNode>().rules.end()};
   std::set<std::string> all;
-  // A primitive's `links` lead to its holders, and its queue() has the links from its waiters.
   for (const auto* links : {&subject.links, &subject.queue()})
     for (const LinkId id : *links) std::ranges::copy(rules_of(graph.links[id]), std::inserter(all, all.end()));
   return {all.begin(), all.end()};
@@ -90,7 +85,6 @@ Fix limit_only_starts(const Link& link, std::string_view pods) {
   return hint(fmt::format("{} give {} the annotation {}: Ready", condition, pods, jobs::until_annotation));
 }
 
-/// Sets WorkerNode::rules of Pods and their owners, and gives them a remark that explains the rules.
 void add_rules(Graph& graph, const Snapshot& cluster) {
   // An owner keeps only its first remark. The Pods that wait matter more to it than the holders, so they come first.
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
@@ -103,7 +97,6 @@ void add_rules(Graph& graph, const Snapshot& cluster) {
                                 graph.label(id), name_rules(rules), jobs::imposed_prefix,
                                 rules.size() == 1 ? kube::one_line(rules.front()) : "RULE"));
   }
-  // A HoldLink leads `from` the primitive `to` the Pod that holds it.
   for (const Link& link : graph.links) {
     if (!link.is<HoldLink>() || rules_of(link).empty()) continue;
     attribute_rules(graph, cluster, link.to, rules_of(link),

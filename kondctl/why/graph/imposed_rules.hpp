@@ -6,7 +6,8 @@
 #include <string_view>
 #include <vector>
 
-/// Names the rules that impose limits on Pods. A rule is an admission policy, so no edit of a Pod changes its terms.
+/// Names the rules that impose limits on Pods. A rule is an admission policy, so no edit of a Pod changes its terms. It
+/// gives each Pod a scheduling gate, and an annotation of the same name with the rule's terms.
 namespace konductor::kondctl {
 
 using Rules = std::vector<std::string>;  // names of rules; they are not safe to print
@@ -27,7 +28,6 @@ using Rules = std::vector<std::string>;  // names of rules; they are not safe to
 /// Returns how to let such claims end after their Pod has started. `pods` says which gated Pods need an annotation.
 [[nodiscard]] Fix limit_only_starts(const Link& link, std::string_view pods);
 
-/// Explains rules to a reader who has never heard of them.
 inline constexpr const char* what_a_rule_is = "A rule is an admission policy by which your platform team limits Pods";
 
 }  // namespace konductor::kondctl

@@ -19,9 +19,6 @@
 // - store_object() adds Deployments and Events when an object needs them for its explanation.
 // - follow_references() adds the primitives and claims of other namespaces to which an object of `home_` refers.
 // - read_pods_of_holders() adds the Pods and workloads of holders in other namespaces.
-//
-// A source with an empty namespace covers all namespaces. A list arrives as the events `begin`, one `apply` for each
-// object, and `synced`. Listing::target() is the list in progress, or else the current objects (kube/client/store.hpp).
 
 namespace konductor::kondctl {
 
@@ -72,7 +69,7 @@ bool Inventory::store_event(const Source& source, const ViewEvent& event, kube::
 bool Inventory::store_object(const Source& source, const ViewEvent& event, Objects& objects) {
   const kube::NamespacedName name = name_of(*event.object);
   auto facts = event.kind == ViewEvent::Kind::apply ? read(source, event) : std::nullopt;
-  if (!facts) return objects.erase(name) > 0;  // deleted, or cannot be parsed
+  if (!facts) return objects.erase(name) > 0;
   const auto previous = objects.find(name);
   const auto* pod = std::get_if<PodFacts>(&*facts);
   const bool is_same_pod = pod != nullptr && previous != objects.end() && *pod == std::get<PodFacts>(*previous->second);
@@ -127,7 +124,6 @@ void Inventory::follow_references(const Source& source, const Facts& facts) {
   if (const auto* workload = std::get_if<WorkloadFacts>(&facts); workload != nullptr && !workload->job.is_over())
     for (const jobs::Requirement& need : workload->needs.all) read_namespace(need.kind, need.ns);
   if (const auto* pod = std::get_if<PodFacts>(&facts)) {
-    // A client is a container whose command is a kondctl that may wait.
     for (const RunningClient& client : pod->clients) read_namespace(client.kind, client.primitive.ns);
     if (pod->gated)
       for (const jobs::Requirement& need : pod->gated->needs.all) read_namespace(need.kind, need.ns);
@@ -150,7 +146,7 @@ void Inventory::read_namespace(const core::KindDeclaration* kind, const std::str
 }
 
 void Inventory::read_all_namespaces() {
-  if (listings_.contains(sources_of(catalogue_.kinds.front(), {}).front())) return;  // added already
+  if (listings_.contains(sources_of(catalogue_.kinds.front(), {}).front())) return;
   for (const auto& kind : catalogue_.kinds)
     for (const Source& source : sources_of(kind, {})) listings_.try_emplace(source);
 }
@@ -168,7 +164,7 @@ void Inventory::read_pods_of_holders() {
   std::set<Source> wanted;
   each<ClaimRecord>(Content::claims, [&](const Source& source, const auto& name, const ClaimRecord& record) {
     const core::Claim& claim = record.view.claim;
-    const bool is_work = record.workload || !claim.spec.pod_name.empty();  // not a process outside of Pods
+    const bool is_work = record.workload || !claim.spec.pod_name.empty();
     if (name.ns == home_ || !is_work || !core::holds(claim.status.phase)) return;
     const bool concerns_home =
         claim.spec.primitive.ns == home_ || requested.contains({source.kind, claim.spec.primitive});
@@ -193,7 +189,6 @@ bool Inventory::is_complete() const {
 std::vector<std::string> Inventory::gaps() const {
   std::vector<std::string> gaps;
   std::set<std::string> forbidden;
-  // If no kind can be listed, the sentence says "Konductor's kinds" instead of naming each resource.
   const bool sees_no_kind = std::ranges::none_of(
       listings_, [](const auto& entry) { return entry.first.kind != nullptr && !entry.second.permanent_error; });
   for (const auto& [source, listing] : listings_) {
@@ -250,7 +245,6 @@ Leadership Inventory::leadership(const std::string& lease) const {
     const kube::NamespacedName name{source.ns, source.name};
     if (listing.permanent_error) return evaluate_leadership(name, *listing.permanent_error, {});
     if (!listing.is_synced()) return {};
-    // The source selects one Lease by its name, so the listing has at most one object.
     if (listing.objects().empty()) return evaluate_leadership(name, Error{Errc::not_found, {}}, {});
     return evaluate_leadership(name, std::get<Election>(*listing.objects().begin()->second), listing.current_at);
   }

@@ -10,7 +10,7 @@
 /// The edges of the wait-for graph. A link says that `from` cannot continue, or cannot end, before `to` does.
 namespace konductor::kondctl {
 
-/// What a worker (a workload, a Pod or a process) asks of a primitive, or holds of it.
+/// What a worker asks of a primitive, or holds of it.
 struct LinkClaim {
   kube::NamespacedName object = {};  // empty: the worker waits without a claim object
   std::int64_t units = 1;

@@ -13,11 +13,7 @@
 #include <set>
 
 // `kondctl why OBJECT` uses these functions in order: parse_object_query() reads the argument, sources_for() says what
-// to list, and find_subject() finds the object in the graph. A Subject is a node, or one claim of that node.
-//
-// A worker is a workload, a Pod or a process. The type `holder` stands for a process outside of Pods. A node can stand
-// for an object that does not exist (Presence::missing) or that the user may not list (Presence::hidden), if another
-// object refers to it. An owner is a controller of Pods, such as a Deployment, whose type Konductor does not manage.
+// to list, and find_subject() finds the object in the graph.
 
 namespace konductor::kondctl {
 namespace {
@@ -95,7 +91,6 @@ std::optional<Subject> find_claim(Graph& graph, const ObjectQuery& query) {
     if (link.claim().object == name && graph.nodes[link.primitive()].kind() == query.claim_of)
       return Subject{link.worker(), id};
   }
-  // An idle claim neither holds nor waits, for example because it has expired. So it has no link.
   for (const IdleClaim& idle : graph.idle_claims)
     if (idle.kind == query.claim_of && idle.name == name) return add_isolated_node(graph, query.ref, idle.state);
   return std::nullopt;
@@ -106,7 +101,7 @@ std::vector<NodeId> nodes_named(const Graph& graph, const ObjectRef& wanted) {
   std::vector<NodeId> found;
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     const Node& node = graph.nodes[id];
-    // A `holder` is a process outside of Pods. Its name may contain a slash, so the parser has left NAMESPACE/ in it.
+    // The name of a process may contain a slash, so the parser has left NAMESPACE/ in it.
     const bool has_name = (node.ref.name == wanted.name && node.ref.ns == wanted.ns) ||
                           (wanted.type == holder_type && wanted.name == node.ref.ns + "/" + node.ref.name);
     const bool matches = has_name && (wanted.type.empty() || node.ref.type == wanted.type);
@@ -154,7 +149,6 @@ Error not_found_error(const Graph& graph, const ObjectRef& ref, bool is_owner) {
   const std::string type = ref.type.empty() ? "object" : ref.type;
   const std::string object = fmt::format("{} {} in namespace {}", type, kube::quoted(ref.name), ref.ns);
   std::string text = is_owner ? "no Pod or Job belongs to a " + object : "there is no " + object;
-  // The object may be a missing primitive for which workers wait, or a deleted worker whose claim still holds.
   if (const auto known = graph.find(ref); known && !graph.nodes[*known].queue().empty()) {
     const std::vector<LinkId>& queue = graph.nodes[*known].queue();
     text += fmt::format(", but {} wait{} for it",
@@ -178,7 +172,7 @@ Error not_found_error(const Graph& graph, const ObjectRef& ref, bool is_owner) {
 Result<ObjectQuery> parse_object_query(std::string_view text, const std::string& ns, const Catalogue& catalogue) {
   ObjectQuery query{{{}, ns, std::string(kube::trimmed(text))}};
   std::string& name = query.ref.name;
-  const auto take_segment = [&name] {  // removes "FIRST/" from `name`, and returns FIRST
+  const auto take_segment = [&name] {
     const std::string first = name.substr(0, name.find('/'));
     name.erase(0, first.size() + 1);
     return kube::in_lower_case(kube::trimmed(first));
@@ -217,7 +211,6 @@ Result<Subject> find_subject(Graph& graph, const ObjectQuery& query, const Inven
     return Error{Errc::bad_config,
                  fmt::format("several objects have this name: write one of {}", fmt::join(labels, ", "))};
   }
-  // Nothing was found. The type may be unknown, a list may have failed, or the object does not exist.
   if (!query.is_known_type) return no_such_type(ref.type, inventory.catalogue());
   const Inventory::Listing* listing = ref.type.empty() ? nullptr : listing_for(query, inventory);
   if (listing != nullptr && listing->permanent_error && listing->permanent_error->code != Errc::not_installed)

@@ -11,18 +11,12 @@
 #include <set>
 
 // Explains the nodes of the wait-for graph whose object does not exist, or which the user may not list.
-//
-// The public functions are declared in build_steps.hpp. The two explain_ functions return the cause for a new node.
-// advise_on_missing() runs when all links exist, and adds the fixes that depend on who refers to the object. A link
-// leads `from` the node that refers to an object `to` that object. A worker is a workload, a Pod or a process.
 
 namespace konductor::kondctl {
 namespace {
 
 /// Returns whether the user can edit the reference. A process's claim and a Pod's scheduling gates are immutable.
 bool can_correct_name(const Graph& graph, NodeId referrer) {
-  // If Konductor has created a primitive from a workload's annotation, the origin is that workload. Otherwise it is the
-  // referrer. A workload is managed if `konductor jobs` starts it.
   const Node& origin = graph.nodes[graph.origin_of(referrer)];
   return origin.presence == Node::Presence::exists &&
          (graph.nodes[referrer].is<PrimitiveNode>() || origin.is_managed_workload());
@@ -32,7 +26,6 @@ bool can_correct_name(const Graph& graph, NodeId referrer) {
 std::optional<Fix> creation_of(const Node& missing) {
   const auto* create = missing.kind() == nullptr ? nullptr : command_for(*missing.kind(), core::Action::create);
   if (create == nullptr || std::ranges::any_of(create->flags, &core::FlagDeclaration::required)) return std::nullopt;
-  // A kind that `closes` grants only while its primitive is open.
   if (missing.kind()->closes)
     return hint("If the name is correct, create it with its intended settings. By default it may be open at once");
   return owners_decision("If the name is correct, create it with the default settings",
@@ -50,7 +43,6 @@ Cause explain_missing_object(const Snapshot& cluster, const Node& node, const In
   for (auto entry = others.objects().lower_bound({ref.ns, {}});
        entry != others.objects().end() && entry->first.ns == ref.ns && names.size() < max_compared; ++entry)
     names.push_back(entry->first.name);
-  // Suggest a similar name of the same type. If there is none, suggest a primitive of another kind with this name.
   std::string similar = suggestion(ref.name, names);
   for (const core::KindDeclaration& kind : cluster.inventory.catalogue().kinds) {
     const auto* listing = cluster.inventory.listing_of(Source::Content::primitives, kind.primitive_resource(), ref.ns);
@@ -73,7 +65,6 @@ Cause explain_missing_object(const Snapshot& cluster, const Node& node, const In
   return {core::not_found_reason, std::move(message), std::move(fixes)};
 }
 
-/// Adds how to correct the name to each link to a missing object, and how to create it to each missing primitive.
 void advise_on_missing(Graph& graph) {
   std::set<NodeId> done;  // missing nodes that already have their advice
   for (Link& link : graph.links) {
@@ -90,7 +81,6 @@ void advise_on_missing(Graph& graph) {
   }
 }
 
-/// Returns the cause for a user who may not list `resource` in `ns`. An empty `ns` means all namespaces.
 Cause explain_hidden_object(const Snapshot& cluster, const Node& node, const kube::Resource& resource,
                             const std::string& ns) {
   const std::string where = ns.empty() ? "all namespaces" : "namespace " + kube::one_line(ns);

@@ -9,7 +9,6 @@
 #include <set>
 #include <variant>
 
-/// The nodes of the wait-for graph.
 namespace konductor::kondctl {
 
 inline constexpr const char* pod_type = "pod";

@@ -7,11 +7,6 @@
 #include <set>
 
 // Links Pods and workloads to their controllers, so that a chain continues from a Job to its Pods.
-//
-// A chain is the path that `why` follows from a waiter to what blocks it. add_owners() is a step of build_graph(), and
-// is declared in build_steps.hpp. A ChildLink leads from an owner to its child, and a HoldLink from a primitive to its
-// holder. add_worker() returns the node of a workload or a Pod, and first adds that node if the graph lacks it. Its
-// argument is an Incarnation: a name and a UID, where an empty UID means whichever object has the name now.
 
 namespace konductor::kondctl {
 namespace {
@@ -39,7 +34,6 @@ std::set<NodeId> add_pods_with_problems(Graph& graph, const Snapshot& cluster) {
 /// Adds the Pods of deleted workloads, as after `kubectl delete --cascade=orphan`. The claims of such a
 /// workload last until its Pods have ended.
 void add_orphans(Graph& graph, const Snapshot& cluster) {
-  // PodFacts::orphan_of has the creators_of() a Pod without an owner: the UIDs or id_of() that its labels name.
   std::unordered_map<std::string, NodeId> deleted;  // holders, by UID and by id_of(), to match creators_of()
   for (LinkId id = 0; id < graph.links.size(); ++id) {
     const Link& link = graph.links[id];
@@ -76,8 +70,6 @@ std::optional<Incarnation> owner_of(const Snapshot& cluster, const Node& node) {
 
 }  // namespace
 
-/// Adds failing and orphaned Pods. Then links each waiting worker and failing Pod to its controllers, up to the top.
-/// With Workers::all, the user may ask about any workload, so all other owners get a node too.
 void add_owners(Graph& graph, const Snapshot& cluster, Workers workers) {
   std::set<NodeId> done = add_pods_with_problems(graph, cluster);  // starts with the obsolete Pods, which get no link
   add_orphans(graph, cluster);
@@ -95,7 +87,6 @@ void add_owners(Graph& graph, const Snapshot& cluster, Workers workers) {
     next.push_back(owner);
   }
   if (workers != Workers::all) return;
-  // The remaining owners get a node, so that `why` finds them, but they get no link.
   for (NodeId id = 0; id < graph.nodes.size(); ++id)
     if (const auto owner = owner_of(cluster, graph.nodes[id]); owner && !done.contains(id))
       add_worker(graph, cluster, *owner);

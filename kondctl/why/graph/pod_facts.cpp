@@ -21,16 +21,6 @@
 #include <fmt/ranges.h>
 #include <utility>
 
-// PodReader::read() collects four independent things from a Pod:
-// - Its scheduling gates: whether it is gated, or Konductor has let it start (read_scheduling_gates()).
-// - Labels of Konductor that may have had no effect (read_labels()).
-// - Why it does not run. PodFacts::problem keeps the first Cause that is found. A Cause is a reason, a message, fixes,
-//   and the time `normal_until` before which it is not reported.
-// - Its clients, the containers that run kondctl. kondctl's own parser reads their arguments, and returns an
-//   Invocation. An "action" is a command about a primitive, such as acquire, run or wait.
-//
-// A rule is an admission policy that gives a Pod a scheduling gate, and an annotation with the rule's terms.
-
 namespace konductor::kondctl {
 namespace {
 
@@ -44,7 +34,6 @@ const json& list_at(const json& object, std::string_view path) {
   return list != nullptr && list->is_array() ? *list : none;
 }
 
-/// Returns the arguments if the container runs kondctl directly: as its command, or as its image's entry point.
 std::optional<std::vector<std::string>> kondctl_arguments(const json& container) {
   std::vector<std::string> arguments;
   for (const char* list : {"command", "args"})
@@ -63,7 +52,6 @@ bool mentions_kondctl(const json& container) {
          std::ranges::any_of(list_at(container, "args"), has_kondctl);
 }
 
-/// Returns whether a container runs kondctl directly, or mentions it, as a shell script does.
 bool may_run_kondctl(const json& pod) {
   const auto runs = [](const json& container) { return mentions_kondctl(container) || kondctl_arguments(container); };
   return std::ranges::any_of(list_at(pod, "spec.containers"), runs) ||
@@ -124,7 +112,6 @@ Cause not_running(const json& pod, const jobs::PendingCause& cause) {
   return {not_running_reason, jobs::describe(cause), {hint("Read its Events", kubectl_for_pod(pod, "describe pod"))}};
 }
 
-/// For a Pod that has only scheduling gates of other controllers.
 Cause behind_other_gates(const json& pod, bool had_turn) {
   std::vector<std::string> names;
   for (const json& entry : list_at(pod, "spec.schedulingGates")) names.push_back(text_at(entry, "name"));
@@ -143,7 +130,6 @@ std::optional<Cause> problem_of_pending(const json& pod, const jobs::PendingCaus
   return not_running(pod, cause);
 }
 
-/// Returns whether somebody other than Konductor has removed the scheduling gate that a rule gave the Pod.
 bool runs_despite_rule(const json& pod) {
   const json* annotations = kube::find_path(pod, "metadata.annotations");
   if (annotations == nullptr || !annotations->is_object()) return false;
@@ -173,7 +159,6 @@ Cause still_terminating(const json& pod, kube::WallTime deadline) {
           std::move(fixes), /*normal_until=*/deadline + usual_delay};
 }
 
-/// Records the containers that have ended and that the kubelet will not restart under the Pod's restartPolicy.
 void read_ended_containers(const json& pod, PodFacts& facts) {
   const std::string& policy = text_at(pod, "spec.restartPolicy");
   for (const json& status : list_at(pod, "status.containerStatuses")) {
@@ -204,8 +189,7 @@ void read_scheduling_gates(const json& pod, const Catalogue& catalogue, PodFacts
   const bool has_gates = !list_at(pod, "spec.schedulingGates").empty();
   const std::string opened_at(kube::annotation_at(pod, jobs::opened_annotation));  // when Konductor let it start
   if (facts.has_ended() || (!has_gates && opened_at.empty())) return;
-  // Read as a workload, a Pod is `suspended` while it has a scheduling gate of Konductor. `needs` is what it requests,
-  // and `needs.event` is a Warning if that is invalid, as for a misspelled scheduling gate.
+  // `needs.event` is a Warning if the Pod's request is invalid, as for a misspelled scheduling gate.
   auto parsed = read_workload(pod, jobs::pod_type(), catalogue);
   if (!parsed) return;
   const bool has_invalid_gate = opened_at.empty() && parsed->needs.event.warning;
@@ -223,7 +207,6 @@ void read_labels(const json& pod, const Catalogue& catalogue, PodFacts& facts) {
   std::vector<PodLabel> labels = read_pod_labels(pod, catalogue);
   const auto gate_label = std::ranges::find(labels, std::string_view(jobs::pod_gate_label), &PodLabel::key);
   if (gate_label != labels.end()) facts.gate_label = *gate_label;
-  // `facts.labels` has only the candidates for find_ignored_labels(), which reports labels that have had no effect.
   if (!labels.empty() && !facts.gated && !may_run_kondctl(pod)) facts.labels = std::move(labels);
 }
 
@@ -252,7 +235,6 @@ PodFacts PodReader::read(const json& pod) {
   facts.created = time_at(pod, "metadata.creationTimestamp");
   if (facts.phase.empty()) return facts;  // only the metadata was read, which does not show the scheduling gates
   facts.pending = jobs::pending_cause_of(pod);
-  // A gated Pod is pending on purpose, and has no container yet.
   if (facts.gated) return facts;
   if (facts.pending) facts.problem = problem_of_pending(pod, *facts.pending, /*had_turn=*/facts.opened.has_value());
   if (!facts.has_ended()) {
@@ -276,7 +258,6 @@ void PodReader::read_container(const json& pod, const json& container, const jso
   if (is_running) facts.runs_container = true;
   if (const auto args = kondctl_arguments(container)) {
     const std::optional<Invocation>& parsed = invocation_of(*args);
-    // invocation_of() returns only actions, so if_action() is not null.
     const bool runs_command = parsed && parsed->if_action()->action == Action::run;
     auto failure = failure_of_client(pod, status, runs_command);
     const bool is_restarted = failure && kube::find_path(status, "state.waiting") != nullptr;

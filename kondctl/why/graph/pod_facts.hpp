@@ -38,7 +38,6 @@ struct OpenedPod {
   bool operator==(const OpenedPod&) const = default;
 };
 
-/// A Pod, reduced to what the graph needs.
 struct PodFacts {
   std::string uid;
   std::string phase;  // empty: only its metadata was read
@@ -55,7 +54,7 @@ struct PodFacts {
   bool may_wait_in_kondctl = false;  // it is unready, and the command of a container names kondctl
   std::optional<kube::WallTime> created;
   std::optional<jobs::PendingCause> pending;  // set until a container has started, unless the Pod terminates
-  bool has_skipped_rule = false;              // jobs::has_skipped_rule()
+  bool has_skipped_rule = false;
   bool has_waiting_note = false;              // Konductor removes this annotation together with the scheduling gates
   std::optional<PodLabel> gate_label;         // the label that an admission policy turns into a scheduling gate
   std::vector<std::string> ended_containers;  // those that will not restart; without init containers
@@ -68,7 +67,7 @@ struct PodFacts {
   bool operator==(const PodFacts&) const = default;
 
   [[nodiscard]] bool is_of_deployment() const { return owner && owner->ref.type == deployment_type; }
-  [[nodiscard]] bool is_replica() const;  // its controller, such as a Deployment, keeps it running
+  [[nodiscard]] bool is_replica() const;  // a replica is a Pod that its controller, such as a Deployment, keeps running
   [[nodiscard]] bool has_ended() const { return phase == "Succeeded" || phase == "Failed"; }
 };
 

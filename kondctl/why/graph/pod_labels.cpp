@@ -23,14 +23,10 @@
 
 // Two sorts of labels occur on Pods:
 // - The labels of Jobs are "sync.konductor.io/KIND: NAME" and the wait_label. They make no Pod wait.
-// - The pod_gate_label has the value "KIND.NAME" or "wait". An optional admission policy turns it into a
-//   scheduling gate, for which `konductor pods` creates a claim (`is_of_gate`). The Pod is "opened" once it may start.
+// - The pod_gate_label has the value "KIND.NAME" or "wait". An optional admission policy turns that label into a
+//   scheduling gate, for which `konductor pods` creates a claim (`is_of_gate`).
 //
 // With the wait_label or the value "wait", the for_annotation lists the primitives.
-//
-// read_pod_labels() parses these labels. Two steps of build_graph(), which build_steps.hpp declares, use the result:
-// find_ignored_labels() and remark_on_labelled_replicas(). A worker is a workload, a Pod or a process. A claim is
-// `imposed` if a rule, which is an administrator's admission policy, requires it. Such a claim is not due to a label.
 
 namespace konductor::kondctl {
 namespace {
@@ -45,7 +41,6 @@ std::vector<LabelledPrimitive> primitives_listed(const std::vector<std::string>&
     const std::size_t slash = item.path.find('/');
     if (item.kind == nullptr) continue;
     const std::string item_ns = slash == std::string::npos ? ns : item.path.substr(0, slash);
-    // Without a slash, npos + 1 is 0, so the name is the whole path.
     primitives.push_back({item.kind, {item_ns, item.path.substr(slash + 1)}});
   }
   return primitives;
@@ -83,7 +78,6 @@ class LabelJudge {
     // the annotations that show a normal start.
     const bool may_have_waited = has_unread_owner || pod.opened || gated_pods_.contains(id_of(ref));
     if (label.primitives.empty()) return !may_have_waited;
-    // The label is ignored if neither the Pod nor an owner has a claim on one of the primitives that the label names.
     workers.push_back(ref);
     return std::ranges::any_of(label.primitives, [&](const LabelledPrimitive& primitive) {
       const core::KindDeclaration& kind = *primitive.kind;
@@ -105,7 +99,6 @@ class LabelJudge {
   std::set<std::string> gated_pods_;  // id_of() each Pod that has a claim for a scheduling gate of its own
 };
 
-/// The Pods of one namespace that have the same ignored label.
 struct LabelGroup {
   std::vector<NodeId> pods;
   std::set<NodeId> related;        // their owners, and the primitives that the label names
@@ -165,7 +158,6 @@ void add_to_group(const Graph& graph, const Snapshot& cluster, NodeId pod, const
   }
 }
 
-/// Returns whether the claim is of a Pod that never finishes, keeps its grant, and has the claim because of its label.
 bool is_of_labelled_replica(const Link& link, const PodFacts* pod, const Node& primitive) {
   if (pod == nullptr || !pod->gate_label || !pod->is_replica() || link.claim().imposed) return false;
   const bool holds_until_ready =
@@ -181,7 +173,6 @@ Cause remark_on_label(const Graph& graph, const Link& link, const PodFacts& pod)
   constexpr std::size_t max_rule_name = 40;
   const ObjectRef& primitive = graph.nodes[link.primitive()].ref;
   const ObjectRef& owner = pod.owner->ref;
-  // Suggest a name for the rule: the start of the primitive's name, without a dot or a trailing dash.
   std::string rule = primitive.name.substr(0, std::min(primitive.name.find('.'), max_rule_name));
   rule.erase(rule.find_last_not_of('-') + 1);
   // Kubernetes gives these labels to the Pods of StatefulSets and DaemonSets, and to those of Deployments.
@@ -229,12 +220,11 @@ std::vector<PodLabel> read_pod_labels(const nlohmann::json& pod, const Catalogue
   return labels;
 }
 
-/// Sets the remark of a primitive with a queue if a replica claims it because of the pod_gate_label. A replica is a Pod
-/// that its controller, such as a Deployment, keeps running, so it never releases its grant.
+/// A replica never releases its grant, so one that claims a primitive because of the pod_gate_label deserves a remark.
 void remark_on_labelled_replicas(Graph& graph, const Snapshot& cluster) {
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     Node& primitive = graph.nodes[id];
-    // Only primitives have a queue, so kind() is not null. A kind that `consumes` its grants has no lasting holders.
+    // Only primitives have a queue, so kind() is not null.
     if (primitive.queue().empty() || primitive.kind()->mode != core::Mode::granted || primitive.kind()->consumes())
       continue;
     std::vector<LinkId> claims = graph.open_links<HoldLink>(id);
@@ -251,7 +241,6 @@ void remark_on_labelled_replicas(Graph& graph, const Snapshot& cluster) {
   }
 }
 
-/// Adds the Pods that have a label of Konductor but no claim to Graph::uncounted_work, grouped by namespace and label.
 void find_ignored_labels(Graph& graph, const Snapshot& cluster) {
   const LabelJudge judge(graph, cluster);
   std::map<std::tuple<std::string, std::string, std::string>, LabelGroup> groups;  // by namespace, key and value

@@ -16,12 +16,8 @@
 
 // Builds the node of a primitive: its phase, its usage, and the problem that its status reports.
 //
-// The public functions are declared in build_steps.hpp. A node is built in two stages: add_primitive() reads the stored
-// status, and with_usage() later adds what the kind's plugin computes from the claims.
-//
-// A kind with Mode::granted grants claims. Every other kind opens for all waiters at once, and Node::is_done then says
-// that it is open. Node::state is the text that the user sees, and Node::tone is its colour, which is `bad` for a
-// failure. A Cause is not reported before its `normal_until`.
+// A node is built in two stages: add_primitive() reads the stored status, and with_usage() later adds what the kind's
+// plugin computes from the claims.
 
 namespace konductor::kondctl {
 namespace {
@@ -31,13 +27,12 @@ using Verdict = core::WaitVerdict::Kind;
 using kube::text_at;
 using nlohmann::json;
 
-/// Replaces the phase in `node.state` by the usage. `subject` names the primitive in messages.
+/// `subject` names the primitive in messages.
 void show_usage(const core::Usage& usage, const std::string& subject, Node& node) {
   auto& primitive = node.as<PrimitiveNode>();
   const std::string phase = std::exchange(node.state, usage.summary);
   // A primitive that grants nothing either opens for all waiters or fails. After that, its phase precedes the usage.
   const bool keeps_phase = node.kind()->mode != core::Mode::granted && (node.is_done || node.tone == Colour::bad);
-  // `shown_phase` is the phase with which `node.state` begins, if any.
   if (!keeps_phase) primitive.shown_phase.clear();
   primitive.used = usage.used;
   if (usage.has_limit()) primitive.capacity = usage.limit;
@@ -59,7 +54,6 @@ void show_usage(const core::Usage& usage, const std::string& subject, Node& node
   }
 }
 
-/// Returns the kind's command that resets a failed primitive. If the kind has none, the user must delete the primitive.
 Fix fix_for_failed_primitive(const std::string& home, const Node& node) {
   const KindDeclaration& kind = *node.kind();
   const ObjectRef& ref = node.ref;
@@ -73,8 +67,6 @@ Fix fix_for_failed_primitive(const std::string& home, const Node& node) {
                               shell_quoted(ref.ns)));
 }
 
-/// Returns the first problem that the stored status shows: it is absent, has failed, is not ready, is stalled, or
-/// warns.
 std::optional<Cause> cause_in_status(const Snapshot& cluster, const Node& node, const json& object) {
   const std::string subject = subject_in(cluster.inventory.home(), node);
   const KindDeclaration& kind = *node.kind();
@@ -104,7 +96,6 @@ std::optional<Cause> cause_in_status(const Snapshot& cluster, const Node& node, 
                "setting observe-workloads of the installation")};
     return cause;
   }
-  // A kind that `closes` grants only while its primitive is open.
   if (const json* stalled = kind.closes ? condition_with(object, "Stalled", "True") : nullptr)
     return Cause{
         kube::one_line(text_at(*stalled, "reason")),
@@ -116,7 +107,6 @@ std::optional<Cause> cause_in_status(const Snapshot& cluster, const Node& node, 
   return std::nullopt;
 }
 
-/// The primitive exists, is missing from a list that kondctl has read, or is hidden because the user may not list it.
 Node primitive_node(const Snapshot& cluster, const KindDeclaration& kind, const ObjectRef& ref) {
   Node node{PrimitiveNode{&kind}, ref, id_of(ref)};
   if (const auto* facts = cluster.primitive_at(node)) {
@@ -144,7 +134,6 @@ Node primitive_node(const Snapshot& cluster, const KindDeclaration& kind, const 
 
 }  // namespace
 
-/// Returns the node of the primitive, and first adds it if the graph lacks it.
 NodeId add_primitive(Graph& graph, const Snapshot& cluster, const KindDeclaration& kind,
                      const kube::NamespacedName& name) {
   const ObjectRef ref{kind.display_name(), name.ns, name.name};
@@ -153,8 +142,8 @@ NodeId add_primitive(Graph& graph, const Snapshot& cluster, const KindDeclaratio
   return graph.add(primitive_node(cluster, kind, ref));
 }
 
-/// Takes the node of an existing primitive. `facts` is the plugin's description of it. If that states no usage, the
-/// message of the status is appended to the phase instead. A cause that the node already has is kept.
+/// If the plugin states no usage, the message of the status is appended to the phase instead. A cause that the node
+/// already has is kept.
 Node with_usage(const Snapshot& cluster, Node node, const Result<core::Facts>& facts) {
   const std::string subject = subject_in(cluster.inventory.home(), node);
   if (facts && facts->usage.is_stated) {
@@ -170,7 +159,6 @@ Node with_usage(const Snapshot& cluster, Node node, const Result<core::Facts>& f
   return node;
 }
 
-/// Returns whether a primitive that opens for all is open. Some open once for each round; `round` 0 names no round.
 bool is_open_for(const Snapshot& cluster, const Node& primitive, std::int64_t round) {
   const auto* facts = cluster.primitive_at(primitive);
   if (facts == nullptr) return false;

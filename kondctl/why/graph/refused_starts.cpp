@@ -7,7 +7,7 @@
 
 // Explains workloads that stay suspended or gated because the API server refuses the update that starts them.
 //
-// The public functions are declared in build_steps.hpp. `konductor jobs` and `konductor pods` leave three traces:
+// `konductor jobs` and `konductor pods` leave three traces:
 // - The note is the annotation in which they say why a workload waits. It can have the reason StartRefused.
 // - An Event with the reason StartRefused says the same. It takes precedence over the note.
 // - An Event with the reason RequestFailed says that a request keeps failing. It counts only if there is no refusal.
@@ -32,14 +32,12 @@ bool is_current(const RefusalFacts& failure, const jobs::Workload& job, kube::Wa
 
 }  // namespace
 
-/// Returns the fix for the message with which the API server refuses to create the Pods of a workload.
 Fix how_to_admit_pods(const ObjectRef& workload, std::string_view refusal) {
   if (kube::forbids_node_name(refusal))
     return hint("In its Pod template, replace nodeName by a nodeSelector for the label kubernetes.io/hostname");
   return hint("Correct what the message names. Its Events have more", kubectl_command("describe", workload));
 }
 
-/// Sets the cause of each waiting workload and gated Pod whose start is refused, or keeps failing.
 void explain_refused_starts(Graph& graph, const Snapshot& cluster) {
   const auto events = cluster.newest_refusals(Source::Content::refused_starts);
   const auto failures = cluster.newest_refusals(Source::Content::failed_requests);

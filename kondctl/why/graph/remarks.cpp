@@ -6,11 +6,6 @@
 #include <fmt/format.h>
 
 // Remarks point out settings that are valid, but may not do what the user expects.
-//
-// add_remarks() is the last step of build_graph(), and is declared in build_steps.hpp. It adds two sorts of remarks to
-// waiting workloads and Pods: a PriorityClass does not order a queue, and a replica waits for each rollout of a
-// Deployment. A replica is a Pod that its controller keeps running. A primitive's queue() has the links `from` its
-// waiters. A claim is `imposed` if an administrator's admission policy requires it.
 
 namespace konductor::kondctl {
 namespace {
@@ -34,7 +29,6 @@ void remark_on_priority_classes(Graph& graph, const Snapshot& cluster, NodeId pr
     const WorkloadFacts* workload = cluster.workload_at(graph.nodes[waiter]);
     const ClaimRecord* record = cluster.claim_at(graph, id);
     const bool workload_sets_priority = workload != nullptr && workload->needs.options.priority;
-    // `by_default` means that the claim's spec has no priority.
     const bool claim_sets_priority = record != nullptr && !record->view.claim.spec.by_default;
     if (workload_sets_priority || claim_sets_priority) continue;
 
@@ -58,8 +52,6 @@ bool names_only_deployment(const std::string& item, const ObjectRef& ref) {
 void remark_on_rollouts(Graph& graph, const Snapshot& cluster, NodeId primitive, NodeId waiter) {
   const PodFacts* pod = cluster.pod_at(graph.nodes[waiter]);
   if (pod == nullptr || !pod->gated || !pod->owner || !pod->is_replica()) return;
-  // These links lead to the objects for which the primitive still waits. `need.items` names them as the user wrote
-  // them.
   for (const LinkId id : graph.open_links<DependencyLink>(primitive)) {
     const Node& awaited = graph.nodes[graph.links[id].to];
     if (awaited.presence == Node::Presence::missing) continue;
@@ -86,7 +78,6 @@ void add_remarks(Graph& graph, const Snapshot& cluster) {
     const Node& node = graph.nodes[id];
     if (!node.is<PrimitiveNode>() || node.presence == Node::Presence::missing) continue;
     if (node.kind()->mode == core::Mode::granted) remark_on_priority_classes(graph, cluster, id);
-    // `made_for` is set if Konductor has created the primitive from the annotation of one workload or Pod.
     if (const auto waiter = node.as<PrimitiveNode>().made_for) remark_on_rollouts(graph, cluster, id, *waiter);
   }
 }

@@ -7,9 +7,6 @@
 #include <fmt/format.h>
 
 // Explains claims that are asked to leave, but whose holder does not react: Konductor stops no workload and no Pod.
-//
-// find_ignored_revocations() is a step of build_graph(), and is declared in build_steps.hpp. A claim that is asked to
-// leave has the phase `revoking`. A HoldLink leads `from` the primitive `to` its holder.
 
 namespace konductor::kondctl {
 namespace {
@@ -19,7 +16,7 @@ Fix how_to_stop(const ObjectRef& ref, const WorkloadFacts* workload) {
   // Kueue would resume its workload at once, and some types only pause, so that their Pods continue.
   if (workload == nullptr || workload->job.is_managed_by_kueue() || !workload->job.type->hold.ends_pods)
     return deletion_fix(ref, "Wait until it has finished, or delete it");
-  // `hold` is the field that suspends this type, such as spec.suspend. With the stop_annotation it stays suspended.
+  // With the stop_annotation, the workload stays suspended.
   const jobs::WorkloadType& type = *workload->job.type;
   nlohmann::json patch = jobs::hold_patch(type, type.hold.value);
   patch["metadata"]["annotations"][jobs::stop_annotation] = "";
@@ -37,13 +34,10 @@ void find_ignored_revocations(Graph& graph, const Snapshot& cluster) {
     if (record == nullptr || record->view.claim.status.phase != core::Phase::revoking) continue;
     // kondctl and the SDKs release a revoked claim by themselves. If newer work supersedes a workload, the workload's
     // annotation on-replace decides what happens. Neither case is a problem.
-    // So continue only with a claim for a Pod's scheduling gate (`is_of_gate`), or for a workload that is not
-    // superseded.
     if (!record->is_of_gate && (!record->workload || core::is_superseded(record->view.claim))) continue;
     Node& holder = graph.nodes[held.to];
     const PodFacts* pod = cluster.pod_at(holder);
     const bool is_started_pod = pod != nullptr && !pod->gated && !pod->is_terminating && !pod->has_ended();
-    // If kondctl cannot read the holder (Presence::unknown), it assumes that the holder still runs.
     const bool continues = is_started_pod || holder.is_running() || holder.presence == Node::Presence::unknown;
     if (!continues || holder.cause) continue;
     holder.cause = Cause{core::revocation_ignored_reason,

@@ -10,11 +10,6 @@
 
 // Finds rolling updates in a deadlock: the new Pods wait for a primitive that the old Pods hold, and Kubernetes ends no
 // old Pod before a new one is ready. A new Pod waits behind a scheduling gate, or in kondctl.
-//
-// find_stuck_rollouts() is a step of build_graph(), and is declared in build_steps.hpp. what_if(primitive, links) shows
-// the plugin only the claims of these links, and returns those that would no longer wait. So an empty result means that
-// all remain blocked. A WaitLink leads `from` a Pod `to` a primitive, a HoldLink from a primitive to a Pod, and a
-// ChildLink from a Deployment to its Pod. A Pod is "opened" once Konductor has removed its scheduling gates.
 
 namespace konductor::kondctl {
 namespace {
@@ -25,7 +20,6 @@ struct Rollout {
 
   /// Returns whether Kubernetes will end a started Pod, at the latest when all started Pods are ready.
   [[nodiscard]] bool ends_a_pod() const {
-    // `is_changing`: the Deployment's controller has not seen the newest spec, or is recreating all Pods.
     const std::int64_t may_be_unavailable = deployment.is_rolling ? deployment.max_unavailable : 0;
     return deployment.is_changing || started > deployment.replicas - may_be_unavailable;
   }
@@ -126,7 +120,6 @@ std::map<NodeId, std::vector<LinkId>> blocked_claims_of(const Graph& graph, cons
     const std::vector<LinkId> waits = graph.open_links(id);
     if (waits.empty()) return {};
     for (const LinkId link : waits)
-      // Only a link with a position in the queue counts. Position 0 means that it has none.
       if (graph.links[link].position() != 0) claims[graph.links[link].to].push_back(link);
   }
   return claims;
@@ -134,7 +127,6 @@ std::map<NodeId, std::vector<LinkId>> blocked_claims_of(const Graph& graph, cons
 
 }  // namespace
 
-/// Returns a finding for each stuck Deployment. If in doubt, it assumes that a rollout continues.
 std::vector<Finding> find_stuck_rollouts(const Graph& graph, const Snapshot& cluster, const WhatIf& what_if) {
   const Rollouts rollouts = rollouts_in(graph, cluster);
   std::vector<Finding> found;

@@ -2,10 +2,6 @@
 
 #include <algorithm>
 
-// A listing has the objects of one list-and-watch, and Inventory::listing_of() returns null if none covers the
-// namespace. Pods are listed in one of two ways: either whole (Content::pods), or with PodDetail::partial as the
-// metadata of the Pods that have not ended (Content::pod_metadata) and the whole pending Pods (Content::pending_pods).
-
 namespace konductor::kondctl {
 namespace {
 
@@ -84,7 +80,6 @@ const ClaimRecord* Snapshot::claim_at(const Graph& graph, LinkId id) const {
 std::shared_ptr<const core::Claim> Snapshot::share_claim(const Graph& graph, LinkId id) const {
   const Link& link = graph.links[id];
   const auto& facts = listing_of_claim(inventory, graph, link)->objects().at(link.claim().object);
-  // The result points to the claim, and shares the ownership of the facts that contain it.
   return {facts, &std::get<ClaimRecord>(*facts).view.claim};
 }
 

@@ -15,7 +15,7 @@ namespace konductor::kondctl {
 inline constexpr kube::Duration reply_grace = std::chrono::seconds{10};
 
 /// Look-ups in an inventory, the cache of listed objects. Each returns null if the object is missing, or the user may
-/// not list it. A worker is a workload or a Pod.
+/// not list it.
 struct Snapshot {
   const Inventory& inventory;
   kube::WallTime now;

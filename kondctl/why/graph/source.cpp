@@ -33,7 +33,7 @@ kube::WatchSettings watch_of(const Source& source) {
   kube::WatchSettings watch;
   watch.resource = source.resource;
   watch.ns = source.ns;
-  watch.by_page = true;                        // deliver the objects of a list page by page, and not only at its end
+  watch.by_page = true;
   watch.poll_every = std::chrono::seconds{5};  // only if the user may not watch
   watch.object_name = source.name;
   if (!source.name.empty()) watch.field_selector = "metadata.name=" + source.name;
@@ -47,7 +47,7 @@ kube::WatchSettings watch_of(const Source& source) {
   if (source.content == Content::pod_metadata) {
     watch.field_selector = "status.phase!=Succeeded,status.phase!=Failed";
     watch.metadata_only = true;
-    watch.whole_metadata = true;  // keep all fields of the metadata
+    watch.whole_metadata = true;
   }
   return watch;
 }

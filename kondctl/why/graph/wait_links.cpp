@@ -12,16 +12,6 @@
 #include <fmt/format.h>
 
 // Links for waits without a claim object. They follow from annotations of workloads, and from command lines in Pods.
-// A requirement (`need`) is one primitive that a workload asks for. It is "own" if Konductor creates the primitive for
-// this workload alone. A gated Pod is read as a workload too.
-//
-// The public functions are steps of build_graph(), and are declared in build_steps.hpp. They run after add_claims(),
-// which has linked all claim objects. A WaitLink, the default type of a Link, leads `from` a workload or a Pod `to` a
-// primitive. A HoldLink leads from a primitive to its holder. So link_between(job, primitive) finds a wait, and
-// link_between(primitive, job) finds a grant. A link `is_met` if its wait is over, and open_links() omits such links.
-//
-// A kind with Mode::granted grants claims, and every other kind opens for all waiters at once. A kind that `consumes`
-// uses a grant up at the start, as a rate does. A Cause is not reported before its `normal_until`.
 
 namespace konductor::kondctl {
 namespace {
@@ -40,7 +30,6 @@ ObjectRef primitive_of(const jobs::Requirement& need, const jobs::Workload& job)
   return {need.kind->display_name(), need.ns.empty() ? job.name.ns : need.ns, need.primitive};
 }
 
-/// Links a workload that no longer waits to the primitives that it has passed, or at which it has failed.
 void add_past_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts) {
   const jobs::Workload& job = facts.job;
   for (const jobs::Requirement& need : facts.needs.all) {
@@ -67,15 +56,12 @@ void add_past_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& 
 }
 
 /// Returns the key in FirstWaits. Jobs and Pods have separate queues, and throttled workloads have queues of their own.
-/// A workload is throttled if it has waited long for a consumable grant, such as a unit of a rate. It then reserves
-/// that grant before it requests anything else.
 std::string queue_key(const WorkloadFacts& facts, bool is_throttled = false) {
   return fmt::format(
       "{} {}", facts.job.type->program(),
       is_throttled ? jobs::throttled_queue_of(facts.job, facts.needs) : jobs::queue_of(facts.job, facts.needs));
 }
 
-/// `note.requirement` is the index of the requirement that the workload's waiting annotation names, if it names one.
 Fix fix_for_refusal(const WorkloadFacts& facts) {
   if (!facts.note.requirement)
     return hint("Read its Events", kubectl_command("describe", incarnation_of(facts.job).ref));
@@ -91,7 +77,6 @@ Fix fix_for_refusal(const WorkloadFacts& facts) {
                          kubectl_command("edit", ref));
 }
 
-/// Explains a workload without a claim by its note: the annotation in which its controller says why it waits.
 void apply_waiting_note(Graph& graph, const Snapshot& cluster, NodeId id, const WorkloadFacts& facts) {
   const jobs::Workload& job = facts.job;
   Node& node = graph.nodes[id];
@@ -104,7 +89,7 @@ void apply_waiting_note(Graph& graph, const Snapshot& cluster, NodeId id, const 
                        fmt::format("`konductor {}` has not looked at {}", job.type->program(), graph.label(id)),
                        /*fixes=*/{},
                        /*normal_until=*/waiting_since(job) + reply_grace};
-  } else if (note.reason == core::waiting_reason) {  // a normal wait
+  } else if (note.reason == core::waiting_reason) {
     const std::string message = kube::one_line(note.message);
     for (const LinkId wait : waits) {
       Link& link = graph.links[wait];
@@ -125,8 +110,8 @@ void apply_waiting_note(Graph& graph, const Snapshot& cluster, NodeId id, const 
   }
 }
 
-/// Workloads with equal requirements form a queue, in which only the first has a claim. This gives the workload `id` a
-/// copy of that claim's WaitLink. Returns false if there is no link to copy.
+/// Gives the workload `id` a copy of the WaitLink of the first workload in its queue (see record_first_wait()). Returns
+/// false if there is no link to copy.
 bool follow_first(Graph& graph, NodeId id, const WorkloadFacts& facts, const jobs::Requirement& next,
                   const FirstWaits& firsts) {
   if (firsts.empty() || !is_held_until_released(*next.kind)) return false;
@@ -163,8 +148,6 @@ std::string message_without_claim(const jobs::Requirement& need, bool is_closed)
 
 }  // namespace
 
-/// Workloads with the same list of several requirements form a queue, in which only the first has a claim. If this
-/// workload has such a claim, this records its WaitLink in `firsts`, for follow_first().
 void record_first_wait(const Graph& graph, const WorkloadFacts& facts, FirstWaits& firsts) {
   if (!facts.job.is_waiting() || facts.needs.all.size() < 2) return;
   const auto id = graph.find(incarnation_of(facts.job).ref);
@@ -186,14 +169,12 @@ void note_if_full(Graph& graph, NodeId id, NodeId primitive, const jobs::Require
   if (is_held_until_released(*need.kind) && is_full) worker->also_full = primitive;
 }
 
-/// Links a workload to the primitives for which it waits without a claim, and explains it if it has no claim at all.
 void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts, const FirstWaits& firsts) {
   const jobs::Workload& job = facts.job;
   if (!job.is_waiting()) return add_past_waits(graph, cluster, facts);
-  // `needs.event` says why a workload requests nothing, as when its request is invalid. Such a workload gets a node.
+  // A workload that requests nothing still gets a node if `needs.event` says why, as when its request is invalid.
   if (facts.needs.all.empty() && facts.needs.event.reason.empty()) return;
   const NodeId id = add_worker(graph, cluster, incarnation_of(job));
-  // Find the node of each requirement. `met` has one element for each element of `needs`.
   std::vector<std::pair<const jobs::Requirement*, NodeId>> needs;
   std::vector<bool> met;
   for (const jobs::Requirement& need : facts.needs.all) {
@@ -217,7 +198,6 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
     if (graph.link_between(id, primitive)) continue;
     if (const auto held = grants ? graph.link_between(primitive, id) : std::nullopt) {
       // The workload releases this grant again if a primitive is closed, or if it has got the grant out of order.
-      // With `may_end`, the search for deadlocks does not follow this link.
       graph.links[*held].may_end |= is_any_closed || stages[i] == jobs::RequirementStage::out_of_order;
     } else if (is_next && follow_first(graph, id, facts, *need, firsts)) {
       continue;
@@ -233,8 +213,6 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
   if (!graph.nodes[id].cause) apply_waiting_note(graph, cluster, id, facts);
 }
 
-/// Adds the waits without a claim of a Pod's clients, which are the containers whose command is a kondctl that may
-/// wait.
 void add_waits(Graph& graph, const Snapshot& cluster, const kube::NamespacedName& pod, const PodFacts& facts) {
   const Incarnation pod_ref{{pod_type, pod.ns, pod.name}, {}};
   for (const RunningClient& client : facts.clients) {
@@ -259,7 +237,7 @@ void add_waits(Graph& graph, const Snapshot& cluster, const kube::NamespacedName
     if (const NodeId id = add_worker(graph, cluster, pod_ref); !graph.link_between(id, awaited))
       graph.connect({.from = id, .to = awaited, .since = client.since.value_or(cluster.now)});
   }
-  if (!facts.script) return;  // an init container whose script starts kondctl
+  if (!facts.script) return;
   const NodeId id = add_worker(graph, cluster, pod_ref);
   if (Node& node = graph.nodes[id]; !node.cause && !graph.waits(id)) {
     node.cause = facts.script;
@@ -267,7 +245,6 @@ void add_waits(Graph& graph, const Snapshot& cluster, const kube::NamespacedName
   }
 }
 
-/// Reports a workload that runs without its claim. A user may have deleted the claim, or resumed the workload by hand.
 void find_missing_claims(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts) {
   const jobs::Workload& job = facts.job;
   if (job.has_suspend_value || job.is_over()) return;

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-/// Building blocks for messages. after_colon() and shell_quoted() make untrusted text safe for a terminal.
+/// after_colon() and shell_quoted() make untrusted text safe for a terminal.
 namespace konductor::kondctl {
 
 [[nodiscard]] std::string after_colon(std::string_view text);  // ": TEXT", or an empty string if `text` is empty

@@ -14,16 +14,7 @@
 #include <string_view>
 #include <unordered_map>
 
-// Decides from its Pods whether a worker (a workload or a Pod) really works, and finds work that must not be ended.
-//
-// The two public functions are independent steps of build_graph(), and are declared in build_steps.hpp.
-// evaluate_progress() sets these fields of a worker's node:
-// - `is_seen_working`: one of its Pods runs, and nothing suggests that the Pod's work has ended.
-// - `symptom`: otherwise, why it may not be working, as "it has no Pod".
-// - `cause`: a definite problem, such as a sidecar that never ends. It is not reported before its `normal_until`.
-// - `timeout_fix`: advice about the pending timeout, which fails a started Job if none of its containers starts.
-//
-// A HoldLink leads `from` a primitive `to` its holder.
+// Decides from its Pods whether a worker really works, and finds work that must not be ended.
 
 namespace konductor::kondctl {
 namespace {
@@ -50,7 +41,6 @@ std::optional<Cause> sidecar_cause(const Graph& graph, const Snapshot& cluster, 
     return is_known_sidecar(name) ||
            (job != nullptr && !job->containers.empty() && std::ranges::count(job->containers, name) == 0);
   };
-  // `ended_containers` will not restart, and `other_containers` are the rest.
   const auto work = std::ranges::find_if_not(facts.ended_containers, is_sidecar);
   const bool only_sidecars_run =
       !facts.other_containers.empty() && std::ranges::all_of(facts.other_containers, is_sidecar);
@@ -65,7 +55,6 @@ std::optional<Cause> sidecar_cause(const Graph& graph, const Snapshot& cluster, 
       /*normal_until=*/facts.work_ended ? *facts.work_ended + usual_stop : kube::WallTime{}};
 }
 
-/// If the Pod may not be working, returns why, as a message without its subject.
 std::optional<std::string> find_symptom(const PodFacts& pod) {
   if (pod.is_terminating) return "is terminating";
   if (pod.problem) return "does not run";
@@ -94,10 +83,8 @@ void evaluate_pods(Graph& graph, const Snapshot& cluster, NodeId id, const std::
   if (worker.is_seen_working) worker.symptom.clear();
 }
 
-/// Returns whether no container of the Pod has started, although no scheduling gate has ever made it wait.
 bool awaits_first_container(const NamedPod& pod) {
   const PodFacts& facts = *pod.facts;
-  // `opened` is set if Konductor has removed the Pod's scheduling gates.
   return facts.pending && facts.pending->kind != jobs::PendingCause::Kind::gated && !facts.opened;
 }
 
@@ -114,7 +101,6 @@ std::optional<Fix> pending_timeout_fix(const WorkloadFacts& facts, const ObjectR
         "The Job's pending-timeout no longer applies, because the Job has had a ready, succeeded or failed Pod. A Pod "
         "that was deleted counts as failed");
   if (!jobs::is_job_without_progress(job)) return std::nullopt;
-  // If the Job has a timeout of its own, say so. Otherwise suggest one.
   if (timeout)
     return hint(fmt::format("Konductor fails the Job if no container starts within its pending-timeout of {}",
                             kube::to_string(*timeout)));
@@ -171,7 +157,6 @@ void evaluate_managed_by(Graph& graph, const Snapshot& cluster) {
 }  // namespace
 
 void evaluate_progress(Graph& graph, const Snapshot& cluster) {
-  // Assign each Pod to its own node and to the nodes of all its owners.
   std::unordered_map<NodeId, std::vector<NamedPod>> pods;
   cluster.each_pod([&](const kube::NamespacedName& name, const PodFacts& facts) {
     if (facts.has_ended()) return;
@@ -181,7 +166,6 @@ void evaluate_progress(Graph& graph, const Snapshot& cluster) {
     for (const ObjectRef& worker : workers)
       if (const auto id = graph.find(worker)) pods[*id].push_back({pod, &facts});
   });
-  // Evaluate each Pod and each running workload. `refusals` has the newest FailedCreate Event, by the workload's UID.
   const auto refusals = cluster.newest_refusals(Source::Content::refusals);
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     const Node& node = graph.nodes[id];
@@ -199,9 +183,8 @@ void evaluate_progress(Graph& graph, const Snapshot& cluster) {
   evaluate_managed_by(graph, cluster);
 }
 
-/// Some kinds await the outcome of their holder's work. No advice may end such a holder, its owners or its Pods.
+/// No advice may end a holder whose outcome its kind awaits, nor the owners or the Pods of that holder.
 void find_work_that_must_finish(Graph& graph, const Snapshot& cluster) {
-  // First record the holders of such kinds (`holders_report`) and their owners. Both maps lead to the primitive.
   std::unordered_map<std::string, NodeId> holders;  // by id_of(), and by each result of creators_of()
   for (LinkId id = 0; id < graph.links.size(); ++id) {
     const Link& held = graph.links[id];
@@ -213,7 +196,6 @@ void find_work_that_must_finish(Graph& graph, const Snapshot& cluster) {
     if (const auto* record = cluster.claim_at(graph, id); record != nullptr && record->workload)
       holders.emplace(record->workload->uid, held.from);
   }
-  // Then record the workers below a holder. `orphan_of` has the creators_of() a Pod whose owner is gone.
   if (holders.empty()) return;
   for (const Node& node : graph.nodes) {
     if (!node.is<WorkerNode>()) continue;

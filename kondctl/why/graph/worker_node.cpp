@@ -13,20 +13,10 @@
 #include <fmt/ranges.h>
 
 // Builds the node of a workload, a Pod or a process: its state, and why it has failed or cannot start.
-//
-// The public functions are declared in build_steps.hpp. add_worker() chooses among workload_node(), gated_node() and
-// pod_node(), and the functions before these compose their causes and fixes. The terms are:
-// - A gated Pod, which has a scheduling gate of Konductor, is read as a workload too (PodFacts::gated).
-// - `needs.all` has the primitives that a workload requests. If it is empty, `needs.event` may say why.
-// - The `note` is the annotation in which `konductor jobs` or `konductor pods` says why the workload waits.
-// - A worker is "managed" if one of these two programs starts it or releases its claims.
-// - A rule is an admission policy that gives a Pod a scheduling gate, and an annotation with the rule's terms.
-// - Node::since is set only for a worker that waits. A Cause is not reported before its `normal_until`.
 
 namespace konductor::kondctl {
 namespace {
 
-/// Returns a sentence about a plugin that kondctl lacks and the workload may use, if there is one.
 std::optional<std::string> find_missing_plugin_message(const WorkloadFacts& facts, const Catalogue& catalogue) {
   const jobs::Workload& job = facts.job;
   if (catalogue.missing.empty()) return std::nullopt;
@@ -75,7 +65,6 @@ Cause explain_stopped_worker(const ObjectRef& ref, const std::string& subject) {
       {safe_fix("To let it continue", fmt::format("{} {}-", kubectl_command("annotate", ref), jobs::stop_annotation))}};
 }
 
-/// Returns why a suspended workload requests nothing. `subject` names it in the message.
 Cause explain_suspended_workload(const WorkloadFacts& facts, const ObjectRef& ref, const std::string& subject) {
   const jobs::Workload& job = facts.job;
   if (const auto& event = facts.needs.event; !event.reason.empty() && !job.is_managed_by_kueue())
@@ -123,7 +112,6 @@ std::vector<Fix> fixes_for_invalid_pod(const WorkloadFacts& facts, const ObjectR
           deletion_fix(ref, "The Pod keeps the old terms. So afterwards delete it, and create it again")};
 }
 
-/// Returns why a gated Pod requests nothing. `subject` names it in the message.
 Cause explain_gated_pod(const WorkloadFacts& facts, const ObjectRef& ref, const std::string& subject,
                         const Catalogue& catalogue) {
   const auto& event = facts.needs.event;
@@ -155,7 +143,6 @@ const char* state_of(const PodFacts& pod) {
 
 std::vector<Fix> fixes_for_failure(const WorkloadFacts& facts, const ObjectRef& ref) {
   constexpr std::size_t max_stem_length = 57;  // with "-again" that is 63 characters, the most for a Job's name
-  // A workload is superseded if it has failed because newer work has replaced it.
   if (facts.is_superseded) return {hint("Do not create it again, unless it is to displace the newer work")};
   std::vector<Fix> fixes = {hint("Find out why", kubectl_command("describe", ref))};
   if (!facts.owner || facts.owner->ref.type != "cronjob") return fixes;
@@ -167,7 +154,6 @@ std::vector<Fix> fixes_for_failure(const WorkloadFacts& facts, const ObjectRef& 
   return fixes;
 }
 
-/// Tests the states in order: finished, being deleted, failing, running, and suspended.
 Node workload_node(Node node, const std::string& label, const WorkloadFacts& facts, const Catalogue& catalogue) {
   const jobs::Workload& job = facts.job;
   node.presence = Node::Presence::exists;
@@ -185,7 +171,6 @@ Node workload_node(Node node, const std::string& label, const WorkloadFacts& fac
     return with_state("has failed", Colour::bad);
   }
   if (job.deleting) return with_state("is being deleted", Colour::none);
-  // `has_suspend_value`: its spec.suspend, or the like, stops it.
   node.as<WorkerNode>().is_running = !job.has_suspend_value;
   if (job.is_failing && job.end_reason == jobs::pending_timed_out) {
     node.cause = Cause{
@@ -209,7 +194,6 @@ Node workload_node(Node node, const std::string& label, const WorkloadFacts& fac
     node.since = waiting_since(job);
   } else {
     node.cause = explain_suspended_workload(facts, node.ref, label);
-    // A workload with an invalid request counts as waiting. A workload that is suspended for another reason does not.
     if (node.cause->reason == jobs::invalid_request) node.since = waiting_since(job);
     if (auto missing = find_missing_plugin_cause(facts, label, catalogue)) node.cause = std::move(missing);
   }
@@ -234,7 +218,6 @@ Node pod_node(Node node, const std::string& label, const PodFacts& facts, kube::
   node.as<WorkerNode>().is_running = !facts.has_ended() && !facts.is_terminating && facts.phase != "Pending";
   node.state = state_of(facts);
   if (!facts.problem) return node;
-  // The message of a Pod's `problem` lacks its subject, as in "cannot be scheduled".
   if (facts.problem->normal_until <= now) node.tone = Colour::bad;
   node.cause = facts.problem;
   node.cause->message.insert(0, label + " ");
@@ -243,20 +226,17 @@ Node pod_node(Node node, const std::string& label, const PodFacts& facts, kube::
 
 }  // namespace
 
-/// Returns when the workload was last suspended, or else when it was created.
 kube::WallTime waiting_since(const jobs::Workload& job) {
   return job.suspended_since.value_or(kube::WallTime{kube::Duration{job.created}});
 }
 
-/// Returns the node of a workload or a Pod, and first adds it if the graph lacks it. An empty UID means whichever
-/// object has the name now. If kondctl cannot read the object's type, the node keeps Presence::unknown, and has no
-/// state.
+/// If kondctl cannot read the object's type, the node keeps Presence::unknown, and has no state.
 NodeId add_worker(Graph& graph, const Snapshot& cluster, const Incarnation& incarnation) {
   const auto& [ref, uid] = incarnation;
   const Inventory::Facts* facts = cluster.facts_of(ref);
   const auto* workload = std::get_if<WorkloadFacts>(facts);
   const auto* pod = std::get_if<PodFacts>(facts);
-  // The object is replaced if another object has its name now. The two objects then get separate nodes.
+  // An object and a later object with the same name get separate nodes.
   const bool has_other_uid = (workload != nullptr && workload->job.uid != uid) || (pod != nullptr && pod->uid != uid);
   const bool is_replaced = !uid.empty() && has_other_uid;
   Node node{WorkerNode{}, ref, id_of(ref) + (is_replaced ? "@" + uid : "")};
@@ -278,7 +258,6 @@ NodeId add_worker(Graph& graph, const Snapshot& cluster, const Incarnation& inca
   return graph.add(std::move(node));
 }
 
-/// Returns the node of the worker whose claim this is: a workload, a Pod, or a process outside of Pods.
 NodeId add_owner_of(Graph& graph, const Snapshot& cluster, const ClaimRecord& record) {
   const core::Claim& claim = record.view.claim;
   const std::string& ns = claim.metadata.name.ns;

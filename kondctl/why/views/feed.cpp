@@ -16,10 +16,6 @@
 
 // update() serializes each node of the wait-for graph, and remembers the version in which its JSON last changed.
 // changes() joins the stored strings. The scripts in kondctl/why/dashboard read this JSON.
-//
-// A node is a primitive, a worker (a workload, a Pod or a process), or an object whose type kondctl does not read. A
-// WaitLink leads `from` a worker `to` a primitive, and a HoldLink from a primitive to its holder. A primitive's queue
-// has its unmet WaitLinks. The graph's `home` is the namespace that the user has chosen, or is empty for all.
 
 namespace konductor::kondctl {
 namespace {
@@ -39,13 +35,11 @@ json milliseconds(const std::optional<kube::WallTime>& time) {
   return time ? json(std::chrono::floor<std::chrono::milliseconds>(*time).time_since_epoch().count()) : json();
 }
 
-/// `names` has a name for each enumerator or variant index, in their order.
 template <class Enum>
 const char* name_of_index(Enum value, std::initializer_list<const char*> names) {
   return names.begin()[static_cast<std::size_t>(value)];
 }
 
-/// Adds what distinguishes a claim from others: ["key eu", "rule backups", "item gpu-0", "priority 5"], and its note.
 void add_traits(const Graph& graph, const Snapshot& cluster, LinkId id, json& shown) {
   const Link& link = graph.links[id];
   if (!link.claim().note.empty()) shown["note"] = printable_note(link.claim().note);
@@ -54,7 +48,6 @@ void add_traits(const Graph& graph, const Snapshot& cluster, LinkId id, json& sh
   const ClaimRecord* record = cluster.claim_at(graph, id);
   if (record == nullptr) return;
   const core::Claim& claim = record->view.claim;
-  // Some kinds give a value with each grant. `given_word` is the kind's noun for that value, such as "item".
   if (link.is<HoldLink>() && !claim.status.given.empty())
     shown["traits"].push_back(graph.nodes[link.from].kind()->given_word + " " + kube::one_line(claim.status.given));
   if (claim.spec.priority != 0) shown["traits"].push_back(fmt::format("priority {}", claim.spec.priority));
@@ -64,12 +57,10 @@ void add_traits(const Graph& graph, const Snapshot& cluster, LinkId id, json& sh
 /// workload's annotation, or it stands for the flags of a kondctl in a Pod.
 bool is_private_list(const Snapshot& cluster, const Node& node) {
   if (node.ref.name.empty()) return true;
-  // `for_job.word` is the name of that annotation. It is empty if the kind cannot be created from one.
   const auto* stored = node.kind()->for_job.word.empty() ? nullptr : cluster.primitive_at(node);
   return stored != nullptr && core::is_made_for_job(*node.kind(), *stored->primitive.object);
 }
 
-/// Adds the holders that block a waiting claim, if the plugin names them.
 void add_blockers(const Graph& graph, const Link& link, json& shown) {
   const auto holds = [&graph](LinkId id) { return graph.links[id].is<HoldLink>(); };
   const auto& blockers = link.claim().blockers;
@@ -152,7 +143,6 @@ json node_of(const Graph& graph, const Snapshot& cluster, NodeId id) {
   return shown;
 }
 
-/// Returns the primitives that concern the graph's home, the workers there, and all that they lead to.
 std::vector<NodeId> shown_nodes(const Graph& graph) {
   std::vector<NodeId> shown;
   std::vector<bool> is_shown(graph.nodes.size());
@@ -161,7 +151,6 @@ std::vector<NodeId> shown_nodes(const Graph& graph) {
     is_shown[id] = true;
   };
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
-    // This holds for any node that is in the home namespace, or is linked to a node there.
     if (!graph.concerns_home(id)) continue;
     show(id);
     for (const LinkId link : graph.nodes[id].queue()) show(graph.links[link].from);
@@ -192,7 +181,6 @@ void Feed::update(const Graph& graph, const Snapshot& cluster) {
     if (is_gone) removed_.emplace_back(version_, entry.first);
     return is_gone;
   });
-  // Forget the oldest removals. A page whose version is older than `complete_from_` then gets all nodes.
   while (removed_.size() > max_removed) {
     complete_from_ = removed_.front().first;
     removed_.pop_front();

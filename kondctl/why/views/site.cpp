@@ -20,7 +20,6 @@ namespace {
 
 using Pair = std::pair<std::string_view, std::string_view>;
 
-/// The names and contents of the files in kondctl/why/dashboard.
 constexpr Pair files[] = {
 #include "dashboard_files.inc"
 };
@@ -47,7 +46,6 @@ bool is_secret(std::string_view given, std::string_view secret) {
   return differences == 0;
 }
 
-/// Returns the decoded value if the query is `name=VALUE`.
 std::string value_in(std::string_view query, const std::string& name) {
   if (!query.starts_with(name + "=")) return {};
   query = query.substr(0, query.find('&')).substr(name.size() + 1);

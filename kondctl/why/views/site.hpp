@@ -25,7 +25,7 @@ inline constexpr std::string_view site_headers =
     "Cache-Control: no-store\r\n";
 
 struct SiteRequest {
-  std::string_view host;  // the Host header
+  std::string_view host;
   std::string_view path;
   std::string_view query;
 };

@@ -14,11 +14,6 @@
 
 // From top to bottom, a screen has the head with alerts, the list of primitives, the details of the selected primitive,
 // and a line of help. Frame renders each part, and top_frame() divides the window's rows among them.
-//
-// The data is the wait-for graph (graph.hpp). A primitive's open_links() lead `to` its holders if its kind grants
-// claims (Mode::granted). Otherwise they lead to the objects that it waits for. Its queue() has the links `from` its
-// waiters. PrimitiveNode::waiting can exceed the size of that queue, because it also counts claims that the user may
-// not list.
 
 namespace konductor::kondctl {
 namespace {
@@ -76,14 +71,12 @@ std::string bar_of(const PrimitiveNode& primitive) {
   return bar;
 }
 
-/// Appends the note of the link's claim to the text of a cell.
 std::string with_note(const std::string& text, const Link& link) {
   const std::string note = quoted_note(link.claim().note);
   if (text.empty() || note.empty()) return text + note;
   return fmt::format("{}; {}", text, note);
 }
 
-/// Renders the parts of one screen of `top`: head, list of primitives, details of the selected primitive, and help.
 class Frame {
  public:
   Frame(const LiveGraph& live, const TopState& state, std::size_t columns, bool colours)
@@ -114,13 +107,11 @@ class Frame {
     // Workloads with these causes are in no queue, so the tables would not show them.
     for (const char* reason : {jobs::invalid_request, jobs::start_refused, other_gate_reason}) {
       const auto has_reason = [reason](const Node& node) {
-        // `since` is set only for a workload that waits.
         return node.since && node.cause && node.cause->reason == reason;
       };
       if (const auto first = std::ranges::find_if(graph_.nodes, has_reason); first != graph_.nodes.end())
         lines.push_back(coloured(Colour::attention, "! " + first->cause->message));
     }
-    // These sentences say why the graph may be incomplete, such as a list that the user may not read.
     for (const std::string& hidden : graph_.hidden) lines.push_back(coloured(Colour::attention, "! " + hidden));
     lines.emplace_back();
     return lines;
@@ -130,7 +121,6 @@ class Frame {
     if (listed_.empty())
       return {state_.filter.empty() ? "no primitives here; -A is for all namespaces" : "nothing matches the filter"};
     const std::size_t page = std::max<std::size_t>(height, 2) - 1;  // one row is for the titles
-    // Show the page that has the selected row.
     const std::size_t first = selected_ / page * page;
     std::vector<Row> rows = {{"  NAME", "USE", "WAITING", "LONGEST", "STATE"}};
     CellColours cell_colours;
@@ -146,7 +136,7 @@ class Frame {
     return lines;
   }
 
-  /// Shows the selected primitive. Its holders get at most half of the rows if the queue needs the rest.
+  /// The holders get at most half of the rows if the queue needs the rest.
   [[nodiscard]] Lines details(std::size_t height) const {
     if (listed_.empty()) return {};
     const NodeId id = listed_[selected_];
@@ -158,8 +148,6 @@ class Frame {
       return lines;
     }
     lines.push_back(graph_.subject(id) + after_colon(state_of(node)));
-    // The first table has the holders, or what the primitive waits for. after_rules() names the admission policies, if
-    // any, that impose a claim.
     const std::size_t free_rows = height - std::min(height, lines.size());
     const std::vector<LinkId> outgoing = graph_.open_links(id);
     const bool is_held = node.kind()->mode == core::Mode::granted;
@@ -174,7 +162,6 @@ class Frame {
     Row titles = is_held ? Row{"HELD BY", "UNITS", "AGE", ""} : Row{"WAITS FOR", "", "", ""};
     add_table(lines, std::move(titles), outgoing, outgoing.size(), outgoing_rows, outgoing_row);
 
-    // The second table has the queue. Position 0 means that the waiter has none.
     const auto waiter_row = [this](const Link& link) -> Row {
       return {short_label(link.from), link.position() == 0 ? "-" : std::to_string(link.position()),
               age_of(link.since, live_.now), with_note(after_rules(link, graph_.explain_unmet_wait(link)), link)};
@@ -202,7 +189,7 @@ class Frame {
   }
 
   /// Returns the state, and the reason of the node's problem unless the state already begins with that word
-  /// (`shown_phase`). A problem that is reported only after a grace period is left out.
+  /// (`shown_phase`).
   [[nodiscard]] static std::string state_of(const Node& node) {
     if (node.is_deadlocked) return node.state + ", deadlock";
     if (!node.cause || node.presence != Node::Presence::exists) return node.state;
@@ -218,7 +205,6 @@ class Frame {
     return age_of(since(std::ranges::min(node.queue(), {}, since)), live_.now);
   }
 
-  /// Appends an empty line and a table with as many of the links as fit into `height` lines, and counts the others.
   template <class RowOf>
   void add_table(Lines& lines, Row titles, std::span<const LinkId> links, std::size_t all, std::size_t height,
                  const RowOf& row_of) const {
@@ -284,7 +270,6 @@ std::string clipped(std::string_view line, std::size_t columns) {
     if (width == columns) ++last_size;
     if (width <= columns) result += line[i];
   }
-  // If the line is too long, the ellipsis replaces the last character that fits.
   if (width > columns) result.replace(last, last_size, "…");
   return result;
 }

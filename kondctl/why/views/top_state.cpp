@@ -35,13 +35,12 @@ std::string_view take_sequence(std::string_view& bytes) {
   return sequence;
 }
 
-/// Returns whether the primitive, or a node linked to it, has `wanted` in its name. `wanted` is in lower case.
+/// `wanted` is in lower case.
 bool matches(const Graph& graph, const Node& node, const std::string& wanted) {
   const auto has_text = [&](const Node& candidate) {
     const ObjectRef& ref = candidate.ref;
     return kube::in_lower_case(ref.type + "/" + ref.name + " " + id_of(ref)).find(wanted) != std::string::npos;
   };
-  // `links` lead to the holders and to what the primitive waits for, and queue() has the links from its waiters.
   return wanted.empty() || has_text(node) ||
          std::ranges::any_of(node.links, [&](LinkId id) { return has_text(graph.nodes[graph.links[id].to]); }) ||
          std::ranges::any_of(node.queue(), [&](LinkId id) { return has_text(graph.nodes[graph.links[id].from]); });
@@ -92,10 +91,8 @@ std::vector<NodeId> listed_primitives(const Graph& graph, const std::string& fil
   std::vector<NodeId> listed;
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     const Node& node = graph.nodes[id];
-    // concerns_home(): the primitive, one of its holders or one of its waiters is in the namespace that `top` shows.
     if (node.is<PrimitiveNode>() && graph.concerns_home(id) && matches(graph, node, wanted)) listed.push_back(id);
   }
-  // The order is: deadlocked, broken and waited for, longest queue, and in use. `is_done` means that it has opened.
   const auto priority = [&graph](NodeId id) {
     const Node& node = graph.nodes[id];
     const auto& primitive = node.as<PrimitiveNode>();
@@ -127,7 +124,6 @@ TopState apply_key(TopState state, Key key, const Graph& graph, std::size_t page
   if (key.byte == 'q') state.quits = true;
   if (key.byte == '/') state.edits_filter = true;
   if (key.byte == 'w' || key.kind == Key::Kind::enter) state.shows_why = !state.shows_why;
-  // Esc leaves the `why` view if that is shown, and otherwise clears the filter.
   if (key.kind == Key::Kind::escape) {
     if (!state.shows_why) state.filter.clear();
     state.shows_why = false;

@@ -11,10 +11,6 @@
 #include <set>
 #include <tuple>
 
-// A WaitLink leads `from` a worker `to` a primitive, and a primitive's queue() has the links of those that still wait.
-// Graph::home is the namespace that the user has chosen, or is empty for all. A claim's note is a text that its client
-// has attached. A rule is an admission policy that imposes a claim on a Pod.
-
 namespace konductor::kondctl {
 namespace {
 
@@ -28,14 +24,14 @@ std::string message_of(const Waiting& waiting, const Graph& graph) {
   return "`konductor jobs` has not started it yet";
 }
 
-/// A managed worker, which `konductor jobs` or `konductor pods` starts, requests its primitives one after another. So
-/// its wait counts from its suspension, and not from the creation of its present claim.
+/// A managed worker requests its primitives one after another. So its wait counts from its suspension, and not from the
+/// creation of its present claim.
 const std::optional<kube::WallTime>& since_of(const Waiting& waiting, const Graph& graph) {
   const Node& worker = graph.nodes[waiting.worker];
   return waiting.link && !worker.is_managed() ? graph.links[*waiting.link].since : worker.since;
 }
 
-/// Appends the column NOTE, if a claim has one. `rows` has the header, and a row for each item of `all`.
+/// `rows` has the header, and a row for each item of `all`.
 void add_waiters_notes(std::vector<Row>& rows, const std::vector<Waiting>& all, const Graph& graph) {
   for (std::size_t i = 0; i < all.size(); ++i) {
     const std::optional<LinkId>& link = all[i].link;
@@ -61,10 +57,9 @@ std::vector<Waiting> find_waiting(const Graph& graph, const ObjectRef& primitive
     if (!is_wanted) continue;
     for (const LinkId link : node.queue())
       if (is_home(id) || is_home(graph.links[link].from)) all.push_back({graph.links[link].from, link});
-    // The loop visits workers too. This adds a worker that waits, but has no link to anything that it waits for.
     if (graph.waits(id) && is_home(id) && graph.open_links(id).empty()) all.push_back({id, std::nullopt});
   }
-  // Sort by the primitive, or by the worker if there is no link. The sort is stable, so each queue keeps its order.
+  // The sort is stable, so each queue keeps its order.
   std::ranges::stable_sort(all, {}, [&graph](const Waiting& waiting) {
     const ObjectRef& ref = graph.nodes[waiting.link ? graph.links[*waiting.link].to : waiting.worker].ref;
     return std::tie(ref.ns, ref.type, ref.name);

@@ -11,7 +11,7 @@
 /// The output of `status --waiting`.
 namespace konductor::kondctl {
 
-/// A worker (a workload, Pod or process) and its WaitLink. It waits without a link if, say, its labels are wrong.
+/// A worker and its WaitLink. It waits without a link if, say, its labels are wrong.
 struct Waiting {
   NodeId worker = 0;
   std::optional<LinkId> link;

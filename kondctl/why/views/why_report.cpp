@@ -13,16 +13,8 @@
 #include <fmt/ranges.h>
 #include <set>
 
-// A report has two parts. ChainBuilder draws the tree of what the subject waits for. The findings come from
-// findings.hpp: each is a problem (a Cause) with its fixes. The rest of the file renders both parts as text or JSON.
-//
-// The data is the wait-for graph (graph.hpp). Its nodes are primitives, workers (workloads, Pods and processes), and
-// objects whose type kondctl does not read (UnreadNode). A link says that `from` waits for `to`:
-// - A WaitLink leads from a worker to a primitive, and a HoldLink from a primitive to its holder.
-// - A DependencyLink leads from a primitive to an object that it observes, and a ChildLink from an owner to its child.
-//
-// A Subject is a node, or only one claim of it. A claim's note is a text that its client has attached. A rule is an
-// admission policy that imposes a claim on a Pod. Graph::hidden has sentences about what kondctl could not read.
+// A report has two parts. ChainBuilder draws the tree of what the subject waits for, and findings_for() supplies the
+// problems with their fixes. The rest of the file renders both parts as text or JSON.
 
 namespace konductor::kondctl {
 namespace {
@@ -34,7 +26,6 @@ constexpr std::size_t max_holders_named = 3;
 constexpr std::size_t max_depth = 40;
 constexpr std::size_t max_lines = 300;
 
-/// Returns the claim's note in parentheses, to follow the name of its holder. Empty if it has no note.
 std::string note_after_name(const Link& link) {
   const std::string note = quoted_note(link.claim().note);
   return note.empty() ? note : fmt::format(" ({})", note);
@@ -84,14 +75,13 @@ class ChainBuilder {
     }
     std::ranges::stable_partition(links,
                                   [this](LinkId link) { return has_problem(graph_.nodes[graph_.links[link].to]); });
-    // `rest` counts the children that have no line yet. A duplicate is a Pod that waits exactly as a sibling does.
+    // `rest` counts the children that have no line yet.
     std::size_t rest = links.size();
     for (const LinkId next : links) rest += duplicates_of(next);
     for (const LinkId next : links) {
       if (line.children.size() >= max_children || depth == max_depth || lines_ >= max_lines) break;
       ++lines_;
       const Link& link = graph_.links[next];
-      // next_links() continues after a claim only with the holders that block it.
       line.children.push_back(
           expand(link.to, graph_.next_links(link), link.is<DependencyLink>() ? link.message : "", depth + 1));
       const std::size_t duplicates = duplicates_of(next);
@@ -120,7 +110,6 @@ class ChainBuilder {
     if (primitive.waiting > 0) root.children.push_back(std::move(queue));
   }
 
-  /// Appends "and N more" if the line should have `all` children, but has fewer.
   static void count_rest(ChainLine& line, std::size_t all) {
     if (all > line.children.size())
       line.children.push_back({fmt::format("and {} more", all - line.children.size()), std::nullopt, {}});
@@ -145,20 +134,17 @@ class ChainBuilder {
     return since ? " has waited " + age_of(since, now_) : " waits";
   }
 
-  /// Describes where a WaitLink stands in its queue. If it has no position, which is 0, its message says why it waits.
   [[nodiscard]] std::string position_of(const Link& link) const {
     if (link.position() == 0) return link.message;
     const auto& wait = link.as<WaitLink>();
     std::string text = "place " + graph_.position_text(link);
-    // `granted_at` is in the future: the passing of time alone will grant the claim then. So age_of() counts from now.
+    // `granted_at` is in the future, so age_of() counts from now.
     if (wait.granted_at) text += ", its turn comes in " + age_of(now_, *wait.granted_at);
     if (const auto ahead = graph_.waiter_ahead_of(link)) text += ", behind " + graph_.label(graph_.links[*ahead].from);
-    // `has_own_message`: the message says more than that the claim is in the queue.
     if (wait.has_own_message && !wait.granted_at) return text + ", " + link.message;
     return wait.claim.units > 1 ? fmt::format("{}, asks for {}", text, wait.claim.units) : text;
   }
 
-  /// Returns the text of a node's own line. `links` and `message` are as for expand().
   [[nodiscard]] std::string text_of(NodeId id, const std::vector<LinkId>& links, const std::string& message) const {
     const Node& node = graph_.nodes[id];
     const std::string subject = graph_.subject(id);
@@ -168,8 +154,8 @@ class ChainBuilder {
     if (waits != links.end()) {
       const Link& link = graph_.links[*waits];
       const bool is_missing = graph_.nodes[link.to].presence == Node::Presence::missing;
-      // A managed worker, which `konductor jobs` or `konductor pods` starts, has waited since its suspension. For that
-      // and for a worker with several links, show the age of the whole wait instead of the age of one claim.
+      // A managed worker has waited since its suspension. For such a worker and for a worker with several links, show
+      // the age of the whole wait instead of the age of one claim.
       const auto& since = links.size() == 1 && !node.is_managed() ? link.since : node.since;
       const std::string position = is_missing ? "" : position_of(link);
       return subject + note_after_name(link) + by_rules(link) + has_waited(since) + after_colon(position);
@@ -196,14 +182,12 @@ class ChainBuilder {
     return named.empty() ? std::string{} : ", held by " + join_with_and(std::move(named), holders.size());
   }
 
-  /// Returns the age and the note of a held claim in parentheses, if it has a note.
   [[nodiscard]] std::string age_and_note(const Link& held) const {
     const std::string note = quoted_note(held.claim().note);
     if (note.empty() || !held.since) return note_after_name(held);
     return fmt::format(" ({}, {})", age_of(held.since, now_), note);
   }
 
-  /// Returns the end of the line of a worker that does not wait.
   [[nodiscard]] std::string holdings_of(NodeId worker) const {
     std::vector<std::string> held;
     for (const Link& link : graph_.links)
@@ -220,7 +204,7 @@ class ChainBuilder {
   const Graph& graph_;
   kube::WallTime now_;
   std::set<NodeId> seen_;
-  std::size_t lines_ = 0;  // made so far
+  std::size_t lines_ = 0;
 };
 
 void draw(const ChainLine& line, const std::string& indent, std::vector<ReportLine>& lines) {
