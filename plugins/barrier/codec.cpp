@@ -4,12 +4,6 @@
 #include <konductor/json.hpp>
 #include <konductor/time.hpp>
 
-// The state (types.hpp) is what a Barrier remembers between decisions. Its JSON has these fields:
-// - `round` is the current round, and `opened` is the last round that has opened, or 0.
-// - `first`, `inTime` and `since` are the times from which the timeout of the round is computed.
-// - The "verdict" is the final result of the current round: `reason`, `message`, `arrived`, `expected` and `missing`.
-//   These fields are absent while the round waits. `failed` says that the round has failed instead of opened.
-// - `roster` has the digests of the participants for which a non-reusable Barrier has opened.
 namespace konductor::barrier {
 namespace {
 
@@ -95,7 +89,6 @@ std::optional<State> parse_state(std::string_view json) {
   if (!has_valid_times || !read_verdict(*object, state)) return std::nullopt;
   const bool failed = object->boolean("failed").value_or(false);
   const bool open = state.verdict && !failed;
-  // `opened` is the last round that has opened, so it equals `round` only while the current round is open.
   const bool is_opened_valid = open ? state.opened == state.round : state.opened >= 0 && state.opened < state.round;
   if (!is_opened_valid) return std::nullopt;
   if (failed && !state.verdict) return std::nullopt;

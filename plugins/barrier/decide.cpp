@@ -15,13 +15,7 @@
 // 3. If the round opens or fails, with_verdict() stores that result. The result of a round never changes afterwards.
 // 4. deny_or_discard() denies the arrivals that can never count, and discards those that are no longer needed.
 //
-// The steps use these fields of State (types.hpp):
-// - `verdict` is the stored result of the current round, and is absent while the round waits.
-// - `opened` is the last round that has opened, or 0.
-// - `first` is the start of the round's timeout: its first arrival, but no earlier than `since`.
-// - `since` is when the previous round opened, or when rounds were skipped.
-// - `in_time` is the deadline as of the previous decision.
-// An Arrival `counts` unless it was denied. `max_time` stands for "no deadline".
+// `max_time` stands for "no deadline".
 //
 // Example: a reusable Barrier expects 2 participants. A arrives for round 1 and for round 2, and then B arrives for
 // round 1. The decision that sees B opens round 1, and stores round 2 as the current round, with 1 of 2 participants.
@@ -110,7 +104,6 @@ RoundSummary evaluate_round(const Spec& spec, const State& state, std::span<cons
   const auto arrived = static_cast<std::int64_t>(participants.size());
   if (state.verdict) {
     RoundSummary summary = *state.verdict;
-    // Also count participants that arrive after the round has opened.
     if (state.phase() == Phase::open) summary.arrived = std::max(summary.arrived, arrived);
     return summary;
   }
@@ -121,7 +114,6 @@ RoundSummary evaluate_round(const Spec& spec, const State& state, std::span<cons
   return summary;
 }
 
-/// Returns the state after its round has opened or failed, as `verdict` says.
 State with_verdict(const Spec& spec, State state, RoundSummary verdict, std::int64_t now) {
   if (verdict.reason != timed_out) {
     verdict.missing.clear();
@@ -146,7 +138,6 @@ std::string hint_about_missing_round(const Spec& spec, const State& state, std::
   return later ? gap_message(next, *later) : "";
 }
 
-/// Denies arrivals with an invalid round, and discards arrivals for rounds that have opened.
 void deny_or_discard(const Spec& spec, std::span<const Arrival> arrivals, Decision& decision) {
   for (std::size_t i = 0; i < arrivals.size(); ++i) {
     if (!arrivals[i].counts) continue;

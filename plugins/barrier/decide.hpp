@@ -25,7 +25,6 @@ struct Decision {
   std::vector<std::size_t> discards;  // arrivals for rounds that have opened
 };
 
-/// A participant is a workload that arrives; its claim is an Arrival. A reusable Barrier opens once in each round.
 /// Counts each participant once a round. Rounds open in order, at most one in each decision. Rounds before
 /// spec.first_round are skipped, and no round follows a failed round. An opened or failed round never changes, whatever
 /// is deleted, edited or arrives later. Only arrivals before the deadline count, even if the decision comes later. An

@@ -7,11 +7,6 @@
 
 #include <vector>
 
-// The plugin's entry point. It declares the kind's CRDs, its kondctl commands, and the functions that the host calls.
-//
-// A participant is a workload that arrives at the Barrier, and its claim is an Arrival. The host only counts these
-// claims, and never grants them. The host calls decide_barrier() for each decision, and describe() when kondctl or
-// another kind asks how far a Barrier is. The rules themselves are in decide.cpp.
 namespace konductor::barrier {
 namespace {
 
@@ -122,14 +117,13 @@ constexpr konductor_rule rules[] = {
          "reusable cannot be changed: delete this Barrier and create it again")};
 
 constexpr konductor_field claim_fields[] = {field("spec.round", KONDUCTOR_INTEGER)};
-constexpr std::size_t round_field = 0;  // the index of spec.round in `claim_fields`
+constexpr std::size_t round_field = 0;
 
 constexpr std::string_view surplus_message =
     "all expected participants had arrived before, so one more passes without waiting for anybody. For another run, "
     "use a new Barrier, or one with rounds (reusable: true). If this is a retry, name the participants with "
     "--participant, or use an Indexed Job";
 
-/// `decision.opened` is a message, which is set only in the decision that opens a round.
 void publish_status(const Decision& decision, const Sink& sink) {
   const std::string& reason = decision.summary.reason;
   const std::string& message = decision.summary.message;
@@ -165,15 +159,14 @@ Answer decide_barrier(const Input& input, const Sink& sink) {
   for (const Denial& denial : decision.denials) sink.deny(denial.claim, denial.reason, denial.message);
   for (const std::size_t arrival : decision.discards) sink.discard(arrival);
   if (decision.deadline) sink.look_again_at(*decision.deadline);
-  // Warn if a second run uses a non-reusable Barrier that is open already. The roster lists the participants that have
-  // passed, up to the expected number. Any further participant is "surplus": it passes too, but its Arrival gets a
-  // reason and a message from sink.wait().
+  // Warn if a second run uses a non-reusable Barrier that is open already. A surplus participant passes too, and
+  // sink.wait() only gives its Arrival a reason and a message.
   const Roster stored = parse_roster(input.state());
   const Attendance attendance = attendance_of(*spec, decision.state, stored, arrivals);
   for (const std::size_t arrival : attendance.surplus) sink.wait(arrival, surplus_reason, surplus_message);
   if (!attendance.surplus.empty()) sink.event(KONDUCTOR_EVENT_WARNING, surplus_reason, surplus_message);
   // Only the decision that opens the Barrier may start a roster, because a later decision could record the participants
-  // of a second run. The size is limited, because each waiting client receives the whole state.
+  // of a second run.
   const bool has_started_roster = !decision.opened.empty() || !stored.empty();
   const bool keeps_roster = has_started_roster && attendance.roster.size() <= max_roster_size;
   const Roster& roster = keeps_roster ? attendance.roster : stored;
@@ -186,9 +179,8 @@ Answer describe(const Question& question, const Facts& facts) {
   const auto spec = parse_spec(question.input().spec());
   const auto state = parse_state(question.input().state());
   if (!spec || !state) return Answer::not_understood;
-  // A round that has opened or failed has a verdict, whose numbers no edit of the spec changes.
   const std::int64_t expected = state->verdict ? state->verdict->expected : spec->expected;
-  const std::int64_t arrived = question.count("arrived");  // reads status.arrived
+  const std::int64_t arrived = question.count("arrived");
   const std::string summary = std::to_string(arrived) + " of " + std::to_string(expected) + " arrived";
   facts.usage(expected, arrived, summary);
   if (state->phase() == Phase::failed) {

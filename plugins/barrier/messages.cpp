@@ -9,7 +9,7 @@
 namespace konductor::barrier {
 namespace {
 
-constexpr std::size_t max_named_missing = 10;  // how many missing participants a message names
+constexpr std::size_t max_named_missing = 10;
 
 /// Parses a number below `bound`. Rejects leading zeros, because "07" and "7" are different participants.
 std::optional<std::size_t> number_below(std::size_t bound, std::string_view text) {
@@ -26,7 +26,7 @@ std::string missing_of(const Participants& arrived, std::int64_t expected) {
   std::vector<bool> has_arrived(static_cast<std::size_t>(expected));
   std::optional<std::string_view> common_prefix;
   for (const std::string_view participant : arrived) {
-    const std::string_view prefix = participant.substr(0, participant.rfind('/') + 1);  // npos + 1 is 0
+    const std::string_view prefix = participant.substr(0, participant.rfind('/') + 1);
     const auto number = number_below(has_arrived.size(), participant.substr(prefix.size()));
     if (!number || common_prefix.value_or(prefix) != prefix) return {};
     common_prefix = prefix;
@@ -47,8 +47,7 @@ std::string missing_of(const Participants& arrived, std::int64_t expected) {
 }
 
 // Examples: "round 2: 7 of 10 have arrived, quorum 8; waiting for 3, 5, 9", and "7 of 10 had arrived when the timeout
-// of 5m was over". A quorum is the number of participants that is enough. With `spec.at_timeout`, the quorum opens the
-// round only at the timeout.
+// of 5m was over".
 std::string message_of(const Spec& spec, std::int64_t round, const RoundSummary& summary) {
   const bool is_timeout_over = summary.reason == quorum_at_timeout || summary.reason == timed_out;
   const std::string quorum = spec.quorum ? "quorum " + std::to_string(*spec.quorum) : "";

@@ -6,7 +6,6 @@
 #include <string_view>
 #include <vector>
 
-/// Builds the messages about a Barrier's rounds.
 namespace konductor::barrier {
 
 /// Sorted, without duplicates. Not a hash table, because users choose the names and could make them collide.

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-/// The values of a Barrier. It opens when enough participants have arrived; a reusable Barrier does so once a round.
-/// Times are microseconds since the Unix epoch by the API server's clock. Durations are microseconds.
+/// The values of a Barrier. Times are microseconds since the Unix epoch by the API server's clock. Durations are
+/// microseconds.
 namespace konductor::barrier {
 
 inline constexpr std::int64_t max_expected = 10'000;
@@ -26,12 +26,12 @@ struct Spec {
   std::int64_t first_round = 1;  // earlier rounds are skipped; more than 1 only if reusable
 };
 
-/// The fields of an Arrival, the claim of a Barrier, that a decision reads.
+/// The fields of an Arrival that a decision reads.
 struct Arrival {
   std::string_view participant;  // several arrivals with the same participant count once
   std::int64_t created = 0;
-  std::optional<std::int64_t> round;  // spec.round
-  bool counts = true;                 // false: the Arrival was denied
+  std::optional<std::int64_t> round;
+  bool counts = true;  // false: the Arrival was denied
 };
 
 /// The progress of a round. Once the round has opened or failed, edits of the spec no longer change it.
@@ -58,7 +58,7 @@ using Roster = std::vector<std::int64_t>;
 struct State {
   std::int64_t round = 1;             // the round that gathers participants now, or the last one that opened or failed
   std::int64_t opened = 0;            // the last round that opened: `round` if that is open, else a lower one; or 0
-  std::optional<std::int64_t> first;  // when the first arrival of `round` was created; absent: there was none yet
+  std::optional<std::int64_t> first;  // start of the timeout of `round`; absent: no arrival yet
   std::optional<std::int64_t> in_time = {};  // earlier arrivals still count if the timeout is shortened
   std::optional<std::int64_t> since;    // earliest start of the next timeout: the last opening, or a skip of rounds
   std::optional<RoundSummary> verdict;  // how `round` has ended; absent while it waits

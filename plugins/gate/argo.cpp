@@ -6,13 +6,7 @@
 
 #include <string>
 
-// A Gate evaluates a well-known type by a row of rules, a TypeRow. argo_rows(), at the end of this file, returns two
-// rows. The functions before it are the rules that a row cannot express as data. A row's rules apply in this order:
-// 1. `find_unseen_change` returns a message if the status is from a previous spec. The Gate then keeps waiting.
-// 2. `find_busy_reason` returns a message if the object is neither ready nor failed. The Gate then keeps waiting.
-// 3. The object is ready if all rules of `ready` match, and has failed if a rule of `failed` matches.
-// A wait for the phase in `recovered` ignores `failed`. The host passes only requested fields of an object, so `fields`
-// lists the fields that these functions read. if_shown() drops its text if a message may not quote the object's values.
+// The functions before argo_rows() are the rules that a TypeRow cannot express as data.
 namespace konductor::gate {
 namespace {
 
@@ -35,14 +29,12 @@ bool is_zero_value(const nlohmann::json& value) {
   return value.empty() || value == false || value == 0 || (value.is_string() && value.get<std::string>().empty());
 }
 
-/// Corresponding parts of two specs, which is_same_spec() has yet to compare.
 struct SpecPair {
   const nlohmann::json* lhs;
   const nlohmann::json* rhs;
   bool is_verbatim;  // an absent field differs from false, 0, "" and []
 };
 
-/// Adds a pair to `pending` for each field that at least one of the two maps has.
 void push_fields(const SpecPair& maps, std::vector<SpecPair>& pending) {
   const auto add = [&](const std::string& key) {
     pending.push_back(
@@ -66,7 +58,7 @@ bool is_same_spec(const nlohmann::json& original, const nlohmann::json& copy) {
       push_fields({lhs, rhs, is_verbatim}, pending);
     } else if (lhs->is_array() && rhs->is_array() && lhs->size() == rhs->size()) {
       for (std::size_t i = 0; i < lhs->size(); ++i) pending.push_back({&(*lhs)[i], &(*rhs)[i], is_verbatim});
-    } else if (lhs->is_array() || *lhs != *rhs) {  // they differ in length, type or value
+    } else if (lhs->is_array() || *lhs != *rhs) {
       const bool are_both_zero = is_zero_value(*lhs) && is_zero_value(*rhs);
       if (is_verbatim || !are_both_zero) return false;
     }
@@ -80,7 +72,6 @@ std::string source_field(const Object& app) {
   return app.list("spec.sources").empty() ? "source" : "sources";
 }
 
-/// Returns the field of the spec that differs from its copy in the status, if there is one.
 std::optional<std::string> find_changed_field(const Object& app) {
   const nlohmann::json& compared = app.value("status.sync.comparedTo");
   if (compared.is_null()) return std::nullopt;
@@ -130,7 +121,6 @@ bool is_last_sync_current(const Object& app) {
   return synced.is_null() || is_same_spec(compared, synced);
 }
 
-/// Returns why an Application counts as neither ready nor failed, whatever its health is.
 std::optional<std::string> find_application_busy_reason(const Object& app) {
   const nlohmann::json& hydration = field_of(app.value("status.sourceHydrator.currentOperation"), "phase");
   if (source_field(app) == "sourceHydrator" && hydration != "Hydrated")

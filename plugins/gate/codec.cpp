@@ -13,10 +13,8 @@
 
 // This file has three parts: the JSON of the stored State, the parser of the spec, and the JSON of the status.
 //
-// A Condition (types.hpp) is one entry of spec.conditions. It names objects, and has the Check that they must pass. Its
-// `text` is its name in the status and its key in the stored state, so a change of that text loses what the Gate
-// remembers about the condition. A Finding is the result of one condition, and a Verdict is the result of the whole
-// Gate. prefixed(a, b) returns a + b, or an empty string if b is empty.
+// Condition::text is a key in the stored state, so a change of that text loses what the Gate remembers about the
+// condition.
 namespace konductor::gate {
 
 using nlohmann::json;
@@ -43,7 +41,6 @@ namespace {
 
 constexpr std::size_t max_conditions = 64;
 
-/// Reads `entry.condition` or `entry.field`. Returns nothing if both are absent.
 std::optional<Check> read_status_check(const json& entry) {
   if (const auto status = entry.find("condition"); status != entry.end())
     return Check{
@@ -62,14 +59,12 @@ std::string short_text(const Check& check) {
   return " " + check.path + " " + check.op + prefixed(" ", check.value);
 }
 
-/// Reads an entry of spec.conditions that has the field `object`, which can name any type.
 Condition read_object(const json& entry) {
   const json& object = entry.at("object");
   const std::string api_version = object.value("apiVersion", "");
   const auto slash = api_version.rfind('/');
   Condition condition;
   condition.group = slash == std::string::npos ? "" : api_version.substr(0, slash);
-  // The core group has no slash in its apiVersion. Then npos + 1 is 0, and the whole string is the version.
   condition.version = api_version.substr(slash + 1);
   condition.kind = object.at("kind");
   condition.ns = entry.value("namespace", "");
@@ -126,12 +121,11 @@ Condition read_condition(const json& entry, const json& spec) {
     condition.text += " failOn" + short_text(*failure);
     condition.fail_on.push_back(std::move(*failure));
   }
-  refuse_secret_values(condition);  // sets `error` if the condition compares a value of a Secret
-  join_dotted_keys(condition);      // rewrites {.data.tls.crt} to {.data['tls.crt']}
+  refuse_secret_values(condition);
+  join_dotted_keys(condition);
   return condition;
 }
 
-/// If spec.selector or spec.count would be ignored, returns why.
 std::optional<std::string> find_unused_field_problem(const json& spec, const std::vector<Condition>& conditions) {
   if (spec.value("selector", "").empty()) {
     if (spec.contains("count")) return "count says how many objects of a selection are enough: add a selector (-l)";
@@ -153,14 +147,11 @@ Spec parse_spec(std::string_view text) try {
   for (const json& entry : object.at("conditions")) spec.conditions.push_back(read_condition(entry, object));
   spec.error = find_unused_field_problem(object, spec.conditions).value_or("");
   const std::size_t count = spec.conditions.size();
-  // one_of() ignores the letter case, and returns the word as it is spelled here, or an empty view.
   const std::string_view policy = one_of("All Any AtLeast", object.value("policy", "All"));
   spec.needed = policy == "Any" ? 1 : object.value("atLeast", count);
   spec.fail_fast = object.value("failFast", true);
   spec.latch = object.value("latch", true);
   spec.since = object.value("since", "");
-  // spec.workload is set if the Gate was created for a single workload. A Pod cannot be failed, so its Gate keeps
-  // waiting after a failure.
   spec.is_for_one_job = object.contains("workload");
   spec.follows_jobs = !object.contains("latch") && !spec.is_for_one_job;
   spec.forgets_failures = object.value("workload", "").starts_with("pod/");
@@ -202,9 +193,8 @@ std::string status_json(const Spec& spec, const Decision& decision) {
   // An open Gate has a message only to warn that a Job whose result it remembers was replaced.
   if (decision.verdict.phase == Phase::open)
     status["message"] = decision.warning.reason == job_replaced ? json(decision.warning.message) : json();
-  if (decision.findings.empty()) return status.dump();  // the verdict was already final
-  // A chain such as "b > c" says that this Gate waits for the Gate b, and b for c. Other Gates detect cycles by these
-  // chains. Without chains the value stays null, which removes the field.
+  if (decision.findings.empty()) return status.dump();
+  // Other Gates detect cycles by these chains. Without chains the value stays null, which removes the field.
   json waits_for;
   std::size_t bytes = 0;
   for (std::size_t i = 0; i < decision.findings.size(); ++i) {

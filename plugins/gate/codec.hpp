@@ -5,7 +5,6 @@
 
 #include <optional>
 
-/// Converts the spec, state and status of a Gate from and to JSON.
 namespace konductor::gate {
 
 /// Never fails. Spec::error reports an invalid spec, and Condition::error an invalid condition.

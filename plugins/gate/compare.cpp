@@ -15,13 +15,12 @@
 namespace konductor::gate {
 namespace {
 
-std::string_view take_digits(std::string_view& text) {  // removes them from the start of `text`
+std::string_view take_digits(std::string_view& text) {
   const std::string_view digits = text.substr(0, text.find_first_not_of("0123456789"));
   text.remove_prefix(digits.size());
   return digits;
 }
 
-/// Removes `c` from the start of `text`. Returns whether it was there.
 bool take(char c, std::string_view& text) {
   const bool is_there = text.starts_with(c);
   if (is_there) text.remove_prefix(1);

@@ -18,15 +18,6 @@
 // 3. conclude() derives the verdict of the whole Gate from the findings: Waiting, Open or Failed.
 // 4. check_remembered_jobs() warns if a remembered result may be from a previous run.
 //
-// A Finding (types.hpp) has one of four outcomes: `met`, `unmet` for now, `never` if the condition has failed for good,
-// and `unknown` if its objects are not observed yet. Its `uid` is set only for the final result of a Job, its `since`
-// is the object's own time of the result, if any, and its `error` is set if the user must act.
-//
-// `spec.needed` is how many conditions must be met. With `spec.latch`, an open Gate stays open. `State::changed` is
-// when the timeout last started again, or 0. `State::uids` has the UIDs that a condition remembers: for a selector, the
-// Jobs that have met the condition, and for a deletion, the object that must go. The state's maps use Condition::text
-// as key.
-//
 // Example: a Gate waits for job/a and job/b. The first decision only asks the host to observe both Jobs. When job/a
 // completes, the Gate remembers that result. So the Gate opens when job/b completes, even if job/a was deleted before.
 namespace konductor::gate {
@@ -119,7 +110,7 @@ std::int64_t earlier(std::int64_t lhs, std::int64_t rhs) {
   return std::min(lhs, rhs);
 }
 
-/// Returns whether the Gate is open, waits or has failed. `before` is the stored verdict.
+/// `before` is the stored verdict.
 Verdict gate_verdict(const Spec& spec, const Verdict& before, const std::vector<Finding>& findings, bool timed_out) {
   const auto count = [&](auto field, auto value) {
     return static_cast<std::size_t>(std::ranges::count(findings, value, field));
@@ -128,7 +119,6 @@ Verdict gate_verdict(const Spec& spec, const Verdict& before, const std::vector<
   const std::size_t unknown = count(&Finding::outcome, Outcome::unknown);
   const std::size_t possible = findings.size() - count(&Finding::outcome, Outcome::never);
   const std::string progress = std::to_string(met) + " of " + std::to_string(findings.size()) + " conditions ";
-  // The message is that of the most important finding: a failure, else an error, else an unmet condition.
   Verdict waits{Phase::waiting, waiting_reason, std::ranges::min_element(findings, {}, display_rank)->why};
   if (met >= spec.needed) return {Phase::open, conditions_met_reason, progress + "are met"};
   if (met + unknown >= spec.needed) return before.phase == Phase::open ? before : waits;  // too early to tell
@@ -162,7 +152,6 @@ void count_in_time(std::size_t index, std::int64_t deadline, bool timed_out, Sta
   }
 }
 
-/// Joins the warnings of the conditions that are met only by a heuristic (Finding::is_guess).
 std::string guesses_in(const std::vector<Finding>& findings) {
   std::string all;
   for (const Finding& finding : findings) {
@@ -173,7 +162,6 @@ std::string guesses_in(const std::vector<Finding>& findings) {
   return plugin::one_line(std::move(all), /*max_bytes=*/1000);
 }
 
-/// Derives the Gate's verdict from the findings, and stores the verdict unless the Gate waits or may recover.
 void conclude(const Spec& spec, bool timed_out, Decision& decision) {
   State& state = decision.state;
   decision.verdict = gate_verdict(spec, state.verdict, decision.findings, timed_out);
@@ -208,7 +196,7 @@ void check_remembered_jobs(const Spec& spec, const plugin::Input& input, Decisio
   }
 }
 
-/// Cuts the finding's strings to byte limits for the status. An error gets more, because its message includes the fix.
+/// An error gets more bytes, because its message includes the fix.
 void shorten(Finding& finding) {
   const std::size_t max_why_bytes = finding.error.empty() ? 200 : 600;
   finding.why = plugin::one_line(std::move(finding.why), max_why_bytes);
@@ -245,7 +233,6 @@ Decision evaluate_conditions(const Spec& spec, const State& before, const plugin
     Finding finding = is_remembered ? known->second : evaluate_with_state(condition, id, input, spec.latch, state);
     if (is_current_job_unknown(spec, i, input, state))
       finding = {Outcome::unknown, condition.text + " is not known yet"};
-    // The two wait_for_ functions may turn the finding into `unmet`.
     decision.deadline = earlier(decision.deadline, wait_for_retry(condition, state, input.now(), finding));
     decision.deadline = earlier(decision.deadline, wait_for_newer_job(spec, condition, input, finding));
     shorten(finding);

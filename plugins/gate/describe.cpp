@@ -5,9 +5,7 @@
 #include <algorithm>
 
 // describe() evaluates nothing. It reads the spec and the stored status, in which `results` has one entry for each
-// condition, in the same order. It reports each condition as a "dependency", which is the form in which any kind tells
-// the host what a primitive waits for. A "selection" is a condition that chooses its objects by a label selector, or as
-// the newest Job of a CronJob.
+// condition, in the same order.
 namespace konductor::gate {
 namespace {
 
@@ -36,7 +34,7 @@ void report_dependency(const Condition& condition, const JsonObject& result, con
   konductor_dependency dependency{};
   dependency.progress = progress_of(result);
   dependency.group = str(condition.group);
-  // An invalid condition reports no type. `plural` is set only for Jobs and Konductor's kinds.
+  // An invalid condition reports no type.
   if (condition.error.empty()) dependency.type = str(condition.plural.empty() ? condition.kind : condition.plural);
   dependency.namespace_name = str(condition.ns);
   dependency.object_name = str(name);
@@ -44,7 +42,6 @@ void report_dependency(const Condition& condition, const JsonObject& result, con
   dependency.owner = str(owner);
   dependency.title = str(condition.text);
   dependency.message = str(without_subject(message, condition, name));
-  // `needs_no_run` says that a workload can meet the condition without running, for example by existing.
   const auto target = condition.check.target;
   const bool needs_no_run =
       target == Check::Target::existence || target == Check::Target::deletion || target == Check::Target::field;

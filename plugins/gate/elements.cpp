@@ -41,7 +41,6 @@ bool matches_several(std::string_view step) {
 // Example: the prefixes of {.items[*].ports[*].name} are {.items[*]}, {.items[*].ports} and {.items[*].ports[*]}.
 std::vector<PathPrefix> wildcard_prefixes(std::string_view path) {
   std::vector<PathPrefix> prefixes;
-  // The loop begins after the opening brace.
   for (std::size_t at = 1; at < path.size(); ++at) {
     if (path[at] == '\\') {
       ++at;
@@ -65,7 +64,6 @@ bool has_incomplete_element(const std::string& path, const Object& object) {
   const auto is_empty = [](const nlohmann::json& list) { return list.empty(); };
   std::size_t previous_count = 0;  // each step must match at least as many values as the step before it
   for (const PathPrefix& prefix : wildcard_prefixes(path)) {
-    // list() returns all values that the JSONPath matches.
     const nlohmann::json& found = object.list(prefix.path);
     if (found.size() < previous_count) return true;
     if (prefix.is_list && std::any_of(found.begin(), found.end(), is_empty)) return true;

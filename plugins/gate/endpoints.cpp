@@ -6,10 +6,8 @@
 
 #include <algorithm>
 
-// A plugin does no I/O. To see objects, it gives the host a request with an id, a `konductor_need`. Later decisions get
-// the objects as entries with that id. So a wait for a Service takes three decisions: the first requests the
-// condition's objects, the second finds that they are Services and requests their EndpointSlices, and the third
-// evaluates them. The message of each Finding here is the part that follows the name of the Service.
+// A wait for a Service takes three decisions: the first requests the condition's objects, the second finds that they
+// are Services and requests their EndpointSlices, and the third evaluates them.
 namespace konductor::gate {
 namespace {
 
@@ -40,7 +38,6 @@ bool is_ready_endpoint(const nlohmann::json& conditions) {
 bool Endpoints::are_needed(const Condition& wanted, const std::string& id, const plugin::Input& input) {
   if (!wanted.check.may_mean_ready()) return false;
   return std::ranges::any_of(observed_entries(id, input), [&](const konductor_observed* seen) {
-    // An empty group is the core API group.
     return seen->type_group.size == 0 && plugin::view(seen->type_kind) == "Service" &&
            !is_external_name(Object(*seen, wanted, /*shows_values=*/false));
   });
@@ -67,7 +64,6 @@ void Endpoints::request_observation(const Condition& wanted, const std::string& 
 Endpoints::Endpoints(const Condition& wanted, const std::string& id, const plugin::Input& input) {
   if (!wanted.check.may_mean_ready()) return;
   for (const konductor_observed* seen : observed_entries(endpoints_id(id), input)) {
-    // The host cannot show the slices: they are not listed yet, or a permission is missing, for example.
     if (auto finding = find_observation_problem(*seen)) {
       if (finding->outcome == Outcome::unknown) finding->why = ": its endpoints are not known yet";
       if_not_ready_ = std::move(*finding);

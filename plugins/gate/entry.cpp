@@ -10,11 +10,6 @@
 
 #include <algorithm>
 
-// The plugin's entry point. It declares the kind's CRDs, its kondctl commands, and the functions that the host calls.
-//
-// A Gate has no claims. It asks the host to observe other objects, and opens when enough of its conditions on them are
-// met. The host calls decide_gate() for each decision. decide(), in decide.cpp, returns a Finding for each condition,
-// and a verdict for the whole Gate. The publish_ functions turn that result into the status, its conditions and Events.
 // The host drops repeated Events, so each decision may emit the same Event again.
 namespace konductor::gate {
 namespace {
@@ -62,8 +57,6 @@ constexpr konductor_command commands[] = {
 };
 constexpr auto command_list = pointers(commands);
 constexpr konductor_wait opens = wait_for("Open", "Failed");
-// A Job with the annotation `after` gets a Gate of its own. Each item of the annotation becomes a
-// spec.conditions[].for, and spec.workload names the Job.
 constexpr konductor_for_job after_others = for_job("after", "conditions", "for", "workload");
 // The operator's role allows it to read these types. A Gate can name other types too, if the operator may read them.
 constexpr konductor_observes types[] = {
@@ -90,8 +83,7 @@ constexpr konductor_rule rules[] = {
     rule(KONDUCTOR_OF_PRIMITIVE, "!has(self.spec.count) || (has(self.spec.selector) && self.spec.selector != '')",
          "count says how many objects of a selection are enough: add spec.selector (kondctl: -l)")};
 
-/// Sets Missing if an awaited object does not exist, and Outdated if the remembered result of a Job may be from a
-/// previous run. `konductor jobs` shows these conditions as Warnings on the Jobs that wait.
+/// `konductor jobs` shows the conditions Missing and Outdated as Warnings on the Jobs that wait.
 void publish_warnings(const Decision& decision, const Sink& sink) {
   const auto absent = std::ranges::find_if(decision.findings, &Finding::is_absent);
   if (decision.verdict.phase == Phase::waiting && absent != decision.findings.end()) {
@@ -106,7 +98,6 @@ void publish_warnings(const Decision& decision, const Sink& sink) {
   sink.event(KONDUCTOR_EVENT_WARNING, reason, message);
 }
 
-/// Warns about objects that count as ready only by a heuristic, for example because they have no condition Ready.
 void publish_guesses(const Decision& decision, const Sink& sink) {
   const std::string& guesses = decision.state.guesses;
   if (guesses.empty()) return sink.condition("Guessed", KONDUCTOR_FALSE, no_guess_reason, "the Gate knows of no guess");
@@ -118,7 +109,6 @@ void publish_status(const Spec& spec, const Decision& decision, const Sink& sink
   const auto& [phase, reason, message] = decision.verdict;
   const bool open = phase == Phase::open;
   const bool failed = phase == Phase::failed;
-  // A finding has an `error`, which is a CamelCase reason, if the wait cannot end until the user acts.
   const auto blocked =
       std::ranges::find_if(decision.findings, [](const Finding& finding) { return !finding.error.empty(); });
   sink.status(status_json(spec, decision));
@@ -155,7 +145,6 @@ Answer decide_gate(const Input& input, const Sink& sink) {
   if (!error.empty()) sink.condition("Ready", KONDUCTOR_FALSE, invalid_spec_reason, error);
   if (!error.empty() || !state) return Answer::not_understood;
   const Decision decision = decide(spec, *state, input);
-  // `is_wrong_value` means that the plugin of an awaited primitive rejects the value in the condition.
   const auto refused = std::ranges::find_if(decision.findings, &Finding::is_wrong_value);
   if (is_on_command_line && refused != decision.findings.end()) {
     sink.condition("Ready", KONDUCTOR_FALSE, invalid_spec_reason, refused->why);

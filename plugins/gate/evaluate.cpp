@@ -14,16 +14,10 @@
 
 // A condition applies either to one named object, or to a selection of objects by their labels. evaluate(), at the end
 // of this file, chooses between evaluate_named() and evaluate_selection(). Both use ObjectEvaluator for each object.
-// A "row" (TypeRow) holds the rules of a well-known custom type. A "run" is an object of such a type that runs to
-// completion, as a Workflow does.
 //
 // The host passes one entry (konductor_observed) for each object. Its state is PRESENT, or DELETED for the last state
 // of an object that is gone or no longer selected. DELETED entries come first. An ABSENT entry says that no object
 // exists.
-//
-// A Condition, here `wanted`, has one main Check, and failOn checks that each mean a failure. The result is a Finding
-// (types.hpp). Its `why` is the message, its `since` is the object's own time of the result, and its `error` is set if
-// the user must act. Only the final result of a Job has a `uid`.
 namespace konductor::gate {
 namespace {
 
@@ -44,7 +38,6 @@ class ObjectEvaluator {
   /// Only a Gate on a command line, which has no name, may quote values: its user has permission to read them.
   [[nodiscard]] Object read(const konductor_observed& seen) const { return {seen, wanted_, input_.name().empty()}; }
 
-  /// Returns false for a Job or run that is older than the condition allows, or was being deleted when the wait began.
   [[nodiscard]] bool is_current(const Object& object) const { return !is_from_previous_run(wanted_, object, input_); }
 
   /// Returns the start of a message about a Job from a previous run, or an empty string if that Job is gone.
@@ -53,14 +46,12 @@ class ObjectEvaluator {
     return name_of(job.seen()) + (job.is_deleting() ? " was already being deleted, so " : " is too old, so ");
   }
 
-  /// Names the objects that the condition selects, for the message that there are none.
   [[nodiscard]] std::string wanted_objects() const {
-    // `within` is the duration in a condition such as job/load@2h, or 0.
     if (wanted_.within != 0) return wanted_.kind + " " + wanted_run(wanted_, input_);
     return wanted_.kind + " " + wanted_.full_name() + wanted_.selector;
   }
 
-  /// Evaluates the condition and its failOn checks. The message of the result begins with the name of the object.
+  /// The message of the result begins with the name of the object.
   [[nodiscard]] Finding operator()(const Object& object) const {
     if (object.row() != nullptr && wanted_.reads_status()) {
       // The first observation lacks the fields of the row, because the type was not known when they were requested.
@@ -69,7 +60,6 @@ class ObjectEvaluator {
         return {Outcome::unmet, name_of(object.seen()) + old->why};
     }
     Finding finding = evaluate_check(wanted_.check, object);
-    // If the check needs an answer from the object's own plugin, and there is none, this changes the finding to say so.
     note_missing_availability(wanted_.check, object, /*is_stored=*/!input_.name().empty(), finding);
     if (finding.outcome == Outcome::unmet && finding.error.empty()) fail_if_finished(object, finding);
     if (auto failure = find_failure(object)) finding = std::move(*failure);
@@ -83,9 +73,8 @@ class ObjectEvaluator {
   }
 
  private:
-  /// Chooses the rules for the check and the object's type. The message of the result lacks the name of the object.
+  /// The message of the result lacks the name of the object.
   [[nodiscard]] Finding evaluate_check(const Check& check, const Object& object) const {
-    // If the object is a primitive, its own plugin may say whether the wait is over.
     if (auto finding = evaluate_by_plugin(check, object)) return std::move(*finding);
     const bool is_job = object.is("batch", "Job");
     if (means_readiness(check, object)) {
@@ -100,7 +89,7 @@ class ObjectEvaluator {
     if (awaits_recovery) return evaluate_by_row(*object.row(), object, /*may_fail=*/false);
     if (is_job && check.may_mean_job_end()) return evaluate_job(check.type, object);
     switch (check.target) {
-      case Check::Target::state:  // a state of a Job or of one of Konductor's kinds
+      case Check::Target::state:
         return is_job ? evaluate_job(check.value, object) : evaluate_primitive(wanted_, object, input_);
       case Check::Target::condition: return evaluate_status_condition(check, object);
       case Check::Target::phase: return evaluate_phase(check, object);
@@ -111,11 +100,10 @@ class ObjectEvaluator {
       case Check::Target::deletion:
         if (equals_ignore_case(object.text("status.phase"), "Deleted")) return {Outcome::met, ": its phase is Deleted"};
         return object.is_deleting() ? being_deleted() : Finding{Outcome::unmet, " still exists"};
-      default: return {Outcome::met, " exists"};  // the target is existence
+      default: return {Outcome::met, " exists"};
     }
   }
 
-  /// Returns the finding of the first failOn check that matches or is invalid.
   [[nodiscard]] std::optional<Finding> find_failure(const Object& object) const {
     if (object.is_deleting()) return std::nullopt;  // the object may be from a previous run
     for (const Check& check : wanted_.fail_on) {
@@ -126,7 +114,6 @@ class ObjectEvaluator {
     return std::nullopt;
   }
 
-  /// Adds advice to a failure if ordinary rollouts of the object's type pass through that state.
   [[nodiscard]] Finding with_advice(Finding finding, const Object& object) const {
     if (finding.outcome != Outcome::never || object.row() == nullptr || object.row()->recovered.empty()) return finding;
     const std::string type = wanted_.kind + prefixed(".", wanted_.group);
@@ -179,18 +166,16 @@ Finding evaluate_absence(const Condition& wanted, const ObservedEntries& entries
   if (wanted.check.target == Check::Target::deletion) return {met_if(message.empty()), why};
   if (equals_ignore_case(wanted.check.type, "Deleted") || equals_ignore_case(wanted.check.value, "delete"))
     why += "; to wait until it is gone, write =Deleted";
-  // `missing` is the spec's choice of what an absent object means: Wait, Fail or Pass.
   if (wanted.missing == "Pass") return {Outcome::met, why + ", which is enough"};
   return {.outcome = wanted.missing == "Fail" ? Outcome::never : Outcome::unmet, .why = why, .is_absent = true};
 }
 
-/// Returns whether the check reads the status of a finished run, or awaits the terminal state of a finished Pod.
 bool has_final_status(const Check& check, const Object& object) {
   if (!check.reads_status()) return false;
   return is_ended_run(object) || (object.is_finished_pod() && check.awaits_terminal_state());
 }
 
-/// Evaluates a condition that names one object. The host may also list deleted objects of that name.
+/// The host may also list deleted objects that have had the name in the condition.
 Finding evaluate_named(const Condition& wanted, const ObservedEntries& entries, const ObjectEvaluator& evaluator,
                        Uids& remembered) {
   std::string ignored_run;
@@ -208,7 +193,7 @@ Finding evaluate_named(const Condition& wanted, const ObservedEntries& entries, 
       continue;
     }
     Finding finding = evaluator(object);
-    // The end of a Job, a run or a Pod counts, even if it was deleted at once. Only a Job's final result has a `uid`.
+    // The end of a Job, a run or a Pod counts, even if it was deleted at once.
     const bool is_final = !finding.uid.empty() || has_final_status(wanted.check, object);
     if (seen->state == KONDUCTOR_PRESENT || is_final) return finding;
   }
@@ -226,7 +211,6 @@ bool counts_in_selection(const Check& check, const Object& object) {
   return !check.reads_status() || check.awaits_terminal_state() || is_negative_field;
 }
 
-/// The findings of the objects of a selection.
 struct Tally {
   std::vector<Finding> met;
   std::vector<Finding> others;
@@ -235,7 +219,6 @@ struct Tally {
   bool may_grow = false;     // a controller may add objects
 };
 
-/// Evaluates each object of a selection, and adds the Jobs that have met the condition to `remembered`.
 Tally tally_of(const Condition& wanted, const ObservedEntries& entries, const ObjectEvaluator& evaluator,
                Uids& remembered) {
   Tally tally;
@@ -273,7 +256,6 @@ Tally tally_of(const Condition& wanted, const ObservedEntries& entries, const Ob
   return tally;
 }
 
-/// Combines the findings of the selected objects. All must meet the condition, unless the condition has a count.
 Finding evaluate_selection(const Condition& wanted, const ObservedEntries& entries, Tally tally) {
   const std::string what = wanted.kind + " " + wanted.selector;
   const std::size_t met = tally.met.size() + tally.deleted;
@@ -281,7 +263,7 @@ Finding evaluate_selection(const Condition& wanted, const ObservedEntries& entri
   if (all == 0 && tally.left_out == 0) return evaluate_absence(wanted, entries, what);
   if (all == 0) return {Outcome::unmet, "each " + what + " has finished or is terminating"};
 
-  const std::size_t needed = wanted.count == 0 ? all : wanted.count;  // 0: the spec has no count
+  const std::size_t needed = wanted.count == 0 ? all : wanted.count;
   const std::string progress =
       what + ": " + std::to_string(met) + " of " + std::to_string(needed) + " meet the condition";
   if (met >= needed) {
@@ -289,7 +271,6 @@ Finding evaluate_selection(const Condition& wanted, const ObservedEntries& entri
     std::ranges::sort(tally.met, {}, &Finding::since);
     if (needed <= tally.deleted) return {Outcome::met, what + " met the condition before it was deleted"};
     Finding last = tally.met[needed - tally.deleted - 1];
-    // If one of the objects counts as ready only by a heuristic, the result carries that warning.
     const auto guess = std::ranges::find_if(tally.met, &Finding::is_guess);
     if (guess != tally.met.end()) {
       last.why = guess->why;
@@ -300,7 +281,6 @@ Finding evaluate_selection(const Condition& wanted, const ObservedEntries& entri
     return last;
   }
   if (tally.others.empty()) return {Outcome::unmet, progress};
-  // Report the most important finding: a failure, else an error, else an unmet condition.
   Finding finding = std::move(*std::ranges::min_element(tally.others, {}, display_rank));
   if (wanted.count == 0) return finding;
   const auto failed = static_cast<std::size_t>(std::ranges::count(tally.others, Outcome::never, &Finding::outcome));
@@ -318,7 +298,6 @@ Finding evaluate(const Condition& wanted, const std::string& id, const plugin::I
   const ObservedEntries entries = observed_entries(id, input);
   if (entries.empty()) return {Outcome::unknown, wanted.text + " is not known yet"};
   for (const konductor_observed* entry : entries) {
-    // An entry may say that the host cannot show the objects, for example because a permission is missing.
     auto finding = find_observation_problem(*entry);
     if (!finding) continue;
     finding->why = wanted.text + finding->why;

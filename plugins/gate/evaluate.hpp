@@ -6,9 +6,9 @@
 
 namespace konductor::gate {
 
-/// Evaluates a condition on the objects that the host has observed for the request `id`. The outcome is `unknown`
-/// before that, `unmet` while the condition may still be met, and `never` once it cannot. `remembered` has UIDs from
-/// the previous evaluation, and this call may add to it: Jobs that met the condition, or the object that must go.
+/// Evaluates a condition on the objects that the host has observed for the request `id`. The outcome is `unknown` until
+/// the host has observed them. `remembered` has UIDs from the previous evaluation, and this call may add to it: Jobs
+/// that met the condition, or the object that must go.
 Finding evaluate(const Condition& wanted, const std::string& id, const plugin::Input& input, Uids& remembered);
 
 }  // namespace konductor::gate

@@ -8,10 +8,8 @@
 namespace konductor::gate {
 namespace {
 
-/// Returns whether the condition names a type of the core API group by one of the space-separated `names`.
 bool is_of_core_type(const Condition& condition, std::string_view names) {
-  // The user may have written the type as "secret", "secret.v1" or "secret.v1.". take_until() removes the part before
-  // the first dot from `suffix`, and returns that part.
+  // The user may have written the type as "secret", "secret.v1" or "secret.v1.".
   std::string_view suffix = condition.kind;
   const bool is_named = is_one_of(names, plugin::take_until('.', suffix));
   return is_named && condition.group.empty() && (suffix.empty() || is_one_of("v1 v1.", suffix));
@@ -53,11 +51,10 @@ void join_dotted_keys(Condition& condition) {
 void refuse_secret_values(Condition& condition) {
   if (!is_of_a_secret(condition)) return;
   std::string path;  // for the new `text`, which must not quote a compared value
-  // Applies to the main check and to each failOn check. Only a check of a field has a JSONPath and a value to compare.
   const auto refuse = [&](const Check& check) {
     if (check.target != Check::Target::field) return;
     const std::string plain = check.plain_path() + ".";
-    // `plain` is the path without braces, brackets and quotes. These fields have no secret values.
+    // These fields have no secret values.
     if (plain.starts_with(".metadata.") || plain == ".type." || plain == ".immutable.") return;
     const bool tests_existence = check.op == "Exists" || check.op == "DoesNotExist";
     const bool tests_not_empty = check.op == "!=" && check.value.empty();
@@ -67,7 +64,6 @@ void refuse_secret_values(Condition& condition) {
     } else if (plain.starts_with(".stringData.")) {
       condition.error = "the API server stores stringData as data: write {.data.KEY}";
     }
-    // The text names the last path that is compared, or else the first path.
     if (compares || path.empty()) path = check.path;
   };
   refuse(condition.check);

@@ -8,13 +8,8 @@
 
 // A Gate has two ways to evaluate a primitive:
 // - evaluate_primitive() reads the status of the four kinds that this plugin knows by name.
-// - evaluate_by_plugin() works for any kind. If the check has `asks_plugin`, the host asks the primitive's own plugin
-//   whether a wait is over, and passes the answer as `availability`. NOT_ASKED means that the host has no plugin for
-//   the type, NOT_STATED that the plugin does not answer this question, and NO_ANSWER that the plugin has failed.
-//
-// Each function returns a Finding (types.hpp): {outcome, why, since, error}. The outcome `unmet` may still change, and
-// `never` is a failure. `why` is the part of the message that follows the object's name. `error` is a reason that is
-// set if the user must act.
+// - evaluate_by_plugin() works for any kind. It uses the `availability` that the host has got from the primitive's own
+//   plugin.
 namespace konductor::gate {
 namespace {
 
@@ -87,7 +82,7 @@ Finding evaluate_barrier_or_gate(const Condition& wanted, const Object& object, 
   const StatusCondition failed = object.condition("Failed");
   if (phase == "Open") return {Outcome::met, " is open", open.since};
   // A cycle of Gates is not a final failure, because it ends when a user edits one of the Gates. So a Gate that has
-  // failed by a cycle only counts as closed here. add_wait_chains() sets `never` while this Gate is part of the cycle.
+  // failed by a cycle only counts as closed here.
   if (phase == "Failed" && failed.reason != cycle_reason)
     return {Outcome::never, " has failed" + prefixed(": ", failed.message)};
   Finding finding{Outcome::unmet, " is not open" + prefixed(": ", open.message)};
@@ -102,8 +97,7 @@ Finding evaluate_barrier_or_gate(const Condition& wanted, const Object& object, 
   return finding;
 }
 
-/// Returns whether the object is a primitive whose plugin the host has not loaded. Outside of Konductor's API group, a
-/// primitive is recognized by status.ledger, in which the operator records grants.
+/// Outside of Konductor's API group, a primitive is recognized by its ledger.
 bool lacks_plugin(const Object& object) {
   return object.seen().availability == KONDUCTOR_NOT_ASKED && object.number("status.observedGeneration") &&
          (object.group() == own_group || object.number(ledger_path));

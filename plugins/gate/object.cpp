@@ -140,7 +140,6 @@ std::string Object::listed_conditions() const {
   std::vector<std::string> types = texts(condition_types_path);
   if (types.empty())
     for (StatusCondition& candidate : conditions()) types.push_back(std::move(candidate.type));
-  // A Gateway API object has further conditions for each of its parents or listeners, which are its "parts".
   for (const StatusPart& part : parts_of(*this))
     for (const StatusCondition& candidate : part.conditions)
       if (std::ranges::find(types, candidate.type) == types.end()) types.push_back(candidate.type);

@@ -14,13 +14,7 @@
 #include <algorithm>
 #include <initializer_list>
 
-// A Condition (types.hpp) names objects, and has one main Check and any number of failOn checks. This file collects the
-// fields that the evaluation of these checks reads, because the host passes no others. It uses these lists and paths:
-// - `readiness_fields` are the replica counts and other fields of Kubernetes' workload types.
-// - `state_fields` are the fields in which custom resources usually have their state, such as status.phase.
-// - `part_fields` have the conditions that a Gateway API object has for each parent or listener.
-// - `controller_kind_path` is the kind of the object's controller, which tells whether the object may be replaced.
-// - A "row" (TypeRow) holds the readiness rules of a well-known custom type, and names the fields that they read.
+// This file collects the fields that the evaluation of a condition reads, because the host passes no others.
 namespace konductor::gate {
 namespace {
 
@@ -62,7 +56,7 @@ void add_fields(const Check& check, const Condition& condition, const TypeRow* r
   if (condition.count > 0) fields.add({controller_kind_path});
   if (!check.reads_status() || (is_job && check.target == Check::Target::state)) return;
 
-  // The check reads the status. These fields also tell whether that status is stale.
+  // These fields also tell whether the status is stale.
   fields.add({"metadata.generation", "metadata.deletionTimestamp", "status.observedGeneration", "status.phase"});
   // A Job has returned above, so this is the state of a Semaphore, Lease, Barrier or Gate.
   if (check.target == Check::Target::state)
@@ -75,7 +69,6 @@ void add_fields(const Check& check, const Condition& condition, const TypeRow* r
     for (const std::string_view field : part_fields) fields.add({field});
   if (row != nullptr) return;
 
-  // The type has no row, or is not known yet, so the general rules of readiness apply.
   if (check.target == Check::Target::phase || check.may_mean_ready())
     for (const std::string_view field : state_fields) fields.add({field});
   if (!check.may_mean_ready()) return;
@@ -84,7 +77,6 @@ void add_fields(const Check& check, const Condition& condition, const TypeRow* r
   for (const std::string_view field : readiness_fields) fields.add({field});
 }
 
-/// Returns the rules for the type of the observed objects. Returns null if the type is not known yet, or has no row.
 const TypeRow* row_in(const std::vector<const konductor_observed*>& entries) {
   if (entries.empty()) return nullptr;
   return row_of(plugin::view(entries.front()->type_group), plugin::view(entries.front()->type_kind));
@@ -130,8 +122,7 @@ void request_observation(const Condition& condition, const std::string& id, cons
     need.object_name = str(condition.name);
   }
   need.label_selector = str(condition.selector);
-  // If the object is a primitive, the host asks its plugin whether the wait is over. The ledger in the status
-  // identifies a primitive whose plugin is missing.
+  // The ledger in the status identifies a primitive whose plugin is missing.
   if (condition.check.asks_plugin) {
     fields.add({ledger_path});
     need.asks_availability = 1;
@@ -141,7 +132,6 @@ void request_observation(const Condition& condition, const std::string& id, cons
   need.fields = views.data();
   need.field_count = views.size();
   sink.need(need);
-  // A Service is ready only with a ready endpoint, so its EndpointSlices get a second need.
   if (Endpoints::are_needed(condition, id, input)) Endpoints::request_observation(condition, id, sink);
 }
 

@@ -13,13 +13,9 @@
 #include <limits>
 #include <optional>
 
-// evaluate_readiness(), at the end of this file, chooses the rules for an object. A well-known custom type has a "row"
-// (TypeRow) with rules of its own. Most other types pass evaluate_generic_rules() first. Then Kubernetes' workloads
-// have a function each, and any other object is judged by its condition Ready, or else by evaluate_without_ready().
-//
-// The result is a Finding (types.hpp). Its outcome `unmet` may still change, and `never` is a failure. Its message is
-// the part that follows the object's name. if_shown() drops its text if a message may not quote the object's values,
-// and because() quotes the reason of a status condition. A status is "stale" if it is from a previous generation.
+// evaluate_readiness(), at the end of this file, chooses the rules for an object. A well-known custom type has its
+// TypeRow, and most other types pass evaluate_generic_rules() first. Then Kubernetes' workloads have a function each,
+// and any other object is judged by its condition Ready, or else by evaluate_without_ready().
 namespace konductor::gate {
 namespace {
 
@@ -41,7 +37,6 @@ struct Stage {
   std::string_view adjective;  // for the message "not all Pods are ADJECTIVE"
 };
 
-/// Returns an `unmet` finding for the first stage whose count is too low, or nothing if all stages are finished.
 std::optional<Finding> first_unfinished(const Object& workload, std::initializer_list<Stage> stages) {
   for (const auto& [field, wanted, adjective] : stages) {
     const std::int64_t reached = workload.number(field).value_or(0);
@@ -75,7 +70,6 @@ Finding evaluate_deployment(const Object& deployment) {
                                                         {"status.availableReplicas", all, "available"}});
   Finding finding = unfinished.value_or(rolled_out(deployment));
   if (finding.outcome != Outcome::met) {
-    // Name the causes that stop a rollout until a user acts.
     const StatusCondition failure = deployment.condition("ReplicaFailure");
     if (progressing.reason == "DeploymentPaused") finding.why += ", and it is paused";
     if (failure.is_true()) finding.why += deployment.because(failure);
@@ -159,7 +153,6 @@ bool denies_readiness(std::string_view state) {
   return is_one_of(states, letters) || std::ranges::any_of(affixes, has);
 }
 
-/// Returns why an object without the condition Ready does not look ready.
 std::optional<Finding> find_readiness_problem(const Object& object) {
   for (const char* type : {"NotReady", "Failed", "Error"})
     if (const StatusCondition condition = object.condition(type); condition.is_true())
@@ -170,8 +163,7 @@ std::optional<Finding> find_readiness_problem(const Object& object) {
     if (condition.is_stale) return stale_status(object);
     if (!condition.type.empty() && !condition.is_true())
       return Finding{Outcome::unmet, ": " + condition.type + " is " + condition.status + object.because(condition)};
-    // An empty type means that the object lacks the condition. A Gateway API object may then have the condition for
-    // each of its parents or listeners, which are its "parts".
+    // A Gateway API object that lacks the condition may have it for each of its parts.
     auto parts = condition.type.empty() ? evaluate_parts(check, object) : std::nullopt;
     if (parts && parts->outcome != Outcome::met) return parts;
   }
@@ -183,7 +175,6 @@ std::optional<Finding> find_readiness_problem(const Object& object) {
   return std::nullopt;
 }
 
-/// Returns a `met` finding if the status of a custom resource has a positive sign of readiness.
 std::optional<Finding> find_sign_of_readiness(const Object& object) {
   const std::string phase = observed_phase(object);
   for (const std::string_view type : ready_conditions) {
@@ -198,7 +189,6 @@ std::optional<Finding> find_sign_of_readiness(const Object& object) {
 
 /// Evaluates an object that has no condition Ready. kstatus calls all such objects ready; a Gate is stricter.
 Finding evaluate_without_ready(const Object& object) {
-  // `has_status` says that this object has a status, and `type_has_status` that its type has the status subresource.
   const bool has_status = object.seen().has_status != 0;
   if (object.seen().type_has_status != 0 && !has_status) return {Outcome::unmet, " has no status yet"};
   if (auto finding = find_readiness_problem(object)) return std::move(*finding);
@@ -218,7 +208,6 @@ Finding evaluate_without_ready(const Object& object) {
               ":{PATH}=VALUE or =Exists to the object's name"};
 }
 
-/// Applies the rules for all types. They come before the rules of a single type.
 std::optional<Finding> evaluate_generic_rules(const Object& object) {
   if (object.is_deleting()) return being_deleted();
   const auto generation = object.number("metadata.generation");
@@ -242,13 +231,12 @@ std::optional<Finding> evaluate_generic_rules(const Object& object) {
 
 bool means_readiness(const Check& check, const Object& object) {
   if (check.target == Check::Target::readiness) return true;
-  // `is_fail_on` marks a check that names a failure. For a type with a row, such a check is taken literally.
+  // For a type with a row, a failOn check is taken literally.
   if (object.runs_to_completion() && !check.is_fail_on) {
     // Argo Workflows sets the condition Completed after a failure too, so that does not mean success.
     const bool means_any_end = !check.type.empty() && equals_ignore_case(check.type, object.row()->any_end);
     return check.may_mean_ready() || (check.may_mean_success() && !means_any_end);
   }
-  // If an object of a well-known type has no condition Ready, a wait for Ready uses the rules of its row.
   const bool has_no_ready = object.row() != nullptr && !check.is_fail_on && object.condition("Ready").type.empty();
   return check.may_mean_ready() && (is_built_in(object) || has_no_ready);
 }

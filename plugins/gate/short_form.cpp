@@ -5,14 +5,6 @@
 
 #include <algorithm>
 
-// parse_condition(), at the end of this file, fills a Condition (types.hpp): the fields that name the objects, the
-// Check that they must pass, and the failOn checks. A Check has a `target`, which says what is tested: existence (the
-// default), deletion, readiness, a status condition, a phase, a field, or the `state` of a KnownType. With
-// `asks_plugin`, the plugin of the object's kind decides instead, if there is one. `Condition::text` identifies the
-// condition in the status and in the stored state.
-//
-// take_until() removes the part before a character from a string, and returns that part. one_of() finds a word in any
-// letter case, and returns it as the list spells it, or an empty view.
 namespace konductor::gate {
 namespace {
 
@@ -107,7 +99,7 @@ std::optional<std::string> read_check(std::string_view text, Check& check) {
   return std::nullopt;
 }
 
-/// Returns the state in the spelling of its type, or an empty text if the type does not have it.
+/// Returns the state in the spelling of its type, or an empty string if the type does not have it.
 std::string_view state_of(const KnownType& type, std::string_view wanted) {
   const bool takes_number = type.states.empty();
   if (wanted.empty()) return takes_number ? "1" : type.states.substr(0, type.states.find(' '));
@@ -138,7 +130,7 @@ void read_known(const KnownType& type, std::string_view text, Condition& conditi
   condition.text += prefixed("/", condition.full_name()) + "=" + std::string(state.empty() ? wanted : state);
   // An error from read_check() was about the generic meaning, which no longer applies.
   condition.error.clear();
-  if (!state.empty()) return;  // otherwise the type lacks the wanted state
+  if (!state.empty()) return;
   if (type.states.empty()) {
     condition.error = "for a " + condition.kind + " write how many permits must be free";
   } else {
@@ -146,7 +138,7 @@ void read_known(const KnownType& type, std::string_view text, Condition& conditi
   }
 }
 
-/// If `text` is not a short form at all, returns why. `head` is the part before ":" or "=".
+/// `head` is the part before ":" or "=".
 std::optional<std::string> find_short_form_problem(std::string_view text, std::string_view head,
                                                    const Condition& condition) {
   if (text.substr(0, text.find(":{")).find(',') != npos) return several_conditions;
@@ -174,7 +166,6 @@ std::string take_within(Condition& condition) {
   return duration;
 }
 
-/// Adds the duration to the condition's text, which identifies the condition.
 void add_duration_to_text(const std::string& duration, std::string_view check, Condition& condition) {
   const bool has_state = condition.check.target == Check::Target::state;
   const char* const type = condition.of_cron_job ? "cronjob/" : "job/";
@@ -184,14 +175,13 @@ void add_duration_to_text(const std::string& duration, std::string_view check, C
     condition.error = "=Deleted takes no duration: leave out @" + duration;
 }
 
-/// Returns the position of the first "+failOn" in any letter case, or the size of `text`.
 std::size_t start_of_failure(std::string_view text) {
   std::size_t at = 0;
   while (at < text.size() && !equals_ignore_case(text.substr(at, fail_on_mark.size()), fail_on_mark)) ++at;
   return at;
 }
 
-/// Reads each "+failOn" and its check. Returns an error message if the text is invalid.
+/// Returns an error message if the text is invalid.
 std::optional<std::string> read_failures(std::string_view text, Condition& condition) {
   while (!text.empty()) {
     text.remove_prefix(fail_on_mark.size());
@@ -231,7 +221,6 @@ Condition parse_condition(std::string_view text, std::string_view selector) {
   text = trimmed(text.substr(0, text.size() - failures.size()));
   condition.text = text;
 
-  // Read the head, which names the objects: KIND/NAMESPACE/NAME@DURATION.
   const std::string_view head = text.substr(0, text.find_first_of(":="));
   std::string_view name = head;
   condition.kind = take_until('/', name);
@@ -242,7 +231,6 @@ Condition parse_condition(std::string_view text, std::string_view selector) {
   if (condition.error.empty()) condition.error = find_short_form_problem(text, head, condition).value_or("");
   if (!condition.error.empty()) return condition;
 
-  // Read the check, and then the failOn checks.
   text.remove_prefix(head.size());
   condition.error = read_check(text, condition.check).value_or("");
   const auto* known = std::ranges::find_if(

@@ -13,13 +13,6 @@
 #include <algorithm>
 #include <optional>
 
-// A Check (check.hpp) is what the user waits for: the status condition `type` is `value`, the phase is `value`, or the
-// values at the JSONPath `path` compare with `value` by `op`. A check is "negative" if it waits for something to be
-// false, 0 or absent, or uses != or <. A status is "stale" if its observedGeneration is below the object's generation.
-//
-// The result is a Finding (types.hpp): {outcome, why, since, error}. `why` is the part of the message that follows the
-// object's name. An `error` means that the user must correct the condition. if_shown() drops its text if a message may
-// not quote the object's values.
 namespace konductor::gate {
 namespace {
 
@@ -65,13 +58,11 @@ bool is_ruled_out_by_deletion(const Check& check, const Object& object) {
   return object.is_deleting() && !check.awaits_terminal_state() && !check.is_negative();
 }
 
-/// Returns a finding if the status cannot be used, because it is stale or the object is being deleted.
 std::optional<Finding> find_status_problem(const Check& check, const Object& object) {
   if (!check.reads_status()) return std::nullopt;
   if (is_ruled_out_by_deletion(check, object)) return being_deleted();
   // Without the subresource each write of the status raises the generation, so the status always seems to be old.
   const bool has_subresource = object.seen().type_has_status != 0 || object.group() == own_group;
-  // A check on observedGeneration itself is exempt too.
   if (!has_subresource || check.path.find("observedGeneration") != std::string::npos) return std::nullopt;
   // A controller that does not keep an observedGeneration may write 0 for it.
   if (object.is_stale() && object.number("status.observedGeneration") != 0) return stale_status(object);
@@ -95,12 +86,11 @@ StatusCondition pick_condition(const std::vector<StatusCondition>& same_type, co
   return other == same_type.end() ? same_type.front() : *other;
 }
 
-/// Shows an empty value as "" in a message.
 std::string visible_value(const std::string& text) {
   return text.empty() ? "\"\"" : text;
 }
 
-/// Returns `met` if every value in `found` passes the comparison. `found` is not empty.
+/// `found` is not empty.
 Finding compare_all(const nlohmann::json& found, const Check& check, const Object& object) {
   if (std::ranges::any_of(found, [](const nlohmann::json& element) { return element.is_structured(); }))
     return {Outcome::unmet, "is a list or an object, not a single value", {}, invalid_condition};
@@ -116,15 +106,14 @@ Finding compare_all(const nlohmann::json& found, const Check& check, const Objec
   return {Outcome::met, comparison + " holds"};
 }
 
-/// Tests the values that the JSONPath matches. The message of the result lacks the path.
+/// The message of the result lacks the path.
 Finding evaluate_matches(const Check& check, const Object& object) {
   const nlohmann::json& found = object.list(check.path);
   const bool compares = check.op != "Exists" && check.op != "DoesNotExist";
   if (found.empty() && compares && is_omitted_zero(check, object))
     return compare_all(nlohmann::json::array({0}), check, object);
   if (found.empty()) return {met_if(check.op == "DoesNotExist"), "matches nothing"};
-  // A path such as {.items[*].ready} skips the elements that lack the field, but all elements must pass. A failOn
-  // check, which names a failure, does not need the field in all elements.
+  // All elements must have the field, except in a failOn check.
   if (check.op != "DoesNotExist" && !check.is_fail_on && has_incomplete_element(check.path, object))
     return {Outcome::unmet, "is missing in some elements"};
   return compares ? compare_all(found, check, object) : Finding{met_if(check.op == "Exists"), "exists"};
@@ -149,7 +138,7 @@ Finding evaluate_status_condition(const Check& check, const Object& object) {
   const StatusCondition found = pick_condition(same_type, check);
   // A finished Pod is exempt, because its deletion raises the generation, and no kubelet may be left to see that.
   if (object.is_stale() || (found.is_stale && !object.is_finished_pod())) return stale_status(object);
-  if (same_type.empty()) {  // a Gateway API object may have the condition for each parent or listener instead
+  if (same_type.empty()) {
     if (auto finding = evaluate_parts(check, object)) return std::move(*finding);
   }
   const bool met = equals_ignore_case(found.status, check.value);

@@ -8,10 +8,6 @@
 // with its own conditions into status.parents. A policy has such entries in status.ancestors, and a Gateway has an
 // entry for each listener in status.listeners. parts_of() turns the entries that still apply into parts, and the
 // evaluate functions test a condition on these parts.
-//
-// A condition is "current" if its own observedGeneration is up to date, and "stale" if that is below the object's
-// generation. A condition without an observedGeneration is neither. The `why` of a Finding follows the object's name in
-// a message, so it begins with ": ".
 namespace konductor::gate {
 namespace {
 
@@ -39,7 +35,6 @@ std::string part_name(const std::string& noun, const nlohmann::json& reference, 
   return (noun.starts_with('a') ? "an " : "a ") + noun;
 }
 
-/// Returns a condition whose fields are all empty if the part has no condition of this type.
 StatusCondition condition_in(const StatusPart& part, std::string_view type) {
   const auto found = std::ranges::find_if(
       part.conditions, [&](const StatusCondition& condition) { return equals_ignore_case(condition.type, type); });
@@ -127,7 +122,6 @@ std::optional<Finding> evaluate_parts(const Check& check, const Object& object) 
   const std::vector<StatusPart> parts = parts_of(object);
   const auto lacks_condition = [&](const StatusPart& part) { return condition_in(part, check.type).type.empty(); };
   if (std::ranges::all_of(parts, lacks_condition)) return std::nullopt;
-  // A failOn check says when the object has failed, so one matching part is enough.
   if (check.is_fail_on) return evaluate_any_part(check.type, check.value, object);
   std::string since;  // the latest lastTransitionTime of the parts; times in RFC 3339 and UTC sort as strings
   for (const StatusPart& part : parts) {

@@ -5,8 +5,7 @@
 
 #include <algorithm>
 
-// A Gate waits until other objects are ready. This table says what "ready" and "failed" mean for well-known custom
-// types, and well_known.cpp applies a row to an object. A rule in braces is a MatchRule: {type, subject, values}.
+// A rule in braces is a MatchRule: {type, subject, values}.
 //
 // Unless a row sets `failure_wins`, an object that matches `ready` has not failed. So a rule in `failed` may also match
 // a success: it then means that the run has finished without matching `ready`. The rows of Argo's Workflow, K8up and
@@ -21,7 +20,7 @@ constexpr MatchRule has_condition(std::string_view type, std::string_view status
 }
 
 /// Types that run to completion, and that `konductor jobs` can start. jobs/workloads/workload_types.yaml lists the same
-/// types, and a test compares both tables. The rules for Kubernetes' own Job are in known_kinds.cpp.
+/// types, and a test compares both tables.
 std::vector<TypeRow> run_rows() {
   using enum MatchRule::Type;
   return {{.group = "jobset.x-k8s.io",
@@ -68,7 +67,6 @@ std::vector<TypeRow> run_rows() {
            .failed = {has_condition("Failed")}}};
 }
 
-/// Types that run to completion, and that `konductor jobs` does not start.
 std::vector<TypeRow> other_run_rows() {
   using enum MatchRule::Type;
   // FinalizingPartiallyFailed and similar phases are not terminal: PartiallyFailed follows.

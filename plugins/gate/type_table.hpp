@@ -30,7 +30,7 @@ using CustomRule = std::optional<std::string> (*)(const Object&);
 struct TypeRow {
   std::string_view group;
   std::string_view kinds;                     // space-separated
-  bool is_run = false;                        // it runs to completion, and `ready` means success
+  bool is_run = false;                        // it is a "run": it runs to completion, and `ready` means success
   CustomRule find_unseen_change = nullptr;    // the status is of a previous spec, despite its observedGeneration
   CustomRule find_busy_reason = nullptr;      // the object is neither ready nor failed
   std::vector<MatchRule> busy = {};           // neither ready nor failed, if any of these matches

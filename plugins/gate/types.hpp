@@ -63,8 +63,8 @@ struct Spec {
   std::string error;                  // why the spec is invalid; empty if it is valid
 };
 
-/// `unknown`: the object is not observed yet, which does not change the Verdict of the Gate. `never`: the condition has
-/// failed for good.
+/// `unknown`: the object is not observed yet, which does not change the Verdict of the Gate. `unmet`: the condition may
+/// still be met. `never`: the condition has failed for good.
 enum class Outcome { unknown, unmet, met, never };
 
 /// The result of evaluating one condition. `why` is the message for people. Functions that evaluate a single object

@@ -8,13 +8,6 @@
 #include <string>
 #include <utility>
 
-// The operator passes only those fields of an object that the Gate has requested. The Gate learns an object's type from
-// the first observation, and then also requests fields_of() the type's row.
-//
-// A row has three lists of rules. Any matching `busy` rule keeps the object unmet. Otherwise the object is ready if all
-// `ready` rules match, and else it has failed if any `failed` rule matches. A "run" is an object that runs to
-// completion, so that ready means succeeded. The `why` of a Finding follows the object's name in a message. if_shown()
-// drops a quoted value if the readers of the message may lack permission to see it.
 namespace konductor::gate {
 namespace {
 
@@ -22,7 +15,6 @@ namespace {
 /// fields. That always works, because the host returns a JSONPath even if it matches nothing.
 constexpr std::string_view row_marker = "{.kind}";
 
-/// Returns `met` if the rule matches. `why` says what the object has.
 Finding evaluate_rule(const MatchRule& rule, const Object& object) {
   const std::string subject(rule.subject);
   const std::string values(rule.values);
@@ -75,7 +67,6 @@ std::optional<Finding> find_outdated_status(const TypeRow& row, const Object& ob
 Finding evaluate_by_row(const TypeRow& row, const Object& object, bool may_fail) {
   // A run is judged by its status even while it is being deleted.
   if (object.is_deleting() && !row.is_run) return being_deleted();
-  // A status that describes a previous spec says nothing about the current spec.
   if (object.is_stale()) return stale_status(object);
   if (auto old = find_outdated_status(row, object)) return std::move(*old);
   if (row.find_busy_reason != nullptr) {

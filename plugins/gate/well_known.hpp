@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-/// Evaluates objects of well-known custom types by their row of rules in type_table.hpp. `never` means failed for good.
+/// Evaluates objects of well-known custom types by their TypeRow.
 namespace konductor::gate {
 
 /// Returns the fields that the functions below read, beside conditions and generations.

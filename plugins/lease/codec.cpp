@@ -15,8 +15,7 @@ namespace {
 using plugin::JsonObject;
 using plugin::JsonWriter;
 
-// Each read_ function returns false if a field has an invalid value. An absent field is valid. JsonObject::raw() is
-// empty for an absent field, while string() and integer() also return nothing for a field of another type.
+// Each read_ function returns false if a field has an invalid value. An absent field is valid.
 
 bool read_policy(const JsonObject& object, Spec& spec) {
   if (object.raw("preemptionPolicy").empty()) return true;
@@ -43,8 +42,7 @@ bool read_namespace(const JsonObject& object, const char* name, std::string& ns)
   return !ns.empty() || object.raw(name).empty();
 }
 
-/// Reads a list that is stored as an object with the keys "0", "1" and so on, oldest first. A hand-over records that
-/// the holder `from` has given up the lease in favour of `to`.
+/// Reads a list that is stored as an object with the keys "0", "1" and so on, oldest first.
 bool read_hand_overs(const JsonObject& all, std::vector<HandOver>& hand_overs) {
   for (std::size_t i = 0; !all.raw(std::to_string(i)).empty(); ++i) {
     const auto entry = all.object(std::to_string(i));

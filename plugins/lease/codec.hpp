@@ -6,7 +6,6 @@
 #include <string>
 #include <string_view>
 
-/// Converts the spec, state and status of a Lease from and to JSON.
 namespace konductor::lease {
 
 std::optional<Spec> parse_spec(std::string_view json);  // nothing if the spec is invalid

@@ -10,11 +10,7 @@
 // 3. If a claim holds the lease, revocation_of() says whether the operator asks it to leave. Otherwise the first claim
 //    of the queue is granted.
 //
-// A holder hands over by naming a `successor` in its claim: another claim, or `anybody` for the next claim in line. The
-// state keeps a HandOver, because the holder's claim is soon gone. A HandOver "lets pass" the successor, or with
-// `anybody` the claims of other workloads, but only claims that were created no later than its `until`. ClaimIn::holder
-// is the name of the workload, which is the same in all of its claims. A `no_wait` claim does not queue: the host
-// denies it unless this decision grants it.
+// The state keeps a HandOver, because the claim of the holder that hands over is soon gone.
 namespace konductor::lease {
 namespace {
 
@@ -30,9 +26,8 @@ bool keeps_waiting(const ClaimIn& claim) {
   return !claim.request.holds && !claim.request.no_wait;
 }
 
-/// In a hand-over the holder lets a named claim, or all claims that wait now, pass before its own next claim. This
-/// records the holder's hand-over, and drops those whose passing claims are all gone. `giver` is the claim that holds
-/// the lease now, or null. `lets_pass(claim)` means that the hand-over favours `claim` over the giver's workload.
+/// Records the holder's hand-over, and drops those whose passing claims are all gone. `giver` is the claim that holds
+/// the lease now, or null.
 ///
 /// `until` is the newest creation time among the giver's claim and the waiting claims. It has two uses: claims that are
 /// newer do not pass, and it tells whether an entry was made for the giver's current claim or for an earlier one.
@@ -60,7 +55,6 @@ void note_hand_over(std::vector<HandOver>& known, std::span<const ClaimIn> claim
   if (known.size() > max_hand_overs) known.erase(known.begin());
 }
 
-/// Returns the waiting claims by priority and age. A workload that has handed over comes after those it let pass.
 Queue queue_order(const Spec& spec, std::span<const HandOver> hand_overs, std::span<const ClaimIn> claims,
                   std::int64_t now) {
   order::Rules rules = spec.order;
@@ -110,7 +104,6 @@ std::string display_name(const ClaimIn& claim) {
   return claim.holder.empty() ? name : std::string(claim.holder) + " (" + name + ")";
 }
 
-/// Names the holder's successor, for a message.
 std::string successor_of(const ClaimIn& holder, std::span<const ClaimIn> claims) {
   if (holder.successor == anybody) return "the next claim in line";
   const auto found = std::ranges::find(claims, std::string_view(holder.successor), &ClaimIn::name);
@@ -126,13 +119,10 @@ std::optional<Revocation> revocation_of(const Spec& spec, std::span<const HandOv
   const auto preemptor = std::ranges::find_if(claims, is_preemptor);
   if (preemptor != claims.end())
     return Revocation{preempted, display_name(*preemptor) + " waits with a higher priority"};
-  // If an earlier decision has revoked the holder, the revocation stays although its cause is gone.
   if (!holder.revoking) return std::nullopt;
   return Revocation{preempted, "a claim with a higher priority asked for the lease"};
 }
 
-/// Returns a Wait for each claim of `line` that is not granted. Only a `no_wait` claim, which is denied now, gets a
-/// message. `ahead` counts the earlier claims that keep waiting.
 std::vector<Wait> waits_of(std::span<const ClaimIn> claims, const Queue& line, const Decision& decision) {
   std::vector<Wait> waits;
   waits.reserve(line.size());

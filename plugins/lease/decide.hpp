@@ -13,7 +13,6 @@
 
 namespace konductor::lease {
 
-/// The reason why a holder is asked to leave.
 struct Revocation {
   std::string_view reason;  // `preempted` or `handed_over`
   std::string message;

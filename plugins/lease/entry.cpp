@@ -12,7 +12,6 @@
 #include <utility>
 #include <vector>
 
-// The plugin's entry point. It declares the kind's CRDs, its kondctl commands, and the functions that the host calls.
 namespace konductor::lease {
 namespace {
 
@@ -89,12 +88,12 @@ constexpr std::string_view claim_schema = R"({
       "description": "preemptible says whether a claim with a higher priority may take the Lease from this claim. It has an effect only if the Lease's preemptionPolicy is PreemptLowerPriority. Default: true."}}})";
 
 constexpr konductor_field claim_fields[] = {field("spec.preemptible", KONDUCTOR_BOOLEAN)};
-constexpr std::size_t preemptible_field = 0;  // its index in claim_fields
+constexpr std::size_t preemptible_field = 0;
 
-/// Converts a claim. `home` is the Lease's namespace. Claims of other namespaces are named "namespace/name", because
-/// names may repeat. A holder names its successor in the namespace of its own claim.
+/// `home` is the Lease's namespace. Claims of other namespaces are named "namespace/name", because names may repeat. A
+/// holder names its successor in the namespace of its own claim.
 ClaimIn read_claim(const Claim& claim, std::string_view home) {
-  const std::string_view key = claim.key();  // "namespace/name"
+  const std::string_view key = claim.key();
   const std::size_t slash = key.find('/');
   const std::string_view ns = slash == std::string_view::npos ? std::string_view() : key.substr(0, slash);
   const bool is_foreign = !ns.empty() && ns != home;
@@ -131,7 +130,6 @@ void publish_status(const Decision& decision, const Sink& sink) {
   }
 }
 
-/// Makes one decision. It converts the input for decide() of decide.hpp, and passes the result to the host.
 Answer decide_lease(const Input& input, const Sink& sink) {
   const auto spec = parse_spec(input.spec());
   const auto state = parse_state(input.state());
@@ -151,8 +149,6 @@ Answer decide_lease(const Input& input, const Sink& sink) {
   return Answer::decided;
 }
 
-/// Reports to kondctl and to Gates whether the Lease is in use. If the question comes without claims, held_units()
-/// returns its argument, which is taken from the stored status.
 Answer describe(const Question& question, const Facts& facts) {
   const std::int64_t holders = question.held_units(question.status().string("holder") ? 1 : 0);
   facts.usage(/*limit=*/1, holders, holders > 0 ? "in use" : "free");
@@ -160,7 +156,6 @@ Answer describe(const Question& question, const Facts& facts) {
   return Answer::decided;
 }
 
-/// kondctl prints this advice if a user gives --key or --per-key to a command of the Lease.
 constexpr std::string_view keys_advice =
     "A Lease has no keys, but a Semaphore can give one permit to each key: run `kondctl semaphore create NAME "
     "--permits 100 --per-key 1`, and then `kondctl semaphore run NAME --key KEY -- COMMAND`.";

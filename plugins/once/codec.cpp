@@ -16,7 +16,7 @@ namespace {
 using plugin::JsonObject;
 using plugin::JsonWriter;
 
-/// Returns an empty string if `since` is absent, and nothing if it is not a string. raw() is empty for an absent field.
+/// Returns an empty string if `since` is absent, and nothing if it is not a string.
 std::optional<std::string> since_of(const JsonObject& object) {
   return object.raw("since").empty() ? std::string() : object.string("since");
 }

@@ -20,9 +20,8 @@
 // 3. serve() grants the waiting claims, lets them wait, or marks them as satisfied because their key has already
 //    succeeded.
 //
-// A key names a piece of work, and is read by key_of(). All claims without a key share the empty key. Claim::key() is
-// something else: the "namespace/name" of the claim object. A token is the number of a grant, and grows with each
-// grant. One decision may grant at most max_grants() claims. The host stores these grants, and then decides again.
+// The key of the work is read by key_of(). All claims without a key share the empty key. Claim::key() is something
+// else: the "namespace/name" of the claim object.
 namespace konductor::once {
 namespace {
 
@@ -38,7 +37,7 @@ std::string run_of(std::string_view key) {
   return key.empty() ? "the run" : "the run for the key " + plugin::JsonWriter::quoted(shown_key(key));
 }
 
-/// Records the outcomes that holders have reported, and ends those holders. Returns whether the state has changed.
+/// Returns whether the state has changed.
 bool finish_holders(const Input& input, State& state, const Sink& sink) {
   std::vector<std::int64_t> tokens;  // of all holders
   for (const Claim claim : input)
@@ -49,7 +48,6 @@ bool finish_holders(const Input& input, State& state, const Sink& sink) {
   for (const Claim claim : input) {
     if (!claim.holds() || claim.outcome().empty()) continue;
     // The host finishes the claim only after it has stored the state, so several decisions may see the same report.
-    // is_new_report() lets only the first of them record the success.
     sink.finish(claim.index());
     if (claim.outcome() != "Succeeded") {
       if (!failed) failed = claim;
@@ -71,7 +69,6 @@ bool finish_holders(const Input& input, State& state, const Sink& sink) {
   return has_changed;
 }
 
-/// `time` is empty if the Once remembers only the key's digest.
 std::string success_text(std::string_view key, const std::string& time) {
   return run_of(key) + " succeeded " + (time.empty() ? "earlier" : "at " + time);
 }
@@ -81,8 +78,7 @@ struct Served {
   std::int64_t waiting = 0;
 };
 
-/// Gives each waiting claim its verdict. A holder that has reported still occupies its slot and its key, because its
-/// success may not be stored yet.
+/// A holder that has reported still occupies its slot and its key, because its success may not be stored yet.
 Served serve(const Input& input, const Spec& spec, const State& state, const Sink& sink) {
   Served served;
   std::int64_t free = spec.parallel;
@@ -133,7 +129,7 @@ void publish_status(const Spec& spec, const State& state, const Served& served, 
   const char* const phase = served.running > 0 ? "Running" : idle_phase;
   const bool shows_running = spec.parallel > 1 || served.running > 1;
   const std::string running = shows_running ? std::to_string(served.running) : "null";
-  const Success shown = last.value_or(Success{});  // without a success, the key and the time are empty
+  const Success shown = last.value_or(Success{});
   // The host applies the status as a merge patch, in which null removes a field.
   sink.status(plugin::JsonWriter()
                   .string("phase", phase)
@@ -151,7 +147,7 @@ void publish_status(const Spec& spec, const State& state, const Served& served, 
   }
 }
 
-/// Explains why a wait for `key` is not over. A user waits for a key by writing once/NAME=KEY.
+/// A user waits for a key by writing once/NAME=KEY.
 std::string explain_not_done(const State& state, std::string_view key) {
   std::string why = run_of(key) + " has not succeeded yet";
   if (state.successes.empty()) return why;
@@ -160,8 +156,7 @@ std::string explain_not_done(const State& state, std::string_view key) {
   return "only runs with a key have succeeded (for the last one, write =" + last + ")";
 }
 
-/// States that each later claim of a key waits behind the first claim of that key. The input has the holders first, and
-/// then the waiting claims in queue order.
+/// The input has the holders first, and then the waiting claims in queue order.
 void report_key_blockers(const Input& input, const plugin::Facts& facts) {
   std::unordered_map<std::string_view, std::size_t> firsts;
   for (const Claim claim : input) {
@@ -208,7 +203,6 @@ plugin::Answer describe(const plugin::Question& question, const plugin::Facts& f
   // For an empty summary, the host writes "USED of LIMIT in use".
   const char* busy_summary = spec->parallel == 1 ? "in use" : "";
   facts.usage(spec->parallel, running, running > 0 ? busy_summary : idle_summary);
-  // The value of the question is the awaited key.
   if (const auto time = time_of_success(*state, question.value())) {
     facts.availability(KONDUCTOR_AVAILABLE, run_of(question.value()) + " has succeeded", *time);
   } else {

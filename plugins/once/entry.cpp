@@ -6,7 +6,6 @@
 
 #include <string_view>
 
-// The plugin's entry point. It declares the kind's CRDs, its kondctl commands, and the functions that the host calls.
 namespace konductor::once {
 namespace {
 
@@ -77,19 +76,11 @@ constexpr std::string_view claim_schema = R"({
     "key": {"type": "string", "minLength": 1, "maxLength": 253,
       "description": "key names the work, such as a release. It can be any string of at most 253 bytes. The Once treats all claims without a key as the same work. The key cannot be changed."}}})";
 
-/// The fields of a claim that the host passes to decide(), which reads them by their index.
 constexpr konductor_field claim_fields[] = {field("spec.key", KONDUCTOR_STRING)};
 
-/// describe() reports usage and availability to kondctl and to Gates. In messages, `value_word` names the VALUE of a
-/// wait for once/NAME=VALUE.
 constexpr konductor_facts stated_facts = described_by<describe>(/*phases=*/"Idle Running Done", /*value_word=*/"key");
 constexpr konductor_extension extensions[] = {extension(stated_facts)};
 
-/// The declaration that the host reads. These settings change how the host treats the claims:
-/// - identity_field: one holder can have a separate claim for each key.
-/// - since_field: the field of the Once's spec with the time of its last reset.
-/// - KONDUCTOR_HOLDERS_REPORT: a holder writes the outcome of its work into its claim, instead of deleting the claim.
-/// - KONDUCTOR_ALWAYS_WAITS: kondctl waits for the grant even without --wait.
 constexpr konductor_kind once =
     Kind(KONDUCTOR_MODE_GRANTED)
         .primitive(

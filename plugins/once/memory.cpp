@@ -9,9 +9,6 @@
 // each with the digest of its key, the key for messages, and the time. `older` has up to `max_older` earlier successes,
 // each with only a short digest and the time in seconds. If both lists are full, the state takes the dense form:
 // `dense` replaces `older`, has no times, and also takes all but `max_dense_successes` of the newest successes.
-//
-// A user makes the Once forget one key by an element of spec.resets, and all keys by a new value of spec.since. A
-// holder reports its success in its claim, and its fencing token identifies that report.
 namespace konductor::once {
 namespace {
 
@@ -36,7 +33,6 @@ bool erase_digest(Successes& successes, std::string_view digest) {
   return true;
 }
 
-/// Returns the offset of a digest in State::dense, or npos.
 std::size_t find_dense(const State& state, std::string_view digest) {
   if (state.dense.empty()) return std::string::npos;
   const std::string wanted = dense_digest(digest);
@@ -90,7 +86,6 @@ Resets apply_resets(State& state, const Spec& spec) {
   Resets resets;
   std::vector<std::string> applied;
   for (const Reset& reset : spec.resets) {
-    // The state stores a digest of each element of spec.resets, so that each element is applied only once.
     applied.emplace_back(short_digest(digest_of(reset.since + ' ' + reset.key)));
     if (contains(state.resets, applied.back())) continue;
     const std::string digest = digest_of(reset.key);
@@ -103,7 +98,7 @@ Resets apply_resets(State& state, const Spec& spec) {
     }
   }
   state.resets = std::move(applied);
-  // A new spec.since resets all keys. `state.token` stays, so that an old report is not recorded again.
+  // `state.token` survives a reset, so that an old report is not recorded again.
   if (spec.since.empty() || spec.since == state.since) return resets;
   if (last_success(state)) resets.has_forgotten = true;
   state.since = spec.since;

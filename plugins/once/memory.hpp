@@ -9,7 +9,6 @@
 #include <string_view>
 #include <vector>
 
-/// Adds successes to the state of a Once, finds them, and removes them.
 namespace konductor::once {
 
 /// Returns when the key has succeeded, in RFC 3339, or an empty string if the state has only the key's dense digest.

@@ -7,12 +7,8 @@
 
 // This file has two algorithms, which share the model of aging below (Growth).
 // - Line sorts the waiting claims by effective priority and age. If keys or namespaces take turns, apply_round_robin()
-//   then reorders the claims of equal effective priority. A key is a string by which users group claims, such as a
-//   customer.
+//   then reorders the claims of equal effective priority.
 // - next_to_fit() predicts when aging will change the head of the line, so that the caller can decide again then.
-//
-// A claim's units are how much it requests, such as a number of permits. Times are in microseconds, and a
-// priority_aging of 0 turns aging off.
 namespace konductor::order {
 namespace {
 
@@ -135,7 +131,7 @@ struct Candidate {
   }
 };
 
-/// Returns the candidate that is served first. `known` may be null.
+/// `known` may be null.
 const Candidate* first_of(const Candidate* known, const Candidate& added) {
   return known == nullptr || added.is_before(*known) ? &added : known;
 }

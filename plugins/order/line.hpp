@@ -24,7 +24,6 @@ class Line {
   Line(const Rules& rules, std::span<const Claim> claims, std::int64_t now,
        std::int64_t max_units = std::numeric_limits<std::int64_t>::max());
 
-  /// Returns whether the order is that of the input.
   [[nodiscard]] bool is_input_order() const noexcept { return is_input_order_; }
   /// If is_input_order(), the line includes the holders, and the caller must skip them.
   [[nodiscard]] std::size_t size() const noexcept { return is_input_order_ ? count_ : order_.size(); }

@@ -14,11 +14,8 @@
 
 // One decision of a Pool has these steps:
 // 1. With `order: Rotate`, rotated() moves the item that was granted last to the end of the list.
-// 2. stock_of() finds the free items. Claim::given() has the items that a holder was granted.
-// 3. serve() grants the waiting claims in queue order. Claim::units() is the number of items that a claim requests.
-//
-// A `no_wait` claim does not queue: the host denies it unless this decision grants it. So it blocks no other claim. One
-// decision may grant at most max_grants() claims. The host stores these grants, and then decides again.
+// 2. stock_of() finds the free items.
+// 3. serve() grants the waiting claims in queue order.
 namespace konductor::pool {
 namespace {
 
@@ -65,7 +62,6 @@ std::string state_after(const std::vector<std::string>& items, std::string_view 
   return plugin::JsonWriter().string("last", last).string("next", next == items.end() ? items.front() : *next).text();
 }
 
-/// Which items of a Pool are free and which are held.
 struct Stock {
   std::int64_t size = 0;
   std::vector<std::string_view> free;  // the next one to give is the last
@@ -94,7 +90,6 @@ Stock stock_of(const std::vector<std::string>& items, const Input& input) {
   return stock;
 }
 
-/// Removes `count` free items from the stock, and returns them joined by commas.
 std::string take(Stock& stock, std::int64_t count) {
   std::string given;
   for (std::int64_t i = 0; i < count; ++i) {
@@ -111,8 +106,8 @@ std::string items_text(std::int64_t count) {
   return std::to_string(count) + (count == 1 ? " item" : " items");
 }
 
-/// Gives a claim its wait verdict. The host stores a waiting claim's message only once, so only the message for a
-/// `no_wait` claim, which is denied now, may have current numbers.
+/// The host stores a waiting claim's message only once, so only the message for a `no_wait` claim, which is denied now,
+/// may have current numbers.
 void let_wait(const Claim& claim, std::int64_t count, const Stock& stock, const Sink& sink) {
   const auto asks = [count] { return "asks for " + items_text(count) + ", and "; };
   if (count > max_count) {
@@ -135,7 +130,7 @@ void let_wait(const Claim& claim, std::int64_t count, const Stock& stock, const 
   }
 }
 
-/// Gives each waiting claim its verdict. Returns how many claims still wait.
+/// Returns how many claims still wait.
 std::int64_t serve(const Input& input, Stock& stock, const Sink& sink) {
   std::int64_t waiting = std::count_if(input.begin(), input.end(), [](const Claim& claim) { return claim.waits(); });
   std::size_t grants = 0;
@@ -200,10 +195,8 @@ plugin::Answer describe(const plugin::Question& question, const plugin::Facts& f
   const auto spec = parse_spec(question.input().spec());
   if (!spec) return plugin::Answer::not_understood;
   const Stock stock = stock_of(spec->items, question.input());
-  // A question may come without claims. The numbers are then taken from the stored status.
   const std::int64_t used = question.has_claims() ? stock.in_use : question.count("inUse");
   const std::int64_t free = question.has_claims() ? stock.available() : question.count("available");
-  // A removed item counts while it is held, so the limit can be above the number of items in the spec.
   const std::int64_t limit = stock.size == 0 ? 0 : std::max(stock.size, used + free);
   facts.usage(limit, used);
   facts.free_units(question, free, stock.size, "items");

@@ -5,7 +5,6 @@
 
 #include <string_view>
 
-// The plugin's entry point. It declares the kind's CRDs, its kondctl commands, and the functions that the host calls.
 namespace konductor::pool {
 namespace {
 
@@ -72,15 +71,10 @@ constexpr std::string_view status_schema = R"({
     "available": {"type": "integer", "format": "int64", "description": "available is how many items are free. It is 0 while the Pool is Blocked."},
     "waiting": {"type": "integer", "format": "int64", "description": "waiting is how many PoolClaims wait."}}})";
 
-/// describe() reports usage and availability to kondctl and to Gates. In messages, `value_word` names the VALUE of a
-/// wait for pool/NAME=VALUE.
 constexpr konductor_facts stated_facts =
     described_by<describe>(/*phases=*/"Ready Paused Blocked", /*value_word=*/"count");
 constexpr konductor_extension extensions[] = {extension(stated_facts)};
 
-/// The declaration that the host reads. These settings change how the host treats the claims:
-/// - units_field: the field of a claim's spec that says how many items the claim requests.
-/// - gives: each grant carries a value, which the holder finds in the environment variable KONDUCTOR_ITEM.
 constexpr konductor_kind pool =
     Kind(KONDUCTOR_MODE_GRANTED)
         .primitive(

@@ -3,13 +3,6 @@
 #include <algorithm>
 #include <limits>
 
-// A Rate refills `limit` units in `per` microseconds, and saves up to `burst` units. A Level is what the state stores
-// of one bucket: the used parts, and the end of a pause. So a Level of 0 is a full bucket. A Bucket (bucket.hpp) is a
-// temporary view of a Level at one time, in which a pause counts as use: when the pause ends, the bucket has at most
-// one unit.
-//
-// Three kinds of claims change the buckets. An ordinary claim takes units. A charge reports units that the work has
-// already spent. A pause stops the grants for a while, as after an HTTP 429.
 namespace konductor::ratelimit {
 namespace {
 
@@ -50,7 +43,7 @@ Buckets::Buckets(const Spec& spec, const State& stored, std::int64_t now)
     // The refill pays off at most the debt that was allowed when the state was stored. The result is then cut to the
     // current maxDebt.
     const Wide used = std::min(rescaled, max_used(rate, stored.max_debt));
-    const Wide refill = Wide{state_.at - stored.at} * rate.limit;  // each microsecond refills `limit` parts
+    const Wide refill = Wide{state_.at - stored.at} * rate.limit;
     // Removing maxPause ends all pauses. Store that, or they would return when maxPause is set again.
     if (spec.max_pause == 0 && level.paused_until > state_.at) has_changed_ = true;
     return Level{std::clamp<Wide>(used - refill, 0, max_used(rate, state_.max_debt)),
@@ -58,7 +51,7 @@ Buckets::Buckets(const Spec& spec, const State& stored, std::int64_t now)
   };
 
   state_.total = refilled(total_rate_, stored.total);
-  std::int64_t& total_pause_end = state_.total.paused_until;  // 0: no pause
+  std::int64_t& total_pause_end = state_.total.paused_until;
   // A pause of the total also affects the bucket of each key (see of()), so both rates must have recovered.
   if (has_recovered(total_rate_, total_pause_end) && has_recovered(key_rate_, total_pause_end)) total_pause_end = 0;
   if (!spec.per_key) return;

@@ -7,9 +7,8 @@
 
 namespace konductor::ratelimit {
 
-/// The token buckets of a RateLimit: the total, and one for each key. Passing a key requires spec.perKey.
-/// Callers count in units. A bucket's Level counts the used parts of units: one unit is `Rate::per` parts.
-/// Debt is use beyond the burst. Times are microseconds since the Unix epoch.
+/// The token buckets of a RateLimit: the total, and one for each key. Passing a key requires spec.perKey. Callers count
+/// in units. Times are microseconds since the Unix epoch.
 class Buckets {
  public:
   /// Refills the `stored` buckets up to `now`. If the clock has stepped back, the stored time counts as the present.

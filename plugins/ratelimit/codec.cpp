@@ -5,9 +5,7 @@
 #include <konductor/json.hpp>
 #include <konductor/text.hpp>
 
-// In memory, a bucket counts what is used in parts of a unit: one unit has `per` parts, where `per` is the period in
-// microseconds. That number can exceed 64 bits, so it has the 128-bit type Wide. The JSON has the total as whole units
-// and a remainder, and the buckets of all keys as one string. JsonObject::raw() is empty for an absent field.
+// The JSON has the total as whole units and a remainder, and the buckets of all keys as one string.
 namespace konductor::ratelimit {
 namespace {
 

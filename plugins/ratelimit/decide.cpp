@@ -19,14 +19,7 @@
 // - It pauses the RateLimit or one key for the duration spec.pause, as after an HTTP 429.
 // - It charges spec.charge units that the work has already spent. Use beyond the burst is a debt.
 //
-// A decision refills the buckets up to the present, serves the pauses and charges, and then serves the queue. The
-// "total" is the bucket of the whole RateLimit. With spec.perKey each key also has a bucket, and the state has at most
-// `max_keys` of these. key_of() returns nothing if the claim has no key or the spec has no perKey.
-//
-// A `no_wait` claim does not queue: the host denies it unless this decision grants it. One decision may grant at most
-// max_grants() claims. The host stores these grants, and then decides again. The host may leave out the waiting claims
-// that are far back in the queue. With the answers show_more and show_all, the host drops the output, and calls
-// decide() again with more claims.
+// A decision refills the buckets up to the present, serves the pauses and charges, and then serves the queue.
 namespace konductor::ratelimit {
 namespace {
 
@@ -78,7 +71,6 @@ bool deny_if_invalid(const Claim& claim, const Spec& spec, const Sink& sink) {
 
 /// Lets a claim wait if it cannot be granted until the spec is edited. Returns false for any other claim.
 bool wait_if_ungrantable(const Claim& claim, const Spec& spec, const Sink& sink) {
-  // The smaller of the two bursts limits the claim.
   const bool is_by_key = key_of(claim, spec) && spec.per_key->burst < spec.total.burst;
   const std::int64_t burst = is_by_key ? spec.per_key->burst : spec.total.burst;
   if (count_of(claim) > burst) {
@@ -149,7 +141,6 @@ class Pass {
   }
 
  private:
-  /// Grants a claim that its key allows if the total has the units, and otherwise lets the claim wait.
   void serve_from_total(const Claim& claim, std::optional<KeyDigest> key) {
     const std::int64_t count = count_of(claim);
     const Bucket total = buckets_.total();
@@ -166,7 +157,7 @@ class Pass {
     }
   }
 
-  /// Grants the claim, unless this decision has reached max_grants. Returns whether it has granted the claim.
+  /// Returns whether it has granted the claim.
   bool try_grant(const Claim& claim) {
     is_cut_short = grants == input_.max_grants();
     if (is_cut_short) return false;
@@ -183,7 +174,6 @@ class Pass {
     } else if (key) {
       has_uncharged_key = true;
     }
-    // The status of the claim shows how many of its units were not counted.
     sink_.remainder(rest);
     has_remainder = has_remainder || rest > 0;
   }

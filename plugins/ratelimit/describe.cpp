@@ -8,16 +8,13 @@
 #include <utility>
 #include <vector>
 
-// Implements describe() of decide.hpp, which reports four kinds of facts about a RateLimit to kondctl and to Gates:
+// describe() reports four kinds of facts about a RateLimit:
 // - Remarks explain the spec to its author. `kondctl ratelimit create` and `set` print them.
 // - The availability says whether a wait for a number of units is over.
 // - The usage is a summary of the units that are left.
 // - The wait times say when each waiting claim will be served.
-// Facts::changes_at() tells the caller when time alone will change a fact, so that the caller asks again then.
 //
-// A bucket refills `limit` units in `per` microseconds, and saves up to `burst` units. The "total" is the bucket of the
-// whole RateLimit, and with spec.perKey each key also has a bucket. A debt is use beyond the burst. A limit of 0 never
-// refills, so the functions that divide by the limit are called only for a higher limit.
+// A limit of 0 never refills, so the functions that divide by the limit are called only for a higher limit.
 namespace konductor::ratelimit {
 namespace {
 
@@ -33,8 +30,6 @@ std::string interval_text(const Rate& rate) {
 
 /// Returns how long the rate takes to refill `debt` units, such as "1h30m".
 std::string time_to_pay(std::int64_t debt, const Rate& rate) {
-  // parts() converts units to the fractions in which buckets count: a unit has `per` parts, and each microsecond
-  // refills `limit` parts. At 10 units in 60 s, a debt of 5 takes 5 * 60 s / 10 = 30 s.
   const auto seconds = static_cast<std::int64_t>(divided_up(rate.parts(debt), rate.limit * second));
   const auto part = [](std::int64_t count, const char* unit) {
     return count > 0 ? std::to_string(count) + unit : std::string();
@@ -90,7 +85,7 @@ void report_usage(const Question& question, const Spec& spec, const Buckets& buc
 }
 
 void report_availability(const Question& question, const Spec& spec, const Buckets& buckets, const Facts& facts) {
-  const auto wanted = question.wanted_count();  // N in ratelimit/NAME=N; 1 by default
+  const auto wanted = question.wanted_count();
   if (!wanted || *wanted > spec.total.burst)
     return facts.availability(KONDUCTOR_WRONG_VALUE, "write how many units must be left, at most the burst of " +
                                                          std::to_string(spec.total.burst));
@@ -111,7 +106,6 @@ void report_wait_times(const plugin::Input& input, const Spec& spec, const Bucke
   for (const plugin::Claim claim : input) {
     const auto key = key_of(claim, spec);
     const std::int64_t count = count_of(claim);
-    // Skip the claims that do not queue, and those that can never be granted with this spec.
     if (!claim.waits() || claim.no_wait() || !takes_units(claim)) continue;
     if (count > spec.total.burst || (key && count > spec.per_key->burst)) continue;
     line.emplace_back(now, claim.index());
@@ -121,7 +115,7 @@ void report_wait_times(const plugin::Input& input, const Spec& spec, const Bucke
     line.back().first = std::max(bucket.time_when_has(count), key_fits_at);
     bucket.take(count);
   }
-  // Replay the grants in that order. take() changes only the local copies of the buckets.
+  // take() changes only the local copies of the buckets.
   std::sort(line.begin(), line.end());
   Bucket total = buckets.total();
   for (const auto& [joins, index] : line) {

@@ -6,7 +6,6 @@
 
 #include <string_view>
 
-// The plugin's entry point. It declares the kind's CRDs, its kondctl commands, and the functions that the host calls.
 namespace konductor::ratelimit {
 namespace {
 
@@ -140,7 +139,7 @@ constexpr std::string_view claim_schema = R"json({
     "truncate": {"type": "boolean",
       "description": "truncate says what happens if pause is longer than the RateLimit's maxPause. If truncate is true, the RateLimit pauses for maxPause. By default, the claim is denied with the reason PauseTooLong. It cannot be changed."}}})json";
 
-/// The fields of a claim that the host passes to decide(). Their order must match the indices in codec.hpp.
+/// The order of these fields must match the indices in codec.hpp.
 constexpr konductor_field claim_fields[] = {
     field("spec.key", KONDUCTOR_STRING), field("spec.pause", KONDUCTOR_DURATION),
     field("spec.charge", KONDUCTOR_INTEGER), field("spec.truncate", KONDUCTOR_BOOLEAN)};
@@ -152,19 +151,10 @@ constexpr std::string_view status_schema = R"({
     "limit": {"type": "integer", "format": "int32", "description": "limit is the value of spec.limit that the operator currently applies."},
     "waiting": {"type": "integer", "format": "int64", "description": "waiting is how many RateLimitClaims wait."}}})";
 
-/// describe() reports usage and availability to kondctl and to Gates. In messages, `value_word` names the VALUE of a
-/// wait for ratelimit/NAME=VALUE, and `limit_word` names what a claim with the reason ExceedsLimit exceeds.
 constexpr konductor_facts stated_facts =
     described_by<describe>(/*phases=*/"Ready Paused", /*value_word=*/"count", /*limit_word=*/"burst");
 constexpr konductor_extension extensions[] = {extension(stated_facts)};
 
-/// The declaration that the host reads. These settings change how the host treats the claims:
-/// - units_field: the field of a claim's spec that says how many units the claim requests.
-/// - identity_field: one holder can have a separate claim for each key.
-/// - use_within: a grant is consumed instead of held, and expires unless it is used within this time.
-/// - KONDUCTOR_SEES_FIRST: a decision gets only the first waiting claims and sums of the other claims, unless it asks
-///   for more.
-/// - scale: the fields that `kubectl scale` and autoscalers set and read.
 constexpr konductor_kind ratelimit =
     Kind(KONDUCTOR_MODE_GRANTED)
         .primitive(names("RateLimit", "ratelimits", "ratelimit"),

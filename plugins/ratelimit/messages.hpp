@@ -6,7 +6,6 @@
 #include <optional>
 #include <string>
 
-/// Parts of messages that decide() and describe() share.
 namespace konductor::ratelimit {
 
 inline std::string rate_text(const Rate& rate, const Spec& spec) {

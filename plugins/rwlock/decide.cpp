@@ -11,9 +11,6 @@
 // does not tell readers from writers. So decide() then asks for the input in partitions, which group the claims by
 // spec.mode. In that input, only a partition with many holders is replaced by a sum. Each claim has one unit, so a sum
 // of units is a number of holders.
-//
-// A `no_wait` claim does not queue: the host denies it unless this decision grants it. So it blocks no other claim. One
-// decision may grant at most max_grants() claims. The host stores these grants, and then decides again.
 namespace konductor::rwlock {
 namespace {
 
@@ -42,7 +39,7 @@ struct Lock {
   }
 };
 
-/// Counts the holders that the host passes only as sums, by mode. All that are not known to read count as writers.
+/// All holders that are not known to read count as writers.
 Lock left_out_holders(const plugin::Input& input) {
   Lock lock;
   for (std::size_t i = 0; i < input.partition_count(); ++i)
@@ -63,7 +60,6 @@ const char* wait_message(const Claim& claim, const Lock& lock) {
 
 plugin::Answer decide(const plugin::Input& input, const plugin::Sink& sink) {
   if (!plugin::JsonObject::parse(input.spec())) return plugin::Answer::not_understood;
-  // If the host has left claims out, ask for the input by mode, in which a large group of holders is only a sum.
   if (!input.has_all() && !input.is_partitioned()) return plugin::Answer::show_partitions;
   Lock lock = left_out_holders(input);
   std::int64_t waiting = 0;
@@ -99,7 +95,6 @@ plugin::Answer decide(const plugin::Input& input, const plugin::Sink& sink) {
 }
 
 plugin::Answer describe(const plugin::Question& question, const plugin::Facts& facts) {
-  // If the question comes without claims, held_units() returns its argument, which is taken from the stored status.
   const std::int64_t holders = question.held_units(question.count("readers") + question.count("writers"));
   facts.usage(KONDUCTOR_NO_LIMIT, holders, holders > 0 ? "in use" : "free");
   facts.available_if(holders == 0, holders == 0 ? "nobody holds it" : "it is held");

@@ -5,7 +5,6 @@
 
 #include <string_view>
 
-// The plugin's entry point. It declares the kind's CRDs, its kondctl commands, and the functions that the host calls.
 namespace konductor::rwlock {
 namespace {
 
@@ -32,7 +31,6 @@ constexpr konductor_flag mode_flags[] = {boolean_flag("read", "Share the lock wi
 // kondctl reuses an existing claim if the fields that it sets match. So set the mode, or a writer could adopt a reader.
 constexpr konductor_fixed to_write[] = {fixed("spec.mode", R"("Write")")};
 
-/// Returns a command that has both flags, and that sets spec.mode to Write if the user gives neither flag.
 constexpr konductor_command locking(konductor_action action, std::string_view verb, std::string_view summary) {
   return with_fixed(command(action, verb, summary, mode_flags), to_write);
 }
@@ -63,15 +61,12 @@ constexpr std::string_view claim_schema = R"({
     "mode": {"type": "string", "enum": ["Read", "Write"], "default": "Write", "maxLength": 5,
       "description": "mode is Read to share the lock with other readers, or Write to hold it alone. Default: Write. It cannot be changed."}}})";
 
-/// The fields of a claim that the host passes to decide(), which reads them by their index. The host also groups the
-/// claims by the first field, so that it can pass the readers as one sum.
+/// The host groups the claims by the first field, so that it can pass the readers as one sum.
 constexpr konductor_field claim_fields[] = {field("spec.mode", KONDUCTOR_STRING)};
 
 constexpr konductor_facts stated_facts = described_by<describe>(/*phases=*/"Free Reading Writing");
 constexpr konductor_extension extensions[] = {extension(stated_facts)};
 
-/// With KONDUCTOR_SEES_FIRST, a decision gets only the first waiting claims and sums of the other claims, unless it
-/// asks for more.
 constexpr konductor_kind rwlock = Kind(KONDUCTOR_MODE_GRANTED)
                                       .primitive(names("RWLock", "rwlocks", "rwlock"),
                                                  "An RWLock is held by any number of readers, or by one writer.")

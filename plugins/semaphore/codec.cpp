@@ -19,7 +19,7 @@ std::optional<WhenBusy> parse_when_busy(const plugin::JsonObject& per_key) {
 }
 
 std::optional<PerKey> parse_per_key(const plugin::JsonObject& object) {
-  // raw() is empty for an absent field. A field of another type gets a value that the range check rejects.
+  // A field of another type gets a value that the range check rejects.
   const std::int64_t count = object.raw("permits").empty() ? 1 : object.integer("permits").value_or(0);
   const auto when_busy = parse_when_busy(object);
   if (count < 1 || count > max_permits || !when_busy) return std::nullopt;
@@ -44,7 +44,6 @@ std::optional<Spec> parse_spec(std::string_view json) {
   if (!object) return std::nullopt;
   const auto permits = object->integer("permits");
   if (!permits || *permits < 0 || *permits > max_permits) return std::nullopt;
-  // These are the fields that order the queue: priorityAging, maxPriority and fairness.
   const auto order = order::read_rules(*object);
   if (!order) return std::nullopt;
   Spec spec{.permits = static_cast<std::int32_t>(*permits), .order = *order};

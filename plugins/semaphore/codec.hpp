@@ -6,7 +6,6 @@
 #include <string>
 #include <string_view>
 
-/// Converts the spec and status of a Semaphore from and to JSON.
 namespace konductor::semaphore {
 
 std::optional<Spec> parse_spec(std::string_view json);  // nothing if the spec is invalid

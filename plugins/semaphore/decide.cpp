@@ -12,11 +12,6 @@
 // 3. If the result depends on claims that the host has left out, the decision stops and asks for more claims.
 // 4. waits_of() gives each remaining claim the reason why it waits.
 //
-// A claim's units are the permits that it requests. A `no_wait` claim does not queue: the host denies it unless this
-// decision grants it. With spec.perKey, each claim has a key, such as a customer, and each key has its own limit.
-// Without keys, every check of Keys passes. Keys counts as it goes: admit(), take() and line_up() change its state, so
-// their order matters.
-//
 // Invariant: a grant never raises the permits in use above spec.permits.
 //
 // Example: the limit is 5, a holder has 2 permits, and the claims A, B and C request 2, 2 and 1. A is granted, and B
@@ -26,7 +21,7 @@ namespace {
 
 constexpr std::int64_t unbounded = std::numeric_limits<std::int64_t>::max();
 
-/// Adds two values that are not negative. A saturated sum is certainly above the limit.
+/// Both values are not negative. A saturated sum is certainly above the limit.
 std::int64_t saturating_add(std::int64_t a, std::int64_t b) {
   return a > unbounded - b ? unbounded : a + b;
 }
@@ -46,7 +41,6 @@ Served serve(std::int64_t limit, std::span<const ClaimIn> claims, const order::L
   served.in_use = left_out.units;
   for (const ClaimIn& claim : claims)
     if (claim.holds) served.in_use = saturating_add(served.in_use, units_of(claim));
-  // The host may leave out waiting claims. No claim behind the first of those can be granted.
   const std::size_t end = left_out.waiting == 0 ? line.size() : std::min(line.size(), left_out.from);
   std::size_t position = 0;
   for (; position < end && served.in_use < limit; ++position) {
@@ -78,7 +72,6 @@ std::string permits_text(std::int64_t count) {
 /// has given the claim the same message before, kondctl prints it only once.
 constexpr const char* waiting_message = "its turn has not come";
 
-/// Returns the message for a claim that is denied now. It describes the present state.
 std::string denial_message(std::int64_t units, const Status& status, std::size_t ahead) {
   std::string message = "asks for " + permits_text(units) + ", and " + std::to_string(status.in_use) + " of " +
                         std::to_string(status.permits) + " are in use";
@@ -90,7 +83,7 @@ std::string exceeding_message(std::int64_t units, std::int64_t limit) {
   return "asks for " + permits_text(units) + ", and the limit is " + std::to_string(limit);
 }
 
-/// Returns why a claim waits for spec.permits. `ahead` is the number of earlier claims that it must not overtake.
+/// `ahead` is the number of earlier claims that the claim must not overtake.
 Wait wait_of(std::size_t index, const ClaimIn& claim, const Status& status, std::size_t ahead, bool with_message) {
   const std::int64_t units = units_of(claim);
   Wait wait{.claim = index, .reason = waiting, .message = {}};
@@ -117,21 +110,18 @@ std::optional<Wait> wait_for_key(std::size_t index, const ClaimIn& claim, const 
     const char* whose = spec.per_key->overrides.empty() ? " for each key" : " for its key";
     return Wait{index, exceeds_limit, exceeding_message(units_of(claim), keys.limit_of(index)) + whose};
   }
-  // A claim is tied if newer work displaces older work, and the order of this claim and another is unknown.
   if (keys.is_tied(index))
     return Wait{index, order_unknown,
                 "other work for its key was created in the same second, and it is not known which is newer. Neither "
                 "displaces the other, so check which one runs last"};
-  // An announced claim requests nothing yet, because its workload first waits for another primitive.
   if (keys.is_announced(index)) return Wait{index, announced, "its work waits for another need first"};
   if (fits_key) return std::nullopt;
-  // The host may omit a parked claim until the spec or a claim of its key changes. So do not park a claim whose wait
-  // can end in another way: when a holder with an unknown key leaves, or when aging moves a fitting claim ahead.
+  // Do not park a claim whose wait can end without a change of the spec or of a claim of its key: when a holder with an
+  // unknown key leaves, or when aging moves a fitting claim ahead.
   const bool parks = !keys.has_unknown_holders() && (spec.order.priority_aging <= 0 || !keys.fits(index));
   return Wait{index, key_busy, "other claims of its key come first", parks};
 }
 
-/// Returns whether no later claim may overtake this one after the decision.
 bool blocks(const ClaimIn& claim, std::int64_t limit) {
   return !claim.no_wait && units_of(claim) <= limit;
 }
@@ -148,7 +138,6 @@ std::optional<std::int64_t> next_grant_by_aging(const Spec& spec, std::span<cons
   return order::next_to_fit(spec.order, claims, in_line, decision.status.available, now);
 }
 
-/// Returns a Wait for each claim of the line that neither holds, nor is granted or denied by this decision.
 std::vector<Wait> waits_of(const Spec& spec, std::span<const ClaimIn> claims, const order::Line& line,
                            const Served& served, const Status& status, std::size_t max_messages, Keys& keys) {
   std::vector<Wait> waits;

@@ -13,18 +13,7 @@
 #include <unordered_map>
 #include <vector>
 
-// The plugin's entry point. It declares the kind's CRDs, its kondctl commands, and the functions that the host calls.
-//
-// decide_semaphore() converts the host's input for decide() of decide.hpp, and passes the result back. It also keeps
-// the stored state, which has two independent parts:
-// - NewestWork, for perKey.whenBusy KeepNewest and Replace, has the age of the newest granted work of each key. "Work"
-//   is the Job or the kondctl command behind a claim, and may be older than the claim.
-// - ServedKeys, for perKey.order Turns, has the order in which the keys were last served.
-//
-// To keep a decision cheap, the host at first passes only the first waiting claims, and sums of the other claims. With
-// an answer show_more, show_partitions or show_all, the host drops the output, and calls again with more claims. A
-// partition consists of the claims of one key. An "announced" claim must not be granted, because its workload first
-// waits for another primitive, but it already displaces older work.
+// decide_semaphore() keeps the stored state, which has two independent parts: NewestWork and ServedKeys.
 namespace konductor::semaphore {
 namespace {
 
@@ -126,8 +115,8 @@ constexpr std::string_view raises_none =
 constexpr std::string_view override_too_high =
     "an override in perKey.overrides is above permits, which is the total of all keys; raise permits, or lower it";
 constexpr konductor_rule rules[] = {
-    // order::joined concatenates the strings. The first rule checks a new object, and passes every edit. The API server
-    // evaluates the second rule only for an edit.
+    // The first rule checks a new object, and passes every edit. The API server evaluates the second rule only for an
+    // edit.
     rule(KONDUCTOR_OF_PRIMITIVE, order::joined<overrides_fit, is_edit>, override_too_high),
     rule(KONDUCTOR_OF_PRIMITIVE, order::joined<overrides_fit, raises_none>, override_too_high)};
 
@@ -145,7 +134,7 @@ constexpr std::string_view claim_schema = R"({
       "description": "key selects the limit in perKey that applies, and is typically the name of a customer or a branch. It can be any string of at most 253 bytes. A Permit must have a key if the Semaphore has perKey, and must not have a key otherwise. The key cannot be changed."}}})";
 
 constexpr konductor_field claim_fields[] = {field("spec.key", KONDUCTOR_STRING)};
-constexpr std::size_t key_field = 0;                // its index in claim_fields
+constexpr std::size_t key_field = 0;
 constexpr std::int64_t replace_grace = 30'000'000;  // microseconds that a replaced holder may keep working
 
 /// `kondctl check --try` marks its claim with the work time 1 microsecond, so that its grant supersedes no real work.
@@ -153,7 +142,6 @@ bool is_trial(const Claim& claim) {
   return claim.no_wait() && claim.work_created() == 1;
 }
 
-/// Returns whether a claim with this reason in its status was allowed to wait by an earlier decision.
 bool is_waiting_reason(std::string_view reason) {
   return reason == waiting || reason == key_busy || reason == paused || reason == exceeds_limit ||
          reason == key_paused || reason == announced || reason == order_unknown;
@@ -173,8 +161,8 @@ std::vector<KeyIn> keys_of(const Spec& spec, const Input& input, const NewestWor
     // A waiting trial is judged as if its work were as new as its claim.
     const bool is_waiting_trial = claim.waits() && is_trial(claim);
     const WorkAge work{is_waiting_trial ? claim.created() : claim.work_created(), claim.work_sequence()};
-    // A claim is overtaken if newer work of its key has started. `konductor jobs` marks such claims, and the state
-    // knows further cases. A command whose work is as new as its claim is not compared with the state.
+    // `konductor jobs` marks overtaken claims, and the state knows further cases. A command whose work is as new as its
+    // claim is not compared with the state.
     const bool may_be_outdated = claim.waits() && (work.is_workload() || work.created < claim.created());
     const bool is_overtaken =
         claim.is_overtaken() || (may_be_outdated && newest.has_newer_work(claim.namespace_name(), key, work));
@@ -190,7 +178,6 @@ std::vector<KeyIn> keys_of(const Spec& spec, const Input& input, const NewestWor
   return keyed;
 }
 
-/// Returns the fields of each claim that decide its position in the queue.
 std::vector<ClaimIn> claims_of(const Spec& spec, const Input& input, std::span<const KeyIn> keyed,
                                const ServedKeys& served_keys) {
   std::vector<ClaimIn> claims;
@@ -213,7 +200,6 @@ std::vector<ClaimIn> claims_of(const Spec& spec, const Input& input, std::span<c
   return claims;
 }
 
-/// Returns the held permits of the keys whose holders the host passes only as a sum.
 std::vector<KeySum> key_sums_of(const Input& input) {
   std::vector<KeySum> sums(input.partition_count());
   for (std::size_t i = 0; i < sums.size(); ++i) sums[i] = {view(input.partition(i).value), input.partition(i).units};
@@ -224,7 +210,6 @@ std::vector<KeySum> key_sums_of(const Input& input) {
 void report(const Decision& decision, const Input& input, const Sink& sink) {
   for (const Wait& wait : decision.waits) {
     if (wait.parks) {
-      // The host may leave a parked claim out of its input, until the spec or a claim of its key changes.
       sink.park(wait.claim, wait.reason, wait.message);
     } else {
       sink.wait(wait.claim, wait.reason, wait.message);
@@ -233,7 +218,6 @@ void report(const Decision& decision, const Input& input, const Sink& sink) {
   for (const Denial& denial : decision.denials) sink.deny(denial.claim, denial.reason, denial.message);
   for (const std::size_t claim : decision.replaced) {
     std::string message = "a newer claim for its key replaces it";
-    // The sequence number is 0 for a kondctl command, and never for a workload such as a Job.
     if (input[claim].work_sequence() == 0) message += " (a retry without --work-created would count as newer still)";
     sink.revoke(claim, superseded, message, replace_grace);
   }
@@ -247,8 +231,7 @@ Answer decide_semaphore(const Input& input, const Sink& sink) {
   if (!spec) return Answer::not_understood;
   // With perKey, the first claims of the queue are not enough, so ask the host for the claims by key.
   if (spec->per_key && !input.has_all() && !input.is_partitioned()) return Answer::show_partitions;
-  // The policies KeepNewest and Replace let newer work displace older work of its key. A Semaphore stores a state only
-  // with these policies, or if its keys take turns.
+  // A Semaphore stores a state only if newer work displaces older work, or if its keys take turns.
   const bool displaces = spec->per_key && spec->per_key->when_busy != WhenBusy::queue;
   if (displaces && input.partition_count() > 0) return Answer::show_all;  // a sum does not tell whose work is older
   const bool takes_turns = spec->order.keys_take_turns;
@@ -266,7 +249,6 @@ Answer decide_semaphore(const Input& input, const Sink& sink) {
   const std::vector<ClaimIn> claims = claims_of(*spec, input, keyed, served_keys);
   const Decision decision = decide(*spec, claims, {.max_grants = input.max_grants()}, input.now(), left_out, keyed);
   if (decision.needs_more) return Answer::show_more;
-  // Pass on the grants, and record them in the state.
   bool has_new_work = false;
   for (const std::size_t claim : decision.grants) {
     sink.grant(claim);
@@ -310,11 +292,9 @@ void report_key_blockers(const Input& input, const PerKey& limits, const Facts& 
   }
 }
 
-/// Reports the usage to kondctl and to Gates, and whether the awaited number of permits is free.
 Answer describe(const Question& question, const Facts& facts) {
   const auto spec = parse_spec(question.input().spec());
   if (!spec) return Answer::not_understood;
-  // If the question comes without claims, held_units() returns its argument, which is taken from the stored status.
   const std::int64_t used = question.held_units(question.count("inUse"));
   facts.usage(spec->permits, used);
   facts.free_units(question, std::max<std::int64_t>(spec->permits - used, 0), spec->permits, "permits");
@@ -323,20 +303,10 @@ Answer describe(const Question& question, const Facts& facts) {
   return Answer::decided;
 }
 
-/// describe() reports usage and availability to kondctl and to Gates. In messages, `value_word` names the VALUE of a
-/// wait for semaphore/NAME=VALUE.
 constexpr konductor_facts stated_facts =
     described_by<describe>(/*phases=*/"Ready Paused Draining", /*value_word=*/"count");
 constexpr konductor_extension extensions[] = {extension(stated_facts)};
 
-/// The declaration that the host reads. These settings change how the host treats the claims:
-/// - units_field: the field of a claim's spec that says how many permits the claim requests.
-/// - identity_field: one holder can have a separate claim for each key.
-/// - KONDUCTOR_ORDERS_WORK: the host passes the age of each claim's work, and claims can be announced.
-/// - KONDUCTOR_LIMITS_STARTS: a Pod may release its permits when it is ready, and keep running.
-/// - KONDUCTOR_SEES_FIRST: a decision gets only the first waiting claims and sums of the other claims, unless it asks
-///   for more.
-/// - scale: the fields that `kubectl scale` and autoscalers set and read.
 constexpr konductor_kind semaphore =
     Kind(KONDUCTOR_MODE_GRANTED)
         .primitive(

@@ -14,12 +14,6 @@
 // 3. With whenBusy KeepNewest or Replace, supersede() denies the waiting claims of older work, and find_ties() marks
 //    the claims whose order is unknown.
 // 4. With whenBusy Replace, replaced() also chooses the holders of older work that must leave.
-//
-// "Work" is the workload, such as a Job, or the kondctl command behind a claim. Its WorkAge has a second of creation,
-// and a "scale" that orders it within that second: 1 for a workload with a sequence number, 0 for a command with an
-// exact time, and -1 for a workload without a sequence number. WorkAge::rank() sorts by second, and then by scale. A
-// claim's units are the permits that it requests. A `no_wait` claim does not queue: the host denies it unless this
-// decision grants it.
 namespace konductor::semaphore {
 namespace {
 
@@ -44,8 +38,7 @@ Keys::Keys(const Spec& spec, std::span<const ClaimIn> claims, std::span<const Ke
   }
 }
 
-/// Denies a waiting claim that does not fit spec.perKey. A claim that already waited when perKey was set or removed
-/// keeps waiting, and counts only against spec.permits.
+/// A claim that already waited when perKey was set or removed keeps waiting, and counts only against spec.permits.
 void Keys::deny_if_invalid(std::size_t claim) {
   if (claims_[claim].holds) return;
   if (keyed_[claim].is_irrevocable && spec_.per_key && spec_.per_key->when_busy != WhenBusy::queue)
@@ -64,7 +57,6 @@ void Keys::deny_if_invalid(std::size_t claim) {
   }
 }
 
-/// Creates a Key for each key that a claim waits for, and adds up the permits that its holders have.
 void Keys::count_holders(std::span<const KeySum> sums) {
   std::unordered_map<std::string_view, std::size_t> indices;
   for (std::size_t i = 0; i < keyed_.size(); ++i) {
@@ -86,7 +78,6 @@ void Keys::count_holders(std::span<const KeySum> sums) {
   }
 }
 
-/// Fills Key::rivals with the claims of each key, in one list for each namespace.
 void Keys::find_rivals() {
   std::vector<std::size_t> all;
   for (std::size_t i = 0; i < states_.size(); ++i)
@@ -134,9 +125,7 @@ void Keys::supersede(const Key& key) {
 /// would undo the newer work. It is also superseded if newer work has already started (KeyIn::is_overtaken), or if
 /// `max_waiting` newer rivals keep waiting. A waiting rival counts only if may_displace() accepts it.
 ///
-/// The difficulty is that the order is only partial. Within one second, workloads such as Jobs are ordered by their
-/// sequence numbers and commands by their exact times, but the two scales cannot be compared. A workload without a
-/// sequence number cannot be compared with any work of its second. So an earlier entry of `rivals` is not always newer.
+/// The difficulty is that the order of WorkAge is only partial. So an earlier entry of `rivals` is not always newer.
 ///
 /// Invariants, whenever the loop judges a claim:
 /// 1. `all` summarizes every rival that the loop has visited.
@@ -162,9 +151,9 @@ void Keys::supersede(std::span<const std::size_t> rivals, std::int64_t max_waiti
     std::size_t holder = none;  // the holder with the newest work
     std::int64_t waiting = 0;   // the number of waiting claims that stay
   };
-  Ahead all;               // every visited rival
-  Ahead of_later_seconds;  // those from a later second than the current claim
-  Ahead newer;             // only the rivals that are known to be newer than the current claim
+  Ahead all;
+  Ahead of_later_seconds;
+  Ahead newer;
   WorkAge previous;
   for (const std::size_t claim : rivals) {
     const WorkAge age = age_of(claim);

@@ -7,13 +7,7 @@
 
 #include <string>
 
-// The spec is parsed into a Schedule: the ranges of time in which the Window is open or closed, and an optional
-// override, by which a user opens or closes the Window manually. phase_at() gives the Phase at one time. `Phase::until`
-// is when the Window next opens or closes, and is absent if it never does. That can be later than the end of an
-// override, because the ranges may continue the same phase. Times are microseconds since the Unix epoch.
-//
-// A `no_wait` claim does not queue: the host denies it unless this decision grants it. One decision may grant at most
-// max_grants() claims. The host stores these grants, and then decides again.
+// Phase::until can be later than the end of an override, because the ranges may continue the same phase.
 namespace konductor::window {
 namespace {
 
@@ -63,7 +57,7 @@ void let_wait(const Claim& claim, const Schedule& schedule, const Phase& phase, 
   if (claim.no_wait() && phase.until) sink.retry_after(*phase.until - now);
 }
 
-/// Gives each waiting claim its verdict. Returns how many claims still wait.
+/// Returns how many claims still wait.
 std::int64_t serve(const Input& input, const Schedule& schedule, const Phase& phase, const Sink& sink) {
   std::int64_t waiting = 0;
   std::size_t grants = 0;
@@ -104,7 +98,6 @@ void publish_status(const Schedule& schedule, const Phase& phase, std::int64_t w
 plugin::Answer decide(const Input& input, const Sink& sink) {
   auto spec = parse_spec(input.spec());
   if (const auto* error = std::get_if<SpecError>(&spec)) {
-    // With not_understood the host drops the output, but shows the message of the last condition.
     sink.condition("Ready", KONDUCTOR_FALSE, invalid_spec_reason, error->message);
     return plugin::Answer::not_understood;
   }

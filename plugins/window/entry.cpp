@@ -5,7 +5,6 @@
 
 #include <string_view>
 
-// The plugin's entry point. It declares the kind's CRDs, its kondctl commands, and the functions that the host calls.
 namespace konductor::window {
 namespace {
 
@@ -35,8 +34,7 @@ constexpr konductor_flag spec_flags[] = {
 constexpr konductor_flag override_flags[] = {
     string_flag("until", "TIME", "When the override ends, such as 2027-12-22T18:00:00Z (default: at `resume`)",
                 "spec.override.until")};
-// A command writes its fixed values into the spec, unless a flag sets the same field. The value null removes a field.
-// Without the null, an override would inherit the `until` of the previous one.
+// The value null removes a field. Without the null, an override would inherit the `until` of the previous one.
 constexpr konductor_fixed opened[] = {fixed("spec.override.phase", "\"Open\""), fixed("spec.override.until", "null")};
 constexpr konductor_fixed closed[] = {fixed("spec.override.phase", "\"Closed\""), fixed("spec.override.until", "null")};
 constexpr konductor_fixed resumed[] = {fixed("spec.override", "null")};
@@ -86,12 +84,6 @@ constexpr konductor_extension extensions[] = {extension(stated_facts)};
 
 constexpr std::int64_t grant_lifetime = 5'000'000;  // microseconds
 
-/// The declaration that the host reads. These settings change how the host treats the claims:
-/// - use_within: a grant is consumed instead of held, and expires unless it is used within this time.
-/// - waits: a wait for the Window is over when its phase is Open.
-/// - KONDUCTOR_CLOSES: in any other phase, a workload that needs the Window holds and requests no other grant.
-/// - KONDUCTOR_YIELDS_NAME: if a kind of another API group is also called "window", that kind keeps the short name in
-///   labels and commands.
 constexpr konductor_kind window =
     Kind(KONDUCTOR_MODE_GRANTED)
         .primitive(names("Window", "windows", "window"),

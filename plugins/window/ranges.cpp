@@ -40,7 +40,6 @@ class Reader {
     if (!error_) error_ = std::move(why);
     rest_ = {};
   }
-  /// Fails because `what` should come next.
   void fail_expecting(const std::string& what) {
     fail(what + (rest_.empty() ? " is missing at its end" : " must stand at \"" + std::string(rest_) + "\""));
   }
@@ -106,7 +105,6 @@ class Reader {
     const int year = std::stoi(text);
     const auto start = start_of_date(year, std::stoi(text.substr(month_at)), std::stoi(text.substr(day_at)));
     skip(text.size());
-    // Skip a "t" only if a digit follows it. The text is in lower case.
     if (digits(1) > 0) take('t');
     if (!start) fail("there is no date " + text + "; the order is year, month, day");
     if (year < first_year || year > last_year) fail(text + " is not in the years from 1970 to 2099");
@@ -114,7 +112,6 @@ class Reader {
   }
 
  private:
-  /// Returns the number of consecutive digits at the position `from` of the remaining text.
   [[nodiscard]] std::size_t digits(std::size_t from = 0) const {
     if (from >= rest_.size()) return 0;
     return std::min(rest_.find_first_not_of("0123456789", from), rest_.size()) - from;
@@ -184,7 +181,6 @@ void add_weekly(Reader& reader, Week& week) {
   }
 }
 
-/// Reads a range that begins with a date. ranges.hpp has an example of each form.
 DatedRange read_dated(Reader& reader) {
   const Minute date = reader.date();
   const bool has_time = reader.at_digit();

@@ -8,7 +8,6 @@
 #include <string_view>
 #include <vector>
 
-/// The ranges of time in a Window's `open` and `closed`.
 namespace konductor::window {
 
 /// One bit for each minute_of_week().

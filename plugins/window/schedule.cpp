@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <limits>
 
-// A Minute counts minutes since 1970, and a Time counts microseconds. A variable `utc` is a Minute in UTC, and a
-// variable `clock` is a Minute on the local clock, which is `utc` plus the zone's offset. Ranges have two parts:
-// `weekly` is a Week, which has one bit for each minute of the week, and `dated` lists the ranges between two dates.
+// A variable `utc` is a Minute in UTC, and a variable `clock` is a Minute on the local clock, which is `utc` plus the
+// zone's offset.
 namespace konductor::window {
 namespace {
 
@@ -16,7 +15,6 @@ bool covers(const std::vector<DatedRange>& ranges, Minute clock) {
                      [clock](const DatedRange& range) { return range.first <= clock && clock < range.end; });
 }
 
-/// Returns the first minute after `clock` at which a dated range begins or ends.
 Minute next_boundary(const Schedule& schedule, Minute clock) {
   Minute next = never;
   for (const auto* ranges : {&schedule.open.dated, &schedule.closed.dated})
@@ -72,7 +70,6 @@ std::optional<Minute> first_minute_with(const Schedule& schedule, Minute utc, bo
   return std::nullopt;
 }
 
-/// Returns the first time from `from` on at which the ranges give the phase `is_open`.
 std::optional<Time> first_time_with(const Schedule& schedule, Time from, bool is_open) {
   const auto minute = first_minute_with(schedule, from / micros_per_minute, is_open);
   if (!minute) return std::nullopt;
