@@ -285,15 +285,9 @@ void ClaimMachine::Impl::on_absence(AbsenceTimer::Kind kind) {
   slot_.plan(Operation::get_primitive, context_.now.mono + absence_.pause(context_.delay));
 }
 
-/// Handles a response in the stage `creating`. After two special cases, ClaimCreator says what comes next.
+/// Handles a response in the stage `creating`. Unless another host uses the claim, ClaimCreator says what comes next.
 void ClaimMachine::Impl::on_claim(const RequestSlot::Sent& sent, const Result<json>& response) {
   ClaimRequest& request = context_.request;
-  // The CRDs of an earlier release refuse spec.lifetime. Their only lifetime is TTL, so the field can be left out.
-  if (sent.op == Operation::create && !response && request.lifetime == core::ClaimLifetime::ttl &&
-      is_lifetime_unknown(response.error())) {
-    request.lifetime = core::ClaimLifetime::unspecified;
-    return slot_.plan(Operation::create, context_.now.mono);
-  }
   if (sent.op == Operation::get_existing && response && is_used_on_other_host(*response, request)) {
     if (request.wait) return standby_.on_claim(*response);
     return finish(not_available_now(request, ": " + describe_other_host(*response, request)));
@@ -341,7 +335,7 @@ void ClaimMachine::Impl::advance(GrantWait::Next next) {
   ClaimRequest& request = context_.request;
   const auto* given_up = std::get_if<GrantWait::GiveUp>(&next);
   const auto* outcome = given_up != nullptr ? &given_up->outcome : std::get_if<ClaimOutcome>(&next);
-  // Only the retry has spec.truncate, because CRDs and operators of earlier releases refuse that field.
+  // Only the retry has spec.truncate, because the command must report the denial of the first claim.
   if (outcome != nullptr && request.may_truncate && !too_long_denial_ &&
       is_truncatable(grant_wait_.view().claim, *request.kind)) {
     too_long_denial_ = *outcome;

@@ -108,7 +108,7 @@ void HolderLookup::on_holders(const ResponseReceived& event, Operation op, Claim
                               const core::Claim& claim) {
   const core::KindDeclaration& kind = *context.request.kind;
   Occupancy& found = context.occupancy;
-  // RBAC may forbid the list, and the CRDs of 0.4.0 cannot select by identity. The message then names nobody.
+  // RBAC may forbid the list. The message then names nobody.
   if (auto response = kube::parse_response(event.response, describe_operation(op, context.request))) {
     context.occupancy_read_at = context.now.mono;
     if (op == Operation::list) {

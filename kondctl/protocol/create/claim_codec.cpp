@@ -42,7 +42,6 @@ json requested_fields(const ClaimRequest& request) {
   json& spec = object["spec"];
   if (!spec.is_object()) spec = json::object();
   spec[request.kind->primitive_field] = request.primitive.name;
-  // The CRDs of earlier releases refuse this field, so it is there only if it is needed.
   if (request.crosses_namespaces()) kube::set_path(object, primitive_ns_path, request.primitive.ns);
   return object;
 }

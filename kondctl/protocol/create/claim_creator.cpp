@@ -68,7 +68,7 @@ ClaimCreator::Next ClaimCreator::on_response(Operation op, const Result<json>& r
 }
 
 /// Handles the GET of the fallback name. If this Pod has a live claim under that name, continues with that claim.
-/// Otherwise creates a claim under the usual name, which earlier releases of kondctl know too.
+/// Otherwise creates a claim under the usual name.
 ClaimCreator::Next ClaimCreator::on_reserved_claim(const Result<json>& response, ClaimRequest& request,
                                                    const Evaluate& evaluate) {
   if (!response && is_retryable(response.error().code)) return Failed{Operation::get_reserved, response.error()};

@@ -175,15 +175,6 @@ void MultiClaimMachine::on_outcome(std::size_t index, const ClaimOutcome& outcom
   attempt.holding.emplace(
       HeldClaim{request.kind, request.primitive, request.claim, request.pod.has_value(), attempt.grant},
       required.settings, now_.mono);
-  // An older operator ignores the intent, and grants an announced claim out of order. Give that grant back, unless it
-  // is adopted, which means that an earlier process of this holder has created the claim.
-  if (attempt.is_announced && !attempt.grant.adopted) return drop(index);
-  if (request.intent == core::Intent::reserve)  // granted without confirm()
-    step_.notes.push_back(
-        {fmt::format("{} was used up at once, also if the command does not start: upgrade the operator, which cannot "
-                     "reserve",
-                     subject_of(request)),
-         Topic::setup});
   resume_holding(index, Woken{});
 }
 

@@ -29,10 +29,6 @@ std::string message_with_advice(const Error& error, const core::KindDeclaration&
   return text;
 }
 
-bool is_lifetime_unknown(const Error& error) {
-  return kube::has_unknown_field(error, "spec.lifetime");
-}
-
 std::string release_command(const core::KindDeclaration& kind, const kube::NamespacedName& primitive,
                             const kube::NamespacedName& claim) {
   for (const core::CommandDeclaration& command : kind.commands) {

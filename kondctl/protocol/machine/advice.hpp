@@ -20,9 +20,6 @@ inline constexpr const char* operator_ns_variable = "KONDUCTOR_OPERATOR_NAMESPAC
 [[nodiscard]] std::string message_with_advice(const Error& error, const core::KindDeclaration& kind,
                                               const std::string& ns);
 
-/// Returns whether the API server refuses spec.lifetime because its CRDs are older than this field.
-[[nodiscard]] bool is_lifetime_unknown(const Error& error);
-
 /// Returns the command that releases a claim. It works outside of the claim's Pod too.
 [[nodiscard]] std::string release_command(const core::KindDeclaration& kind, const kube::NamespacedName& primitive,
                                           const kube::NamespacedName& claim);

@@ -164,7 +164,7 @@ void JointWorld::decide(const std::string& widget) {
   if (state.claim.is_null() || kube::text_at(state.claim, "status.phase") == "Denied") return;
   if (state.claim["spec"].contains("outcome")) return write(widget, status_without_grant("Finished", "Reported"));
   if (is_granted(widget)) return;
-  const std::string intent = operator_knows_intents ? intent_on(state.claim) : "";
+  const std::string intent = intent_on(state.claim);
   const bool is_busy = elapsed() < state.widget.free_after ||
                        (elapsed() >= state.widget.busy_from && elapsed() < state.widget.busy_until);
   if (is_busy && !waits) {

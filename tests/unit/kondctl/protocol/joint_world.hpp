@@ -32,7 +32,6 @@ class JointWorld : public DialogueWorld {
   Duration work_time = seconds{1};
   bool work_begins = true;
   bool waits = true;
-  bool operator_knows_intents = true;
 
   void run();
   using DialogueWorld::after;

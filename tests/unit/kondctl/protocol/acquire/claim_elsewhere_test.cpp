@@ -49,7 +49,6 @@ TEST(ClaimElsewhere, is_created_without_a_look_at_the_other_namespace) {
   }
 }
 
-// The CRDs of earlier releases refuse the field.
 TEST(ClaimElsewhere, names_the_namespace_only_if_it_is_another_one) {
   ClaimWorld world(true);
   EXPECT_EQ(world.run().code, ExitCode::done);

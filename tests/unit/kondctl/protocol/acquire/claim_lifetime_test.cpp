@@ -73,15 +73,6 @@ TEST(ClaimMachineLifetime, of_a_held_claim_that_ends_by_time_is_not_taken_for_th
   EXPECT_THAT(outcome.message, HasSubstr("spec.lifetime"));
 }
 
-TEST(ClaimMachineLifetime, ttl_is_left_out_where_the_crds_are_older) {
-  ClaimWorld world(true, true);
-  world.request.lifetime = ClaimLifetime::ttl;
-  world.answers[1] = status_of(400, "BadRequest", "strict decoding error: unknown field \"spec.lifetime\"");
-  const auto outcome = world.run();
-  ASSERT_TRUE(outcome.grant) << outcome.message;
-  EXPECT_FALSE(world.claim["spec"].contains("lifetime"));
-}
-
 TEST(ClaimMachineLifetime, that_is_only_the_default_accepts_a_held_claim_that_ends_by_time) {
   ClaimWorld world(true, true);
   ASSERT_TRUE(world.run().grant);

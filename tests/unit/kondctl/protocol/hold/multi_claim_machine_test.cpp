@@ -174,14 +174,6 @@ TEST(MultiClaimMachine, writes_held_claims_on_waiting_claim) {
   EXPECT_EQ(annotation_of(world.claim("b"), enclosing_annotation), kube::text_at(world.claim("a"), "metadata.uid"));
 }
 
-TEST(MultiClaimMachine, returns_announced_claim_that_previous_operator_grants) {
-  JointWorld world(Widgets{{Kind::held, seconds{2}}, keyed});
-  world.operator_knows_intents = false;
-  world.run();
-  EXPECT_EQ(world.history,
-            "create a, announce b, grant b, delete b, grant a, create b, grant b, start, delete a, delete b");
-}
-
 // ---- primitives that close
 
 Widget closed_between(Duration from, Duration until) {
