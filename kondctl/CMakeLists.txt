@@ -51,6 +51,7 @@ konductor_library(kondctl_claim
     protocol/machine/watch_tracker.cpp
     protocol/wait/awaited_primitive.cpp
     protocol/wait/evaluation_machine.cpp
+    protocol/wait/join_stage.cpp
     protocol/wait/joined_claim.cpp
     protocol/wait/namespace_check.cpp
     protocol/wait/primitive_watch.cpp
@@ -111,6 +112,7 @@ konductor_library(kondctl_claim
     protocol/machine/watch_tracker.hpp
     protocol/wait/awaited_primitive.hpp
     protocol/wait/evaluation_machine.hpp
+    protocol/wait/join_stage.hpp
     protocol/wait/joined_claim.hpp
     protocol/wait/namespace_check.hpp
     protocol/wait/primitive_watch.hpp

@@ -16,21 +16,6 @@ constexpr Duration max_pause = std::chrono::minutes{5};
 
 }  // namespace
 
-ExistingClaim evaluate_participant(const nlohmann::json& object, const ClaimSnapshot& view, const WaitRequest& request,
-                                   const kube::ObjectMeta& primitive) {
-  using Use = ExistingClaim::Use;
-  // The claim may have joined an earlier primitive of this name. The caller then reads the primitive again to find out.
-  if (!request.join->crosses_namespaces() && !belongs_to_primitive(view.claim, primitive))
-    return {Use::unclear, {}, {}};
-  // A claim that has ended is deleted and created again. To adopt a claim is to use it as our own.
-  if (core::is_terminal(view.claim.status.phase)) return {Use::replace, {}, {}};
-  const std::string differs = difference_ignoring_pod(object, *request.join);
-  if (differs.empty()) return {Use::adopt, {}, {}};
-  return {Use::refuse, ExitCode::failed,
-          fmt::format("the same participant has already joined {} with claim {}, which has a different {}",
-                      subject_of(request), view.claim.metadata.name.name, differs)};
-}
-
 JoinedClaim::JoinedClaim(bool waits) : pause_(waits ? first_pause_if_waiting : first_pause_if_only_joining) {}
 
 JoinedClaim::Next JoinedClaim::on_poll(const Result<nlohmann::json>& response, const WaitRequest& request, bool served,
@@ -42,20 +27,20 @@ JoinedClaim::Next JoinedClaim::on_poll(const Result<nlohmann::json>& response, c
     if (view.error().code == Errc::not_found) return Gone{};
     if (view.error().code != Errc::forbidden) return {};
     poll_at_.reset();  // RBAC forbids the GET, so assume that the claim counts
-    return request.wait ? Next{} : End{};
+    return request.wait ? Next{} : WaitEnd{};
   }
   if (core::is_terminal(view->claim.status.phase))
-    return End{ExitCode::refused, explain_refused_join(request, *view), view->cause()};
-  if (!request.wait && is_certain_to_count(*view, request, served)) return End{};
+    return WaitEnd{ExitCode::refused, explain_refused_join(request, *view), view->cause()};
+  if (!request.wait && is_certain_to_count(*view, request, served)) return WaitEnd{};
   if (!view->claim.participant.empty()) return {};  // the operator knows which participant this is
   // The operator may have written on the claim why it cannot identify the participant. A command that only joins then
   // fails. A command that waits prints each new problem once, and continues.
   auto problem = find_participant_problem(*response);
   if (!problem) return {};
   if (!request.wait)
-    return End{ExitCode::refused,
-               fmt::format("{} does not count this Pod: {}", subject_of(request), *problem),
-               {ErrorReason::pod_not_found}};
+    return WaitEnd{ExitCode::refused,
+                   fmt::format("{} does not count this Pod: {}", subject_of(request), *problem),
+                   {ErrorReason::pod_not_found}};
   if (*problem == last_note_) return {};
   last_note_ = *problem;
   return std::move(*problem);

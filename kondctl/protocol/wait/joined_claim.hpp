@@ -1,10 +1,9 @@
 #pragma once
 
 #include "kondctl/protocol/create/claim_codec.hpp"
-#include "kondctl/protocol/create/claim_creator.hpp"
+#include "kondctl/protocol/wait/join_stage.hpp"
 #include "kondctl/protocol/wait/wait_machine.hpp"
 #include "kube/values/error.hpp"
-#include "kube/values/object_meta.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -14,25 +13,14 @@
 
 namespace konductor::kondctl {
 
-/// To join a primitive is to create a claim that is never granted: the primitive only counts it as a participant.
-/// Decides whether an existing claim can be used for that. `primitive` is ignored if it is in another namespace.
-[[nodiscard]] ExistingClaim evaluate_participant(const nlohmann::json& object, const ClaimSnapshot& view,
-                                                 const WaitRequest& request, const kube::ObjectMeta& primitive);
-
 /// Polls a claim that has joined, because it may still be denied or deleted. The pauses between polls grow, because
 /// the operator denies a claim at once or never.
 class JoinedClaim {
  public:
   /// The claim does not exist any more.
   struct Gone {};
-  /// The machine ends with this result.
-  struct End {
-    ExitCode code = ExitCode::done;
-    std::string message;
-    ErrorCause cause = {};
-  };
   /// std::monostate: nothing is new. std::string: a message for the user.
-  using Next = std::variant<std::monostate, std::string, Gone, End>;
+  using Next = std::variant<std::monostate, std::string, Gone, WaitEnd>;
 
   /// `waits`: the machine also waits for the primitive to open. If not, it ends once the claim is certain to count.
   explicit JoinedClaim(bool waits);

@@ -2,7 +2,6 @@
 
 #include "kondctl/protocol/acquire/claim_messages.hpp"
 #include "kondctl/protocol/machine/absence.hpp"
-#include "kondctl/protocol/machine/advice.hpp"
 #include "kondctl/protocol/machine/deadlines.hpp"
 #include "kondctl/protocol/wait/joined_claim.hpp"
 #include "kondctl/protocol/wait/wait_messages.hpp"
@@ -16,7 +15,7 @@
 #include <utility>
 
 // The machine has three stages:
-// 1. `creator_` creates the claim, or *adopts* the claim that an earlier process of this participant has created.
+// 1. `join_` creates the claim, or *adopts* the claim that an earlier process of this participant has created.
 //    on_claim() handles its responses. A *participant* is whom a claim counts for, such as a Job.
 // 2. The machine polls the claim (Operation::refresh) until observe() sees that the operator counts or refuses it.
 // 3. With request.wait, the machine watches the claim until await_verdict() finds the condition Served. The operator
@@ -38,7 +37,7 @@ constexpr Duration max_poll_pause = std::chrono::seconds{1};
 
 RemoteJoinMachine::RemoteJoinMachine(WaitRequest request, const MachineSettings& settings, MonoTime started)
     : request_(std::move(request)), state_(settings, started), pause_(min_poll_pause), watch_(settings, started) {
-  slot_.plan(ClaimCreator::first_operation(*request_.join), started);
+  slot_.plan(join_.begin(request_, /*primitive=*/{}), started);
 }
 
 WaitStep RemoteJoinMachine::resume(const MachineEvent& event, Now now) {
@@ -52,23 +51,20 @@ WaitStep RemoteJoinMachine::resume(const MachineEvent& event, Now now) {
       on_poll(Result<json>(Error{Errc::not_found, "it was deleted"}));
     }
   }
-  if (const auto* signalled = std::get_if<Signalled>(&event)) on_signal(signalled->signal);
+  if (const auto* signalled = std::get_if<Signalled>(&event)) finish(join_.end_by_signal(signalled->signal, request_));
   if (const auto end = deadline(); !finished_ && end && now.mono >= *end) give_up();
   if (!finished_) {
     if (is_counted_) watch_or_poll();
-    state_.send_due(slot_, state_.settings.request_timeout, [this](Operation op) { return compose_request(op); });
-    state_.step.wake_at = earlier(deadline(), slot_.due());
+    state_.send_due(slot_, state_.settings.request_timeout, [this, now](Operation op) {
+      return join_.compose_request(op, request_, /*primitive=*/{}, /*is_open=*/false, now.server);
+    });
+    if (auto message = outage_.take_due(now.mono)) state_.note(std::move(*message), Topic::retry);
+    state_.step.wake_at = earlier(earlier(deadline(), slot_.due()), outage_.next());
   }
   return std::exchange(state_.step, {});
 }
 
 // ---- events
-
-void RemoteJoinMachine::on_signal(Signal signal) {
-  const std::string circumstances = while_waiting(request_) + what_stays_now();
-  if (signal == Signal::terminate) return finish(ExitCode::terminated, "terminated " + circumstances);
-  finish(ExitCode::interrupted, "interrupted " + circumstances);
-}
 
 void RemoteJoinMachine::on_response(const ResponseReceived& event) {
   const auto sent = slot_.take(event.id);
@@ -76,68 +72,63 @@ void RemoteJoinMachine::on_response(const ResponseReceived& event) {
   const Result<json> response = kube::parse_response(event.response, describe_operation(sent->op, *request_.join));
   last_error_ = response ? Error{} : response.error();
   if (response) state_.delay.reset();
+  if (!response && is_retryable(response.error().code)) {
+    outage_.begin(state_.now.mono, response.error());
+  } else {
+    outage_.end();
+  }
   if (sent->op == Operation::refresh) return on_poll(response);
   on_claim(sent->op, response);
 }
 
 void RemoteJoinMachine::on_claim(Operation op, const Result<json>& response) {
-  const auto evaluate = [this](const json& object, const ClaimSnapshot& view) {
-    return evaluate_participant(object, view, request_, /*primitive=*/{});
-  };
-  ClaimCreator::Next next = creator_.on_response(op, response, *request_.join, evaluate);
-  if (const auto* claim = std::get_if<OwnClaim>(&next)) {
-    const bool adopted = claim->origin == OwnClaim::Origin::adopted;
-    outcome_.joined =
-        WaitOutcome::Joined{claim->view.claim.metadata.uid, adopted, claim->view.claim.metadata.name.name};
-    return observe(claim->view, /*unresolved=*/std::nullopt);
-  }
-  if (const auto* follow_up = std::get_if<NextOperation>(&next)) return state_.plan(slot_, *follow_up);
-  if (const auto* refused = std::get_if<ClaimCreator::Refused>(&next)) return finish(refused->code, refused->message);
-  const auto& failed = std::get<ClaimCreator::Failed>(next);
-  if (!is_retryable(failed.error.code)) return fail(failed.error);
-  state_.plan(slot_, {failed.next, failed.error});
+  JoinStage::Next next = join_.on_response(op, response, request_, /*primitive=*/{});
+  if (auto* end = std::get_if<WaitEnd>(&next)) return finish(std::move(*end));
+  if (const auto* claim = std::get_if<OwnClaim>(&next)) return observe(claim->view, /*unresolved=*/std::nullopt);
+  state_.plan(slot_, std::get<NextOperation>(next));
 }
 
-/// Handles a GET of the claim, or an event of its watch. Both occur only while `outcome_.joined` is set.
+/// Handles a GET of the claim, or an event of its watch. Both occur only while `join_.joined()` is set.
 void RemoteJoinMachine::on_poll(const Result<json>& response) {
   const Result<ClaimSnapshot> view = response ? parse_claim_snapshot(*response, *request_.kind) : response.error();
   if (view) return observe(*view, find_participant_problem(*response));
   if (is_retryable(view.error().code)) return state_.plan(slot_, {Operation::refresh, view.error()});
-  if (view.error().code != Errc::not_found) return fail(view.error());
+  if (view.error().code != Errc::not_found) return finish(join_.end_by_error(view.error(), request_));
   // The claim is gone. If we adopted it, it may have joined an earlier primitive of this name, so join again.
-  const bool was_adopted = outcome_.joined->adopted;
-  outcome_.joined.reset();
+  const bool was_adopted = join_.joined()->adopted;
+  join_.forget_claim();
   watch_.drop();
   is_counted_ = false;
   if (was_adopted) return slot_.plan(Operation::create, state_.now.mono);
-  finish(ExitCode::no_such_object,
-         fmt::format("the claim {} was deleted {}, directly or together with the {}",
-                     kube::to_string(request_.join->claim), while_waiting(request_), request_.kind->names.singular));
+  finish({ExitCode::no_such_object,
+          fmt::format("the claim {} was deleted {}, directly or together with the {}",
+                      kube::to_string(request_.join->claim), while_waiting(request_), request_.kind->names.singular)});
 }
 
 /// Handles a new state of the claim. `unresolved` says why the operator cannot tell which participant it stands for.
 void RemoteJoinMachine::observe(const ClaimSnapshot& view, const std::optional<std::string>& unresolved) {
   if (core::is_terminal(view.claim.status.phase)) {
     const ClaimOutcome refused = outcome_of_refusal(*request_.join, view);
-    outcome_.joined.reset();
-    return finish(refused.code, refused.message, view.cause());
+    join_.forget_claim();
+    return finish({refused.code, refused.message, view.cause()});
   }
   // The operator writes the primitive's UID into the claim's status before the primitive counts the claim.
   const bool is_bound = !view.claim.status.bound_uid.empty();
   // Each warning is printed once, and only by the process that has created the claim.
   auto warning = find_join_warning(request_, view.claim);
-  if (warning && *warning != warned_ && !outcome_.joined->adopted) {
+  if (warning && *warning != warned_ && !join_.joined()->adopted) {
     warned_ = *warning;
     state_.note(std::move(*warning), Topic::setup);
   }
   // With some kinds the claim counts only after the operator has also identified its participant from the Pod.
   if (is_bound && is_certain_to_count(view, request_, /*served=*/false)) {
     if (request_.wait) return await_verdict(view);
-    return finish(ExitCode::done, {});
+    return finish({ExitCode::done, {}});
   }
   if (is_bound && unresolved)
-    return finish(ExitCode::refused, fmt::format("{} does not count this Pod: {}", subject_of(request_), *unresolved),
-                  {ErrorReason::pod_not_found});
+    return finish({ExitCode::refused,
+                   fmt::format("{} does not count this Pod: {}", subject_of(request_), *unresolved),
+                   {ErrorReason::pod_not_found}});
   slot_.plan(Operation::refresh, state_.now.mono + pause_);
   pause_ = std::min(pause_ * 2, max_poll_pause);
 }
@@ -157,9 +148,9 @@ void RemoteJoinMachine::await_verdict(const ClaimSnapshot& view) {
   outcome_.served = view.claim.status.served == "True";
   outcome_.phase = outcome_.served ? wait.open_phase : wait.failed_phase;
   outcome_.phase_message = view.verdict;
-  if (outcome_.served) return finish(ExitCode::done, {});
-  finish(request_.failure,
-         explain_failed_wait(request_, {core::WaitVerdict::Kind::failed, view.verdict}) + what_stays_now());
+  if (outcome_.served) return finish({ExitCode::done, {}});
+  finish({request_.failure,
+          explain_failed_wait(request_, {core::WaitVerdict::Kind::failed, view.verdict}) + join_.what_stays(request_)});
 }
 
 /// Watches the claim. Sends a GET after a watch has ended, and polls if watches are forbidden.
@@ -182,52 +173,31 @@ std::optional<MonoTime> RemoteJoinMachine::deadline() const {
 }
 
 void RemoteJoinMachine::give_up() {
-  const std::string why = explain_delay() + what_stays_now();
+  const std::string why = explain_delay() + join_.what_stays(request_);
   const std::string time = kube::to_string(deadline().value_or(state_.now.mono) - state_.started);
   if (tries_once() && is_counted_)
-    return finish(ExitCode::timed_out, fmt::format("timed out after 0s {}: {}", while_waiting(request_), why),
-                  last_error_.cause);
+    return finish({ExitCode::timed_out, fmt::format("timed out after 0s {}: {}", while_waiting(request_), why),
+                   last_error_.cause});
   if (state_.settings.deadline)
-    return finish(ExitCode::timed_out, fmt::format("timed out after {} {}: {}", time, while_waiting(request_), why),
-                  last_error_.cause);
-  finish(ExitCode::unreachable, fmt::format("no answer within {}: {}", time, why), last_error_.cause);
+    return finish({ExitCode::timed_out, fmt::format("timed out after {} {}: {}", time, while_waiting(request_), why),
+                   last_error_.cause});
+  finish({ExitCode::unreachable, fmt::format("no answer within {}: {}", time, why), last_error_.cause});
 }
 
 std::string RemoteJoinMachine::explain_delay() const {
   if (!last_error_.detail.empty()) return last_error_.detail;
   if (is_counted_) return fmt::format("it is not {} yet", request_.kind->wait.open_phase);
-  if (outcome_.joined) return "no operator has counted the claim yet: is `konductor` running?";
+  if (join_.joined()) return "no operator has counted the claim yet: is `konductor` running?";
   return "no answer from " + state_.settings.server_description;
-}
-
-kube::Request RemoteJoinMachine::compose_request(Operation op) {
-  const ClaimRequest& claim = *request_.join;
-  if (op != Operation::create) return creator_.request_for(op, claim);
-  const kube::WallTime requested_at = creator_.requested_at(state_.now.server);
-  return kube::strict(kube::create(request_.kind->claim_resource(), claim.claim.ns,
-                                   compose_counted_claim(claim, /*primitive_uid=*/{}, requested_at)));
 }
 
 // ---- the end
 
-/// Returns the end of a message, which tells the user whether a claim remains after kondctl has exited.
-std::string RemoteJoinMachine::what_stays_now() const {
-  const bool may_exist = creator_.may_have_created() || (slot_.in_flight() && slot_.is_for(Operation::create));
-  return what_stays(request_, outcome_.joined.has_value(), may_exist);
-}
-
-void RemoteJoinMachine::fail(const Error& error) {
-  // A create has no resourceVersion to conflict with. So the conflict has another source, such as a ResourceQuota.
-  const ExitCode code = error.code == Errc::conflict ? ExitCode::refused : exit_code_for(error);
-  const bool may_have_claim = creator_.may_have_created() || outcome_.joined;
-  const std::string why = message_with_advice(error, *request_.kind, request_.join->claim.ns);
-  finish(code, why + (may_have_claim ? what_stays_now() : std::string{}), error.cause);
-}
-
-void RemoteJoinMachine::finish(ExitCode code, std::string message, ErrorCause cause) {
-  outcome_.code = code;
-  outcome_.message = std::move(message);
-  outcome_.cause = std::move(cause);
+void RemoteJoinMachine::finish(WaitEnd end) {
+  outcome_.code = end.code;
+  outcome_.message = std::move(end.message);
+  outcome_.cause = std::move(end.cause);
+  outcome_.joined = join_.joined();
   state_.step.finish = outcome_;
   finished_ = true;
 }

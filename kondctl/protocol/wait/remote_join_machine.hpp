@@ -1,7 +1,8 @@
 #pragma once
 
-#include "kondctl/protocol/create/claim_creator.hpp"
 #include "kondctl/protocol/machine/machine_state.hpp"
+#include "kondctl/protocol/machine/outage.hpp"
+#include "kondctl/protocol/wait/join_stage.hpp"
 #include "kondctl/protocol/wait/wait_machine.hpp"
 
 #include <nlohmann/json_fwd.hpp>
@@ -24,7 +25,6 @@ class RemoteJoinMachine {
   [[nodiscard]] WaitStep resume(const MachineEvent& event, Now now);
 
  private:
-  void on_signal(Signal signal);
   void on_response(const ResponseReceived& event);
   void on_claim(Operation op, const Result<nlohmann::json>& response);
   void on_poll(const Result<nlohmann::json>& response);
@@ -36,16 +36,13 @@ class RemoteJoinMachine {
   [[nodiscard]] std::optional<MonoTime> deadline() const;
   void give_up();
   [[nodiscard]] std::string explain_delay() const;
-  kube::Request compose_request(Operation op);
-
-  void fail(const Error& error);
-  void finish(ExitCode code, std::string message, ErrorCause cause = {});
-  [[nodiscard]] std::string what_stays_now() const;
+  void finish(WaitEnd end);
 
   WaitRequest request_;
   MachineState<WaitStep, MachineSettings> state_;
   RequestSlot slot_;
-  ClaimCreator creator_;
+  JoinStage join_;
+  OutageTracker outage_;
   Duration pause_;           // before the next GET of the claim
   WatchTracker watch_;       // the watch of the claim, while the primitive has not decided
   std::string version_;      // the claim's resourceVersion to watch from; empty: GET first

@@ -1,7 +1,6 @@
 #include "kondctl/protocol/wait/wait_machine.hpp"
 
 #include "kondctl/protocol/acquire/claim_messages.hpp"
-#include "kondctl/protocol/create/claim_creator.hpp"
 #include "kondctl/protocol/machine/absence.hpp"
 #include "kondctl/protocol/machine/advice.hpp"
 #include "kondctl/protocol/machine/deadlines.hpp"
@@ -9,6 +8,7 @@
 #include "kondctl/protocol/machine/outage.hpp"
 #include "kondctl/protocol/machine/progress.hpp"
 #include "kondctl/protocol/wait/awaited_primitive.hpp"
+#include "kondctl/protocol/wait/join_stage.hpp"
 #include "kondctl/protocol/wait/joined_claim.hpp"
 #include "kondctl/protocol/wait/primitive_watch.hpp"
 #include "kondctl/protocol/wait/wait_messages.hpp"
@@ -31,7 +31,7 @@
 // All API requests go through `slot_`, one at a time. These mechanisms share the machine:
 // - The primitive: `watch_` lists and watches it, and each new state goes to on_object(). That function calls join()
 //   while the claim is missing, and evaluate() otherwise. `absence_` runs while the primitive does not exist.
-// - The claim: `creator_` chooses the requests that create or adopt it, and on_claim() handles their responses. After
+// - The claim: `join_` chooses the requests that create or adopt it, and on_claim() handles their responses. After
 //   that `joined_` says when to poll the claim (Operation::refresh), and on_claim_polled() handles the result.
 // - Warnings: the operator may write a warning on the claim, for example that the primitive did not need the claim.
 //   note_warning() prints it, and succeed() may delay the exit for it.
@@ -99,7 +99,7 @@ class WaitMachine::Impl {
   void end_try_if_answered();
   void note_warning(const ClaimSnapshot& view);
   void join();
-  void finish_join(const ClaimSnapshot& view, bool adopted);
+  void finish_join(const ClaimSnapshot& view);
 
   [[nodiscard]] Deadlines<Due> deadlines() const;
   void on_due(Due due);
@@ -107,7 +107,8 @@ class WaitMachine::Impl {
   kube::Request compose_request(Operation op);
 
   void succeed();
-  void fail(const Error& error);
+  void fail(const Error& error) { finish(join_.end_by_error(error, request_)); }
+  void finish(WaitEnd end) { finish(end.code, std::move(end.message), std::move(end.cause)); }
   void finish(ExitCode code, std::string message, ErrorCause cause = {});
   [[nodiscard]] std::string explain_delay() const;
   [[nodiscard]] std::string reason_for_delay() const;
@@ -115,9 +116,8 @@ class WaitMachine::Impl {
     if (outage_.cause().reason != ErrorReason::none) return outage_.cause();
     return absence_.is_absent() ? ErrorCause{ErrorReason::primitive_not_found, request_.primitive.ns} : ErrorCause{};
   }
-  [[nodiscard]] std::string what_stays_now() const;
   [[nodiscard]] bool tries_once() const { return request_.wait && state_.settings.tries_once; }
-  [[nodiscard]] bool has_to_join() const { return request_.join && !outcome_.joined; }
+  [[nodiscard]] bool has_to_join() const { return request_.join && !join_.joined(); }
 
   WaitRequest request_;
   MachineState<WaitStep, MachineSettings> state_;
@@ -125,7 +125,7 @@ class WaitMachine::Impl {
   PrimitiveWatch watch_;
   AbsenceTimer absence_;  // runs while the primitive does not exist
   AwaitedPrimitive primitive_;
-  ClaimCreator creator_;
+  JoinStage join_;
   JoinedClaim joined_;
   bool claim_gone_ = false;                // a poll found the claim deleted
   bool may_be_warned_ = false;             // the operator may still put a warning on the claim
@@ -174,11 +174,7 @@ void WaitMachine::Impl::on_event(const MachineEvent& event) {
     state_.delay.reset();
     return on_object(update->object);
   }
-  if (const auto* signalled = std::get_if<Signalled>(&event)) {
-    const std::string circumstances = while_waiting(request_) + what_stays_now();
-    if (signalled->signal == Signal::terminate) return finish(ExitCode::terminated, "terminated " + circumstances);
-    finish(ExitCode::interrupted, "interrupted " + circumstances);
-  }
+  if (const auto* signalled = std::get_if<Signalled>(&event)) finish(join_.end_by_signal(signalled->signal, request_));
 }
 
 void WaitMachine::Impl::on_response(const ResponseReceived& event) {
@@ -288,7 +284,7 @@ void WaitMachine::Impl::end_try_if_answered() {
   if (try_ends_at_ || !core::has_status(primitive_.object())) return;
   if (has_stale_phase(primitive_.object(), request_.kind->wait)) return;
   if (version_at_join_ == primitive_.meta().resource_version) return;
-  const bool is_new_claim = outcome_.joined && !outcome_.joined->adopted;
+  const bool is_new_claim = join_.joined() && !join_.joined()->adopted;
   try_ends_at_ = state_.now.mono + (is_new_claim ? time_to_open : Duration{0});
 }
 
@@ -302,42 +298,27 @@ void WaitMachine::Impl::join() {
   const bool is_in_failed_phase = !failed_phase.empty() && outcome_.phase == failed_phase;
   if (is_in_failed_phase) return evaluate();  // only a later round has failed, so there is nothing to join
   if (primitive_.meta().deleting) return on_absence(AbsenceTimer::Kind::being_deleted);
-  const core::Claim* unclear = creator_.unclear();
-  if (unclear == nullptr) return slot_.plan(ClaimCreator::first_operation(*request_.join), state_.now.mono);
-  // The existing claim may have joined an earlier primitive of this name. The primitive was read again to decide that.
-  const bool is_usable = belongs_to_primitive(*unclear, primitive_.meta());
-  slot_.plan(creator_.resolve(is_usable), state_.now.mono);
+  slot_.plan(join_.begin(request_, primitive_.meta()), state_.now.mono);
 }
 
 void WaitMachine::Impl::on_claim(Operation op, const Result<json>& response) {
-  // A create has no resourceVersion to conflict with. So the conflict has another source, such as a ResourceQuota.
   if (op == Operation::create && !response && response.error().code == Errc::conflict)
     return finish(ExitCode::refused, message_with_advice(response.error()), response.error().cause);
-  const auto evaluate = [this](const json& object, const ClaimSnapshot& view) {
-    return evaluate_participant(object, view, request_, primitive_.meta());
-  };
-  ClaimCreator::Next next = creator_.on_response(op, response, *request_.join, evaluate);
-  if (const auto* claim = std::get_if<OwnClaim>(&next))
-    return finish_join(claim->view, claim->origin == OwnClaim::Origin::adopted);
-  if (const auto* follow_up = std::get_if<NextOperation>(&next)) {
-    if (follow_up->op == Operation::get_primitive) {  // the primitive may have been replaced since we read it
-      primitive_.unbind();
-      watch_.forget();
-    }
-    return state_.plan(slot_, *follow_up);
+  JoinStage::Next next = join_.on_response(op, response, request_, primitive_.meta());
+  if (auto* end = std::get_if<WaitEnd>(&next)) return finish(std::move(*end));
+  if (const auto* claim = std::get_if<OwnClaim>(&next)) return finish_join(claim->view);
+  const auto& follow_up = std::get<NextOperation>(next);
+  if (follow_up.op == Operation::get_primitive) {  // the primitive may have been replaced since we read it
+    primitive_.unbind();
+    watch_.forget();
   }
-  if (auto* refused = std::get_if<ClaimCreator::Refused>(&next))
-    return finish(refused->code, std::move(refused->message));
-  const auto& failed = std::get<ClaimCreator::Failed>(next);
-  if (!is_retryable(failed.error.code)) return fail(failed.error);
-  state_.plan(slot_, {failed.next, failed.error});
+  state_.plan(slot_, follow_up);
 }
 
-/// Handles the claim that `creator_` has created or adopted. Succeeds at once, or begins to poll the claim.
-void WaitMachine::Impl::finish_join(const ClaimSnapshot& view, bool adopted) {
-  if (core::is_terminal(view.claim.status.phase))
-    return finish(ExitCode::refused, explain_refused_join(request_, view), view.cause());
-  outcome_.joined = WaitOutcome::Joined{view.claim.metadata.uid, adopted, view.claim.metadata.name.name};
+/// Handles the claim that `join_` has created or adopted. Succeeds at once, or begins to poll the claim.
+void WaitMachine::Impl::finish_join(const ClaimSnapshot& view) {
+  if (!join_.joined()) return finish(ExitCode::refused, explain_refused_join(request_, view), view.cause());
+  const bool adopted = join_.joined()->adopted;
   // A claim for a later round may not change the primitive's status, so the machine does not wait for such a change.
   if (!adopted && !is_later_round(request_, primitive_.object())) version_at_join_ = primitive_.meta().resource_version;
   was_unidentified_ = view.claim.participant.empty();
@@ -380,8 +361,7 @@ void WaitMachine::Impl::on_claim_polled(const Result<json>& response) {
     end_try_if_answered();
   }
   JoinedClaim::Next next = joined_.on_poll(response, request_, primitive_.is_served(), state_.now.mono);
-  if (auto* end = std::get_if<JoinedClaim::End>(&next))
-    return finish(end->code, std::move(end->message), std::move(end->cause));
+  if (auto* end = std::get_if<WaitEnd>(&next)) return finish(std::move(*end));
   if (auto* note = std::get_if<std::string>(&next)) return state_.note(std::move(*note));
   if (!std::holds_alternative<JoinedClaim::Gone>(next)) return;
   // The garbage collector also deletes the claim with its primitive. Read the primitive to learn which was deleted.
@@ -457,18 +437,8 @@ kube::Request WaitMachine::Impl::compose_request(Operation op) {
     watch_.tracker().drop();  // the running watch could deliver a state older than the response
     return watch_.compose_poll(request_);
   }
-  const kube::Resource claims = request_.kind->claim_resource();
-  const ClaimRequest& claim = *request_.join;
-  if (op == Operation::create) {
-    primitive_.bind();
-    const kube::WallTime requested_at = creator_.requested_at(state_.now.server);
-    json object = compose_counted_claim(claim, primitive_.meta().uid, requested_at);
-    // Mark a claim that joins an open primitive as late. Not with rounds: a restarted participant may repeat a round.
-    if (request_.awaits_warning && primitive_.is_served() && !request_.round)
-      object["metadata"]["annotations"][core::late_annotation] = "true";
-    return kube::strict(kube::create(claims, claim.claim.ns, object));
-  }
-  return creator_.request_for(op, claim);
+  if (op == Operation::create) primitive_.bind();
+  return join_.compose_request(op, request_, primitive_.meta(), primitive_.is_served(), state_.now.server);
 }
 
 // ---- the end
@@ -476,8 +446,8 @@ kube::Request WaitMachine::Impl::compose_request(Operation op) {
 /// Returns the end of a message: ": REASON; WHAT HAS BECOME OF THE CLAIM".
 std::string WaitMachine::Impl::explain_delay() const {
   const std::string why = reason_for_delay();
-  if (why.empty()) return what_stays_now();
-  return ": " + why + what_stays_now();
+  if (why.empty()) return join_.what_stays(request_);
+  return ": " + why + join_.what_stays(request_);
 }
 
 std::string WaitMachine::Impl::reason_for_delay() const {
@@ -491,12 +461,6 @@ std::string WaitMachine::Impl::reason_for_delay() const {
   return primitive_.verdict().message;
 }
 
-/// Returns the end of a message, which tells the user whether a claim remains after kondctl has exited.
-std::string WaitMachine::Impl::what_stays_now() const {
-  return what_stays(request_, outcome_.joined.has_value(),
-                    creator_.may_have_created() || (slot_.in_flight() && slot_.is_for(Operation::create)));
-}
-
 /// Ends the machine with success. If the operator may still warn about the claim, waits up to warning_timeout for that.
 void WaitMachine::Impl::succeed() {
   if (!request_.awaits_warning || !may_be_warned_ || claim_gone_) return finish(ExitCode::done, {});
@@ -505,16 +469,11 @@ void WaitMachine::Impl::succeed() {
   slot_.plan(Operation::refresh, state_.now.mono);
 }
 
-void WaitMachine::Impl::fail(const Error& error) {
-  const bool may_have_claim = creator_.may_have_created() || outcome_.joined;
-  const std::string why = message_with_advice(error, *request_.kind, request_.primitive.ns);
-  finish(exit_code_for(error), why + (may_have_claim ? what_stays_now() : std::string{}), error.cause);
-}
-
 void WaitMachine::Impl::finish(ExitCode code, std::string message, ErrorCause cause) {
   outcome_.code = code;
   outcome_.message = std::move(message);
   outcome_.cause = std::move(cause);
+  outcome_.joined = join_.joined();
   state_.step.finish = outcome_;
   finished_ = true;
 }

@@ -74,13 +74,4 @@ std::string explain_refused_join(const WaitRequest& request, const ClaimSnapshot
   return fmt::format("{} refused the claim {}{}", subject_of(request), view.claim.metadata.name.name, view.because());
 }
 
-std::string what_stays(const WaitRequest& request, bool joined, bool may_exist) {
-  if (!request.join) return {};
-  const std::string claim = kube::to_string(request.join->claim);
-  if (joined && request.wait) return fmt::format("; the claim {} stays, and still counts", claim);
-  if (joined) return fmt::format("; the claim {} stays, and is counted if its Pod is still there then", claim);
-  if (may_exist) return fmt::format("; kondctl does not know whether the claim {} was created", claim);
-  return "; nothing has joined";
-}
-
 }  // namespace konductor::kondctl

@@ -31,7 +31,5 @@ struct WhyWaiting {
 /// Returns the operator's warning about a claim that has joined, if there is one.
 [[nodiscard]] std::optional<std::string> find_join_warning(const WaitRequest& request, const core::Claim& claim);
 [[nodiscard]] std::string explain_refused_join(const WaitRequest& request, const ClaimSnapshot& view);
-/// Returns the end of a message, which says what has become of the claim. `may_exist`: a create got no response.
-[[nodiscard]] std::string what_stays(const WaitRequest& request, bool joined, bool may_exist);
 
 }  // namespace konductor::kondctl

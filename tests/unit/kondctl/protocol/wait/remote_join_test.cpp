@@ -12,12 +12,14 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace konductor::kondctl::test {
 namespace {
 
 using testing::Each;
+using testing::ElementsAre;
 using testing::HasSubstr;
 
 const core::KindDeclaration kind = party_kind();
@@ -32,10 +34,13 @@ struct GuestServer {
   std::vector<std::string> sent = {};    // "POST", "GET", ...
   std::vector<std::string> targets = {};
   Duration elapsed{0};
-  std::optional<Error> error = {};  // the result of every request
+  std::optional<Error> error = {};  // the result of every request from `error_from` until `error_until`
+  Duration error_from{0};
+  Duration error_until = Duration::max();
+  std::vector<std::string> retry_notes = {};
 
   Result<kube::Response> execute(const kube::Request& request) {
-    if (error) return *error;
+    if (error && elapsed >= error_from && elapsed < error_until) return *error;
     sent.emplace_back(to_string(request.method));
     targets.push_back(request.target);
     if (gone_at && elapsed >= *gone_at) {
@@ -65,7 +70,12 @@ struct GuestServer {
         watch = step.watch->id;
         targets.push_back(step.watch->request.target);
       }
-      if (step.send.empty() && watch != 0 && !decision.is_null()) {
+      for (const Note& note : step.notes)
+        if (note.topic == Topic::retry) retry_notes.push_back(note.text);
+      if (step.send.empty() && watch != 0 && error && elapsed < error_from) {
+        elapsed = error_from;
+        step = machine.resume(WatchEnded{std::exchange(watch, 0), error}, now());
+      } else if (step.send.empty() && watch != 0 && !decision.is_null()) {
         elapsed += std::chrono::minutes{30};
         guest["status"]["conditions"] = json::array({decision});
         step = machine.resume(ObjectUpdated{watch, std::make_shared<const json>(guest)}, now());
@@ -110,6 +120,27 @@ TEST(RemoteJoin, keeps_the_cause_of_a_temporary_refusal_when_its_time_is_over) {
     const WaitOutcome outcome = GuestServer{.error = temporary_refusal}.run(to_join(), settings);
     EXPECT_EQ(outcome.code, code);
     EXPECT_EQ(outcome.cause.reason, ErrorReason::unauthenticated) << outcome.message;
+  }
+}
+
+TEST(RemoteJoin, reports_an_outage_once_unless_it_is_brief) {
+  WaitRequest request = to_join();
+  request.wait = true;
+  for (const seconds from : {seconds{0}, seconds{60}}) {  // before the claim exists, and during its watch
+    for (const seconds length : {seconds{1}, seconds{20}}) {
+      SCOPED_TRACE(testing::Message() << length.count() << "s from " << from.count() << "s");
+      GuestServer server{.status = {{"primitiveUID", "u-party"}},
+                         .decision = {{"type", "Served"}, {"status", "True"}, {"reason", "Begun"}},
+                         .error = Error{Errc::unavailable, "connection refused"},
+                         .error_from = from,
+                         .error_until = from + length};
+      EXPECT_EQ(server.run(request).code, ExitCode::done);
+      if (length == seconds{1}) {
+        EXPECT_THAT(server.retry_notes, testing::IsEmpty());
+      } else {
+        EXPECT_THAT(server.retry_notes, ElementsAre(testing::EndsWith("connection refused; trying again")));
+      }
+    }
   }
 }
 
