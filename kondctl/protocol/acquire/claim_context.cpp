@@ -31,7 +31,7 @@ void ClaimContext::assume_shorter_ttl() {
 Result<nlohmann::json> ClaimContext::read(const ResponseReceived& event, Operation op) {
   Result<nlohmann::json> response = kube::parse_response(event.response, describe_operation(op, request));
   if (response) {
-    delay.reset();  // the back-off of retries, a member of MachineState
+    delay.reset();
     last_error.reset();
   } else {
     last_error = response.error();
@@ -40,7 +40,7 @@ Result<nlohmann::json> ClaimContext::read(const ResponseReceived& event, Operati
 }
 
 void ClaimContext::retry(RequestSlot& slot, Operation op, const Error& error) {
-  plan(slot, {op, error});  // because of the error, the request is sent only after the back-off
+  plan(slot, {op, error});
   if (noted_retry) return;
   noted_retry = true;
   note_waiting(error.detail + "; trying again", Topic::retry);

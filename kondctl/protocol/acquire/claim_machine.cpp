@@ -22,17 +22,6 @@
 // Each resume() handles the event, then the deadlines that have passed, and then sends the request that is due. All of
 // these write into `context_.step`, which resume() returns to the driver. `slot_` has at most one planned request, and
 // one request in flight. The machine ends through finish(), or through give_up() if it may have a claim to withdraw.
-//
-// These terms come from ClaimRequest (create/claim_codec.hpp) and core/model:
-// - A consumed grant uses its units up, as with a rate, and is not held. It must be used within the kind's
-//   `use_within`.
-// - A claim with `counts_once` reports units that were spent already. A second claim would count them twice.
-// - A claim with an intent requests no grant until confirm(). It either reserves its units, or only announces its work,
-//   so that the claims of older work are displaced.
-// - A ClaimSnapshot, or `view`, is the claim as last seen. It has a status once an operator has replied to the claim.
-// - With `may_truncate`, the claim asks for a duration from a Retry-After header. If the duration is denied as too
-//   long, a second claim asks for the longest allowed time, with spec.truncate. The command still fails with the
-//   denial.
 
 namespace konductor::kondctl {
 namespace {
@@ -110,8 +99,6 @@ class ClaimMachine::Impl {
         grant_wait_(context_) {
     slot_.plan(Operation::get_primitive, started);
     if (!context_.request.crosses_namespaces()) return;
-    // The user may not be allowed to read a primitive in another namespace, so the machine skips the stage
-    // `looking_up`.
     context_.assume_primitive();
     stage_ = Stage::creating;
     slot_.plan(ClaimCreator::first_operation(context_.request), started);
@@ -285,7 +272,6 @@ void ClaimMachine::Impl::on_absence(AbsenceTimer::Kind kind) {
   slot_.plan(Operation::get_primitive, context_.now.mono + absence_.pause(context_.delay));
 }
 
-/// Handles a response in the stage `creating`. Unless another host uses the claim, ClaimCreator says what comes next.
 void ClaimMachine::Impl::on_claim(const RequestSlot::Sent& sent, const Result<json>& response) {
   ClaimRequest& request = context_.request;
   if (sent.op == Operation::get_existing && response && is_used_on_other_host(*response, request)) {
@@ -304,7 +290,7 @@ void ClaimMachine::Impl::on_claim(const RequestSlot::Sent& sent, const Result<js
     stage_ = Stage::waiting;
     untraceable_at_.reset();
     // If the claim is created again, its work must keep its age, and not overtake work that arrived meanwhile.
-    if (request.work.created == 0) request.work.created = claim->view.claim.spec.requested_at;  // 0: not set yet
+    if (request.work.created == 0) request.work.created = claim->view.claim.spec.requested_at;
     return advance(grant_wait_.begin(*claim, sent.at));
   }
   if (const auto* follow_up = std::get_if<NextOperation>(&next)) {
@@ -330,7 +316,6 @@ void ClaimMachine::Impl::on_claim(const RequestSlot::Sent& sent, const Result<js
   context_.retry(slot_, failed.next, failed.error);
 }
 
-/// Acts on the result of GrantWait: replaces the claim, gives up, finishes, or keeps waiting.
 void ClaimMachine::Impl::advance(GrantWait::Next next) {
   ClaimRequest& request = context_.request;
   const auto* given_up = std::get_if<GrantWait::GiveUp>(&next);
@@ -484,7 +469,6 @@ void ClaimMachine::Impl::give_up(ClaimOutcome outcome) {
 void ClaimMachine::Impl::finish(ClaimOutcome outcome) {
   add_cause(outcome);  // first, because view() is null in the next stage
   stage_ = Stage::finished;
-  // `tries_once` means --wait --timeout 0, with which a claim that is not available counts as a timeout.
   if (context_.request.tries_once && outcome.code == ExitCode::not_available) outcome.code = ExitCode::timed_out;
   if (too_long_denial_ && !was_signalled_) {  // the command still fails with the first denial
     if (outcome.grant) {

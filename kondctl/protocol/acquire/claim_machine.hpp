@@ -37,7 +37,6 @@ struct ClaimSettings : MachineSettings {
       describe_position;
 };
 
-/// The result of a ClaimMachine.
 struct ClaimOutcome {
   ExitCode code = ExitCode::failed;
   std::string message;  // for the user; empty if granted

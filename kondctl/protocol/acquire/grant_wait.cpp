@@ -19,22 +19,7 @@
 // The file has three parts: the handlers of events, observe() with the functions that act on each state of the claim,
 // and the code that sends API requests and prints progress. `return {}` in a handler means that the claim still waits.
 //
-// API requests go through a RequestSlot: plan() schedules a request, send_due() sends it, and take() recognizes its
-// response. `sent` is always the send time of a request. `context_` is shared with the other stages of ClaimMachine.
-// Its read() parses a response and resets the back-off after a success, and its note() prints a message.
-//
-// `claim_` (waiting_claim.hpp) has the claim as it was last seen, and these facts about it:
-// - `not_granted_at` is the send time of the last request that showed no grant. The TTL cannot have begun earlier.
-// - `replace_when_over` means that this process cannot use the claim, and creates a new claim once it has ended.
-// - `is_confirmed` means that the claim is to request its grant. must_confirm() is true while the stored claim still
-//   has an intent, which the next renewal removes.
-//
-// "Confirm" has a second, unrelated meaning in `confirms_grant`, needs_confirmation() and `confirm_within`. There the
-// client promises to renew a late grant before it uses the grant, and the operator expires the grant early if no
-// renewal comes (core/model/confirmation.hpp).
-//
-// A kind that `closes` grants only while its primitive is open. A request that crosses_namespaces() is for a primitive
-// in another namespace, which kondctl does not read.
+// `sent` is always the send time of a request.
 
 namespace konductor::kondctl {
 
@@ -61,7 +46,6 @@ GrantWait::Next GrantWait::begin(const OwnClaim& claim, MonoTime sent) {
     claim_.found_holding = core::holds(view().claim.status.phase);
     claim_.replace_when_over = view().claim.status.phase == Phase::revoking;
   }
-  // Tell the driver which claim this process uses from now on.
   context_.step.claim = view().claim.metadata.uid;
   watch_.set_poll_at(context_.now.mono);
   // A waiting claim expires without renewals if it has no Pod, or if it reserves.
@@ -103,7 +87,6 @@ GrantWait::Next GrantWait::resume(const MachineEvent& event) {
   if (received != nullptr) return on_response(*received);
   const auto update = context_.on_watch_event(watch_, event);
   if (!update) return {};
-  // An update without an object is a deletion.
   if (!update->object) return claim_was_deleted(context_.request);
   context_.delay.reset();
   const auto seen = parse_claim_snapshot(*update->object, *context_.request.kind);
@@ -240,7 +223,6 @@ GrantWait::Next GrantWait::on_pending(std::optional<MonoTime> sent) {
   const bool wants_grant = claim_.is_confirmed || claim.spec.intent == core::Intent::acquire;
   if (request.intent == core::Intent::reserve && wants_grant && view.has_status && !claim.status.is_reserved)
     return Recreate{};
-  // A claim that stands by has only announced or reserved its units, and waits for confirm().
   if (!request.wait || !view.has_status || claim.stands_by()) return {};
   // Open a spare connection now: at a timeout, little time is left to withdraw the claim.
   context_.step.prepare = true;
@@ -279,7 +261,6 @@ Orphans GrantWait::delete_orphans() {
 GrantWait::Next GrantWait::on_expiry() {
   const ClaimRequest& request = context_.request;
   const core::Claim& claim = view().claim;
-  // Only a claim that was granted has a token.
   if (request.confirms_grant && claim.status.token != 0 && ttl() > core::confirm_within) {
     context_.note(fmt::format("{} was granted, but kondctl could not confirm that within {}, so the grant has "
                               "expired; asking again",
@@ -304,7 +285,6 @@ GrantWait::Next GrantWait::on_refusal() {
   const core::Claim& claim = view().claim;
   const ClaimRequest& request = context_.request;
   is_refused_ = true;
-  // `not_now` is the reason for a claim that may not wait, and cannot be granted at once.
   if (!request.wait && claim.status.reason == core::not_now) {
     if (!holders_.has_begun_for(claim)) holders_.start(context_, claim);
     if (holders_.is_pending(context_.now.mono)) return {};
@@ -334,7 +314,6 @@ GrantWait::Next GrantWait::on_revocation() {
 /// The claim is not found. The operator deletes consumed grants, so this process may have missed its grant.
 GrantWait::Next GrantWait::on_gone() {
   const ClaimRequest& request = context_.request;
-  // This claim reports units that are already spent. A second claim could count them twice.
   if (request.counts_once)
     return GiveUp{{ExitCode::unreachable, "the claim was gone before kondctl saw the operator's answer"}};
   if (!request.kind->consumes() || !request.wait) return claim_was_deleted(request);
@@ -487,7 +466,6 @@ void GrantWait::send_due() {
   // While no watch runs, poll with GETs. on_refresh() starts a new watch if watches are allowed.
   if (!watch_.is_running() && slot_.is_idle()) slot_.plan(Operation::refresh, watch_.poll_at());
   const auto compose = [this](Operation op) { return compose_request(op); };
-  // A renewal in `slot_` is for a granted claim, so it is marked as urgent.
   context_.send_due_as_holder(slot_, context_.settings.request_timeout, compose);
   context_.send_due(renewal_, context_.settings.request_timeout, compose);
   position_.send_due(context_);
@@ -516,8 +494,6 @@ kube::Request GrantWait::compose_request(Operation op) {
   return kube::merge_patch(request.kind->claim_resource(), request.claim, patch);
 }
 
-/// Prints why the claim waits, if a message is due. `progress_` limits how often that is: set() gives it the current
-/// message, take_due() returns the message when it is time to print it, and clear() suppresses it.
 void GrantWait::report_progress() {
   const bool waits = context_.request.wait && view().has_status && view().claim.status.phase == Phase::pending;
   if (!waits || view().claim.stands_by() || view().claim.status.is_reserved) return progress_.clear();

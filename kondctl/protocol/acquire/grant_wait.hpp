@@ -18,9 +18,6 @@ namespace konductor::kondctl {
 /// The stage of ClaimMachine in which the claim exists. Watches and renews the claim until it is granted or has ended.
 /// Each new state goes to observe(). A grant goes on to accept_grant(), which renews it if too little TTL may be left,
 /// or if the grant must be confirmed (core::needs_confirmation()).
-///
-/// A claim with an intent (core::Intent) only reserves or announces its units, and requests no grant until confirm().
-/// A claim is adopted if an earlier process of this holder created it. A consumed grant is used up, and not held.
 class GrantWait {
  public:
   /// The claim is of no use. ClaimMachine deletes it, and creates a new claim.
@@ -37,8 +34,9 @@ class GrantWait {
   /// `sent` is the send time of the API request that returned the claim.
   [[nodiscard]] Next begin(const OwnClaim& claim, MonoTime sent);
   [[nodiscard]] Next resume(const MachineEvent& event);
-  void end();      // later responses about the claim are ignored
-  void confirm();  // removes the claim's intent with the next renewal
+  void end();  // later responses about the claim are ignored
+  /// Removes the claim's intent with the next renewal. This is unrelated to core::needs_confirmation().
+  void confirm();
   [[nodiscard]] bool is_confirmed() const { return claim_.is_confirmed; }
 
   void send_due();

@@ -12,13 +12,8 @@
 #include <utility>
 
 // The lookup has two steps. First `slot_` finds the holders, and on_holders() handles its response. Then `note_slot_`
-// reads the claims of the named holders one by one, and on_holder_claim() handles each response. A slot has one API
-// request at a time: plan() schedules it, send_due() sends it, and take() recognizes its response. The lookup ends by
+// reads the claims of the named holders one by one, and on_holder_claim() handles each response. The lookup ends by
 // setting `pending_until_` to the present time, which lets the caller print its message.
-//
-// The result is an Occupancy (occupancy.hpp). Its `capacity` says whether enough units are free for our claim, and
-// `is_granted` that the primitive already lists our claim as a holder. `holders.first` has the holders that the message
-// names. A holder's `unread_claim` is the name of its claim until that claim has been read.
 //
 // Operation::get_primitive and Operation::recheck_primitive send the same GET, but `kondctl serve` may answer the first
 // from its cache.
@@ -84,8 +79,6 @@ void HolderLookup::plan_second_look(MonoTime now) {
   slot_.plan(identity_.empty() ? Operation::recheck_primitive : Operation::list, now);
 }
 
-/// Plans the GET of the next holder's claim, which has that holder's --note. Ends the lookup if no note is left to
-/// read.
 void HolderLookup::plan_next_note(ClaimContext& context) {
   HolderList& holders = context.occupancy.holders;
   if (first_unread(holders) == nullptr) {

@@ -82,7 +82,7 @@ std::string HolderList::text(std::optional<kube::WallTime> now) const {
 Occupancy occupancy_of(const std::shared_ptr<const nlohmann::json>& primitive, const core::KindDeclaration& kind,
                        const core::Claim& claim, std::string_view identity, kube::WallTime now) {
   Occupancy found;
-  // First find the holders. status.holders has at most max_holder_lines entries, so a full list may omit some.
+  // status.holders has at most max_holder_lines entries, so a full list may omit some.
   const nlohmann::json* entries = kube::find_path(*primitive, "status.holders");
   if (entries == nullptr || !entries->is_array() || entries->empty()) return found;
   HolderList holders;
@@ -96,7 +96,6 @@ Occupancy occupancy_of(const std::shared_ptr<const nlohmann::json>& primitive, c
   found.holders = std::move(holders);
   found.is_of_identity = !identity.empty();
   found.usage = "in use";
-  // Then ask the kind's plugin for the limit and the used units.
   const auto facts = core::describe(kind, primitive, now);
   if (!facts || !facts->usage.has_limit()) return found;
   const core::Usage& usage = facts->usage;

@@ -10,11 +10,6 @@
 #include <chrono>
 #include <cstddef>
 
-// A kind that `closes` grants only while its primitive is open. For such a kind, the request that is planned as
-// Operation::list is a GET of the primitive: see send_due().
-//
-// `slot_` has one API request at a time: plan() schedules it, send_due() sends it, and take() recognizes its response.
-
 namespace konductor::kondctl {
 namespace {
 
@@ -30,7 +25,6 @@ std::string describe_closed_primitive(const json& primitive, const core::WaitDec
   const json* ready = kube::condition_of(primitive, "Ready");
   const bool is_not_ready = ready != nullptr && kube::text_at(*ready, "status") == "False";
   if (core::has_stale_phase(primitive, wait) || is_not_ready) return {};
-  // The verdict says what the status means for somebody who waits until the primitive opens.
   const auto verdict = core::wait_verdict(primitive, wait, /*round=*/{});
   constexpr std::size_t max_bytes = 200;
   return verdict.kind == core::WaitVerdict::Kind::waiting ? kube::one_line(verdict.message, max_bytes) : std::string{};

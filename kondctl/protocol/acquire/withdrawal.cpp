@@ -9,9 +9,6 @@
 // The machine may give up while a create has no response, so that it is unknown whether a claim exists. The withdrawal
 // then waits for that response (Operation::create), or GETs the claim (Operation::get_existing). If the claim is ours,
 // it DELETEs the claim (Operation::withdraw). It never repeats a create.
-//
-// `creator` remembers whether a create has failed in a way that the API server may still have executed it. With a claim
-// as its argument, may_have_created() says whether that claim can be the result.
 
 namespace konductor::kondctl {
 
@@ -33,7 +30,7 @@ std::optional<NextOperation> Withdrawal::on_response(Operation op, const Result<
     if (creator.may_have_created()) return NextOperation{Operation::get_existing, {}};
     return end(ClaimState::never_created);
   }
-  if (is_retryable(error.code)) return NextOperation{op, error};  // with an error, it is sent after a back-off
+  if (is_retryable(error.code)) return NextOperation{op, error};
   // The DELETE has the claim's UID as its precondition. So a conflict means that another claim has the name now.
   const bool gone = error.code == Errc::not_found || error.code == Errc::conflict;
   refused_ = !gone && op == Operation::withdraw;

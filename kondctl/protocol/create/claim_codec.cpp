@@ -68,7 +68,6 @@ void set_requester(const ClaimRequest& request, kube::WallTime requested_at, jso
   object["spec"]["requestedAt"] = kube::to_rfc3339_micro(requested_at);
 }
 
-// Returns when the claim's work was created. Kinds with `orders_work` use that to tell newer work from older work.
 core::WorkAge work_age_of(const ClaimRequest& request) {
   if (!request.work_created) return request.work;
   return core::WorkAge{request.work_created->time_since_epoch().count(), /*sequence=*/0};
@@ -78,15 +77,14 @@ bool is_owned_by_pod(const ClaimRequest& request) {
   return request.pod && request.kind->claim_owner == core::ClaimOwner::pod;
 }
 
-// Sets the ownerReference. `owner` is only a name and a UID here, and can also stand for a primitive.
-// Without blockOwnerDeletion, the foreground deletion of a Pod or Job never waits for the claim to expire.
+// `owner` is only a name and a UID here, and can also stand for a primitive. Without blockOwnerDeletion, the foreground
+// deletion of a Pod or Job never waits for the claim to expire.
 void set_owner(json& object, const std::string& api_version, const std::string& kind, const PodReference& owner) {
   json reference = {{"apiVersion", api_version}, {"kind", kind},        {"name", owner.name},
                     {"uid", owner.uid},          {"controller", false}, {"blockOwnerDeletion", false}};
   object["metadata"]["ownerReferences"] = json::array({std::move(reference)});
 }
 
-// Returns whether the claim has requested the lifetime Pod, or was granted with it.
 bool may_last_with_pod(const json& claim) {
   using core::ClaimLifetime;
   const auto lifetime_at = [&claim](const char* path) { return core::parse_claim_lifetime(text_at(claim, path)); };
@@ -130,7 +128,6 @@ json compose_claim(const ClaimRequest& request, kube::WallTime requested_at) {
   if (request.ttl) object["spec"]["ttl"] = kube::to_string(*request.ttl);
   if (request.lifetime != core::ClaimLifetime::unspecified) object["spec"]["lifetime"] = to_string(request.lifetime);
   if (request.priority) object["spec"]["priority"] = *request.priority;
-  // Add the annotations for the intent and for the age of the work, unless they have their default values.
   core::describe_work(object, request.intent, request.kind->orders_work ? work_age_of(request) : core::WorkAge{});
   return object;
 }
@@ -158,7 +155,7 @@ Result<ClaimSnapshot> parse_claim_snapshot(const json& object, const core::KindD
   view.script = kube::annotation_at(object, script_annotation);
   view.is_acquired = kube::annotation_at(object, acquired_annotation) == "true";
   view.requested_at = text_at(object, "spec.requestedAt");
-  // `acknowledged` means that the operator has written a phase. The condition Granted shows an operator's work too.
+  // The condition Granted shows an operator's work even without a phase.
   const json* granted = kube::condition_of(object, "Granted");
   view.has_status = view.claim.status.acknowledged || granted != nullptr;
   if (granted != nullptr)

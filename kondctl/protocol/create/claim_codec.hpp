@@ -50,7 +50,7 @@ struct PodReference {
   std::string uid;
 };
 
-/// The claim that the user wants. To adopt a claim is to use one that an earlier process of the same holder created.
+/// The claim that the user wants.
 /// Fixed after the first API request, except for `claim`, `user`, `intent`, `work`, and spec.truncate in `fields`.
 struct ClaimRequest {
   const core::KindDeclaration* kind = nullptr;  // must outlive this request
@@ -79,7 +79,7 @@ struct ClaimRequest {
   bool starts_work = true;         // false: no work follows the grant, so even an old grant is good
   bool counts_once = false;        // reports spent units: a second claim could count them twice
   bool keeps_denied_claim = true;  // without `wait`: keep a denied claim, so that `status` can show why
-  bool may_truncate = false;       // if denied for too long a duration, retry with spec.truncate
+  bool may_truncate = false;       // if denied for too long a duration, retry with spec.truncate, and still fail
   // Further fields of the claim, from the command's flags and fixed values. Paths start at the claim's root.
   std::vector<core::FixedValue> fields;
   std::vector<std::string> enclosing;               // UIDs of the claims that stay held while this claim waits

@@ -8,14 +8,6 @@
 
 #include <utility>
 
-// Terms from other headers:
-// - foreign_owner() describes the other Pod or user that a claim belongs to. It returns "" if this request may use the
-//   claim, which is always so without `request.own_only`.
-// - A NextOperation with an Error is sent after a back-off, and one with `{}` at once.
-// - A claim is_used_up() if its grant has consumed units instead of holding them.
-//
-// `evaluate` is the caller's rule for an existing claim that this process has not created.
-
 namespace konductor::kondctl {
 namespace {
 
@@ -67,8 +59,6 @@ ClaimCreator::Next ClaimCreator::on_response(Operation op, const Result<json>& r
   return Failed{Operation::get_existing, error};
 }
 
-/// Handles the GET of the fallback name. If this Pod has a live claim under that name, continues with that claim.
-/// Otherwise creates a claim under the usual name.
 ClaimCreator::Next ClaimCreator::on_reserved_claim(const Result<json>& response, ClaimRequest& request,
                                                    const Evaluate& evaluate) {
   if (!response && is_retryable(response.error().code)) return Failed{Operation::get_reserved, response.error()};

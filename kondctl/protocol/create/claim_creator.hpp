@@ -56,6 +56,7 @@ class ClaimCreator {
     Error error;
   };
   using Next = std::variant<NextOperation, OwnClaim, Refused, Failed>;
+  /// The caller's rule for an existing claim that this process has not created.
   using Evaluate = std::function<ExistingClaim(const nlohmann::json& object, const ClaimSnapshot& view)>;
 
   /// A Pod looks under its fallback name first. Otherwise it could get a claim under each name, and wait for itself.

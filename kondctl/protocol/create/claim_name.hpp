@@ -24,7 +24,6 @@ struct ClaimKey {
 /// Returns "NAME.POD_UID", the fallback if another owner's claim has the usual name, or "" if that name is invalid.
 [[nodiscard]] std::string reserved_claim_name(const std::string& name, const std::string& pod_uid);
 
-/// Returns a random number as a slot of 16 hexadecimal digits.
 [[nodiscard]] std::string random_slot(std::uint64_t random);
 
 }  // namespace konductor::kondctl

@@ -13,7 +13,6 @@ using kube::text_at;
 using nlohmann::json;
 
 std::string foreign_owner(const json& claim, const ClaimRequest& request) {
-  // Without `own_only`, the request may use the claim whoever has created it.
   if (!request.own_only) return {};
   const std::string& pod_uid = text_at(claim, "spec.pod.uid");
   const std::string user = user_of(claim);

@@ -12,7 +12,8 @@
 /// has neither, because earlier releases of kondctl do not write the annotation.
 namespace konductor::kondctl {
 
-/// Describes the owner of an existing claim, such as "user ann". Returns "" if the request may use the claim.
+/// Describes the owner of an existing claim, such as "user ann". Returns "" if the request may use the claim, which
+/// is always so without ClaimRequest::own_only.
 [[nodiscard]] std::string foreign_owner(const nlohmann::json& claim, const ClaimRequest& request);
 [[nodiscard]] std::string user_of(const nlohmann::json& claim);  // from its annotation; "" if it has none
 /// Returns the error for a claim whose name is taken. `owner` is from foreign_owner().

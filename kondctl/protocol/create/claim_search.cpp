@@ -8,8 +8,7 @@
 #include <string>
 #include <utility>
 
-// `found_` starts as the error "not found", and is overwritten as the search finds something better. foreign_owner()
-// describes the other Pod or user that a claim belongs to, and returns "" if the claim is ours.
+// `found_` starts as the error "not found", and is overwritten as the search finds something better.
 
 namespace konductor::kondctl {
 

@@ -36,12 +36,10 @@ struct ClaimSnapshot {
   [[nodiscard]] ErrorCause cause() const {
     const std::string& reason = claim.status.reason;
     if (reason == core::pod_ended) return {ErrorReason::pod_not_found};
-    // `not_available` means that a primitive of another namespace is missing, or is not shared with this namespace.
     if (reason == core::not_available || (reason.ends_with(core::not_found_suffix) && !claim.crosses_namespaces()))
       return {ErrorReason::primitive_not_found, claim.metadata.name.ns};
     return {};
   }
-  /// Returns whether the claim still has this grant.
   [[nodiscard]] bool is_granted(const std::string& uid, std::int64_t token) const {
     return claim.status.phase == core::Phase::granted && claim.metadata.uid == uid && claim.status.token == token;
   }
@@ -50,7 +48,6 @@ struct ClaimSnapshot {
   [[nodiscard]] bool may_be_undecided() const {
     return has_status && claim.status.phase == core::Phase::pending && claim.status.reason == core::queued;
   }
-  /// Returns how long the work may continue after a revocation.
   [[nodiscard]] kube::Duration grace() const { return kube::Duration{claim.status.grace.value_or(0)}; }
 };
 

@@ -38,7 +38,6 @@ std::vector<core::Claim> orphans_in(const nlohmann::json& list, const ClaimReque
   std::map<std::string, bool> is_free;  // by socket name: the result of can_bind
   for (const nlohmann::json& object : *items) {
     auto claim = core::parse_claim(object, *request.kind);
-    // Only the claims of this Pod and of this container can be our orphans.
     if (!claim || claim->spec.pod_uid != request.pod->uid || !ends_with_its_process(*claim)) continue;
     if (annotation_of(object, container_annotation) != request.container) continue;
     // The socket of a live process can be bound in every other network namespace, so the namespace must match.

@@ -13,8 +13,7 @@
 /// container cannot adopt it (docs/internals/design.md#orphaned-claims).
 namespace konductor::kondctl {
 
-/// A process labels its claims with its network namespace, and with an abstract socket that it keeps bound
-/// (ProcessMark). Returns the LIST of the claims with our network namespace, but the socket of another process.
+/// Returns the LIST of the claims with our network namespace, but the socket of another process.
 [[nodiscard]] kube::Request list_marked_claims(const ClaimRequest& request);
 
 /// Returns the orphans of our container in that list. `can_bind` is called once for each socket: true means that its

@@ -13,9 +13,6 @@
 #include <map>
 #include <utility>
 
-// A grant's `lost_at` is when its claim expires unless it is renewed. A grant that `is_used_up` has consumed its units,
-// as with a rate, so nothing is held that could expire or be released.
-
 namespace konductor::kondctl {
 namespace {
 
@@ -81,7 +78,6 @@ std::vector<std::string> grant_variables(std::span<const GrantedClaim> claims, c
                                                {"CLAIM_NAMESPACE", main_request.claim.ns},
                                                {"PRIMITIVE", main_request.primitive.name},
                                                {"NAMESPACE", main_request.primitive.ns}};
-  // `given` is what the primitive has assigned, such as a device. The kind's own word for it names a second variable.
   if (const std::string& given = main.grant.given; !given.empty()) {
     values[given_variable_of(*main_request.kind)] = given;
     values["GIVEN"] = given;

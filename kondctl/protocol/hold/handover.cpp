@@ -32,7 +32,6 @@ Claims claims_where(std::span<const ClaimSnapshot> claims, Predicate matches) {
   return found;
 }
 
-// Returns whether the text is NAME or NAMESPACE/NAME.
 bool matches_name(const ClaimSnapshot& view, const std::string& name, const std::string& text) {
   return !text.empty() && (text == name || text == view.claim.metadata.name.ns + "/" + name);
 }

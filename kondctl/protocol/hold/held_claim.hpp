@@ -28,7 +28,6 @@ struct ClaimLoss {
   bool names_renewal_error = false;  // `why` already includes the last renewal error
 };
 
-/// What HoldMachine::resume() returns.
 struct HoldStep : MachineStep {
   std::optional<MonoTime> lost_at;  // set if a renewal succeeded: the claim is held until then
   std::optional<ClaimLoss> loss;    // set at most once; the machine then renews nothing more

@@ -17,10 +17,7 @@
 // - `refresh_` GETs the claim when no watch runs, and when a response or a watch event leaves a doubt.
 //
 // The release uses only `release_`. It DELETEs the claim, which is called Operation::withdraw here too. Before that it
-// may report an outcome: see on_report(). A kind with `holders_report` wants to know whether the work has succeeded.
-//
-// Each RequestSlot has one API request at a time: plan() schedules it, send_due() sends it, and take() recognizes its
-// response. `state_` has the current time, the back-off `delay`, and the `step` that resume() will return.
+// may report an outcome: see on_report().
 
 namespace konductor::kondctl {
 namespace {
@@ -51,10 +48,8 @@ HoldMachine::HoldMachine(HeldClaim held, const MachineSettings& settings, MonoTi
       renewals_(held_.grant, state_.delay),
       watch_(settings, now) {
   state_.last_id += first_id;
-  // Take over the watch that ClaimMachine has started while the claim was waiting, if it still runs.
   if (held_.grant.watch != 0) watch_.adopt(held_.grant.watch, now);
   if (!held_.grant.is_used_up) return;
-  // A consumed grant leaves nothing to renew or release.
   stage_ = Stage::lost;
   is_over_ = true;
   watch_.drop();
@@ -74,7 +69,6 @@ HoldStep HoldMachine::resume(const MachineEvent& event, Now now) {
 }
 
 void HoldMachine::release(MonoTime until, bool succeeded) {
-  // The outcome of work is reported only if the claim has not been lost.
   if (!held_.kind->holders_report || stage_ != Stage::holding) return begin_release(until, /*outcome=*/nullptr);
   if (!succeeded) return begin_release(until, core::work_failed);
   begin_release(std::max(until, renewals_.lost_at()), core::work_succeeded);
@@ -262,7 +256,6 @@ void HoldMachine::send_due() {
   if (stage_ != Stage::holding) return;
   if (!watch_.is_running() && watch_.is_allowed() && refresh_.is_idle())
     refresh_.plan(Operation::refresh, watch_.poll_at());
-  // "As holder" marks the renewal as urgent for the driver.
   state_.send_due_as_holder(renewals_.slot(), request_timeout_for(limit, held_.grant.ttl), compose);
   state_.send_due(refresh_, request_timeout_for(limit, held_.grant.ttl), compose);
 }

@@ -24,7 +24,6 @@ class HoldMachine {
   /// Like release(), if no work has begun. Reports no failure, but "unused" if the kind wants to know that.
   void give_back(MonoTime until);
   [[nodiscard]] MonoTime lost_at() const { return renewals_.lost_at(); }
-  /// Returns the error of the last renewal, if that has failed.
   [[nodiscard]] const std::optional<Error>& renewal_error() const { return renewals_.last_error(); }
 
  private:

@@ -1,9 +1,5 @@
 #include "kondctl/protocol/hold/holding_session.hpp"
 
-// `claims_` reports three things: that all claims are granted, that a renewal has moved their expiry (`lost_at`), and
-// that a claim is lost. `stop_` turns these into notices for the work, such as "renewed" or "lost". When the work has
-// ended, `stop_` also decides how long the release may take, and whether the work counts as a success.
-
 namespace konductor::kondctl {
 
 HoldingSessionStep HoldingSession::resume(const MachineEvent& event, Now now) {

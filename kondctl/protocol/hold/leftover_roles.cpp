@@ -1,12 +1,5 @@
 #include "kondctl/protocol/hold/leftover_roles.hpp"
 
-// The input is a listing of kondctl's descendants (work_scope.hpp). `work` has the leftovers that still run under the
-// claim. `daemons` have left for sessions of their own, and `survivors` have already been allowed to continue without
-// the claim.
-//
-// A PipeId of 0 means "not a pipe", and `pipes` is absent if the descriptors of the process were not read. A `session`
-// of 0 is the session of kondctl. Work in any other session is called a step, such as a child of `su -c`.
-
 namespace konductor::kondctl {
 namespace {
 
@@ -34,9 +27,9 @@ bool feeds(const WorkProcess& child, const WorkProcess& parent) {
 
 }  // namespace
 
-/// Gives each leftover its role. `run` must not wait for a process whose input never ends. Such a process becomes a
-/// survivor, and then keeps the pipes that it writes open too, so the roles depend on each other. The function
-/// therefore assigns all roles in rounds, until a round finds no further endless pipe.
+/// `run` must not wait for a process whose input never ends. Such a process becomes a survivor, and then keeps the
+/// pipes that it writes open too, so the roles depend on each other. The function therefore assigns all roles in
+/// rounds, until a round finds no further endless pipe.
 ///
 /// Invariants:
 /// 1. `endless` has only pipes that a daemon or a survivor has open for writing. The set only grows, and the number of

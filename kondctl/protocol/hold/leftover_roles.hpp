@@ -12,7 +12,7 @@ enum class LeftoverRole {
   signalled,  // it got the SIGTERM or SIGINT that was meant for the command, and is awaited
   reader,     // it reads a pipe of the work, as in `dump > >(gzip)`, and is awaited
   survivor,   // it reads a pipe too, but may never exit. It gets no signal, and continues without the claim
-  stray       // any other leftover. It is stopped
+  stray       // any other leftover, such as `sleep 99 &`. It is stopped
 };
 using RolesByPid = std::map<int, LeftoverRole>;
 

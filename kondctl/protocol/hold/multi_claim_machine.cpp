@@ -17,11 +17,6 @@
 // 2. The next `closing_` parts have primitives that can close. They are reserved first in time, although they come
 //    later in the order.
 // 3. The remaining parts are the other consumed grants, which are reserved last.
-//
-// A claim has one of three intents (core::Intent). With `acquire` it requests its grant. With `reserve` the primitive
-// only sets units aside for it. With `announce` it requests nothing, but displaces the claims of older work. confirm()
-// changes the last two to `acquire`. To yield a reservation is to give it back because it has blocked others for too
-// long.
 
 namespace konductor::kondctl {
 namespace {
@@ -105,7 +100,7 @@ void MultiClaimMachine::release(MonoTime until, bool has_begun, bool succeeded) 
     if (has_begun || !required.request.kind->reports_unused_grants) {
       attempt.holding->release(until, succeeded);
     } else {
-      attempt.holding->give_back(until);  // tells the primitive that the grant was not used
+      attempt.holding->give_back(until);
     }
     attempt.wake_at = MonoTime{};  // at once
   }
@@ -135,8 +130,7 @@ void MultiClaimMachine::resume_part(std::size_t index, const MachineEvent& event
   ClaimStep next = attempt.acquiring->resume(event, now_);
   if (required.inspect) required.inspect(next);
   const AcquireState state = attempt.acquiring->state();
-  if (work_.created == 0) work_ = state.work;  // 0: no claim exists yet
-  // earlier() keeps the time at which the claim was first seen in the queue.
+  if (work_.created == 0) work_ = state.work;
   attempt.queued_since = state.is_queued ? earlier(attempt.queued_since, now_.mono) : std::nullopt;
   const auto outcome = std::move(next.finish);
   merge_step(index, std::move(next));
@@ -147,7 +141,6 @@ void MultiClaimMachine::merge_step(std::size_t index, MachineStep step) {
   std::ranges::move(step.send, std::back_inserter(step_.send));
   std::ranges::move(step.notes, std::back_inserter(step_.notes));
   if (step.watch) {
-    // The driver runs one watch for each lane, so the watches of different parts do not replace each other.
     step.watch->lane = index;
     watches_.push_back(std::move(*step.watch));
   }
@@ -391,7 +384,6 @@ std::optional<std::size_t> MultiClaimMachine::next_to_give_up(std::optional<std:
   return is_any_acquiring ? std::nullopt : held;
 }
 
-/// Gives up all claims after a failure.
 bool MultiClaimMachine::abandon_all() {
   if (const auto next = next_to_give_up(/*kept=*/std::nullopt)) {
     drop(*next);
@@ -426,7 +418,6 @@ void MultiClaimMachine::confirm(std::size_t index) {
   resume_part(index, Woken{});
 }
 
-/// Withdraws the part's claim if it waits, and releases it if it is held.
 void MultiClaimMachine::drop(std::size_t index) {
   Attempt& attempt = parts_[index].attempt;
   attempt.is_leaving = true;
@@ -439,7 +430,6 @@ void MultiClaimMachine::drop(std::size_t index) {
 core::ReservationState MultiClaimMachine::reservation_of(const Attempt& attempt) const {
   if (attempt.acquiring) return attempt.acquiring->state().reservation;
   if (!attempt.holding) return core::ReservationState::absent;
-  // A consumed grant expires at `start_by`, after which no work may start with it.
   return now_.mono > attempt.grant.start_by ? core::ReservationState::lost : core::ReservationState::granted;
 }
 

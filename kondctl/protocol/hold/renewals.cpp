@@ -19,8 +19,6 @@ Renewals::Renewals(const ClaimOutcome::Grant& grant, RetryDelay& delay) : ttl_(g
 }
 
 kube::WallTime Renewals::next_renew_time(kube::WallTime now) {
-  // The operator ignores a repeated spec.renewTime, so the value differs from the stored one and from the last one
-  // sent.
   sent_renew_time_ = renewal_time(stored_renew_time_, sent_renew_time_, now);
   return sent_renew_time_;
 }

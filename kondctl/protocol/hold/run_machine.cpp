@@ -13,16 +13,6 @@
 // 1. A HoldNotice forbids work. The command gets SIGTERM, and resume() sends SIGKILL at `kill_at_`.
 // 2. The user sends a signal, which is passed on. A repeated SIGINT sets `kill_at_` too.
 // 3. The first process has exited, and handle_leftovers() treats each leftover by its role, with its own deadlines.
-//
-// A notice has three `times`, all before the claims expire at `ends_at`. The work must begin to stop at `terminate`,
-// and must have ended at `kill`. At `guard`, a watchdog process kills the work in case that kondctl is frozen. A notice
-// allows_work() if it reports a grant or a renewal.
-//
-// `scope_.sort()` divides a listing of kondctl's descendants into `work`, `survivors` that were let go, and `daemons`,
-// which have left for sessions of their own. Only the work must end before the release. A `session` of 0 is kondctl's
-// own, and work in another session is called a step (not to be confused with `step_`, the result of resume()). A step
-// becomes a daemon when its parent exits. keep_sessions() prevents that, and is called whenever a signal may end the
-// parent. A negative pid stands for the command's whole process group, on a system without /proc.
 
 namespace konductor::kondctl {
 namespace {
@@ -95,7 +85,7 @@ void RunMachine::on(const HoldNotice& notice) {
     list_at_ = now_;
     return;
   }
-  // A step is work in a session of its own (see WorkScope). A listing can recognize it only while its parent lives.
+  // A listing can recognize a step (see WorkScope) only while its parent lives.
   step_.lists_processes = true;
   if (!has_sigterm_) {
     step_.actions.emplace_back(SignalCommand{SIGTERM, settings_.single_child});
@@ -182,7 +172,6 @@ void RunMachine::pass_to_command(const SignalReceived& event, const WorkProcesse
 }
 
 void RunMachine::pass_to_leftovers(const SignalReceived& event, const WorkProcesses& work) {
-  // signal_recipients() leaves out children in other process groups, because their parents forward signals to them.
   WorkProcesses recipients = signal_recipients(work);
   if (event.number == SIGTERM)
     std::erase_if(recipients, [this](const WorkProcess& process) { return terminated_.contains(process.pid); });

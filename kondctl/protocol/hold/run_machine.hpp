@@ -85,12 +85,8 @@ struct RunStep {
 /// From these notices and the user's signals the machine decides when to start, terminate and kill the command's
 /// processes. The claims are released when the last process has ended.
 ///
-/// WorkScope says which processes are work. A leftover is work that outlives the command's first process, and
-/// LeftoverRoles says whether a leftover is awaited, stopped, or left to run without the claim. The roles are:
-/// - A reader reads the command's output from a pipe, as gzip does in `dump > >(gzip)`. It is awaited.
-/// - A signalled process got the signal that was meant for the command. It is awaited too.
-/// - A survivor reads a pipe, but may never exit. After leftover_grace it continues without the claim.
-/// - A stray is any other leftover, such as `sleep 99 &`. It gets SIGTERM after leftover_grace, and later SIGKILL.
+/// WorkScope says which processes are work. LeftoverRoles says whether a leftover is awaited, stopped, or left to run
+/// without the claim.
 class RunMachine {
  public:
   explicit RunMachine(RunSettings settings = {}) : settings_(settings), scope_(settings.holds_nothing) {}

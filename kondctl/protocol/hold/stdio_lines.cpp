@@ -42,8 +42,6 @@ std::pair<std::string_view, std::string_view> level_and_name_of(Topic topic) {
 }  // namespace
 
 nlohmann::json line_fields(const HoldNotice& notice) {
-  // The work must begin to stop at `terminate`, and must have ended at `kill`. A notice allows work if it reports a
-  // grant or a renewal.
   nlohmann::json fields = {{"event", name_of(notice.state)}, {"deadline", seconds_since_boot(notice.times.kill)}};
   if (notice.allows_work()) fields["stopAt"] = seconds_since_boot(notice.times.terminate);
   if (!notice.message.empty()) fields["message"] = notice.message;

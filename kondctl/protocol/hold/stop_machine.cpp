@@ -6,12 +6,6 @@
 #include <fmt/format.h>
 #include <utility>
 
-// `lost_at` is when the claims expire unless they are renewed. A ClaimLoss (held_claim.hpp) says that the work must
-// have stopped by `stop_by`. The loss `is_planned` if the operator revokes a claim that is still held, as in a
-// handover.
-//
-// announce() changes the state in `last_`, and adds a notice to the step that resume() returns.
-
 namespace konductor::kondctl {
 
 StopTimes stop_times(MonoTime lost_at, Duration ttl, Duration stop_grace) noexcept {

@@ -1,7 +1,6 @@
 #include "kondctl/protocol/hold/work_scope.hpp"
 
-// A listing has each parent before its children. A `session` of 0 is the session of kondctl. A process whose session
-// equals its pid has started that session.
+// A process whose session equals its pid has started that session.
 
 namespace konductor::kondctl {
 namespace {

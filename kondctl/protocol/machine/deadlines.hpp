@@ -32,7 +32,6 @@ class Deadlines {
   std::vector<std::pair<kube::MonoTime, Action>> entries_;
 };
 
-/// Returns the earlier of two times. If only one is set, returns that one.
 [[nodiscard]] inline std::optional<kube::MonoTime> earlier(std::optional<kube::MonoTime> lhs,
                                                            std::optional<kube::MonoTime> rhs) {
   if (!lhs) return rhs;

@@ -32,7 +32,7 @@ FairQueue::Task FairQueue::pop() {
     left_in_round_ = flows_.size();
     // A round starts with a new call, but not one whose flow still has queued requests.
     Task begin = pop_call(/*skipped=*/flows_);
-    if (begin || flows_.empty()) return begin;  // `begin` is empty if nothing waits at all
+    if (begin || flows_.empty()) return begin;
   }
   --left_in_round_;
   Flow& flow = flows_.front();

@@ -20,7 +20,6 @@ std::optional<std::string> ProgressReporter::take_due(MonoTime now) {
 }
 
 std::optional<MonoTime> ProgressReporter::next() const {
-  // Without `repeats_`, a message that has not changed is never printed again.
   if (message_.empty() || (message_ == printed_ && !repeats_)) return std::nullopt;
   const bool is_repetition = printed_at_ && (reason_ == printed_reason_ || message_ == printed_);
   return is_repetition ? *printed_at_ + every_ : started_;  // started_ has passed, so it means "at once"

@@ -81,7 +81,6 @@ SharedWatch::Step SharedWatch::reopen(MonoTime now) {
   return {.events = {}, .open = true};
 }
 
-/// Stops the subscriber's delivery timeout, and adds an event to `step` if the subscriber has not seen this version.
 void SharedWatch::deliver(Key key, const Object& object, Step& step) {
   Subscriber& subscriber = subscribers_.at(key);
   subscriber.deliver_by.reset();

@@ -32,7 +32,6 @@ std::optional<WatchTracker::Update> WatchTracker::on_event(const MachineEvent& e
   return std::nullopt;
 }
 
-/// Handles the end of the watch, and sets the time of the GET that follows. Errc::expired is 410 Gone.
 void WatchTracker::end(const std::optional<Error>& error, MonoTime now, RetryDelay& delay) {
   id_ = 0;
   if (error && error->code == Errc::forbidden) {

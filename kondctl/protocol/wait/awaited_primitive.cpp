@@ -9,7 +9,6 @@ Result<void> AwaitedPrimitive::update(std::shared_ptr<const nlohmann::json> obje
   if (!meta) return meta.error();
   object_ = std::move(object);
   meta_ = std::move(*meta);
-  // The verdict is what the primitive's status means for this wait: it continues, has succeeded, or has failed.
   verdict_ = wait_verdict(*object_, request.kind->wait, request.round);
   // An object that was already being deleted when the wait began cannot fail the wait: kondctl awaits a new one.
   const bool is_skipped = meta_.deleting && !is_bound();

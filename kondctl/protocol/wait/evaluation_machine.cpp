@@ -16,17 +16,15 @@
 #include <utility>
 
 // The machine repeats these steps until the conditions are met or can never be met:
-// 1. decide() calls the plugin. The plugin's answer, the *plan*, lists the objects that the plugin needs to see. These
-//    are its *dependencies*.
-// 2. `view_` caches the dependencies, and names the watches that the driver must run for them. A dependency is
-//    *unanswered* until its first list has arrived. `pending_` holds a plan back for a few seconds while that is so.
+// 1. decide() calls the plugin. The plan lists the plugin's dependencies.
+// 2. `view_` caches the dependencies, and names the watches that the driver must run for them. `pending_` holds a plan
+//    back for a few seconds while a dependency awaits its first list.
 // 3. carry_out() stores the plan's status in `primitive_`, and evaluate() reads from this status whether the wait is
-//    over. The verdict `served` means that the conditions are met.
+//    over.
 //
 // Besides that, `outage_` and `progress_` time the messages for the user, and `namespaces_` looks up each namespace in
 // which the watches have found no object. A success is reported only when these look-ups have finished, or at
-// `end_at_`. The setting `tries_once` is --timeout 0, with which the machine times out as soon as it knows that it
-// would have to wait.
+// `end_at_`.
 
 namespace konductor::kondctl {
 namespace {

@@ -19,7 +19,6 @@ ExistingClaim evaluate_participant(const json& object, const ClaimSnapshot& view
   // The claim may have joined an earlier primitive of this name. The caller then reads the primitive again to find out.
   if (!request.join->crosses_namespaces() && !belongs_to_primitive(view.claim, primitive))
     return {Use::unclear, {}, {}};
-  // A claim that has ended is deleted and created again. To adopt a claim is to use it as our own.
   if (core::is_terminal(view.claim.status.phase)) return {Use::replace, {}, {}};
   const std::string differs = difference_ignoring_pod(object, *request.join);
   if (differs.empty()) return {Use::adopt, {}, {}};

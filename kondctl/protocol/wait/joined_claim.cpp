@@ -47,7 +47,6 @@ JoinedClaim::Next JoinedClaim::on_poll(const Result<nlohmann::json>& response, c
 }
 
 bool is_certain_to_count(const ClaimSnapshot& view, const WaitRequest& request, bool served) {
-  // A kind without a participant_field counts each claim by itself, so the operator has nothing to identify.
   return request.kind->participant_field.empty() || !view.claim.participant.empty() || served;
 }
 

@@ -15,14 +15,12 @@
 #include <utility>
 
 // The machine has three stages:
-// 1. `join_` creates the claim, or *adopts* the claim that an earlier process of this participant has created.
-//    on_claim() handles its responses. A *participant* is whom a claim counts for, such as a Job.
+// 1. `join_` creates the claim, or adopts it. on_claim() handles its responses.
 // 2. The machine polls the claim (Operation::refresh) until observe() sees that the operator counts or refuses it.
 // 3. With request.wait, the machine watches the claim until await_verdict() finds the condition Served. The operator
 //    sets this condition to True if the primitive has opened, and to False if the primitive has failed.
 //
-// `slot_` holds the one API request that is planned or in flight. tries_once() is --timeout 0 together with a wait. In
-// that case the primitive gets only `time_to_open` (wait_machine.hpp) after it has counted the claim.
+// With tries_once(), the primitive gets only `time_to_open` after it has counted the claim.
 
 namespace konductor::kondctl {
 

@@ -12,9 +12,9 @@
 
 namespace konductor::kondctl {
 
-/// The state machine that joins a primitive in another namespace: it creates a claim that the primitive counts as a
-/// participant, and never deletes it. The user may have no permissions there, so it reads only the claim. It ends when
-/// the operator counts or refuses the claim. With request.wait it continues until the primitive has opened or failed.
+/// The state machine that joins a primitive in another namespace. The user may have no permissions there, so it reads
+/// only the claim. It ends when the operator counts or refuses the claim. With request.wait it continues until the
+/// primitive has opened or failed.
 class RemoteJoinMachine {
  public:
   using Outcome = WaitOutcome;

@@ -21,13 +21,6 @@
 #include <fmt/format.h>
 #include <utility>
 
-// Terms:
-// - A *participant* is whom a claim counts for, such as a Job. With some kinds the operator must first *identify* the
-//   participant from the claim's Pod. is_certain_to_count() says that this is done, or is not needed.
-// - A claim is *adopted* if an earlier process of the same participant has created it, and *late* if it was created
-//   after the primitive had opened.
-// - `primitive_` is *bound* once the wait or the join has begun on one UID. Its deletion is an error from then on.
-//
 // All API requests go through `slot_`, one at a time. These mechanisms share the machine:
 // - The primitive: `watch_` lists and watches it, and each new state goes to on_object(). That function calls join()
 //   while the claim is missing, and evaluate() otherwise. `absence_` runs while the primitive does not exist.
@@ -302,6 +295,7 @@ void WaitMachine::Impl::join() {
 }
 
 void WaitMachine::Impl::on_claim(Operation op, const Result<json>& response) {
+  // This error does not say what remains of the claim, unlike the result of JoinStage::end_by_error().
   if (op == Operation::create && !response && response.error().code == Errc::conflict)
     return finish(ExitCode::refused, message_with_advice(response.error()), response.error().cause);
   JoinStage::Next next = join_.on_response(op, response, request_, primitive_.meta());
@@ -323,7 +317,7 @@ void WaitMachine::Impl::finish_join(const ClaimSnapshot& view) {
   if (!adopted && !is_later_round(request_, primitive_.object())) version_at_join_ = primitive_.meta().resource_version;
   was_unidentified_ = view.claim.participant.empty();
   if (primitive_.is_served()) {
-    // An open primitive warns only about a new claim that is late, which means that it joined after the opening.
+    // An open primitive warns only about a new claim that is late.
     may_be_warned_ = !adopted && view.claim.spec.is_late;
   } else {
     // A primitive that has not opened may also warn about an adopted claim that waits.
@@ -335,7 +329,7 @@ void WaitMachine::Impl::finish_join(const ClaimSnapshot& view) {
   if (request_.wait) evaluate();
 }
 
-/// Prints the operator's warning once, when it has evaluated the claim. A late claim joined after the primitive opened.
+/// Prints the operator's warning once, when it has evaluated the claim.
 void WaitMachine::Impl::note_warning(const ClaimSnapshot& view) {
   if (!may_be_warned_) return;
   const bool is_late = view.claim.spec.is_late;

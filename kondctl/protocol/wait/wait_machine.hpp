@@ -31,7 +31,6 @@ inline constexpr Duration time_to_open = std::chrono::milliseconds{500};
 /// Names the primitive in messages, such as "widget team/q".
 [[nodiscard]] std::string subject_of(const WaitRequest& request);
 
-/// The result of a WaitMachine.
 struct WaitOutcome {
   ExitCode code = ExitCode::failed;
   std::string message;  // for the user; empty on success

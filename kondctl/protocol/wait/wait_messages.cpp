@@ -9,7 +9,6 @@
 
 namespace konductor::kondctl {
 
-// This function is declared in wait_machine.hpp.
 std::string subject_of(const WaitRequest& request) {
   return request.kind->names.singular + " " + kube::to_string(request.primitive);
 }
@@ -62,8 +61,8 @@ std::vector<std::string> early_open_warnings(const WaitRequest& request, const n
 }
 
 std::optional<std::string> find_join_warning(const WaitRequest& request, const core::Claim& claim) {
-  // A late claim joined after the primitive opened. The only warning that still matters is that the primitive has
-  // opened without this claim, which has the reason `surplus`.
+  // The only warning that matters for a late claim is that the primitive has opened without this claim, which has the
+  // reason `surplus`.
   if (claim.spec.is_late && claim.status.participant_reason != core::surplus) return std::nullopt;
   const auto warning = core::find_participant_warning(claim);
   if (!warning) return std::nullopt;

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-/// The messages of a wait for a primitive to open. To join a primitive is to create a claim that it counts as arrived.
+/// The messages of a wait for a primitive to open.
 namespace konductor::kondctl {
 
 /// Returns the end of a message, such as "while waiting for widget team/q".
