@@ -49,25 +49,12 @@ func TestWrongArgumentsAreRefusedWithoutARequest(t *testing.T) {
 	}
 }
 
-func TestRetryAfterPrefersTheNumberInTheStatus(t *testing.T) {
-	for seconds, want := range map[int64]time.Duration{40: 40 * time.Second, 1 << 60: 9223372036 * time.Second} {
-		err := denial{class: ErrBusy, why: condition{Message: "it is used up; try again in 9s"}, retryAfterSeconds: seconds}
-		if got, ok := RetryAfter(err); got != want || !ok {
-			t.Errorf("%d: got %v, %v", seconds, got, ok)
-		}
-	}
-}
-
-func TestRetryAfterOfAPreviousOperatorIsInTheMessage(t *testing.T) {
-	for message, want := range map[string]time.Duration{
-		"the rate of 1 per 1h is used up; try again in 3599s":                         3599 * time.Second,
-		"a claim has paused it; try again in 4s; this counts units that are reserved": 4 * time.Second,
-		"the rate does not allow it yet":                                              0,
-		"it is used up; try again in 99999999999999s":                                 0,
-	} {
-		err := fmt.Errorf("ratelimit a/q: %w", errors.Join(denial{class: ErrBusy, why: condition{Message: message}}, nil))
+func TestRetryAfterIsTheNumberInTheStatus(t *testing.T) {
+	for seconds, want := range map[int64]time.Duration{0: 0, 40: 40 * time.Second, 1 << 60: 9223372036 * time.Second} {
+		denied := denial{class: ErrBusy, why: condition{Message: "it is used up; try again in 9s"}, retryAfterSeconds: seconds}
+		err := fmt.Errorf("ratelimit a/q: %w", errors.Join(denied, nil))
 		if got, ok := RetryAfter(err); got != want || ok != (want > 0) {
-			t.Errorf("%q: got %v, %v", message, got, ok)
+			t.Errorf("%d: got %v, %v", seconds, got, ok)
 		}
 	}
 }

@@ -35,10 +35,7 @@ var ownWords = map[string]string{
 	"NotReusable":   "it has no rounds, because spec.reusable is not true: leave out Round",
 }
 
-var (
-	flagInParentheses = regexp.MustCompile(` \(--[a-z-]+\)`)
-	tryAgainIn        = regexp.MustCompile(`; try again in (\d+s)`)
-)
+var flagInParentheses = regexp.MustCompile(` \(--[a-z-]+\)`)
 
 // RetryAfter returns after how long a call that has returned [ErrBusy] can succeed, unless others come first.
 // A RateLimit knows that if no other claim waits for it, and a Window if it will open by itself.
@@ -49,19 +46,10 @@ var (
 //	}
 func RetryAfter(err error) (after time.Duration, ok bool) {
 	var d denial
-	if !errors.As(err, &d) || d.class != ErrBusy {
+	if !errors.As(err, &d) || d.class != ErrBusy || d.retryAfterSeconds <= 0 {
 		return 0, false
 	}
-	if d.retryAfterSeconds > 0 {
-		return min(time.Duration(d.retryAfterSeconds), math.MaxInt64/time.Second) * time.Second, true
-	}
-	// With an operator, a plugin or a CRD from before Konductor 0.5.0, only the message has the time.
-	match := tryAgainIn.FindStringSubmatch(d.why.Message)
-	if match == nil {
-		return 0, false
-	}
-	after, err = time.ParseDuration(match[1])
-	return after, err == nil
+	return min(time.Duration(d.retryAfterSeconds), math.MaxInt64/time.Second) * time.Second, true
 }
 
 // exceedsLimit reports whether a claim asked for more than the primitive ever grants at once.

@@ -182,7 +182,7 @@ func (l RateLimit) PauseRetryAfter(ctx context.Context, value string) error {
 	if !isDeniedFor(err, "PauseTooLong") {
 		return err
 	}
-	// Only this second claim has the field, because CRDs and operators from before Konductor 0.6.0 refuse it.
+	// Only this second claim has the field, because the caller gets the denial of the first claim as its error.
 	l.primitive = l.withField("truncate", true)
 	if failed := l.pause(ctx, d); failed != nil {
 		return fmt.Errorf("%w; the pause for spec.maxPause failed too: %w", err, failed)

@@ -6,6 +6,8 @@ import os
 import pickle
 import subprocess
 import sys
+import tomllib
+from pathlib import Path
 
 import pytest
 from same_rules import enter
@@ -14,10 +16,12 @@ import kondctl
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="starts processes")
 
-FORMER = """case $1 in serve) echo 'kondctl: there is no kind "serve"; the kinds are: lease' >&2; exit 2; esac"""
-GRANT = """echo '{"version":1,"event":"granted","token":7,"units":1,"claim":"c","stopAt":%s,"news":1}'"""
+# `say` prints an event of the call that `ask` has read.
+CALL = r"""ask() { IFS=' ,' read -r _ id _; }; say() { echo "{\"version\":1,\"id\":$id,\"event\":$1}"; }"""
+GRANT = """ask; say '"granted","token":7,"units":1,"claim":"c","stopAt":%s,"news":1'"""
+END = """say '"ended","exitCode":0'"""
 # Serves one Lease, and refuses a second holder.
-SERVE = r"""say() { echo "{\"version\":1,\"id\":$id,\"event\":$1}"; }; last=0
+SERVE = r"""last=0
     while IFS=' ,' read -r _ id field _; do
         if [ "$field" = '"end":' ]; then [ "$id" = "$holder" ] && holder= && say '"ended","exitCode":0'
         elif [ "$id" -le $last ]; then :
@@ -33,8 +37,8 @@ def python(*arguments):
 
 @pytest.fixture
 def play(tmp_path, monkeypatch):
-    def write(script, shell="/bin/sh", is_former=True):
-        (tmp_path / "kondctl").write_text(f"#!{shell}\n{FORMER if is_former else ''}\n{script}\n")
+    def write(script, shell="/bin/sh"):
+        (tmp_path / "kondctl").write_text(f"#!{shell}\n{CALL}\n{script}\n")
         (tmp_path / "kondctl").chmod(0o755)
 
     monkeypatch.setenv("PATH", str(tmp_path))
@@ -82,16 +86,14 @@ def test_missing_loader_says_what_kondctl_needs(play):
 @pytest.mark.parametrize(
     ("script", "error", "words"),
     [
-        ("""echo 'kondctl: there is no flag "--stdio" here' >&2; exit 2""", kondctl.NotInstalled, "too old"),
-        ("""echo 'kondctl: once has no command "hold"' >&2; exit 2""", kondctl.NotInstalled, "too old"),
         ("echo 'x: error while loading shared libraries' >&2; exit 127", kondctl.NotInstalled, "OpenSSL 3"),
         ("""echo '{"version":2,"event":"granted"}'; read line""", kondctl.NotInstalled, "not version 1"),
         ("echo hello", kondctl.NotInstalled, "printed 'hello'"),
         ("printf 'kondctl: no line break' >&2; exit 5", kondctl.Refused, "^no line break$"),
         ("kill -9 $$", kondctl.Error, "signal 9"),
         ("exit 0", kondctl.Error, "without a result"),
-        ("""echo '{"version":1,"event":"ended","exitCode":0}'""", kondctl.Error, "without a grant"),
-        (f"{GRANT % 1}; read line", kondctl.Lost, "no renewal in time"),
+        (f"ask; {END}", kondctl.Error, "without a grant"),
+        (f"{GRANT % 1}; read line; {END}", kondctl.Lost, "no renewal in time"),
     ],
 )
 def test_block_is_not_entered(play, script, error, words):
@@ -102,24 +104,24 @@ def test_block_is_not_entered(play, script, error, words):
 
 def test_unknown_events_are_ignored_and_a_failed_release_is_logged(play, caplog):
     play(f"""
-        echo '{{"version":1,"event":"news"}}'; {GRANT % 1e12}; read line
-        echo '{{"version":1,"event":"ended","exitCode":0,"warning":"no answer to '$line'"}}'""")
+        {GRANT % 1e12}; say '"news"'; IFS='"' read -r _ _ _ _ _ end _
+        say '"ended","exitCode":0,"warning":"no answer to '$end'"'""")
     assert enter(kondctl.lease("l")).token == 7
     assert caplog.messages == ["lease l: no answer to succeeded"]
 
 
 def test_check_waits_for_the_renewal_that_found_the_pipe_full(play, monkeypatch):
-    renewed = """echo '{"version":1,"event":"renewed","stopAt":%s}'"""
-    play(f"{GRANT % 1e12}; read line; {renewed % 1}; /bin/sleep 0.1; {renewed % 1e12}; read line")
+    renewed = """say '"renewed","stopAt":%s'"""
+    play(f"{GRANT % 1e12}; read line; {renewed % 1}; /bin/sleep 0.1; {renewed % 1e12}; read line; {END}")
     monkeypatch.setattr("kondctl._call._FULL_PIPE_PATIENCE", 60)
     with kondctl.lease("l") as held:
-        held._call._child._pipes.stdin.write(b"go on\n")
+        held._call._child._server._pipes.stdin.write(b"go on\n")
         held._call._child.wait(60)
         held.check()
 
 
 def test_loss_that_kondctl_reports_only_at_its_end_is_raised(play):
-    play(f"""{GRANT % 1e12}; read line; echo '{{"version":1,"event":"ended","exitCode":125,"message":"late"}}'""")
+    play(f"""{GRANT % 1e12}; read line; say '"ended","exitCode":125,"message":"late"'""")
     with pytest.raises(kondctl.Lost, match="late"):
         enter(kondctl.lease("l"))
 
@@ -129,21 +131,21 @@ def test_kondctl_that_does_not_end_is_killed(play, monkeypatch, caplog):
     monkeypatch.setattr("kondctl._call._PATIENCE", 0.01)
     held = enter(kondctl.lease("l"))
     assert "did not end" in caplog.text
-    assert held._call._child._pipes.popen.wait(60) == -9
+    assert held._call._child._server._pipes.popen.wait(60) == -9
 
 
-def test_warnings_of_kondctl_are_logged_and_lasting_ones_only_once(play, caplog):
-    play(f"""
+def test_warnings_on_standard_error_are_logged_and_lasting_ones_only_once(play, caplog):
+    play("""
         case "$*" in *--quiet*) exit 2; esac
-        echo 'Warning: the key has a combining mark' >&2
-        echo 'kondctl: waiting for lease warns: held by a' >&2
-        echo 'Warning: forbidden; trying again' >&2
-        echo 'kondctl: the claim is renewed again' >&2
-        {GRANT % 1e12}; read line; echo '{{"version":1,"event":"ended","exitCode":0}}'""")
+        echo 'Warning: the API is deprecated' >&2
+        echo 'Open this page to log in' >&2
+        echo 'kondctl: some claims are hidden' >&2
+        echo 'kondctl: to allow this: kubectl create role' >&2
+        echo '{"holding":[],"waiting":[]}'""")
     for _ in range(2):
-        enter(kondctl.lease("warns"))
-    retry = "lease warns: Warning: forbidden; trying again"
-    assert caplog.messages == ["lease warns: Warning: the key has a combining mark", retry, retry]
+        kondctl.lease("warns").status()
+    each_time = ["Open this page to log in", "lease warns: to allow this: kubectl create role"]
+    assert caplog.messages == ["lease warns: Warning: the API is deprecated", *each_time, *each_time]
 
 
 @pytest.mark.parametrize(
@@ -155,7 +157,7 @@ def test_warnings_of_kondctl_are_logged_and_lasting_ones_only_once(play, caplog)
     ],
 )
 def test_block_that_nothing_refers_to_is_held_until_the_process_ends_quietly(play, tmp_path, entering):
-    play(f"""echo $$ >{tmp_path}/pid; {GRANT % 1e12}; read line; echo '{{"version":1,"event":"ended","exitCode":0}}'""")
+    play(f"echo $$ >{tmp_path}/pid; {GRANT % 1e12}; read line; {END}")
     program = f"""if True:
         import asyncio, atexit, contextlib, gc, os
         @atexit.register  # so it runs after the handlers of the package
@@ -178,36 +180,51 @@ def test_block_that_nothing_refers_to_is_held_until_the_process_ends_quietly(pla
     assert (done.returncode, done.stderr, (tmp_path / "log").read_text()) == (0, "", "flushed at the exit")
 
 
-def test_former_kondctl_is_asked_once_whether_it_serves(play, tmp_path):
-    play(f"""echo $1 >>{tmp_path}/verbs; {FORMER}
-        {GRANT % 1e12}; read line; echo '{{"version":1,"event":"ended","exitCode":0}}'""", is_former=False)
+@pytest.mark.parametrize(
+    ("script", "call"),
+    [
+        ("echo 'kondctl: unknown' >&2; exit 2", lambda: enter(kondctl.lease("l"))),
+        ("echo 'kondctl: unknown' >&2; exit 2", lambda: kondctl.lease("l").status()),
+        ("""ask; say '"ended","exitCode":2,"message":"unknown"'""", lambda: kondctl.rate_limit("r").pause("30")),
+    ],
+    ids=["serve", "status", "call"],
+)
+@pytest.mark.parametrize(
+    ("version", "error", "words"),
+    [
+        ("0.6.9", kondctl.NotInstalled, "has the version 0.6.9, and this package needs kondctl 0.7.0 or later: install"),
+        ("0.7.0", kondctl.UsageError, "^unknown$"),
+        ("0.10.0", kondctl.UsageError, "^unknown$"),
+    ],
+)
+def test_usage_error_of_a_kondctl_that_is_too_old_names_its_version(play, script, call, version, error, words):
+    play(f"[ $1 = --version ] && echo kondctl {version} && exit; {script}")
+    with pytest.raises(error, match=words):
+        call()
 
-    async def both():
-        await asyncio.gather(*(kondctl.lease("l")(asyncio.sleep)(0) for _ in range(2)))
 
-    asyncio.run(both())
-    enter(kondctl.lease("l"))
-    assert (tmp_path / "verbs").read_text().split() == ["serve", "lease", "lease", "lease"]
-    with pytest.raises(kondctl.NotInstalled, match="too old for all_of"):
-        enter(kondctl.all_of(kondctl.lease("a"), kondctl.lease("b")))
+def test_kondctl_of_the_previous_minor_version_is_the_oldest_that_is_supported():
+    project = tomllib.loads((Path(__file__).parents[1] / "pyproject.toml").read_text())["project"]
+    major, minor, _ = map(int, project["version"].split("."))
+    assert kondctl._program._OLDEST_RELEASE == (major, minor - 1)
 
 
 def test_kondctl_that_cannot_begin_to_serve_fails_all_calls_at_once(play, tmp_path):
-    play(f"echo >>{tmp_path}/starts; read line; echo 'kondctl: no kubeconfig' >&2; exit 2", is_former=False)
+    play(f"echo >>{tmp_path}/starts; read line; echo 'kondctl: no kubeconfig' >&2; exit 2")
 
     async def many():
         return await asyncio.gather(*(kondctl.lease("l").acquire_async() for _ in range(3)), return_exceptions=True)
 
     assert [repr(error) for error in asyncio.run(many())] == ["UsageError('no kubeconfig')"] * 3
     with pytest.raises(kondctl.NotInstalled, match="printed 'hello'"):
-        play("echo hello", is_former=False)
+        play("echo hello")
         enter(kondctl.lease("l"))
 
 
 def test_calls_that_overflow_the_pipe_do_not_block_the_loop(play, tmp_path):
     os.mkfifo(tmp_path / "go")
     play(f"""read line <{tmp_path}/go; n=0
-        while [ $((n += 1)) -le 50 ] && read line; do echo '{{"version":1,"event":"ended","exitCode":3,"id":'$n'}}'; done""", is_former=False)
+        while [ $((n += 1)) -le 50 ] && read line; do echo '{{"version":1,"event":"ended","exitCode":3,"id":'$n'}}'; done""")
 
     async def many():
         calls = [asyncio.ensure_future(kondctl.lease("l" * 4000).acquire_async()) for _ in range(50)]
@@ -219,7 +236,7 @@ def test_calls_that_overflow_the_pipe_do_not_block_the_loop(play, tmp_path):
 
 
 def test_arguments_that_no_line_can_carry_are_refused(play):
-    play("read line", is_former=False)
+    play("read line")
     for key, words in (("\udc80", "no valid text"), ("k" * 70000, "the limit is 65536")):
         with pytest.raises(kondctl.UsageError, match=words):
             enter(kondctl.semaphore("q", key=key))
@@ -227,14 +244,14 @@ def test_arguments_that_no_line_can_carry_are_refused(play):
 
 @pytest.mark.parametrize("places", ["lines", "calls"])
 def test_lease_is_free_wherever_ctrl_c_comes(play, places):
-    play(SERVE, is_former=False)
+    play(SERVE)
     done = python(os.path.join(os.path.dirname(__file__), "interrupts.py"), places)
     assert done.returncode == 0 and "did not end" not in done.stderr, done.stderr
     assert min(map(int, done.stdout.split())) > 0
 
 
 def test_fork_in_c_gets_a_kondctl_of_its_own(play):
-    play(SERVE, is_former=False)
+    play(SERVE)
     done = python("-c", """if True:
         import ctypes, os, kondctl
         with kondctl.lease("l") as outer:
@@ -248,7 +265,6 @@ def test_fork_in_c_gets_a_kondctl_of_its_own(play):
     assert (done.returncode, done.stdout, done.stderr) == (0, "True\n", "")
 
 
-@pytest.mark.parametrize("is_former", [False, True])
 @pytest.mark.parametrize(
     "call",
     [
@@ -257,27 +273,27 @@ def test_fork_in_c_gets_a_kondctl_of_its_own(play):
         lambda: kondctl.barrier("b").wait(timeout=0.1),
     ],
 )
-def test_timeout_is_kept_if_kondctl_never_answers(play, monkeypatch, call, is_former):
-    play("while read line; do :; done", is_former=is_former)
+def test_timeout_is_kept_if_kondctl_never_answers(play, monkeypatch, call):
+    play("while read line; do :; done")
     monkeypatch.setattr("kondctl._call._WITHDRAWAL", 0)
     with pytest.raises(kondctl.Timeout, match="kondctl does not answer"):
         call()
 
 
 def test_kondctl_that_closes_its_output_and_stays_is_killed(play, monkeypatch):
-    play("exec /bin/sleep 600 >&-", is_former=False)
+    play("exec /bin/sleep 600 >&-")
     monkeypatch.setattr("kondctl._pipes._EXIT_TIMEOUT", 0.01)
     with pytest.raises(kondctl.Error, match="signal 9"):
         enter(kondctl.lease("l"))
 
 
 def test_fields_of_notes_and_refusals_count_and_not_their_words(play, caplog):
-    play("""say() { echo '{"version":1,"id":1,"event":'"$1}"; }; read line
+    play("""ask
         say '"note","level":"info","message":"kondctl: deadlock; trying again"'
         say '"note","level":"warning","topic":"new","message":"kondctl: waiting for a"'
         for twice in 1 2; do say '"note","level":"warning","topic":"setup","message":"b"'; done
         say '"note","level":"warning","topic":"permission","message":"kondctl: c"'
-        say '"ended","exitCode":3,"retryAfter":2.5,"message":"d; try again in 9s"'""", is_former=False)
+        say '"ended","exitCode":3,"retryAfter":2.5,"message":"d; try again in 9s"'""")
     caplog.set_level(logging.WARNING)
     with pytest.raises(kondctl.Busy, match="9s\nc$") as busy:
         enter(kondctl.lease("l"))

@@ -209,19 +209,6 @@ def test_a_pause_also_stops_the_units_that_the_process_has_drawn(fake):
             rate.pause(wrong)
 
 
-def test_a_header_pauses_with_a_kondctl_that_lacks_its_flag(fake, monkeypatch):
-    fake.rate_limit("llm", limit=1000, burst=9, per_key=1000, max_pause="1h")
-    ask = FakeRate._ask
-    monkeypatch.setattr(FakeRate, "_ask", lambda queue, player: (
-        player.fail(kondctl.UsageError, "unknown flag") if "retry-after" in player.command.flags else ask(queue, player)))
-    a, b = (kondctl.rate_limit("llm", key=key) for key in "ab")
-    a.pause("1800")
-    asyncio.run(b.pause_async("1800"))
-    for rate in (a, b):
-        with pytest.raises(kondctl.Busy):
-            rate.take(blocking=False)
-
-
 @pytest.mark.parametrize("max_debt", [9, None])
 def test_a_cancelled_charge_raises_only_after_its_answer(fake, monkeypatch, caplog, max_debt):
     queue = fake.rate_limit("llm", limit=1, per="24h", burst=1, max_debt=max_debt)

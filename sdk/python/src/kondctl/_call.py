@@ -23,7 +23,6 @@ from ._errors import (
     UsageError,
     error_for,
 )
-from ._process import Process
 from ._remarks import ended
 
 start: Callable[[Command], Child] = _channel.start  # `testing` replaces it
@@ -181,7 +180,7 @@ class Call:
         """Lets kondctl release or withdraw the claim, and does not wait for that."""
         with self._lock:
             if not self._has_begun:
-                self._end_unasked()
+                self._ended = ended(Terminated.exit_code, f"{self.command}: the wait was ended")
             elif not self._is_finishing and not self.is_inherited:
                 self._child.finish(succeeded)
             self._is_finishing = True
@@ -233,9 +232,10 @@ class Call:
         """Begins the command, reads, and keeps the timeout if kondctl does not. Returns whether there is an answer."""
         with self._lock:
             is_late = now() >= self._answer_by
-            while not self._has_ended() and not self._has_begun:  # twice if kondctl is too old to be shared
+            if not self._has_ended() and not self._has_begun:
                 self._child.begin()
                 self._has_begun = True
+                self._read()
             if is_late and not (self._grant or self._ended):
                 self._child.give_up(kills=False)  # it may still withdraw the claim
                 why = "the timeout is over, and kondctl does not answer; a claim may stay until its TTL is over"
@@ -298,21 +298,9 @@ class Call:
             case "done":
                 self._refusal = AlreadyDone(event["message"])
                 self.finish()
-            case "unserved":
-                self._use_own_process()
             case "ended":
                 self._apply_end(event)
                 self._ended = event
-
-    def _use_own_process(self) -> None:
-        self._child.close()
-        if self._is_finishing:
-            self._end_unasked()
-        else:
-            self._child, self._has_begun = Process(self.command), False
-
-    def _end_unasked(self) -> None:
-        self._ended = ended(Terminated.exit_code, f"{self.command}: the wait was ended")
 
     def _apply_end(self, event: Event) -> None:
         if "warning" in event:
@@ -339,15 +327,10 @@ class Call:
             self._child.give_up(kills=True)
 
 
-def run(command: Command, fallback: Command | None = None) -> Event:
-    """For a verb that holds nothing. `fallback` is for a kondctl that lacks a flag of `command`."""
+def run(command: Command) -> Event:
+    """For a verb that holds nothing."""
     call = Call(command)
-    try:
-        answer = call.answer()
-    except UsageError:
-        if fallback is None:
-            raise
-        return run(fallback)
+    answer = call.answer()
     call.end()
     return answer
 
@@ -359,17 +342,12 @@ async def run_async(command: Command) -> Event:
     return answer
 
 
-async def report_async(command: Command, fallback: Command | None = None) -> Event:
+async def report_async(command: Command) -> Event:
     """As `run`, for what has happened already. A cancellation does not withdraw it, and is raised afterwards."""
     call = Call(command)
     cancelled = await call.outlast_cancellation()
     try:
-        try:
-            answer = await call.answer_async()
-        except UsageError:
-            if fallback is None:
-                raise
-            answer = await report_async(fallback)
+        answer = await call.answer_async()
         await call.end_async()
     except Error as error:
         if cancelled is None:

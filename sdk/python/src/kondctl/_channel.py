@@ -12,7 +12,7 @@ from ._forks import per_process
 from ._pipes import flag_to_kill_parent
 from ._process import Process
 from ._program import find_program
-from ._remarks import Remarks
+from ._remarks import Remarks, with_too_old_error
 from ._server import Inbox, Server
 
 _OF_CLUSTER = ("kubeconfig", "context")
@@ -65,10 +65,9 @@ class Channel:
         self._server.read()
         for event in drain(self._inbox.events):
             if event["event"] == "note":
-                for line in [event["message"]] if "level" in event else event["message"].splitlines():
-                    yield from self._remarks.hear(line, event)
+                yield from self._remarks.hear(event)
             elif event["event"] == "ended" and "message" in event:
-                yield {**event, "message": self._remarks.with_advice(event["message"])}
+                yield with_too_old_error(self._server.program, {**event, "message": self._remarks.with_advice(event["message"])})
             else:
                 yield event
 

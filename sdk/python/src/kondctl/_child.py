@@ -10,10 +10,7 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Any, Protocol
 
 type Event = dict[str, Any]
-"""A line of docs/stdio.md. Verbs that hold nothing have only `waiting` and `ended`, which may have a `result`.
-
-`unserved` is the only event of a kondctl that is too old to be shared.
-"""
+"""A line of docs/stdio.md. Verbs that hold nothing have only `waiting` and `ended`, which may have a `result`."""
 
 log = logging.getLogger("kondctl")
 

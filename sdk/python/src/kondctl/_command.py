@@ -124,7 +124,7 @@ def timeout_of(value: Duration | None, default: timedelta | None = None) -> time
 
 
 def note_of(value: str | None) -> str | None:
-    """The value of the argument `note`. An empty one is left out, so that it works with an older kondctl."""
+    """The value of the argument `note`. An empty note counts as no note."""
     if value is None or value == "":
         return None
     text = _text("note", value).strip()

@@ -3,7 +3,6 @@
 import re
 from typing import ClassVar
 
-_RETRY_AFTER = re.compile(r"; try again in (\d+)s")  # only if kondctl, the operator, its plugin or the CRD is older than 0.5.0
 _ARGUMENTS = "at-least|context|count|holder|key|kubeconfig|namespace|note|participant|permits|priority|round|selector|stop-grace|timeout|ttl|work-created"
 # Commands in backticks and the user's own text in quotes stay as they are.
 _FLAG = re.compile(rf'`[^`]*`|"(?:[^"\\]|\\.)*"|to allow this.*|(?<![\w-])--(wait|for|{_ARGUMENTS})(?![\w-])| \(see --help\)')
@@ -39,10 +38,7 @@ class Busy(Error):
 
         None for other kinds, if other claims come first, and if the Window will not open by itself.
         """
-        if self._retry_after is not None:
-            return float(self._retry_after)
-        found = _RETRY_AFTER.search(str(self))
-        return float(found[1]) if found else None
+        return None if self._retry_after is None else float(self._retry_after)
 
 
 class NotFound(Error):
@@ -85,7 +81,7 @@ class Lost(Error):
 
 
 class NotInstalled(Error):
-    """This machine has no kondctl that the package can use."""
+    """This machine has no kondctl that the package can use, for example because its kondctl is too old."""
 
     exit_code = 127
 

@@ -2,6 +2,7 @@
 
 import functools
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -19,6 +20,7 @@ WHAT_IT_NEEDS = (
     "add /konductor to such an image (docs/use/any-image.md in Konductor's repository)"
 )
 
+_OLDEST_RELEASE = (0, 7)  # one minor version before that of this package
 _BUNDLE = Path(__file__).resolve().parent / "_bundle"
 _FOR_ANY_IMAGE = Path("/konductor/bin/kondctl")
 
@@ -33,6 +35,14 @@ def find_program() -> list[str]:
     if named := os.environ.get("KONDCTL"):
         return [named]
     return _installed()
+
+
+def find_version_problem(program: str) -> str | None:
+    found = re.match(r"kondctl ((\d+)\.(\d+)\S*)", _printed_version(program))
+    if not found or (int(found[2]), int(found[3])) >= _OLDEST_RELEASE:
+        return None
+    major, minor = _OLDEST_RELEASE
+    return f"{program} has the version {found[1]}, and this package needs kondctl {major}.{minor}.0 or later: {HOW_TO_INSTALL}"
 
 
 def run_bundled() -> None:
@@ -56,16 +66,17 @@ def _installed() -> list[str]:
         if found := shutil.which("kondctl") or for_any_image:
             return [found]
         raise NotInstalled(f"there is no kondctl in PATH: {HOW_TO_INSTALL}")
-    if for_any_image and not _runs_here(own):
+    if for_any_image and not _printed_version(own):
         return [for_any_image]
     # A user who can write to these plugins can also write to this file, so their check would protect nothing.
     return [own, f"--trust-plugin-dir={_BUNDLE / 'lib/konductor/1'}"]
 
 
 @functools.cache
-def _runs_here(program: str) -> bool:
-    """The image may lack its loader or libraries. The output tells: a program that ignores SIGCHLD gets no exit code."""
+def _printed_version(program: str) -> str:
+    """Empty if the program does not run, as in an image without its libraries. A program that ignores SIGCHLD gets no exit code."""
     try:
-        return bool(subprocess.run([program, "--version"], capture_output=True, timeout=5, check=False).stdout)
+        done = subprocess.run([program, "--version"], stdin=subprocess.DEVNULL, capture_output=True, timeout=5, check=False)
     except (OSError, subprocess.TimeoutExpired):
-        return False
+        return ""
+    return done.stdout.decode(errors="replace")

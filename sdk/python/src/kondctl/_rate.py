@@ -109,17 +109,17 @@ class RateLimit:
         The call returns when the pause has begun. Above `maxPause` it raises Refused. A header has then paused for
         `maxPause`. A number, a timedelta or a text such as "90s" has paused nothing.
         """
-        if commands := self._pausing(seconds):
+        if command := self._pausing(seconds):
             try:
-                run(*commands)
+                run(command)
             finally:
                 drop_stocks(self._command)
 
     async def pause_async(self, seconds: Duration | bytes) -> None:
         """As `pause`. A cancellation is raised only after the answer."""
-        if commands := self._pausing(seconds):
+        if command := self._pausing(seconds):
             try:
-                await report_async(*commands)
+                await report_async(command)
             finally:
                 drop_stocks(self._command)
 
@@ -182,8 +182,8 @@ class RateLimit:
         flags = {"count": units, "timeout": timeout_of(timeout) or None}
         return replace(self._command, verb="charge", flags={**self._command.flags, **flags})
 
-    def _pausing(self, given: Duration | bytes) -> list[Command]:
-        """Empty: there is nothing to do. A header has a fallback, because kondctl 0.4.0 has no `--retry-after`."""
+    def _pausing(self, given: Duration | bytes) -> Command | None:
+        """Returns None if the time is already over."""
         value = given.decode("latin-1") if isinstance(given, bytes) else given
         seconds = parse_retry_after(value, time.time()) if isinstance(value, str) else value
         if isinstance(seconds, timedelta):
@@ -193,11 +193,11 @@ class RateLimit:
         if isinstance(value, int | float):
             seconds = seconds_from(value, time.time())
         if seconds <= 0:
-            return []
+            return None
         is_header = isinstance(given, bytes) or (isinstance(given, str) and seconds_in(given) is None)
         length = duration("a pause", min(seconds, _LONGEST_PAUSE) if is_header else seconds)
-        ways: list[dict[str, object]] = [{"retry-after": length}, {"for": [length]}] if is_header else [{"for": [length]}]
-        return [replace(self._command, verb="pause", flags={**self._command.flags, **way}) for way in ways]
+        flags = {"retry-after": length} if is_header else {"for": [length]}
+        return replace(self._command, verb="pause", flags={**self._command.flags, **flags})
 
     def _taking(self, count: int | None, blocking: bool | None, timeout: Duration | None) -> _Taking:
         return _Taking(

@@ -8,16 +8,13 @@ import re
 from collections import deque
 
 from ._child import Event, log
-from ._errors import Error, NotInstalled
-from ._program import HOW_TO_INSTALL, WHAT_IT_NEEDS
+from ._errors import Error, NotInstalled, UsageError
+from ._program import WHAT_IT_NEEDS, find_version_problem
 
 _VERSION = 1  # of the lines in docs/stdio.md
 
-# The topics of lines without a `level`: those of stderr, and the notes of kondctl 0.4.0.
-_TOPICS = re.compile(
-    r"(?P<waiting>waiting for )|(?P<permission>to allow this)|(?P<deadlock>deadlock|to avoid this)"
-    r"|(?P<retry>.*; (?:trying|asking) again)|(?P<setup>[Ww]arning: |asked for a ttl )"
-)
+# The lines on standard error have no fields for their level and topic. All of them come from `status`, or from the start of `serve`.
+_WARNING_TOPICS = re.compile(r"(?P<permission>to allow this)|(?P<setup>[Ww]arning: )")
 
 
 class Remarks:
@@ -31,12 +28,8 @@ class Remarks:
     def __str__(self) -> str:
         return "\n".join(self._said)
 
-    def hear(self, line: str, note: Event | None = None) -> list[Event]:
-        sentence = line.removeprefix("kondctl: ")
-        if note and "level" in note:
-            level, topic = note["level"], note.get("topic")
-        else:
-            level, topic = ("warning", found.lastgroup) if (found := _TOPICS.match(sentence)) else (None, None)
+    def hear(self, note: Event) -> list[Event]:
+        sentence, topic = note["message"].removeprefix("kondctl: "), note.get("topic")
         if topic == "waiting":
             return [] if self._holds else [{"event": "waiting", "message": sentence}]
         self._said.append(sentence)
@@ -44,13 +37,20 @@ class Remarks:
             self._advice.append(sentence)
         if topic == "setup":
             _warn_once(self._subject, sentence)
-        elif level == "warning":
+        elif note.get("level") == "warning":
             log.warning("%s: %s", self._subject, sentence)
-        elif level is None and sentence == line:
-            log.warning("%s", line)  # of a login plugin that asks for something
         else:
             log.info("%s", sentence)  # also an error: an exception repeats it
         return []
+
+    def hear_stderr(self, line: str) -> None:
+        if found := _WARNING_TOPICS.match(line.removeprefix("kondctl: ")):
+            self.hear({"message": line, "level": "warning", "topic": found.lastgroup})
+        elif line.startswith("kondctl: "):
+            self.hear({"message": line})
+        else:  # a login plugin asks for something
+            self._said.append(line)
+            log.warning("%s", line)
 
     def with_advice(self, message: str) -> str:
         """Adds the commands that give a missing right."""
@@ -58,10 +58,6 @@ class Remarks:
 
     def end_without_event(self, program: str, exit_code: int, has_result: bool = False) -> Event:
         said = str(self)
-        if re.search(r"no flag .--stdio|(once|ratelimit) has no command .hold", said):
-            return ended(NotInstalled.exit_code, f"{program} is too old for --stdio: {HOW_TO_INSTALL}")
-        if lacking := re.search(r"ratelimit has no command .(pause|charge)", said):
-            return ended(NotInstalled.exit_code, f"{program} is too old for a {lacking[1]}: {HOW_TO_INSTALL}")
         if re.search(r"error while loading shared libraries|not found \(required by", said):
             return ended(NotInstalled.exit_code, f"{said}; {WHAT_IT_NEEDS}")
         if exit_code < 0:
@@ -69,7 +65,7 @@ class Remarks:
         if exit_code == 0 and not has_result:
             # Popen also reports 0 if the program ignores SIGCHLD, or has collected the exit code itself.
             return ended(Error.exit_code, said or "kondctl ended without a result")
-        return ended(exit_code, said or f"kondctl exited with {exit_code}")
+        return with_too_old_error(program, ended(exit_code, said or f"kondctl exited with {exit_code}"))
 
 
 @functools.lru_cache(maxsize=256)
@@ -90,6 +86,13 @@ def parse(program: str, line: str) -> Event:
         f"{program} printed {line[:200]!r}, which is not version {_VERSION} of its lines for programs: "
         "use kondctl and this package of the same release"
     )
+
+
+def with_too_old_error(program: str, end: Event) -> Event:
+    """Replaces a usage error if kondctl is too old, because such a kondctl rejects the commands and flags that it lacks."""
+    if end["exitCode"] == UsageError.exit_code and (problem := find_version_problem(program)):
+        return ended(NotInstalled.exit_code, problem)
+    return end
 
 
 def ended(exit_code: int, message: str) -> Event:

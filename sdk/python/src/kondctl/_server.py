@@ -6,7 +6,6 @@ import contextlib
 import json
 import math
 import os
-import re
 import signal
 import threading
 from collections import deque
@@ -26,7 +25,6 @@ if TYPE_CHECKING:
 type Waker = Callable[[], object]
 
 _LONGEST_LINE = 65536  # bytes
-_TOO_OLD = re.compile(r'there is no (kind "serve"|flag "--parent-pid")')
 # Seconds after which a thread reads by itself. The thread that polls for all may be held up in a signal handler.
 _LONGEST_SLEEP = 1.0
 
@@ -46,8 +44,7 @@ class Server:
 
     def __init__(self, words: list[str]) -> None:
         self.heard_at = -math.inf
-        self._is_too_old = False
-        self._program = words[0]
+        self.program = words[0]
         self._remarks = Remarks("kondctl", holds=True)
         self._lock = threading.RLock()  # for all below, and for the Inboxes. A Call's lock comes first
         self._pipes = Pipes(can_wake=True)
@@ -65,9 +62,6 @@ class Server:
         with self._lock:
             if self._is_ready:  # otherwise each call would start another kondctl that fails at its start
                 self.read()
-            if self._is_too_old:
-                _deliver(inbox, {"event": "unserved"})
-                return True
             if self._is_retired:
                 return False
             inbox.id = self._last_id = self._last_id + 1
@@ -116,11 +110,9 @@ class Server:
                 stdout.is_over = True
                 self._end_all(ended(error.exit_code, str(error)))
             exit_code = self._pipes.exit_code()
-            self._pipes.stderr.read(self._remarks.hear)
+            self._pipes.stderr.read(self._remarks.hear_stderr)
             if exit_code is not None:
-                self._is_too_old = not self._is_ready and bool(_TOO_OLD.search(str(self._remarks)))
-                last = self._remarks.end_without_event(self._program, exit_code)
-                self._end_all({"event": "unserved"} if self._is_too_old else last)
+                self._end_all(self._remarks.end_without_event(self.program, exit_code))
 
     def wait(self, inbox: Inbox, seconds: float) -> None:
         """Returns when the Inbox has an event, or after `seconds`."""
@@ -211,7 +203,7 @@ class Server:
 
     def _deliver_line(self, line: str) -> None:
         self.heard_at = now()
-        event = parse(self._program, line)
+        event = parse(self.program, line)
         self._is_ready = True
         if inbox := self._inboxes.get(event.get("id", 0)):
             _deliver(inbox, event)
@@ -242,4 +234,4 @@ def _deliver(inbox: Inbox, event: Event) -> None:
     inbox.events.append(event)
     for wake in inbox.wakers.copy():
         wake()
-    inbox.has_ended = event["event"] in ("ended", "unserved")
+    inbox.has_ended = event["event"] == "ended"
