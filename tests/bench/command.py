@@ -6,7 +6,7 @@ import tempfile
 
 from figures import latency, ratio
 from harness.kinds import permit
-from harness.releases import PREVIOUS, PREVIOUS_VERSION, Release
+from harness.releases import PREVIOUS_VERSION, Release
 from latency import free_semaphore
 from rig import scenario
 from sdks import in_turns, kondctl_run
@@ -38,7 +38,7 @@ def command(rig, blocks=4, rounds=20):
 
 def beside_previous_release(rig, blocks, rounds):
     """Both programs take turns at each run, against the same operator."""
-    previous = Release(rig.world, PREVIOUS, "--optimized")
+    previous = Release(rig.world, "--optimized")
     programs = kondctl(rig.world), (previous.program, "--plugin-dir", previous.plugins, "--kubeconfig", rig.world.kubeconfig)
     with rig.operator():
         ns = free_semaphore(rig)

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from figures import latency, ratio
 from harness.python_sdk import kubeconfig_for
-from harness.releases import PREVIOUS, PREVIOUS_VERSION, Release
+from harness.releases import PREVIOUS_VERSION, Release
 from harness.tcp_proxy import TcpProxy
 from latency import free_semaphore
 from rig import Rig, scenario
@@ -49,7 +49,7 @@ def distance(rig: Rig) -> None:
 
 def compare(rig: Rig, where: str, kubeconfig: Path, blocks: int, rounds: int) -> None:
     """Only the clients use `kubeconfig`. The operator and its stand-in are always near."""
-    former = Release(rig.world, PREVIOUS, "--optimized")
+    former = Release(rig.world, "--optimized")
     programs = {"kondctl run": kondctl(rig.world, kubeconfig=kubeconfig),
                 PREVIOUS_VERSION: (former.program, "--plugin-dir", former.plugins, "--kubeconfig", kubeconfig)}
     times: dict[str, list[list[float]]] = collections.defaultdict(list)

@@ -7,7 +7,7 @@ import time
 
 from figures import RATIO, Figure
 from harness.awaited_jobs import JOBS_PER_GATE, create_awaited_jobs, start_beside_gates
-from harness.releases import V0_6_0, Release
+from harness.releases import PREVIOUS_VERSION, Release
 from harness.usage import cpu_seconds
 from harness.world import POOL, Operator, create_all, wait_for
 from rig import scenario
@@ -69,19 +69,19 @@ def gates(rig, number=500, rate=50, seconds=20):
 
 @scenario(cluster="own", needs_driver=False)
 def gates_start(rig, number=50, rounds=3):
-    """The operator starts beside 50 Gates of one namespace, each of which waits for 64 Jobs. It takes turns with that of 0.6.0."""
+    """The operator starts beside 50 Gates of one namespace, each of which waits for 64 Jobs. It takes turns with that of the previous release."""
     world, ns = rig.world, rig.namespace()
-    previous = Release(world, V0_6_0, "--optimized")
+    previous = Release(world, "--optimized")
     create_awaited_jobs(world, ns, number)
-    starts = {"operator": [], "0.6.0": []}
+    starts = {"operator": [], PREVIOUS_VERSION: []}
     for _ in range(rounds):
         previous.apply_manifests()
-        starts["0.6.0"].append(start_beside_gates(world, ns, number, previous.operator()))
+        starts[PREVIOUS_VERSION].append(start_beside_gates(world, ns, number, previous.operator()))
         world.apply_manifests()
         world.wait_until_served()
         starts["operator"].append(start_beside_gates(world, ns, number, Operator(world)))
     what = f"start beside {number} Gates with {JOBS_PER_GATE} Jobs each"
-    for name, target in (("operator", 100), ("0.6.0", None)):
+    for name, target in (("operator", 100), (PREVIOUS_VERSION, None)):
         seconds = [start.seconds for start in starts[name]]
         rig.add(Figure("gates-start", f"{what}, until the last Gate has its answer: {name}", statistics.median(seconds), "s",
                        note=f"n = {rounds}, {min(seconds):.1f} to {max(seconds):.1f}"),

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from base import Failure
 from figures import Figure
-from harness.releases import V0_6_0, Release
+from harness.releases import PREVIOUS_VERSION, Release
 from harness.world import Client
 from latency import free_semaphore
 from rig import Rig, scenario
@@ -31,8 +31,8 @@ Program = tuple[object, ...]
 
 @scenario()
 def stopping(rig: Rig, rounds: int = 10) -> None:
-    previous = Release(rig.world, V0_6_0, "--optimized")
-    programs = {"kondctl run": kondctl(rig.world), "0.6.0": (previous.program, "--plugin-dir", previous.plugins, "--kubeconfig", rig.world.kubeconfig)}
+    previous = Release(rig.world, "--optimized")
+    programs = {"kondctl run": kondctl(rig.world), PREVIOUS_VERSION: (previous.program, "--plugin-dir", previous.plugins, "--kubeconfig", rig.world.kubeconfig)}
     cases: dict[str, Callable[[Rig, str, Program], float]] = {
         "one open file": functools.partial(with_open_files, processes=1, files=1),
         "300 processes with 1,000 open files each": functools.partial(with_open_files, processes=300, files=1000),

@@ -9,7 +9,7 @@ from xdist.scheduler import LoadGroupScheduling
 
 from harness.world import ROOT, THOROUGH
 
-LONG_TIMEOUT = 7200  # seconds: some long tests build the product, or a former release
+LONG_TIMEOUT = 7200  # seconds: some long tests build the product, or the previous release
 MOST_WORKERS = 6  # each starts a cluster
 
 

@@ -7,7 +7,7 @@ from harness.client import kondctl
 from harness.kinds import barrier
 from harness.participants import job, kill, pods_of
 from harness.pods import pod_exists
-from harness.releases import V0_7_0, Release, crds_as_before, needs_release
+from harness.releases import Release, crds_as_before, needs_release
 from harness.world import wait_for
 
 
@@ -73,7 +73,7 @@ def test_a_barrier_that_the_previous_release_opened_stays_open_and_a_waiting_one
         world.api.create(ns, "barriers", barrier(name, expected))
     job(world, ns, "load", completions=3, parallelism=3)
     failed, second, _ = pods_of(world, ns, "load", 3)
-    release = Release(world, V0_7_0)
+    release = Release(world)
     with crds_as_before(world), contextlib.ExitStack() as stack:
         release.apply_manifests()
         previous = release.operator()

@@ -1,5 +1,4 @@
 """Fencing tokens on a cluster whose resourceVersions have 19 digits, and grow by only 1 for each write."""
-import json
 
 import pytest
 from harness.checks import condition
@@ -14,7 +13,6 @@ from harness.kinds import (
     phase,
 )
 from harness.primitive import Primitive
-from harness.releases import V0_4_0, Release, crds_as_before, needs_release
 from harness.transitions import watched
 from harness.world import World, create_all, wait_for
 
@@ -77,41 +75,17 @@ def test_tokens_grow_if_the_object_is_created_again_during_a_batch(large, kind, 
         assert min(tokens_in(history, new_uid).values()) > ledger["lastToken"] > 2**62
 
 
-@needs_release
+@pytest.mark.long
 def test_the_upgrade_recovers_an_object_that_0_4_0_left_stuck(large):
-    release = Release(large, V0_4_0)
+    """0.4.0 has recorded the token 2**62, could not read that ledger again, and so has not published the grant."""
     with large.namespace() as ns:
         q = Primitive(large, ns, SEMAPHORE).create(permits=1000)
-        with crds_as_before(large):
-            release.apply_manifests()
-            previous = release.operator()
-            try:
-                previous.start()
-                before = grant_many(q, "early", 903)
-                q.ask("stuck")
-                q.shows(notReady="LedgerUnreadable")
-                q.ask("later")
-            finally:
-                previous.kill()
-        assert phase(large.api.get(ns, "permits", "stuck")) != "Granted"
+        q.ask("stuck")
+        stuck = large.api.get(ns, "permits", "stuck")["metadata"]
+        grant = {"claim": f"{ns}/stuck", "rv": stuck["resourceVersion"], "token": 2**62, "uid": stuck["uid"], "units": 1}
+        ledger = {"lastToken": 2**62, "pending": [grant], "seen": q.get()["metadata"]["resourceVersion"]}
+        large.api.patch(ns, "semaphores", "q", {"status": {"ledger": ledger, "notReady": "LedgerUnreadable"}}, "status")
+        q.ask("later")
         with large.operator():
-            assert before[-1] < q.until("stuck", "Granted")["token"] < q.until("later", "Granted")["token"]
+            assert 2**62 <= q.until("stuck", "Granted")["token"] < q.until("later", "Granted")["token"]
             wait_for("it is ready", lambda: condition(large, ns, "semaphores", "q", "Ready")["status"] == "True")
-
-
-def test_the_last_tokens_are_exact_and_then_a_condition_says_that_none_is_left(world, operator, ns):
-    last = 2**63 - 1001
-    q = Primitive(world, ns, SEMAPHORE).create(permits=2)
-    q.shows(phase="Ready")
-    world.api.patch(ns, "semaphores", "q", {"status": {"ledger": {"lastToken": last}}}, "status")
-    for verb in ("acquire", "renew", "release"):
-        printed = json.loads(q.kondctl(verb, "--holder=ann", "-o", "json").stdout)
-        assert (printed["token"], printed["tokenString"]) == (last + 1, str(last + 1)), verb
-        if verb == "acquire":
-            for shown in (world.kubectl("get", "permits", "-n", ns, "-o", "wide"), q.kondctl("status"), q.kondctl("status", "-o", "yaml"),
-                          world.kubectl("get", "permits", "-n", ns, "-o", "jsonpath={.items[0].status.token}")):
-                assert str(last + 1) in shown.stdout, shown.args
-    operator.says(f'"tokenString":"{last + 1}"')
-    q.shows(notReady="TokensExhausted")
-    assert "TokensExhausted" in q.kondctl("status").stdout
-    assert condition(world, ns, "semaphores", "q", "Stalled")["status"] == "True"

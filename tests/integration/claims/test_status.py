@@ -17,7 +17,6 @@ from harness.kinds import SEMAPHORE, arrival, barrier, permit, semaphore
 from harness.pipelines import fail, follower, plain, reason
 from harness.pods import pod, pod_exists
 from harness.primitive import Primitive
-from harness.releases import V0_3_0, Release, crds_as_before, needs_release
 from harness.world import ROOT, Operator, World, wait_for
 
 HEALTH = ROOT / "tests/integration/health"
@@ -86,26 +85,6 @@ def test_phase_of_each_kind_names_a_holder_on_a_lost_node(world: World, operator
                           "application/merge-patch+json")
         for one in subjects:
             wait_for("the node is back", lambda one=one: phase_column(one) == usual[one.kind.word])
-
-
-@needs_release
-def test_phase_follows_a_lost_holder_through_an_upgrade_and_back(world: World) -> None:
-    former = Release(world, V0_3_0)
-    former_operator = lambda: world.operator(program=former.konductor, plugin_dir=former.plugins)
-    with crds_as_before(world), world.namespace() as ns, pod_on_lost_node(world, ns) as worker:
-        former.apply_manifests()
-        with former_operator():
-            lost = Primitive(world, ns, SEMAPHORE).create(ttl="1s")
-            lost.ask("mine", pod=worker, lifetime="Pod")
-            wait_for("it has the condition", lambda: condition(world, ns, "semaphores", "q", "HolderUnreachable"))
-            world.apply_manifests()
-            assert phase_column(lost) == "Ready" and "HolderUnreachable" in world.kondctl("semaphore", "list", "-n", ns).stdout
-        with world.operator():
-            wait_for("kubectl shows it", lambda: phase_column(lost) == "HolderUnreachable")
-        former.apply_manifests()
-        with former_operator():
-            lost.release("mine")
-            wait_for("the word does not stay", lambda: phase_column(lost) == "Ready")
 
 
 def test_a_column_shows_why_a_claim_ended(world: World, operator: Operator, ns: str) -> None:

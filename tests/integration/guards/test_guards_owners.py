@@ -4,7 +4,7 @@ import uuid
 
 from harness.guards import KINDS, OK, REFUSED, USER, guarded
 from harness.kinds import SEMAPHORE, semaphore
-from harness.releases import Release, with_each_release
+from harness.releases import Release, needs_release
 from harness.world import World
 
 # Who creates a claim under a name that kondctl makes for this Pod alone; "" is a name that ends with another UUID.
@@ -97,9 +97,10 @@ def test_kondctl_releases_the_claim_of_its_own_user_alone(world: World) -> None:
         cast.kondctl("ci", "semaphore", "release", "own", "--holder", "deploy", check=True)
 
 
-@with_each_release
-def test_an_earlier_kondctl_notices_nothing(world: World, earlier: Release) -> None:
+@needs_release
+def test_an_earlier_kondctl_notices_nothing(world: World) -> None:
     """Also together with today's, in the same Pod or for the same user."""
+    earlier = Release(world)
     with guarded(world) as cast, world.operator():
         world.api.create(cast.ns, "semaphores", semaphore("own", 1))
         for who, named in (("pod-a", ()), ("ci", ("--holder", "deploy"))):

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 import pytest
 from harness.credentials import until_access, user
 from harness.kinds import semaphore
-from harness.releases import V0_4_0
+from harness.releases import PREVIOUS, V0_4_0
 from harness.typist import Typist, commands_below
 from harness.world import BUILD, Client, World, wait_for
 
@@ -25,7 +25,8 @@ def administrator(world: World, request: pytest.FixtureRequest) -> Iterator[Typi
 
 
 @pytest.mark.former_release
-def test_upgrade_rollback_and_restore_keep_the_settings(administrator: Typist) -> None:
+@pytest.mark.parametrize("commit", [V0_4_0, PREVIOUS])  # Helm has stored the values of that chart, and 0.4.0 lacks many of today's
+def test_upgrade_rollback_and_restore_keep_the_settings(administrator: Typist, commit: str) -> None:
     def programs_after(*commands: str) -> dict[str, list[str]]:
         administrator.types(*commands)
         specs = {one["metadata"]["name"]: one["spec"] for one in administrator.world.api.list("locks", "deployments")}
@@ -33,7 +34,7 @@ def test_upgrade_rollback_and_restore_keep_the_settings(administrator: Typist) -
         assert [(spec["replicas"], containers[name]["image"]) for name, spec in specs.items()] == 3 * [(3, "registry.example.com/team/konductor:dev")]
         return {name: container["command"] for name, container in containers.items()}
 
-    before = programs_after(f"git archive {V0_4_0} packaging/helm | tar -x -C {administrator.home}",
+    before = programs_after(f"git archive {commit} packaging/helm | tar -x -C {administrator.home}",
                             f"{INSTALL} {administrator.home}/packaging/helm/konductor")
     find, upgrade, *_, restart = commands_below("operate/upgrade.md", "Upgrade")
     reuse = upgrade.replace("--reset-then-", "--")

@@ -4,7 +4,6 @@ from __future__ import annotations
 import contextlib
 import json
 import re
-import shutil
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
@@ -25,9 +24,9 @@ from harness.lanterns import (
     until_it_waits,
     with_lantern,
 )
-from harness.manifests import install_yaml, objects
+from harness.manifests import install_yaml, loaded, objects
 from harness.plugin_dirs import put
-from harness.releases import V0_3_0, Release, needs_release
+from harness.releases import PREVIOUS, V0_3_0, Release, files_of, needs_release
 from harness.world import BUILD, ROOT, Api, Client, Operator, World, wait_for
 
 KONDUCTOR, CHART, NS = BUILD / "bin/konductor", "packaging/helm/konductor", "default"
@@ -74,39 +73,85 @@ def install(world: World, source: Path, helm_version: int | None) -> None:
         Helm(world, helm_version)("upgrade", "--install", "konductor", str(source / CHART), "-n", SYSTEM, "--create-namespace",
                                   "--reset-then-reuse-values", "--set=jobs=true", *forced, kubeconfig=str(world.kubeconfig))
     else:
-        script = "packaging/release/manifests" if source == ROOT else "packaging/manifests"
-        world.run(str(source / script), str(world.dir), "", "", "jobs")
+        script, = (path for path in (source / "packaging/release/manifests", source / "packaging/manifests") if path.exists())
+        world.run(str(script), str(world.dir), "", "", "jobs")
         apply(world, (world.dir / "install.yaml").read_text())
+
+
+def reading(world: World, kondctl: Path, plugins: Path) -> Client:
+    """The user ann holds the seat until the client's input is closed."""
+    return Client([kondctl, "--plugin-dir", plugins, "--kubeconfig", user(world, "ann"), "-n", NS,
+                   "lantern", "read", "desk", "--wait", "--ttl=20s", "--", "cat"], stdin=subprocess.PIPE)
+
+
+def assert_bob_cannot_delete(world: World, reader: str) -> None:
+    status, said = Api(user(world, "bob")).request("DELETE", f"{lights(NS, 'readers')}/{reader}", expect_ok=False)
+    assert status == 403 and "names user ann" in said["message"], said
+
+
+def with_lantern_in_guards(guards: str) -> str:
+    """In release 0.3.0, the shared guards had a rule for the API group of each plugin."""
+    found = list(loaded(guards).values())
+    for policy in (one for one in found if one["kind"] == "ValidatingAdmissionPolicy"):
+        rules = policy["spec"]["matchConstraints"]["resourceRules"]
+        for rule in [one for one in rules if one["apiGroups"] == ["sync.konductor.io"]]:
+            names = {"semaphores": "lanterns", "permits": "readers", "semaphores/status": "lanterns/status", "permits/status": "readers/status"}
+            rules.append({**rule, "apiGroups": [LIGHTS], "resources": [names[name] for name in rule["resources"] if name in names]})
+    return json.dumps({"apiVersion": "v1", "kind": "List", "items": found})
 
 
 @needs_release
 @pytest.mark.parametrize("helm_version", [None, 3, 4], ids=["kubectl", "helm3", "helm4"])
-def test_a_third_partys_kind_outlasts_the_upgrade_from_0_3_0(world: World, helm_version: int | None) -> None:
+def test_a_third_partys_kind_is_served_after_an_upgrade_of_the_manifests_of_0_3_0(world: World, helm_version: int | None) -> None:
+    with empty_cluster(world) as cluster:
+        clone = files_of(world, V0_3_0, "manifests", "packaging")
+        install(cluster, clone, helm_version)
+        apply(cluster, (clone / "manifests/konductor.yaml").read_text())
+        apply(cluster, (clone / "manifests/jobs/role.yaml").read_text())
+        apply(cluster, with_lantern_in_guards((clone / "manifests/guards/refuse/guards.yaml").read_text()))
+        apply(cluster, lantern_manifests(world))
+        for program in ("konductor", "konductor-jobs"):
+            until_access(cluster, NS, f"system:serviceaccount:{SYSTEM}:{program}", "list", f"readers.{LIGHTS}")
+
+        install(cluster, ROOT, helm_version)
+        cluster.kubectl("-n", NS, "create", "rolebinding", "users", "--clusterrole=konductor-user", "--user=ann", "--user=bob")
+        for name in ("ann", "bob"):
+            until_access(cluster, NS, name, "delete", f"readers.{LIGHTS}")
+        create_desk(cluster, NS)
+        jobs, plugins = Jobs(cluster, NS), with_lantern(world)
+        with programs(cluster, KONDUCTOR, plugins), reading(cluster, BUILD / "bin/kondctl", plugins) as holder:
+            held = wait_for("ann holds the seat", lambda: readers(cluster, NS, "Granted"))[0]["metadata"]
+            assert_bob_cannot_delete(cluster, held["name"])
+            jobs.create(job("reads", AT_THE_DESK))
+            until_it_waits(cluster, NS, "reads")
+            assert prevents_an_early_start(cluster)
+            holder.stdin.close()
+            jobs.succeed("reads")
+
+
+@needs_release
+@pytest.mark.parametrize("helm_version", [None, 3, 4], ids=["kubectl", "helm3", "helm4"])
+def test_a_third_partys_kind_outlasts_an_upgrade_and_a_rollback(world: World, helm_version: int | None) -> None:
     with empty_cluster(world) as cluster, contextlib.ExitStack() as undo:
-        former, clone = Release(cluster, V0_3_0), world.dir / "clone"
-        world.run("git", "-C", str(ROOT), "archive", "-o", f"{clone}.tar", V0_3_0, "manifests", "packaging")
-        shutil.unpack_archive(f"{clone}.tar", clone)
+        former, clone = Release(cluster), files_of(world, PREVIOUS, "manifests", "packaging")
         plugins = with_lantern(world, former.plugins, "former-plugins")
         install(cluster, clone, helm_version)
-        for flags in ((), ("--guards", "refuse"), ("--jobs", "role")):
-            apply(cluster, world.run(str(former.konductor), "manifests", *flags, "--plugin-dir", str(plugins)).stdout)
+        apply(cluster, world.run(str(former.konductor), "manifests", "--plugin", "lantern", "--plugin-dir", str(plugins)).stdout)
         cluster.kubectl("-n", NS, "create", "rolebinding", "users", "--clusterrole=konductor-user", "--user=ann", "--user=bob")
         create_desk(cluster, NS)
-        jobs, bob = Jobs(cluster, NS), Api(user(cluster, "bob"))
+        jobs = Jobs(cluster, NS)
 
         def nothing_has_changed() -> None:
             until_access(cluster, NS, "bob", "delete", f"readers.{LIGHTS}")
             before, = readers(cluster, NS, "Granted")
             wait_for("the holder renews", lambda: readers(cluster, NS, "Granted")[0]["spec"] != before["spec"])
             assert before["metadata"]["uid"] == held["uid"] and holder.poll() is None
-            status, said = bob.request("DELETE", f"{lights(NS, 'readers')}/{held['name']}", expect_ok=False)
-            assert status == 403 and "names user ann" in said["message"], said
+            assert_bob_cannot_delete(cluster, held["name"])
             until_it_waits(cluster, NS, "reads")
             assert prevents_an_early_start(cluster) and not jobs.pods()
 
         with programs(cluster, former.konductor, plugins):
-            holder = undo.enter_context(Client([former.program, "--plugin-dir", plugins, "--kubeconfig", user(cluster, "ann"), "-n", NS,
-                                                "lantern", "read", "desk", "--wait", "--ttl=20s", "--", "cat"], stdin=subprocess.PIPE))
+            holder = undo.enter_context(reading(cluster, former.program, plugins))
             held = wait_for("ann holds the seat", lambda: readers(cluster, NS, "Granted"))[0]["metadata"]
             jobs.create(job("reads", AT_THE_DESK))
             apply(cluster, lantern_manifests(world))
@@ -118,8 +163,7 @@ def test_a_third_partys_kind_outlasts_the_upgrade_from_0_3_0(world: World, helm_
             assert holder.wait(30) == 0
             jobs.succeed("reads")
 
-        install(cluster, clone, helm_version)  # these roles and policies know no Lantern
-        assert "aggregationRule" not in cluster.api.request("GET", "/apis/rbac.authorization.k8s.io/v1/clusterroles/konductor-user")
+        install(cluster, clone, helm_version)
         with programs(cluster, former.konductor, plugins):
             jobs.create(job("after-going-back", AT_THE_DESK))
             jobs.succeed("after-going-back")

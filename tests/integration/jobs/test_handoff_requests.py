@@ -6,7 +6,7 @@ from harness.gated_pods import Pods
 from harness.jobs import Jobs, job
 from harness.kinds import semaphore
 from harness.pods import pod_exists
-from harness.releases import PREVIOUS, Release, needs_release
+from harness.releases import Release, needs_release
 from harness.requests_seen import requests_seen
 from harness.world import wait_for
 
@@ -49,7 +49,7 @@ def requests_of(world, hand_over, *flags, **program):
 @needs_release
 @pytest.mark.parametrize(("hand_over", "flags"), [(hand_over_jobs, ["jobs"]), (hand_over_pods, ["pods", "--allow-unconfined"])], ids=["jobs", "pods"])
 def test_a_handoff_makes_no_more_requests_than_in_the_previous_release(world, operator, hand_over, flags):
-    previous = Release(world, PREVIOUS)
+    previous = Release(world)
     before = requests_of(world, hand_over, *flags, program=previous.konductor, plugin_dir=previous.plugins)
     now = requests_of(world, hand_over, *flags)
     assert now <= before

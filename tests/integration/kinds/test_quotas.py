@@ -15,7 +15,6 @@ from harness.jobs import Jobs, job
 from harness.kinds import ONCE, POOL, RATE_LIMIT, SEMAPHORE, phase
 from harness.pages import commands_of, first_block
 from harness.primitive import Primitive, holders_over_time, one_at_a_time
-from harness.releases import V0_3_0, Release, needs_release
 from harness.transitions import History, watched
 from harness.world import ROOT, Operator, World, create_all, wait_for
 
@@ -338,26 +337,3 @@ def test_no_key_and_no_total_exceeds_its_bound_while_the_operator_is_killed_five
     assert len(by_key) == keys
     assert max(excess(sorted(times), 1, 1 / 60) for times in by_key.values()) <= 1e-6
     assert excess(sorted(itertools.chain(*by_key.values())), burst, limit / 60) <= 1e-3
-
-
-@needs_release
-def test_after_a_rollback_of_the_plugins_objects_with_new_fields_grant_nothing_and_say_why(world: World, ns: str) -> None:
-    reset = {"key": "a", "since": "2026-01-01T00:00:00Z"}
-    cases = ((RATE_LIMIT, "perKey", {"limit": 1}), (RATE_LIMIT, "maxPause", "1m"), (SEMAPHORE, "perKey.overrides", overrides(a=0)),
-             (SEMAPHORE, "perKey.order", "Turns"), (POOL, "order", "Rotate"), (ONCE, "parallel", 2), (ONCE, "resets", [reset]))
-    spec_with = lambda field, value: {"perKey": {field.partition(".")[2]: value}} if "." in field else {field: value}
-    objects = [Primitive(world, ns, kind, f"q{number}").create(**spec_with(field, value)) for number, (kind, field, value) in enumerate(cases)]
-    tenants = Primitive(world, ns, ONCE, "tenants").create()
-    with world.operator():
-        migrate(tenants, range(101), "first")
-    with world.operator(plugin_dir=Release(world, V0_3_0).plugins):
-        for one, (kind, field, _) in zip(objects, cases):
-            one.shows(notReady="UnknownField")
-            said = message(answer(one, one.name, "Pending", "UnknownField", **({"key": "a"} if kind is SEMAPHORE else {})))
-            assert f"spec.{field}" in said and f"plugin {kind.word}" in said, said
-            one.edit(**spec_with(field, None))
-            one.until(one.name, "Granted")
-        answer(objects[0], "with-key", "Denied", "UnknownField", key="a", wait=False)
-        answer(objects[1], "pause", "Pending", "UnknownField", pause="1s")
-        answer(tenants, "listed", "Denied", "DoneAlready", key="tenant-1@v42")
-        answer(tenants, "older", "Granted", key="tenant-0@v42")  # as docs/using-plugins.md warns

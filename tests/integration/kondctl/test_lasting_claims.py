@@ -11,7 +11,7 @@ from harness.client import kondctl
 from harness.command import UNTIL_TOLD, Command, permits
 from harness.kinds import phase, semaphore
 from harness.pods import pod, pod_exists
-from harness.releases import V0_7_0, Release, needs_release
+from harness.releases import Release, needs_release
 from harness.world import BUILD, wait_for
 
 AS_CONTAINER = ("unshare", "--pid", "--fork", "--kill-child", "--mount-proc")
@@ -173,7 +173,7 @@ def test_a_cancelled_script_in_a_pod_leaves_the_queue(world, operator, ns):
 
 @needs_release
 def test_the_previous_kondctl_shares_a_pod_with_this_one(world, operator, ns):
-    old, worker = Release(world, V0_7_0), as_pod(world, ns)
+    old, worker = Release(world), as_pod(world, ns)
     for name in ("by-old", "by-new"):
         world.api.create(ns, "semaphores", semaphore(name, 1))
     old.kondctl("semaphore", "acquire", "by-old", "--ttl=10m", env=worker)

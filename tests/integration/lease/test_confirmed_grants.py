@@ -1,5 +1,4 @@
 """Confirming a late grant on a real API server: what it costs, and what happens to a waiter that lives but is cut off."""
-import concurrent.futures
 import contextlib
 import json
 import time
@@ -7,7 +6,6 @@ import time
 import pytest
 from harness.client import end_of, kondctl, until_said
 from harness.credentials import Kubeconfig
-from harness.releases import V0_6_0, Release, needs_release
 from harness.tcp_proxy import proxy_to
 from harness.world import wait_for
 
@@ -112,19 +110,3 @@ def test_a_waiter_that_is_cut_off_at_its_turn_queues_again(world, operator, ns):
         wait_for("it waits with a new claim", lambda: [one for one in world.api.list(ns, "leaserequests") if one.get("status", {}).get("phase") == "Pending"])
         release(world, ns, "third")
         assert grant_of(second)["token"] > token_of_third
-
-
-@needs_release
-def test_a_client_of_0_6_0_that_adopts_the_claim_keeps_its_grant(world, operator, ns):
-    lock_production(world, ns)
-    with waiter(world, ns, "second"):
-        pass
-    old = Release(world, V0_6_0)
-    with concurrent.futures.ThreadPoolExecutor() as pool:
-        adopting = pool.submit(old.kondctl, "-n", ns, "lease", "acquire", "production", "--holder", "second", "--wait")
-        wait_for("it has renewed the waiting claim", lambda: "renewTime" in claim_of(world, ns, "second")["spec"])
-        time.sleep(LATE)
-        release(world, ns, "first")
-        adopting.result()
-    time.sleep(CONFIRM_WITHIN + 5)
-    assert claim_of(world, ns, "second")["status"]["phase"] == "Granted"

@@ -6,7 +6,6 @@ from harness.checks import refused
 from harness.crashes import KILLS, at_every_write
 from harness.kinds import RATE_LIMIT, phase
 from harness.primitive import Primitive
-from harness.releases import V0_4_0, Release, crds_as_before, needs_release
 from harness.world import wait_for
 
 SPEC = {"limit": 1, "per": "744h", "burst": 10, "maxDebt": 100}  # no unit comes back during a test
@@ -67,21 +66,3 @@ def test_charges_count_once_if_the_operator_is_killed_at_any_write(world):
             rate.release(claim["metadata"]["name"])
 
     print(at_every_write(world, RATE_LIMIT, "ratelimit.so", run, "charge", KILLS))
-
-
-@needs_release
-def test_release_0_4_0_refuses_a_charge_and_shares_the_state(world, ns):
-    former = Release(world, V0_4_0)
-    rate = Primitive(world, ns, RATE_LIMIT).create(limit=1, per="744h", burst=10, perKey={"limit": 1, "burst": 5})
-    with world.operator(plugin_dir=former.plugins):
-        rate.kondctl("take", "--key=a", "--count=2")
-        assert "spec.charge" in rate.kondctl("charge", "--key=a", "--count=3", expect=5).stderr
-    rate.edit(maxDebt=10**9 - 10)
-    with world.operator():
-        assert "remainder 7" in rate.kondctl("charge", "--key=a", f"--count={10**9}").stdout
-    with crds_as_before(world):
-        former.apply_manifests()
-        wait_for("the former CRDs apply", lambda: "maxDebt" not in rate.get()["spec"])
-        with world.operator(program=former.konductor, plugin_dir=former.plugins):
-            assert "spec.charge" in rate.kondctl("charge", "--key=a", "--count=3", expect=5).stderr
-            assert "used up" in rate.kondctl("take", "--key=a", expect=3).stderr

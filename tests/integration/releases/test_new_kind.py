@@ -1,15 +1,16 @@
-"""Release 0.7.0 has added the kind Window. Its programs and its plugin meet the CRDs, roles and programs of 0.6.0."""
+"""A release adds a kind, here the Window. Its programs meet CRDs and roles that do not have the kind yet."""
 import contextlib
-import shutil
 from collections.abc import Iterator
 
+import pytest
 from harness.credentials import operator_user, until_access
 from harness.gated_pods import USER, Pods, pods_account
 from harness.jobs import Jobs, job, jobs_user
 from harness.kinds import SEMAPHORE
+from harness.plugin_dirs import folder
 from harness.pods import pod_exists
-from harness.releases import V0_6_0, Release, crds_as_before, needs_release
-from harness.world import Operator, World, wait_for
+from harness.releases import crds_as_before
+from harness.world import BUILD, Operator, World, wait_for
 
 LABEL = "sync.konductor.io/"
 
@@ -25,12 +26,13 @@ def started(world: World, *flags: str, **options: object) -> Iterator[Operator]:
 
 
 @contextlib.contextmanager
-def manifests_of(release: Release) -> Iterator[None]:
-    """Replaces the CRDs, roles and policies with those of the release, and deletes all that belongs to the Window."""
-    world = release.world
+def manifests_without_window(world: World) -> Iterator[None]:
+    """Applies the CRDs, roles and policies of all other kinds, and deletes all that belongs to the Window."""
+    plugins = folder(world, "without-window")
+    (plugins / "window.so").unlink()
 
     def printed(*flags: str) -> str:
-        return world.run(str(release.konductor), "manifests", *flags, "--plugin-dir", str(release.plugins)).stdout
+        return world.run(str(BUILD / "bin/konductor"), "manifests", *flags, "--plugin-dir", str(plugins)).stdout
 
     for_jobs = printed("--jobs", "role")
     with crds_as_before(world):
@@ -44,9 +46,9 @@ def manifests_of(release: Release) -> Iterator[None]:
             world.kubectl("delete", "-f", "-", input=for_jobs)
 
 
-@needs_release
+@pytest.mark.long
 def test_without_its_manifests_the_other_kinds_are_served(world: World) -> None:
-    with (pods_account(world) as for_pods, manifests_of(Release(world, V0_6_0)), jobs_user(world, "jobs") as for_jobs,
+    with (pods_account(world) as for_pods, manifests_without_window(world), jobs_user(world, "jobs") as for_jobs,
           operator_user(world, "operator") as for_operator, world.namespace() as ns):
         until_access(world, ns, USER, "list", "windowclaims.sync.konductor.io", allowed=False)
         pod_exists(world, ns)
@@ -69,12 +71,3 @@ def test_without_its_manifests_the_other_kinds_are_served(world: World) -> None:
             for controller in (for_job, for_pod):
                 controller.says("cannot serve it", "windowclaims")
                 assert not controller.is_ready()
-
-
-@needs_release
-def test_the_previous_host_refuses_the_plugin_and_keeps_the_others(world: World) -> None:
-    release = Release(world, V0_6_0)
-    shutil.copy(world.plugins / "window.so", release.plugins)
-    listed = release.kondctl("plugin", "list").stdout
-    assert "semaphore.so" in listed
-    assert "window.so needs a host of plugin ABI 1.6" in listed

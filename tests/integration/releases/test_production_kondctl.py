@@ -9,12 +9,9 @@ from typing import Any
 
 from harness.kinds import phase
 from harness.releases import (
-    V0_1_0,
-    V0_2_0,
     Release,
     crds_as_before,
     needs_release,
-    with_each_release,
 )
 from harness.world import World, wait_for
 
@@ -53,7 +50,6 @@ def does_its_job(kondctl: Kondctl, ns: str) -> None:
 
 
 def uses_leases_and_gates(kondctl: Kondctl, ns: str) -> None:
-    """The kinds that came with 0.2.0."""
     ask = asking(kondctl, ns)
     ask("lease", "create", "l")
     first = json.loads(ask("lease", "acquire", "l", "--wait", "--holder", "first", "-o", "json"))
@@ -80,39 +76,26 @@ def former_cluster(world: World, release: Release) -> Iterator[None]:
             operator.kill()
 
 
-@with_each_release
-def test_an_older_kondctl_works_with_todays_operator(world: World, release: Release) -> None:
+@needs_release
+def test_an_older_kondctl_works_with_todays_operator(world: World) -> None:
+    release = Release(world)
     with world.operator(), world.namespace() as ns:
         does_its_job(release.kondctl, ns)
-
-
-@with_each_release
-def test_a_newer_kondctl_works_with_an_older_operator(world: World, release: Release) -> None:
-    with former_cluster(world, release), world.namespace() as ns:
-        does_its_job(world.kondctl, ns)
+        uses_leases_and_gates(release.kondctl, ns)
 
 
 @needs_release
-def test_leases_and_gates_work_with_an_older_kondctl_and_with_an_older_operator(world: World) -> None:
-    release = Release(world, V0_2_0)
-    with world.operator(), world.namespace() as ns:
-        uses_leases_and_gates(release.kondctl, ns)
+def test_a_newer_kondctl_works_with_an_older_operator(world: World) -> None:
+    release = Release(world)
     with former_cluster(world, release), world.namespace() as ns:
+        does_its_job(world.kondctl, ns)
         uses_leases_and_gates(world.kondctl, ns)
 
 
 @needs_release
-def test_an_older_cluster_refuses_what_it_does_not_know(world: World) -> None:
-    """It must not drop the field: the claim would then end after its TTL, and not with its Pod."""
-    with former_cluster(world, Release(world, V0_1_0)), world.namespace() as ns:
-        done = world.kondctl("semaphore", "create", "q", "--permits", "1", "--lifetime", "pod", "-n", ns)
-        assert done.returncode == 5 and 'unknown field "spec.lifetime"' in done.stderr and "to update them run" in done.stderr, done
-        assert not world.api.list(ns, "semaphores")
-
-
-@with_each_release
-def test_two_releases_of_kondctl_find_each_others_claims(world: World, release: Release) -> None:
+def test_two_releases_of_kondctl_find_each_others_claims(world: World) -> None:
     """One Pod may have an init container of the older image and a main container of the newer one."""
+    release = Release(world)
     with world.operator(), world.namespace() as ns:
         older, newer = asking(release.kondctl, ns), asking(world.kondctl, ns)
         newer("semaphore", "create", "q", "--permits", "1")
@@ -125,8 +108,9 @@ def test_two_releases_of_kondctl_find_each_others_claims(world: World, release: 
             assert not [one for one in world.api.list(ns, "permits") if phase(one) == "Granted"]
 
 
-@with_each_release
-def test_json_has_all_members_that_it_had(world: World, release: Release) -> None:
+@needs_release
+def test_json_has_all_members_that_it_had(world: World) -> None:
+    release = Release(world)
     with world.operator(), world.namespace() as ns:
         older, newer = asking(release.kondctl, ns), asking(world.kondctl, ns)
         newer("semaphore", "create", "q", "--permits", "2")

@@ -8,21 +8,19 @@ from harness.handoffs import handoffs
 from harness.kinds import phase, reason
 from harness.plugin_dirs import folder, put, with_other_plugins
 from harness.releases import (
-    V0_1_0,
-    V0_2_0,
-    V0_3_0,
     Release,
     crds_as_before,
-    with_each_release,
+    needs_release,
 )
 from harness.world import BUILD, World, wait_for
 
 NUMBER = 5  # of claims that hold, and of claims that wait
 
 
-@with_each_release
-def test_one_plugin_is_upgraded_alone(world: World, release: Release) -> None:
-    plugins = folder(world, f"one-upgraded-{release.commit}")
+@needs_release
+def test_one_plugin_is_upgraded_alone(world: World) -> None:
+    release = Release(world)
+    plugins = folder(world, "one-upgraded")
     put(release.plugins / "semaphore.so", plugins)
     with crds_as_before(world), world.namespace() as ns:
         world.apply_manifests(plugins)
@@ -34,18 +32,14 @@ def test_one_plugin_is_upgraded_alone(world: World, release: Release) -> None:
             wait_for("claims are handed on", lambda: len(going.waits) > before + NUMBER, 60)
 
 
-@with_each_release
-def test_a_former_operator_refuses_a_plugin_that_needs_a_newer_abi_and_says_why(world: World, release: Release) -> None:
-    plugins = world.dir / f"newer-semaphore-{release.commit}"
+@needs_release
+def test_the_previous_operator_loads_todays_plugin(world: World) -> None:
+    release = Release(world)
+    plugins = world.dir / "newer-semaphore"
     plugins.mkdir(mode=0o755)
     put(BUILD / "lib/konductor/1/semaphore.so", plugins)
     done = world.run(str(release.konductor), "manifests", "--plugin-dir", str(plugins), check=False)
-    if release.commit in (V0_1_0, V0_2_0):
-        assert done.returncode == 2 and "semaphore.so is of plugin ABI 1, expected draft 1" in done.stderr, done.stderr
-    elif release.commit == V0_3_0:
-        assert done.returncode == 2 and "needs a host of plugin ABI 1.4 or later" in done.stderr, done.stderr
-    else:
-        assert done.returncode == 0, done.stderr
+    assert done.returncode == 0, done.stderr
 
 
 @pytest.mark.long

@@ -8,7 +8,7 @@ from collections.abc import Callable
 
 import pytest
 from harness.handoffs import Handoffs, handoffs
-from harness.releases import Release, crds_as_before, with_each_release
+from harness.releases import Release, crds_as_before, needs_release
 from harness.replicas import holder
 from harness.world import THOROUGH, Operator, World, wait_for
 
@@ -30,9 +30,10 @@ def replaced(world: World, ns: str, going: Handoffs, leader: Operator, successor
     return going.longest_wait(began)
 
 
-@with_each_release
+@needs_release
 @pytest.mark.waits
-def test_an_upgrade_and_the_way_back_lose_no_claim(world: World, release: Release) -> None:
+def test_an_upgrade_and_the_way_back_lose_no_claim(world: World) -> None:
+    release = Release(world)
     with crds_as_before(world), world.namespace() as ns, contextlib.ExitStack() as ended:
         def replica(make: Callable[..., Operator], name: str) -> Operator:
             made = make("--leader-elect", "--leader-elect-namespace", ns, "--identity", name)
@@ -45,12 +46,13 @@ def test_an_upgrade_and_the_way_back_lose_no_claim(world: World, release: Releas
             todays = replica(lambda *flags: Operator(world, *flags), "todays")
             up = replaced(world, ns, going, first, todays, world.apply_manifests)
             back = replaced(world, ns, going, todays, replica(release.operator, "former"), release.apply_manifests)
-    print(f"      {release.commit}, {NUMBER} hold and {NUMBER} wait: longest time without a grant {up:.2f} s in the upgrade, "
+    print(f"      {NUMBER} hold and {NUMBER} wait: longest time without a grant {up:.2f} s in the upgrade, "
           f"{back:.2f} s on the way back", flush=True)
 
 
-@with_each_release
-def test_two_releases_that_both_believe_to_lead_keep_the_limit(world: World, release: Release) -> None:
+@needs_release
+def test_two_releases_that_both_believe_to_lead_keep_the_limit(world: World) -> None:
+    release = Release(world)
     former = release.operator()
     with crds_as_before(world), world.namespace() as ns:
         try:

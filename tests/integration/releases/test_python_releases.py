@@ -1,13 +1,10 @@
-"""The Python packages of previous releases with today's kondctl, and today's package with their kondctl."""
+"""The Python package of the previous release with today's kondctl, and today's package with the previous kondctl."""
 import pytest
 from harness.python_sdk import Program, Stage
 from harness.releases import (
-    V0_3_0,
-    V0_4_0,
-    V0_5_0,
-    V0_6_0,
-    V0_7_0,
+    PREVIOUS,
     Release,
+    files_of,
     needs_release,
 )
 from harness.world import ROOT, wait_for
@@ -30,13 +27,10 @@ USES = """
     print(*(kondctl.once("o")(lambda: "ran")() for _ in range(2)))
     kondctl.barrier("b").arrive("a", timeout=60)
     kondctl.rate_limit("r").take()
-    print(getattr(error_of(kondctl.rate_limit("r", blocking=False)), "retry_after", 0) > 3000)
+    print(error_of(kondctl.rate_limit("r", blocking=False)).retry_after > 3000)
 
-    try:
-        kondctl.rate_limit("paused").pause("1800")
-        print(type(error_of(kondctl.rate_limit("paused", blocking=False))).__name__)
-    except (AttributeError, kondctl.NotInstalled):
-        print("no pause")
+    kondctl.rate_limit("paused").pause("1800")
+    print(type(error_of(kondctl.rate_limit("paused", blocking=False))).__name__)
 
     async def until_lost():
         async with kondctl.lease("l"):
@@ -47,17 +41,14 @@ USES = """
 
 
 @needs_release
-@pytest.mark.parametrize("commit", [V0_3_0, V0_4_0, V0_5_0, V0_6_0, V0_7_0])
 @pytest.mark.parametrize("previous", ["package", "kondctl"])
-def test_package_works_with_kondctl_of_another_release(world, ns, operator, monkeypatch, previous, commit):
+def test_package_works_with_kondctl_of_another_release(world, ns, operator, monkeypatch, previous):
     stage = Stage(world, ns, monkeypatch)
-    source = (world.dir if previous == "package" else ROOT) / "sdk/python/src"
+    source = (files_of(world, PREVIOUS, "sdk/python/src") if previous == "package" else ROOT) / "sdk/python/src"
     if previous == "package":
-        world.run("git", "-C", str(ROOT), "archive", "-o", str(world.dir / "sdk.tar"), commit, "sdk/python/src")
-        world.run("tar", "-C", str(world.dir), "-xf", str(world.dir / "sdk.tar"))
         monkeypatch.setenv("PYTHONPATH", str(source))
     else:
-        release = Release(world, commit)
+        release = Release(world)
         monkeypatch.setenv("KONDCTL", str(release.program))
         monkeypatch.setenv("KONDUCTOR_PLUGIN_DIR", str(release.plugins))
     lease, pool, paused = stage.lease("l"), stage.pool("p", ["item"]), stage.semaphore("q", permits=0)
@@ -65,10 +56,8 @@ def test_package_works_with_kondctl_of_another_release(world, ns, operator, monk
     stage.barrier("b", expected=1)
     stage.rate_limit("r", limit=1, per="1h")
     stage.rate_limit("paused", limit=1, per="1h", max_pause="1h")
-    paused_rate = "no pause" if commit == V0_3_0 else "Busy"
-    has_retry_after = (previous, commit) != ("package", V0_3_0)
     with Program(USES) as program:
-        for line in (source / "kondctl", "item", "Busy Timeout", "ran None", has_retry_after, paused_rate, "held"):
+        for line in (source / "kondctl", "item", "Busy Timeout", "ran None", True, "Busy", "held"):
             program.says(str(line))
         lease.lose()
         said = program.end(1)

@@ -14,6 +14,7 @@ from harness.jobs import LABEL, Jobs, job
 from harness.kinds import arrival, phase
 from harness.plugin_dirs import folder
 from harness.releases import (
+    PREVIOUS,
     V0_1_0,
     V0_2_0,
     V0_3_0,
@@ -23,7 +24,7 @@ from harness.releases import (
     V0_7_0,
     Release,
     crds_as_before,
-    with_each_release,
+    needs_release,
 )
 from harness.world import BUILD, OTHER_GROUPS, ROOT, Operator, World, wait_for
 
@@ -438,24 +439,26 @@ def former_and_todays(world: World, release: Release) -> tuple[Installation, Ins
     return (release.apply_manifests, {"program": release.konductor, "plugin_dir": release.plugins}), (world.apply_manifests, {})
 
 
-@with_each_release
-def test_what_it_stored_is_whole_before_an_upgrade_and_after_the_way_back(world: World, release: Release) -> None:
+@needs_release
+def test_what_it_stored_is_whole_before_an_upgrade_and_after_the_way_back(world: World) -> None:
+    release = Release(world)
     former, todays = former_and_todays(world, release)
-    with restored(world, release.commit) as before, crds_as_before(world):
+    with restored(world, PREVIOUS) as before, crds_as_before(world):
         for sign, (apply, files) in {"at-first": former, "upgraded": todays, "at-last": former}.items():
             apply()
             with serving(world, before, **files):
                 is_whole(world, before, sign)
 
 
-@with_each_release
-def test_its_plugins_serve_in_todays_operator(world: World, release: Release) -> None:
-    with restored(world, release.commit) as before, crds_as_before(world):
+@needs_release
+def test_its_plugins_serve_in_todays_operator(world: World) -> None:
+    release = Release(world)
+    with restored(world, PREVIOUS) as before, crds_as_before(world):
         world.apply_manifests(release.plugins)
         world.wait_until_served()
         with serving(world, before, plugin_dir=release.plugins):
             is_whole(world, before, "new")
-            GOES_ON[release.commit](world)
+            GOES_ON[PREVIOUS](world)
 
 
 def series(operator: Operator) -> set[tuple[str, ...]]:
@@ -463,14 +466,15 @@ def series(operator: Operator) -> set[tuple[str, ...]]:
     return {(key.partition("{")[0], *sorted(re.findall(r'(\w+)="', key))) for key in operator.metrics()}
 
 
-@with_each_release
-def test_its_metrics_have_the_same_names_and_labels(world: World, release: Release) -> None:
+@needs_release
+def test_its_metrics_have_the_same_names_and_labels(world: World) -> None:
+    release = Release(world)
     seen = []
     with crds_as_before(world):
         for apply, files in former_and_todays(world, release):
             apply()
-            with restored(world, release.commit) as stored, serving(world, stored, **files) as operator:
-                GOES_ON[release.commit](world)
+            with restored(world, PREVIOUS) as stored, serving(world, stored, **files) as operator:
+                GOES_ON[PREVIOUS](world)
                 seen.append(series(operator))
     former, todays = seen
     assert len(former) > 15 and former <= todays, former - todays
