@@ -94,9 +94,9 @@ def with_lantern_in_guards(guards: str) -> str:
     found = list(loaded(guards).values())
     for policy in (one for one in found if one["kind"] == "ValidatingAdmissionPolicy"):
         rules = policy["spec"]["matchConstraints"]["resourceRules"]
-        for rule in [one for one in rules if one["apiGroups"] == ["sync.konductor.io"]]:
-            names = {"semaphores": "lanterns", "permits": "readers", "semaphores/status": "lanterns/status", "permits/status": "readers/status"}
-            rules.append({**rule, "apiGroups": [LIGHTS], "resources": [names[name] for name in rule["resources"] if name in names]})
+        own, = rules
+        resources = [own["resources"][0].replace("*", plural) for plural in ("lanterns", "readers")]
+        rules.insert(0, {**own, "apiGroups": [LIGHTS], "resources": resources})
     return json.dumps({"apiVersion": "v1", "kind": "List", "items": found})
 
 
