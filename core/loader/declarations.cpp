@@ -26,9 +26,6 @@ constexpr std::size_t max_text = std::size_t{256} << 10U;
 /// Copies strings and lists out of the ABI's structs, and remembers the first error. `member` names the struct member.
 class Reader {
  public:
-  /// `strict` is false for plugins of the draft ABI (major 1001), which did not require unused members to be zero.
-  explicit Reader(bool strict) : strict_(strict) {}
-
   [[nodiscard]] const std::string& failure() const { return failure_; }
   void fail(std::string what) {
     if (failure_.empty()) failure_ = std::move(what);
@@ -65,7 +62,7 @@ class Reader {
 
   /// Fails if the plugin sets a member that only a newer host knows, because this host would silently ignore it.
   void reject_if_set(bool is_used, const std::string& member) {
-    if (is_used && strict_)
+    if (is_used)
       fail(member +
            ": a reserved or unknown field is not zero; set it to zero, or state the minor version that has it");
   }
@@ -92,7 +89,6 @@ class Reader {
   }
 
  private:
-  bool strict_;
   std::string failure_;
 };
 
@@ -351,14 +347,14 @@ Error refused(std::string_view subject, const std::string& why) {
 }  // namespace
 
 Result<KindDeclaration> declare_kind(const konductor_kind& given, std::string_view subject, const MonoClock& clock,
-                                     std::uint32_t min_host_minor, std::uint32_t abi_major) {
+                                     std::uint32_t min_host_minor) {
   const auto from = copy_growing(&given);
   if (!member_present(from.struct_size, offsetof(konductor_kind, decide), sizeof(from.decide)))
     return refused(subject, fmt::format("kind: struct_size {} is too small, expected at least {}", from.struct_size,
                                         offsetof(konductor_kind, decide) + sizeof(from.decide)));
   KindDeclaration kind;
   kind.min_host_minor = min_host_minor;
-  Reader reader(/*strict=*/abi_major != KONDUCTOR_ABI_FORMER_MAJOR);
+  Reader reader;
   reader.reject_if_set(from.reserved != 0 || has_unknown_tail(&given), "kind");
   read_basics(from, kind, reader);
   read_grants(from, kind, reader);
@@ -381,10 +377,10 @@ Result<PluginDeclaration> declare_plugin(const konductor_plugin& given, const Mo
   if (!member_present(from.struct_size, offsetof(konductor_plugin, kind_count), sizeof(from.kind_count)))
     return refused("plugin", fmt::format("struct_size {} is too small, expected at least {}", from.struct_size,
                                          offsetof(konductor_plugin, kind_count) + sizeof(from.kind_count)));
-  Reader reader(/*strict=*/from.abi_major != KONDUCTOR_ABI_FORMER_MAJOR);
+  Reader reader;
   reader.reject_if_set(from.reserved != 0 || has_unknown_tail(&given), "plugin");
   PluginDeclaration plugin{
-      reader.text(from.name, "name"), reader.text(from.version, "version"), from.abi_major, from.min_host_minor, {}};
+      reader.text(from.name, "name"), reader.text(from.version, "version"), from.min_host_minor, {}};
   const std::string subject = "plugin " + (plugin.name.empty() ? "without a name" : plugin.name);
   if (!kube::is_resource_name(plugin.name)) reader.fail("name: is not a lower-case DNS label");
   if (!kube::is_semantic_version(plugin.version))
@@ -395,7 +391,7 @@ Result<PluginDeclaration> declare_plugin(const konductor_plugin& given, const Mo
 
   for (std::size_t i = 0; i < count; ++i) {
     if (from.kinds[i] == nullptr) return refused(subject, fmt::format("kinds[{}]: is a null pointer", i));
-    auto kind = declare_kind(*from.kinds[i], subject, clock, plugin.min_host_minor, plugin.abi_major);
+    auto kind = declare_kind(*from.kinds[i], subject, clock, plugin.min_host_minor);
     if (!kind) return kind.error();
     kind->plugin_name = plugin.name;
     kind->plugin_version = plugin.version;

@@ -17,7 +17,6 @@ namespace konductor::core {
 struct PluginDeclaration {
   std::string name;
   std::string version;
-  std::uint32_t abi_major = 0;
   std::uint32_t min_host_minor = 0;
   std::vector<KindDeclaration> kinds;
 };
@@ -30,6 +29,6 @@ Result<PluginDeclaration> declare_plugin(const konductor_plugin& plugin, const M
 /// oldest ABI minor that the plugin requires. With 0, a command whose action this host lacks is dropped instead of
 /// refused. The kind's `decide` gets only values that this minor has.
 Result<KindDeclaration> declare_kind(const konductor_kind& kind, std::string_view subject, const MonoClock& clock,
-                                     std::uint32_t min_host_minor = 0, std::uint32_t abi_major = KONDUCTOR_ABI_MAJOR);
+                                     std::uint32_t min_host_minor = 0);
 
 }  // namespace konductor::core

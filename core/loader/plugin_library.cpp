@@ -68,21 +68,15 @@ Result<std::vector<char>> read_file(const fs::path& path) {
   return bytes;
 }
 
-std::string abi(std::uint32_t major) {
-  constexpr std::uint32_t drafts = 1000;  // draft N of the ABI has the major 1000 + N
-  return major < drafts ? std::to_string(major) : "draft " + std::to_string(major - drafts);
-}
-
 std::string abi(std::uint32_t major, std::uint32_t minor) {
-  return abi(major) + "." + std::to_string(minor);
+  return fmt::format("{}.{}", major, minor);
 }
 
 Result<void> check_note(const PluginNote& note, const fs::path& file) {
-  // The first releases of this same ABI had the number KONDUCTOR_ABI_FORMER_MAJOR, so their plugins still load.
-  if (note.abi_major != KONDUCTOR_ABI_MAJOR && note.abi_major != KONDUCTOR_ABI_FORMER_MAJOR)
+  if (note.abi_major != KONDUCTOR_ABI_MAJOR)
     return refused_file(file,
                         fmt::format("has plugin ABI {}, expected {}: build it again with the headers of this version",
-                                    abi(note.abi_major), abi(KONDUCTOR_ABI_MAJOR)));
+                                    note.abi_major, KONDUCTOR_ABI_MAJOR));
   if (note.min_host_minor > KONDUCTOR_ABI_MINOR)
     return refused_file(file, fmt::format("needs a host of plugin ABI {} or later, this one has {}",
                                           abi(KONDUCTOR_ABI_MAJOR, note.min_host_minor),

@@ -4,7 +4,6 @@
 #include "core/manifests/claim_policies.hpp"
 #include "core/manifests/plugin_objects.hpp"
 #include "core/model/claim_lifetime.hpp"
-#include "core/model/released_messages.hpp"
 #include "core/model/user_annotation.hpp"
 
 #include <nlohmann/json.hpp>
@@ -100,9 +99,7 @@ json with_privilege_checks(json variables) {
 json only_its_pod() {
   auto rule = validation(std::string("variables.isOwn || variables.isOver || ") + is_privileged,
                          "only the Pod that a claim names may create, change or delete it");
-  // Released clients look for names_pod_message in the error.
-  rule["messageExpression"] = std::string("'this ' + request.kind.kind + '") + names_pod_message +
-                              "' + variables.claim.spec.pod.name + ', but the request comes from ' + "
+  rule["messageExpression"] = "'this ' + request.kind.kind + ' names Pod ' + variables.claim.spec.pod.name + ', but the request comes from ' + "
                               "(variables.podUid == '' ? 'a user or token that is bound to no Pod' : "
                               "variables.podName == variables.claim.spec.pod.name ? 'another Pod of that name' : "
                               "'Pod ' + variables.podName) + "

@@ -94,13 +94,6 @@ std::string since_of(const HolderLine& line, const json& current, kube::WallTime
   return is_slightly_later ? stored : line.since;
 }
 
-/// An older release stores holders without `identity`, and an older CRD prunes it. Neither is a reason to write again.
-bool is_shown_without_identity(const HolderLine& line, const json& current) {
-  return std::any_of(current.begin(), current.end(), [&line](const json& other) {
-    return kube::text_at(other, "name") == line.claim && !other.contains("identity");
-  });
-}
-
 json lines_of(const std::vector<HolderLine>& holders, const json& current, kube::WallTime now) {
   json lines = json::array();
   for (const auto& line : holders) {
@@ -109,7 +102,7 @@ json lines_of(const std::vector<HolderLine>& holders, const json& current, kube:
                      {"units", line.units},
                      {"since", since_of(line, current, now)}});
     if (!line.given.empty()) lines.back()["given"] = line.given;
-    if (!line.identity.empty() && !is_shown_without_identity(line, current)) lines.back()["identity"] = line.identity;
+    if (!line.identity.empty()) lines.back()["identity"] = line.identity;
   }
   return lines;
 }

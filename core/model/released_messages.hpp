@@ -9,10 +9,6 @@ namespace konductor::core {
 /// and the Go SDK print the holders instead of it. They compare the message, because its reason is not unique.
 inline constexpr const char* default_wait_message = "its turn has not come";
 
-// kondctl 0.5 advises to unset POD_NAME if an error contains one of these two.
-inline constexpr const char* pod_gone_message = " has finished, or was deleted";  // follows the Pod's name
-inline constexpr const char* names_pod_message = " names Pod ";                   // in the admission policy's denial
-
 /// In the annotation that says why a Pod waits, the names of scheduling gates follow this text. `kondctl why` parses
 /// them, and the primitive's name at the start of a waiting message, because the controllers record neither elsewhere.
 inline constexpr std::string_view blocking_gates_lead = "another controller must first remove the scheduling gate ";

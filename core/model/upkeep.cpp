@@ -1,7 +1,6 @@
 #include "core/model/upkeep.hpp"
 
 #include "core/model/confirmation.hpp"
-#include "core/model/released_messages.hpp"
 #include "core/model/reservation.hpp"
 #include "kube/values/time.hpp"
 
@@ -24,7 +23,7 @@ std::optional<PhaseChange> ended_by_pod(const Claim& claim, PodState pod) {
   };
   if (pod == PodState::succeeded) return ended(" has succeeded");
   if (pod == PodState::failed) return ended(" has failed");
-  if (pod == PodState::gone) return ended(pod_gone_message);
+  if (pod == PodState::gone) return ended(" has finished, or was deleted");
   return std::nullopt;
 }
 

@@ -182,7 +182,7 @@ Step announce(const Claims& claims, const Requirements& requirements, const Step
               bool only_overtaken = false) {
   for (const Requirement& requirement : requirements.all) {
     if (only_overtaken && !requirement.is_overtaken) continue;
-    if (context.may_announce && requirement.has_ordered_work() && claim_for(requirement, claims) == nullptr)
+    if (requirement.has_ordered_work() && claim_for(requirement, claims) == nullptr)
       return {.kind = Step::Kind::create_claim, .requirement = &requirement, .intent = core::Intent::announce};
   }
   return {};

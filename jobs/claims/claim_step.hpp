@@ -52,7 +52,6 @@ struct StepContext {
   const Workload* deleted = nullptr;     // the last known state of a deleted workload
   kube::Duration waited{0};              // for the awaited_claim(), since the operator acknowledged it
   int yields = 0;                        // how many `yield` steps the workload has taken
-  bool may_announce = true;              // false: an old operator granted a claim that was only announced
   bool expects_long_wait = false;        // it, or a workload with equal requirements, has exceeded long_wait
   bool is_throttled = false;             // it has exceeded long_wait at some time since it began to wait
   bool follows_throttled = false;        // a throttled workload with equal requirements goes first

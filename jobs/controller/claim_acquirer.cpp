@@ -44,10 +44,6 @@ StepContext ClaimAcquirer::update(const std::string& key, const KnownWorkload& k
   StepContext context{.now = now.server};
   if (known.deleted) context.deleted = &*known.deleted;
   auto& state = workloads_[key];
-  // Only an operator that is too old to know the intent `announce` grants such a claim.
-  for (const auto& managed : known.claims)
-    if (managed.holds() && managed.claim.spec.intent == core::Intent::announce) state.may_announce = false;
-  context.may_announce = state.may_announce;
   context.yields = state.yields;
   // The wait for a grant counts only from when the operator has acknowledged the claim.
   kube::Duration consumed_wait{0};

@@ -48,7 +48,6 @@ class ClaimAcquirer {
     std::string verified_for;               // the workload's resourceVersion that `verified` applies to
     std::set<std::string> verified;         // UIDs of the claims that a GET has shown since then
     int yields = 0;                         // how many reservations it has given up
-    bool may_announce = true;               // false: the operator is too old for claims that only announce a workload
   };
 
   void write_primitive(const Workload& workload, const Requirement& requirement, kube::Now now);

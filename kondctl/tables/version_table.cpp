@@ -22,7 +22,6 @@ struct KindVersions {
   std::string crd_name;
   std::string plugin;
   Version here, crd, in_operator, in_jobs, in_pods;
-  bool is_crd_unversioned = false;  // the CRD names no version, because an older release generated it
 };
 
 std::vector<KindVersions> versions_by_kind(const PluginVersions& versions) {
@@ -42,8 +41,7 @@ std::vector<KindVersions> versions_by_kind(const PluginVersions& versions) {
       return found->second.version.empty() ? Version() : found->second.version;
     };
     kinds.push_back({crd, plugin, version_in(versions.here), version_in(versions.crds),
-                     version_in(versions.in_operator), version_in(versions.in_jobs), version_in(versions.in_pods),
-                     /*is_crd_unversioned=*/versions.crds && !version_in(versions.crds)});
+                     version_in(versions.in_operator), version_in(versions.in_jobs), version_in(versions.in_pods)});
   }
   return kinds;
 }
@@ -62,14 +60,14 @@ bool is_older_version(const Version& lhs, const Version& rhs) {
 }
 
 std::optional<VersionMismatch> advice_on_operator(const KindVersions& kind) {
-  if (kind.in_operator == "" && (is_present(kind.crd) || kind.is_crd_unversioned))
+  if (kind.in_operator == "" && is_present(kind.crd))
     return VersionMismatch{"the operator lacks it, so its objects grant nothing",
                            "install it there, or look for `refused` in the operator's log"};
   if (is_older_version(kind.in_operator, kind.crd))
     return VersionMismatch{
         fmt::format("the operator has {}, so objects with newer fields grant nothing", *kind.in_operator),
         "upgrade it to " + *kind.crd};
-  const bool is_behind = kind.is_crd_unversioned || is_older_version(kind.crd, kind.in_operator);
+  const bool is_behind = is_older_version(kind.crd, kind.in_operator);
   if (!is_present(kind.in_operator) || !(is_behind || kind.crd == "")) return std::nullopt;
   return VersionMismatch{
       is_behind ? "its CRD is older than the operator's plugin" : "its CRD is not installed",

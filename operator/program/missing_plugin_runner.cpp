@@ -74,8 +74,6 @@ asio::awaitable<Result<void>> MissingPluginRunner::scan_all() {
   const auto request = core::list_our_crds();
   const std::string operation = "list the CRDs of Konductor";
   const auto crds = co_await send(request, operation);
-  // The roles of earlier releases lack this permission. Those releases have no kinds in other groups.
-  if (!crds && crds.error().code == Errc::forbidden) co_return result;
   if (!crds) co_return crds.error();
   const auto elsewhere = unserved_in_other_groups(*crds, served_);
   for (const auto& group : elsewhere) {

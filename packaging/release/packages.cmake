@@ -17,15 +17,13 @@ string(REGEX MATCHALL "[0-9]+" abi "${abi}")
 list(GET abi 0 major)
 list(GET abi 1 minor)
 set(abi konductor-abi-${major})
-# Plugin packages from before ABI 1 depend on its former name.
-set(provided_abis "${abi} (= ${minor})" "konductor-abi-1001 (= ${minor})")
 
 # No package asks for a version of a plugin, so each can be upgraded and rolled back alone.
 list(TRANSFORM konductor_plugins PREPEND konductor-plugin- OUTPUT_VARIABLE plugins)
 
 konductor_package(operator konductor-operator
   SECTION admin
-  PROVIDES ${provided_abis}
+  PROVIDES "${abi} (= ${minor})"
   RECOMMENDS ca-certificates ${plugins}
   SUMMARY "Operator of Konductor, synchronization primitives for Kubernetes"
   DESCRIPTION
@@ -34,7 +32,7 @@ konductor_package(operator konductor-operator
     "with a systemd unit.")
 konductor_package(kondctl kondctl
   SECTION admin
-  PROVIDES ${provided_abis}
+  PROVIDES "${abi} (= ${minor})"
   RECOMMENDS ca-certificates ${plugins}
   SUMMARY "Command line of Konductor, synchronization primitives for Kubernetes"
   DESCRIPTION

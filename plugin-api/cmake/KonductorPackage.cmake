@@ -42,9 +42,9 @@ function(konductor_package_plugin name)
   endforeach()
 
   include(${CMAKE_CURRENT_FUNCTION_LIST_DIR}/package_settings.cmake)
-  # kondctl and the operator each provide the ABI. Either is enough, but neither may be too old. 1001 is its former name.
+  # kondctl and the operator each provide the ABI. Either is enough, but neither may be too old.
   konductor_package(${component} ${package} SECTION admin SUMMARY "${arg_SUMMARY}" DESCRIPTION ${arg_DESCRIPTION}
-    DEPENDS "konductor-abi-1 (>= ${minor})" BREAKS "konductor-abi-1 (<< ${minor})" "konductor-abi-1001 (<< ${minor})")
+    DEPENDS "konductor-abi-1 (>= ${minor})" BREAKS "konductor-abi-1 (<< ${minor})")
   if(NOT CMAKE_PROJECT_NAME STREQUAL "konductor") # a release must fail without its tools
     konductor_do_without_missing_tools(${component})
   endif()

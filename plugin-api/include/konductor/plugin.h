@@ -42,10 +42,8 @@ extern "C" {
 
 /* The ABI version of this header. A host loads a plugin if the majors are equal and the plugin's `min_host_minor` is at
  * most the host's minor. Raise `min_host_minor` only to use a newer feature, not because the header is newer. "Since
- * minor N" marks what older hosts lack; a plugin that relies on it sets `min_host_minor` to N. The minors 0 to 2 were
- * released with the major 1001. Hosts load such plugins for ever, as the same ABI. */
+ * minor N" marks what older hosts lack; a plugin that relies on it sets `min_host_minor` to N. */
 #define KONDUCTOR_ABI_MAJOR 1
-#define KONDUCTOR_ABI_FORMER_MAJOR 1001
 #define KONDUCTOR_ABI_MINOR 6
 
 #define KONDUCTOR_EXPORT __attribute__((visibility("default")))

@@ -12,7 +12,7 @@ function(konductor_bad_plugin name)
 endfunction()
 
 konductor_bad_plugin(wrong-major BREAK NOTE_MAJOR=7)
-konductor_bad_plugin(other-draft BREAK NOTE_MAJOR=1000)
+konductor_bad_plugin(other-draft BREAK NOTE_MAJOR=1001)
 konductor_bad_plugin(newer-minor BREAK NOTE_MINOR=999)
 konductor_bad_plugin(two-names BREAK SYMBOL_NAME="another")
 konductor_bad_plugin(misnamed BREAK NOTE_NAME="another" SYMBOL_NAME="another")

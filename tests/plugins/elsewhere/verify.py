@@ -12,7 +12,7 @@ DESKS = BUILD / "tests/plugins/desks"
 NOT_BAD = {"lamp", "foreign-lamp", "prints", "runtime"}
 SENTENCES = {
     "wrong-major": "has plugin ABI 7, expected 1",
-    "other-draft": "has plugin ABI draft 0",
+    "other-draft": "has plugin ABI 1001",
     "newer-minor": "needs a host of plugin ABI 1.999",
     "two-names": "disagrees with itself",
     "misnamed": "as its file name says",

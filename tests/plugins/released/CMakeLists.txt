@@ -1,7 +1,7 @@
 # The C headers of each released minor version of the ABI, as they were, and the plugin `minimal` built from each. Such
-# plugins load in every later host (docs/abi.md). Never edit these headers. No release had 1001.1.
+# plugins load in every later host (docs/abi.md). Never edit these headers.
 add_custom_target(frozen_abi)
-foreach(version 1001.0 1001.2 1.3 1.4 1.5 1.6)
+foreach(version 1.3 1.4 1.5 1.6)
   string(REPLACE "." ";" numbers ${version})
   list(GET numbers 0 major)
   list(GET numbers 1 minor)

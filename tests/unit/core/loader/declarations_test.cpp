@@ -497,13 +497,11 @@ TEST(Declarations, close_only_with_fresh_grants_and_one_open_phase) {
   EXPECT_THAT(declare_kind(counted.kind, "p", still).error().detail, HasSubstr("KONDUCTOR_CLOSES needs use_within"));
 }
 
-TEST(Declarations, never_read_padding_or_the_reserved_members_of_the_former_major) {
+TEST(Declarations, never_read_padding) {
   Lamp lamp;
   lamp.kind.padding = 0xEEEE;
   lamp.kind.group = str("lamps.example.com");
   EXPECT_EQ(declare_kind(lamp.kind, "p", still).value().claim_resource().group, "lamps.example.com");
-  lamp.kind.reserved = 1;
-  EXPECT_TRUE(declare_kind(lamp.kind, "p", still, 0, KONDUCTOR_ABI_FORMER_MAJOR));
 }
 
 // As for a plugin built against an older header: what lies beyond its struct_size is never read.

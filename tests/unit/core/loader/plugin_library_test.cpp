@@ -84,7 +84,7 @@ TEST_P(BadPlugin, is_refused_by_name_with_its_reason) {
 
 const Bad zoo[] = {
     {"wrong-major", "has plugin ABI 7, expected 1: build it again with the headers of this version"},
-    {"other-draft", "has plugin ABI draft 0, expected 1"},
+    {"other-draft", "has plugin ABI 1001, expected 1: build it again"},
     {"newer-minor", "needs a host of plugin ABI 1.999 or later, this one has 1."},
     {"two-names", "disagrees with itself: its note says plugin two-names 1.0.0, its symbol another"},
     {"misnamed", "says that it is the plugin \"another\", expected \"misnamed\" as its file name says"},

@@ -11,12 +11,11 @@ namespace konductor::core {
 namespace {
 
 // Its one peg goes to the first of two claims.
-void expect_released_plugin_serves(const std::string& version, std::uint32_t major) {
+void expect_released_plugin_serves(const std::string& version) {
   SCOPED_TRACE(version);
   const std::filesystem::path directory = std::filesystem::path(RELEASED_PLUGINS) / version;
   const auto plugin = load_plugin(directory / "minimal.so", {directory, true}, [] { return kube::MonoTime{}; });
   ASSERT_TRUE(plugin) << plugin.error().detail;
-  EXPECT_EQ(plugin->declaration.abi_major, major);
   const core::KindDeclaration& kind = plugin->declaration.kinds.at(0);
   EXPECT_EQ(kind.full_name(), "hook.sync.konductor.io");
 
@@ -36,12 +35,7 @@ void expect_released_plugin_serves(const std::string& version, std::uint32_t maj
 }
 
 TEST(ReleasedAbi, plugin_of_each_released_minor_loads_and_grants) {
-  expect_released_plugin_serves("1001.0", 1001);
-  expect_released_plugin_serves("1001.2", 1001);
-  expect_released_plugin_serves("1.3", 1);
-  expect_released_plugin_serves("1.4", 1);
-  expect_released_plugin_serves("1.5", 1);
-  expect_released_plugin_serves("1.6", 1);
+  for (const char* version : {"1.3", "1.4", "1.5", "1.6"}) expect_released_plugin_serves(version);
 }
 
 }  // namespace
