@@ -2,7 +2,6 @@
 
 #include "core/decision/reserving.hpp"
 #include "core/decision/turns.hpp"
-#include "core/model/released_messages.hpp"
 #include "core/model/tokens.hpp"
 #include "kube/values/resource_version.hpp"
 

@@ -20,7 +20,6 @@ namespace {
 
 using nlohmann::json;
 
-constexpr const char* on_node = " on node ";
 constexpr const char* unreachable_taint = "node.kubernetes.io/unreachable";
 constexpr const char* out_of_service = "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute";
 
@@ -40,7 +39,7 @@ struct Holders {
   [[nodiscard]] std::string pod() const {
     const std::string& node = first->notes.liveness.node;
     if (node.empty()) return fmt::format("pod {}", first->claim.spec.pod_name);
-    return fmt::format("pod {}{}{}", first->claim.spec.pod_name, on_node, node);
+    return fmt::format("pod {} on node {}", first->claim.spec.pod_name, node);
   }
 };
 
@@ -56,18 +55,21 @@ std::string lost_message(const KindDeclaration& kind, const Holders& lost) {
       finding, liveness.node, liveness.node, out_of_service);
 }
 
-/// Returns the message about holders that were asked to release their claims. A new leader learns the Pod's node only
-/// when it has read the Pod. Until then, the leader keeps a stored message that differs only by naming the node,
-/// because nothing else stores the node's name.
-std::string asked_back_message(const KindDeclaration& kind, const Primitive& primitive, const Holders& asked) {
-  const std::string pod = asked.pod();
-  const std::string finding =
-      fmt::format(" was asked to release {} {}{}. The claim is held until it is released or the Pod has ended",
-                  kind.claim.singular, asked.first->claim.metadata.key, asked.others());
-  const json* condition = kube::condition_of(*primitive.object, holder_asked_back);
-  const std::string stored = condition == nullptr ? std::string{} : kube::text_at(*condition, "message");
-  const bool stored_adds_node = stored.starts_with(pod + on_node) && stored.ends_with(finding);
-  return stored_adds_node ? stored : pod + finding;
+void show_asked_back(const KindDeclaration& kind, const Primitive& primitive, const Holders& asked,
+                     ShownStatus& shown) {
+  const bool is_stored = says_true(primitive, holder_asked_back);
+  if (asked.count == 0) {
+    if (is_stored)
+      shown.conditions.push_back(
+          {holder_asked_back, ConditionStatus::false_, released_reason, "no holder is asked to leave"});
+    return;
+  }
+  // Only the stored message has the name of the Pod's node until a new leader has read the Pod.
+  if (is_stored && !asked.first->notes.liveness.known) return;
+  shown.conditions.push_back(
+      {holder_asked_back, ConditionStatus::true_, waits_for_pod_reason,
+       fmt::format("{} was asked to release {} {}{}. The claim is held until it is released or the Pod has ended",
+                   asked.pod(), kind.claim.singular, asked.first->claim.metadata.key, asked.others())});
 }
 
 void show_silence(const KindDeclaration& kind, const Primitive& primitive, const Holders& silent, ShownStatus& shown) {
@@ -138,13 +140,7 @@ void show_holders(const KindDeclaration& kind, const Primitive& primitive, const
     shown.conditions.push_back(
         {holder_unreachable, ConditionStatus::false_, reachable_reason, "no holder is unreachable"});
   }
-  if (asked.count > 0) {
-    shown.conditions.push_back(
-        {holder_asked_back, ConditionStatus::true_, waits_for_pod_reason, asked_back_message(kind, primitive, asked)});
-  } else if (says_true(primitive, holder_asked_back)) {
-    shown.conditions.push_back(
-        {holder_asked_back, ConditionStatus::false_, released_reason, "no holder is asked to leave"});
-  }
+  show_asked_back(kind, primitive, asked, shown);
 }
 
 }  // namespace konductor::core

@@ -99,12 +99,13 @@ json with_privilege_checks(json variables) {
 json only_its_pod() {
   auto rule = validation(std::string("variables.isOwn || variables.isOver || ") + is_privileged,
                          "only the Pod that a claim names may create, change or delete it");
-  rule["messageExpression"] = "'this ' + request.kind.kind + ' names Pod ' + variables.claim.spec.pod.name + ', but the request comes from ' + "
-                              "(variables.podUid == '' ? 'a user or token that is bound to no Pod' : "
-                              "variables.podName == variables.claim.spec.pod.name ? 'another Pod of that name' : "
-                              "'Pod ' + variables.podName) + "
-                              "'. Only the named Pod may do this, or a user with the permission act-for-others on ' + "
-                              "request.resource.resource";
+  rule["messageExpression"] =
+      "'this ' + request.kind.kind + ' names Pod ' + variables.claim.spec.pod.name + ', but the request comes from ' + "
+      "(variables.podUid == '' ? 'a user or token that is bound to no Pod' : "
+      "variables.podName == variables.claim.spec.pod.name ? 'another Pod of that name' : "
+      "'Pod ' + variables.podName) + "
+      "'. Only the named Pod may do this, or a user with the permission act-for-others on ' + "
+      "request.resource.resource";
   return rule;
 }
 

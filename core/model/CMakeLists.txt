@@ -47,7 +47,6 @@ konductor_library(core_model
     primitive_status.hpp
     readiness.hpp
     reasons.hpp
-    released_messages.hpp
     reservation.hpp
     reserved_keys.hpp
     unknown_field.hpp

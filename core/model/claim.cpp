@@ -178,7 +178,9 @@ void read_status(const json& object, const KindDeclaration& kind, Claim& claim) 
   const json* granted = kube::condition_of(object, "Granted");
   if (granted == nullptr) return;
   claim.status.reason = kube::text_at(*granted, "reason");
-  if (claim.status.reason == exceeds_limit) claim.status.excess = kube::text_at(*granted, "message");
+  const std::string& message = kube::text_at(*granted, "message");
+  claim.status.has_default_message = message == default_wait_message;
+  if (claim.status.reason == exceeds_limit) claim.status.excess = message;
   claim.status.is_reserved =
       kind.consumes() && claim.status.phase == Phase::pending && claim.status.reason == units_reserved;
 }

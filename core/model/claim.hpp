@@ -29,6 +29,10 @@ inline constexpr const char* grant_unused = "Unused";
 /// value. When the first one resumes, it can no longer publish the stale grant.
 inline constexpr const char* no_primitive = "none";
 
+/// The operator stores this message in a waiting claim if the plugin gives none. The bytes are part of the stored
+/// format, because neither the reason nor another field tells such a claim from one with a plugin's message.
+inline constexpr const char* default_wait_message = "its turn has not come";
+
 std::string_view to_string(Phase phase) noexcept;
 [[nodiscard]] bool is_terminal(Phase phase) noexcept;
 [[nodiscard]] bool holds(Phase phase) noexcept;
@@ -74,6 +78,7 @@ struct Claim {
     Phase phase = Phase::pending;
     bool acknowledged = false;                                    // the operator has written a phase
     bool is_reserved = false;                                     // the claim waits with the reason units_reserved
+    bool has_default_message = false;                             // see default_wait_message
     std::int64_t held_units = 0;                                  // status.units while it holds, else 0
     std::int64_t granted_ttl = 0;                                 // status.ttl; 0: not given
     ClaimLifetime granted_lifetime = ClaimLifetime::unspecified;  // status.lifetime, fixed at the grant

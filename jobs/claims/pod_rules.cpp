@@ -1,7 +1,6 @@
 #include "jobs/claims/pod_rules.hpp"
 
 #include "core/model/reasons.hpp"
-#include "core/model/released_messages.hpp"
 #include "jobs/claims/reasons.hpp"
 #include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/imposed.hpp"
@@ -15,14 +14,17 @@
 namespace konductor::jobs {
 namespace {
 
+/// In the waiting_annotation, the names of scheduling gates follow this text. The bytes are part of the stored format.
+constexpr std::string_view blocking_gates_lead = "another controller must first remove the scheduling gate ";
+
 std::string encode_blocking_gates(const std::vector<std::string>& gates) {
-  return fmt::format("{}{}", core::blocking_gates_lead, fmt::join(gates, " and "));
+  return fmt::format("{}{}", blocking_gates_lead, fmt::join(gates, " and "));
 }
 
 /// The result also contains each separating word "and".
 std::vector<std::string> decode_blocking_gates(std::string_view annotation) {
-  const auto at = annotation.find(core::blocking_gates_lead);
-  return split_list(at == std::string_view::npos ? "" : annotation.substr(at + core::blocking_gates_lead.size()));
+  const auto at = annotation.find(blocking_gates_lead);
+  return split_list(at == std::string_view::npos ? "" : annotation.substr(at + blocking_gates_lead.size()));
 }
 
 }  // namespace

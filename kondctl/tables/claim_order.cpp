@@ -4,7 +4,6 @@
 #include "core/decision/decision.hpp"
 #include "core/decision/description.hpp"
 #include "core/decision/turns.hpp"
-#include "core/model/released_messages.hpp"
 #include "core/model/unknown_field.hpp"
 #include "kondctl/protocol/acquire/occupancy.hpp"
 #include "kube/values/json_fields.hpp"
@@ -141,7 +140,8 @@ PresentQueue::PresentQueue(std::span<const core::Claim* const> claims, const cor
   for (const core::Verdict& verdict : plan.verdicts)
     if (const core::Claim* claim = decision->claims[verdict.claim])
       entries_.emplace(claim->metadata.key,
-                       Entry{entries_.size(), has_whole_input ? confirmed_message(*claim, verdict) : std::string{}});
+                       Entry{entries_.size(), has_whole_input ? confirmed_message(*claim, verdict) : std::string{},
+                             !verdict.message.empty()});
   if (plan.look_again_at) valid_until_ = kube::WallTime{kube::Duration{*plan.look_again_at}};
 }
 
@@ -153,6 +153,11 @@ std::size_t PresentQueue::position_of(const core::Claim& claim) const {
 std::string PresentQueue::message_of(const core::Claim& claim) const {
   const auto found = entries_.find(claim.metadata.key);
   return found == entries_.end() ? std::string{} : found->second.message;
+}
+
+bool PresentQueue::has_own_message(const core::Claim& claim) const {
+  const auto found = entries_.find(claim.metadata.key);
+  return found != entries_.end() && found->second.has_own_message;
 }
 
 void sort_by_plugin_order(GroupedClaims& claims, const core::KindDeclaration& kind, const nlohmann::json& primitive,

@@ -36,12 +36,15 @@ class PresentQueue {
   /// Returns the message that the operator would write on the claim now, or an empty string if kondctl cannot know it.
   /// The result is only right if the queue was made from all claims of the primitive.
   [[nodiscard]] std::string message_of(const core::Claim& claim) const;
+  /// Returns whether message_of() is the plugin's text, rather than the host's default.
+  [[nodiscard]] bool has_own_message(const core::Claim& claim) const;
   [[nodiscard]] kube::WallTime valid_until() const { return valid_until_; }  // time alone can change a message then
 
  private:
   struct Entry {
     std::size_t position = 0;
     std::string message;
+    bool has_own_message = false;
   };
   std::map<std::string, Entry> entries_;  // by the claim's "namespace/name"
   kube::WallTime valid_until_ = kube::WallTime::max();

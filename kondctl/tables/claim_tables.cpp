@@ -2,7 +2,6 @@
 
 #include "core/model/confirmation.hpp"
 #include "core/model/readiness.hpp"
-#include "core/model/released_messages.hpp"
 #include "core/model/unknown_field.hpp"
 #include "core/model/wait_verdict.hpp"
 #include "kondctl/protocol/create/holder_note.hpp"
@@ -125,7 +124,7 @@ bool has_current_message(const std::string& reason, const core::KindDeclaration&
 }  // namespace
 
 std::string as_last_known(const std::string& text) {
-  return text.ends_with(core::default_wait_message) ? text : "last known reason: " + text;
+  return "last known reason: " + text;
 }
 
 std::string explain_waiting_claim(const ClaimSnapshot& view, const core::KindDeclaration& kind,
@@ -134,7 +133,7 @@ std::string explain_waiting_claim(const ClaimSnapshot& view, const core::KindDec
   std::string stored = kube::one_line(view.why(), max_reason_bytes);
   if (has_current_message(view.claim.status.reason, kind)) return stored;
   if (!present_message.empty()) return kube::one_line(present_message, max_reason_bytes);
-  return view.message.empty() ? stored : as_last_known(stored);
+  return view.has_own_message() ? as_last_known(stored) : stored;
 }
 
 kube::NamespacedName name_of(const json& object) {

@@ -18,7 +18,7 @@ struct ListedClaim {  // a claim from a LIST response: parsed, and as JSON
   std::string present_message = {};  // see PresentQueue::message_of()
 };
 
-/// Marks a text that quotes the stored message of a waiting claim, unless that is the one which fits every wait.
+/// Marks a text that quotes a plugin's stored message for a waiting claim.
 [[nodiscard]] std::string as_last_known(const std::string& text);
 /// Returns why a claim waits for its grant. The operator writes a plugin's message only when the reason changes, so
 /// this prefers `present_message`, which is empty if it is not known. The result is safe to print.

@@ -22,7 +22,7 @@ namespace {
 
 constexpr const char* causes_of_empty_log =
     "Usually the log was just rotated, and only a log store has the older lines. Otherwise the operator's --log-level "
-    "hides info, or its release is 0.3 or older";
+    "hides info";
 
 struct CurrentState {
   PresentClaims claims;

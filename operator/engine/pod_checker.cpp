@@ -130,9 +130,10 @@ void PodChecker::on_liveness_response(Entry& entry, core::KnownClaim& known, con
   liveness.known = true;
   liveness.problem = std::move(problem);
   if (has_changed) use_.claims.open(known);
-  // A previous leader's condition HolderUnreachable is cleared only after the first check of each holder.
-  const bool may_clear = is_first && entry.primitive && core::says_true(*entry.primitive, core::holder_unreachable);
-  if (has_changed || may_clear) entry.enqueue();
+  // A previous leader's conditions about holders change only after the first check.
+  const bool has_condition = entry.primitive && (core::says_true(*entry.primitive, core::holder_unreachable) ||
+                                                 core::says_true(*entry.primitive, core::holder_asked_back));
+  if (has_changed || (is_first && has_condition)) entry.enqueue();
 }
 
 }  // namespace konductor::engine

@@ -120,7 +120,7 @@ void let_wait(const Claim& claim, std::int64_t count, const Stock& stock, const 
     sink.wait(claim.index(), item_unknown_reason,
               "the item of a holder is not known; nothing is granted until it has ended");
   } else if (!claim.no_wait()) {
-    sink.wait(claim.index(), waiting_reason, "its turn has not come");
+    sink.wait(claim.index(), waiting_reason);
   } else if (count <= stock.available()) {
     sink.wait(claim.index(), waiting_reason, asks() + "a claim for more items waits before it");
   } else {

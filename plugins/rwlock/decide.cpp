@@ -51,7 +51,7 @@ Lock left_out_holders(const plugin::Input& input) {
 /// The host stores a waiting claim's message only once. So only the message for a `no_wait` claim, which is denied now,
 /// may name the current holders.
 const char* wait_message(const Claim& claim, const Lock& lock) {
-  if (!claim.no_wait()) return reads(claim) ? "a writer comes first" : "its turn has not come";
+  if (!claim.no_wait()) return reads(claim) ? "a writer comes first" : "";
   if (lock.writers > 0) return "a writer holds the lock";
   return reads(claim) ? "a writer waits before it" : "readers hold the lock";
 }

@@ -68,10 +68,6 @@ std::string permits_text(std::int64_t count) {
   return std::to_string(count) + (count == 1 ? " permit" : " permits");
 }
 
-/// The host stores this message when the claim starts to wait, and never updates it. So it has no numbers. If the host
-/// has given the claim the same message before, kondctl prints it only once.
-constexpr const char* waiting_message = "its turn has not come";
-
 std::string denial_message(std::int64_t units, const Status& status, std::size_t ahead) {
   std::string message = "asks for " + permits_text(units) + ", and " + std::to_string(status.in_use) + " of " +
                         std::to_string(status.permits) + " are in use";
@@ -93,8 +89,8 @@ Wait wait_of(std::size_t index, const ClaimIn& claim, const Status& status, std:
   } else if (units > status.permits) {
     wait.reason = exceeds_limit;
     if (with_message) wait.message = exceeding_message(units, status.permits);
-  } else if (with_message) {
-    wait.message = claim.no_wait ? denial_message(units, status, ahead) : waiting_message;
+  } else if (with_message && claim.no_wait) {  // the host never updates the message of a claim that waits
+    wait.message = denial_message(units, status, ahead);
   }
   return wait;
 }

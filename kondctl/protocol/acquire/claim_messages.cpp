@@ -2,7 +2,6 @@
 
 #include "core/decision/decision.hpp"
 #include "core/model/reasons.hpp"
-#include "core/model/released_messages.hpp"
 #include "kondctl/protocol/machine/advice.hpp"
 #include "kube/values/text.hpp"
 #include "kube/values/time.hpp"
@@ -33,7 +32,7 @@ bool awaits_readiness(const ClaimContext& context, const ClaimSnapshot& view) {
 
 /// Returns whether others hold the primitive, and the claim has only the operator's default message.
 bool waits_for_holders(const ClaimContext& context, const ClaimSnapshot& view) {
-  return !context.occupancy.usage.empty() && view.message == core::default_wait_message;
+  return !context.occupancy.usage.empty() && view.claim.status.has_default_message;
 }
 
 /// Says why there is no grant yet. `view` is the existing claim, or null.

@@ -30,6 +30,8 @@ struct ClaimSnapshot {
   }
   /// Returns why the claim is in its phase: `message`, or else the reason in its status.
   [[nodiscard]] const std::string& why() const { return message.empty() ? claim.status.reason : message; }
+  /// Returns whether `message` says more than that the claim waits.
+  [[nodiscard]] bool has_own_message() const { return !message.empty() && !claim.status.has_default_message; }
   /// Returns why() as the end of a sentence: ": WHY". Empty if there is no reason.
   [[nodiscard]] std::string because() const { return why().empty() ? std::string{} : ": " + why(); }
   /// Returns the reason in machine-readable form, for code that gives advice.

@@ -2,7 +2,6 @@
 // has units set aside for it until its owner is ready to start, so it counts as a holder.
 #include "core/decision/description.hpp"
 #include "core/model/reasons.hpp"
-#include "core/model/released_messages.hpp"
 #include "core/model/unknown_field.hpp"
 #include "kondctl/protocol/create/claim_codec.hpp"
 #include "kondctl/tables/claim_order.hpp"
@@ -136,11 +135,10 @@ LinkId add_wait(Graph& graph, const Snapshot& cluster, NodeId primitive, const C
                 std::string message) {
   const Claim& claim = record.view.claim;
   const NodeId waiter = add_owner_of(graph, cluster, record);
-  const bool is_generic = message == core::default_wait_message || message == claim.status.reason;
   Link link{waiter, primitive,
             WaitLink{.claim = link_claim(record, graph.nodes[primitive], claim.spec.units),
                      .is_only_queued = is_only_queued(claim),
-                     .has_own_message = !is_only_queued(claim) || !is_generic}};
+                     .has_own_message = !is_only_queued(claim) || record.view.has_own_message()}};
   link.since = from_microseconds(claim.metadata.created);
   link.message = std::move(message);
   return graph.connect(std::move(link));
@@ -243,6 +241,8 @@ void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
     const std::string present = sees_all ? queue.message_of(record->view.claim) : std::string{};
     const LinkId wait = add_wait(graph, cluster, id, *record, explain_waiting_claim(record->view, kind, present));
     Link& link = graph.links[wait];
+    if (!present.empty() && link.as<WaitLink>().is_only_queued)
+      link.as<WaitLink>().has_own_message = queue.has_own_message(record->view.claim);
     link.cause = cause_of_wait(graph, link, record->view);
     const bool is_skipped = link.cause && record->view.has_status;  // the operator skips a refused claim
     if (sees_all && facts != nullptr && !is_skipped)

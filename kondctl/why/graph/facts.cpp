@@ -54,6 +54,7 @@ WaitingNote parse_waiting_note(std::string_view text, const jobs::Requirements& 
   const std::size_t colon = text.find(':');
   WaitingNote note{std::string(text), std::string(text.substr(0, colon)),
                    std::string(colon == std::string_view::npos ? "" : kube::trimmed(text.substr(colon + 1)))};
+  note.quotes_default_message = note.message.ends_with(core::default_wait_message);
   for (std::size_t i = 0; i < needs.all.size() && !note.message.empty() && !note.requirement; ++i) {
     const auto& imposed = needs.all[i].imposed;
     const std::string name = (imposed ? to_string(*imposed) + ": " : "") + to_string(needs.all[i]);

@@ -41,6 +41,7 @@ struct WaitingNote {
   std::string text;  // the whole annotation; empty: there is none
   std::string reason;
   std::string message;
+  bool quotes_default_message = false;          // the message ends with core::default_wait_message
   std::optional<std::size_t> requirement = {};  // index in WorkloadFacts::needs of the primitive in the message
 };
 

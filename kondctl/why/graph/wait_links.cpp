@@ -96,7 +96,9 @@ void apply_waiting_note(Graph& graph, const Snapshot& cluster, NodeId id, const 
       // Only a link that says "it has not asked yet" has a message here. The note replaces that message.
       if (link.message.empty()) continue;
       // The workload may have a claim that the user cannot list. The note then quotes the message of that claim.
-      link.message = cluster.sees_claims(*graph.nodes[link.to].kind(), job.name.ns) ? message : as_last_known(message);
+      const bool is_current =
+          note.quotes_default_message || cluster.sees_claims(*graph.nodes[link.to].kind(), job.name.ns);
+      link.message = is_current ? message : as_last_known(message);
     }
   } else if (waits.empty() || !graph.nodes[graph.links[waits.front()].to].cause) {  // no primitive shows why
     // The graph shows deadlocks and missing objects by itself, so the note about them is not repeated.

@@ -97,12 +97,12 @@ TEST(SemaphoreDecide, tells_waiters_what_they_wait_for) {
   const Decision decision = decide({5}, claims, {});
   ASSERT_EQ(decision.waits.size(), 5U);
   EXPECT_EQ(decision.waits[0].reason, waiting);
-  EXPECT_EQ(decision.waits[0].message, "its turn has not come");
+  EXPECT_EQ(decision.waits[0].message, "");
   EXPECT_EQ(decision.waits[1].reason, exceeds_limit);
   EXPECT_EQ(decision.waits[1].message, "asks for 9 permits, and the limit is 5");
   EXPECT_EQ(decision.waits[2].message, "asks for 3 permits, and 4 of 5 are in use; 1 waits before it");
-  EXPECT_EQ(decision.waits[3].message, "its turn has not come");
-  EXPECT_EQ(decision.waits[4].message, "its turn has not come");
+  EXPECT_EQ(decision.waits[3].message, "");
+  EXPECT_EQ(decision.waits[4].message, "");
 }
 
 // The host stores it once for the whole wait.
@@ -180,7 +180,7 @@ TEST(SemaphoreDecide, who_does_not_wait_is_told_why_however_long_the_line) {
   claims.insert(claims.begin(), holder());
   const Decision decision = decide({1}, claims, {.max_messages = 10});
   ASSERT_EQ(decision.waits.size(), 101U);
-  EXPECT_EQ(decision.waits[9].message, "its turn has not come");
+  EXPECT_EQ(decision.waits[9].message, "");
   EXPECT_EQ(decision.waits[10].message, "");
   EXPECT_EQ(decision.waits[100].message, "asks for 1 permit, and 1 of 1 are in use; 100 wait before it");
 }
