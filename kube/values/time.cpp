@@ -3,119 +3,22 @@
 #include "kube/values/text.hpp"
 
 #include <konductor/duration.hpp>
+#include <konductor/time.hpp>
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
-#include <cstdio>
 #include <fmt/format.h>
+#include <format>
 
 namespace konductor::kube {
 namespace {
 
-using std::chrono::days;
-using std::chrono::hours;
-using std::chrono::microseconds;
-using std::chrono::minutes;
-using std::chrono::seconds;
-
-/// Reads pieces from the front of a text. After the first piece that does not fit, all further ones fail too.
-class Cursor {
- public:
-  explicit Cursor(std::string_view text) : rest_(text) {}
-
-  int number(std::size_t digits) {
-    int value = 0;
-    for (std::size_t i = 0; i < digits; ++i) {
-      if (i >= rest_.size() || !is_digit(rest_[i])) return fail();
-      value = value * 10 + (rest_[i] - '0');
-    }
-    rest_.remove_prefix(digits);
-    return value;
-  }
-
-  void literal(std::string_view expected) {
-    if (!take(expected)) fail();
-  }
-
-  bool take(std::string_view expected) {
-    if (!rest_.starts_with(expected)) return false;
-    rest_.remove_prefix(expected.size());
-    return true;
-  }
-
-  /// Reads the digits after a point. Digits beyond microseconds are dropped.
-  microseconds fraction() {
-    microseconds value{0};
-    microseconds digit_value{100'000};
-    std::size_t used = 0;
-    for (; used < rest_.size() && is_digit(rest_[used]); ++used) {
-      value += digit_value * (rest_[used] - '0');
-      digit_value /= 10;
-    }
-    if (used == 0) fail();
-    rest_.remove_prefix(used);
-    return value;
-  }
-
-  int fail() {
-    good_ = false;
-    rest_ = {};
-    return 0;
-  }
-
-  [[nodiscard]] bool good() const { return good_; }
-  [[nodiscard]] bool at_end() const { return rest_.empty(); }
-  [[nodiscard]] std::string_view rest() const { return rest_; }
-
- private:
-  std::string_view rest_;
-  bool good_ = true;
-};
-
-struct DateTime {
-  int year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0;
-};
-
-/// Reads "10:30:00".
-void read_clock(Cursor& cursor, DateTime& parts) {
-  parts.hour = cursor.number(2);
-  cursor.literal(":");
-  parts.minute = cursor.number(2);
-  cursor.literal(":");
-  parts.second = cursor.number(2);
-}
-
-std::optional<WallTime> wall_time_of(const DateTime& parts) {
-  const std::chrono::year_month_day date{std::chrono::year{parts.year},
-                                         std::chrono::month{static_cast<unsigned>(parts.month)},
-                                         std::chrono::day{static_cast<unsigned>(parts.day)}};
-  if (!date.ok() || parts.hour > 23 || parts.minute > 59 || parts.second > 59) return std::nullopt;
-  return WallTime{std::chrono::sys_days{date}} + hours{parts.hour} + minutes{parts.minute} + seconds{parts.second};
-}
-
-/// Writes "2024-01-15T10:30:00". RFC 3339 can only write the years 0 to 9999, so `time` must be in them.
-std::string text_of(std::chrono::sys_seconds time) {
-  const auto midnight = std::chrono::floor<days>(time);
-  const std::chrono::year_month_day date{midnight};
-  const std::chrono::hh_mm_ss clock{time - midnight};
-  std::array<char, 64> text{};
-  const int size = std::snprintf(text.data(), text.size(), "%04d-%02u-%02uT%02d:%02d:%02d", int{date.year()},
-                                 unsigned{date.month()}, unsigned{date.day()}, static_cast<int>(clock.hours().count()),
-                                 static_cast<int>(clock.minutes().count()), static_cast<int>(clock.seconds().count()));
-  return {text.data(), static_cast<std::size_t>(size)};
-}
-
+/// RFC 3339 can only write the years 0 to 9999.
 WallTime clamp_to_years(WallTime time) {
   using namespace std::chrono_literals;
   const WallTime first{std::chrono::sys_days{0y / 1 / 1}};
   const WallTime last{std::chrono::sys_days{9999y / 12 / 31} + 24h - 1us};
   return std::clamp(time, first, last);
-}
-
-std::string six_digits(std::int64_t value) {
-  std::string digits = std::to_string(value);
-  return std::string(6 - std::min<std::size_t>(digits.size(), 6), '0') + digits;
 }
 
 Error invalid_duration(std::string_view text, const std::string& why) {
@@ -166,66 +69,31 @@ Result<Duration> duration_in(std::string_view text, bool takes_days) {
 }  // namespace
 
 Result<WallTime> parse_rfc3339(std::string_view text) {
-  Error malformed{Errc::invalid, fmt::format("time {} is not of the form 2024-01-15T10:30:00Z", kube::quoted(text))};
-  Cursor cursor(text);
-  DateTime parts;
-  parts.year = cursor.number(4);
-  cursor.literal("-");
-  parts.month = cursor.number(2);
-  cursor.literal("-");
-  parts.day = cursor.number(2);
-  cursor.literal("T");
-  read_clock(cursor, parts);
-  microseconds fraction{0};
-  if (cursor.take(".")) fraction = cursor.fraction();
-  minutes offset{0};
-  if (!cursor.take("Z")) {
-    const int sign = cursor.take("-") ? -1 : 1;
-    if (sign > 0) cursor.literal("+");
-    const int offset_hours = cursor.number(2);
-    cursor.literal(":");
-    const int offset_minutes = cursor.number(2);
-    if (offset_hours > 23 || offset_minutes > 59) return malformed;
-    offset = sign * (hours{offset_hours} + minutes{offset_minutes});
-  }
-  const std::optional<WallTime> time = wall_time_of(parts);
-  if (!cursor.good() || !cursor.at_end() || !time) return malformed;
-  return *time + fraction - offset;
+  if (const auto time = plugin::parse_time(text)) return WallTime{Duration{*time}};
+  return Error{Errc::invalid, fmt::format("time {} is not of the form 2024-01-15T10:30:00Z", kube::quoted(text))};
 }
 
 std::string to_rfc3339(WallTime time) {
-  return text_of(std::chrono::floor<seconds>(clamp_to_years(time))) + 'Z';
+  return std::format("{:%FT%TZ}", std::chrono::floor<std::chrono::seconds>(clamp_to_years(time)));
 }
 
 std::string to_rfc3339_micro(WallTime time) {
-  const WallTime bounded = clamp_to_years(time);
-  const auto whole = std::chrono::floor<seconds>(bounded);
-  return text_of(whole) + '.' + six_digits((bounded - whole).count()) + 'Z';
+  return std::format("{:%FT%TZ}", clamp_to_years(time));
 }
 
 std::optional<WallTime> parse_http_date(std::string_view text) {
   constexpr std::string_view months = "JanFebMarAprMayJunJulAugSepOctNovDec";
   constexpr std::string_view weekdays = "MonTueWedThuFriSatSun";
-  if (text.size() != 29) return std::nullopt;  // "Mon, 15 Jan 2024 10:30:00 GMT"
+  constexpr std::string_view shape = "___, __ ___ ____ ________ GMT";  // "Mon, 15 Jan 2024 10:30:00 GMT"
+  if (!std::ranges::equal(text, shape, [](char given, char wanted) { return wanted == '_' || given == wanted; }))
+    return std::nullopt;
   // Each name has three letters, so a match at any other offset spans two names.
-  const std::size_t weekday = weekdays.find(text.substr(0, 3));
-  if (weekday == std::string_view::npos || weekday % 3 != 0) return std::nullopt;
-  Cursor cursor(text.substr(3));
-  DateTime parts;
-  cursor.literal(", ");
-  parts.day = cursor.number(2);
-  cursor.literal(" ");
-  const std::size_t month = months.find(cursor.rest().substr(0, 3));
-  if (month == std::string_view::npos || month % 3 != 0) return std::nullopt;
-  parts.month = static_cast<int>(month / 3) + 1;
-  cursor.literal(months.substr(month, 3));
-  cursor.literal(" ");
-  parts.year = cursor.number(4);
-  cursor.literal(" ");
-  read_clock(cursor, parts);
-  cursor.literal(" GMT");
-  if (!cursor.good() || !cursor.at_end()) return std::nullopt;
-  return wall_time_of(parts);
+  const auto is_name = [](std::size_t offset) { return offset != std::string_view::npos && offset % 3 == 0; };
+  const std::size_t month = months.find(text.substr(8, 3));
+  if (!is_name(weekdays.find(text.substr(0, 3))) || !is_name(month)) return std::nullopt;
+  const auto time = parse_rfc3339(
+      fmt::format("{}-{:02}-{}T{}Z", text.substr(12, 4), month / 3 + 1, text.substr(5, 2), text.substr(17, 8)));
+  return time ? std::optional(*time) : std::nullopt;
 }
 
 Result<Duration> parse_duration(std::string_view text) {

@@ -14,7 +14,7 @@ namespace konductor::kube {
 using WallTime = std::chrono::time_point<std::chrono::system_clock, std::chrono::microseconds>;
 using Duration = std::chrono::microseconds;
 
-/// Parses RFC 3339 with optional fraction and offset, as metav1.Time and metav1.MicroTime write it.
+/// Parses RFC 3339 by the rules of plugin::parse_time().
 Result<WallTime> parse_rfc3339(std::string_view text);
 /// "2024-01-15T10:30:00Z": metav1.Time.
 std::string to_rfc3339(WallTime time);

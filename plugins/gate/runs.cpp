@@ -6,25 +6,12 @@
 #include <konductor/time.hpp>
 
 #include <algorithm>
-#include <chrono>
 #include <tuple>
 
 namespace konductor::gate {
 namespace {
 
 constexpr std::int64_t one_hour = 3'600'000'000;  // microseconds
-
-/// Returns whether `text` looks like `pattern`, in which 0 stands for any digit.
-bool has_form(std::string_view text, std::string_view pattern) {
-  return std::ranges::equal(text, pattern, [](char c, char wanted) {
-    if (wanted == '0') return c >= '0' && c <= '9';
-    return equals_ignore_case({&c, 1}, {&wanted, 1});
-  });
-}
-
-int two_digits(std::string_view text, std::size_t at) {
-  return (text[at] - '0') * 10 + (text[at + 1] - '0');
-}
 
 std::int64_t creation_of(const Object& job) {
   return parse_time(job.text("metadata.creationTimestamp")).value_or(0);
@@ -38,23 +25,7 @@ std::int64_t scheduled_or_created(const Object& job) {
 }  // namespace
 
 std::optional<std::int64_t> parse_time(std::string_view text) {
-  using namespace std::chrono;
-  constexpr std::string_view pattern = "0000-00-00T00:00:00";
-  if (!has_form(text.substr(0, pattern.size()), pattern)) return std::nullopt;
-  const year_month_day date =
-      year(two_digits(text, 0) * 100 + two_digits(text, 2)) / two_digits(text, 5) / two_digits(text, 8);
-  if (!date.ok()) return std::nullopt;
-  auto time =
-      sys_days(date) + hours(two_digits(text, 11)) + minutes(two_digits(text, 14)) + seconds(two_digits(text, 17));
-  text.remove_prefix(pattern.size());
-  if (text.starts_with('.')) text.remove_prefix(std::min(text.size(), text.find_first_not_of("0123456789", 1)));
-  if (has_form(text, "+00:00") || has_form(text, "-00:00")) {
-    const auto offset = hours(two_digits(text, 1)) + minutes(two_digits(text, 4));
-    time -= text.front() == '+' ? offset : -offset;
-  } else if (!has_form(text, "Z")) {
-    return std::nullopt;
-  }
-  return microseconds(time.time_since_epoch()).count();
+  return plugin::parse_time(text, plugin::Fraction::drop);
 }
 
 std::int64_t wait_start(const Condition& wanted, const plugin::Input& input) {

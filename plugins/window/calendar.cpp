@@ -2,36 +2,10 @@
 
 #include <konductor/time.hpp>
 
-#include <algorithm>
-#include <cctype>
 #include <cstdlib>
-#include <ctime>
 
 namespace konductor::window {
 namespace {
-
-constexpr Time micros_per_second = 1'000'000;
-
-/// In `shape`, 0 stands for any digit. Letters match in both cases.
-bool has_shape(std::string_view text, std::string_view shape) {
-  return std::equal(text.begin(), text.end(), shape.begin(), shape.end(), [](unsigned char given, char wanted) {
-    return wanted == '0' ? std::isdigit(given) != 0 : std::toupper(given) == wanted;
-  });
-}
-
-int number_at(std::string_view text, std::size_t from, std::size_t digits) {
-  int number = 0;
-  for (const char digit : text.substr(from, digits)) number = (number * 10) + (digit - '0');
-  return number;
-}
-
-/// Parses "Z", "+01:00" or "-03:30".
-std::optional<Minute> parse_offset(std::string_view text) {
-  if (has_shape(text, "Z")) return 0;
-  if (!has_shape(text, "+00:00") && !has_shape(text, "-00:00")) return std::nullopt;
-  const Minute minutes = (Minute{number_at(text, 1, 2)} * 60) + number_at(text, 4, 2);
-  return text.front() == '-' ? -minutes : minutes;
-}
 
 /// Formats a number from 0 to 99 with two digits: "05".
 std::string two_digits(Minute number) {
@@ -41,13 +15,9 @@ std::string two_digits(Minute number) {
 }  // namespace
 
 std::optional<Minute> start_of_date(int year, int month, int day) {
-  std::tm date{};
-  date.tm_year = year - 1900;
-  date.tm_mon = month - 1;
-  date.tm_mday = day;
-  const std::time_t seconds = timegm(&date);  // turns 30 February into a day of March
-  if (date.tm_mon != month - 1 || date.tm_mday != day) return std::nullopt;
-  return seconds / 60;
+  const auto days = plugin::detail::days_since_epoch(year, month, day);
+  if (!days) return std::nullopt;
+  return *days * minutes_per_day;
 }
 
 Minute minute_of_week(Minute clock) {
@@ -57,19 +27,7 @@ Minute minute_of_week(Minute clock) {
 }
 
 std::optional<Time> parse_rfc3339(std::string_view text) {
-  constexpr std::string_view shape = "0000-00-00T00:00:00";
-  if (!has_shape(text.substr(0, shape.size()), shape)) return std::nullopt;
-  std::string_view zone = text.substr(shape.size());
-  if (!zone.empty() && zone.front() == '.')
-    zone.remove_prefix(std::min(zone.size(), zone.find_first_not_of("0123456789", 1)));
-  const auto offset = parse_offset(zone);
-  const auto date = start_of_date(number_at(text, 0, 4), number_at(text, 5, 2), number_at(text, 8, 2));
-  const Minute hour = number_at(text, 11, 2);
-  const Minute minute = number_at(text, 14, 2);
-  const Time second = number_at(text, 17, 2);
-  // RFC 3339 allows the second 60, which is a leap second.
-  if (!offset || !date || hour > 23 || minute > 59 || second > 60) return std::nullopt;
-  return ((*date + (hour * 60) + minute - *offset) * micros_per_minute) + (second * micros_per_second);
+  return plugin::parse_time(text, plugin::Fraction::drop);
 }
 
 std::string to_rfc3339(Time time, Minute offset) {

@@ -5,6 +5,8 @@
 #include "kondctl/tables/table.hpp"
 #include "kube/values/time.hpp"
 
+#include <konductor/time.hpp>
+
 #include <chrono>
 #include <string>
 #include <string_view>
@@ -17,7 +19,11 @@ using namespace std::chrono_literals;
 
 void check_rfc3339(std::string_view text) {
   const auto time = kube::parse_rfc3339(text);
+  const auto seconds = plugin::parse_time(text, plugin::Fraction::drop);
+  expect(time.has_value() == seconds.has_value(), "the host and the plugins accept the same times");
   if (!time) return fuzz::expect_sentence(time.error());
+  expect(kube::WallTime{kube::Duration{*seconds}} == std::chrono::floor<std::chrono::seconds>(*time),
+         "dropping the fraction rounds down");
   expect(!kondctl::age(text, *time + 90s).empty(), "a time has an age");
   const std::string micro = kube::to_rfc3339_micro(*time);
   const auto again = kube::parse_rfc3339(micro);

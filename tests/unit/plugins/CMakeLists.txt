@@ -37,6 +37,7 @@ konductor_test(NAME unit_plugins
     semaphore/property_test.cpp
     semaphore/samples_test.cpp
     text_test.cpp
+    time_test.cpp
     token_bucket_test.cpp
     vtable.cpp
   LINK konductor::barrier konductor::gate konductor::lease konductor::semaphore konductor::plugin_api konductor::kube_values

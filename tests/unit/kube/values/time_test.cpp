@@ -19,6 +19,7 @@ constexpr WallTime morning = WallTime{std::chrono::sys_days{2024y / 1 / 15}} + 1
 
 TEST(Time, reads_rfc3339_with_fraction_and_offset) {
   EXPECT_EQ(parse_rfc3339("2024-01-15T10:30:00Z").value(), morning);
+  EXPECT_EQ(parse_rfc3339("2024-01-15t10:30:00z").value(), morning);
   EXPECT_EQ(parse_rfc3339("2024-01-15T10:30:00.123456Z").value(), morning + 123456us);
   EXPECT_EQ(parse_rfc3339("2024-01-15T10:30:00.5Z").value(), morning + 500ms);
   EXPECT_EQ(parse_rfc3339("2024-01-15T10:30:00.1234567899Z").value(), morning + 123456us);

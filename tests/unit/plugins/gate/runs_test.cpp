@@ -30,7 +30,8 @@ TEST(GateRuns, read_times_with_any_zone) {
   for (const char* text :
        {"2023-11-14T22:13:20Z", "2023-11-14t22:13:20.999z", "2023-11-15T03:43:20+05:30", "2023-11-14T14:13:20-08:00"})
     EXPECT_EQ(gate::parse_time(text), start) << text;
-  for (const char* text : {"", "2023-11-14", "2023-11-14T22:13:20", "2023-02-30T22:13:20Z", "2023-11-14T22:13:20Zx"})
+  for (const char* text : {"", "2023-11-14", "2023-11-14T22:13:20", "2023-02-30T22:13:20Z", "2023-11-14T22:13:20Zx",
+                           "2023-11-14T99:99:99Z", "2023-11-14T22:13:20+99:99"})
     EXPECT_EQ(gate::parse_time(text), std::nullopt) << text;
 }
 
