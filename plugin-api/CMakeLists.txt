@@ -25,6 +25,7 @@ set(headers
   include/konductor/testing.hpp
   include/konductor/text.hpp
   include/konductor/time.hpp
+  include/konductor/detail/edit_distance.hpp
   include/konductor/detail/json_scanner.hpp
   include/konductor/detail/test_facts.hpp
   include/konductor/detail/test_objects.hpp

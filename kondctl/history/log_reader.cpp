@@ -2,6 +2,8 @@
 
 #include "kube/values/text.hpp"
 
+#include <konductor/detail/json_scanner.hpp>
+
 #include <algorithm>
 #include <array>
 #include <cstddef>
@@ -24,21 +26,6 @@ std::string_view unpacker_of(std::string_view start) {
   for (const auto& [signature, command] : formats)
     if (start.starts_with(signature)) return command;
   return {};
-}
-
-/// Returns how many bytes follow the first byte when this code point is written in UTF-8.
-unsigned utf8_continuation_bytes(char32_t code) {
-  if (code < 0x80) return 0;
-  if (code < 0x800) return 1;
-  if (code < 0x10000) return 2;
-  return 3;
-}
-
-void append_utf8(std::string& text, char32_t code) {
-  const unsigned extra_bytes = utf8_continuation_bytes(code);
-  constexpr std::array<char32_t, 4> lead_bits{0, 0xc0, 0xe0, 0xf0};
-  text += static_cast<char>(lead_bits[extra_bytes] | (code >> (6 * extra_bytes)));
-  for (unsigned i = extra_bytes; i > 0; --i) text += static_cast<char>(0x80U | ((code >> (6 * (i - 1))) & 0x3fU));
 }
 
 }  // namespace
@@ -109,7 +96,7 @@ std::string LogReader::from_utf16() {
         at += 2;
       }
     }
-    append_utf8(text, code);
+    plugin::detail::append_utf8(text, code);
   }
   undecoded_.erase(0, at);
   return text;

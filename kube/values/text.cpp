@@ -1,5 +1,7 @@
 #include "kube/values/text.hpp"
 
+#include <konductor/text.hpp>
+
 #include <array>
 
 namespace konductor::kube {
@@ -142,10 +144,7 @@ std::string in_lower_case(std::string_view text) {
 }
 
 std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view blanks = " \t\r\n";
-  const std::size_t first = text.find_first_not_of(blanks);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(blanks) - first + 1);
+  return plugin::trimmed(text);
 }
 
 bool is_same_name(std::string_view lhs, std::string_view rhs) {

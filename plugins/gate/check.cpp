@@ -1,7 +1,5 @@
 #include "gate/check.hpp"
 
-#include <konductor/text.hpp>
-
 #include <algorithm>
 #include <cctype>
 
@@ -106,12 +104,6 @@ std::string comma_separated(std::string_view words) {
     list += c;
   }
   return list;
-}
-
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view blanks = " \t\r\n";
-  text.remove_prefix(std::min(text.size(), text.find_first_not_of(blanks)));
-  return text.substr(0, text.find_last_not_of(blanks) + 1);
 }
 
 std::string in_braces(std::string_view path) {

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <konductor/text.hpp>
+
 #include <string>
 #include <string_view>
 
@@ -50,7 +52,7 @@ struct Check {
 /// Turns the space-separated `words` into a list for a message: "Pending, Bound, Lost".
 [[nodiscard]] std::string comma_separated(std::string_view words);
 
-[[nodiscard]] std::string_view trimmed(std::string_view text);
+using plugin::trimmed;
 
 /// Returns a path in braces. Like kubectl, takes "status.phase", ".status.phase" and "{status.phase}" too.
 [[nodiscard]] std::string in_braces(std::string_view path);

@@ -2,46 +2,31 @@
 
 #include "window/zone_table.hpp"
 
+#include <konductor/detail/edit_distance.hpp>
+#include <konductor/text.hpp>
+
 #include <algorithm>
 #include <cctype>
 #include <iterator>
-#include <numeric>
 #include <string>
-#include <vector>
 
 // The script generate-zones writes the table in zone_table.hpp. `table::offsets` has the offsets of all zones. A Zone
 // owns `offset_count` of them from the index `first_offset` on, sorted by time, and has at least one.
 namespace konductor::window {
 namespace {
 
+using plugin::detail::edit_distance;
+
 /// Returns the name in lower case, without blanks at its ends, and with "_" for each other blank.
 /// People write "America/New York" for "America/New_York", and leave blanks at the ends.
 std::string comparable(std::string_view name) {
-  name.remove_prefix(std::min(name.size(), name.find_first_not_of(" \t\r\n")));
-  std::string text(name.substr(0, name.find_last_not_of(" \t\r\n") + 1));
+  std::string text(plugin::trimmed(name));
   for (char& c : text) c = c == ' ' ? '_' : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
   return text;
 }
 
 std::string_view city_of(std::string_view name) {
   return name.substr(name.rfind('/') + 1);
-}
-
-/// Levenshtein's distance. Before each round, `row` has the distances from the part of `from` that was read so far to
-/// each prefix of `to`.
-std::size_t edit_distance(std::string_view from, std::string_view to) {
-  std::vector<std::size_t> row(to.size() + 1);
-  std::iota(row.begin(), row.end(), 0);
-  for (const char letter : from) {
-    std::size_t diagonal = row[0];  // the previous round's value of row[i - 1]
-    ++row[0];
-    for (std::size_t i = 1; i < row.size(); ++i) {
-      const std::size_t replaced = diagonal + (letter == to[i - 1] ? 0 : 1);
-      diagonal = row[i];
-      row[i] = std::min({replaced, row[i] + 1, row[i - 1] + 1});
-    }
-  }
-  return row.back();
 }
 
 }  // namespace

@@ -16,6 +16,13 @@ inline std::string_view take_until(char end, std::string_view& text) noexcept {
   return taken;
 }
 
+/// Returns the text without the blanks, tabs and line breaks at its ends.
+inline std::string_view trimmed(std::string_view text) noexcept {
+  constexpr std::string_view blanks = " \t\r\n";
+  text.remove_prefix(std::min(text.size(), text.find_first_not_of(blanks)));
+  return text.substr(0, text.find_last_not_of(blanks) + 1);
+}
+
 /// Finds `word`, in any letter case, in the space-separated `words`. Returns it as spelled there, or an empty view.
 inline std::string_view one_of(std::string_view words, std::string_view word) noexcept {
   const auto same = [](unsigned char a, unsigned char b) { return std::tolower(a) == std::tolower(b); };

@@ -45,6 +45,12 @@ TEST(PluginText, is_taken_apart) {
   EXPECT_EQ(take_until('/', text), "");
 }
 
+TEST(PluginText, is_trimmed_at_both_ends) {
+  EXPECT_EQ(trimmed(" \ta b\r\n"), "a b");
+  EXPECT_EQ(trimmed(" \n"), "");
+  EXPECT_EQ(trimmed({}), "");
+}
+
 TEST(PluginText, is_one_of_the_words_in_any_letter_case) {
   EXPECT_EQ(one_of("Complete Failed", "failed"), "Failed");
   EXPECT_EQ(one_of("Complete Failed", "Fail"), "");
