@@ -1,6 +1,7 @@
 #include "jobs/workloads/workload_rows.hpp"
 
 #include "kube/values/names.hpp"
+#include "kube/values/selector_text.hpp"
 #include "kube/values/text.hpp"
 
 #include <yaml-cpp/eventhandler.h>
@@ -64,19 +65,8 @@ Result<std::vector<Node>> documents_of(const std::string& yaml) {
   }
 }
 
-bool is_label_value(std::string_view text) {
-  const auto is_inner = [](char c) { return c == '-' || c == '_' || c == '.'; };
-  const auto is_allowed = [&](char c) {
-    return is_inner(c) || kube::is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-  };
-  return !text.empty() && text.size() <= 63 && std::ranges::all_of(text, is_allowed) && !is_inner(text.front()) &&
-         !is_inner(text.back());
-}
-
 bool is_label_key(std::string_view text) {
-  const auto slash = text.find('/');
-  if (slash == std::string_view::npos) return is_label_value(text);
-  return kube::is_dns_subdomain(text.substr(0, slash)) && is_label_value(text.substr(slash + 1));
+  return !kube::find_label_key_problem(text);
 }
 
 struct Form {  // a check of a string, and its description for error messages
@@ -87,8 +77,8 @@ constexpr Form any_text{kube::is_text, "a string"};
 constexpr Form a_kind{kube::is_kind_name, "a kind such as Workflow"};
 constexpr Form a_path{kube::is_dotted_path, "a path such as spec.suspend"};
 constexpr Form a_label{is_label_key, "the key of a label"};
-constexpr Form a_field_manager{is_label_value, "a name such as trainer"};
-constexpr Form a_label_value{is_label_value, "the value of a label"};
+constexpr Form a_field_manager{kube::is_label_word, "a name such as trainer"};
+constexpr Form a_label_value{kube::is_label_word, "the value of a label"};
 
 /// A YAML node in a row, with its path for error messages. Reading never fails: the first error goes into a string that
 /// all fields of the row share, and the reader returns an empty value.

@@ -31,20 +31,48 @@ bool all_pieces(std::string_view text, char separator, Predicate is_piece) {
   }
 }
 
+bool is_dns_character(char c) {
+  return is_lower(c) || is_digit(c) || c == '-';
+}
+
+bool is_dns_label_of_any_length(std::string_view text) {
+  return !text.empty() && text.front() != '-' && text.back() != '-' && std::ranges::all_of(text, is_dns_character);
+}
+
 }  // namespace
 
 bool is_dns_label(std::string_view text) noexcept {
-  const auto fits = [](char c) { return is_lower(c) || is_digit(c) || c == '-'; };
-  return !text.empty() && text.size() <= 63 && text.front() != '-' && text.back() != '-' &&
-         std::ranges::all_of(text, fits);
+  return text.size() <= 63 && is_dns_label_of_any_length(text);
+}
+
+std::optional<std::string> find_dns_label_problem(std::string_view name) {
+  if (is_dns_label(name)) return std::nullopt;
+  if (name.empty()) return "must not be empty";
+  if (name.size() > 63) return "must have at most 63 characters, it has " + std::to_string(name.size());
+  const auto bad = std::ranges::find_if_not(name, is_dns_character);
+  if (bad == name.end()) return "must start and end with a lower-case letter or a digit";
+  std::string what = "something else";
+  if (is_visible_ascii(*bad)) what = kube::quoted(std::string_view{&*bad, 1});
+  if (*bad == ' ') what = "a space";
+  return "must consist of lower-case letters, digits and '-', it has " + what;
 }
 
 bool is_resource_name(std::string_view text) noexcept {
   return is_dns_label(text) && is_lower(text.front());
 }
 
+bool is_dns_subdomain(std::string_view name) noexcept {
+  return name.size() <= 253 && all_pieces(name, '.', is_dns_label_of_any_length);
+}
+
 bool is_dns_name(std::string_view text) noexcept {
   return text.size() <= 253 && all_pieces(text, '.', is_dns_label);
+}
+
+bool is_label_word(std::string_view text) noexcept {
+  const auto fits = [](char c) { return is_alnum(c) || c == '-' || c == '_' || c == '.'; };
+  return !text.empty() && text.size() <= 63 && is_alnum(text.front()) && is_alnum(text.back()) &&
+         std::ranges::all_of(text, fits);
 }
 
 bool is_kind_name(std::string_view text) noexcept {

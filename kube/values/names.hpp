@@ -1,5 +1,7 @@
 #pragma once
 
+#include <optional>
+#include <string>
 #include <string_view>
 
 /// Syntax checks for names in the Kubernetes API and in plugin declarations.
@@ -7,10 +9,18 @@ namespace konductor::kube {
 
 /// An RFC 1123 label of at most 63 characters.
 bool is_dns_label(std::string_view text) noexcept;
+/// If `name` is not an RFC 1123 label, returns why, as a message without its subject. Namespaces and the names of
+/// Konductor's objects must be such labels.
+[[nodiscard]] std::optional<std::string> find_dns_label_problem(std::string_view name);
 /// A DNS label that begins with a letter (RFC 1035). Plurals and singulars of resources must be one.
 bool is_resource_name(std::string_view text) noexcept;
+/// Returns whether `name` is an RFC 1123 subdomain, like the names of most objects. Check untrusted names before you
+/// put them into a URL path: the server may split any other name, even if it is percent-encoded.
+[[nodiscard]] bool is_dns_subdomain(std::string_view name) noexcept;
 /// Labels joined by dots, at most 253 characters. Stricter than is_dns_subdomain(), which does not limit each label.
 bool is_dns_name(std::string_view text) noexcept;
+/// The value of an object's label, or the part of its key after the slash. A value may also be empty, but no word is.
+bool is_label_word(std::string_view text) noexcept;
 /// The kind of a CRD: "Widget".
 bool is_kind_name(std::string_view text) noexcept;
 /// A reason of conditions and Events: letters, digits and _, and a letter first.

@@ -1,7 +1,8 @@
 #pragma once
 
+#include "kube/values/names.hpp"
+
 #include <compare>
-#include <optional>
 #include <string>
 #include <string_view>
 
@@ -30,13 +31,5 @@ std::string path_of(const Resource& resource, std::string_view ns, std::string_v
 
 /// "deployments.apps", as `kubectl` and RBAC messages name it; "pods" for the core group.
 std::string to_string(const Resource& resource);
-
-/// If `name` is not an RFC 1123 label, returns why, as a message without its subject. Namespaces and the names of
-/// Konductor's objects must be such labels.
-[[nodiscard]] std::optional<std::string> find_dns_label_problem(std::string_view name);
-
-/// Returns whether `name` is an RFC 1123 subdomain, like the names of most objects. Check untrusted names before you
-/// put them into a URL path: the server may split any other name, even if it is percent-encoded.
-[[nodiscard]] bool is_dns_subdomain(std::string_view name) noexcept;
 
 }  // namespace konductor::kube

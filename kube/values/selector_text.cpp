@@ -1,11 +1,10 @@
 #include "kube/values/selector_text.hpp"
 
-#include "kube/values/resource.hpp"
+#include "kube/values/names.hpp"
 #include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
-#include <algorithm>
 #include <cstddef>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -15,18 +14,8 @@
 namespace konductor::kube {
 namespace {
 
-constexpr std::size_t max_label_word = 63;
 constexpr const char* label_word_rule =
     "at most 63 letters, digits, '-', '_' and '.', with a letter or digit at both ends";
-
-/// Returns whether `word` is valid as the value of a label, or as the part of its key after the slash. Returns false
-/// for an empty word, although a value may be empty.
-bool is_label_word(std::string_view word) {
-  const auto is_end = [](char c) { return is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); };
-  const auto is_inner = [is_end](char c) { return is_end(c) || c == '-' || c == '_' || c == '.'; };
-  return !word.empty() && word.size() <= max_label_word && is_end(word.front()) && is_end(word.back()) &&
-         std::ranges::all_of(word, is_inner);
-}
 
 /// Splits at the commas outside of parentheses, and trims each part.
 std::vector<std::string_view> selector_parts(std::string_view text) {
