@@ -8,14 +8,10 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <string_view>
-#include <sys/resource.h>
 #include <unistd.h>
 
 namespace konductor::kondctl {
 namespace {
-
-constexpr unsigned close_on_exec = 4;  // CLOSE_RANGE_CLOEXEC, Linux 5.11
-constexpr rlim_t max_closed_descriptors = 65536;
 
 std::vector<int> inherited_files() {
   std::vector<int> files;
@@ -48,13 +44,12 @@ int InheritedState::exec(char** argv, char** environment) const {
   for (int number = 1; number <= last_signal; ++number)
     std::signal(number, ignored_[static_cast<std::size_t>(number)] ? SIG_IGN : SIG_DFL);
   pthread_sigmask(SIG_SETMASK, &blocked_, nullptr);
-  unsigned from = STDERR_FILENO + 1;  // mark the gaps between the inherited descriptors close-on-exec
+  int from = STDERR_FILENO + 1;
   for (const int inherited : files_) {
-    const auto file = static_cast<unsigned>(inherited);
-    if (file > from) syscall(SYS_close_range, from, file - 1, close_on_exec);
-    from = file + 1;
+    kube::close_files(kube::Close::on_exec, from, inherited - 1);
+    from = inherited + 1;
   }
-  syscall(SYS_close_range, from, ~0U, close_on_exec);
+  kube::close_files(kube::Close::on_exec, from);
   execvpe(argv[0], argv, environment);
   return errno;
 }
@@ -70,11 +65,7 @@ pid_t fork_with_signals_blocked() {
 }
 
 void close_files_from(int first) {
-  if (syscall(SYS_close_range, first, ~0U, 0) == 0) return;
-  rlimit limit{};  // close_range needs Linux 5.9; without it, close one by one
-  rlim_t end = max_closed_descriptors;
-  if (getrlimit(RLIMIT_NOFILE, &limit) == 0) end = std::min(end, limit.rlim_cur);
-  for (int file = first; file < static_cast<int>(end); ++file) close(file);
+  kube::close_files(kube::Close::now, first);
 }
 
 }  // namespace konductor::kondctl

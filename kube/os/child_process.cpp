@@ -17,7 +17,6 @@
 #include <fcntl.h>
 #include <string_view>
 #include <sys/prctl.h>
-#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <system_error>
@@ -62,23 +61,7 @@ struct ExecPlan {
   int failure;  // gets errno if exec() fails
   pid_t parent;
   bool own_group;
-  int max_files;
 };
-
-/// Makes exec() close all files except stdin, stdout and stderr, because Asio opens its sockets without O_CLOEXEC.
-void close_files_on_exec(int limit) {
-  constexpr unsigned close_on_exec = 4;  // CLOSE_RANGE_CLOEXEC, Linux 5.11
-  if (syscall(SYS_close_range, 3U, ~0U, close_on_exec) == 0) return;
-  for (int file = 3; file < limit; ++file) fcntl(file, F_SETFD, FD_CLOEXEC);
-}
-
-/// Returns how many file numbers close_files_on_exec() visits one by one on a kernel without CLOSE_RANGE_CLOEXEC.
-int max_files() {
-  constexpr rlim_t bound = 1U << 16U;
-  rlimit limit{};
-  if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return 1024;
-  return static_cast<int>(std::min(limit.rlim_cur, bound));
-}
 
 /// Runs in the child after fork(). The parent may have other threads, so this calls only async-signal-safe functions.
 [[noreturn]] void execute(const ExecPlan& plan) {
@@ -95,7 +78,7 @@ int max_files() {
   if (plan.in >= 0) dup2(plan.in, STDIN_FILENO);
   dup2(plan.out, STDOUT_FILENO);
   if (plan.err >= 0) dup2(plan.err, STDERR_FILENO);
-  close_files_on_exec(plan.max_files);
+  close_files(Close::on_exec, STDERR_FILENO + 1);  // Asio opens its sockets without O_CLOEXEC
   execve(plan.path, plan.arguments, plan.environment);
   const int code = errno;
   [[maybe_unused]] const auto bytes = write(plan.failure, &code, sizeof code);
@@ -185,8 +168,7 @@ Result<void> ChildProcess::spawn(const ChildCommand& command, const std::string&
                       .in = child_stdin,
                       .failure = failure.write_end(),
                       .parent = getpid(),
-                      .own_group = own_group_,
-                      .max_files = max_files()};
+                      .own_group = own_group_};
   // If our parent made us ignore SIGCHLD, the kernel does not report the end of a child.
   struct sigaction children{};
   if (sigaction(SIGCHLD, nullptr, &children) == 0 && children.sa_handler == SIG_IGN) std::signal(SIGCHLD, SIG_DFL);
