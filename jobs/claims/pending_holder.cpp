@@ -62,24 +62,26 @@ std::optional<std::string> exemption_from_timeout(const Workload& workload, bool
   return std::nullopt;
 }
 
+void PodSurvey::add(const nlohmann::json& pod) {
+  auto pending = pending_cause_of(pod);
+  has_started_pod = has_started_pod || !pending;
+  has_gated_pod = has_gated_pod || (pending && pending->kind == PendingCause::Kind::gated);
+  last_opened = std::max(last_opened, time_in(kube::annotation_at(pod, opened_annotation)));
+  const kube::WallTime created = time_in(kube::text_at(pod, "metadata.creationTimestamp")).value_or(kube::WallTime{});
+  first_created = std::min(first_created.value_or(created), created);
+  const bool says_more = pending && (!cause || (cause->reason.empty() && !pending->reason.empty()));
+  if (!says_more) return;
+  pod_name = kube::text_at(pod, "metadata.name");
+  cause = std::move(pending);
+}
+
 PodSurvey with_pods(PodSurvey survey, const nlohmann::json& page) {
   const auto* items = kube::find_field(page, "items");
   if (items == nullptr || !items->is_array()) {
     survey.has_started_pod = true;
     return survey;
   }
-  for (const auto& pod : *items) {
-    auto cause = pending_cause_of(pod);
-    survey.has_started_pod = survey.has_started_pod || !cause;
-    survey.has_gated_pod = survey.has_gated_pod || (cause && cause->kind == PendingCause::Kind::gated);
-    survey.last_opened = std::max(survey.last_opened, time_in(kube::annotation_at(pod, opened_annotation)));
-    const kube::WallTime created = time_in(kube::text_at(pod, "metadata.creationTimestamp")).value_or(kube::WallTime{});
-    survey.first_created = std::min(survey.first_created.value_or(created), created);
-    const bool says_more = cause && (!survey.cause || (survey.cause->reason.empty() && !cause->reason.empty()));
-    if (!says_more) continue;
-    survey.pod_name = kube::text_at(pod, "metadata.name");
-    survey.cause = std::move(cause);
-  }
+  for (const auto& pod : *items) survey.add(pod);
   return survey;
 }
 

@@ -32,6 +32,8 @@ struct PodSurvey {
   std::optional<kube::WallTime> first_created;  // absent: the Job has no Pod
   std::string pod_name;                         // the Pod of `cause`; a cause with a reason is preferred
   std::optional<PendingCause> cause;
+
+  void add(const nlohmann::json& pod);
 };
 /// Returns `survey`, updated by one page of the list. An unreadable page counts as a started Pod, so that such a page
 /// never causes a Job to be failed.

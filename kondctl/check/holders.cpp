@@ -1,7 +1,6 @@
 #include "kondctl/check/holders.hpp"
 
 #include "jobs/claims/managed_claim.hpp"
-#include "jobs/claims/pending_holder.hpp"
 #include "jobs/workloads/pod.hpp"
 #include "kondctl/check/all_checks.hpp"
 #include "kondctl/why/graph/wording.hpp"
@@ -51,22 +50,16 @@ std::vector<ObjectList> lists_in(const std::set<std::string>& namespaces, const 
 
 /// `pod` is the holder itself, or a Pod of the holder. Its phase is Pending.
 void note_pending_pod(Holder& holder, const nlohmann::json& pod) {
-  // There is no cause if a container, such as an init container, has started.
-  auto cause = jobs::pending_cause_of(pod);
+  jobs::PodSurvey& pods = holder.pods;
+  if (pods.cause && pods.cause->reason.empty()) pods.cause.reset();  // if no Pod has a reason, the last Pod is named
+  pods.add(pod);
+  ++holder.pending_pods;
   const bool is_terminating = !kube::text_at(pod, "metadata.deletionTimestamp").empty();
-  const bool is_exempt = !cause || cause->kind == jobs::PendingCause::Kind::gated || is_terminating;
+  const bool is_exempt = pods.has_started_pod || pods.has_gated_pod || is_terminating;
   // A Pod that holds a claim is judged by itself. A Job is exempt if add_job() or any of its Pods has made it so.
   if (holder.is_pod || is_exempt) holder.is_exempt = is_exempt;
-  if (!cause) return;
-  ++holder.pending_pods;
   // A Pod cannot start before Konductor has removed its scheduling gates, so the time counts from then.
-  if (const auto opened = kube::parse_rfc3339(kube::annotation_at(pod, jobs::opened_annotation)))
-    holder.since = std::max(holder.since, *opened);
-  const kube::WallTime created = time_at(pod, "metadata.creationTimestamp").value_or(holder.since);
-  if (!holder.is_pod) holder.first_pod_created = std::min(holder.first_pod_created.value_or(created), created);
-  if (holder.cause && !holder.cause->reason.empty()) return;  // keep the first cause that has a reason
-  holder.pod_name = kube::text_at(pod, "metadata.name");
-  holder.cause = std::move(cause);
+  if (pods.last_opened) holder.since = std::max(holder.since, *pods.last_opened);
 }
 
 bool has_never_started(const Holder& holder, kube::WallTime now) {
@@ -74,14 +67,15 @@ bool has_never_started(const Holder& holder, kube::WallTime now) {
   if (holder.is_exempt || !has_held_long(holder, now) || holder.pending_pods < holder.active_pods) return false;
   // If even the Job's first Pod was created after the deadline, it may replace a Pod that has worked for hours.
   // pending_deadline() then counts the time from that Pod's creation.
-  return now >= jobs::pending_deadline(holder.since, jobs::pending_warning_after, holder.first_pod_created);
+  return holder.is_pod ||
+         now >= jobs::pending_deadline(holder.since, jobs::pending_warning_after, holder.pods.first_created);
 }
 
 CheckLine line_for_holder(const Holder& holder, const std::string& ns, kube::WallTime now) {
   const char* type = holder.is_pod ? "pod" : "job";
   std::string why = "It has no Pod, as when a quota is full";
-  if (holder.cause)
-    why = fmt::format("{} {}", holder.is_pod ? "It" : "Its Pod " + holder.pod_name, jobs::describe(*holder.cause));
+  if (const auto& cause = holder.pods.cause)
+    why = fmt::format("{} {}", holder.is_pod ? "It" : "Its Pod " + holder.pods.pod_name, jobs::describe(*cause));
   return {holders_check, CheckStatus::warning,
           fmt::format("{} {}/{} holds {}, but has started no container after {}. {}", type, ns, holder.name,
                       holder.primitive, age_of(holder.since, now), why),

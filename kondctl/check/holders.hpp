@@ -1,7 +1,7 @@
 #pragma once
 
 #include "core/model/kind.hpp"
-#include "jobs/workloads/pod_start.hpp"
+#include "jobs/claims/pending_holder.hpp"
 #include "kondctl/check/report.hpp"
 #include "kube/values/resource.hpp"
 
@@ -44,10 +44,8 @@ struct Holder {
   kube::WallTime since{};         // its last grant or its start, whichever is later
   bool is_exempt = true;          // it has started a container, waits on purpose, or was not found
   std::int64_t active_pods = 0;   // according to the Job's status
-  std::int64_t pending_pods = 0;  // how many of its Pods were seen without a started container
-  std::optional<kube::WallTime> first_pod_created = {};  // only for a Job
-  std::string pod_name = {};                             // the Pod whose cause says most
-  std::optional<jobs::PendingCause> cause = {};
+  std::int64_t pending_pods = 0;  // how many of its Pods were seen in the phase Pending
+  jobs::PodSurvey pods = {};      // of those Pods
 };
 
 /// Call add_claim() for each object of held_claims(), then add_job() for lists_of_jobs(), then add_pod() for

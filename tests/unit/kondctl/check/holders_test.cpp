@@ -99,6 +99,18 @@ TEST(CheckHolders, warns_of_a_job_unless_it_has_started_or_waits_on_purpose) {
   }
 }
 
+TEST(CheckHolders, names_the_first_pod_with_a_reason_or_else_the_last_pod) {
+  Evidence seen;
+  add_claim(seen, "j", /*is_pod=*/false);
+  add_job(seen, "j", "{}");
+  add_pod(seen, R"({"metadata": {"name": "a"}, "status": {"containerStatuses": null}})");
+  add_pod(seen, R"({"metadata": {"name": "b"}, "status": {"containerStatuses": null}})");
+  expect_warning(seen, "Its Pod b ");
+  add_pod(seen, R"({"metadata": {"name": "c"}})");
+  add_pod(seen, R"({"metadata": {"name": "d"}})");
+  expect_warning(seen, "Its Pod c ");
+}
+
 TEST(CheckHolders, warns_of_a_pod_unless_it_is_gated_or_runs) {
   const std::pair<const char*, const char*> cases[] = {
       {"{}", "pod team/p holds widget db, but has started no container after 12m. It cannot run its container c"},
