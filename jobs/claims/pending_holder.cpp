@@ -14,12 +14,6 @@
 #include <chrono>
 #include <fmt/format.h>
 
-// These facts come from jobs/workloads and claim_step.hpp:
-// - Workload::has_suspend_value is true while spec.suspend stops a Job, or a scheduling gate of Konductor stops a Pod.
-// - Workload::manager is the Job's spec.managedBy. It is empty if Kubernetes' own Job controller runs the Job.
-// - The opened_annotation of a Pod has the time at which Konductor removed its scheduling gates.
-// - held_grant() returns a claim with a grant that the workload keeps while it runs, or null.
-// - A PendingCause says why no container of a Pod has started. A Pod that has started has no cause.
 namespace konductor::jobs {
 namespace {
 

@@ -17,8 +17,7 @@
 #include <utility>
 
 // A row describes one type of workload: which field suspends it, how to see that it has finished, and how to find its
-// Pods. docs/frameworks/own-types.md explains each key. append_rows() splits the YAML into rows, and read_row()
-// calls one read_*() function for each part of a row.
+// Pods. docs/frameworks/own-types.md explains each key.
 //
 // No read_*() function returns early after an error. RowField::refuse() records only the first error of the row, and
 // append_rows() then discards the type that was read.
@@ -177,8 +176,6 @@ kube::Resource read_resource(const RowField& field) {
   return resource;
 }
 
-/// Reads the values of the suspending field (`hold`) that cancel an object but still run its cleanup steps, and the
-/// path of the list of those steps.
 WorkloadType::GracefulCancel read_graceful_cancel(const RowField& field, const WorkloadType::Hold& hold) {
   if (!field.exists()) return {};
   field.allow({"values", "cleanup"});
@@ -193,8 +190,6 @@ WorkloadType::GracefulCancel read_graceful_cancel(const RowField& field, const W
   return graceful;
 }
 
-/// Reads which field suspends ("holds") an object of this type, and the values of that field: `value` suspends the
-/// object, `start` starts it, and `cancel` cancels it without a Pod. An absent value is a std::monostate.
 WorkloadType::Hold read_hold(const RowField& field) {
   if (!field.exists()) field.refuse("is missing: say which field keeps the object from creating Pods");
   field.allow({"path", "value", "start", "cancel", "gracefulCancel", "endsPods"});
@@ -223,8 +218,6 @@ FieldValue read_status(const RowField& field) {
   return {};
 }
 
-/// Reads a test of an object: one condition, label or field must have one of the values that "in" lists. "ifSet" names
-/// another field that must also be set.
 MatchRule read_rule(const RowField& field) {
   field.allow({"condition", "label", "path", "in", "ifSet"});
   const auto keys = field.keys();
@@ -287,7 +280,6 @@ std::shared_ptr<const WorkloadType> read_other_type(const RowField& field, std::
   return nullptr;
 }
 
-/// Reads how to find and count the Pods of an object. "through" names the type of the children that create those Pods.
 WorkloadType::Pods read_pods(const RowField& field, std::span<const WorkloadType> earlier,
                              std::span<const WorkloadType> others) {
   field.allow({"uidLabel", "nameLabel", "labels", "through", "nested", "count", "notSubmitting"});

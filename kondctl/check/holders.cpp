@@ -22,8 +22,6 @@
 // 2. add_job() ends the exemption of a started Job whose status shows no Pod that is ready or has finished.
 // 3. add_pod() sees only Pods in the phase Pending. It ends the exemption of a Pod that holds a claim itself, and
 //    exempts a Job again if one of its Pods has started a container, has a scheduling gate, or terminates.
-//
-// check_holders(), which all_checks.hpp declares, then turns the remaining holders into lines of the report.
 namespace konductor::kondctl {
 namespace {
 
@@ -65,8 +63,6 @@ void note_pending_pod(Holder& holder, const nlohmann::json& pod) {
 bool has_never_started(const Holder& holder, kube::WallTime now) {
   // An active Pod that is not in the list of pending Pods runs, although it is not ready.
   if (holder.is_exempt || !has_held_long(holder, now) || holder.pending_pods < holder.active_pods) return false;
-  // If even the Job's first Pod was created after the deadline, it may replace a Pod that has worked for hours.
-  // pending_deadline() then counts the time from that Pod's creation.
   return holder.is_pod ||
          now >= jobs::pending_deadline(holder.since, jobs::pending_warning_after, holder.pods.first_created);
 }
@@ -104,7 +100,6 @@ std::optional<ObjectList> held_claims(const core::KindDeclaration& kind, const s
 
 void HolderEvidence::add_claim(const nlohmann::json& claim, const core::KindDeclaration& kind) {
   const bool is_of_pod = !kube::label_at(claim, jobs::pod_uid_label).empty();
-  // A "managed" claim is one that `konductor jobs` or `konductor pods` has created. All other claims are skipped.
   const auto managed = jobs::parse_managed_claim(claim, kind, is_of_pod ? jobs::pod_types() : jobs::default_types());
   if (!managed || !managed->holds() || (!is_of_pod && !managed->type->is_batch_job())) return;
   const kube::NamespacedName key{managed->claim.metadata.name.ns, managed->workload_uid};

@@ -1,6 +1,5 @@
-// start() forks and executes the program, then waits for its pidfd and its two pipes. finish() reaps it and reports.
-// posix_spawn() cannot set PR_SET_PDEATHSIG. A handler for SIGCHLD would affect the whole process, and Boost.Process
-// needs such a handler or a thread.
+// This file uses fork() and a pidfd, because posix_spawn() cannot set PR_SET_PDEATHSIG. A handler for SIGCHLD would
+// affect the whole process, and Boost.Process needs such a handler or a thread.
 #include "kube/os/child_process.hpp"
 
 #include "kube/os/pipe.hpp"
@@ -141,8 +140,7 @@ Result<std::shared_ptr<ChildProcess>> ChildProcess::start(const asio::any_io_exe
   return child;
 }
 
-/// Creates the pipes, forks, and waits until the child has called exec(). Then watch() hands the child's files to Asio.
-/// After an error, no child is left. `failure` is the pipe on which the child reports the errno of a failed exec().
+/// Returns when the child has called exec(). After an error, no child is left.
 Result<void> ChildProcess::spawn(const ChildCommand& command, const std::string& path) {
   Pipe out;
   Pipe err;

@@ -41,7 +41,6 @@ void append_fixed(std::string& text, std::uint64_t value, std::uint64_t scale, s
   text += unit;
 }
 
-/// Parses a duration with the parser that plugins use too (konductor/duration.hpp), and turns its faults into messages.
 Result<Duration> duration_in(std::string_view text, bool takes_days) {
   const auto with_advice = [text](std::string_view why, std::string_view seconds_example = "90") {
     return invalid_duration(text, fmt::format(R"({}: write "{}s", "5m" or "1h30m")", why, seconds_example));

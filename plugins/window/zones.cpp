@@ -18,7 +18,7 @@ namespace {
 using plugin::detail::edit_distance;
 
 /// Returns the name in lower case, without blanks at its ends, and with "_" for each other blank.
-/// People write "America/New York" for "America/New_York", and leave blanks at the ends.
+/// People write "America/New York" for "America/New_York".
 std::string comparable(std::string_view name) {
   std::string text(plugin::trimmed(name));
   for (char& c : text) c = c == ' ' ? '_' : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));

@@ -8,8 +8,6 @@
 
 // Finds Pods that start no container, although their status names no error. Such a Pod may pull a large image, wait for
 // a volume that never mounts, or lack a scheduler. Only its age and the kubelet's Events show that it is stuck.
-//
-// find_slow_pods() is a step of build_graph(), and is declared in build_steps.hpp.
 
 namespace konductor::kondctl {
 namespace {
@@ -41,7 +39,7 @@ void find_slow_pods(Graph& graph, const Snapshot& cluster) {
     if (link.is<HoldLink>() && link.claim().is_of_gate) gate_holders.insert(link.to);
   const auto errors = cluster.newest_refusals(Source::Content::kubelet_errors);
   cluster.each_pod([&](const kube::NamespacedName& name, const PodFacts& pod) {
-    // `pending` is set until a container has started. A Pod with a `problem` is explained, and a gated Pod should wait.
+    // A Pod with a problem is explained already, and a gated Pod waits on purpose.
     if (!pod.pending || pod.problem || pod.gated) return;
     const ObjectRef ref{pod_type, name.ns, name.name};
     const auto known = graph.find(ref);
