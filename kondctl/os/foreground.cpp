@@ -1,6 +1,7 @@
 #include "kondctl/os/foreground.hpp"
 
 #include "kondctl/os/inherited_state.hpp"
+#include "kube/os/system_calls.hpp"
 
 #include <csignal>
 #include <fcntl.h>
@@ -26,7 +27,7 @@ sigset_t request_signals() {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != parent) _exit(0);
   prctl(PR_SET_NAME, "run-sentinel");
-  close_files_from(0);
+  kube::close_files(kube::Close::now, 0);
   sigset_t others;
   sigfillset(&others);
   // If kondctl ignores SIGINT, the signal stays blocked, so the sentinel reports no Ctrl-C.

@@ -84,7 +84,7 @@ void detach(int socket) {
     }
   }
   if (socket != inbox) dup2(socket, inbox);
-  close_files_from(inbox + 1);
+  kube::close_files(kube::Close::now, inbox + 1);
 }
 
 /// Returns whether the environment of a process has the entry `variable`. `proc` is /proc, opened; `process` is a pid.

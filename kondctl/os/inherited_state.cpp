@@ -64,8 +64,4 @@ pid_t fork_with_signals_blocked() {
   return child;
 }
 
-void close_files_from(int first) {
-  kube::close_files(kube::Close::now, first);
-}
-
 }  // namespace konductor::kondctl

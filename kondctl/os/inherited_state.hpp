@@ -27,7 +27,4 @@ class InheritedState {
 /// As fork(), but the child has all signals blocked, so that none of our handlers runs in it.
 [[nodiscard]] pid_t fork_with_signals_blocked();
 
-/// Closes all descriptors from `first` on, in a child that does not call exec().
-void close_files_from(int first);
-
 }  // namespace konductor::kondctl

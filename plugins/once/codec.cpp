@@ -3,10 +3,10 @@
 #include <konductor/digest.hpp>
 #include <konductor/json.hpp>
 #include <konductor/text.hpp>
+#include <konductor/time.hpp>
 
 #include <algorithm>
 #include <cstdint>
-#include <ctime>
 #include <limits>
 #include <utility>
 
@@ -90,9 +90,8 @@ std::string dense_digest(std::string_view digest) {
 }
 
 OlderSuccess without_key(const Success& success) {
-  std::tm utc{};
-  const bool is_time = strptime(success.at.c_str(), "%Y-%m-%dT%H:%M:%SZ", &utc) != nullptr;
-  const auto at = std::clamp<std::int64_t>(is_time ? timegm(&utc) : 0, 0, std::numeric_limits<std::uint32_t>::max());
+  const std::int64_t seconds = plugin::parse_time(success.at).value_or(0) / 1'000'000;
+  const auto at = std::clamp<std::int64_t>(seconds, 0, std::numeric_limits<std::uint32_t>::max());
   OlderSuccess older{std::string(short_digest(success.digest)), static_cast<std::uint32_t>(at)};
   // read_older() relies on a fixed width, and parse_state() accepts a stored digest of any length.
   older.digest.resize(digest_digits, '0');
