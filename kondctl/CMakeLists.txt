@@ -199,7 +199,7 @@ konductor_library(kondctl_terminal
     tables/table.hpp
     tables/version_table.hpp
   LINK konductor::kondctl_claim
-  LINK_PRIVATE CLI11::CLI11 nlohmann_json::nlohmann_json)
+  LINK_PRIVATE CLI11::CLI11 konductor::plugin_api nlohmann_json::nlohmann_json)
 
 konductor_library(kondctl_verify
   SOURCES
@@ -346,7 +346,7 @@ konductor_library(kondctl_history
     history/query.hpp
     history/summary.hpp
   LINK konductor::kondctl_terminal konductor::core_history
-  LINK_PRIVATE nlohmann_json::nlohmann_json)
+  LINK_PRIVATE konductor::plugin_api nlohmann_json::nlohmann_json)
 
 konductor_library(kondctl_os
   SOURCES

@@ -6,6 +6,7 @@
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <unistd.h>
+#include <utility>
 
 // The headers of kernels before 5.9 lack these numbers, which are the same on amd64 and arm64.
 // NOLINTBEGIN(readability-identifier-naming,cppcoreguidelines-macro-usage)
@@ -28,7 +29,7 @@ enum class Close : unsigned { now = 0, on_exec = 4 };
 /// Closes the descriptors from `first` to `last`. An older kernel gets one call for each of the first 65536. This makes
 /// only system calls, so a child may call it after fork().
 inline void close_files(Close when, int first, int last = std::numeric_limits<int>::max()) {
-  if (first > last || syscall(SYS_close_range, first, last, when) == 0) return;
+  if (first > last || syscall(SYS_close_range, first, last, std::to_underlying(when)) == 0) return;
   rlim_t end = 65536;
   if (rlimit limit{}; getrlimit(RLIMIT_NOFILE, &limit) == 0) end = std::min(end, limit.rlim_cur);
   for (int file = first; file <= last && file < static_cast<int>(end); ++file) {
