@@ -134,11 +134,11 @@ Result<LoadedCommandLine> load_and_parse(const std::vector<std::string>& args, c
     return result;
   };
   auto named = load_if_needed(plugin_options, named_kinds(plugin_options, args));
-  if (!named) return named.error();
+  if (!named) return std::unexpected(named.error());
   if (auto parsed = parse_with(std::move(*named)); !parsed.plugins.is_partial || needs_only_named_kinds(parsed.line))
     return parsed;
   auto plugins = load_if_needed(plugin_options);
-  if (!plugins) return plugins.error();
+  if (!plugins) return std::unexpected(plugins.error());
   return parse_with(std::move(*plugins));
 }
 

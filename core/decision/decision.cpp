@@ -135,7 +135,7 @@ class DecisionBuilder {
     observation.observed = input_.observed;
     observation.left_out = left_out_;
     auto plan = decide_with_reservations(input_.kind, observation);
-    if (!plan) return plan.error();
+    if (!plan) return std::unexpected(plan.error());
     decision_.plan = std::move(*plan);
     classify_verdicts();
     decision_.complete = decision_.grants < input_.max_grants;

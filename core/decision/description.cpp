@@ -150,7 +150,8 @@ Result<Facts> describe(const KindDeclaration& kind, const Primitive& primitive, 
 Result<Facts> describe(const KindDeclaration& kind, std::shared_ptr<const json> object, kube::WallTime now,
                        std::optional<AllClaims> claims) {
   const auto primitive = parse_primitive(std::move(object));
-  return primitive ? describe(kind, *primitive, now, claims) : primitive.error();
+  if (!primitive) return std::unexpected(primitive.error());
+  return describe(kind, *primitive, now, claims);
 }
 
 std::vector<DependencyStatus> dependencies_in_spec(const KindDeclaration& kind, const std::string& ns,

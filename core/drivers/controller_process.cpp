@@ -70,7 +70,7 @@ ControllerProcess::ControllerProcess(const ControllerOptions& options, Settings 
 
 Result<void> ControllerProcess::run(const kube::Environment& environment) {
   const auto access = kube::load_config({options_.kubeconfig, options_.context}, environment);
-  if (!access) return access.error();
+  if (!access) return std::unexpected(access.error());
   if (!access->warning.empty()) spdlog::warn("{}", access->warning);
   kube::TransportSettings transport;
   transport.user_agent = "konductor/" KONDUCTOR_VERSION;
@@ -78,7 +78,7 @@ Result<void> ControllerProcess::run(const kube::Environment& environment) {
   // Treat a 404 that may come from a proxy as an outage even before the first success, because a controller retries.
   transport.proxy_outage->suspect_from_start();
   auto client = kube::KubeClient::create(context_.get_executor(), *access, environment, transport);
-  if (!client) return client.error();
+  if (!client) return std::unexpected(client.error());
   client_ = std::move(*client);
   client_->adapt_to_overload();
   // The election has its own connections, so that a renewal never waits behind other requests.
@@ -87,7 +87,7 @@ Result<void> ControllerProcess::run(const kube::Environment& environment) {
   spdlog::info("API server {}", client_->origin());
   if (options_.metrics_address != "off") {
     const auto served = serve_probes();
-    if (!served) return served.error();
+    if (!served) return std::unexpected(served.error());
   }
   if (options_.leader_elect) {
     start_election(*access);
@@ -113,7 +113,7 @@ void ControllerProcess::refuse_start(Error error) {
 Result<void> ControllerProcess::serve_probes() {
   auto probes = kube::ProbeServer::listen(context_.get_executor(), options_.metrics_address,
                                           [this](std::string_view path) { return probe_response(path); });
-  if (!probes) return probes.error();
+  if (!probes) return std::unexpected(probes.error());
   probes_ = std::move(*probes);
   spdlog::info("metrics and probes on port {}", probes_->port());
   return {};

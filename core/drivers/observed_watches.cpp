@@ -108,13 +108,13 @@ asio::awaitable<Result<ObservedView::Types>> ObservedWatches::fetch_types() {
   std::vector<nlohmann::json> documents;
   for (const auto& request : kube::ApiCatalogue::requests()) {
     const auto response = co_await client_.send(request, discovery_timeout);
-    if (!response) co_return response.error();
+    if (!response) co_return std::unexpected(response.error());
     auto types = kube::classify(*response, "list the types of objects");
-    if (!types) co_return types.error();
+    if (!types) co_return std::unexpected(types.error());
     documents.push_back(std::move(*types));
   }
   auto catalogue = kube::ApiCatalogue::parse(documents, api_group);
-  if (!catalogue) co_return catalogue.error();
+  if (!catalogue) co_return std::unexpected(catalogue.error());
   ObservedView::Types shared = std::make_shared<const kube::ApiCatalogue>(std::move(*catalogue));
   co_return shared;
 }

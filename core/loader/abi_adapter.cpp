@@ -213,12 +213,12 @@ class Decider {
     sink_.begin(observation);
     const auto input = input_.fill(observation);
     const auto result = call_(input, sink_.c_sink());
-    if (!result) return result.error();
+    if (!result) return std::unexpected(result.error());
     const auto [code, took] = *result;
-    if (took > decide_limit) return Error{Errc::timeout, decision_name(subject_, input) + " " + too_slow(took).detail};
+    if (took > decide_limit) return std::unexpected(Error{Errc::timeout, decision_name(subject_, input) + " " + too_slow(took).detail});
     if (!sink_.breach().empty())
-      return Error{Errc::plugin_incompatible,
-                   fmt::format("{} breaks the contract: {}", decision_name(subject_, input), sink_.breach())};
+      return std::unexpected(Error{Errc::plugin_incompatible,
+                   fmt::format("{} breaks the contract: {}", decision_name(subject_, input), sink_.breach())});
     const auto& left_out = observation.left_out;
     // A KONDUCTOR_SHOW_* return code is an error if the requested claims were not left out.
     Plan retry;
@@ -228,9 +228,9 @@ class Decider {
     retry.asks_for_partitions = code == KONDUCTOR_SHOW_PARTITIONS && lacks_claims && !left_out.is_partitioned;
     if (retry.asks_for_claims()) return retry;
     if (code != 0) {
-      if (auto message = sink_.last_message(); !message.empty()) return Error{Errc::invalid, std::move(message)};
-      return Error{Errc::invalid, fmt::format("{} cannot understand the spec or the state of {}/{} (code {})", subject_,
-                                              observation.ns, observation.name, code)};
+      if (auto message = sink_.last_message(); !message.empty()) return std::unexpected(Error{Errc::invalid, std::move(message)});
+      return std::unexpected(Error{Errc::invalid, fmt::format("{} cannot understand the spec or the state of {}/{} (code {})", subject_,
+                                              observation.ns, observation.name, code)});
     }
     return sink_.take_plan();
   }
@@ -268,7 +268,7 @@ std::function<Result<Facts>(const FactsInput&)> adapt_describe(DescribeCall call
     const konductor_question question{sizeof(konductor_question), c_bool(request.has_claims), &input,
                                       borrow(request.status), borrow(request.value)};
     auto facts = describe(question);
-    if (!facts) return prefixed(prefix + ": describe ", facts.error());
+    if (!facts) return std::unexpected(prefixed(prefix + ": describe ", facts.error()));
     return facts;
   };
 }

@@ -106,7 +106,7 @@ Result<std::vector<konductor_kind>> open_parents_library(const std::string& file
   const auto memory = MemoryBudget::for_child(used_memory(own_process));
   if (memory) {
     const bool is_limited = limit_own_memory(memory->limit());
-    if (!is_limited) return Error{Errc::unavailable, "the system allows no further thread"};
+    if (!is_limited) return std::unexpected(Error{Errc::unavailable, "the system allows no further thread"});
   }
   // Prefer the path, because only then does the dynamic loader find libraries next to the plugin.
   const bool by_name = is_parents_library(file);
@@ -115,10 +115,10 @@ Result<std::vector<konductor_kind>> open_parents_library(const std::string& file
   const void* const symbol = library == nullptr ? nullptr : ::dlsym(library, plugin_symbol);
   if (symbol == nullptr) {
     const char* const why = ::dlerror();  // NOLINT(concurrency-mt-unsafe): glibc has a buffer for each thread
-    return Error{Errc::unavailable, why != nullptr ? why : file + " cannot be opened"};
+    return std::unexpected(Error{Errc::unavailable, why != nullptr ? why : file + " cannot be opened"});
   }
   // Check again, because the path may have been replaced between the first check and dlopen().
-  if (by_name && !is_parents_library(file)) return Error{Errc::unavailable, file + " is being replaced"};
+  if (by_name && !is_parents_library(file)) return std::unexpected(Error{Errc::unavailable, file + " is being replaced"});
   const auto plugin = copy_growing(static_cast<const konductor_plugin*>(symbol));
   name_plugin_in_crash_reports(fmt::format("{} {}", std::string_view(plugin.name.data, plugin.name.size),
                                            std::string_view(plugin.version.data, plugin.version.size)));

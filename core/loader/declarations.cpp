@@ -350,8 +350,8 @@ Result<KindDeclaration> declare_kind(const konductor_kind& given, std::string_vi
                                      std::uint32_t min_host_minor) {
   const auto from = copy_growing(&given);
   if (!member_present(from.struct_size, offsetof(konductor_kind, decide), sizeof(from.decide)))
-    return refused(subject, fmt::format("kind: struct_size {} is too small, expected at least {}", from.struct_size,
-                                        offsetof(konductor_kind, decide) + sizeof(from.decide)));
+    return std::unexpected(refused(subject, fmt::format("kind: struct_size {} is too small, expected at least {}", from.struct_size,
+                                        offsetof(konductor_kind, decide) + sizeof(from.decide))));
   KindDeclaration kind;
   kind.min_host_minor = min_host_minor;
   Reader reader;
@@ -365,9 +365,9 @@ Result<KindDeclaration> declare_kind(const konductor_kind& given, std::string_vi
   read_for_job(from, kind, reader);
   read_extensions(from, where, kind, reader);
   if (from.decide == nullptr) reader.fail("decide: is a null pointer");
-  if (!reader.failure().empty()) return refused(where, reader.failure());
+  if (!reader.failure().empty()) return std::unexpected(refused(where, reader.failure()));
   note_own_fields(kind);
-  if (const auto checked = check_kind_declaration(kind); !checked) return refused(where, checked.error().detail);
+  if (const auto checked = check_kind_declaration(kind); !checked) return std::unexpected(refused(where, checked.error().detail));
   kind.decide = adapt_decide(from.decide, kind, where, clock);
   return kind;
 }
@@ -375,8 +375,8 @@ Result<KindDeclaration> declare_kind(const konductor_kind& given, std::string_vi
 Result<PluginDeclaration> declare_plugin(const konductor_plugin& given, const MonoClock& clock) {
   const auto from = copy_growing(&given);
   if (!member_present(from.struct_size, offsetof(konductor_plugin, kind_count), sizeof(from.kind_count)))
-    return refused("plugin", fmt::format("struct_size {} is too small, expected at least {}", from.struct_size,
-                                         offsetof(konductor_plugin, kind_count) + sizeof(from.kind_count)));
+    return std::unexpected(refused("plugin", fmt::format("struct_size {} is too small, expected at least {}", from.struct_size,
+                                         offsetof(konductor_plugin, kind_count) + sizeof(from.kind_count))));
   Reader reader;
   reader.reject_if_set(from.reserved != 0 || has_unknown_tail(&given), "plugin");
   PluginDeclaration plugin{
@@ -387,16 +387,16 @@ Result<PluginDeclaration> declare_plugin(const konductor_plugin& given, const Mo
     reader.fail(fmt::format("version: \"{}\" is not of the form 1.2.3", plugin.version));
   if (from.kind_count == 0) reader.fail("kinds: there are none");
   const auto count = reader.count(static_cast<const void*>(from.kinds), from.kind_count, "kinds", max_kinds);
-  if (!reader.failure().empty()) return refused(subject, reader.failure());
+  if (!reader.failure().empty()) return std::unexpected(refused(subject, reader.failure()));
 
   for (std::size_t i = 0; i < count; ++i) {
-    if (from.kinds[i] == nullptr) return refused(subject, fmt::format("kinds[{}]: is a null pointer", i));
+    if (from.kinds[i] == nullptr) return std::unexpected(refused(subject, fmt::format("kinds[{}]: is a null pointer", i)));
     auto kind = declare_kind(*from.kinds[i], subject, clock, plugin.min_host_minor);
-    if (!kind) return kind.error();
+    if (!kind) return std::unexpected(kind.error());
     kind->plugin_name = plugin.name;
     kind->plugin_version = plugin.version;
     if (const auto checked = check_name_collisions(plugin.kinds, *kind); !checked)
-      return refused(subject, checked.error().detail);
+      return std::unexpected(refused(subject, checked.error().detail));
     plugin.kinds.push_back(std::move(*kind));
   }
   return plugin;

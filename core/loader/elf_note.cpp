@@ -52,15 +52,15 @@ std::optional<T> read(Bytes bytes, std::uint64_t offset) {
 }
 
 Result<void> check_elf_header(const Elf64_Ehdr& header) {
-  if (header.e_ident[EI_CLASS] == ELFCLASS32) return refused("is a 32-bit file, expected a 64-bit one");
-  if (header.e_ident[EI_CLASS] != ELFCLASS64) return refused("is not a valid ELF file: unknown class");
-  if (header.e_ident[EI_DATA] != ELFDATA2LSB) return refused("is a big-endian file, expected a little-endian one");
-  if (header.e_ident[EI_VERSION] != EV_CURRENT) return refused("is not a valid ELF file: unknown version");
+  if (header.e_ident[EI_CLASS] == ELFCLASS32) return std::unexpected(refused("is a 32-bit file, expected a 64-bit one"));
+  if (header.e_ident[EI_CLASS] != ELFCLASS64) return std::unexpected(refused("is not a valid ELF file: unknown class"));
+  if (header.e_ident[EI_DATA] != ELFDATA2LSB) return std::unexpected(refused("is a big-endian file, expected a little-endian one"));
+  if (header.e_ident[EI_VERSION] != EV_CURRENT) return std::unexpected(refused("is not a valid ELF file: unknown version"));
   if (header.e_machine != own_machine)
-    return refused(
-        fmt::format("is made for {}, expected {}", machine_name(header.e_machine), machine_name(own_machine)));
-  if (header.e_type != ET_DYN) return refused("is an ELF file, but not a shared library");
-  if (header.e_phentsize != sizeof(Elf64_Phdr)) return refused("is not a valid ELF file: odd program headers");
+    return std::unexpected(refused(
+        fmt::format("is made for {}, expected {}", machine_name(header.e_machine), machine_name(own_machine))));
+  if (header.e_type != ET_DYN) return std::unexpected(refused("is an ELF file, but not a shared library"));
+  if (header.e_phentsize != sizeof(Elf64_Phdr)) return std::unexpected(refused("is not a valid ELF file: odd program headers"));
   return {};
 }
 
@@ -75,14 +75,14 @@ std::optional<std::string> fixed_text(const char (&array)[Size]) {
 Result<PluginNote> read_descriptor(Bytes descriptor) {
   // The note of a newer ABI may be longer, but it begins with the same members.
   const auto note = read<konductor_note>(descriptor, 0);
-  if (!note) return refused("has a Konductor note that is too short");
+  if (!note) return std::unexpected(refused("has a Konductor note that is too short"));
   const auto name = fixed_text(note->name);
   const auto version = fixed_text(note->version);
-  if (!name || !version) return refused("has a Konductor note whose strings do not end");
+  if (!name || !version) return std::unexpected(refused("has a Konductor note whose strings do not end"));
   if (!kube::is_resource_name(*name))
-    return refused("has a Konductor note whose plugin name is not a lower-case DNS label");
+    return std::unexpected(refused("has a Konductor note whose plugin name is not a lower-case DNS label"));
   if (!kube::is_semantic_version(*version))
-    return refused("has a Konductor note whose plugin version is not of the form 1.2.3");
+    return std::unexpected(refused("has a Konductor note whose plugin version is not of the form 1.2.3"));
   return PluginNote{note->abi_major, note->min_host_minor, *name, *version, /*has_constructors=*/false};
 }
 
@@ -160,16 +160,16 @@ std::string first_needed_library(Bytes file, std::span<const Elf64_Phdr> loaded,
 }  // namespace
 
 Result<PluginNote> read_note(Bytes file) {
-  if (file.empty()) return refused("is empty");
-  if (file.size() < SELFMAG || std::memcmp(file.data(), ELFMAG, SELFMAG) != 0) return refused("is not an ELF file");
+  if (file.empty()) return std::unexpected(refused("is empty"));
+  if (file.size() < SELFMAG || std::memcmp(file.data(), ELFMAG, SELFMAG) != 0) return std::unexpected(refused("is not an ELF file"));
   const auto header = read<Elf64_Ehdr>(file, 0);
-  if (!header) return refused("is truncated: it ends inside its header");
-  if (const auto checked = check_elf_header(*header); !checked) return checked.error();
+  if (!header) return std::unexpected(refused("is truncated: it ends inside its header"));
+  if (const auto checked = check_elf_header(*header); !checked) return std::unexpected(checked.error());
 
   // Section headers are usually last. If they are missing, the file is truncated, although it might still load.
   const auto sections = std::uint64_t{header->e_shnum} * header->e_shentsize;
   if (header->e_shoff != 0 && !slice(file, header->e_shoff, sections))
-    return refused(fmt::format("is truncated: it has {} bytes and says that it has more", file.size()));
+    return std::unexpected(refused(fmt::format("is truncated: it has {} bytes and says that it has more", file.size())));
   std::optional<Result<PluginNote>> found;  // absent: no note so far; an Error: a malformed note
   Bytes dynamic;
   std::vector<Elf64_Phdr> loaded;
@@ -177,16 +177,16 @@ Result<PluginNote> read_note(Bytes file) {
     const auto position = i * sizeof(Elf64_Phdr);
     const auto segment =
         header->e_phoff > file.size() ? std::nullopt : read<Elf64_Phdr>(file, header->e_phoff + position);
-    if (!segment) return refused("is truncated: it ends inside its program headers");
+    if (!segment) return std::unexpected(refused("is truncated: it ends inside its program headers"));
     const auto bytes = slice(file, segment->p_offset, segment->p_filesz);
     const bool is_needed = segment->p_type == PT_LOAD || segment->p_type == PT_NOTE || segment->p_type == PT_DYNAMIC;
     if (is_needed && !bytes)
-      return refused(fmt::format("is truncated: it has {} bytes and says that it has more", file.size()));
+      return std::unexpected(refused(fmt::format("is truncated: it has {} bytes and says that it has more", file.size())));
     if (segment->p_type == PT_NOTE && !found) found = find_in_segment(*bytes);
     if (segment->p_type == PT_DYNAMIC) dynamic = *bytes;
     if (segment->p_type == PT_LOAD) loaded.push_back(*segment);
   }
-  if (!found) return refused("is a shared library without a Konductor note: not a plugin");
+  if (!found) return std::unexpected(refused("is a shared library without a Konductor note: not a plugin"));
   if (!*found) return *found;
   (*found)->has_constructors = has_constructors(dynamic);
   (*found)->needed_library = first_needed_library(file, loaded, dynamic);

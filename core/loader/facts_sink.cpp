@@ -71,7 +71,7 @@ class FactsSink {
 
   Result<Facts> take() {
     if (breach_.empty()) return std::move(facts_);
-    return Error{Errc::plugin_incompatible, "breaks the contract: it states " + breach_};
+    return std::unexpected(Error{Errc::plugin_incompatible, "breaks the contract: it states " + breach_});
   }
 
  private:
@@ -127,7 +127,7 @@ Result<Facts> collect_facts(konductor_describe describe, const konductor_questio
                                   .dependency = to_facts_sink<&FactsSink::dependency>,
                                   .changes_at = to_facts_sink<&FactsSink::changes_at>,
                                   .remark = to_facts_sink<&FactsSink::remark>};
-  if (describe(&question, &sink) != 0) return Error{Errc::invalid, "cannot understand the spec or the state"};
+  if (describe(&question, &sink) != 0) return std::unexpected(Error{Errc::invalid, "cannot understand the spec or the state"});
   return collected.take();
 }
 

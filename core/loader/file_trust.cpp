@@ -35,8 +35,8 @@ bool has_step(std::span<const PathInfo> steps, const std::string& path) {
 Result<void> check_regular_file(const PathInfo& file) {
   if (file.type == PathInfo::Type::regular) return {};
   if (file.type == PathInfo::Type::directory)
-    return Error{Errc::plugin_incompatible, "is a directory, expected a file"};
-  return Error{Errc::plugin_incompatible, "is not a regular file"};
+    return std::unexpected(Error{Errc::plugin_incompatible, "is a directory, expected a file"});
+  return std::unexpected(Error{Errc::plugin_incompatible, "is not a regular file"});
 }
 
 std::optional<std::string> find_trust_problem(std::span<const PathInfo> steps, const LoadingUser& loader) {

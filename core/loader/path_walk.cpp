@@ -47,17 +47,17 @@ Result<std::vector<PathInfo>> walk_path(const fs::path& path) {
     }
     const fs::path next = current / name;  // "/" where an absolute path begins
     struct stat found{};
-    if (::lstat(next.c_str(), &found) != 0) return failed({errno, std::generic_category()});
+    if (::lstat(next.c_str(), &found) != 0) return std::unexpected(failed({errno, std::generic_category()}));
     steps.push_back(path_info(next, found));
     if (steps.back().type != PathInfo::Type::link) {
       current = next;
       continue;
     }
     ++links;
-    if (links > max_links) return failed(std::make_error_code(std::errc::too_many_symbolic_link_levels));
+    if (links > max_links) return std::unexpected(failed(std::make_error_code(std::errc::too_many_symbolic_link_levels)));
     std::error_code unreadable;
     const auto target = fs::read_symlink(next, unreadable);
-    if (unreadable) return failed(unreadable);
+    if (unreadable) return std::unexpected(failed(unreadable));
     remaining.insert(remaining.begin(), target.begin(), target.end());
   }
   return steps;

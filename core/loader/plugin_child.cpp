@@ -195,21 +195,21 @@ std::optional<std::size_t> PluginChild::end_if_grown() {
 }
 
 Result<void> PluginChild::spawn(std::optional<int> output) {
-  if (library_ < 0) return cannot_start(file_ + " could not be opened");
+  if (library_ < 0) return std::unexpected(cannot_start(file_ + " could not be opened"));
   if (fingerprint() != fingerprint_)
-    return cannot_start(file_ + " was overwritten after it was loaded, so this program must be restarted");
+    return std::unexpected(cannot_start(file_ + " was overwritten after it was loaded, so this program must be restarted"));
   // With an inherited SIG_IGN for SIGCHLD, waitpid() would not report how a child has ended.
   struct sigaction on_child{};
   if (::sigaction(SIGCHLD, nullptr, &on_child) == 0 && on_child.sa_handler == SIG_IGN) std::signal(SIGCHLD, SIG_DFL);
   std::array<int, 2> ends{};
-  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return cannot_start(errno_text(errno));
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return std::unexpected(cannot_start(errno_text(errno)));
   socket_ = ends[0];
   const int child_end = move_above_child_fds(ends[1]);
   const int failure = child_end < 0 ? EMFILE : spawn_self(pid_, file_, child_end, library_, output);
   if (child_end >= 0) ::close(child_end);
   if (failure == 0) return {};
   close_socket();
-  return cannot_start(errno_text(failure));
+  return std::unexpected(cannot_start(errno_text(failure)));
 }
 
 Result<void> PluginChild::start(std::optional<int> output) {
@@ -218,17 +218,17 @@ Result<void> PluginChild::start(std::optional<int> output) {
   if (auto spawned = spawn(output); !spawned) return spawned;
   ChildTimeout timeout;
   const auto greeting = receive(timeout);
-  if (!greeting) return cannot_start("the start " + greeting.error().detail);
+  if (!greeting) return std::unexpected(cannot_start("the start " + greeting.error().detail));
   memory_ = MemoryBudget::for_child(used_memory(pid_));
   if (greeting->empty()) return {};
   end();
-  return cannot_start(kube::one_line(*greeting, /*limit=*/500));
+  return std::unexpected(cannot_start(kube::one_line(*greeting, /*limit=*/500)));
 }
 
 Result<std::string_view> PluginChild::call(std::string_view request) {
   if (memory_) memory_->note_input(request.size());  // as the child does in its own MemoryBudget
   ChildTimeout timeout;
-  if (const auto sent = send(request, timeout); !sent) return sent.error();
+  if (const auto sent = send(request, timeout); !sent) return std::unexpected(sent.error());
   return receive(timeout);
 }
 
@@ -250,11 +250,11 @@ Result<void> PluginChild::send(std::string_view message, ChildTimeout& timeout) 
       rest_of_head.remove_prefix(sent_of_head);
       message.remove_prefix(static_cast<std::size_t>(sent) - sent_of_head);
     } else if (errno == EPIPE || errno == ECONNRESET) {
-      return Error{Errc::plugin_incompatible, end()};
+      return std::unexpected(Error{Errc::plugin_incompatible, end()});
     } else if (errno != EAGAIN && errno != EINTR) {
       Error failure{Errc::unavailable, "could not be asked for: " + errno_text(errno)};
       end();
-      return failure;
+      return std::unexpected(std::move(failure));
     } else if (auto waited = wait_for(POLLOUT, timeout); !waited) {
       return waited;
     }
@@ -265,15 +265,15 @@ Result<void> PluginChild::send(std::string_view message, ChildTimeout& timeout) 
 Result<std::string_view> PluginChild::receive(ChildTimeout& timeout) {
   MessageSize size = 0;
   std::array<char, sizeof(size)> head{};
-  if (const auto got = receive_bytes(head.data(), head.size(), timeout); !got) return got.error();
+  if (const auto got = receive_bytes(head.data(), head.size(), timeout); !got) return std::unexpected(got.error());
   std::memcpy(&size, head.data(), sizeof(size));
   if (size > max_response_bytes) {
     end();
-    return Error{Errc::plugin_incompatible,
-                 fmt::format("gave more than {} MiB of output", max_response_bytes / mebibyte)};
+    return std::unexpected(Error{Errc::plugin_incompatible,
+                 fmt::format("gave more than {} MiB of output", max_response_bytes / mebibyte)});
   }
   if (response_.size() < size) response_.resize(size);
-  if (const auto got = receive_bytes(response_.data(), size, timeout); !got) return got.error();
+  if (const auto got = receive_bytes(response_.data(), size, timeout); !got) return std::unexpected(got.error());
   return std::string_view(response_.data(), size);
 }
 
@@ -284,7 +284,7 @@ Result<void> PluginChild::receive_bytes(char* to, std::size_t count, ChildTimeou
       to += got;
       count -= static_cast<std::size_t>(got);
     } else if (got == 0 || (errno != EAGAIN && errno != EINTR)) {
-      return Error{Errc::plugin_incompatible, end()};
+      return std::unexpected(Error{Errc::plugin_incompatible, end()});
     } else if (auto waited = wait_for(POLLIN, timeout); !waited) {
       return waited;
     }
@@ -303,15 +303,15 @@ Result<void> PluginChild::wait_for(short event, ChildTimeout& timeout) {
     ::kill(pid_, SIGKILL);
     unreaped_.push_back(pid_);  // do not wait: a process that is blocked on a disk cannot even die
     close_socket();
-    return Error{Errc::unavailable, "was given up, because its process was suspended or got no processor time"};
+    return std::unexpected(Error{Errc::unavailable, "was given up, because its process was suspended or got no processor time"});
   }
   auto ending = end();
-  if (finding == ChildTimeout::Finding::ended) return Error{Errc::plugin_incompatible, std::move(ending)};
+  if (finding == ChildTimeout::Finding::ended) return std::unexpected(Error{Errc::plugin_incompatible, std::move(ending)});
   if (finding == ChildTimeout::Finding::sleeps)
-    return Error{Errc::timeout, fmt::format("hangs: it slept for {} s", ChildTimeout::sleep_limit.count())};
+    return std::unexpected(Error{Errc::timeout, fmt::format("hangs: it slept for {} s", ChildTimeout::sleep_limit.count())});
   // The only other finding is `computes`.
-  return Error{Errc::timeout,
-               fmt::format("hangs: it used more than {} s of processor time", decide_limit / std::chrono::seconds{1})};
+  return std::unexpected(Error{Errc::timeout,
+               fmt::format("hangs: it used more than {} s of processor time", decide_limit / std::chrono::seconds{1})});
 }
 
 }  // namespace konductor::core

@@ -60,11 +60,11 @@ std::optional<std::string> find_trust_problem_for_user(std::span<const PathInfo>
 Result<std::vector<char>> read_file(const fs::path& path) {
   std::error_code failed;
   const auto size = fs::file_size(path, failed);
-  if (failed) return refused_file(path, "cannot be read: " + failed.message());
-  if (size > max_file) return refused_file(path, fmt::format("has {} bytes, more than {}", size, max_file));
+  if (failed) return std::unexpected(refused_file(path, "cannot be read: " + failed.message()));
+  if (size > max_file) return std::unexpected(refused_file(path, fmt::format("has {} bytes, more than {}", size, max_file)));
   std::vector<char> bytes(size);
   std::ifstream in(path, std::ios::binary);
-  if (!in.read(bytes.data(), static_cast<std::streamsize>(size))) return refused_file(path, "cannot be read");
+  if (!in.read(bytes.data(), static_cast<std::streamsize>(size))) return std::unexpected(refused_file(path, "cannot be read"));
   return bytes;
 }
 
@@ -74,16 +74,16 @@ std::string abi(std::uint32_t major, std::uint32_t minor) {
 
 Result<void> check_note(const PluginNote& note, const fs::path& file) {
   if (note.abi_major != KONDUCTOR_ABI_MAJOR)
-    return refused_file(file,
+    return std::unexpected(refused_file(file,
                         fmt::format("has plugin ABI {}, expected {}: build it again with the headers of this version",
-                                    note.abi_major, KONDUCTOR_ABI_MAJOR));
+                                    note.abi_major, KONDUCTOR_ABI_MAJOR)));
   if (note.min_host_minor > KONDUCTOR_ABI_MINOR)
-    return refused_file(file, fmt::format("needs a host of plugin ABI {} or later, this one has {}",
+    return std::unexpected(refused_file(file, fmt::format("needs a host of plugin ABI {} or later, this one has {}",
                                           abi(KONDUCTOR_ABI_MAJOR, note.min_host_minor),
-                                          abi(KONDUCTOR_ABI_MAJOR, KONDUCTOR_ABI_MINOR)));
+                                          abi(KONDUCTOR_ABI_MAJOR, KONDUCTOR_ABI_MINOR))));
   if (note.name != file.stem().string())
-    return refused_file(file, fmt::format("says that it is the plugin \"{}\", expected \"{}\" as its file name says",
-                                          note.name, file.stem().string()));
+    return std::unexpected(refused_file(file, fmt::format("says that it is the plugin \"{}\", expected \"{}\" as its file name says",
+                                          note.name, file.stem().string())));
   return {};
 }
 
@@ -94,12 +94,12 @@ Result<void> check_symbol(const konductor_plugin& plugin, const PluginNote& note
            std::memcmp(text.data, expected.data(), text.size) == 0;
   };
   if (found.abi_major != note.abi_major || found.min_host_minor != note.min_host_minor)
-    return refused_file(
+    return std::unexpected(refused_file(
         file, fmt::format("disagrees with itself: its note says ABI {}, its symbol {}",
-                          abi(note.abi_major, note.min_host_minor), abi(found.abi_major, found.min_host_minor)));
+                          abi(note.abi_major, note.min_host_minor), abi(found.abi_major, found.min_host_minor))));
   if (!equals(found.name, note.name) || !equals(found.version, note.version))
-    return refused_file(file, fmt::format("disagrees with itself: its note says plugin {} {}, its symbol another",
-                                          note.name, note.version));
+    return std::unexpected(refused_file(file, fmt::format("disagrees with itself: its note says plugin {} {}, its symbol another",
+                                          note.name, note.version)));
   return {};
 }
 
@@ -117,60 +117,60 @@ Result<const konductor_plugin*> open(const fs::path& file) {
     library.load(file, boost::dll::load_mode::rtld_now | boost::dll::load_mode::rtld_local, failed);
     if (failed) {
       const char* why = ::dlerror();  // NOLINT(concurrency-mt-unsafe): plugins are loaded on one thread
-      return refused_file(file, "cannot be opened: " + (why != nullptr ? std::string(why) : failed.message()));
+      return std::unexpected(refused_file(file, "cannot be opened: " + (why != nullptr ? std::string(why) : failed.message())));
     }
     const auto native = library.native();
     keep_open(std::move(library));
     void* const symbol = ::dlsym(native, plugin_symbol);
     if (symbol == nullptr)
-      return refused_file(file,
+      return std::unexpected(refused_file(file,
                           fmt::format("does not export {}: in C++, KONDUCTOR_PLUGIN must be outside of every namespace",
-                                      plugin_symbol));
+                                      plugin_symbol)));
     Dl_info origin{};
     std::error_code unknown;
     // dlsym() also searches the libraries that the plugin needs, so the symbol may belong to another file.
     if (::dladdr(symbol, &origin) == 0 || !fs::equivalent(origin.dli_fname, file, unknown)) {
       const char* const source = origin.dli_fname != nullptr ? origin.dli_fname : "elsewhere";
-      return refused_file(file, fmt::format("does not export {} itself: it comes from {}", plugin_symbol, source));
+      return std::unexpected(refused_file(file, fmt::format("does not export {} itself: it comes from {}", plugin_symbol, source)));
     }
     return static_cast<const konductor_plugin*>(symbol);
   } catch (const std::exception& e) {
-    return refused_file(file, std::string("cannot be opened: ") + e.what());
+    return std::unexpected(refused_file(file, std::string("cannot be opened: ") + e.what()));
   } catch (...) {
-    return refused_file(file, "has a static constructor that throws");
+    return std::unexpected(refused_file(file, "has a static constructor that throws"));
   }
 }
 
 Result<fs::path> find_trusted(const fs::path& file, const PluginDirectory& directory) {
   std::error_code failed;
   const auto resolved = fs::canonical(directory.path, failed);
-  if (failed) return refused_file(directory.path, "cannot be resolved: " + failed.message());
+  if (failed) return std::unexpected(refused_file(directory.path, "cannot be resolved: " + failed.message()));
   const auto steps = walk_path(resolved / file.filename());
-  if (!steps) return steps.error();
+  if (!steps) return std::unexpected(steps.error());
   const auto& found = steps->back();
-  if (const auto checked = check_regular_file(found); !checked) return refused_file(found.path, checked.error().detail);
+  if (const auto checked = check_regular_file(found); !checked) return std::unexpected(refused_file(found.path, checked.error().detail));
   if (directory.trusted) return fs::path(found.path);
   if (const auto problem = find_trust_problem_for_user(*steps))
-    return refused_file(file, fmt::format("is not trusted: {}, or start with --trust-plugin-dir {}", *problem,
-                                          directory.path.string()));
+    return std::unexpected(refused_file(file, fmt::format("is not trusted: {}, or start with --trust-plugin-dir {}", *problem,
+                                          directory.path.string())));
   return fs::path(found.path);
 }
 
 Result<PluginNote> check_before_opening(const fs::path& file) {
   const auto bytes = read_file(file);
-  if (!bytes) return bytes.error();
+  if (!bytes) return std::unexpected(bytes.error());
   auto note = read_note(std::as_bytes(std::span(*bytes)));
-  if (!note) return refused_file(file, note.error().detail);
-  if (const auto checked = check_note(*note, file); !checked) return checked.error();
+  if (!note) return std::unexpected(refused_file(file, note.error().detail));
+  if (const auto checked = check_note(*note, file); !checked) return std::unexpected(checked.error());
   return note;
 }
 
 Result<PluginDeclaration> declare_here(const fs::path& file, const PluginNote& note, const MonoClock& clock) {
   const auto plugin = open(file);
-  if (!plugin) return plugin.error();
-  if (const auto checked = check_symbol(**plugin, note, file); !checked) return checked.error();
+  if (!plugin) return std::unexpected(plugin.error());
+  if (const auto checked = check_symbol(**plugin, note, file); !checked) return std::unexpected(checked.error());
   auto declaration = declare_plugin(**plugin, clock);
-  if (!declaration) return refused_file(file, "is refused: " + declaration.error().detail);
+  if (!declaration) return std::unexpected(refused_file(file, "is refused: " + declaration.error().detail));
   return declaration;
 }
 
@@ -210,12 +210,12 @@ Result<PluginDeclaration> declare_in_child(const fs::path& file, const PluginNot
   if (auto* failure = std::get_if<OpenFailure>(&found)) {
     if (failure->is_in_constructor && !note.needed_library.empty())
       failure->message += "; the constructor may be in a library that the plugin needs, such as " + note.needed_library;
-    return refused_file(file, failure->message);
+    return std::unexpected(refused_file(file, failure->message));
   }
   // The outer optional is empty if the child's bytes are malformed. The inner Result says whether the plugin is
   // refused.
   auto declaration = read_declaration(std::get<std::string>(found));
-  if (!declaration) return refused_file(file, "has ended or damaged the process that read its declarations");
+  if (!declaration) return std::unexpected(refused_file(file, "has ended or damaged the process that read its declarations"));
   // Functions cannot be sent between processes, so the kinds have only placeholders for `decide` and `describe` so far.
   if (*declaration)
     open_at_first_call(**declaration, std::make_shared<LazyLibrary>(LazyLibrary{file, note, clock, {}}));
@@ -226,12 +226,12 @@ Result<PluginDeclaration> declare_in_child(const fs::path& file, const PluginNot
 
 Result<LoadedPlugin> load_plugin(const fs::path& file, const PluginDirectory& directory, const MonoClock& clock) {
   const auto resolved = find_trusted(file, directory);
-  if (!resolved) return resolved.error();
+  if (!resolved) return std::unexpected(resolved.error());
   const auto note = check_before_opening(*resolved);
-  if (!note) return note.error();
+  if (!note) return std::unexpected(note.error());
   const bool runs_code = note->has_constructors || !note->needed_library.empty();
   auto declaration = runs_code ? declare_in_child(*resolved, *note, clock) : declare_here(*resolved, *note, clock);
-  if (!declaration) return declaration.error();
+  if (!declaration) return std::unexpected(declaration.error());
   return LoadedPlugin{resolved->string(), std::move(*declaration)};
 }
 

@@ -61,12 +61,12 @@ class RemotePlugin {
     for (const FailureBackoff* backoff : {&hang_backoff_, &crash_backoff_}) {
       const auto pause = backoff->pause_for(copy_of(input.namespace_name), began);
       if (pause == FailureBackoff::Pause::of_namespace)
-        return Error{Errc::too_many_requests, subject + ": several decisions in this namespace have hung or crashed"};
+        return std::unexpected(Error{Errc::too_many_requests, subject + ": several decisions in this namespace have hung or crashed"});
       if (pause == FailureBackoff::Pause::of_plugin)
-        return Error{Errc::unavailable, subject + ": decisions hang in several namespaces, so it pauses briefly"};
+        return std::unexpected(Error{Errc::unavailable, subject + ": decisions hang in several namespaces, so it pauses briefly"});
     }
     if (!may_call(began))
-      return Error{Errc::unavailable, subject + ": its process has failed often, and is started again soon"};
+      return std::unexpected(Error{Errc::unavailable, subject + ": its process has failed often, and is started again soon"});
     // Step 3: call the child. Its response is a record of the plugin's output, which is replayed on `sink`.
     request_.clear();
     request_.number(ChildTask::decide);
@@ -88,7 +88,7 @@ class RemotePlugin {
       error.detail = fmt::format("{} {}", decision_name(subject, input), error.detail);
     }
     note_failure(call, error, error.code == Errc::timeout ? hang_backoff_ : crash_backoff_);
-    return error;
+    return std::unexpected(std::move(error));
   }
 
   /// Takes the same steps as decide(). The caller, adapt_describe(), puts the subject in front of an error message.
@@ -97,8 +97,8 @@ class RemotePlugin {
     const Call call{ChildTask::describe, kind, input, question.status, question.value};
     if (const Error* known = cached_failure(call)) return *known;
     if (describe_backoff_.pause_for(copy_of(input.namespace_name), now()) != FailureBackoff::Pause::none)
-      return Error{Errc::unavailable, "has failed on several objects, and is called again within a minute"};
-    if (!may_call(now())) return Error{Errc::unavailable, "cannot be called until its process is started again"};
+      return std::unexpected(Error{Errc::unavailable, "has failed on several objects, and is called again within a minute"});
+    if (!may_call(now())) return std::unexpected(Error{Errc::unavailable, "cannot be called until its process is started again"});
     request_.clear();
     request_.number(ChildTask::describe);
     request_.number(kind);
@@ -110,11 +110,11 @@ class RemotePlugin {
     if (response) return read_facts(*response, input.claim_count);
     Error error = response.error();
     if (start_failed_) error.detail.insert(0, "was not called: ");
-    if (error.code == Errc::unavailable) return error;
+    if (error.code == Errc::unavailable) return std::unexpected(std::move(error));
     if (input.name.size > 0)
       error.detail += fmt::format(" on {}/{}", copy_of(input.namespace_name), copy_of(input.name));
     note_failure(call, error, describe_backoff_);
-    return error;
+    return std::unexpected(std::move(error));
   }
 
  private:
@@ -179,7 +179,7 @@ class RemotePlugin {
       restart_budget_.note_start(now());
       const auto started = child_.start(settings_.is_muted ? std::nullopt : std::optional(settings_.output));
       start_failed_ = !started;
-      if (!started) return started.error();
+      if (!started) return std::unexpected(started.error());
     }
     auto response = child_.call(request_.bytes());
     if (!response) return response;
@@ -194,7 +194,7 @@ class RemotePlugin {
     // The host's own code in the child writes the response. If it is malformed, the plugin has overwritten memory.
     if (const auto returned = replay(response, sink)) return *returned;
     child_.end();
-    return Error{Errc::plugin_incompatible, "has damaged the memory of its process"};
+    return std::unexpected(Error{Errc::plugin_incompatible, "has damaged the memory of its process"});
   }
 
   std::string name_;

@@ -25,9 +25,9 @@ Result<std::vector<fs::path>> libraries_in(const fs::path& directory) {
   for (fs::directory_iterator entry(directory, failed), end; !failed && entry != end; entry.increment(failed))
     if (entry->path().extension() == ".so") files.push_back(entry->path());
   if (failed)
-    return Error{Errc::bad_config, fmt::format("cannot read the plugin directory {}: {}. Install the plugins there, or "
+    return std::unexpected(Error{Errc::bad_config, fmt::format("cannot read the plugin directory {}: {}. Install the plugins there, or "
                                                "name their directory with --plugin-dir",
-                                               directory.string(), failed.message())};
+                                               directory.string(), failed.message())});
   std::ranges::sort(files);
   return files;
 }
@@ -175,7 +175,7 @@ Result<PluginRegistry> load_plugins(std::span<const PluginDirectory> directories
   for (std::size_t index = 0; index < directories.size(); ++index) {
     const PluginDirectory& directory = directories[index];
     const auto files = libraries_in(directory.path);
-    if (!files) return files.error();
+    if (!files) return std::unexpected(files.error());
     if (files->empty()) registry.empty.push_back(directory.path.string());
     const auto load = [&](const fs::path& file) { return load_plugin(file, directory, clock); };
     TriedFiles tried;

@@ -23,17 +23,17 @@ constexpr std::array schema_types = {"array", "boolean", "integer", "number", "o
 Result<void> check_property(const std::string& path, const json& schema);
 
 Result<void> check_properties(const std::string& path, const json& properties) {
-  if (!properties.is_object()) return bad_declaration(path + ": properties is not an object");
+  if (!properties.is_object()) return std::unexpected(bad_declaration(path + ": properties is not an object"));
   for (const auto& [name, schema] : properties.items()) {
     if (!kube::is_field_name(name))
-      return bad_declaration(fmt::format("{}.{}: the name must be camelCase letters and digits", path, name));
+      return std::unexpected(bad_declaration(fmt::format("{}.{}: the name must be camelCase letters and digits", path, name)));
     if (auto checked = check_property(path + "." + name, schema); !checked) return checked;
   }
   return {};
 }
 
 Result<void> check_property(const std::string& path, const json& schema) {
-  if (!schema.is_object()) return bad_declaration(path + ": a schema must be an object");
+  if (!schema.is_object()) return std::unexpected(bad_declaration(path + ": a schema must be an object"));
   const auto text_of = [&](const char* key) {
     const auto at = schema.find(key);
     return at != schema.end() && at->is_string() ? at->get<std::string>() : std::string{};
@@ -41,30 +41,30 @@ Result<void> check_property(const std::string& path, const json& schema) {
   const auto is_true = [&](const char* key) { return schema.contains(key) && schema[key] == true; };
   const auto type = text_of("type");
   const bool is_untyped = is_true("x-kubernetes-preserve-unknown-fields") || is_true("x-kubernetes-int-or-string");
-  if (type.empty() && !is_untyped) return bad_declaration(path + ": the type is missing");
+  if (type.empty() && !is_untyped) return std::unexpected(bad_declaration(path + ": the type is missing"));
   if (!type.empty() && std::ranges::find(schema_types, type) == schema_types.end())
-    return bad_declaration(
-        fmt::format("{}: the type \"{}\" is none of array, boolean, integer, number, object, string", path, type));
-  if (text_of("description").empty()) return bad_declaration(path + ": the description is missing");
+    return std::unexpected(bad_declaration(
+        fmt::format("{}: the type \"{}\" is none of array, boolean, integer, number, object, string", path, type)));
+  if (text_of("description").empty()) return std::unexpected(bad_declaration(path + ": the description is missing"));
   if (type == "array") {
-    if (!schema.contains("items")) return bad_declaration(path + ": items is missing");
+    if (!schema.contains("items")) return std::unexpected(bad_declaration(path + ": items is missing"));
     return check_property(path + "[]", schema["items"]);
   }
   if (schema.contains("additionalProperties")) return check_property(path + ".*", schema["additionalProperties"]);
   if (type == "object" && !is_untyped && !schema.contains("properties"))
-    return bad_declaration(path + ": an object needs properties");
+    return std::unexpected(bad_declaration(path + ": an object needs properties"));
   if (!schema.contains("properties")) return {};
   return check_properties(path, schema["properties"]);
 }
 
 Result<void> check_required(const std::string& path, const json& fragment) {
   if (!fragment.contains("required")) return {};
-  if (!fragment["required"].is_array()) return bad_declaration(path + ": required is not a list");
+  if (!fragment["required"].is_array()) return std::unexpected(bad_declaration(path + ": required is not a list"));
   for (const auto& name : fragment["required"]) {
     const bool known =
         name.is_string() && fragment.contains("properties") && fragment["properties"].contains(name.get<std::string>());
     if (!known)
-      return bad_declaration(fmt::format("{}: required names {}, which is none of its properties", path, name.dump()));
+      return std::unexpected(bad_declaration(fmt::format("{}: required names {}, which is none of its properties", path, name.dump())));
   }
   return {};
 }
@@ -72,17 +72,17 @@ Result<void> check_required(const std::string& path, const json& fragment) {
 Result<void> merge_fragment(const std::string& key, const std::string& text, json& host_properties) {
   if (text.empty()) return {};
   const auto fragment = kube::parse_object(text, max_schema);
-  if (!fragment) return bad_declaration(key + " " + fragment.error().detail);
+  if (!fragment) return std::unexpected(bad_declaration(key + " " + fragment.error().detail));
   for (const auto& [name, unused] : fragment->items())
     if (name != "properties" && name != "required")
-      return bad_declaration(
-          fmt::format("{}: has the field \"{}\"; only properties and required are allowed", key, name));
+      return std::unexpected(bad_declaration(
+          fmt::format("{}: has the field \"{}\"; only properties and required are allowed", key, name)));
   if (auto checked = check_required(key, *fragment); !checked) return checked;
   if (!fragment->contains("properties")) return {};
   if (auto checked = check_properties(key, (*fragment)["properties"]); !checked) return checked;
   for (const auto& [name, schema] : (*fragment)["properties"].items()) {
     if (host_properties.contains(name))
-      return bad_declaration(fmt::format("{}.{}: this field is reserved by the host", key, name));
+      return std::unexpected(bad_declaration(fmt::format("{}.{}: this field is reserved by the host", key, name)));
     host_properties[name] = schema;
   }
   return {};
@@ -93,10 +93,10 @@ Result<void> merge_fragment(const std::string& key, const std::string& text, jso
 Result<void> check_not_nullable(const std::string& path, const json& schema) {
   if (!schema.is_object()) return {};
   if (schema.contains("nullable") && schema["nullable"] != false)
-    return bad_declaration(
+    return std::unexpected(bad_declaration(
         path +
         ": nullable is not allowed in a claim's spec, because a null field could be changed later; leave the field "
-        "out instead");
+        "out instead"));
   if (schema.contains("properties") && schema["properties"].is_object()) {
     for (const auto& [name, property] : schema["properties"].items())
       if (auto checked = check_not_nullable(path + "." + name, property); !checked) return checked;
@@ -131,10 +131,10 @@ json object_of(const json& spec, const json& status) {
 
 Result<void> check_scale_path(const char* key, const std::string& path, const char* part, const json& root) {
   if (!kube::is_dotted_path(path) || !path.starts_with(part))
-    return bad_declaration(fmt::format("{}: \"{}\" is no path that begins with {}", key, path, part));
+    return std::unexpected(bad_declaration(fmt::format("{}: \"{}\" is no path that begins with {}", key, path, part)));
   const json* schema = schema_at(root, path);
   if (schema == nullptr || schema->value("type", json()) != "integer")
-    return bad_declaration(fmt::format("{}: \"{}\" is no integer of the schema", key, path));
+    return std::unexpected(bad_declaration(fmt::format("{}: \"{}\" is no integer of the schema", key, path)));
   return {};
 }
 
@@ -142,14 +142,14 @@ Result<void> check_field_type(const char* what, const std::string& name, const j
                               const char* type) {
   const auto found = properties.find(name);
   if (found != properties.end() && found->value("type", json()) == type) return {};
-  return bad_declaration(fmt::format("{}: \"{}\" is no {} of {}", what, name, type, of));
+  return std::unexpected(bad_declaration(fmt::format("{}: \"{}\" is no {} of {}", what, name, type, of)));
 }
 
 Result<void> check_phase(const char* what, const std::string& phase, const json& schema) {
   if (phase.empty() || !schema.contains("enum")) return {};
   const auto& allowed = schema["enum"];
   if (std::find(allowed.begin(), allowed.end(), json(phase)) != allowed.end()) return {};
-  return bad_declaration(fmt::format("{}: \"{}\" is none of the phases in status_schema", what, phase));
+  return std::unexpected(bad_declaration(fmt::format("{}: \"{}\" is none of the phases in status_schema", what, phase)));
 }
 
 Result<void> check_wait_fields(const WaitDeclaration& wait, const json& spec, const json& status,
@@ -191,8 +191,8 @@ Result<void> check_claim_fields(const KindDeclaration& kind, const json& root) {
   for (std::size_t i = 0; i < kind.claim_fields.size(); ++i) {
     const auto& path = kind.claim_fields[i].path;
     if (!kube::is_dotted_path(path) || schema_at(root, path) == nullptr)
-      return bad_declaration(
-          fmt::format("claim_fields[{}].path: the schema of {} has no field \"{}\"", i, kind.claim.kind, path));
+      return std::unexpected(bad_declaration(
+          fmt::format("claim_fields[{}].path: the schema of {} has no field \"{}\"", i, kind.claim.kind, path)));
   }
   return {};
 }
@@ -207,22 +207,22 @@ Result<void> check_reset_flag(const KindDeclaration& kind, const CommandDeclarat
   // A plugin with such a flag must require minor 4, because an older host would ignore the flag and reset everything.
   if (kind.min_host_minor < first_minor) {
     if (std::ranges::none_of(command.flags, is_in_list)) return {};
-    return bad_declaration("a flag of a reset needs minor version 4 of the ABI");
+    return std::unexpected(bad_declaration("a flag of a reset needs minor version 4 of the ABI"));
   }
   if (command.flags.empty()) return {};
-  if (command.flags.size() > 1) return bad_declaration("a reset has at most one flag");
+  if (command.flags.size() > 1) return std::unexpected(bad_declaration("a reset has at most one flag"));
   const FlagDeclaration& flag = command.flags.front();
   const auto at = flag.path.find(in_element);
   const bool may_fit = at != std::string::npos && flag.type == ValueType::string && flag.path.starts_with("spec.");
   const json* list = may_fit ? schema_at(root, flag.path.substr(0, at)) : nullptr;
   if (list == nullptr || !list->contains("items") || !(*list)["items"].contains("properties"))
-    return bad_declaration(
+    return std::unexpected(bad_declaration(
         "flags[0]: the flag of a reset is a string in the elements of a list of spec_schema, such as "
-        "spec.resets[].key");
+        "spec.resets[].key"));
   const json& fields = (*list)["items"]["properties"];
   const std::string key = flag.path.substr(at + in_element.size());
   if (key == kind.since_field)
-    return bad_declaration(fmt::format("flags[0].path: \"{}\" is the since_field, which the host sets", key));
+    return std::unexpected(bad_declaration(fmt::format("flags[0].path: \"{}\" is the since_field, which the host sets", key)));
   if (auto checked = check_field_type("flags[0].path", key, fields, "the list's elements", "string"); !checked)
     return checked;
   return check_field_type("since_field", kind.since_field, fields, "the list's elements", "string");
@@ -247,13 +247,13 @@ Result<void> check_kind_schemas(const KindDeclaration& kind) {
     // check_kind_declaration() refuses a reset command without a since_field later.
     if (command.action != Action::reset || kind.since_field.empty()) continue;
     if (const auto checked = check_reset_flag(kind, command, object_of(spec, status)); !checked)
-      return prefixed(fmt::format("command \"{}\": ", command.verb), checked.error());
+      return std::unexpected(prefixed(fmt::format("command \"{}\": ", command.verb), checked.error()));
   }
   if (!has_claims) {
     if (auto checked = check_wait_fields(kind.wait, spec, status, {}); !checked) return checked;
     const bool has_no_claim_schema = kind.claim_spec_schema.empty() && kind.claim_status_schema.empty();
     if (has_no_claim_schema) return {};
-    return bad_declaration("claim_spec_schema: a kind without claims has no schema for them");
+    return std::unexpected(bad_declaration("claim_spec_schema: a kind without claims has no schema for them"));
   }
   if (auto checked = merge_fragment("claim_spec_schema", kind.claim_spec_schema, claim_spec); !checked) return checked;
   if (auto checked = merge_fragment("claim_status_schema", kind.claim_status_schema, claim_status); !checked)

@@ -42,7 +42,7 @@ Result<std::string> primitive_namespace(const json& object, const KindDeclaratio
   const auto& named = kube::text_at(object, "spec.namespace");
   if (!kind.offers_namespaces() || named.empty()) return own;
   if (const auto problem = kube::find_dns_label_problem(named))
-    return Error{Errc::invalid, "spec.namespace: " + *problem, 0};
+    return std::unexpected(Error{Errc::invalid, "spec.namespace: " + *problem, 0});
   return named;
 }
 
@@ -203,7 +203,7 @@ bool holds(Phase phase) noexcept {
 
 Result<Claim> parse_claim(const json& object, const KindDeclaration& kind) {
   auto meta = kube::parse_meta(object);
-  if (!meta) return meta.error();
+  if (!meta) return std::unexpected(meta.error());
   Claim claim;
   claim.metadata.name = {meta->ns, meta->name};
   claim.metadata.key = kube::to_string(claim.metadata.name);
@@ -217,10 +217,10 @@ Result<Claim> parse_claim(const json& object, const KindDeclaration& kind) {
   const auto invalid = [&](const std::string& why) {
     return Error{Errc::invalid, kube::to_string(kind.claim_resource()) + " " + claim.metadata.key + why, 0};
   };
-  if (!primitive_ns) return invalid(": " + primitive_ns.error().detail);
+  if (!primitive_ns) return std::unexpected(invalid(": " + primitive_ns.error().detail));
   claim.spec.primitive = {*primitive_ns, kube::text_at(object, "spec." + kind.primitive_field)};
   if (claim.spec.primitive.name.empty())
-    return invalid(fmt::format(" names no {} in spec.{}", kind.names.singular, kind.primitive_field));
+    return std::unexpected(invalid(fmt::format(" names no {} in spec.{}", kind.names.singular, kind.primitive_field)));
   for (const auto& owner : meta->owner_references)
     if (owner.kind == kind.names.kind && owner.api_version.starts_with(kind.group))
       claim.metadata.owner_uid = owner.uid.substr(0, max_uid_bytes);

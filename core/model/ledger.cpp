@@ -31,7 +31,7 @@ Result<PendingGrant> parse_pending(const json& item) {
       kube::text_at(item, "claim"), kube::text_at(item, "uid"),   units.value_or(0),        token.value_or(0),
       kube::text_at(item, "rv"),    kube::text_at(item, "given"), kube::text_at(item, "at")};
   if (grant.claim.empty() || grant.uid.empty() || !units || !token || *units < 0)
-    return unreadable("an entry of pending lacks claim, uid, units or token");
+    return std::unexpected(unreadable("an entry of pending lacks claim, uid, units or token"));
   grant.remainder = kube::integer_at(item, "remainder").value_or(0);
   return grant;
 }
@@ -79,24 +79,24 @@ json list_by_namespace(const std::map<std::string, std::int64_t>& numbers, const
 Result<std::optional<Ledger>> parse_ledger(const json& object) {
   const json* found = kube::find_path(object, "status.ledger");
   if (found == nullptr || found->is_null()) return std::optional<Ledger>{};
-  if (!found->is_object()) return unreadable("it is not an object");
+  if (!found->is_object()) return std::unexpected(unreadable("it is not an object"));
   Ledger ledger;
   const auto last_token = kube::integer_at(*found, "lastToken");
-  if (!last_token) return unreadable("lastToken is missing");
-  if (*last_token < 0) return unreadable("lastToken is out of range");
+  if (!last_token) return std::unexpected(unreadable("lastToken is missing"));
+  if (*last_token < 0) return std::unexpected(unreadable("lastToken is out of range"));
   ledger.last_token = *last_token;
   ledger.seen = kube::text_at(*found, "seen");
-  if (ledger.seen.empty()) return unreadable("seen is missing");
+  if (ledger.seen.empty()) return std::unexpected(unreadable("seen is missing"));
   ledger.across_namespaces = kube::boolean_at(*found, "acrossNamespaces").value_or(false);
   if (!read_by_namespace(*found, "heldElsewhere", "units", ledger.held_elsewhere))
-    return unreadable("heldElsewhere is malformed");
-  if (!read_by_namespace(*found, "served", "token", ledger.served)) return unreadable("served is malformed");
+    return std::unexpected(unreadable("heldElsewhere is malformed"));
+  if (!read_by_namespace(*found, "served", "token", ledger.served)) return std::unexpected(unreadable("served is malformed"));
   const json* pending = kube::find_path(*found, "pending");
   if (pending == nullptr) return std::optional<Ledger>{std::move(ledger)};
-  if (!pending->is_array()) return unreadable("pending is not a list");
+  if (!pending->is_array()) return std::unexpected(unreadable("pending is not a list"));
   for (const auto& item : *pending) {
     auto grant = parse_pending(item);
-    if (!grant) return grant.error();
+    if (!grant) return std::unexpected(grant.error());
     ledger.pending.push_back(std::move(*grant));
   }
   return std::optional<Ledger>{std::move(ledger)};

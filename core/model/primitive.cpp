@@ -53,7 +53,7 @@ bool is_made_for(const Claim& claim, const Primitive& primitive) noexcept {
 
 Result<Primitive> parse_primitive(std::shared_ptr<const json> object) {
   auto meta = kube::parse_meta(*object);
-  if (!meta) return meta.error();
+  if (!meta) return std::unexpected(meta.error());
   Primitive primitive;
   primitive.name = {meta->ns, meta->name};
   primitive.uid = meta->uid;

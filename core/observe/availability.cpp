@@ -36,7 +36,7 @@ Result<Facts> ask_kind(const AwaitableKind& kind, const kube::NamespacedName& na
   for (const char* field : availability_fields)
     kube::set_path(whole, field, json::parse(cached_text(object, field), nullptr, /*allow_exceptions=*/false));
   const auto primitive = parse_primitive(std::make_shared<const json>(std::move(whole)));
-  if (!primitive) return primitive.error();
+  if (!primitive) return std::unexpected(primitive.error());
   auto facts = kind.facts.describe(
       {observation_of(*primitive, kube::WallTime{kube::Duration{now}}), /*has_claims=*/false, status, value});
   // The status of a primitive that is not ready may be stale, so such a primitive never counts as available.

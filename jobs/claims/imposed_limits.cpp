@@ -25,16 +25,16 @@ Result<void> apply_to_requirement(const std::string& name, const std::string& va
                                   Imposition& terms) {
   const auto& kind = *requirement.kind;
   if (prefix + name == until_annotation) {
-    if (kube::in_lower_case(value) != "ready") return Error{Errc::invalid, "write Ready"};
+    if (kube::in_lower_case(value) != "ready") return std::unexpected(Error{Errc::invalid, "write Ready"});
     if (requirement.is_held() && !kind.limits_starts)
-      return Error{Errc::invalid, fmt::format("a Pod must hold {} for as long as it runs", to_string(requirement))};
+      return std::unexpected(Error{Errc::invalid, fmt::format("a Pod must hold {} for as long as it runs", to_string(requirement))});
     terms.holds_until_ready = true;
   } else if (prefix + name == ready_timeout_annotation) {
     const auto timeout = kube::parse_duration_with_days(kube::in_lower_case(value));
-    if (!timeout || timeout->count() <= 0) return Error{Errc::invalid, "write a duration such as 5m"};
+    if (!timeout || timeout->count() <= 0) return std::unexpected(Error{Errc::invalid, "write a duration such as 5m"});
     terms.ready_timeout = *timeout;
   } else if (name == kind.identity_field && !requirement.fields.contains(name)) {  // an item's own key overrides it
-    if (const auto problem = core::find_identity_problem(value)) return Error{Errc::invalid, "it " + *problem};
+    if (const auto problem = core::find_identity_problem(value)) return std::unexpected(Error{Errc::invalid, "it " + *problem});
     requirement.fields.emplace(name, value);
     requirement.shares_identity = true;
   }
@@ -45,14 +45,14 @@ Result<void> apply_to_requirement(const std::string& name, const std::string& va
 Result<void> apply_setting(const std::string& setting, std::vector<Requirement>& requirements, Imposition& terms) {
   const std::string name = kube::in_lower_case(setting.substr(0, setting.find('=')));
   const std::string value = setting.substr(name.size() + 1);
-  if (name.empty()) return Error{Errc::invalid, "write NAME=VALUE"};
+  if (name.empty()) return std::unexpected(Error{Errc::invalid, "write NAME=VALUE"});
   bool is_read = prefix + name == until_annotation || prefix + name == ready_timeout_annotation;
   for (Requirement& requirement : requirements) {
     if (auto checked = apply_to_requirement(name, value, requirement, terms); !checked) return checked;
     is_read = is_read || name == requirement.kind->identity_field;
   }
   if (is_read) return {};
-  return Error{Errc::invalid, "no kind in the list takes that"};
+  return std::unexpected(Error{Errc::invalid, "no kind in the list takes that"});
 }
 
 /// Returns the Pod as its author wrote it. Without a gate of the author, its annotations are moved to `overruled`.
@@ -195,26 +195,26 @@ Result<std::vector<Requirement>> requirements_of_rule(std::string_view rule, std
   pod.type = &pod_type();
   pod.name.ns = ns;
   auto requirements = parse_requirement_list(std::span(list, items.end()), pod, kinds);
-  if (!requirements) return refusal(requirements.error().detail);
+  if (!requirements) return std::unexpected(refusal(requirements.error().detail));
   Imposition imposition{.rules = {std::string(rule)}};
   for (const std::string& setting : std::span(items.begin(), list))
     if (const auto checked = apply_setting(setting, *requirements, imposition); !checked)
-      return refusal(fmt::format("{}: {}", kube::quoted(setting), checked.error().detail));
-  if (imposition.ready_timeout && !imposition.holds_until_ready) return refusal("ready-timeout needs until=Ready");
+      return std::unexpected(refusal(fmt::format("{}: {}", kube::quoted(setting), checked.error().detail)));
+  if (imposition.ready_timeout && !imposition.holds_until_ready) return std::unexpected(refusal("ready-timeout needs until=Ready"));
   // add_imposed() merges the items that name the same primitive.
   Requirements checked;
   for (Requirement& requirement : *requirements) {
     if (requirement.kind->holders_report)
-      return refusal(
+      return std::unexpected(refusal(
           fmt::format("a Pod cannot wait for {}, because Konductor cannot end a Pod whose work is done already",
-                      to_string(requirement)));
+                      to_string(requirement))));
     std::erase_if(requirement.fields, [](const auto& field) { return field.second.empty(); });  // "key=" means none
     for (const SettableField& field : settable_fields(*requirement.kind))
       if (field.is_required && !requirement.fields.contains(field.name))
-        return refusal(
-            fmt::format("{0} needs the field {1}: add ,{1}=VALUE to its item", to_string(requirement), field.name));
+        return std::unexpected(refusal(
+            fmt::format("{0} needs the field {1}: add ,{1}=VALUE to its item", to_string(requirement), field.name)));
     requirement.imposed = imposition;
-    if (const auto refused = add_imposed(std::move(requirement), imposition, checked)) return refusal(refused->why);
+    if (const auto refused = add_imposed(std::move(requirement), imposition, checked)) return std::unexpected(refusal(refused->why));
   }
   return std::move(checked.all);
 }

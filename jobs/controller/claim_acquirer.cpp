@@ -138,7 +138,7 @@ void ClaimAcquirer::write_primitive(const Workload& workload, const Requirement&
   const std::string key = workload.key();
   if (const auto until = workloads_[key].primitive_lags_until; now.mono < until) return parts_.due.add(key, until);
   auto handle = [this, key](const Result<json>& response, Now then) -> Result<CallResult> {
-    if (!response) return response.error();
+    if (!response) return std::unexpected(response.error());
     workloads_[key].primitive_lags_until = then.mono + parts_.settings.watch_lag;
     return CallResult::succeeded;
   };
@@ -156,8 +156,8 @@ void ClaimAcquirer::create(const Workload& workload, const Step& step, const Wai
                                        fmt::format("for {} {}", workload.type->singular, to_string(workload.name)));
   auto handle = [this, operation, kind = parts_.view.index_of(*requirement.kind)](const Result<json>& response,
                                                                                   Now) -> Result<CallResult> {
-    if (!response) return response.error();
-    if (!parts_.view.put_claim(kind, *response)) return claim_names_no_workload(operation);
+    if (!response) return std::unexpected(response.error());
+    if (!parts_.view.put_claim(kind, *response)) return std::unexpected(claim_names_no_workload(operation));
     return CallResult::succeeded;
   };
   last_requested_ = std::max(now.server, last_requested_ + kube::Duration{1});  // never equal, so it orders claims
@@ -224,7 +224,7 @@ void ClaimAcquirer::send(const ManagedClaim& claim, Verb verb, kube::Request req
   const auto operation = verb_on_claim(verb_name, *claim.kind, claim.claim.metadata.key);
   auto handle = [this, verb, operation, key = claim.workload_key(), uid = claim.claim.metadata.uid,
                  kind = parts_.view.index_of(*claim.kind)](const Result<json>& response, Now) -> Result<CallResult> {
-    if (!response && response.error().code != Errc::not_found) return response.error();
+    if (!response && response.error().code != Errc::not_found) return std::unexpected(response.error());
     if (!response || verb == Verb::remove) {
       parts_.view.mark_claim_deleted(key, uid);
       return response ? CallResult::succeeded : CallResult::undecided;
@@ -233,7 +233,7 @@ void ClaimAcquirer::send(const ManagedClaim& claim, Verb verb, kube::Request req
     // Another UID means that the claim was deleted, and that a new claim has its name.
     if (verb == Verb::get && shown_uid != uid) parts_.view.mark_claim_deleted(key, uid);
     // Report a failure, to get a back-off. Otherwise the unchanged view would cause the same request at once.
-    if (!parts_.view.put_claim(kind, *response)) return claim_names_no_workload(operation);
+    if (!parts_.view.put_claim(kind, *response)) return std::unexpected(claim_names_no_workload(operation));
     if (verb == Verb::get) workloads_[key].verified.insert(shown_uid);
     return CallResult::succeeded;
   };

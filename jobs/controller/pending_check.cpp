@@ -176,14 +176,14 @@ Result<CallResult> PendingCheck::on_pods(const std::string& key, const Result<nl
     const Errc code = page.error().code;
     state.is_unreachable = state.is_unreachable || code == Errc::unavailable || code == Errc::timeout;
     state.in_progress.reset();
-    return page.error();
+    return std::unexpected(page.error());
   }
   if (state.is_unreachable) state.reached_again_at = now.server;
   state.is_unreachable = false;
   const bool is_looping = !listing.pages.take(*page);
   if (is_looping) {
     state.in_progress.reset();
-    return Error{Errc::protocol_violation, "the API server sent the same continue token twice in a list"};
+    return std::unexpected(Error{Errc::protocol_violation, "the API server sent the same continue token twice in a list"});
   }
   listing.pods = with_pods(std::move(listing.pods), *page);
   state.has_started = state.has_started || listing.pods.has_started_pod;

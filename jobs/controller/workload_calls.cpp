@@ -21,8 +21,8 @@ Error version_is_not_served(const WorkloadType& type) {
 /// Finds out whether a workload of an unserved type is gone. Objects can outlast an API version, but not their CRD.
 void fetch_crd(WorkloadView& view, Outbox& outbox, const std::string& key, const WorkloadType& type) {
   auto handle = [&view, key, &type](const Result<json>& response, kube::Now) -> Result<CallResult> {
-    if (response) return version_is_not_served(type);
-    if (response.error().code != Errc::not_found) return response.error();
+    if (response) return std::unexpected(version_is_not_served(type));
+    if (response.error().code != Errc::not_found) return std::unexpected(response.error());
     view.mark_type_missing(key);
     return CallResult::undecided;
   };
@@ -74,7 +74,7 @@ void fetch_workload(WorkloadView& view, Outbox& outbox, const ManagedClaim& clai
 }
 
 Result<CallResult> mark_deleted_if_gone(WorkloadView& view, const std::string& key, const Error& error) {
-  if (error.code != Errc::not_found) return error;
+  if (error.code != Errc::not_found) return std::unexpected(error);
   view.mark_deleted(key);
   return CallResult::undecided;
 }

@@ -35,7 +35,7 @@ Result<std::vector<WorkloadType>> read_workload_types(const std::vector<std::str
   std::vector<TypeFile> files;
   for (const auto& path : paths) {
     auto file = read_type_file(path);
-    if (!file) return file.error();
+    if (!file) return std::unexpected(file.error());
     files.push_back(std::move(*file));
   }
   return enabled_types(built_in, files);

@@ -146,7 +146,7 @@ StringMap annotations_of(const json& object) {
 
 Result<Workload> parse_workload(const json& object, const WorkloadType& type) {
   auto meta = kube::parse_meta(object);
-  if (!meta) return meta.error();
+  if (!meta) return std::unexpected(meta.error());
   Workload workload;
   workload.type = &type;
   workload.name = meta->key();

@@ -56,11 +56,11 @@ Result<std::vector<Node>> documents_of(const std::string& yaml) {
     IgnoredEvents ignored;
     for (std::size_t count = 1; parser.HandleNextDocument(ignored); ++count)
       if (count > max_documents)
-        return Error{Errc::bad_config, fmt::format("it has a stray comma, or more than {} documents", max_documents)};
+        return std::unexpected(Error{Errc::bad_config, fmt::format("it has a stray comma, or more than {} documents", max_documents)});
     return YAML::LoadAll(yaml);
   } catch (const YAML::Exception& error) {
-    return Error{Errc::bad_config,
-                 fmt::format("line {} is not YAML: {}", error.mark.line + 1, kube::one_line(error.msg))};
+    return std::unexpected(Error{Errc::bad_config,
+                 fmt::format("line {} is not YAML: {}", error.mark.line + 1, kube::one_line(error.msg))});
   }
 }
 
@@ -348,7 +348,7 @@ WorkloadType read_row(const RowField& row, std::span<const WorkloadType> earlier
 Result<std::vector<WorkloadType>> append_rows(std::vector<WorkloadType> earlier, const std::string& yaml,
                                               std::span<const WorkloadType> others) {
   const auto documents = documents_of(yaml);
-  if (!documents) return documents.error();
+  if (!documents) return std::unexpected(documents.error());
   std::vector<Node> rows;
   for (const auto& document : *documents) {
     if (document.IsSequence()) {
@@ -358,13 +358,13 @@ Result<std::vector<WorkloadType>> append_rows(std::vector<WorkloadType> earlier,
     }
   }
   if (earlier.size() + rows.size() > max_elements)
-    return Error{Errc::bad_config,
-                 fmt::format("it has {} rows, and at most {} types can be on", rows.size(), max_elements)};
+    return std::unexpected(Error{Errc::bad_config,
+                 fmt::format("it has {} rows, and at most {} types can be on", rows.size(), max_elements)});
   for (std::size_t i = 0; i < rows.size(); ++i) {
     std::string error;
     auto type = read_row({rows[i], "", error}, earlier, others);
     if (!error.empty())
-      return Error{Errc::bad_config, fmt::format("row {} (line {}): {}", i + 1, rows[i].Mark().line + 1, error)};
+      return std::unexpected(Error{Errc::bad_config, fmt::format("row {} (line {}): {}", i + 1, rows[i].Mark().line + 1, error)});
     earlier.push_back(std::move(type));
   }
   return earlier;

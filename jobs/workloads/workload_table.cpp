@@ -46,7 +46,7 @@ Result<std::vector<WorkloadType>> enabled_types(std::span<const std::string> nam
   for (const auto& list : names) {
     for (const auto& name : split_list(list)) {
       named.push_back(find_workload_type(name, built_in_types()));
-      if (named.back() == nullptr) return no_such_type(name);
+      if (named.back() == nullptr) return std::unexpected(no_such_type(name));
     }
   }
   std::vector<WorkloadType> types;
@@ -57,11 +57,11 @@ Result<std::vector<WorkloadType>> enabled_types(std::span<const std::string> nam
       return Error{Errc::bad_config, fmt::format("--workload-types {}: {}", kube::one_line(file.name), why)};
     };
     if (file.text.size() > max_type_file_bytes)
-      return file_error(fmt::format("it has more than {} bytes", max_type_file_bytes));
+      return std::unexpected(file_error(fmt::format("it has more than {} bytes", max_type_file_bytes)));
     const std::size_t count_before = types.size();
     auto extended = append_rows(std::move(types), file.text, built_in_types());
-    if (!extended) return file_error(extended.error().detail);
-    if (extended->size() == count_before) return file_error("it has no row. Add one, or leave the flag out");
+    if (!extended) return std::unexpected(file_error(extended.error().detail));
+    if (extended->size() == count_before) return std::unexpected(file_error("it has no row. Add one, or leave the flag out"));
     types = std::move(*extended);
   }
   return types;

@@ -74,17 +74,17 @@ Result<std::vector<OperatorLog>> find_operator_logs(Session& session) {
   options.limit = 0;  // all Pods in one response
   const auto pods = session.send(kube::list(pod_resource(), ns, options), "list the operator's Pods in namespace " + ns,
                                  kube::mono_now() + Session::default_timeout);
-  if (!pods && pods.error().code == Errc::forbidden) return log_forbidden("list pods", ns);
-  if (!pods) return pods.error();
+  if (!pods && pods.error().code == Errc::forbidden) return std::unexpected(log_forbidden("list pods", ns));
+  if (!pods) return std::unexpected(pods.error());
   std::vector<OperatorLog> logs;
   if (const nlohmann::json* items = kube::find_field(*pods, "items"); items != nullptr && items->is_array())
     for (const nlohmann::json& pod : *items) add_logs_of(pod, ns, logs);
   if (!logs.empty()) return logs;
-  return Error{
+  return std::unexpected(Error{
       Errc::unavailable,
       fmt::format("no Pod with the label {} has run in namespace {}, so there is no log to read. If the operator "
                   "is in another namespace, set {}. Otherwise give its log with --from FILE",
-                  operator_label, ns, operator_ns_variable)};
+                  operator_label, ns, operator_ns_variable)});
 }
 
 Result<void> read_operator_log(Session& session, const OperatorLog& log,
@@ -113,18 +113,18 @@ Result<void> read_operator_log(Session& session, const OperatorLog& log,
   if (refusal) {
     const auto classified = kube::classify(*refusal, operation);
     // classify() succeeds for each 2xx status, but only a response with 200 has the log.
-    if (classified) return Error{Errc::protocol_violation, fmt::format("{}: status {}", operation, refusal->status)};
+    if (classified) return std::unexpected(Error{Errc::protocol_violation, fmt::format("{}: status {}", operation, refusal->status)});
     // Check the resource, because a 403 can also come from the kubelet, if the API server lacks nodes/proxy.
     const auto permission = kube::missing_permission(classified.error().cause);
-    if (permission && permission->resource == "pods/log") return log_forbidden("get pods/log", log.pod.ns);
-    return classified.error();
+    if (permission && permission->resource == "pods/log") return std::unexpected(log_forbidden("get pods/log", log.pod.ns));
+    return std::unexpected(classified.error());
   }
-  if (!ended) return Error{Errc::cancelled, operation + ": interrupted"};
+  if (!ended) return std::unexpected(Error{Errc::cancelled, operation + ": interrupted"});
   if (*ended) return {};
   // A 403 can also arrive here instead of in `refusal`: the client turns it into a transient error at first, because a
   // starting API server can refuse wrongly.
-  if (kube::missing_permission(ended->error().cause)) return log_forbidden("get pods/log", log.pod.ns);
-  return prefixed(operation + ": ", ended->error());
+  if (kube::missing_permission(ended->error().cause)) return std::unexpected(log_forbidden("get pods/log", log.pod.ns));
+  return std::unexpected(prefixed(operation + ": ", ended->error()));
 }
 
 }  // namespace konductor::kondctl

@@ -87,7 +87,7 @@ boost::asio::awaitable<Result<std::size_t>> OrphanSweeper::delete_all(const Clai
   const kube::Request listing = list_marked_claims(request);
   const auto listed = co_await client_.send(listing, sweep_request_timeout);
   const auto list = kube::parse_response(listed, "list " + request.kind->claim.plural);
-  if (!list) co_return list.error();
+  if (!list) co_return std::unexpected(list.error());
   const std::vector<core::Claim> orphans = orphans_in(*list, request, can_bind_process_socket);
   for (const core::Claim& orphan : orphans) {
     const kube::Request deletion =
@@ -96,7 +96,7 @@ boost::asio::awaitable<Result<std::size_t>> OrphanSweeper::delete_all(const Clai
     const auto deleted = kube::parse_response(response, "delete the claim " + orphan.metadata.key);
     // A conflict means that the name now belongs to a claim with another UID, so the orphan is gone too.
     const bool is_gone = deleted || deleted.error().code == Errc::not_found || deleted.error().code == Errc::conflict;
-    if (!is_gone) co_return deleted.error();
+    if (!is_gone) co_return std::unexpected(deleted.error());
     state.deleted_at = kube::mono_now();
   }
   co_return orphans.size();

@@ -93,7 +93,7 @@ Result<std::unique_ptr<Session>> Session::open(const GlobalOptions& global, cons
     environment.terminal_access = {.can_prompt = is_terminal(StandardFile::input),
                                    .shows_stderr = is_terminal(StandardFile::error)};
   const auto access = kube::load_config({global.kubeconfig, global.context}, environment);
-  if (!access) return access.error();
+  if (!access) return std::unexpected(access.error());
   if (!access->warning.empty()) console.warning(access->warning);
   auto cluster = std::make_shared<Cluster>();
   kube::TransportSettings transport;
@@ -104,7 +104,7 @@ Result<std::unique_ptr<Session>> Session::open(const GlobalOptions& global, cons
   transport.expects_stream = options.action == core::Action::run || options.action == core::Action::hold;
   transport.streams_take_idle = !transport.expects_stream;
   auto client = kube::KubeClient::create(cluster->io.get_executor(), *access, environment, transport);
-  if (!client) return client.error();
+  if (!client) return std::unexpected(client.error());
   cluster->client = std::move(*client);
   cluster->client->on_warning([&console](const std::string& text) { console.warning(text); });
   cluster->client->retry_transient_refusals();
@@ -202,12 +202,12 @@ Result<std::vector<nlohmann::json>> Session::list(const kube::Resource& resource
     auto page = send(kube::list(resource, ns, query), operation, until);
     if (!page) {
       if (pages.reduce_after(page.error())) continue;
-      if (!pages.restart_after(page.error())) return page.error();
+      if (!pages.restart_after(page.error())) return std::unexpected(page.error());
       objects.clear();
       continue;
     }
     if (!pages.take(*page))
-      return Error{Errc::protocol_violation, operation + ": the API server sent the same page twice"};
+      return std::unexpected(Error{Errc::protocol_violation, operation + ": the API server sent the same page twice"});
     if (page->contains("items") && (*page)["items"].is_array())
       for (nlohmann::json& item : (*page)["items"]) objects.push_back(std::move(item));
     if (!pages.has_more()) return objects;

@@ -50,7 +50,7 @@ Result<void> take_format(const std::string& text, Format& format) {
     format = value;
     return {};
   }
-  return Error{Errc::bad_config, "-o must be json, yaml, name, wide or table, not " + kube::quoted(text)};
+  return std::unexpected(Error{Errc::bad_config, "-o must be json, yaml, name, wide or table, not " + kube::quoted(text)});
 }
 
 std::optional<DryRun> parse_dry_run(std::string_view text) {
@@ -64,14 +64,14 @@ Result<void> check_namespace(const std::string& ns) {
   if (ns.empty()) return {};
   const auto problem = kube::find_dns_label_problem(ns);
   if (!problem) return {};
-  return Error{Errc::bad_config, fmt::format("the namespace {} is invalid: {}", kube::quoted(ns), *problem)};
+  return std::unexpected(Error{Errc::bad_config, fmt::format("the namespace {} is invalid: {}", kube::quoted(ns), *problem)});
 }
 
 Result<void> take_name(const RawCommandLine& raw, ActionOptions& options) {
   const bool is_optional = options.action == Action::list || options.action == Action::evaluate;
   if (is_optional && raw.name.empty()) return {};
   auto parsed = parse_object_name(raw.name);
-  if (!parsed) return parsed.error();
+  if (!parsed) return std::unexpected(parsed.error());
   options.name = std::move(parsed->name);
   options.name_ns = std::move(parsed->ns);
   return {};
@@ -80,21 +80,21 @@ Result<void> take_name(const RawCommandLine& raw, ActionOptions& options) {
 Result<void> check_holder(const std::string& holder) {
   const auto is_control = [](char c) { return static_cast<unsigned char>(c) < ' ' || c == '\x7f'; };
   if (!holder.empty() && holder.size() <= max_holder_length && std::ranges::none_of(holder, is_control)) return {};
-  return Error{Errc::bad_config, "--holder must have from 1 to 253 characters, and no control characters"};
+  return std::unexpected(Error{Errc::bad_config, "--holder must have from 1 to 253 characters, and no control characters"});
 }
 
 Result<void> check_note(const std::string& note) {
-  if (!kube::is_text(note)) return Error{Errc::bad_config, "--note is not valid UTF-8: convert the text to UTF-8"};
+  if (!kube::is_text(note)) return std::unexpected(Error{Errc::bad_config, "--note is not valid UTF-8: convert the text to UTF-8"});
   if (note.size() <= max_note_bytes) return {};
-  return Error{Errc::bad_config,
-               fmt::format("--note has {} bytes, and the limit is {}: shorten the text", note.size(), max_note_bytes)};
+  return std::unexpected(Error{Errc::bad_config,
+               fmt::format("--note has {} bytes, and the limit is {}: shorten the text", note.size(), max_note_bytes)});
 }
 
 template <typename Target>
 Result<void> take_duration(const RawCommandLine& raw, const std::string& flag, IntegerRange range, Target& target) {
   if (!raw.has(flag)) return {};
   const auto duration = parse_duration_flag(flag, raw.text(flag), range);
-  if (!duration) return duration.error();
+  if (!duration) return std::unexpected(duration.error());
   target = *duration;
   return {};
 }
@@ -105,28 +105,28 @@ Result<void> take_timeout(const RawCommandLine& raw, ClaimOptions& claim) {
     return take_duration(raw, "timeout", timeout_range, claim.timeout);
   constexpr std::array updates{Action::renew, Action::release, Action::hand_over, Action::step_down};
   if (std::ranges::count(updates, raw.action) > 0)
-    return Error{Errc::bad_config,
+    return std::unexpected(Error{Errc::bad_config,
                  "--timeout must be more than 0, because this command waits only for the API server's answer: give a "
-                 "time such as 5s, or leave the flag out"};
+                 "time such as 5s, or leave the flag out"});
   claim.tries_once = true;
   return {};
 }
 
 Result<void> take_claim_names(const RawCommandLine& raw, ClaimOptions& claim) {
   if (raw.has("slot") && raw.has("as"))
-    return Error{Errc::bad_config, "--as is the previous name of --slot: give only --slot"};
+    return std::unexpected(Error{Errc::bad_config, "--as is the previous name of --slot: give only --slot"});
   claim.slot = raw.text(raw.has("as") ? "as" : "slot");
   // In `--holder $UNSET --wait` the shell drops the value. --wait would become the holder, and kondctl would not wait.
   for (const char* flag : {"holder", "note"})
     if (raw.text(flag) == "--wait")
-      return Error{Errc::bad_config, fmt::format("--{} has no value before --wait", flag)};
+      return std::unexpected(Error{Errc::bad_config, fmt::format("--{} has no value before --wait", flag)});
   claim.note = kube::trimmed(raw.text("note"));
   if (const auto ok = check_note(claim.note); !ok) return ok;
   claim.to = raw.text("to");
-  if (raw.has("to") && claim.to.empty()) return Error{Errc::bad_config, "--to must not be empty"};
+  if (raw.has("to") && claim.to.empty()) return std::unexpected(Error{Errc::bad_config, "--to must not be empty"});
   if (!raw.has("claim")) return {};
   auto parsed = parse_claim_name(raw.text("claim"));
-  if (!parsed) return parsed.error();
+  if (!parsed) return std::unexpected(parsed.error());
   claim.claim = std::move(parsed->name);
   claim.claim_ns = std::move(parsed->ns);
   return {};
@@ -143,12 +143,12 @@ Result<void> take_claim_flags(const RawCommandLine& raw, ClaimOptions& claim) {
   if (const auto ok = take_duration(raw, "ttl", ttl_range, claim.ttl); !ok) return ok;
   if (raw.has("priority")) {
     const auto priority = parse_integer_flag("priority", raw.text("priority"), priority_range);
-    if (!priority) return priority.error();
+    if (!priority) return std::unexpected(priority.error());
     claim.priority = *priority;
   }
   if (raw.has("work-created")) {
     const auto created = parse_work_created(raw.text("work-created"));
-    if (!created) return created.error();
+    if (!created) return std::unexpected(created.error());
     claim.work_created = *created;
   }
   if (raw.has("lifetime")) {
@@ -156,7 +156,7 @@ Result<void> take_claim_flags(const RawCommandLine& raw, ClaimOptions& claim) {
     claim.lifetime = core::parse_claim_lifetime(lifetime);
     using core::ClaimLifetime;
     if (claim.lifetime != ClaimLifetime::pod && claim.lifetime != ClaimLifetime::ttl)
-      return Error{Errc::bad_config, "--lifetime must be pod or ttl, not " + kube::quoted(lifetime)};
+      return std::unexpected(Error{Errc::bad_config, "--lifetime must be pod or ttl, not " + kube::quoted(lifetime)});
   }
   if (raw.has("holder")) {
     claim.holder = raw.text("holder");
@@ -164,7 +164,7 @@ Result<void> take_claim_flags(const RawCommandLine& raw, ClaimOptions& claim) {
   }
   if (raw.has("conflict-exit-code")) {
     const auto code = parse_integer_flag("conflict-exit-code", raw.text("conflict-exit-code"), exit_code_range);
-    if (!code) return code.error();
+    if (!code) return std::unexpected(code.error());
     claim.conflict_exit_code = static_cast<int>(*code);
   }
   if (const auto ok = take_duration(raw, "stop-grace", stop_grace_range, claim.holding.stop_grace); !ok) return ok;
@@ -185,7 +185,7 @@ Result<void> take_action(const RawCommandLine& raw, const std::string& participa
   if (const auto ok = take_stdio_flags(raw, options.claim.holding); !ok) return ok;
   // `status KIND` has the Action `list` without a name, and `show` with a name.
   if (options.action != Action::list && options.all_namespaces)
-    return Error{Errc::bad_config, "-A cannot be used with a name: use -n to select the object's namespace"};
+    return std::unexpected(Error{Errc::bad_config, "-A cannot be used with a name: use -n to select the object's namespace"});
   if (const auto ok = take_name(raw, options); !ok) return ok;
   if (const auto ok = check_name_or_conditions(raw, options); !ok) return ok;
   if (const auto ok = take_claim_flags(raw, options.claim); !ok) return ok;
@@ -200,8 +200,8 @@ Result<void> take_options(const RawCommandLine& raw, std::span<const core::KindD
                           const std::string& participant, Invocation& invocation) {
   const auto dry_run = parse_dry_run(raw.has("dry-run") ? raw.text("dry-run") : "none");
   if (!dry_run)
-    return Error{Errc::bad_config,
-                 "--dry-run must be client, server or none, not " + kube::quoted(raw.text("dry-run"))};
+    return std::unexpected(Error{Errc::bad_config,
+                 "--dry-run must be client, server or none, not " + kube::quoted(raw.text("dry-run"))});
   invocation.global = raw.global;
   if (const auto ok = take_format(raw.format, invocation.global.output); !ok) return ok;
   if (const auto ok = check_namespace(raw.global.ns); !ok) return ok;

@@ -31,10 +31,10 @@ Result<void> take_choices(const RawCommandLine& raw, const std::string& schema, 
     const std::string choice = raw.has_declared(flag.name) ? choice_of(schema, flag) : std::string{};
     if (choice.empty()) continue;
     const auto is_on = parse_declared_flag(flag, raw.declared(flag.name));
-    if (!is_on) return is_on.error();
+    if (!is_on) return std::unexpected(is_on.error());
     if (*is_on != "true") continue;
     if (const auto [other, is_first] = chosen.emplace(flag.path, flag.name); !is_first)
-      return Error{Errc::bad_config, fmt::format("--{} and --{} exclude each other", other->second, flag.name)};
+      return std::unexpected(Error{Errc::bad_config, fmt::format("--{} and --{} exclude each other", other->second, flag.name)});
     options.fields.push_back({flag.path, kube::quoted(choice)});
   }
   return {};
@@ -42,9 +42,9 @@ Result<void> take_choices(const RawCommandLine& raw, const std::string& schema, 
 
 Result<void> take_identity(const core::FlagDeclaration& flag, const std::string& text, ActionOptions& options) {
   const auto identity = parse_identity(flag.name, text);
-  if (!identity) return identity.error();
+  if (!identity) return std::unexpected(identity.error());
   const auto value = parse_declared_flag(flag, *identity);
-  if (!value) return value.error();
+  if (!value) return std::unexpected(value.error());
   options.claim.identity = *identity;
   options.fields.push_back({flag.path, *value});
   return {};
@@ -55,7 +55,7 @@ Result<void> take_values(const core::FlagDeclaration& flag, const std::vector<st
   const std::string& schema = sets_claim_spec ? options.kind->claim_spec_schema : options.kind->spec_schema;
   for (const std::string& text : texts) {
     const auto value = parse_flag_of(*options.command, flag, enum_spelling(schema, flag, text));
-    if (!value) return value.error();
+    if (!value) return std::unexpected(value.error());
     if (sets_claim_spec) {
       if (const auto ok = check_length(*options.kind, flag, "--" + flag.name, text); !ok) return ok;
     }
@@ -69,7 +69,7 @@ Result<void> take_retry_after(const RawCommandLine& raw, const core::FlagDeclara
   // flag_for() returns the first flag of the field, and retry_after_flag() has made sure that this is the other flag.
   const std::string& other = options.command->flag_for(flag->path)->name;
   if (raw.has_declared(other) == raw.has_declared(flag->name))
-    return Error{Errc::bad_config, fmt::format("give either --{} or --{} (see --help)", other, flag->name)};
+    return std::unexpected(Error{Errc::bad_config, fmt::format("give either --{} or --{} (see --help)", other, flag->name)});
   if (raw.has_declared(flag->name)) options.claim.retry_after = raw.declared(flag->name);
   return {};
 }
@@ -111,7 +111,7 @@ Result<void> take_primitive_flags(ActionOptions& options) {
   for (const core::FlagDeclaration& flag : options.command->flags) flags.push_back("--" + flag.name);
   for (const std::string& field : host_fields(*options.kind))
     if (std::ranges::find(flags, "--" + field) == flags.end()) flags.push_back("--" + field);
-  return Error{Errc::bad_config, fmt::format("nothing to set: give at least one of {}", fmt::join(flags, ", "))};
+  return std::unexpected(Error{Errc::bad_config, fmt::format("nothing to set: give at least one of {}", fmt::join(flags, ", "))});
 }
 
 const core::FlagDeclaration* flag_for_field(const ActionOptions& options, const std::string& field) {
@@ -127,11 +127,11 @@ Result<void> take_participant(const RawCommandLine& raw, const std::string& from
   if (raw.has_declared(flag->name)) {
     options.claim.participant = raw.declared(flag->name);  // take_spec_fields() has already added the field
     if (!options.claim.participant.empty()) return {};
-    return Error{Errc::bad_config, fmt::format("--{} must not be empty", flag->name)};
+    return std::unexpected(Error{Errc::bad_config, fmt::format("--{} must not be empty", flag->name)});
   }
   if (from_environment.empty()) return {};
   const auto value = parse_declared_flag(*flag, from_environment);
-  if (!value) return value.error();
+  if (!value) return std::unexpected(value.error());
   if (const auto ok = check_length(*options.kind, *flag, participant_variable, from_environment); !ok) return ok;
   options.claim.participant = from_environment;
   options.fields.push_back({flag->path, *value});
@@ -143,7 +143,7 @@ Result<void> take_round(const RawCommandLine& raw, ActionOptions& options) {
   if (flag == nullptr || !raw.has_declared(flag->name)) return {};
   const auto round =
       parse_integer_flag(flag->name, raw.declared(flag->name), {std::max(flag->minimum, first_round), flag->maximum});
-  if (!round) return round.error();
+  if (!round) return std::unexpected(round.error());
   options.claim.round = *round;
   return {};
 }
@@ -157,17 +157,17 @@ Result<void> check_name_or_conditions(const RawCommandLine& raw, const ActionOpt
   for (const core::FlagDeclaration& flag : options.command->flags) {
     const bool given = raw.has_declared(flag.name);
     if (given && !raw.name.empty())
-      return Error{Errc::bad_config,
+      return std::unexpected(Error{Errc::bad_config,
                    fmt::format("--{} cannot be used with a name: the {} {} has its own conditions. If {} is not a {}, "
                                "put it into --{} (see --help)",
-                               flag.name, kind, raw.name, raw.name, kind, flag.name)};
+                               flag.name, kind, raw.name, raw.name, kind, flag.name)});
     if (flag.required && !given) missing.push_back("--" + flag.name);
   }
   if (!raw.name.empty()) return {};
   if (missing.empty() && !raw.declared_flags.empty()) return {};
   std::string message = fmt::format("give the name of a {}, or say with flags what to wait for", kind);
   if (!missing.empty()) message += fmt::format(": {}", fmt::join(missing, ", "));
-  return Error{Errc::bad_config, std::move(message)};
+  return std::unexpected(Error{Errc::bad_config, std::move(message)});
 }
 
 Result<void> take_declared_flags(const RawCommandLine& raw, const std::string& participant, ActionOptions& options) {

@@ -143,7 +143,7 @@ Result<KindSchema> find_kind(std::span<const KindDeclaration> kinds, const std::
       return KindSchema{names.kind, kind.group, crd["spec"]["versions"][0]["schema"][schema_path]};
     }
   }
-  return Error{Errc::bad_config, unknown_kind_message(word, kinds, known)};
+  return std::unexpected(Error{Errc::bad_config, unknown_kind_message(word, kinds, known)});
 }
 
 // `parent` is the field in which `word` was not found; it is empty at the top level.
@@ -168,7 +168,7 @@ Result<std::string> explain(std::span<const KindDeclaration> kinds, const std::s
   const std::string group = group_in(kinds, path);
   if (!group.empty()) steps.ignore(std::ssize(group) + 1);
   auto found = find_kind(kinds, word, group);
-  if (!found) return found.error();
+  if (!found) return std::unexpected(found.error());
   const json* schema = &found->schema;
   std::string field;
   while (std::getline(steps, word, '.')) {
@@ -177,7 +177,7 @@ Result<std::string> explain(std::span<const KindDeclaration> kinds, const std::s
     const json& fields = *element_of(schema);
     const std::vector<std::string> names = names_of(fields);
     if (std::find(names.begin(), names.end(), word) == names.end())
-      return unknown_field_error(found->kind, field, word, names);
+      return std::unexpected(unknown_field_error(found->kind, field, word, names));
     schema = &fields["properties"][word];
     field = word;
   }

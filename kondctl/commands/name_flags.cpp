@@ -18,9 +18,9 @@ Result<void> resolve_name(const std::string& flag_name, core::Action action, std
   const bool makes_claim =
       action == Action::acquire || action == Action::run || action == Action::hold || action == Action::join;
   if (const auto problem = core::find_expansion_problem(name); problem && makes_claim)
-    return Error{Errc::bad_config, fmt::format("{} {}", flag_name, *problem)};
+    return std::unexpected(Error{Errc::bad_config, fmt::format("{} {}", flag_name, *problem)});
   name = std::string(core::stored_text(name));
-  if (name.empty()) return Error{Errc::bad_config, flag_name + " is empty: check that its variable is set"};
+  if (name.empty()) return std::unexpected(Error{Errc::bad_config, flag_name + " is empty: check that its variable is set"});
   return {};
 }
 
@@ -30,7 +30,7 @@ Result<void> resolve_field(const std::string& spec_field, std::string& name, Act
   if (flag == nullptr) return {};
   if (const auto ok = resolve_name("--" + flag->name, options.action, name); !ok) return ok;
   const auto value = parse_declared_flag(*flag, name);
-  if (!value) return value.error();
+  if (!value) return std::unexpected(value.error());
   for (core::FixedValue& field : options.fields)
     if (field.path == flag->path) field.json = *value;
   return {};

@@ -93,15 +93,15 @@ Result<bool> resolve_retry_after(ActionOptions& options, kube::WallTime now) {
   if (flag == nullptr) return true;
   const auto delay = parse_retry_after(*text, now);
   if (!delay)
-    return Error{Errc::bad_config,
+    return std::unexpected(Error{Errc::bad_config,
                  fmt::format("--retry-after must be seconds or an HTTP date, not {}; if the response has no such "
                              "header, use --{}",
-                             kube::quoted(*text), options.command->flag_for(flag->path)->name)};
+                             kube::quoted(*text), options.command->flag_for(flag->path)->name)});
   if (*delay == kube::Duration{0}) return false;
   const kube::Duration rounded = std::chrono::ceil<std::chrono::milliseconds>(*delay);
   const kube::Duration allowed = std::clamp(rounded, kube::Duration{flag->minimum}, kube::Duration{flag->maximum});
   const auto value = parse_declared_flag(*flag, kube::to_string(allowed));
-  if (!value) return value.error();
+  if (!value) return std::unexpected(value.error());
   options.fields.push_back({flag->path, *value});
   return true;
 }

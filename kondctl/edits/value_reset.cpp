@@ -73,13 +73,13 @@ Result<std::optional<std::string>> ValueReset::find_refusal(const json& primitiv
   using Answer = core::Availability::Answer;
   if (!kind_.facts.describe) return std::nullopt;
   const auto stored = core::parse_primitive(std::make_shared<const json>(primitive));
-  if (!stored) return stored.error();
+  if (!stored) return std::unexpected(stored.error());
   const json* shown = kube::find_field(primitive, "status");
   const std::string status =
       shown == nullptr ? "{}" : shown->dump(/*indent=*/-1, ' ', /*ensure_ascii=*/false, json::error_handler_t::replace);
   for (const std::string& value : values_) {
     const auto facts = kind_.facts.describe({core::observation_of(*stored, now), /*has_claims=*/false, status, value});
-    if (!facts) return facts.error();
+    if (!facts) return std::unexpected(facts.error());
     const core::Availability& availability = facts->availability;
     // Only a value that is available has something to reset. If the plugin states no answer, the reset is allowed.
     if (availability.answer == Answer::available || availability.answer == Answer::not_stated) continue;

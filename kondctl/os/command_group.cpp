@@ -56,7 +56,7 @@ Result<void> CommandGroup::start(std::vector<std::string> argv, const std::vecto
                                  const std::function<void(pid_t)>& on_forked) {
   kube::Pipe go;
   kube::Pipe exec_error;
-  if (!go.good() || !exec_error.good()) return explain_exec_failure(argv[0], errno);
+  if (!go.good() || !exec_error.good()) return std::unexpected(explain_exec_failure(argv[0], errno));
   std::vector<std::string> variables = kube::merged_environment(environment);
   std::vector<char*> argv_pointers = kube::pointers_to(argv);
   std::vector<char*> variable_list = kube::pointers_to(variables);
@@ -69,7 +69,7 @@ Result<void> CommandGroup::start(std::vector<std::string> argv, const std::vecto
     close(go.write_end());
     run_child(setup);
   }
-  if (child < 0) return explain_exec_failure(argv[0], errno);
+  if (child < 0) return std::unexpected(explain_exec_failure(argv[0], errno));
   pid_ = child;
   group_ = child;
   setpgid(child, child);  // parent and child both do this, so that the group exists before it can be killed
@@ -83,7 +83,7 @@ Result<void> CommandGroup::start(std::vector<std::string> argv, const std::vecto
   waitpid(std::exchange(pid_, -1), nullptr, 0);
   is_empty_ = true;
   foreground_.take_back();
-  return explain_exec_failure(argv[0], code);
+  return std::unexpected(explain_exec_failure(argv[0], code));
 }
 
 void CommandGroup::signal(int number, bool only_first) {

@@ -52,7 +52,7 @@ Result<void> MarkerFile::write(std::string_view text) {
     Error error = failed();
     close(file);
     unlink(temporary.c_str());
-    return error;
+    return std::unexpected(std::move(error));
   }
   if (file_ >= 0) close(file_);
   file_ = file;

@@ -207,7 +207,7 @@ bool has_deadline_passed(const pollfd& timer, const Orders& orders) {
 Result<std::unique_ptr<GroupGuard>> GroupGuard::start() {
   std::unique_ptr<GroupGuard> guard(new GroupGuard);
   guard->variable_ = "KONDUCTOR_GUARD=" + std::to_string(getpid()) + "-" + std::to_string(ns_since_boot());
-  if (const auto spawned = guard->spawn(); !spawned) return spawned.error();
+  if (const auto spawned = guard->spawn(); !spawned) return std::unexpected(spawned.error());
   return guard;
 }
 
@@ -225,7 +225,7 @@ Result<void> GroupGuard::spawn() {
                                                 std::generic_category().message(errno))};
   };
   std::array<int, 2> ends{-1, -1};
-  if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) return failed("socketpair");
+  if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) return std::unexpected(failed("socketpair"));
   const pid_t child = fork_with_signals_blocked();
   if (child == 0) run_guard(ends[1], variable_);
   const int fork_errno = errno;
@@ -233,7 +233,7 @@ Result<void> GroupGuard::spawn() {
   if (child < 0) {
     close(ends[0]);
     errno = fork_errno;
-    return failed("fork");
+    return std::unexpected(failed("fork"));
   }
   if (socket_ >= 0) close(socket_);
   socket_ = ends[0];

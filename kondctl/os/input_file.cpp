@@ -29,7 +29,7 @@ Result<void> read_in_pieces(const std::string& path, const std::function<bool(st
   }
   if (file > STDIN_FILENO) ::close(file);
   if (error_number == 0) return {};
-  return Error{Errc::bad_config, "cannot be read: " + std::generic_category().message(error_number)};
+  return std::unexpected(Error{Errc::bad_config, "cannot be read: " + std::generic_category().message(error_number)});
 }
 
 }  // namespace konductor::kondctl

@@ -39,7 +39,7 @@ Result<void> check_program(const std::string& program) {
   const bool is_name = !program.empty() && program.find('/') == std::string::npos;
   const int code = is_name ? exec_errno_on_path(program) : exec_errno(program);
   if (code == 0) return {};
-  return explain_exec_failure(program, code);
+  return std::unexpected(explain_exec_failure(program, code));
 }
 
 Error exec_command(std::vector<std::string> argv, const InheritedState& inherited) {

@@ -70,7 +70,7 @@ void ServedCall::start_call() {
 
 Result<std::unique_ptr<Call>> ServedCall::make_claim_call(MonoTime started) {
   auto plan = plan_claims(*session_);
-  if (!plan) return plan.error();
+  if (!plan) return std::unexpected(plan.error());
   plan->started = started;
   has_process_label_ = options_.claim.slot.empty();  // with --slot the claim may be that of an earlier process
   for (RequiredClaim& required : plan->claims) {

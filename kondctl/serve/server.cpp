@@ -71,7 +71,7 @@ class Server {
       const auto has_work = resolve_retry_after(*invocation->if_action(), kube::wall_now());
       const bool has_nothing_to_do = has_work && (!*has_work || reports_no_units(*invocation->if_action()));
       if (has_nothing_to_do) return parent_.say(line.id, line_fields(CallOutcome{}));
-      if (!has_work) invocation = has_work.error();
+      if (!has_work) invocation = std::unexpected(has_work.error());
     }
     if (calls_.size() == max_calls)
       invocation =

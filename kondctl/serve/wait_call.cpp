@@ -68,7 +68,7 @@ Result<std::unique_ptr<Call>> make_wait_call(Session& session, std::span<const c
   WaitRequest request = wait_request_for(session);
   if (session.options.action == core::Action::join) {
     const auto target = resolve_claim_target(session, session.options);
-    if (!target) return target.error();
+    if (!target) return std::unexpected(target.error());
     request = join_request_for(session, *target);
   }
   const auto call_of = [&session](auto machine) -> std::unique_ptr<Call> {

@@ -251,7 +251,7 @@ ExitCode check_cluster(const CheckOptions& options, const GlobalOptions& global,
   if (const auto session = Session::open(global, no_action, console, started)) {
     gather_evidence(**session, options, evidence);
   } else {
-    evidence.version = session.error();
+    evidence.version = std::unexpected(session.error());
   }
   const CheckLines lines = evaluate_checks(evidence);
   const Format format = global.output;

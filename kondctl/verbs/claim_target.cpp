@@ -26,21 +26,21 @@ Result<void> check_claim_matches(const Session& session, const ClaimTarget& targ
                                  const ClaimSnapshot& snapshot) {
   const std::string claim = "the claim " + kube::to_string(target.claim);
   if (snapshot.claim.spec.primitive != target.primitive)
-    return Error{Errc::bad_config,
+    return std::unexpected(Error{Errc::bad_config,
                  fmt::format("{} is for {} {}, not for {}", claim, session.options.kind->names.singular,
-                             kube::to_string(snapshot.claim.spec.primitive), kube::to_string(target.primitive))};
+                             kube::to_string(snapshot.claim.spec.primitive), kube::to_string(target.primitive))});
   if (session.options.kind->mode == core::Mode::granted) {
     const auto field = difference_ignoring_pod(object, claim_request_for(session.options, target));
     if (!field.empty())
-      return Error{Errc::bad_config,
-                   fmt::format("{} has another {} than the flags say; check the flags", claim, field)};
+      return std::unexpected(Error{Errc::bad_config,
+                   fmt::format("{} has another {} than the flags say; check the flags", claim, field)});
   }
   if (!session.options.claim.claim.empty()) return {};
   const std::string other = other_container(object, target.identity.container);
   if (other.empty()) return {};
-  return Error{Errc::bad_config,
+  return std::unexpected(Error{Errc::bad_config,
                fmt::format("{} belongs to the container {} of this Pod; if you mean it, use --claim {}", claim, other,
-                           target.claim.name)};
+                           target.claim.name)});
 }
 
 // If the holder of --holder does not have the claim that the command means, the error ends with this list of the
@@ -76,9 +76,9 @@ Keeper keeper_of(const ActionOptions& command, bool is_container) {
 
 Result<ClaimTarget> resolve_claim_target(const Session& session, const ActionOptions& options) {
   auto identity = session.identity();
-  if (!identity) return identity.error();
+  if (!identity) return std::unexpected(identity.error());
   const auto ns = session.claim_ns(*identity);
-  if (!ns) return ns.error();
+  if (!ns) return std::unexpected(ns.error());
   ClaimTarget target;
   target.primitive = {options.name_ns.empty() ? session.ns() : options.name_ns, options.name};
   target.claim = {*ns, options.claim.claim};
@@ -115,9 +115,9 @@ void name_own_claim(ClaimTarget& target, const std::string& name) {
 Result<ClaimTarget> resolve_existing_claim(const Session& session) {
   auto target = resolve_claim_target(session, session.options);
   if (!target || !session.options.claim.claim.empty() || target->identity.is_stable) return target;
-  return Error{Errc::bad_config,
+  return std::unexpected(Error{Errc::bad_config,
                "outside of a Pod, name the claim: use --claim CLAIM as `acquire` printed it, or --holder TEXT as it "
-               "was given to `acquire`"};
+               "was given to `acquire`"});
 }
 
 Result<ClaimSearch::Found> find_claim(Session& session, ClaimTarget& target, kube::MonoTime until) {

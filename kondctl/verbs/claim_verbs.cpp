@@ -37,16 +37,16 @@ ClaimSettings claim_settings(Session& session, const ActionOptions& options) {
 
 Result<ClaimPlan> plan_claims(Session& session) {
   const HoldingOptions& holding = session.options.claim.holding;
-  if (const auto ok = check_parent(holding.parent, holding.parent_signal); !ok) return ok.error();
+  if (const auto ok = check_parent(holding.parent, holding.parent_signal); !ok) return std::unexpected(ok.error());
   const auto order = in_acquisition_order(session.options, session.ns());
-  if (!order) return order.error();
-  if (const auto ok = check_work_created(*order, session.client->server_now()); !ok) return ok.error();
+  if (!order) return std::unexpected(order.error());
+  if (const auto ok = check_work_created(*order, session.client->server_now()); !ok) return std::unexpected(ok.error());
   // A late renewal lets the work continue, except with --stdio, where the parent watches the clock itself.
   ClaimPlan plan{/*claims=*/{}, {.recovers = !holding.stdio}, session.ready_at()};
   if (holding.stop_grace) plan.stop.stop_grace = *holding.stop_grace;
   for (const ActionOptions* options : *order) {
     const auto target = resolve_claim_target(session, *options);
-    if (!target) return target.error();
+    if (!target) return std::unexpected(target.error());
     ClaimRequest request = claim_request_for(*options, *target);
     // With --timeout 0 the claim does not wait. The operator denies such a claim if it cannot grant it at once, so the
     // claim cannot be granted after kondctl has given up.

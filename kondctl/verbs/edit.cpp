@@ -95,7 +95,7 @@ Result<void> check_before_write(Session& session, kube::Request write, const cha
   // This check comes after the request, whose response tells the API server's time.
   const kube::WallTime now = session.client->server_now();
   if (auto checked = check_until_flag(kind, *options.command, options.fields, now); !checked) return checked;
-  if (!tried && is_retryable(tried.error().code)) return tried.error();
+  if (!tried && is_retryable(tried.error().code)) return std::unexpected(tried.error());
   if (!tried) return {};  // the API server has refused the dry run, so the write itself reports why
   const auto problem = find_spec_problem(kind, *tried, now);
   if (!problem) return {};
@@ -105,7 +105,7 @@ Result<void> check_before_write(Session& session, kube::Request write, const cha
         session.send(kube::get(kind.primitive_resource(), session.primitive()), "get " + resource_text(session), until);
     if (stored && find_spec_problem(kind, *stored, now) == problem) return {};
   }
-  return Error{Errc::bad_config, fmt::format("nothing was written to {}: {}", subject(session), *problem)};
+  return std::unexpected(Error{Errc::bad_config, fmt::format("nothing was written to {}: {}", subject(session), *problem)});
 }
 
 /// The deletion has succeeded, so nothing here fails the command.
@@ -206,7 +206,7 @@ ExitCode set(Session& session) {
   const ActionOptions& options = session.options;
   const kube::NamespacedName name = session.primitive();
   const auto implied = implied_objects(*options.command, options.fields);
-  Result<json> before(boost::system::in_place_value, json::object());
+  Result<json> before = json::object();
   if (!implied.empty()) {
     before = session.send(kube::get(options.kind->primitive_resource(), name), "get " + resource_text(session),
                           session.deadline(Session::default_timeout));

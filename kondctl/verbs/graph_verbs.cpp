@@ -20,7 +20,7 @@ Result<std::vector<jobs::WorkloadType>> workload_types(const std::vector<std::st
   std::vector<jobs::TypeFile> files;
   for (const std::string& path : paths) {
     auto text = kube::read_file(path);
-    if (!text) return Error{Errc::bad_config, "--workload-types: " + text.error().detail};
+    if (!text) return std::unexpected(Error{Errc::bad_config, "--workload-types: " + text.error().detail});
     files.push_back({path, std::move(*text)});
   }
   return jobs::enabled_types(names, files);

@@ -60,7 +60,7 @@ Result<KnownClaims> get_named_claims(Session& session, const HolderTarget& wante
         session.send(kube::get(kind.claim_resource(), claim),
                      fmt::format("get {} {}", to_string(kind.claim_resource()), kube::to_string(claim)), until);
     if (object) add_if_on_primitive(known.claims, session, *object);
-    if (!object && object.error().code != Errc::not_found) return object.error();
+    if (!object && object.error().code != Errc::not_found) return std::unexpected(object.error());
   }
   return known;
 }
@@ -77,7 +77,7 @@ Result<bool> may_involve_other_namespaces(Session& session, const HolderTarget& 
   if (object) return core::may_be_held_elsewhere(*object);
   if (object.error().code == Errc::not_found) return false;
   if (object.error().code == Errc::forbidden) return true;
-  return object.error();
+  return std::unexpected(object.error());
 }
 
 // Lists the claims in the holder's namespace, and in all namespaces if that is needed and allowed.
@@ -88,15 +88,15 @@ Result<KnownClaims> list_claims(Session& session, const HolderTarget& wanted, ku
   auto listed = session.list(resource, wanted.ns, selector, until);
   if (!listed && listed.error().code == Errc::forbidden)
     return get_named_claims(session, wanted, listed.error(), until);
-  if (!listed) return listed.error();
+  if (!listed) return std::unexpected(listed.error());
   KnownClaims known;
   const bool has_explicit_ns = session.has_explicit_claim_ns();
   const auto elsewhere = has_explicit_ns ? Result<bool>(false) : may_involve_other_namespaces(session, wanted, until);
-  if (!elsewhere) return elsewhere.error();
+  if (!elsewhere) return std::unexpected(elsewhere.error());
   if (has_explicit_ns) known.scope_note = fmt::format("; only claims of namespace {} were searched", wanted.ns);
   if (*elsewhere) {
     auto all = session.list(resource, {}, selector, until);
-    if (!all && all.error().code != Errc::forbidden) return all.error();
+    if (!all && all.error().code != Errc::forbidden) return std::unexpected(all.error());
     if (!all) known.scope_note = "; claims of other namespaces can't be seen: " + all.error().detail;
     if (all) listed = std::move(all);
   }
@@ -120,7 +120,7 @@ Result<HolderTarget> resolve_holder(Session& session, kube::MonoTime until) {
     return HolderTarget{{flags.claim, /*holder=*/{}, flags.claim_ns}, expected_ns};
   }
   auto target = resolve_claim_target(session, session.options);
-  if (!target) return target.error();
+  if (!target) return std::unexpected(target.error());
   const std::string& ns = target->claim.ns;
   if (!target->identity.is_stable) return HolderTarget{{}, ns};  // no Pod, and no flag names a holder
   if (!target->identity.pod) {
@@ -132,7 +132,7 @@ Result<HolderTarget> resolve_holder(Session& session, kube::MonoTime until) {
   // A Pod means its own claim, so a Pod that only waits cannot make another holder leave.
   const auto found = find_claim(session, *target, until);
   if (found) return HolderTarget{{found->view.claim.metadata.name.name, /*holder=*/{}, ns}, ns};
-  return prefixed(found.error().code == Errc::not_found ? "nothing to hand over: " : "", found.error());
+  return std::unexpected(prefixed(found.error().code == Errc::not_found ? "nothing to hand over: " : "", found.error()));
 }
 
 void print_hand_over(Session& session, const ClaimSnapshot& holder, const ClaimSnapshot* successor) {

@@ -82,8 +82,8 @@ Result<LogContent> collect_log(HistoryCollector& collector, Console& console, co
   });
   if (const auto lines = reader.finish(); lines > 0 && !collector.is_too_large())
     console.note(fmt::format("{}: cut or malformed lines of the history were left out: {}", name, lines));
-  if (!fed) return fed.error();
-  if (!ended) return ended.error();
+  if (!fed) return std::unexpected(fed.error());
+  if (!ended) return std::unexpected(ended.error());
   if (has_lines) return LogContent::history;
   return reader.has_marker() ? LogContent::unreadable_history : LogContent::no_history;
 }
@@ -97,7 +97,7 @@ Result<std::vector<std::string>> collect_files(HistoryCollector& collector, cons
     if (path == "-" && is_terminal(StandardFile::input))
       console.note("reading the log from the terminal; Ctrl-D ends it");
     const auto read = collect_log(collector, console, name, std::bind_front(read_in_pieces, path));
-    if (!read) return Error{Errc::bad_config, fmt::format("--from: {} {}", name, read.error().detail)};
+    if (!read) return std::unexpected(Error{Errc::bad_config, fmt::format("--from: {} {}", name, read.error().detail)});
     if (*read == LogContent::unreadable_history)
       problems.push_back(
           fmt::format("{} has the history, but not as whole JSON objects: kondctl cannot read YAML, logfmt, or a table "
@@ -105,10 +105,10 @@ Result<std::vector<std::string>> collect_files(HistoryCollector& collector, cons
                       name));
   }
   if (collector.has_lines()) return problems;
-  if (!problems.empty()) return Error{Errc::bad_config, "--from: " + problems.front()};
-  return Error{Errc::bad_config,
+  if (!problems.empty()) return std::unexpected(Error{Errc::bad_config, "--from: " + problems.front()});
+  return std::unexpected(Error{Errc::bad_config,
                fmt::format("--from: no readable line has the field {}: export whole lines of the operator's log. {}",
-                           core::history_marker, causes_of_empty_log)};
+                           core::history_marker, causes_of_empty_log)});
 }
 
 /// Returns a message for each log that could not be read, or an error if none could.
@@ -124,7 +124,7 @@ Result<std::vector<std::string>> collect_pods(HistoryCollector& collector, Sessi
     if (collector.is_too_large()) break;
     if (read) continue;
     ++failures;
-    if (failures == logs.size() && !collector.has_lines()) return read.error();
+    if (failures == logs.size() && !collector.has_lines()) return std::unexpected(read.error());
     // A log that may be gone counts like the log of a deleted Pod, and is not reported as a problem. If its container
     // was the leader, the other logs show a gap.
     if (log.may_be_gone) {

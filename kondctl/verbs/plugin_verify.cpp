@@ -42,7 +42,7 @@ Result<core::PluginRegistry> load_in_child(const std::string& file, std::span<co
   const std::vector<std::string> directory{slash == std::string::npos ? "." : file.substr(0, slash + 1)};
   // The first of the returned directories is that of the file. It is marked as trusted if `trusted` has it.
   auto plugin = core::load_plugin(file, core::plugin_directories(directory, trusted, {}, {}).front(), kube::thread_now);
-  if (!plugin) return plugin.error();
+  if (!plugin) return std::unexpected(plugin.error());
   core::PluginRegistry registry;
   registry.loaded.push_back(std::move(*plugin));
   core::decide_in_children(registry, settings);

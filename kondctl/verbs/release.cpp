@@ -22,11 +22,11 @@ Result<ClaimTarget> resolve_joined_claim(const Session& session) {
   if (!target || !flags.claim.empty()) return target;
   if (!target->identity.is_stable && flags.participant.empty()) {
     const std::string flag = flags.participant_flag.empty() ? "" : fmt::format(" or {} TEXT", flags.participant_flag);
-    return Error{
+    return std::unexpected(Error{
         Errc::bad_config,
         fmt::format(
             "outside of a Pod, name the claim: use --claim CLAIM, or --holder TEXT{} as it was given when joining",
-            flag)};
+            flag)});
   }
   name_joining_claim(session, *target);
   return target;

@@ -34,7 +34,7 @@ Result<ObjectClaims> listed_claims(Session& session, const json& object, kube::M
     claims.own_namespace_only = own_namespace_only;
     return claims;
   }
-  if (listed.error().code != Errc::forbidden) return listed.error();
+  if (listed.error().code != Errc::forbidden) return std::unexpected(listed.error());
   session.console.note(explain_hidden_claims(kind, listed.error()));
   return ObjectClaims{};
 }

@@ -21,12 +21,12 @@ struct ClusterVersions {
 
 Result<std::string> operator_version(const Result<json>& lease, const std::string& ns) {
   if (!lease && lease.error().code == Errc::not_found)
-    return Error{
+    return std::unexpected(Error{
         Errc::not_found,
-        fmt::format("no operator with --leader-elect has run in namespace {}; use -n for another namespace", ns)};
-  if (!lease) return lease.error();
+        fmt::format("no operator with --leader-elect has run in namespace {}; use -n for another namespace", ns)});
+  if (!lease) return std::unexpected(lease.error());
   std::string version = kube::leader_version(*lease);
-  if (version.empty()) return Error{Errc::not_found, fmt::format("no operator leads in namespace {}", ns)};
+  if (version.empty()) return std::unexpected(Error{Errc::not_found, fmt::format("no operator leads in namespace {}", ns)});
   return version;
 }
 

@@ -130,7 +130,7 @@ Result<core::Facts> World::describe_primitive(bool with_claims, std::string_view
 Result<core::Usage> World::usage() const {
   if (kind_.facts.describe) {
     const auto facts = describe_primitive(/*with_claims=*/true, /*value=*/{});
-    return facts ? Result<core::Usage>(facts->usage) : facts.error();
+    return facts.transform([](const auto& described) { return described.usage; });
   }
   core::Primitive primitive;
   primitive.object =

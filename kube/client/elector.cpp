@@ -90,7 +90,7 @@ Result<nlohmann::json> Elector::observe_response(const Result<Response>& respons
   if (!response) {
     Error error = prefixed(operation + ": ", response.error());
     problem_ = error.detail;
-    return error;
+    return std::unexpected(std::move(error));
   }
   Result<nlohmann::json> lease = classify(*response, operation);
   if (lease && text_at(*lease, "metadata.resourceVersion").empty()) {

@@ -42,26 +42,26 @@ Result<ExecCredential> parse_credential(const std::string& output, const ExecPlu
   // Like kubectl, accept output without a kind, but not without an apiVersion.
   const bool is_credential = kind == "ExecCredential" || (kind.empty() && !version.empty());
   if (!is_credential)
-    return plugin_error(plugin, fmt::format("printed {} bytes that are not an ExecCredential", output.size()));
+    return std::unexpected(plugin_error(plugin, fmt::format("printed {} bytes that are not an ExecCredential", output.size())));
   if (version != plugin.api_version) {
-    return plugin_error(plugin, fmt::format("answered in {}, and its apiVersion in the kubeconfig is {}",
-                                            kube::quoted(version), kube::quoted(plugin.api_version)));
+    return std::unexpected(plugin_error(plugin, fmt::format("answered in {}, and its apiVersion in the kubeconfig is {}",
+                                            kube::quoted(version), kube::quoted(plugin.api_version))));
   }
   ExecCredential credential{text_at(document, "status.token"), text_at(document, "status.clientCertificateData"),
                             text_at(document, "status.clientKeyData"), std::nullopt};
   if (credential.certificate.empty() != credential.key.empty())
-    return plugin_error(plugin, "gave only one of clientCertificateData and clientKeyData");
+    return std::unexpected(plugin_error(plugin, "gave only one of clientCertificateData and clientKeyData"));
   if (credential.token.empty() && credential.key.empty())
-    return plugin_error(plugin, "gave neither a token nor a client certificate");
+    return std::unexpected(plugin_error(plugin, "gave neither a token nor a client certificate"));
   // The token becomes part of an HTTP header.
   if (!std::ranges::all_of(credential.token, is_visible_ascii))
-    return plugin_error(plugin, "gave a token with white space or control characters");
+    return std::unexpected(plugin_error(plugin, "gave a token with white space or control characters"));
   const std::string& expiry = text_at(document, "status.expirationTimestamp");
   if (expiry.empty()) return credential;
   const auto time = parse_rfc3339(expiry);
   if (!time)
-    return plugin_error(
-        plugin, fmt::format("gave the expirationTimestamp {}, which is not a valid time", kube::quoted(expiry)));
+    return std::unexpected(plugin_error(
+        plugin, fmt::format("gave the expirationTimestamp {}, which is not a valid time", kube::quoted(expiry))));
   credential.expiry = *time;
   return credential;
 }
@@ -100,9 +100,9 @@ std::string exec_info(const ExecPlugin& plugin, const ExecCluster& cluster, bool
 }
 
 Result<ExecCredential> parse_exec_result(const ExecRun& run, const ExecPlugin& plugin) {
-  if (run.out_too_long) return plugin_error(plugin, "printed too much output for an ExecCredential");
+  if (run.out_too_long) return std::unexpected(plugin_error(plugin, "printed too much output for an ExecCredential"));
   if (run.signal == 0 && run.exit_code == 0) return parse_credential(run.out, plugin);
-  return Error{Errc::unauthorized, with_hint(describe_failed_run(run, plugin), plugin)};
+  return std::unexpected(Error{Errc::unauthorized, with_hint(describe_failed_run(run, plugin), plugin)});
 }
 
 }  // namespace konductor::kube

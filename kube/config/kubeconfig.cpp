@@ -234,15 +234,15 @@ Result<KubeconfigFile> parse_kubeconfig(std::string_view text, std::string_view 
   const auto parse_error = [path](const std::string& why) {
     return Error{Errc::bad_config, fmt::format("kubeconfig {}: {}", path, why)};
   };
-  if (text.size() > max_size) return parse_error("the file has more than 4 MiB");
+  if (text.size() > max_size) return std::unexpected(parse_error("the file has more than 4 MiB"));
   try {
     return read_file(text, path);
   } catch (const ParseError& problem) {
-    return parse_error(position_of(problem.mark) + problem.text);
+    return std::unexpected(parse_error(position_of(problem.mark) + problem.text));
   } catch (const YAML::Exception& error) {
-    return parse_error(fmt::format("{}not YAML: {}", position_of(error.mark), one_line(error.msg, /*limit=*/200)));
+    return std::unexpected(parse_error(fmt::format("{}not YAML: {}", position_of(error.mark), one_line(error.msg, /*limit=*/200))));
   } catch (const std::exception& error) {
-    return parse_error(fmt::format("not YAML: {}", one_line(error.what(), /*limit=*/200)));
+    return std::unexpected(parse_error(fmt::format("not YAML: {}", one_line(error.what(), /*limit=*/200))));
   }
 }
 

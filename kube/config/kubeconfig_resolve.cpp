@@ -33,7 +33,7 @@ Result<PemSource> pem_source(const std::string& data, const std::string& file, c
   if (data.empty()) return PemSource{.data = {}, .file = file, .field = field};
   const std::string data_field = field + "-data";
   std::optional<std::string> decoded = decode_base64(data);
-  if (!decoded || decoded->empty()) return bad_config(data_field, "this is not base64");
+  if (!decoded || decoded->empty()) return std::unexpected(bad_config(data_field, "this is not base64"));
   return PemSource{.data = std::move(*decoded), .file = {}, .field = data_field};
 }
 
@@ -41,32 +41,32 @@ Result<PemSource> pem_source(const std::string& data, const std::string& file, c
 Result<void> check_user(const KubeconfigFile::User& user, const std::string& what) {
   if (!user.unsupported.empty()) {
     const std::string_view verb = user.unsupported.size() == 1 ? "is" : "are";
-    return bad_config(
+    return std::unexpected(bad_config(
         what, fmt::format("{} {} not supported: use a client certificate, a token, a tokenFile or an exec plugin",
-                          fmt::join(user.unsupported, ", "), verb));
+                          fmt::join(user.unsupported, ", "), verb)));
   }
-  if (user.exec_problem) return bad_config(what, *user.exec_problem);
+  if (user.exec_problem) return std::unexpected(bad_config(what, *user.exec_problem));
   const bool has_certificate = !user.client_certificate_data.empty() || !user.client_certificate_file.empty();
   const bool has_key = !user.client_key_data.empty() || !user.client_key_file.empty();
-  if (has_certificate && !has_key) return bad_config(what, "it has a client-certificate and no client-key");
-  if (has_key && !has_certificate) return bad_config(what, "it has a client-key and no client-certificate");
+  if (has_certificate && !has_key) return std::unexpected(bad_config(what, "it has a client-certificate and no client-key"));
+  if (has_key && !has_certificate) return std::unexpected(bad_config(what, "it has a client-key and no client-certificate"));
   // The token becomes part of an HTTP header.
   if (!std::ranges::all_of(user.token, is_visible_ascii))
-    return bad_config(what, "its token has white space or control characters");
+    return std::unexpected(bad_config(what, "its token has white space or control characters"));
   return {};
 }
 
 Result<void> apply_cluster(const KubeconfigFile::Cluster& cluster, const std::string& what, ClusterAccess& access) {
-  if (cluster.server.empty()) return bad_config(what, "it has no server");
+  if (cluster.server.empty()) return std::unexpected(bad_config(what, "it has no server"));
   if (cluster.insecure_skip_tls_verify && (!cluster.ca_data.empty() || !cluster.ca_file.empty()))
-    return bad_config(what, "insecure-skip-tls-verify and a certificate-authority exclude each other");
+    return std::unexpected(bad_config(what, "insecure-skip-tls-verify and a certificate-authority exclude each other"));
   Result<ServerUrl> server = parse_server_url(cluster.server, what);
-  if (!server) return server.error();
+  if (!server) return std::unexpected(server.error());
   Result<PemSource> ca = pem_source(cluster.ca_data, cluster.ca_file, what + ": certificate-authority");
-  if (!ca) return ca.error();
+  if (!ca) return std::unexpected(ca.error());
   if (!cluster.proxy_url.empty()) {
     Result<Proxy> proxy = parse_proxy_url(cluster.proxy_url, what + ": proxy-url");
-    if (!proxy) return proxy.error();
+    if (!proxy) return std::unexpected(proxy.error());
     access.proxy = std::move(*proxy);
     access.proxy_text = cluster.proxy_url;
   }
@@ -83,9 +83,9 @@ Result<void> apply_user(const KubeconfigFile::User& user, const std::string& wha
   if (auto checked = check_user(user, what); !checked) return checked;
   Result<PemSource> certificate =
       pem_source(user.client_certificate_data, user.client_certificate_file, what + ": client-certificate");
-  if (!certificate) return certificate.error();
+  if (!certificate) return std::unexpected(certificate.error());
   Result<PemSource> key = pem_source(user.client_key_data, user.client_key_file, what + ": client-key");
-  if (!key) return key.error();
+  if (!key) return std::unexpected(key.error());
   access.client_certificate = std::move(*certificate);
   access.client_key = std::move(*key);
   access.token = user.token;
@@ -105,40 +105,40 @@ Result<ClusterAccess> resolve(const KubeconfigFile& file, std::string_view conte
   const std::string_view wanted = context.empty() ? std::string_view{file.current_context} : context;
   if (wanted.empty()) {
     if (file.contexts.empty())
-      return bad_config(prefix, "no current-context is set, and it has no contexts; is it empty?");
-    return bad_config(
+      return std::unexpected(bad_config(prefix, "no current-context is set, and it has no contexts; is it empty?"));
+    return std::unexpected(bad_config(
         prefix,
         fmt::format(
             "no current-context is set; choose a context ({}), for example with kubectl config use-context NAME",
-            names_in(file.contexts)));
+            names_in(file.contexts))));
   }
   const auto found = file.contexts.find(wanted);
   if (found == file.contexts.end())
-    return bad_config(prefix, fmt::format("no context {}; {}", kube::quoted(wanted), names_in(file.contexts)));
+    return std::unexpected(bad_config(prefix, fmt::format("no context {}; {}", kube::quoted(wanted), names_in(file.contexts))));
   const KubeconfigFile::Context& chosen = found->second;
   const auto cluster = file.clusters.find(chosen.cluster);
   if (cluster == file.clusters.end())
-    return bad_config(prefix, fmt::format("no cluster {}, which context {} names; {}", kube::quoted(chosen.cluster),
-                                          kube::quoted(wanted), names_in(file.clusters)));
+    return std::unexpected(bad_config(prefix, fmt::format("no cluster {}, which context {} names; {}", kube::quoted(chosen.cluster),
+                                          kube::quoted(wanted), names_in(file.clusters))));
   ClusterAccess access;
   if (!chosen.ns.empty()) access.ns = chosen.ns;
   const std::string cluster_in_messages =
       fmt::format("kubeconfig {}: cluster {}", cluster->second.from, kube::quoted(chosen.cluster));
   const auto cluster_applied = apply_cluster(cluster->second, cluster_in_messages, access);
-  if (!cluster_applied) return cluster_applied.error();
+  if (!cluster_applied) return std::unexpected(cluster_applied.error());
   // Like kubectl, treat a context without a user as anonymous.
   if (chosen.user.empty()) return access;
   const auto user = file.users.find(chosen.user);
   if (user == file.users.end())
-    return bad_config(prefix, fmt::format("no user {}, which context {} names; {}", kube::quoted(chosen.user),
-                                          kube::quoted(wanted), names_in(file.users)));
+    return std::unexpected(bad_config(prefix, fmt::format("no user {}, which context {} names; {}", kube::quoted(chosen.user),
+                                          kube::quoted(wanted), names_in(file.users))));
   // Like kubectl, send no credentials over http://, because everybody on the way could read them.
   access.withheld = !access.server.tls;
   if (access.withheld) return access;
   const std::string user_in_messages =
       fmt::format("kubeconfig {}: user {}", user->second.from, kube::quoted(chosen.user));
   const auto user_applied = apply_user(user->second, user_in_messages, access);
-  if (!user_applied) return user_applied.error();
+  if (!user_applied) return std::unexpected(user_applied.error());
   return access;
 }
 

@@ -21,14 +21,14 @@ std::string policy_name_of(const nlohmann::json* policy) {
 Result<Allowlist> allowlist_of(const nlohmann::json* policy, const nlohmann::json* entries) {
   const std::string type = policy_name_of(policy);
   if (!type.empty() && type != "AllowAll" && type != "DenyAll" && type != "Allowlist")
-    return Error{Errc::bad_config, "credentialPluginPolicy must be AllowAll, DenyAll or Allowlist"};
+    return std::unexpected(Error{Errc::bad_config, "credentialPluginPolicy must be AllowAll, DenyAll or Allowlist"});
   if (type != "Allowlist") {
     if (entries != nullptr)
-      return Error{Errc::bad_config, "credentialPluginAllowlist needs credentialPluginPolicy: Allowlist"};
+      return std::unexpected(Error{Errc::bad_config, "credentialPluginAllowlist needs credentialPluginPolicy: Allowlist"});
     return type == "DenyAll" ? Allowlist(std::in_place) : Allowlist();  // an empty list, or no restriction
   }
   if (entries == nullptr || !entries->is_array() || entries->empty())
-    return Error{Errc::bad_config, "credentialPluginAllowlist must be a list with at least one entry"};
+    return std::unexpected(Error{Errc::bad_config, "credentialPluginAllowlist must be a list with at least one entry"});
   std::vector<std::string> commands;
   for (const nlohmann::json& entry : *entries) {
     const std::string& command = text_at(entry, "command");
@@ -36,8 +36,8 @@ Result<Allowlist> allowlist_of(const nlohmann::json* policy, const nlohmann::jso
     commands.push_back(command.empty() ? name : command);
     const bool has_two_commands = !command.empty() && !name.empty() && name != command;
     if (commands.back().empty() || has_two_commands) {
-      return Error{Errc::bad_config,
-                   fmt::format("entry {} of credentialPluginAllowlist must have one command", commands.size())};
+      return std::unexpected(Error{Errc::bad_config,
+                   fmt::format("entry {} of credentialPluginAllowlist must have one command", commands.size())});
     }
   }
   return Allowlist(std::move(commands));
@@ -53,7 +53,7 @@ Result<Allowlist> parse_kuberc(std::string_view text) {
     // Skip other documents unparsed, so that a mistake in kubectl's aliases or defaults is no error here.
     if (document.find("credentialPlugin") == std::string::npos) continue;
     const auto json_text = yaml_to_json_text(document);
-    if (!json_text) return Error{Errc::bad_config, "the file is not valid YAML"};
+    if (!json_text) return std::unexpected(Error{Errc::bad_config, "the file is not valid YAML"});
     const auto preferences = nlohmann::json::parse(*json_text, nullptr, false);
     const nlohmann::json* const policy = find_field(preferences, "credentialPluginPolicy");
     const nlohmann::json* const entries = find_field(preferences, "credentialPluginAllowlist");

@@ -157,8 +157,8 @@ Result<Proxy> parse_proxy_url(std::string_view url, const std::string& given_by)
   if (scheme == schemes.end()) {
     const std::size_t end = url.find("://");
     if (end != std::string_view::npos) {
-      return bad_url(
-          fmt::format("a proxy of the scheme {}; known are http, https and socks5", kube::quoted(url.substr(0, end))));
+      return std::unexpected(bad_url(
+          fmt::format("a proxy of the scheme {}; known are http, https and socks5", kube::quoted(url.substr(0, end)))));
     }
     scheme = schemes.begin();
   } else {
@@ -171,12 +171,12 @@ Result<Proxy> parse_proxy_url(std::string_view url, const std::string& given_by)
   proxy.given_by = given_by;
   const std::size_t at = url.rfind('@');
   if (at != std::string_view::npos) {
-    if (!take_credentials(url.substr(0, at), proxy)) return bad_url("its user and password are malformed or too long");
+    if (!take_credentials(url.substr(0, at), proxy)) return std::unexpected(bad_url("its user and password are malformed or too long"));
     url.remove_prefix(at + 1);
   }
   auto authority = parse_host_port(url, scheme->port);
   if (!authority || authority->port == 0)
-    return bad_url("it is not of the form [http://|https://|socks5://][USER:PASSWORD@]HOST[:PORT]");
+    return std::unexpected(bad_url("it is not of the form [http://|https://|socks5://][USER:PASSWORD@]HOST[:PORT]"));
   proxy.host = std::move(authority->host);
   proxy.port = authority->port;
   proxy.origin = std::string(scheme->shown) + with_brackets(proxy.host) + ":" + std::to_string(proxy.port);
@@ -200,11 +200,11 @@ Result<std::optional<Proxy>> proxy_for(const ServerUrl& server, const ProxyVaria
   const bool is_local = in_lower_case(server.host) == "localhost" || (address && is_loopback(*address));
   if (url.empty() || is_local || is_exempt(variables.no_proxy, server.host, server.port)) return std::optional<Proxy>();
   if (!server.tls && variables.cgi) {
-    return Error{Errc::bad_config,
-                 "HTTP_PROXY is not used where REQUEST_METHOD is set: a web client could have set it"};
+    return std::unexpected(Error{Errc::bad_config,
+                 "HTTP_PROXY is not used where REQUEST_METHOD is set: a web client could have set it"});
   }
   auto proxy = parse_proxy_url(url, server.tls ? "HTTPS_PROXY" : "HTTP_PROXY");
-  if (!proxy) return proxy.error();
+  if (!proxy) return std::unexpected(proxy.error());
   return std::optional<Proxy>(std::move(*proxy));
 }
 

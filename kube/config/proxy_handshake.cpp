@@ -167,7 +167,7 @@ Result<ProxyHandshake::Step> ProxyHandshake::feed(std::string_view bytes) {
 Result<ProxyHandshake::Step> ProxyHandshake::end() {
   // If the head of a refusal has arrived, report the refusal with as much of its error page as there is.
   if (state_ == State::http_response && unread_.find("\r\n\r\n") != std::string::npos) return feed_http(/*ended=*/true);
-  return Error{Errc::unavailable, "it closed the connection without an answer"};
+  return std::unexpected(Error{Errc::unavailable, "it closed the connection without an answer"});
 }
 
 Error ProxyHandshake::refused(int status, std::string_view reason) const {
@@ -185,27 +185,27 @@ Result<ProxyHandshake::Step> ProxyHandshake::feed_http(bool ended) {
   const bool may_be_http = all.starts_with(http_prefix) || http_prefix.starts_with(all);
   const std::size_t head_end = all.find("\r\n\r\n");
   if (!may_be_http || (head_end == std::string_view::npos && all.size() > max_head))
-    return protocol_error("its answer is not HTTP: " + kube::quoted(all));
+    return std::unexpected(protocol_error("its answer is not HTTP: " + kube::quoted(all)));
   if (head_end == std::string_view::npos) return Step();  // an empty Step asks for more bytes
   const std::string_view head = all.substr(0, head_end);
   const std::string_view page = all.substr(head_end + 4);
   const auto status = status_of(head);
-  if (!status) return protocol_error("its answer is not HTTP: " + kube::quoted(head));
+  if (!status) return std::unexpected(protocol_error("its answer is not HTTP: " + kube::quoted(head)));
   if (*status >= 200 && *status <= 299) {
     // The server sends nothing before the client does.
-    if (!page.empty()) return protocol_error("it sent more than its answer");
+    if (!page.empty()) return std::unexpected(protocol_error("it sent more than its answer"));
     return Step{{}, /*done=*/true};
   }
   // Wait for the error page of the refusal, so that the message can quote the page.
   if (!ended && page.size() < error_page_size(head)) return Step();
-  return refused(*status, refusal_message(head, page));
+  return std::unexpected(refused(*status, refusal_message(head, page)));
 }
 
 Result<ProxyHandshake::Step> ProxyHandshake::feed_socks() {
   const std::string connect = socks_connect_request(host_, port_);
   const char expected_version = state_ == State::socks_auth ? password_auth_version : socks_version;
   if (!unread_.empty() && unread_[0] != expected_version)
-    return protocol_error("its answer is not SOCKS 5: " + kube::quoted(unread_));
+    return std::unexpected(protocol_error("its answer is not SOCKS 5: " + kube::quoted(unread_)));
   if (unread_.size() < 2) return Step();
   const char code_byte = unread_[1];  // the chosen method, or a status where 0 is success
   if (state_ == State::socks_method) {
@@ -219,22 +219,22 @@ Result<ProxyHandshake::Step> ProxyHandshake::feed_socks() {
       return Step{socks_password_request(proxy_), /*done=*/false};
     }
     if (code_byte != no_acceptable_method)
-      return protocol_error("it requires an authentication method that was not offered");
-    return proxy_wants_credentials(proxy_, "it accepts none of the offered authentication methods");
+      return std::unexpected(protocol_error("it requires an authentication method that was not offered"));
+    return std::unexpected(proxy_wants_credentials(proxy_, "it accepts none of the offered authentication methods"));
   }
   if (state_ == State::socks_auth) {
     unread_.erase(0, 2);
-    if (code_byte != 0) return proxy_wants_credentials(proxy_, "it refused the user and password");
+    if (code_byte != 0) return std::unexpected(proxy_wants_credentials(proxy_, "it refused the user and password"));
     state_ = State::socks_reply;
     return Step{connect, /*done=*/false};
   }
   if (code_byte != 0) {
     const Errc code = code_byte == not_allowed_by_rules ? Errc::forbidden : Errc::unavailable;
-    return Error{code, "it could not connect: " + std::string(socks_error_message(code_byte))};
+    return std::unexpected(Error{code, "it could not connect: " + std::string(socks_error_message(code_byte))});
   }
   const auto size = reply_size(unread_);
   if (!size || unread_.size() < *size) return Step();
-  if (*size == 0 || unread_.size() > *size) return protocol_error("it sent something other than a reply of SOCKS 5");
+  if (*size == 0 || unread_.size() > *size) return std::unexpected(protocol_error("it sent something other than a reply of SOCKS 5"));
   return Step{{}, /*done=*/true};
 }
 

@@ -37,24 +37,24 @@ Result<ServerUrl> parse_server_url(std::string_view url, std::string_view what) 
   const bool has_user = user_end != std::string_view::npos;
   const std::string_view shown_url = has_user ? url.substr(user_end + 1) : url;
   const std::string prefix = fmt::format("{}: server {}", what, kube::quoted(shown_url));
-  if (has_user) return Error{Errc::bad_config, prefix + ": a user or password in it is not supported"};
+  if (has_user) return std::unexpected(Error{Errc::bad_config, prefix + ": a user or password in it is not supported"});
   Error malformed = {Errc::bad_config, prefix + " is not of the form https://HOST[:PORT][/PATH]"};
   ServerUrl server;
   server.tls = starts_with_ignoring_case(url, "https://");
   if (!server.tls && !starts_with_ignoring_case(url, "http://"))
-    return Error{Errc::bad_config, prefix + " must start with https:// or http://"};
+    return std::unexpected(Error{Errc::bad_config, prefix + " must start with https:// or http://"});
   url.remove_prefix(url.find("://") + 3);
 
   const std::size_t slash = url.find('/');
   std::string_view path = slash == std::string_view::npos ? std::string_view{} : url.substr(slash);
   while (path.ends_with('/')) path.remove_suffix(1);
   if (!std::ranges::all_of(path, is_visible_ascii) || path.find_first_of("?#") != std::string_view::npos)
-    return malformed;
+    return std::unexpected(std::move(malformed));
   server.base_path = path;
 
   auto authority = parse_host_port(url.substr(0, slash), default_port(server.tls));
-  if (!authority) return malformed;
-  if (authority->port == 0) return Error{Errc::bad_config, prefix + " has no port from 1 to 65535 after its ':'"};
+  if (!authority) return std::unexpected(std::move(malformed));
+  if (authority->port == 0) return std::unexpected(Error{Errc::bad_config, prefix + " has no port from 1 to 65535 after its ':'"});
   server.host = std::move(authority->host);
   server.port = authority->port;
   return server;

@@ -28,7 +28,7 @@ Error content_error(std::string_view source) {
 
 Result<KubeconfigFile> read_kubeconfig(const std::string& path, const Environment& environment) {
   auto text = environment.read_file(path);
-  if (!text) return prefixed("kubeconfig: ", text.error());
+  if (!text) return std::unexpected(prefixed("kubeconfig: ", text.error()));
   return parse_kubeconfig(*text, path);
 }
 
@@ -38,7 +38,7 @@ Result<KubeconfigFile> from_files(const std::vector<KubeconfigFile>& files, cons
   const bool is_empty = context.empty() && file.current_context.empty() && file.contexts.empty() &&
                         file.clusters.empty() && file.users.empty();
   // resolve() always fails for an empty kubeconfig. Only its message is used.
-  if (is_empty) return Error{Errc::not_found, resolve(file, context).error().detail};
+  if (is_empty) return std::unexpected(Error{Errc::not_found, resolve(file, context).error().detail});
   return file;
 }
 
@@ -55,13 +55,13 @@ Result<KubeconfigFile> from_list(std::string_view list, const std::string& conte
     if (file) {
       files.push_back(std::move(*file));
     } else if (file.error().code != Errc::not_found) {
-      return is_content ? content_error("KUBECONFIG") : file.error();
+      return std::unexpected(is_content ? content_error("KUBECONFIG") : file.error());
     }
   }
   // A user who pasted a kubeconfig means a particular cluster. So this error must not be Errc::not_found, after which
   // the caller would fall back to the Pod's service account.
-  if (files.empty() && is_content) return content_error("KUBECONFIG");
-  if (files.empty()) return Error{Errc::not_found, fmt::format("KUBECONFIG={}: no such file", original_list)};
+  if (files.empty() && is_content) return std::unexpected(content_error("KUBECONFIG"));
+  if (files.empty()) return std::unexpected(Error{Errc::not_found, fmt::format("KUBECONFIG={}: no such file", original_list)});
   return from_files(files, context);
 }
 
@@ -81,13 +81,13 @@ std::string server_of_pod(const Environment& environment) {
 
 Result<ClusterAccess> from_pod(const Environment& environment) {
   auto server = parse_server_url(server_of_pod(environment), "KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT");
-  if (!server) return server.error();
+  if (!server) return std::unexpected(server.error());
   ClusterAccess access;
   access.server = std::move(*server);
   access.token_file = service_account_directory + "token";
   access.ca = {.data = {}, .file = service_account_directory + "ca.crt", .field = "the service account of this pod"};
   if (const auto token = environment.read_file(access.token_file); !token)
-    return Error{Errc::bad_config, "this pod has no usable service account token: " + token.error().detail};
+    return std::unexpected(Error{Errc::bad_config, "this pod has no usable service account token: " + token.error().detail});
   if (auto ns = environment.read_file(service_account_directory + "namespace"); ns && !ns->empty()) {
     while (!ns->empty() && (ns->back() == '\n' || ns->back() == ' ')) ns->pop_back();
     access.ns = std::move(*ns);
@@ -104,36 +104,36 @@ Result<KubeconfigFile> from_default_files(const std::string& context, const Envi
     const std::string path = *home + "/.kube/config";
     auto file = read_kubeconfig(path, environment);
     if (file) return from_files({std::move(*file)}, context);
-    if (file.error().code != Errc::not_found) return file.error();
+    if (file.error().code != Errc::not_found) return std::unexpected(file.error());
     tried = path + " (no such file)";
   }
   const std::string_view pod_note = server_of_pod(environment).empty() ? " (KUBERNETES_SERVICE_HOST is not set)" : "";
-  return Error{
+  return std::unexpected(Error{
       Errc::not_found,
       fmt::format("no Kubernetes cluster is configured. Tried: --kubeconfig (not given), KUBECONFIG (not set), "
                   "{}, the service account of a pod{}",
-                  tried, pod_note)};
+                  tried, pod_note)});
 }
 
 Result<KubeconfigFile> find_kubeconfig(const ConfigOptions& options, const Environment& environment) {
   if (options.kubeconfig.empty()) return from_default_files(options.context, environment);
   auto file = read_kubeconfig(options.kubeconfig, environment);
-  if (!file && looks_like_content(options.kubeconfig)) return content_error("--kubeconfig");
+  if (!file && looks_like_content(options.kubeconfig)) return std::unexpected(content_error("--kubeconfig"));
   // A file that the user has named must exist. Change the code, so that the service account is not used instead.
-  if (!file && file.error().code == Errc::not_found) return Error{Errc::bad_config, file.error().detail};
+  if (!file && file.error().code == Errc::not_found) return std::unexpected(Error{Errc::bad_config, file.error().detail});
   return file;
 }
 
 Result<ClusterAccess> find_cluster(const ConfigOptions& options, const Environment& environment) {
   const auto file = find_kubeconfig(options, environment);
   if (file) return resolve(*file, options.context);
-  if (file.error().code != Errc::not_found) return file.error();
+  if (file.error().code != Errc::not_found) return std::unexpected(file.error());
   const std::string& why_no_kubeconfig = file.error().detail;
-  if (server_of_pod(environment).empty()) return Error{Errc::bad_config, why_no_kubeconfig};
+  if (server_of_pod(environment).empty()) return std::unexpected(Error{Errc::bad_config, why_no_kubeconfig});
   if (!options.context.empty())
-    return Error{Errc::bad_config, fmt::format("--context {}: no kubeconfig was found", options.context)};
+    return std::unexpected(Error{Errc::bad_config, fmt::format("--context {}: no kubeconfig was found", options.context)});
   auto by_account = from_pod(environment);
-  if (!by_account) return Error{Errc::bad_config, why_no_kubeconfig + "; " + by_account.error().detail};
+  if (!by_account) return std::unexpected(Error{Errc::bad_config, why_no_kubeconfig + "; " + by_account.error().detail});
   return by_account;
 }
 
@@ -145,7 +145,7 @@ Result<void> add_proxy(ClusterAccess& access, const Environment& environment) {
   variables.no_proxy = variable_of(environment, "NO_PROXY", "no_proxy");
   variables.cgi = environment.variable("REQUEST_METHOD").has_value();
   auto proxy = proxy_for(access.server, variables);
-  if (!proxy) return proxy.error();
+  if (!proxy) return std::unexpected(proxy.error());
   access.proxy = std::move(*proxy);
   return {};
 }
@@ -167,7 +167,7 @@ Result<void> apply_kuberc(ClusterAccess& access, const Environment& environment)
   const std::string path = explicit_path.empty() ? home + "/.kube/kuberc" : explicit_path;
   const auto text = environment.read_file(path);
   if (!text) {
-    if (!explicit_path.empty()) return Error{Errc::bad_config, "KUBERC: " + text.error().detail};
+    if (!explicit_path.empty()) return std::unexpected(Error{Errc::bad_config, "KUBERC: " + text.error().detail});
     // The user of a container often has no permission for HOME. Like kubectl, continue without the file.
     if (text.error().code != Errc::not_found) access.warning = "kuberc is ignored: " + text.error().detail;
     return {};
@@ -176,17 +176,17 @@ Result<void> apply_kuberc(ClusterAccess& access, const Environment& environment)
     return Error{Errc::bad_config, fmt::format("{} may not run: kuberc {}: {}", name_of(*access.exec), path, why)};
   };
   const auto allowlist = parse_kuberc(*text);
-  if (!allowlist) return refuse(allowlist.error().detail);
+  if (!allowlist) return std::unexpected(refuse(allowlist.error().detail));
   if (!*allowlist) return {};
   if ((*allowlist)->empty())
-    return refuse("credentialPluginPolicy is DenyAll. If you trust the plugin, allow it in that file");
+    return std::unexpected(refuse("credentialPluginPolicy is DenyAll. If you trust the plugin, allow it in that file"));
   // Run exactly the path that was checked: after a symlink, ".." leads elsewhere than in the normalized path.
   std::string& command = access.exec->command;
   std::error_code ignored;
   if (command.find('/') != std::string::npos)
     command = std::filesystem::absolute(command, ignored).lexically_normal().string();
   if (is_in_allowlist(command, **allowlist, path_of_command)) return {};
-  return refuse("credentialPluginAllowlist does not have it. If you trust the plugin, add its command there");
+  return std::unexpected(refuse("credentialPluginAllowlist does not have it. If you trust the plugin, add its command there"));
 }
 
 }  // namespace
@@ -195,9 +195,9 @@ Result<ClusterAccess> load_config(const ConfigOptions& options, const Environmen
   auto access = find_cluster(options, environment);
   if (!access) return access;
   const auto proxied = add_proxy(*access, environment);
-  if (!proxied) return proxied.error();
+  if (!proxied) return std::unexpected(proxied.error());
   const auto allowed = apply_kuberc(*access, environment);
-  if (!allowed) return allowed.error();
+  if (!allowed) return std::unexpected(allowed.error());
   return access;
 }
 

@@ -139,16 +139,16 @@ asio::awaitable<Result<void>> Connection::Impl::connect(NameLookup& names) {
   const std::uint16_t port = server_->proxy ? server_->proxy->port : server_->port;
   const auto endpoints = co_await names.resolve(host, port, until_);
   // The error names the host that was looked up. If that host is the proxy, the message must name the server too.
-  if (!endpoints && !server_->proxy) co_return endpoints.error();
-  if (!endpoints) co_return abort_open(endpoints.error());
-  if (closed_ || expired_) co_return close_with_error(connect_operation(), asio::error::operation_aborted);
+  if (!endpoints && !server_->proxy) co_return std::unexpected(endpoints.error());
+  if (!endpoints) co_return std::unexpected(abort_open(endpoints.error()));
+  if (closed_ || expired_) co_return std::unexpected(close_with_error(connect_operation(), asio::error::operation_aborted));
   dialer_ = std::make_shared<Dialer>(socket_.get_executor(), *endpoints);
   auto connected = co_await dialer_->dial(until_);
   dialer_.reset();
-  if (!connected) co_return abort_open(connected.error());
+  if (!connected) co_return std::unexpected(abort_open(connected.error()));
   socket_ = std::move(*connected);
   // The timer may have expired, or close() may have been called, while the dialer still had the socket.
-  if (closed_ || expired_) co_return close_with_error(connect_operation(), asio::error::operation_aborted);
+  if (closed_ || expired_) co_return std::unexpected(close_with_error(connect_operation(), asio::error::operation_aborted));
   co_return Result<void>();
 }
 
@@ -159,13 +159,13 @@ asio::awaitable<Result<void>> Connection::Impl::tunnel() {
   for (;;) {
     if (!to_send.empty()) {
       const auto failed = co_await transmit(to_send);
-      if (failed) co_return close_with_error(connect_operation(), failed);
+      if (failed) co_return std::unexpected(close_with_error(connect_operation(), failed));
     }
     const auto [code, bytes] = co_await receive(buffer);
     const bool ended = code == asio::error::eof;
-    if (code && !ended) co_return close_with_error(connect_operation(), code);
+    if (code && !ended) co_return std::unexpected(close_with_error(connect_operation(), code));
     auto step = ended ? handshake.end() : handshake.feed(std::string_view(buffer.data(), bytes));
-    if (!step) co_return abort_open(step.error());
+    if (!step) co_return std::unexpected(abort_open(step.error()));
     if (step->done) co_return Result<void>();
     to_send = std::move(step->send);
   }
@@ -174,9 +174,9 @@ asio::awaitable<Result<void>> Connection::Impl::tunnel() {
 asio::awaitable<Result<void>> Connection::Impl::handshake(TlsStream& tls, const std::string& host) {
   const auto code = co_await tls.handshake(host);
   if (!code) co_return Result<void>();
-  if (closed_ || expired_) co_return close_with_error(connect_operation(), code);
+  if (closed_ || expired_) co_return std::unexpected(close_with_error(connect_operation(), code));
   auto explained = tls.explain(code, connect_operation() + ": ");
-  if (!explained) co_return close_with_error(connect_operation(), code);
+  if (!explained) co_return std::unexpected(close_with_error(connect_operation(), code));
   close();
   co_return std::move(*explained);
 }
@@ -218,13 +218,13 @@ asio::awaitable<error_code> Connection::Impl::transmit(std::string_view bytes) {
 asio::awaitable<Result<std::size_t>> Connection::Impl::read_some(std::span<char> buffer) {
   const auto [code, bytes] = co_await receive(buffer);
   if (code == asio::error::eof) co_return std::size_t(0);
-  if (code) co_return close_with_error(server_->origin, code);
+  if (code) co_return std::unexpected(close_with_error(server_->origin, code));
   co_return bytes;
 }
 
 asio::awaitable<Result<void>> Connection::Impl::write(std::string_view bytes) {
   const auto code = co_await transmit(bytes);
-  if (code) co_return close_with_error(server_->origin, code);
+  if (code) co_return std::unexpected(close_with_error(server_->origin, code));
   co_return Result<void>();
 }
 

@@ -112,10 +112,10 @@ asio::awaitable<Result<ConnectionPool::Loan>> ConnectionPool::wait_in_queue(Wait
     const auto cancellation = co_await asio::this_coro::cancellation_state;
     if (cancellation.cancelled() != asio::cancellation_type::none) break;
   }
-  if (!timed_out) co_return Error{Errc::cancelled, server_->origin + ": given up"};
+  if (!timed_out) co_return std::unexpected(Error{Errc::cancelled, server_->origin + ": given up"});
   if (lent_count_ >= limit_.at(mono_now()))
-    co_return Error{Errc::timeout, fmt::format("{}: all {} connections stayed busy", server_->origin, lent_count_)};
-  co_return Error{Errc::timeout, fmt::format("{}: no connection could be opened in time", server_->origin)};
+    co_return std::unexpected(Error{Errc::timeout, fmt::format("{}: all {} connections stayed busy", server_->origin, lent_count_)});
+  co_return std::unexpected(Error{Errc::timeout, fmt::format("{}: no connection could be opened in time", server_->origin)});
 }
 
 ConnectionPool::Loan ConnectionPool::borrow_for_stream(bool takes_idle) {

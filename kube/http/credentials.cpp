@@ -14,7 +14,7 @@ Credentials::Credentials(ServerSource server, TokenSource token)
 Result<std::unique_ptr<Credentials>> Credentials::load(const asio::any_io_executor& executor,
                                                        const ClusterAccess& access, const Environment& environment) {
   auto server = ServerSource::load(access, environment, mono_now());
-  if (!server) return server.error();
+  if (!server) return std::unexpected(server.error());
   // An exec plugin can ask for this description of the cluster (provideClusterInfo).
   ExecCluster cluster;
   cluster.server = access.server_text;
@@ -36,17 +36,17 @@ asio::awaitable<Result<Credentials::Snapshot>> Credentials::current(MonoTime unt
   Snapshot snapshot;
   if (exec_) {
     auto from_plugin = co_await exec_->get(until, now);
-    if (!from_plugin) co_return from_plugin.error();
+    if (!from_plugin) co_return std::unexpected(from_plugin.error());
     const auto applied = server_.use_plugin_certificate(**from_plugin, *plugin_, mono_now());
     if (!applied) {
       exec_->discard(*from_plugin, applied.error());
-      co_return applied.error();
+      co_return std::unexpected(applied.error());
     }
     snapshot.from_plugin = std::move(*from_plugin);
     if (!snapshot.from_plugin->token.empty()) snapshot.authorization = "Bearer " + snapshot.from_plugin->token;
   } else {
     auto authorization = token_.authorization(mono_now());
-    if (!authorization) co_return authorization.error();
+    if (!authorization) co_return std::unexpected(authorization.error());
     snapshot.authorization = std::move(*authorization);
   }
   snapshot.server = server_.server(mono_now());

@@ -124,15 +124,15 @@ asio::awaitable<Result<tcp::socket>> Dialer::dial(MonoTime until) {
     const auto cancellation = co_await asio::this_coro::cancellation_state;
     if (attempts->given_up || cancellation.cancelled() != asio::cancellation_type::none) {
       attempts->close_all();
-      co_return Error{Errc::cancelled, "given up"};
+      co_return std::unexpected(Error{Errc::cancelled, "given up"});
     }
     const auto now = mono_now();
     if (now >= until) {
       attempts->close_all();
-      co_return Error{Errc::timeout, "timed out"};
+      co_return std::unexpected(Error{Errc::timeout, "timed out"});
     }
     const bool has_untried_address = attempts->sockets.size() < attempts->endpoints.size();
-    if (!has_untried_address && attempts->pending == 0) co_return Error{Errc::unavailable, attempts->failures};
+    if (!has_untried_address && attempts->pending == 0) co_return std::unexpected(Error{Errc::unavailable, attempts->failures});
     if (has_untried_address && (attempts->pending == 0 || now >= next_attempt_at)) {
       attempts->start_next();
       next_attempt_at = now + attempt_delay;

@@ -97,7 +97,7 @@ Error ExecSource::record_failure(Error failure) {
 
 Result<std::shared_ptr<ExecSource::Run>> ExecSource::start() {
   if (run_ && !run_->outcome) return run_;
-  if (no_terminal_) return plugin_error(plugin_, "needs a terminal (interactiveMode: Always), and there is none");
+  if (no_terminal_) return std::unexpected(plugin_error(plugin_, "needs a terminal (interactiveMode: Always), and there is none"));
   auto run = std::make_shared<Run>();
   auto finish_run = [plugin = plugin_, weak_run = std::weak_ptr(run)](const ExecRun& result) {
     const auto awaited_run = weak_run.lock();
@@ -112,7 +112,7 @@ Result<std::shared_ptr<ExecSource::Run>> ExecSource::start() {
     // fork(), stays retryable.
     Error error = plugin_error(plugin_, child.error().detail);
     if (child.error().code == Errc::unavailable) error.code = Errc::unavailable;
-    return error;
+    return std::unexpected(std::move(error));
   }
   run->child = std::move(*child);
   run_ = run;
@@ -123,18 +123,18 @@ asio::awaitable<Result<ExecSource::Credential>> ExecSource::get(MonoTime until, 
   collect_run();
   const bool has_valid_credential = credential_ && (!credential_->expiry || now < *credential_->expiry);
   if (has_valid_credential) co_return credential_;
-  if (closed_) co_return Error{Errc::cancelled, name_of(plugin_) + ": given up"};
+  if (closed_) co_return std::unexpected(Error{Errc::cancelled, name_of(plugin_) + ": given up"});
   if (failure_ && mono_now() < no_run_before_) co_return *failure_;
   auto started = start();
-  if (!started) co_return record_failure(started.error());
+  if (!started) co_return std::unexpected(record_failure(started.error()));
   const std::shared_ptr<Run> run = std::move(*started);
   BootTimer timer(executor_, until);
   const Run::Waiting registration(*run, timer);
   const auto [timer_cancelled] = co_await timer.async_wait(asio::as_tuple(asio::use_awaitable));
   if (!run->outcome) {
     // finish() did not wake this caller, so its deadline has passed, or the caller was cancelled.
-    if (!timer_cancelled) co_return Error{Errc::timeout, name_of(plugin_) + " has not answered yet"};
-    co_return Error{Errc::cancelled, name_of(plugin_) + ": given up"};
+    if (!timer_cancelled) co_return std::unexpected(Error{Errc::timeout, name_of(plugin_) + " has not answered yet"});
+    co_return std::unexpected(Error{Errc::cancelled, name_of(plugin_) + ": given up"});
   }
   collect_run();
   if (*run->outcome) co_return **run->outcome;

@@ -175,7 +175,7 @@ Result<std::string> serialize(const Request& request, std::string_view authoriza
   for (const std::string_view part : {std::string_view(request.target), std::string_view(request.accept), authorization,
                                       std::string_view(request.content_type)}) {
     if (has_control_characters(part))
-      return Error{Errc::invalid, "a line break or control character in the token or the request's target"};
+      return std::unexpected(Error{Errc::invalid, "a line break or control character in the token or the request's target"});
   }
   if (!request.body.empty() || request.method != Method::get)
     head += "\r\nContent-Length: " + std::to_string(request.body.size());
@@ -253,12 +253,12 @@ asio::awaitable<Result<void>> HttpTransport::Impl::read_response(Connection& con
     // Check explicitly: an operation that completed just before the cancellation does not report it.
     const auto cancellation = co_await asio::this_coro::cancellation_state;
     if (cancellation.cancelled() != asio::cancellation_type::none)
-      co_return Error{Errc::cancelled, origin() + ": given up"};
+      co_return std::unexpected(Error{Errc::cancelled, origin() + ": given up"});
     if (idle.count() > 0) connection.expire_at(mono_now() + idle);
     const auto bytes = co_await connection.read_some(buffer);
-    if (!bytes) co_return bytes.error();
+    if (!bytes) co_return std::unexpected(bytes.error());
     if (const error_code code = parser.feed(std::string_view(buffer.data(), *bytes)))
-      co_return bad_response(origin(), code, parser);
+      co_return std::unexpected(bad_response(origin(), code, parser));
   }
   co_return Result<void>();
 }
@@ -276,9 +276,9 @@ asio::awaitable<Result<Response>> HttpTransport::Impl::send(std::shared_ptr<Impl
   co_await asio::this_coro::throw_if_cancelled(false);
   const auto until = mono_now() + deadline;
   const auto text = serialize(request, authorization, self->pool_->server(), self->settings_);
-  if (!text) co_return text.error();
+  if (!text) co_return std::unexpected(text.error());
   auto loan = co_await self->pool_->borrow(until);
-  if (!loan) co_return loan.error();
+  if (!loan) co_return std::unexpected(loan.error());
   // The first reused connection shows that a TLS session exists. Open the spare connection for the stream now.
   if (loan->reused() && self->settings_.expects_stream) {
     self->settings_.expects_stream = false;
@@ -294,8 +294,8 @@ asio::awaitable<Result<Response>> HttpTransport::Impl::send(std::shared_ptr<Impl
       if (parser.keep_alive() && !parser.has_unparsed_bytes()) loan->give_back();
       if (parser.response().status == proxy_authentication_required && self->pool_->server().uses_forward_proxy()) {
         const Server& server = self->pool_->server();
-        co_return proxy_wants_credentials(
-            *server.proxy, fmt::format("{} through the proxy {}: status 407", server.origin, server.proxy->origin));
+        co_return std::unexpected(proxy_wants_credentials(
+            *server.proxy, fmt::format("{} through the proxy {}: status 407", server.origin, server.proxy->origin)));
       }
       co_return parser.take_response();
     }
@@ -306,10 +306,10 @@ asio::awaitable<Result<Response>> HttpTransport::Impl::send(std::shared_ptr<Impl
       error.detail += fmt::format("; the {} may have been executed", to_string(request.method));
     // The server may close an idle connection just as we reuse it. Only a GET is safe to send again then.
     const bool may_resend = !is_write && closed_before_response && loan->reused();
-    if (!may_resend) co_return error;
+    if (!may_resend) co_return std::unexpected(std::move(error));
     // The new connection does not count as reused, so the request is sent at most twice.
     const auto renewed = co_await loan->renew(until);
-    if (!renewed) co_return renewed.error();
+    if (!renewed) co_return std::unexpected(renewed.error());
   }
 }
 
@@ -318,7 +318,7 @@ asio::awaitable<Result<void>> HttpTransport::Impl::stream(std::shared_ptr<Impl> 
                                                           Duration idle) {
   co_await asio::this_coro::throw_if_cancelled(false);
   const auto text = serialize(request, authorization, self->pool_->server(), self->settings_);
-  if (!text) co_return text.error();
+  if (!text) co_return std::unexpected(text.error());
   self->settings_.expects_stream = false;
   const bool has_spare = std::exchange(self->has_spare_, false);
   ConnectionPool::Loan loan = self->pool_->borrow_for_stream(has_spare || self->settings_.streams_take_idle);

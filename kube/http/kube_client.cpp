@@ -21,7 +21,7 @@ Result<std::unique_ptr<KubeClient>> KubeClient::create(const asio::any_io_execut
                                                        const ClusterAccess& access, const Environment& environment,
                                                        TransportSettings settings) {
   auto credentials = Credentials::load(executor, access, environment);
-  if (!credentials) return credentials.error();
+  if (!credentials) return std::unexpected(credentials.error());
   settings.path_prefix = access.server.base_path;
   return std::unique_ptr<KubeClient>(new KubeClient(executor, std::move(*credentials), std::move(settings)));
 }
@@ -84,7 +84,7 @@ asio::awaitable<Result<Response>> KubeClient::send(const Request& request, Durat
   const auto until = mono_now() + deadline;
   for (bool is_retry = false;; is_retry = true) {
     const auto used = co_await current_credentials(until);
-    if (!used) co_return used.error();
+    if (!used) co_return std::unexpected(used.error());
     const MonoTime sent = mono_now();
     auto response = co_await transport_->send(request, used->authorization, until - sent);
     if (response) record_response(*response, sent);
@@ -108,7 +108,7 @@ asio::awaitable<Result<void>> KubeClient::stream(const Request& request, const S
   co_await asio::this_coro::throw_if_cancelled(false);
   for (bool is_retry = false;; is_retry = true) {
     const auto used = co_await current_credentials(mono_now() + idle);
-    if (!used) co_return used.error();
+    if (!used) co_return std::unexpected(used.error());
     bool try_again = false;
     std::optional<int> status;  // absent: no response came
     std::optional<Error> temporary_refusal;
@@ -124,7 +124,7 @@ asio::awaitable<Result<void>> KubeClient::stream(const Request& request, const S
       if (!temporary_refusal) sink.on_response(response);
     };
     auto ended = co_await transport_->stream(request, used->authorization, filtering_sink, idle);
-    if (temporary_refusal) co_return *temporary_refusal;
+    if (temporary_refusal) co_return std::unexpected(*temporary_refusal);
     const bool was_stopped = !ended && ended.error().code == Errc::cancelled;
     const bool was_refused = status && *status != status_ok;
     // If the stream never opened, or ended by itself, the server may be restarting.

@@ -44,7 +44,7 @@ Result<NameLookup::Addresses> system_resolver(const std::string& host) {
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
   const int failed = getaddrinfo(host.c_str(), nullptr, &hints, &found);
-  if (failed != 0) return Error{Errc::unavailable, lookup_error_text(failed)};
+  if (failed != 0) return std::unexpected(Error{Errc::unavailable, lookup_error_text(failed)});
   NameLookup::Addresses addresses;
   for (const addrinfo* info = found; info != nullptr; info = info->ai_next) addresses.push_back(to_address(*info));
   freeaddrinfo(found);
@@ -121,7 +121,7 @@ Result<std::shared_ptr<NameLookup::Query>> NameLookup::start(const std::string& 
       mailbox->deliver(std::move(query), std::move(outcome));
     }).detach();
   } catch (const std::system_error& error) {
-    return Error{Errc::unavailable, fmt::format("look up {}: no thread for it: {}", host, error.what())};
+    return std::unexpected(Error{Errc::unavailable, fmt::format("look up {}: no thread for it: {}", host, error.what())});
   }
   running_ = query;
   return query;
@@ -133,7 +133,7 @@ asio::awaitable<Result<Endpoints>> NameLookup::resolve(std::string host, std::ui
   if (!parse_error) co_return Endpoints{{literal, port}};
 
   auto started = start(host);
-  if (!started) co_return started.error();
+  if (!started) co_return std::unexpected(started.error());
   const std::shared_ptr<Query> query = std::move(*started);
   if (!query->done) {
     BootTimer timer(executor_, until);
@@ -141,14 +141,14 @@ asio::awaitable<Result<Endpoints>> NameLookup::resolve(std::string host, std::ui
     const auto [timer_cancelled] = co_await timer.async_wait(asio::as_tuple(asio::use_awaitable));
     if (!query->done) {
       if (!timer_cancelled)
-        co_return Error{Errc::timeout, fmt::format("look up {}: the name servers did not answer in time", host)};
-      co_return Error{Errc::cancelled, fmt::format("look up {}: given up", host)};
+        co_return std::unexpected(Error{Errc::timeout, fmt::format("look up {}: the name servers did not answer in time", host)});
+      co_return std::unexpected(Error{Errc::cancelled, fmt::format("look up {}: given up", host)});
     }
   }
-  if (!query->outcome) co_return prefixed(fmt::format("look up {}: ", host), query->outcome.error());
+  if (!query->outcome) co_return std::unexpected(prefixed(fmt::format("look up {}: ", host), query->outcome.error()));
   Endpoints endpoints;
   for (const auto& address : *query->outcome) endpoints.emplace_back(address, port);
-  if (endpoints.empty()) co_return Error{Errc::unavailable, fmt::format("look up {}: no address", host)};
+  if (endpoints.empty()) co_return std::unexpected(Error{Errc::unavailable, fmt::format("look up {}: no address", host)});
   co_return endpoints;
 }
 

@@ -64,24 +64,24 @@ Error bad_address(const AddressFlag& listen_address, const std::string& why) {
 Result<tcp::endpoint> parse_address(const AddressFlag& listen_address) {
   const std::string_view text = listen_address.text;
   const auto colon = text.rfind(':');
-  if (colon == std::string_view::npos) return bad_address(listen_address, "it has no :PORT");
+  if (colon == std::string_view::npos) return std::unexpected(bad_address(listen_address, "it has no :PORT"));
   std::uint16_t port = 0;
   const std::string_view digits = text.substr(colon + 1);
   const auto [end, failed] = std::from_chars(digits.data(), digits.data() + digits.size(), port);
   if (failed != std::errc{} || end != digits.data() + digits.size())
-    return bad_address(listen_address, kube::quoted(digits) + " is not a port from 0 to 65535");
+    return std::unexpected(bad_address(listen_address, kube::quoted(digits) + " is not a port from 0 to 65535"));
   std::string host(text.substr(0, colon));
   if (host.starts_with('[') && host.ends_with(']')) {
     host = host.substr(1, host.size() - 2);
   } else if (host.find(':') != std::string::npos) {
-    return bad_address(listen_address, "an IPv6 address needs brackets, as in [::1]:9473");
+    return std::unexpected(bad_address(listen_address, "an IPv6 address needs brackets, as in [::1]:9473"));
   }
   // The IPv6 wildcard stands for all addresses, because open_acceptor() makes it accept IPv4 connections too.
   if (host.empty()) return tcp::endpoint(tcp::v6(), port);
   if (host == "localhost") host = "127.0.0.1";
   error_code not_literal;
   const auto address = asio::ip::make_address(host, not_literal);
-  if (not_literal) return bad_address(listen_address, kube::quoted(host) + " is not an IP address");
+  if (not_literal) return std::unexpected(bad_address(listen_address, kube::quoted(host) + " is not an IP address"));
   return tcp::endpoint(address, port);
 }
 
@@ -228,11 +228,11 @@ Result<std::unique_ptr<ProbeServer>> ProbeServer::listen(const asio::any_io_exec
                                                          std::string_view flag) {
   const AddressFlag listen_address{address, flag};
   const auto endpoint = parse_address(listen_address);
-  if (!endpoint) return endpoint.error();
+  if (!endpoint) return std::unexpected(endpoint.error());
   const auto by_path = [handler = std::move(handler)](const ProbeRequest& request) { return handler(request.path); };
   auto impl = std::make_shared<Impl>(executor, by_path, limits_of_probes);
   if (const error_code failed = impl->open(*endpoint))
-    return bad_address(listen_address, "can't listen there: " + message_of(failed));
+    return std::unexpected(bad_address(listen_address, "can't listen there: " + message_of(failed)));
   impl->start();
   return std::unique_ptr<ProbeServer>(new ProbeServer(std::move(impl)));
 }
@@ -241,8 +241,8 @@ Result<std::unique_ptr<ProbeServer>> ProbeServer::listen_for_browsers(const asio
                                                                       std::uint16_t port, RequestHandler handler) {
   auto impl = std::make_shared<Impl>(executor, std::move(handler), limits_of_browsers);
   if (const error_code failed = impl->open({asio::ip::address_v4::loopback(), port})) {
-    return Error{Errc::bad_config, fmt::format("can't listen at 127.0.0.1:{}: {}; choose another --port", port,
-                                               in_lower_case(failed.message()))};
+    return std::unexpected(Error{Errc::bad_config, fmt::format("can't listen at 127.0.0.1:{}: {}; choose another --port", port,
+                                               in_lower_case(failed.message()))});
   }
   impl->start();
   return std::unique_ptr<ProbeServer>(new ProbeServer(std::move(impl)));

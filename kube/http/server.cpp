@@ -15,10 +15,10 @@ Result<NamedPem> load_pem(const PemSource& source, PemUse use, const Environment
   NamedPem pem{source.data, source.field + " (inline data)"};
   if (source.data.empty()) {
     auto text = environment.read_file(source.file);
-    if (!text) return Error{Errc::bad_config, source.field + ": " + text.error().detail};
+    if (!text) return std::unexpected(Error{Errc::bad_config, source.field + ": " + text.error().detail});
     pem = {std::move(*text), source.field + " " + source.file};
   }
-  if (const auto checked = check_pem(pem.text, use); !checked) return prefixed(pem.name + ": ", checked.error());
+  if (const auto checked = check_pem(pem.text, use); !checked) return std::unexpected(prefixed(pem.name + ": ", checked.error()));
   return pem;
 }
 
@@ -39,7 +39,7 @@ Result<TlsSettings> read_tls_settings(const ClusterAccess& access, const Environ
                                          std::tuple(&access.client_certificate, PemUse::certificates, &tls.certificate),
                                          std::tuple(&access.client_key, PemUse::key, &tls.key)}) {
     auto loaded = load_pem(*source, use, environment);
-    if (!loaded) return loaded.error();
+    if (!loaded) return std::unexpected(loaded.error());
     *pem = std::move(*loaded);
   }
   tls.server_name = access.tls_server_name;
@@ -56,12 +56,12 @@ Result<std::shared_ptr<const Server>> make_server(const ClusterAccess& access, c
   server->origin = scheme + with_brackets(server->host) + ":" + std::to_string(server->port);
   if (server->proxy && server->proxy->kind == Proxy::Kind::https) {
     auto context = proxy_context(settings);
-    if (!context) return context.error();
+    if (!context) return std::unexpected(context.error());
     server->proxy_tls = *context;
   }
   if (access.server.tls) {
     auto context = make_tls_context(settings);
-    if (!context) return context.error();
+    if (!context) return std::unexpected(context.error());
     server->tls = *context;
   }
   return std::shared_ptr<const Server>(std::move(server));

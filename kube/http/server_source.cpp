@@ -24,7 +24,7 @@ ServerSource::ServerSource(const ClusterAccess& access, const Environment& envir
 Result<ServerSource> ServerSource::load(const ClusterAccess& access, const Environment& environment, MonoTime now) {
   ServerSource source(access, environment);
   const auto done = source.read(now);
-  if (!done) return done.error();
+  if (!done) return std::unexpected(done.error());
   return source;
 }
 
@@ -32,7 +32,7 @@ Result<void> ServerSource::read(MonoTime now) {
   // Assume a failure, so that each early return schedules a retry. A success sets the longer delay below.
   read_again_ = has_files(access_) ? now + retry_interval : MonoTime::max();
   auto settings = read_tls_settings(access_, environment_);
-  if (!settings) return settings.error();
+  if (!settings) return std::unexpected(settings.error());
   // An exec plugin's certificate takes precedence over the certificate in the kubeconfig.
   if (!plugin_certificate_.text.empty()) {
     settings->certificate = plugin_certificate_;
@@ -46,7 +46,7 @@ Result<void> ServerSource::read(MonoTime now) {
 Result<void> ServerSource::apply(TlsSettings settings) {
   if (server_ && settings == settings_) return {};
   auto server = make_server(access_, settings);
-  if (!server) return server.error();
+  if (!server) return std::unexpected(server.error());
   server_ = std::move(*server);
   settings_ = std::move(settings);
   return {};
@@ -79,7 +79,7 @@ Result<void> ServerSource::use_plugin_certificate(const ExecCredential& credenti
   NamedPem certificate = settings.certificate;
   NamedPem key = settings.key;
   const auto applied = apply(std::move(settings));
-  if (!applied) return applied.error();
+  if (!applied) return std::unexpected(applied.error());
   plugin_certificate_ = std::move(certificate);
   plugin_key_ = std::move(key);
   return {};

@@ -187,18 +187,18 @@ bool load_matching_key(SSL_CTX* context, const std::string& pem) {
 Result<void> load_identity(asio::ssl::context& context, const NamedPem& certificate, const NamedPem& key) {
   if (certificate.text.empty() && key.text.empty()) return {};
   if (key.text.empty()) {
-    return Error{
+    return std::unexpected(Error{
         Errc::bad_config,
-        fmt::format("{}: a client certificate and its key go together, and no client-key is given", certificate.name)};
+        fmt::format("{}: a client certificate and its key go together, and no client-key is given", certificate.name)});
   }
   if (certificate.text.empty()) {
-    return Error{
+    return std::unexpected(Error{
         Errc::bad_config,
-        fmt::format("{}: a client certificate and its key go together, and no client-certificate is given", key.name)};
+        fmt::format("{}: a client certificate and its key go together, and no client-certificate is given", key.name)});
   }
   error_code failed;
   context.use_certificate_chain(asio::buffer(certificate.text), failed);
-  if (failed) return unreadable_pem(certificate, failed);
+  if (failed) return std::unexpected(unreadable_pem(certificate, failed));
   if (load_matching_key(context.native_handle(), key.text)) return {};
   // The fast way has failed. OpenSSL's usual way either loads the key after all, or tells what is wrong with it.
   context.use_private_key(asio::buffer(key.text), asio::ssl::context::pem, failed);
@@ -207,10 +207,10 @@ Result<void> load_identity(asio::ssl::context& context, const NamedPem& certific
   const bool fits = !failed && SSL_CTX_check_private_key(context.native_handle()) == 1;
   if (fits) return {};
   if (!failed || is_mismatch(failed)) {
-    return Error{Errc::bad_config, fmt::format("{}: this key does not match the certificate, which is from {}",
-                                               key.name, certificate.name)};
+    return std::unexpected(Error{Errc::bad_config, fmt::format("{}: this key does not match the certificate, which is from {}",
+                                               key.name, certificate.name)});
   }
-  return unreadable_pem(key, failed);
+  return std::unexpected(unreadable_pem(key, failed));
 }
 
 std::string advice_on_verify_error(long verify_result, const TlsContext& tls) {
@@ -265,10 +265,10 @@ Result<std::shared_ptr<TlsContext>> make_tls_context(const TlsSettings& settings
   SSL_CTX_set_default_passwd_cb(native, no_password);
   if (!settings.insecure) {
     if (const error_code failed = load_authorities(tls->context, settings))
-      return unreadable_pem(settings.authorities, failed);
+      return std::unexpected(unreadable_pem(settings.authorities, failed));
   }
   const auto loaded = load_identity(tls->context, settings.certificate, settings.key);
-  if (!loaded) return loaded.error();
+  if (!loaded) return std::unexpected(loaded.error());
   return tls;
 }
 

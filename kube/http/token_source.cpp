@@ -15,13 +15,13 @@ TokenSource::TokenSource(std::string token, std::string file, ReadFile read_file
 Result<void> TokenSource::read(MonoTime now) {
   auto text = read_file_(file_);
   if (!text && (looks_like_content(file_) || looks_like_token(file_))) {
-    return Error{Errc::bad_config,
+    return std::unexpected(Error{Errc::bad_config,
                  "tokenFile: the file cannot be read. Its name looks like a token, so it is not shown. Put a token "
-                 "into the field token of the kubeconfig"};
+                 "into the field token of the kubeconfig"});
   }
-  if (!text) return Error{Errc::bad_config, "token: " + text.error().detail};
+  if (!text) return std::unexpected(Error{Errc::bad_config, "token: " + text.error().detail});
   std::string token(trimmed(*text));
-  if (token.empty()) return Error{Errc::bad_config, fmt::format("token: {} is empty", file_)};
+  if (token.empty()) return std::unexpected(Error{Errc::bad_config, fmt::format("token: {} is empty", file_)});
   token_ = std::move(token);
   read_at_ = now;
   was_read_ = true;
@@ -32,7 +32,7 @@ Result<std::string> TokenSource::authorization(MonoTime now) {
   const bool is_stale = !was_read_ || now - read_at_ >= max_credential_age;
   if (!file_.empty() && is_stale) {
     const auto done = read(now);
-    if (!done && token_.empty()) return done.error();
+    if (!done && token_.empty()) return std::unexpected(done.error());
   }
   return token_.empty() ? std::string() : "Bearer " + token_;
 }

@@ -88,7 +88,7 @@ struct ExecPlan {
 
 Result<std::string> find_program(const std::string& name) {
   if (name.find('/') != std::string::npos) {
-    if (access(name.c_str(), F_OK) != 0) return Error{Errc::not_found, "was not found: " + errno_message(errno)};
+    if (access(name.c_str(), F_OK) != 0) return std::unexpected(Error{Errc::not_found, "was not found: " + errno_message(errno)});
     return name;
   }
   const char* const variable = std::getenv("PATH");  // NOLINT(concurrency-mt-unsafe): nothing sets variables
@@ -101,7 +101,7 @@ Result<std::string> find_program(const std::string& name) {
     if (!directory.starts_with('/')) continue;
     if (std::string file = directory + "/" + name; is_program(file)) return file;
   }
-  return Error{Errc::not_found, "was not found on PATH"};
+  return std::unexpected(Error{Errc::not_found, "was not found on PATH"});
 }
 
 ChildProcess::ChildProcess(const asio::any_io_executor& executor, OnEnd on_end)
@@ -130,10 +130,10 @@ void ChildProcess::stop_awaiting() const {
 Result<std::shared_ptr<ChildProcess>> ChildProcess::start(const asio::any_io_executor& executor,
                                                           const ChildCommand& command, OnEnd on_end) {
   const auto path = find_program(command.argv.front());
-  if (!path) return path.error();
+  if (!path) return std::unexpected(path.error());
   std::shared_ptr<ChildProcess> child(new ChildProcess(executor, std::move(on_end)));
   const auto spawned = child->spawn(command, *path);
-  if (!spawned) return spawned.error();
+  if (!spawned) return std::unexpected(spawned.error());
   child->await_end();
   child->await_output(child->out_);
   child->await_output(child->err_);
@@ -148,7 +148,7 @@ Result<void> ChildProcess::spawn(const ChildCommand& command, const std::string&
   const int dev_null = open("/dev/null", O_RDONLY | O_CLOEXEC);
   if (!out.good() || !err.good() || !failure.good() || dev_null < 0) {
     if (dev_null >= 0) close(dev_null);
-    return Error{Errc::unavailable, "could not be run: " + errno_message(errno)};
+    return std::unexpected(Error{Errc::unavailable, "could not be run: " + errno_message(errno)});
   }
   std::vector<std::string> argv = command.argv;
   std::vector<std::string> environment = merged_environment(command.environment);
@@ -179,7 +179,7 @@ Result<void> ChildProcess::spawn(const ChildCommand& command, const std::string&
   const int fork_errno = errno;
   pthread_sigmask(SIG_SETMASK, &before, nullptr);
   close(dev_null);
-  if (child < 0) return Error{Errc::unavailable, "could not be run: " + errno_message(fork_errno)};
+  if (child < 0) return std::unexpected(Error{Errc::unavailable, "could not be run: " + errno_message(fork_errno)});
   pid_ = child;
   running().push_back(child);
   // Parent and child both do this, so that the group exists before it can be killed.
@@ -189,14 +189,14 @@ Result<void> ChildProcess::spawn(const ChildCommand& command, const std::string&
   if (const int code = failure.read_failure(); code != 0) {
     stop_awaiting();
     waitpid(std::exchange(pid_, -1), nullptr, 0);
-    return Error{code == ENOENT ? Errc::not_found : Errc::bad_config, "could not be run: " + errno_message(code)};
+    return std::unexpected(Error{code == ENOENT ? Errc::not_found : Errc::bad_config, "could not be run: " + errno_message(code)});
   }
   const auto watched = watch(out.take_read_end(), err.take_read_end());
   if (watched) return {};
   kill_all();
   stop_awaiting();
   waitpid(std::exchange(pid_, -1), nullptr, 0);
-  return watched.error();
+  return std::unexpected(watched.error());
 }
 
 /// Hands the pidfd and both pipes to Asio. Closes those that it could not hand over.
@@ -210,8 +210,8 @@ Result<void> ChildProcess::watch(int out, int err) {
     if (!failed && descriptor != &pidfd_) descriptor->non_blocking(true, failed);
     if (failed && !descriptor->is_open()) close(file);
   }
-  if (!why.empty()) return Error{Errc::bad_config, why};
-  if (failed) return Error{Errc::unavailable, "could not be watched: " + failed.message()};
+  if (!why.empty()) return std::unexpected(Error{Errc::bad_config, why});
+  if (failed) return std::unexpected(Error{Errc::unavailable, "could not be watched: " + failed.message()});
   return {};
 }
 

@@ -51,16 +51,16 @@ class FileDescriptor {
 
 Result<std::string> read_file(const std::string& path) {
   const FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (file.get() < 0) return read_error(path, errno);
+  if (file.get() < 0) return std::unexpected(read_error(path, errno));
   std::string text;
   std::array<char, 4096> buffer{};
   for (;;) {
     const ssize_t bytes = ::read(file.get(), buffer.data(), buffer.size());
     if (bytes < 0 && errno == EINTR) continue;
-    if (bytes < 0) return read_error(path, errno);
+    if (bytes < 0) return std::unexpected(read_error(path, errno));
     if (bytes == 0) return text;
     text.append(buffer.data(), static_cast<std::size_t>(bytes));
-    if (text.size() > max_file) return Error{Errc::bad_config, fmt::format("read {}: it is larger than 1 MiB", path)};
+    if (text.size() > max_file) return std::unexpected(Error{Errc::bad_config, fmt::format("read {}: it is larger than 1 MiB", path)});
   }
 }
 

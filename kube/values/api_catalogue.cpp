@@ -76,8 +76,8 @@ Result<ApiCatalogue> ApiCatalogue::parse(const std::vector<json>& documents, std
   ApiCatalogue catalogue;
   for (const auto& document : documents) {
     if (text_at(document, "kind") != group_list) {
-      return Error{Errc::protocol_violation,
-                   "the API server does not list its types in one answer: Kubernetes 1.31 or later is needed"};
+      return std::unexpected(Error{Errc::protocol_violation,
+                   "the API server does not list its types in one answer: Kubernetes 1.31 or later is needed"});
     }
     for (const auto& group : list_at(document, "items")) catalogue.add_group(group, own_group);
   }
@@ -113,7 +113,7 @@ Result<ServedType> ApiCatalogue::find(const TypeName& name) const {
     // No type has this name, but the name may include a group, as "deployments.apps" does.
     for (const auto& part : qualified_names(in_lower_case(name.name)))
       if (auto type = find(part)) return type;
-    return Error{Errc::not_installed, "the API server knows no kind " + kube::quoted(name.name)};
+    return std::unexpected(Error{Errc::not_installed, "the API server knows no kind " + kube::quoted(name.name)});
   }
   const bool has_one_group = std::ranges::all_of(found->second, [&](const Entry& entry) {
     return entry.type.resource.group == found->second.front().type.resource.group;
@@ -133,11 +133,11 @@ Result<ServedType> ApiCatalogue::find(const TypeName& name) const {
   const std::string& kind = found->second.front().type.kind;
   const auto wanted = name.version.empty() ? name.group : api_version(name.group, name.version);
   if (wanted.empty()) {
-    return Error{Errc::not_installed, fmt::format("the API server has {} in {}: name its group, as in KIND.GROUP", kind,
-                                                  fmt::join(served_versions, " and "))};
+    return std::unexpected(Error{Errc::not_installed, fmt::format("the API server has {} in {}: name its group, as in KIND.GROUP", kind,
+                                                  fmt::join(served_versions, " and "))});
   }
-  return Error{Errc::not_installed, fmt::format("the API server has {} in {}, not in {}", kind,
-                                                fmt::join(served_versions, " and "), kube::quoted(wanted))};
+  return std::unexpected(Error{Errc::not_installed, fmt::format("the API server has {} in {}, not in {}", kind,
+                                                fmt::join(served_versions, " and "), kube::quoted(wanted))});
 }
 
 }  // namespace konductor::kube

@@ -1,9 +1,6 @@
 #pragma once
 
-#include <boost/assert/source_location.hpp>
-#include <boost/system/error_code.hpp>
-#include <boost/system/result.hpp>
-
+#include <expected>
 #include <string>
 #include <string_view>
 
@@ -27,9 +24,6 @@ enum class Errc {
   not_installed = 14,        // 404 on the resource type itself: the CRD is missing
   cancelled = 15             // the caller gave up
 };
-
-const boost::system::error_category& konductor_category() noexcept;
-boost::system::error_code make_error_code(Errc code) noexcept;
 
 /// Returns the code's name for logs and metrics, for example "not_found".
 std::string_view to_string(Errc code) noexcept;
@@ -72,16 +66,10 @@ struct Error {
 /// Returns the same error, with `prefix` before its detail.
 [[nodiscard]] Error prefixed(std::string_view prefix, Error error);
 
-/// Boost calls this from Result::value(). Only tests call value().
-[[noreturn]] void throw_exception_from_error(const Error& error, const boost::source_location& where);
-
 template <class T>
-using Result = boost::system::result<T, Error>;
+using Result = std::expected<T, Error>;
 
 /// Returns whether the same request may succeed later although nobody changes anything.
 [[nodiscard]] bool is_retryable(Errc code) noexcept;
 
 }  // namespace konductor
-
-template <>
-struct boost::system::is_error_code_enum<konductor::Errc> : std::true_type {};

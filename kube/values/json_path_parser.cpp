@@ -212,12 +212,12 @@ class Parser {
 
 Result<JsonPath> JsonPath::parse(std::string_view text) {
   if (text.size() > max_length) {
-    return Error{Errc::invalid,
-                 fmt::format("a JSONPath has at most {} bytes, this one has {}", max_length, text.size())};
+    return std::unexpected(Error{Errc::invalid,
+                 fmt::format("a JSONPath has at most {} bytes, this one has {}", max_length, text.size())});
   }
   Parser parser(text);
   auto steps = parser.parse();
-  if (!parser.problem().empty()) return Error{Errc::invalid, parser.problem()};
+  if (!parser.problem().empty()) return std::unexpected(Error{Errc::invalid, parser.problem()});
   return JsonPath(std::move(steps));
 }
 

@@ -67,20 +67,20 @@ bool LabelSelector::matches(const Labels& labels) const {
 }
 
 Result<LabelSelector> parse_label_selector(const json& selector) {
-  if (!selector.is_object()) return malformed("value");
+  if (!selector.is_object()) return std::unexpected(malformed("value"));
   LabelSelector parsed;
   if (const json* labels = find_field(selector, "matchLabels")) {
-    if (!labels->is_object()) return malformed("matchLabels");
+    if (!labels->is_object()) return std::unexpected(malformed("matchLabels"));
     for (const auto& [key, value] : labels->items()) {
-      if (!value.is_string()) return malformed("matchLabels");
+      if (!value.is_string()) return std::unexpected(malformed("matchLabels"));
       parsed.requirements.push_back({key, Operator::in, {value.get<std::string>()}});
     }
   }
   if (const json* expressions = find_field(selector, "matchExpressions")) {
-    if (!expressions->is_array()) return malformed("matchExpressions");
+    if (!expressions->is_array()) return std::unexpected(malformed("matchExpressions"));
     for (const auto& expression : *expressions) {
       auto requirement = parse_expression(expression);
-      if (!requirement) return malformed("matchExpressions");
+      if (!requirement) return std::unexpected(malformed("matchExpressions"));
       parsed.requirements.push_back(std::move(*requirement));
     }
   }

@@ -92,7 +92,7 @@ void read_owners(const nlohmann::json& metadata, FieldReader& reader, ObjectMeta
 Result<ObjectMeta> parse_meta(const nlohmann::json& object) {
   const nlohmann::json* metadata = find_field(object, "metadata");
   if (metadata == nullptr || !metadata->is_object())
-    return Error{Errc::protocol_violation, "the server sent an object without metadata"};
+    return std::unexpected(Error{Errc::protocol_violation, "the server sent an object without metadata"});
   ObjectMeta meta;
   FieldReader reader(*metadata, "metadata");
   reader.read("name", meta.name);
@@ -107,7 +107,7 @@ Result<ObjectMeta> parse_meta(const nlohmann::json& object) {
   if (meta.name.empty()) reader.refuse("name", "there");  // reads "metadata.name is not there"
   if (reader.problem().empty()) return meta;
   const std::string object_name = meta.name.empty() ? "an object" : "object " + one_line(to_string(meta.key()), 300);
-  return Error{Errc::protocol_violation, fmt::format("the server sent {} whose {}", object_name, reader.problem())};
+  return std::unexpected(Error{Errc::protocol_violation, fmt::format("the server sent {} whose {}", object_name, reader.problem())});
 }
 
 }  // namespace konductor::kube

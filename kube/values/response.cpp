@@ -115,18 +115,18 @@ Errc errc_of(int http_status, std::string_view reason) noexcept {
 Result<nlohmann::json> classify(const Response& response, std::string_view operation) {
   nlohmann::json body = parse_without_managed_fields(response.body);
   if (response.status >= 200 && response.status <= 299) {
-    if (body.is_object()) return {boost::system::in_place_value, std::move(body)};
-    return make_error(Errc::protocol_violation, operation,
+    if (body.is_object()) return body;
+    return std::unexpected(make_error(Errc::protocol_violation, operation,
                       fmt::format("HTTP status {} with a body that is not a JSON object: {}", response.status,
                                   one_line(response.body, 120)),
-                      /*retry_after_s=*/0);
+                      /*retry_after_s=*/0));
   }
-  if (text_at(body, "kind") != "Status") return error_of_page(response, operation);
-  return error_of(body, response.status, clamp_retry_after(response.retry_after_s), operation);
+  if (text_at(body, "kind") != "Status") return std::unexpected(error_of_page(response, operation));
+  return std::unexpected(error_of(body, response.status, clamp_retry_after(response.retry_after_s), operation));
 }
 
 Result<nlohmann::json> parse_response(const Result<Response>& response, std::string_view operation) {
-  if (!response) return response.error();
+  if (!response) return std::unexpected(response.error());
   return classify(*response, operation);
 }
 

@@ -45,22 +45,22 @@ Result<Duration> duration_in(std::string_view text, bool takes_days) {
   const auto with_advice = [text](std::string_view why, std::string_view seconds_example = "90") {
     return invalid_duration(text, fmt::format(R"({}: write "{}s", "5m" or "1h30m")", why, seconds_example));
   };
-  if (text.empty()) return with_advice("is empty");
-  if (text.front() == '-' || text.front() == '+') return with_advice("has a sign");
+  if (text.empty()) return std::unexpected(with_advice("is empty"));
+  if (text.front() == '-' || text.front() == '+') return std::unexpected(with_advice("has a sign"));
   std::int64_t total_ns = 0;
   using Fault = plugin::detail::DurationFault;
   switch (plugin::detail::read_duration(text, total_ns, takes_days)) {
     case Fault::none: break;
-    case Fault::no_number: return with_advice("is not understood");
+    case Fault::no_number: return std::unexpected(with_advice("is not understood"));
     case Fault::no_unit: {
       // If the user wrote a plain number, the advice shows that number as seconds.
       const bool is_short_number = count_digits(text) == text.size() && text.size() < 10;
       return is_short_number ? with_advice("has no unit", text) : with_advice("has no unit");
     }
     case Fault::unknown_unit:
-      if (takes_days) return with_advice("has an unknown unit (known: d, h, m, s, ms, us)");
-      return with_advice("has an unknown unit (known: h, m, s, ms, us)");
-    case Fault::too_long: return invalid_duration(text, "is too long");
+      if (takes_days) return std::unexpected(with_advice("has an unknown unit (known: d, h, m, s, ms, us)"));
+      return std::unexpected(with_advice("has an unknown unit (known: h, m, s, ms, us)"));
+    case Fault::too_long: return std::unexpected(invalid_duration(text, "is too long"));
   }
   return std::chrono::floor<Duration>(std::chrono::nanoseconds{total_ns});
 }
@@ -69,7 +69,7 @@ Result<Duration> duration_in(std::string_view text, bool takes_days) {
 
 Result<WallTime> parse_rfc3339(std::string_view text) {
   if (const auto time = plugin::parse_time(text)) return WallTime{Duration{*time}};
-  return Error{Errc::invalid, fmt::format("time {} is not of the form 2024-01-15T10:30:00Z", kube::quoted(text))};
+  return std::unexpected(Error{Errc::invalid, fmt::format("time {} is not of the form 2024-01-15T10:30:00Z", kube::quoted(text))});
 }
 
 std::string to_rfc3339(WallTime time) {

@@ -30,13 +30,13 @@ std::optional<WatchEventType> type_of(std::string_view name) noexcept {
 
 Result<WatchEvent> parse_watch_line(std::string_view line) {
   nlohmann::json event = parse_without_managed_fields(line);
-  if (event.is_discarded()) return bad_line("is not JSON", line);
+  if (event.is_discarded()) return std::unexpected(bad_line("is not JSON", line));
   const nlohmann::json* object = find_field(event, "object");
-  if (object == nullptr || !object->is_object()) return bad_line("has no object", line);
+  if (object == nullptr || !object->is_object()) return std::unexpected(bad_line("has no object", line));
   const std::string_view type_name = text_at(event, "type");
-  if (type_name == "ERROR") return error_of_status(*object, /*http_status=*/500, /*operation=*/{});
+  if (type_name == "ERROR") return std::unexpected(error_of_status(*object, /*http_status=*/500, /*operation=*/{}));
   const std::optional<WatchEventType> type = type_of(type_name);
-  if (!type) return bad_line("has an unknown type", line);
+  if (!type) return std::unexpected(bad_line("has an unknown type", line));
 
   WatchEvent result;
   result.type = *type;

@@ -48,11 +48,11 @@ core::NamedPod pod_of(const core::Claim& claim) {
 /// Returns null for a 404.
 Result<std::unique_ptr<const json>> object_or_null(const Result<kube::Response>& response,
                                                    const std::string& operation) {
-  if (!response) return response.error();
+  if (!response) return std::unexpected(response.error());
   const auto object = kube::classify(*response, operation);
   if (object) return std::make_unique<const json>(*object);
   if (object.error().code == Errc::not_found) return std::unique_ptr<const json>();
-  return object.error();
+  return std::unexpected(object.error());
 }
 
 /// Returns the participant of another claim of the same Pod. For example, another container may have created that claim
@@ -196,11 +196,10 @@ void ParticipantFinder::on_response(const SentParticipantLookup& sent, const Res
   const bool is_job = sent.is_job;
   const auto& ns = sent.object.ns;
   const auto object = object_or_null(response, (is_job ? "get jobs " : "get pods ") + kube::to_string(sent.object));
-  const auto error = object.error();
   // RBAC applies to a whole namespace, so one refusal also pauses the lookups for the other claims there.
   auto& forbidden = is_job ? forbidden_jobs_ : forbidden_pods_;
   const auto probe_at = now.mono + use_.back_off.max_delay();
-  const bool allowed_again = forbidden.on_result(ns, object ? nullptr : &error, probe_at);
+  const bool allowed_again = forbidden.on_result(ns, object ? nullptr : &object.error(), probe_at);
   if (allowed_again) use_.primitives.resync_namespace(ns);
   auto* known = use_.claims.known(sent.claim_key, sent.claim_uid);
   // If the claim was forgotten and came back in the meantime, its notes are new and name no Job.
@@ -213,6 +212,7 @@ void ParticipantFinder::on_response(const SentParticipantLookup& sent, const Res
     if (!is_job) learn_from_pod(*known, sent.object.name, object->get());
   } else {
     entry.enqueue();
+    const Error& error = object.error();
     // A 403 needs no back-off for the claim, because `forbidden` already delays the next lookup.
     if (error.code == Errc::forbidden) {
       use_.journal.log(Journal::Level::warning, error.detail);

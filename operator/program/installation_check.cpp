@@ -65,17 +65,17 @@ asio::awaitable<Result<jobs::Installation>> InstallationCheck::read() {
   for (const char* name : jobs::checked_roles) {
     const auto request = jobs::get_cluster_role(name);
     const auto role = co_await send(request, "get a ClusterRole");
-    if (!role && role.error().code != Errc::not_found) co_return role.error();
+    if (!role && role.error().code != Errc::not_found) co_return std::unexpected(role.error());
     if (role) installation.add_role(*role);
   }
   const auto for_policies = jobs::list_our_policies();
   const auto policies = co_await send(for_policies, "list admission policies");
-  if (!policies) co_return policies.error();
+  if (!policies) co_return std::unexpected(policies.error());
   if (policies->contains("items"))
     for (const auto& policy : policies->at("items")) installation.add_policy(policy);
   const auto for_bindings = jobs::list_our_bindings();
   const auto bindings = co_await send(for_bindings, "list the bindings of admission policies");
-  if (!bindings) co_return bindings.error();
+  if (!bindings) co_return std::unexpected(bindings.error());
   if (bindings->contains("items"))
     for (const auto& binding : bindings->at("items")) installation.add_binding(binding);
   co_return installation;
@@ -95,7 +95,7 @@ asio::awaitable<void> InstallationCheck::report(const jobs::Installation& instal
 
 asio::awaitable<Result<nlohmann::json>> InstallationCheck::send(const kube::Request& request, const char* operation) {
   if (!stopped_) co_await core::wait_for_pacer(pacer_);
-  if (stopped_) co_return Error{Errc::unavailable, "not sent: the operator is shutting down", 0};
+  if (stopped_) co_return std::unexpected(Error{Errc::unavailable, "not sent: the operator is shutting down", 0});
   const auto response = co_await client_.send(request, check_deadline);
   co_return kube::parse_response(response, operation);
 }

@@ -76,10 +76,10 @@ Result<std::string> plugin_manifests(const std::string& name, std::span<const co
     if (name == kind.plugin_name || name == kind.plugin_name + "." + kind.group) kinds.push_back(kind);
   }
   if (kinds.empty()) {
-    return Error{
+    return std::unexpected(Error{
         Errc::bad_config,
         fmt::format("--plugin: no plugin \"{}\" is loaded. The plugins are: {}. Give its directory with --plugin-dir",
-                    name, fmt::join(names, ", "))};
+                    name, fmt::join(names, ", "))});
   }
   auto objects = objects_of_kinds(kinds);
   for (const auto& own : core::by_plugin(kinds)) {

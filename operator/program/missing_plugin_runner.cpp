@@ -74,11 +74,11 @@ asio::awaitable<Result<void>> MissingPluginRunner::scan_all() {
   const auto request = core::list_our_crds();
   const std::string operation = "list the CRDs of Konductor";
   const auto crds = co_await send(request, operation);
-  if (!crds) co_return crds.error();
+  if (!crds) co_return std::unexpected(crds.error());
   const auto elsewhere = unserved_in_other_groups(*crds, served_);
   for (const auto& group : elsewhere) {
     const auto done = co_await scan_group(group.first, &group.second);
-    if (!done) result = done.error();
+    if (!done) result = done;
   }
   co_return result;
 }
@@ -90,20 +90,20 @@ asio::awaitable<Result<void>> MissingPluginRunner::scan_group(std::string group,
   // Konductor's own group does not exist if all plugins have other groups.
   if (!types && (types.error().code == Errc::not_found || types.error().code == Errc::not_installed))
     co_return Result<void>();
-  if (!types) co_return types.error();
+  if (!types) co_return std::unexpected(types.error());
   Result<void> result;
   for (const auto& type : types_without_plugin(*types, group, served_)) {
     const bool is_ours = plurals == nullptr || plurals->contains(type.plural);
     if (!is_ours || served_by_others_.contains(type.name())) continue;
     const auto done = co_await scan_type(type);
-    if (!done) result = done.error();
+    if (!done) result = done;
   }
   co_return result;
 }
 
 asio::awaitable<Result<void>> MissingPluginRunner::scan_type(const UnservedType& type) {
   const auto objects = co_await list(type);
-  if (!objects) co_return objects.error();
+  if (!objects) co_return std::unexpected(objects.error());
   const auto step = no_plugin_step(*objects, earlier_probes_[type.name()]);
   if (step.action == Action::leave) {
     served_by_others_.insert(type.name());
@@ -125,7 +125,7 @@ asio::awaitable<Result<void>> MissingPluginRunner::scan_type(const UnservedType&
     // If the object has changed or is gone, the next scan is early enough.
     const bool failed =
         !response && response.error().code != Errc::conflict && response.error().code != Errc::not_found;
-    if (failed) result = response.error();
+    if (failed) result = std::unexpected(response.error());
   }
   if (written > 0)
     spdlog::warn("there is no plugin for {}: {} objects now say so in their condition Ready", type.kind, written);
@@ -143,7 +143,7 @@ asio::awaitable<Result<std::vector<core::Primitive>>> MissingPluginRunner::list(
     const auto request = kube::list(resource, "", options);
     const auto page = co_await send(request, operation);
     if (!page && pages.reduce_after(page.error())) continue;
-    if (!page) co_return page.error();
+    if (!page) co_return std::unexpected(page.error());
     auto found = primitives_in(*page);
     // A page without primitives belongs to a type of claims, whose list can be very long.
     if (found.empty() || !pages.take(*page)) break;
@@ -156,7 +156,7 @@ asio::awaitable<Result<std::vector<core::Primitive>>> MissingPluginRunner::list(
 asio::awaitable<Result<nlohmann::json>> MissingPluginRunner::send(const kube::Request& request,
                                                                   const std::string& operation) {
   co_await core::wait_for_pacer(pacer_);
-  if (stopped_ || !may_lead_()) co_return Error{Errc::unavailable, "not sent: this replica no longer leads", 0};
+  if (stopped_ || !may_lead_()) co_return std::unexpected(Error{Errc::unavailable, "not sent: this replica no longer leads", 0});
   const auto response = co_await client_.send(request, scan_request_deadline);
   co_return kube::parse_response(response, operation);
 }

@@ -47,7 +47,7 @@ struct DurationFlags {
 
 Result<void> parse_duration(const char* flag, const std::string& text, Duration& into) {
   const auto parsed = kube::parse_duration_with_days(text);
-  if (!parsed) return usage_error(std::string(flag) + ": " + parsed.error().detail);
+  if (!parsed) return std::unexpected(usage_error(std::string(flag) + ": " + parsed.error().detail));
   into = *parsed;
   return {};
 }
@@ -74,15 +74,15 @@ Result<void> check_election(const Options& options) {
   const std::string renew = flag_with_value(DurationFlags::renew, options.renew_deadline);
   const std::string retry = flag_with_value(DurationFlags::retry, options.retry_period);
   if (options.lease_duration < 1s || options.lease_duration > 1h || options.lease_duration % 1s != 0s)
-    return usage_error(fmt::format("{} must be whole seconds from 1s to 1h, because the lock stores seconds", lease));
+    return std::unexpected(usage_error(fmt::format("{} must be whole seconds from 1s to 1h, because the lock stores seconds", lease)));
   if (options.renew_deadline >= options.lease_duration)
-    return usage_error(
-        fmt::format("{} must be shorter than {}: a leader must stop before another replica takes over", renew, lease));
+    return std::unexpected(usage_error(
+        fmt::format("{} must be shorter than {}: a leader must stop before another replica takes over", renew, lease)));
   if (options.retry_period >= options.renew_deadline)
-    return usage_error(
-        fmt::format("{} must be shorter than {}: a leader needs several attempts to renew in that time", retry, renew));
+    return std::unexpected(usage_error(
+        fmt::format("{} must be shorter than {}: a leader needs several attempts to renew in that time", retry, renew)));
   if (options.retry_period < 100ms)
-    return usage_error(fmt::format("{} must be at least 100ms, because each renewal is a write", retry));
+    return std::unexpected(usage_error(fmt::format("{} must be at least 100ms, because each renewal is a write", retry)));
   return {};
 }
 
@@ -228,7 +228,7 @@ CLI::App* add_manifests(CLI::App& app, ManifestFlags& flags) {
 }
 
 Result<void> parse_flags(const ManifestFlags& flags, Options& options) {
-  if (flags.guards == "off" && !flags.plugin) return usage_error("--guards: off needs --plugin");
+  if (flags.guards == "off" && !flags.plugin) return std::unexpected(usage_error("--guards: off needs --plugin"));
   options.plugin = flags.plugin;
   options.pods = flags.pods;
   const bool has_guards = flags.plugin ? flags.guards != "off" : !flags.guards.empty();  // --plugin implies them
@@ -240,7 +240,7 @@ Result<void> parse_flags(const ManifestFlags& flags, Options& options) {
   if (flags.imposes) options.rule = flags.rule;
   options.pod_label = flags.pod_label;
   if (flags.admission_version && !flags.imposes && !flags.pod_label && flags.jobs != "suspension")
-    return usage_error("--admission-version needs --impose, --pod-label or --jobs suspension");
+    return std::unexpected(usage_error("--admission-version needs --impose, --pod-label or --jobs suspension"));
   options.admission_version = flags.admission_version.value_or(options.admission_version);
   return {};
 }
@@ -374,14 +374,14 @@ Result<Options> parse_options(int argc, const char* const* argv) {
     const std::vector<std::string> args(argv, argv + argc);
     // If --kubeconfig got a file's content instead of its path, CLI11's message would quote the credentials.
     if (kube::has_kubeconfig_content(args))
-      return usage_error(fmt::format("--kubeconfig: {}", kube::content_is_no_path));
-    return usage_error(error.what());
+      return std::unexpected(usage_error(fmt::format("--kubeconfig: {}", kube::content_is_no_path)));
+    return std::unexpected(usage_error(error.what()));
   }
-  if (const auto parsed = parse_flags(durations, options); !parsed) return parsed.error();
+  if (const auto parsed = parse_flags(durations, options); !parsed) return std::unexpected(parsed.error());
   if (*manifests) options.task = Task::manifests;
   if (*jobs) options.task = Task::jobs;
   if (*jobs && metrics->count() == 0) options.metrics_address = default_jobs_metrics_address;
-  if (const auto parsed = parse_flags(manifest_flags, options); !parsed) return parsed.error();
+  if (const auto parsed = parse_flags(manifest_flags, options); !parsed) return std::unexpected(parsed.error());
   if (*version) options.task = Task::version;
   return options;
 }

@@ -32,8 +32,8 @@ json metadata(const std::string& name, const std::string& uid, std::uint64_t rv,
 Result<core::Plan> decide_widgets(const core::Observation& seen) {
   const auto spec = json::parse(seen.spec, nullptr, false);
   const auto limit = spec.value("limit", std::int64_t{0});
-  if (limit == -99) return Error{Errc::plugin_incompatible, "took too long", 0};
-  if (limit < 0) return Error{Errc::invalid, "spec.limit must not be negative", 0};
+  if (limit == -99) return std::unexpected(Error{Errc::plugin_incompatible, "took too long", 0});
+  if (limit < 0) return std::unexpected(Error{Errc::invalid, "spec.limit must not be negative", 0});
   std::int64_t used = 0;
   for (const auto& claim : seen.claims)
     if (claim.state != core::ClaimState::waiting) used += claim.units;

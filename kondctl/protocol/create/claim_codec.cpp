@@ -146,7 +146,7 @@ json compose_counted_claim(const ClaimRequest& request, const std::string& primi
 
 Result<ClaimSnapshot> parse_claim_snapshot(const json& object, const core::KindDeclaration& kind) {
   auto claim = core::parse_claim(object, kind);
-  if (!claim) return claim.error();
+  if (!claim) return std::unexpected(claim.error());
   ClaimSnapshot view;
   view.claim = std::move(*claim);
   if (const json* served = kube::condition_of(object, core::served_condition))

@@ -28,7 +28,7 @@ void ClaimSearch::on_response(const Result<json>& response) {
     return evaluate(std::move(claim_with_user_));
   }
   if (!response && response.error().code != Errc::not_found) {
-    found_ = response.error();
+    found_ = std::unexpected(response.error());
     return;
   }
   // After the fallback name comes the usual name, unless evaluate() finds a live claim and ends the search.
@@ -47,7 +47,7 @@ void ClaimSearch::on_response(const Result<json>& response) {
 void ClaimSearch::evaluate(std::shared_ptr<const json> claim) {
   auto view = parse_claim_snapshot(*claim, *request_.kind);
   if (!view) {
-    found_ = view.error();
+    found_ = std::unexpected(view.error());
     return;
   }
   if (const std::string owner = foreign_owner(*claim, request_); !owner.empty()) {

@@ -100,15 +100,15 @@ Result<const ClaimSnapshot*> find_holder(std::span<const ClaimSnapshot> claims, 
   const Claims holding = find_by_name_or_holder(claims, holds_by_name, holds_by_holder);
   if (holding.size() == 1) return holding.front();
   if (!holding.empty())
-    return usage_error(
-        fmt::format("several claims hold {}: say which one with --claim: {}", subject, list_claims(holding)));
+    return std::unexpected(usage_error(
+        fmt::format("several claims hold {}: say which one with --claim: {}", subject, list_claims(holding))));
   if (const Claims others = claims_where(claims, has_name); !others.empty())
-    return not_found_error(
-        fmt::format("nothing to hand over: the claim {} on {} is {}", who.claim, subject, state_of(*others.front())));
-  if (any_holder) return not_found_error("nothing to hand over: nobody holds " + subject);
+    return std::unexpected(not_found_error(
+        fmt::format("nothing to hand over: the claim {} on {} is {}", who.claim, subject, state_of(*others.front()))));
+  if (any_holder) return std::unexpected(not_found_error("nothing to hand over: nobody holds " + subject));
   if (who.holder.empty())
-    return not_found_error(fmt::format("nothing to hand over: there is no claim {} on {}", who.claim, subject));
-  return not_found_error(fmt::format("nothing to hand over: {} does not hold {}", kube::quoted(who.holder), subject));
+    return std::unexpected(not_found_error(fmt::format("nothing to hand over: there is no claim {} on {}", who.claim, subject)));
+  return std::unexpected(not_found_error(fmt::format("nothing to hand over: {} does not hold {}", kube::quoted(who.holder), subject)));
 }
 
 Result<const ClaimSnapshot*> find_successor(std::span<const ClaimSnapshot> claims, const ClaimSnapshot& holder,
@@ -120,8 +120,8 @@ Result<const ClaimSnapshot*> find_successor(std::span<const ClaimSnapshot> claim
   const Claims found = find_by_name_or_holder(claims, waits_by_name, waits_by_holder);
   if (found.size() == 1 && may_follow(*found.front())) return found.front();
   if (found.size() > 1)
-    return usage_error(
-        fmt::format("several waiting claims match {}: name one of them: {}", kube::quoted(to), list_claims(found)));
+    return std::unexpected(usage_error(
+        fmt::format("several waiting claims match {}: name one of them: {}", kube::quoted(to), list_claims(found))));
   // There is no successor. The rest finds the most helpful error.
   const Claims waiting = claims_where(claims, may_follow);
   std::string alternatives = "; nobody waits for it";
@@ -131,18 +131,18 @@ Result<const ClaimSnapshot*> find_successor(std::span<const ClaimSnapshot> claim
     alternatives = "; nobody waits in namespace " + ns;
   }
   if (!found.empty()) {
-    return not_found_error(
+    return std::unexpected(not_found_error(
         fmt::format("the claim {} cannot be the successor: it must be in namespace {}, like the holder's claim{}",
-                    kube::to_string(found.front()->claim.metadata.name), ns, alternatives));
+                    kube::to_string(found.front()->claim.metadata.name), ns, alternatives)));
   }
   const Claims named = claims_where(claims, [&to](const ClaimSnapshot& view) { return has_claim_name(view, to); });
   if (has_claim_name(holder, to) || (named.empty() && has_holder(holder, to)))
-    return usage_error(
-        fmt::format("{} holds {} itself: name a waiting claim as the successor", kube::quoted(to), subject));
+    return std::unexpected(usage_error(
+        fmt::format("{} holds {} itself: name a waiting claim as the successor", kube::quoted(to), subject)));
   if (!named.empty())
-    return not_found_error(fmt::format("the claim {} does not wait for {}: it is {}{}", to, subject,
-                                       state_of(*named.front()), alternatives));
-  return not_found_error(fmt::format("no claim or holder {} waits for {}{}", kube::quoted(to), subject, alternatives));
+    return std::unexpected(not_found_error(fmt::format("the claim {} does not wait for {}: it is {}{}", to, subject,
+                                       state_of(*named.front()), alternatives)));
+  return std::unexpected(not_found_error(fmt::format("no claim or holder {} waits for {}{}", kube::quoted(to), subject, alternatives)));
 }
 
 }  // namespace konductor::kondctl

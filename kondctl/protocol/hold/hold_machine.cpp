@@ -148,7 +148,7 @@ void HoldMachine::on_refresh(const Result<json>& response) {
 /// Drives the report of the work's outcome: GET the claim, PATCH spec.outcome, then poll until the operator has
 /// recorded it. Only then is the claim deleted, because until then it is the only record of the outcome.
 void HoldMachine::on_report(Operation op, const Result<json>& response) {
-  const auto seen = response ? parse_claim_snapshot(*response, *held_.kind) : response.error();
+  const auto seen = response ? parse_claim_snapshot(*response, *held_.kind) : std::unexpected(response.error());
   if (!seen && (is_retryable(seen.error().code) || seen.error().code == Errc::conflict))
     return retry_report(seen.error());
   if (!seen) return on_report_failed(seen.error());

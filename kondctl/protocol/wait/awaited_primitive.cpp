@@ -6,7 +6,7 @@ namespace konductor::kondctl {
 
 Result<void> AwaitedPrimitive::update(std::shared_ptr<const nlohmann::json> object, const WaitRequest& request) {
   auto meta = kube::parse_meta(*object);
-  if (!meta) return meta.error();
+  if (!meta) return std::unexpected(meta.error());
   object_ = std::move(object);
   meta_ = std::move(*meta);
   verdict_ = wait_verdict(*object_, request.kind->wait, request.round);

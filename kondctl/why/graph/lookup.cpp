@@ -185,9 +185,9 @@ Result<ObjectQuery> parse_object_query(std::string_view text, const std::string&
   }
   const bool is_name = query.ref.type == holder_type ? !name.empty() : kube::is_dns_subdomain(name);
   if (is_name && !kube::find_dns_label_problem(query.ref.ns)) return query;
-  return Error{
+  return std::unexpected(Error{
       Errc::bad_config,
-      fmt::format("{} is no object: write TYPE/NAME or TYPE/NAMESPACE/NAME, as in job/report", kube::quoted(text))};
+      fmt::format("{} is no object: write TYPE/NAME or TYPE/NAMESPACE/NAME, as in job/report", kube::quoted(text))});
 }
 
 std::vector<Source> sources_for(const ObjectQuery& query, const Catalogue& catalogue, const std::string& operator_ns) {
@@ -208,18 +208,18 @@ Result<Subject> find_subject(Graph& graph, const ObjectQuery& query, const Inven
     for (const NodeId id : found) labels.insert(graph.label(id));
     // Nodes with the same label, such as processes of one user, are no ambiguity. A waiting one comes first.
     if (labels.size() == 1) return Subject{found.front()};
-    return Error{Errc::bad_config,
-                 fmt::format("several objects have this name: write one of {}", fmt::join(labels, ", "))};
+    return std::unexpected(Error{Errc::bad_config,
+                 fmt::format("several objects have this name: write one of {}", fmt::join(labels, ", "))});
   }
-  if (!query.is_known_type) return no_such_type(ref.type, inventory.catalogue());
+  if (!query.is_known_type) return std::unexpected(no_such_type(ref.type, inventory.catalogue()));
   const Inventory::Listing* listing = ref.type.empty() ? nullptr : listing_for(query, inventory);
   if (listing != nullptr && listing->permanent_error && listing->permanent_error->code != Errc::not_installed)
     return *listing->permanent_error;
   // Owners and processes are the known types that have no listing.
   const bool is_owner = listing == nullptr && !ref.type.empty() && ref.type != holder_type;
   if (const auto gaps = inventory.gaps(); listing == nullptr && !gaps.empty())
-    return Error{Errc::forbidden, fmt::format("{} was not found, but {}", graph.label(ref), gaps.back())};
-  return not_found_error(graph, ref, is_owner);
+    return std::unexpected(Error{Errc::forbidden, fmt::format("{} was not found, but {}", graph.label(ref), gaps.back())});
+  return std::unexpected(not_found_error(graph, ref, is_owner));
 }
 
 }  // namespace konductor::kondctl

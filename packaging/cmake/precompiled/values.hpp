@@ -1,13 +1,13 @@
 // The libraries that most sources include. packaging/cmake/precompiled.cmake explains the unused functions.
 #pragma once
 
-#include <boost/system/result.hpp>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <charconv>
 #include <chrono>
 #include <deque>
+#include <expected>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <functional>

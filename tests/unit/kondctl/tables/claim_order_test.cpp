@@ -51,7 +51,7 @@ core::KindDeclaration speaking_of(std::vector<std::size_t> order) {
   kind.decide = [order](const core::Observation& seen) -> Result<core::Plan> {
     core::Plan plan;
     for (const std::size_t index : order) {
-      if (index >= seen.claims.size()) return Error{Errc::invalid, "no such claim", 0};
+      if (index >= seen.claims.size()) return std::unexpected(Error{Errc::invalid, "no such claim", 0});
       const auto verdict = plan.verdicts.empty() ? core::VerdictKind::grant : core::VerdictKind::wait;
       plan.verdicts.push_back({index, verdict, {}, {}, 0});
     }

@@ -36,7 +36,7 @@ Error not_understood() {
 // Seats claims in their order.
 Result<Plan> seat(const Observation& seen) {
   const json seats = json::parse(seen.spec).value("seats", json());
-  if (!seats.is_number_integer()) return not_understood();
+  if (!seats.is_number_integer()) return std::unexpected(not_understood());
   std::int64_t used = 0;
   for (const auto& claim : seen.claims) used += claim.state == ClaimState::waiting ? 0 : 1;
   Plan plan;
@@ -333,7 +333,7 @@ TEST(VerifyDecisions, finds_rubbish_that_is_understood) {
 TEST(VerifyDecisions, finds_its_own_state_not_understood) {
   KindDeclaration kind = bench();
   kind.decide = [](const Observation& seen) -> Result<Plan> {
-    if (seen.state != "{}") return not_understood();
+    if (seen.state != "{}") return std::unexpected(not_understood());
     Plan plan;
     plan.state = R"({"a": 1})";
     return plan;
@@ -344,7 +344,7 @@ TEST(VerifyDecisions, finds_its_own_state_not_understood) {
 TEST(VerifyDecisions, checks_nothing_until_it_has_a_spec_that_is_understood) {
   KindDeclaration kind = bench();
   kind.decide = [](const Observation& seen) -> Result<Plan> {
-    if (seen.spec.find("oak") == std::string_view::npos) return not_understood();
+    if (seen.spec.find("oak") == std::string_view::npos) return std::unexpected(not_understood());
     return seat(seen);
   };
   const DecisionReport generated = check_decisions(kind, 1);

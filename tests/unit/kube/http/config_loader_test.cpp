@@ -38,7 +38,7 @@ class ConfigLoader : public testing::Test {
     };
     environment.read_file = [this](const std::string& path) -> Result<std::string> {
       const auto found = files_.find(path);
-      if (found == files_.end()) return Error{Errc::not_found, "read " + path + ": no such file"};
+      if (found == files_.end()) return std::unexpected(Error{Errc::not_found, "read " + path + ": no such file"});
       return found->second;
     };
     return environment;

@@ -25,14 +25,14 @@ using tests::SilentPort;
 /// The address that it got to.
 boost::asio::awaitable<Result<std::string>> address_of(Dialer& dialer, kube::Duration patience) {
   const auto socket = co_await dialer.dial(mono_now() + patience);
-  if (!socket) co_return socket.error();
+  if (!socket) co_return std::unexpected(socket.error());
   co_return socket->remote_endpoint().address().to_string();
 }
 
 /// The seconds after which the loss of the other end is noticed where nothing is sent; 0: never.
 boost::asio::awaitable<Result<int>> patience_of_socket(Dialer& dialer) {
   auto socket = co_await dialer.dial(mono_now() + 5s);
-  if (!socket) co_return socket.error();
+  if (!socket) co_return std::unexpected(socket.error());
   const auto get = [&](int level, int option) {
     int value = 0;
     socklen_t size = sizeof value;

@@ -35,7 +35,7 @@ class Lookup : public testing::Test {
     return [servers = servers_](const std::string& host) -> Result<NameLookup::Addresses> {
       ++servers->asked;
       servers->spoke.wait();
-      if (host == "dead") return Error{Errc::unavailable, "host not found"};
+      if (host == "dead") return std::unexpected(Error{Errc::unavailable, "host not found"});
       return NameLookup::Addresses{asio::ip::make_address("::1"), asio::ip::make_address("127.0.0.1")};
     };
   }

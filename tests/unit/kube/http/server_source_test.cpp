@@ -41,7 +41,7 @@ class Rotation : public testing::Test {
     environment.read_file = [this](const std::string& path) -> Result<std::string> {
       ++readings_;
       const auto found = files_.find(path);
-      if (found == files_.end()) return Error{Errc::not_found, "read " + path + ": no such file"};
+      if (found == files_.end()) return std::unexpected(Error{Errc::not_found, "read " + path + ": no such file"});
       return found->second;
     };
     return ServerSource::load(access_, environment, loaded_at);

@@ -44,13 +44,13 @@ class Tls : public testing::Test {
 
   static Result<std::shared_ptr<const Server>> server_of(const kube::ClusterAccess& access) {
     const auto settings = read_tls_settings(access, system_environment());
-    if (!settings) return settings.error();
+    if (!settings) return std::unexpected(settings.error());
     return make_server(access, *settings);
   }
 
   Result<kube::Response> get(const kube::ClusterAccess& access) {
     const auto server = server_of(access);
-    if (!server) return server.error();
+    if (!server) return std::unexpected(server.error());
     HttpTransport transport(context_.get_executor(), *server, {});
     kube::Request request;
     request.target = "/answer";

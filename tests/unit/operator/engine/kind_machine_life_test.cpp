@@ -286,7 +286,7 @@ TEST(KindMachineQuarantine, spares_a_plugin_that_cannot_be_asked_and_asks_again)
   auto kind = widgets();
   bool is_available = false;
   kind.decide = [&is_available, decide = kind.decide](const core::Observation& seen) -> Result<core::Plan> {
-    if (!is_available) return Error{Errc::unavailable, "no process", 0};
+    if (!is_available) return std::unexpected(Error{Errc::unavailable, "no process", 0});
     return decide(seen);
   };
   KindBench bench(kind);
@@ -305,7 +305,7 @@ TEST(KindMachineQuarantine, spares_a_plugin_that_cannot_be_asked_and_asks_again)
 TEST(KindMachineQuarantine, stops_only_the_widget_of_a_slow_decision_and_yields_after_it) {
   auto kind = widgets();
   kind.decide = [decide = kind.decide](const core::Observation& seen) -> Result<core::Plan> {
-    if (seen.name == "a-bad") return Error{Errc::timeout, "took 5 s", 0};
+    if (seen.name == "a-bad") return std::unexpected(Error{Errc::timeout, "took 5 s", 0});
     return decide(seen);
   };
   KindBench bench(kind);
@@ -323,7 +323,7 @@ TEST(KindMachineQuarantine, says_that_a_namespace_pauses_and_asks_again) {
   auto kind = widgets();
   bool pauses = true;
   kind.decide = [&pauses, decide = kind.decide](const core::Observation& seen) -> Result<core::Plan> {
-    if (pauses) return Error{Errc::too_many_requests, "decisions have hung", 0};
+    if (pauses) return std::unexpected(Error{Errc::too_many_requests, "decisions have hung", 0});
     return decide(seen);
   };
   KindBench bench(kind);

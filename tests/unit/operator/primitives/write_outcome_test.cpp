@@ -25,7 +25,7 @@ TEST(WriteOutcome, says_whether_to_send_again) {
   for (const auto& row : rows)
     EXPECT_EQ(outcome_of(Error{row.code, {}, 0, {.api_message = row.words}}), row.outcome)
         << static_cast<int>(row.code) << row.words;
-  EXPECT_EQ(outcome_of(Result<json>(boost::system::in_place_value, json::object())), WriteOutcome::stored);
+  EXPECT_EQ(outcome_of(Result<json>(json::object())), WriteOutcome::stored);
 }
 
 }  // namespace

@@ -60,12 +60,12 @@ class Server {
         creates ? body["metadata"]["name"].get<std::string>() : request.target.substr(request.target.rfind('/') + 1);
     asked.push_back(std::string(to_string(request.method)) + " " + name);
     if (name == "selfsubjectreviews") {
-      if (user.empty()) return Error{Errc::forbidden, "no", 0};
+      if (user.empty()) return std::unexpected(Error{Errc::forbidden, "no", 0});
       return success({{"status", {{"userInfo", {{"username", user}}}}}});
     }
     const bool there = claims.contains(name);
-    if (creates && there) return Error{Errc::already_exists, "there is one", 0};
-    if (!creates && !there) return Error{Errc::not_found, "there is none", 0};
+    if (creates && there) return std::unexpected(Error{Errc::already_exists, "there is one", 0});
+    if (!creates && !there) return std::unexpected(Error{Errc::not_found, "there is none", 0});
     if (creates) claims[name] = body;
     const json claim = claims[name];
     if (request.method == kube::Method::delete_) claims.erase(name);
@@ -73,7 +73,7 @@ class Server {
   }
 
  private:
-  static Result<json> success(json object) { return {boost::system::in_place_value, std::move(object)}; }
+  static Result<json> success(json object) { return object; }
 };
 
 class ClaimOwner : public testing::Test {

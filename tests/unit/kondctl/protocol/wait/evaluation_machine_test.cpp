@@ -39,7 +39,7 @@ Result<core::Plan> decide_mobile(const core::Observation& observation) {
   bool broken = observation.state != "{}";
   for (const json& thread : threads) {
     const std::string name = thread["name"];
-    if (name == "knot") return Error{Errc::invalid, "a mobile can't hang by a knot", 0};
+    if (name == "knot") return std::unexpected(Error{Errc::invalid, "a mobile can't hang by a knot", 0});
     plan.dependencies.push_back({.id = name,
                                  .group = {},
                                  .version = "v1",

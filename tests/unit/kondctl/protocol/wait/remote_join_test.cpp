@@ -40,7 +40,7 @@ struct GuestServer {
   std::vector<std::string> retry_notes = {};
 
   Result<kube::Response> execute(const kube::Request& request) {
-    if (error && elapsed >= error_from && elapsed < error_until) return *error;
+    if (error && elapsed >= error_from && elapsed < error_until) return std::unexpected(*error);
     sent.emplace_back(to_string(request.method));
     targets.push_back(request.target);
     if (gone_at && elapsed >= *gone_at) {
