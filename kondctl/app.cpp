@@ -125,7 +125,7 @@ Result<LoadedCommandLine> load_and_parse(const std::vector<std::string>& args, c
                                        .is_muted = may_fill_screen(args)});
     std::vector<core::KindDeclaration> kinds = plugins.kinds();
     // An SDK runs kondctl with --stdio, and needs the verb `hold` for every kind that grants claims.
-    const bool has_stdio = std::ranges::find(args, "--stdio") != args.end();
+    const bool has_stdio = std::ranges::contains(args, "--stdio");
     if (has_stdio) kinds = with_hold(std::move(kinds));
     result.kinds = std::make_unique<const std::vector<core::KindDeclaration>>(std::move(kinds));
     result.plugins = std::move(plugins);
@@ -376,7 +376,7 @@ int run(const std::string& program, const std::vector<std::string>& args, kube::
   if (base_name.starts_with(kubectl_completion)) return complete(args, started, Completer::kubectl);
   if (!args.empty() && args.front() == completion_command) return complete(args, started, Completer::script);
   std::optional<InheritedState> inheritance;
-  if (std::ranges::find(args, "--") != args.end()) inheritance.emplace();
+  if (std::ranges::contains(args, "--")) inheritance.emplace();
   std::vector<std::string> user_command;
   const int code = run_kondctl_command(base_name, args, started, user_command);
   if (code != 0 || user_command.empty() || !inheritance) return code;

@@ -102,7 +102,7 @@ class DecisionBuilder {
       if (partition->holders.size() > few_in_partitions) {
         sums_.push_back({partition->value, partition->held_units});
       } else {
-        shown.insert(shown.end(), partition->holders.begin(), partition->holders.end());
+        shown.append_range(partition->holders);
         left_out_.held_units -= partition->held_units;
       }
     }

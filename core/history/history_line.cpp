@@ -77,7 +77,7 @@ void append_name(std::string& fields, std::string_view name) {
 void append_quoted(std::string& fields, const std::string& text) {
   const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
   const bool needs_no_change = text.size() <= max_value_bytes && std::ranges::all_of(text, is_plain) &&
-                               text.find(history_marker) == std::string::npos;
+                               !text.contains(history_marker);
   if (needs_no_change) {
     fields.append(1, '"').append(text).append(1, '"');
     return;

@@ -48,7 +48,7 @@ Result<void> check_claim_names(const KindDeclaration& kind) {
       return std::unexpected(bad_declaration(fmt::format("units_field: \"{}\" is not a camelCase field name", kind.units_field)));
     static constexpr std::array host_names = {"pod",      "holder",      "ttl",       "namespace",
                                               "priority", "requestedAt", "renewTime", "wait"};
-    const auto taken = [](const std::string& name) { return std::ranges::find(host_names, name) != host_names.end(); };
+    const auto taken = [](const std::string& name) { return std::ranges::contains(host_names, name); };
     if (taken(kind.primitive_field))
       return std::unexpected(bad_declaration(fmt::format("primitive_field: \"{}\" is reserved by the host", kind.primitive_field)));
     if (taken(kind.units_field))
@@ -93,7 +93,7 @@ Result<void> check_rules(const KindDeclaration& kind) {
   for (std::size_t i = 0; i < kind.rules.size(); ++i) {
     const auto& rule = kind.rules[i];
     if (rule.rule.empty()) return std::unexpected(bad_declaration(item_prefix("rules", i, "rule") + "is empty"));
-    if (rule.message.empty() || rule.message.find('\n') != std::string::npos)
+    if (rule.message.empty() || rule.message.contains('\n'))
       return std::unexpected(bad_declaration(item_prefix("rules", i, "message") + "must be one line that says which values are valid"));
     if (rule.role == ResourceRole::claim && kind.mode == Mode::observed)
       return std::unexpected(bad_declaration(item_prefix("rules", i, "place") + "a kind without claims has no rules for them"));
@@ -109,7 +109,7 @@ Result<void> check_columns(const KindDeclaration& kind) {
     if (column.name.empty()) return std::unexpected(bad_declaration(item_prefix("columns", i, "name") + "is empty"));
     if (!seen.emplace(column.role, column.name).second)
       return std::unexpected(bad_declaration(fmt::format("{}{} is declared twice", item_prefix("columns", i, "name"), column.name)));
-    if (std::ranges::find(types, column.type) == types.end())
+    if (!std::ranges::contains(types, column.type))
       return std::unexpected(bad_declaration(fmt::format("{}\"{}\" is none of integer, number, string, boolean, date",
                                          item_prefix("columns", i, "type"), column.type)));
     if (!column.json_path.starts_with('.'))
@@ -211,7 +211,7 @@ Result<void> check_commands(const KindDeclaration& kind) {
     const std::string where = fmt::format("command \"{}\": ", command.verb);
     if (!kube::is_command_name(command.verb)) return std::unexpected(bad_declaration(where + "the verb is not a lower-case word"));
     if (!verbs.insert(command.verb).second) return std::unexpected(bad_declaration(where + "the verb is declared twice"));
-    if (command.summary.empty() || command.summary.find('\n') != std::string::npos)
+    if (command.summary.empty() || command.summary.contains('\n'))
       return std::unexpected(bad_declaration(where + "the summary must be one line"));
     if (const auto checked = check_action(kind, command.action); !checked) return std::unexpected(prefixed(where, checked.error()));
     if (const auto checked = check_flags(command); !checked) return std::unexpected(prefixed(where, checked.error()));
@@ -275,7 +275,7 @@ Result<void> check_group(const std::string& group) {
   const std::string what = "group: " + kube::quoted(group);
   if (!kube::is_dns_subdomain(group))
     return std::unexpected(bad_declaration(what + " is not a domain in lower case, such as locks.example.com"));
-  if (group.find('.') == std::string::npos || is_below(".k8s.io") || is_below(".kubernetes.io"))
+  if (!group.contains('.') || is_below(".k8s.io") || is_below(".kubernetes.io"))
     return std::unexpected(bad_declaration(what + " is reserved for Kubernetes itself; use a domain that you control"));
   return {};
 }
@@ -337,7 +337,7 @@ bool is_host_flag(Action action, std::string_view name) {
   static constexpr std::array handing_over = {"to"};
   static constexpr std::array holding = {"stop-grace", "ready-file", "probe-address", "keep"};
   static constexpr std::array viewing = {"watch", "all-namespaces"};
-  const auto is_among = [&](const auto& names) { return std::ranges::find(names, name) != names.end(); };
+  const auto is_among = [&](const auto& names) { return std::ranges::contains(names, name); };
   // The next three groups of actions are nested: an action on claims also takes the flags for joining and waiting.
   const bool claims = is_about_claims(action);
   const bool joins = claims || action == Action::join;

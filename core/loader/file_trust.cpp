@@ -27,7 +27,7 @@ std::optional<std::string> find_path_trust_problem(const PathInfo& step, const L
 }
 
 bool has_step(std::span<const PathInfo> steps, const std::string& path) {
-  return std::ranges::find(steps, path, &PathInfo::path) != steps.end();
+  return std::ranges::contains(steps, path, &PathInfo::path);
 }
 
 }  // namespace

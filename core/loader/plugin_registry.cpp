@@ -163,7 +163,7 @@ fs::path with_slash(const fs::path& directory) {
 std::vector<KindDeclaration> PluginRegistry::kinds() const {
   std::vector<KindDeclaration> all;
   for (const auto& plugin : loaded)
-    all.insert(all.end(), plugin.declaration.kinds.begin(), plugin.declaration.kinds.end());
+    all.append_range(plugin.declaration.kinds);
   return all;
 }
 

@@ -42,7 +42,7 @@ Result<void> check_property(const std::string& path, const json& schema) {
   const auto type = text_of("type");
   const bool is_untyped = is_true("x-kubernetes-preserve-unknown-fields") || is_true("x-kubernetes-int-or-string");
   if (type.empty() && !is_untyped) return std::unexpected(bad_declaration(path + ": the type is missing"));
-  if (!type.empty() && std::ranges::find(schema_types, type) == schema_types.end())
+  if (!type.empty() && !std::ranges::contains(schema_types, type))
     return std::unexpected(bad_declaration(
         fmt::format("{}: the type \"{}\" is none of array, boolean, integer, number, object, string", path, type)));
   if (text_of("description").empty()) return std::unexpected(bad_declaration(path + ": the description is missing"));
@@ -203,7 +203,7 @@ Result<void> check_claim_fields(const KindDeclaration& kind, const json& root) {
 Result<void> check_reset_flag(const KindDeclaration& kind, const CommandDeclaration& command, const json& root) {
   constexpr std::string_view in_element = "[].";
   constexpr std::uint32_t first_minor = 4;
-  const auto is_in_list = [](const FlagDeclaration& flag) { return flag.path.find("[]") != std::string::npos; };
+  const auto is_in_list = [](const FlagDeclaration& flag) { return flag.path.contains("[]"); };
   // A plugin with such a flag must require minor 4, because an older host would ignore the flag and reset everything.
   if (kind.min_host_minor < first_minor) {
     if (std::ranges::none_of(command.flags, is_in_list)) return {};

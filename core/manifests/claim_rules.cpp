@@ -44,7 +44,7 @@ std::set<std::string> immutable_fields(const KindDeclaration& kind) {
 /// Returns whether every claim has this field of the spec, because the field has a default or is required.
 bool is_always_there(const json& spec, const std::string& field) {
   const json required = spec.value("required", json::array());
-  return spec["properties"][field].contains("default") || std::ranges::find(required, json(field)) != required.end();
+  return spec["properties"][field].contains("default") || std::ranges::contains(required, json(field));
 }
 
 void add_immutable_spec_rules(std::vector<PlacedRule>& rules, const KindDeclaration& kind, const json& spec) {

@@ -37,7 +37,7 @@ json plugin_rules(const KindDeclaration& kind, ResourceRole role) {
     if (rule.role != role) continue;
     rules.push_back({{"rule", rule.rule}, {"message", rule.message}});
     // With optionalOldSelf, Kubernetes evaluates a rule that uses oldSelf also when an object is created.
-    if (rule.rule.find("oldSelf.hasValue()") != std::string::npos) rules.back()["optionalOldSelf"] = true;
+    if (rule.rule.contains("oldSelf.hasValue()")) rules.back()["optionalOldSelf"] = true;
   }
   return rules;
 }

@@ -20,7 +20,7 @@ std::string as_literal_pattern(const std::string& text) {
   constexpr std::string_view special = R"(\.+*?()|[]{}^$)";
   std::string pattern;
   for (const char c : text) {
-    if (special.find(c) != std::string_view::npos) pattern += '\\';
+    if (special.contains(c)) pattern += '\\';
     pattern += c;
   }
   return pattern;

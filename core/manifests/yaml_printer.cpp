@@ -22,7 +22,7 @@ bool is_word_character(char c) {
 bool is_plain(const std::string& text) {
   static constexpr std::array keywords = {"y", "n", "yes", "no", "true", "false", "on", "off", "null"};
   if (text.empty() || std::isalpha(static_cast<unsigned char>(text.front())) == 0 || text.back() == ' ') return false;
-  if (std::ranges::find(keywords, kube::in_lower_case(text)) != keywords.end()) return false;
+  if (std::ranges::contains(keywords, kube::in_lower_case(text))) return false;
   return std::ranges::all_of(
       text, [](char c) { return is_word_character(c) || c == ' ' || c == ',' || c == '(' || c == ')'; });
 }

@@ -26,7 +26,7 @@ ListedOption listed_option(const std::string& item, const KindDeclaration& kind)
   const auto field_name = [](const std::string& path) { return kube::in_lower_case(path.substr(path.find('.') + 1)); };
   // If the written name is a field's name, `option.field` stays as written. If it is a flag's name, `option.flag` does.
   // The loop finds the other spelling.
-  const bool is_flag = std::ranges::count(run->flags, written.name, &FlagDeclaration::name) > 0;
+  const bool is_flag = std::ranges::contains(run->flags, written.name, &FlagDeclaration::name);
   const bool is_field =
       std::ranges::any_of(kind.claim_fields, [&](const auto& known) { return field_name(known.path) == written.name; });
   for (const FlagDeclaration& flag : run->flags) {

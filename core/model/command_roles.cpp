@@ -14,7 +14,7 @@ bool asks_for_no_units(const KindDeclaration& kind, const CommandDeclaration& co
   const std::string units = "spec." + kind.units_field;
   const bool is_first_acquire = command_for(kind, Action::acquire) == &command;
   const bool sets_units =
-      command.flag_for(units) != nullptr || std::ranges::count(command.fixed, units, &FixedValue::path) > 0;
+      command.flag_for(units) != nullptr || std::ranges::contains(command.fixed, units, &FixedValue::path);
   return !is_first_acquire && !sets_units;
 }
 

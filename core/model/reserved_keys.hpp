@@ -11,7 +11,7 @@ namespace konductor::core {
   constexpr auto reserved = std::to_array<std::string_view>(
       {"wait", "for", "stop", "priority", "timeout", "on-failure", "on-replace", "pod-replacement-policy", "started",
        "running", "waiting", "gave-back", "token", "run-uid", "pending-timeout"});
-  return std::ranges::find(reserved, name) != reserved.end();
+  return std::ranges::contains(reserved, name);
 }
 
 // A kind's `given_word` also names an environment variable: the word "item" names KONDUCTOR_ITEM. The next two

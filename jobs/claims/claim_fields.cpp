@@ -54,7 +54,7 @@ bool narrow_to_range_of_flags(const KindDeclaration& kind, SettableField& field)
 void apply_schema(const std::string& schema_text, std::vector<SettableField>& fields) {
   // This function runs at each reconcile of a workload, so it parses the schema only if the result can depend on it.
   const bool has_numbers = std::ranges::any_of(fields, [](const auto& field) { return is_number(*field.declared); });
-  if (fields.empty() || (!has_numbers && schema_text.find("\"required\"") == std::string::npos)) return;
+  if (fields.empty() || (!has_numbers && !schema_text.contains("\"required\""))) return;
   const json schema = json::parse(schema_text, nullptr, /*allow_exceptions=*/false);
   const auto schema_of = [&schema](const SettableField& field) {
     return kube::find_path(schema, "properties." + field.name);
@@ -155,7 +155,7 @@ std::vector<SettableField> settable_fields(const KindDeclaration& kind) {
     const std::string name = declared.path.substr(spec_prefix.size());
     SettableField field{&declared, name, prefix + name, prefix + kind.display_name() + "-" + name};
     // A workload may set only fields in the plugin's own schema, not those that Konductor gives every claim.
-    if (kind.claim_spec_schema.find('"' + name + '"') == std::string::npos) continue;
+    if (!kind.claim_spec_schema.contains('"' + name + '"')) continue;
     if (is_number(declared)) {
       // The round is not one of these fields, because it has a member of its own, Requirement::round.
       if (name == kind.wait.round_field || !narrow_to_range_of_flags(kind, field)) continue;

@@ -65,7 +65,7 @@ Workload as_authored(Workload pod, Kinds kinds, std::vector<std::string>& overru
   for (const auto& entry : std::exchange(pod.annotations, {})) {
     const std::string& key = entry.first;
     const bool is_output =
-        key == opened_annotation || std::ranges::count(output_annotations, key) > 0 ||
+        key == opened_annotation || std::ranges::contains(output_annotations, key) ||
         std::ranges::any_of(kinds, [&key](const auto& kind) { return key == prefix + kind.given_word; });
     if (!is_output) overruled.push_back("the annotation " + key);
   }
@@ -115,7 +115,7 @@ std::optional<Refusal> merge_fields(Requirement& rule, const Requirement& other,
 
 /// Returns the terms of two requests for one claim: it is released when both would release it.
 Imposition strictest(Imposition lhs, const Imposition& rhs) {
-  lhs.rules.insert(lhs.rules.end(), rhs.rules.begin(), rhs.rules.end());
+  lhs.rules.append_range(rhs.rules);
   lhs.holds_until_ready = lhs.holds_until_ready && rhs.holds_until_ready;
   // A request without a timeout holds the grant for longer than any request with a timeout.
   lhs.ready_timeout =

@@ -97,7 +97,7 @@ void hide_later_gates(Workload& pod) {
   if (waiting_text.empty() || requirements_of_idle_pod(pod)) return;
   const auto blocking = decode_blocking_gates(waiting_text);
   for (const std::string& gate : other_gates(pod))
-    if (std::ranges::count(blocking, gate) == 0) std::erase(pod.scheduling_gates, gate);
+    if (!std::ranges::contains(blocking, gate)) std::erase(pod.scheduling_gates, gate);
 }
 
 std::optional<core::PlanEvent> pod_group_event(const Workload& pod, const std::vector<Requirement>& requirements) {

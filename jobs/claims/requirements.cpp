@@ -82,7 +82,7 @@ std::string names_of(Kinds kinds) {
 
 const KindDeclaration* find_kind(std::string_view name, Kinds kinds) {
   const auto found = std::ranges::find_if(
-      kinds, [name](const auto& kind) { return std::ranges::count(label_names_of(kind), name) > 0; });
+      kinds, [name](const auto& kind) { return std::ranges::contains(label_names_of(kind), name); });
   return found == kinds.end() ? nullptr : &*found;
 }
 
@@ -171,7 +171,7 @@ void refuse_misspelled_labels(const Workload& workload, Kinds kinds, ParseState&
     const bool is_known = prefix + name == wait_label || find_kind(name, kinds) != nullptr;
     const bool has_prefix = key.starts_with(prefix);
     const bool domain_looks_like_ours = slash != std::string::npos && key.find("konductor") < slash;
-    if (std::ranges::count(input_annotations, key) > 0)
+    if (std::ranges::contains(input_annotations, key))
       refuse_as_label(workload, key, state);
     else if (has_prefix && !is_known && !workload.annotations.contains(key))
       state.refuse(fmt::format("label {} names no kind that `konductor jobs` has loaded. The kinds are: {}", key,
@@ -253,7 +253,7 @@ std::string wait_marker(const Workload& workload) {
 }
 
 bool has_wait_marker(const Workload& workload) {
-  if (workload.type->is_pod()) return std::ranges::count(workload.scheduling_gates, wait_gate) > 0;
+  if (workload.type->is_pod()) return std::ranges::contains(workload.scheduling_gates, wait_gate);
   return workload.labels.contains(wait_label);
 }
 
@@ -344,7 +344,7 @@ void read_rounds(const Workload& workload, ParseState& state) {
 void read_grants(const Workload& workload, ParseState& state) {
   std::vector<const KindDeclaration*> named;
   for (const auto& requirement : state.requirements)
-    if (std::ranges::count(named, requirement.kind) == 0) named.push_back(requirement.kind);
+    if (!std::ranges::contains(named, requirement.kind)) named.push_back(requirement.kind);
   for (auto& requirement : state.requirements) {
     const auto& kind = *requirement.kind;
     auto fields = fields_of(workload, requirement, named);

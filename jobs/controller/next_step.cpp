@@ -10,7 +10,7 @@ namespace konductor::jobs {
 namespace {
 
 bool started_annotation_has(const Workload& workload, const std::string& mark) {
-  return fmt::format(",{},", workload.annotation(started_annotation)).find("," + mark + ",") != std::string::npos;
+  return fmt::format(",{},", workload.annotation(started_annotation)).contains("," + mark + ",");
 }
 
 bool was_unused(const ManagedClaim& claim, const Workload& workload) {

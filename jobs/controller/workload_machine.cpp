@@ -26,7 +26,7 @@ std::string user_settings_of(const KnownWorkload& known) {
   if (!known.workload) return settings;
   for (const auto* texts : {&known.workload->labels, &known.workload->annotations})
     for (const auto& [key, value] : *texts)
-      if (key.starts_with(prefix) && std::ranges::count(output_annotations, key) == 0)
+      if (key.starts_with(prefix) && !std::ranges::contains(output_annotations, key))
         settings += key + "=" + value + "\n";
   return fingerprint(settings);
 }

@@ -172,7 +172,7 @@ std::optional<std::string> undone_part_of_start(const Workload& workload, const 
   if (!workload.is_managed_by_kueue() && has_value(written, hold.path, hold.value))
     return put_back(fmt::format("{}: {}", hold.path, to_string(hold.value)));
   const auto admission_gates = split_list(kube::annotation_at(written, admission_annotation));
-  if (workload.is_managed_by_kueue() && std::ranges::count(admission_gates, admission_name) > 0)
+  if (workload.is_managed_by_kueue() && std::ranges::contains(admission_gates, admission_name))
     return put_back(fmt::format("{} in the annotation {}", admission_name, admission_annotation));
   return std::nullopt;
 }

@@ -98,7 +98,7 @@ std::string hold_setting(const WorkloadType& type) {
 }
 
 bool is_built_in(const WorkloadType& type) {
-  return std::ranges::count(built_in_types(), type.resource, &WorkloadType::resource) > 0;
+  return std::ranges::contains(built_in_types(), type.resource, &WorkloadType::resource);
 }
 
 /// The result has a space in front.

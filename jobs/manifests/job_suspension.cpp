@@ -181,7 +181,7 @@ std::vector<json> job_suspension(const WorkloadType& type) {
                                               {"kind", "ValidatingAdmissionPolicyBinding"}};
       objects.back()["spec"]["paramRef"] = {{"name", manifest_name(type)}, {"parameterNotFoundAction", "Allow"}};
     }
-    all.insert(all.end(), objects.begin(), objects.end());
+    all.append_range(objects);
   }
   if (type.is_batch_job()) all.push_back(announcing_role(suspend_policy));
   return all;

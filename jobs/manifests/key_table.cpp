@@ -162,7 +162,7 @@ void merge_row(KeyRow row, std::vector<KeyRow>& table) {
     table.push_back(std::move(row));
   else if (alike->meaning != row.meaning)
     alike->meaning += " " + row.meaning;
-  else if (std::ranges::count(alike->keys, row.keys.front()) == 0)
+  else if (!std::ranges::contains(alike->keys, row.keys.front()))
     alike->keys.push_back(row.keys.front());
 }
 

@@ -133,7 +133,7 @@ void add_list_hints(const std::vector<std::string>& awaited, json& spec) {
 std::string framework_metadata(const std::vector<std::string>& kinds) {
   std::string choice;
   for (const auto& [kind, paths] : template_paths()) {
-    if (std::ranges::count(kinds, kind) == 0) continue;
+    if (!std::ranges::contains(kinds, kind)) continue;
     std::vector<std::string> lists;
     lists.reserve(paths.size());
     for (const auto& path : paths) lists.push_back(cel_maps_at("dyn(object)", path));

@@ -157,7 +157,7 @@ std::vector<json> template_hints(std::span<const core::KindDeclaration> kinds) {
                                         "CronWorkflow", "ScheduledSparkApplication", "ScaledJob"};
   const std::vector<std::string> runs = {"PipelineRun", "Workflow"};  // job_hints() checks the spelling on these
   const auto metadata = fmt::format("object.kind in {} ? [] : {}", core::cel_list(runs), framework_metadata(templates));
-  templates.insert(templates.end(), runs.begin(), runs.end());
+  templates.append_range(runs);
   const json may_be_wrong =
       core::named("names-konductor", is_small_and(framework_metadata(templates), has_key_like_ours()));
   const json spec = {{"matchConstraints", {{"resourceRules", std::move(rules)}}},

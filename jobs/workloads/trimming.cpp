@@ -25,23 +25,23 @@ constexpr std::array uncounted = {started_annotation, running_annotation, waitin
 
 /// Misspelled keys count too, because they get a warning.
 bool is_our_key(std::string_view key) {
-  return key.find("konductor") != std::string_view::npos || key == admission_annotation;
+  return key.contains("konductor") || key == admission_annotation;
 }
 
 bool is_uncounted(const std::string& key) {
-  return std::ranges::count(uncounted, key) > 0;
+  return std::ranges::contains(uncounted, key);
 }
 
 /// Returns whether the annotation stays even on a workload that is too large, because ending a run needs it.
 bool is_always_kept(const std::string& key) {
   constexpr std::array others = {until_annotation, ready_timeout_annotation, opened_annotation, admission_annotation};
-  return is_uncounted(key) || std::ranges::count(others, key) > 0 ||
-         (key != for_annotation && std::ranges::count(input_annotations, key) > 0);
+  return is_uncounted(key) || std::ranges::contains(others, key) ||
+         (key != for_annotation && std::ranges::contains(input_annotations, key));
 }
 
 /// Returns whether the label shows that Kueue starts the workload, or that a parent workload has the claims for it.
 bool names_other_controller(const Workload& workload, const std::string& label) {
-  return label == queue_label || std::ranges::count(workload.type->skip_if_label, label) > 0;
+  return label == queue_label || std::ranges::contains(workload.type->skip_if_label, label);
 }
 
 std::optional<std::string> find_size_problem(const Workload& workload) {
@@ -86,7 +86,7 @@ void trim_gates(Workload& pod) {
   std::size_t own = 0;
   std::size_t others = 0;
   for (std::string& gate : pod.scheduling_gates) {
-    const bool is_later = std::ranges::count(pod.type->later_gates, gate) > 0;
+    const bool is_later = std::ranges::contains(pod.type->later_gates, gate);
     if (!is_later) {
       const bool is_ours = is_our_key(gate);
       std::size_t& count = is_ours ? own : others;

@@ -117,7 +117,7 @@ bool Workload::is_managed_by_kueue() const {
 }
 
 bool Workload::blocks_kueue_admission() const {
-  return std::ranges::count(split_list(annotation(admission_annotation)), admission_name) > 0;
+  return std::ranges::contains(split_list(annotation(admission_annotation)), admission_name);
 }
 
 bool Workload::is_child() const {

@@ -111,7 +111,7 @@ class RowField {
 
   void allow(std::initializer_list<std::string_view> known) const {  // refuses any other key
     for (const auto& key : keys())
-      if (std::ranges::count(known, key) == 0)
+      if (!std::ranges::contains(known, key))
         refuse(fmt::format("has the unknown key {}. The keys are: {}", kube::quoted(key), fmt::join(known, ", ")));
   }
 
@@ -255,9 +255,9 @@ void check_success(const WorkloadType& type, const RowField& field) {
     std::vector<FieldValue> ends;
     for (const auto& end : type.finished)
       if (end.source == success.source && end.name == success.name)
-        ends.insert(ends.end(), end.values.begin(), end.values.end());
+        ends.append_range(end.values);
     for (const auto& value : success.values)
-      if (!ends.empty() && std::ranges::count(ends, value) == 0)
+      if (!ends.empty() && !std::ranges::contains(ends, value))
         field.refuse(
             fmt::format("has the value {}, which finished lacks: add it there", kube::quoted(to_string(value))));
   }

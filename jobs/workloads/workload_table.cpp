@@ -38,7 +38,7 @@ std::span<const WorkloadType> default_types() {
 }
 
 bool is_always_on(const WorkloadType& type) {
-  return std::ranges::count(default_types(), type.resource, &WorkloadType::resource) > 0;
+  return std::ranges::contains(default_types(), type.resource, &WorkloadType::resource);
 }
 
 Result<std::vector<WorkloadType>> enabled_types(std::span<const std::string> names, std::span<const TypeFile> files) {
@@ -51,7 +51,7 @@ Result<std::vector<WorkloadType>> enabled_types(std::span<const std::string> nam
   }
   std::vector<WorkloadType> types;
   for (const auto& type : built_in_types())
-    if (is_always_on(type) || std::ranges::count(named, &type) > 0) types.push_back(type);
+    if (is_always_on(type) || std::ranges::contains(named, &type)) types.push_back(type);
   for (const auto& file : files) {
     const auto file_error = [&file](const std::string& why) {
       return Error{Errc::bad_config, fmt::format("--workload-types {}: {}", kube::one_line(file.name), why)};

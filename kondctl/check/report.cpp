@@ -42,7 +42,7 @@ CheckLine line_for_error(const std::string& name, const Error& error) {
 }
 
 bool has_failure(const CheckLines& lines) {
-  return std::ranges::count(lines, CheckStatus::failed, &CheckLine::status) > 0;
+  return std::ranges::contains(lines, CheckStatus::failed, &CheckLine::status);
 }
 
 std::string report_text(const CheckLines& lines, bool has_colours) {
@@ -71,7 +71,7 @@ nlohmann::json report_json(const CheckLines& lines) {
     if (!line.fix.empty()) checks.back()["fix"] = line.fix;
   }
   return {{"passed", !has_failure(lines)},
-          {"complete", std::ranges::count(lines, CheckStatus::not_checked, &CheckLine::status) == 0},
+          {"complete", !std::ranges::contains(lines, CheckStatus::not_checked, &CheckLine::status)},
           {"checks", checks}};
 }
 

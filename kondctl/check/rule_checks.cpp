@@ -277,7 +277,7 @@ CheckLines findings_of(const Evidence& evidence, const PodRule& rule) {
   else
     for (const jobs::Requirement& requirement : *requirements)
       if (auto line = check_primitive(evidence, rule, requirement)) lines.push_back(std::move(*line));
-  if (std::ranges::count(lines, CheckStatus::failed, &CheckLine::status) == 0)
+  if (!std::ranges::contains(lines, CheckStatus::failed, &CheckLine::status))
     if (auto line = check_selected_pods(evidence, rule)) lines.push_back(std::move(*line));
   std::ranges::move(check_ungated_pods(evidence, rule), std::back_inserter(lines));
   if (evidence.policies && evidence.bindings && !installation_in(evidence).enforces(rule.object_name))

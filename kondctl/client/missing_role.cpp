@@ -32,7 +32,7 @@ struct RoleRules {
 };
 
 bool contains(const json& rule, const char* field, const std::string& text) {
-  return std::ranges::find(rule[field], json(text)) != rule[field].end();
+  return std::ranges::contains(rule[field], json(text));
 }
 
 bool covers(const json& rules, const kube::MissingPermission& permission) {

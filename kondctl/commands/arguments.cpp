@@ -58,7 +58,7 @@ Words with_kind_word(Words words, std::span<const KindDeclaration> kinds) {
   const bool kind_is_second =
       positions.size() == 2 && (words[positions[0]] == "status" || words[positions[0]] == "man");
   std::string& word = words[positions[kind_is_second ? 1 : 0]];
-  const KindDeclaration* kind = word.find('.') == std::string::npos ? nullptr : kind_named(kinds, word);
+  const KindDeclaration* kind = !word.contains('.') ? nullptr : kind_named(kinds, word);
   if (kind != nullptr && !is_reserved_word(kind->display_name())) word = kind->display_name();
   return words;
 }

@@ -30,7 +30,7 @@ OptionDescription describe(const CLI::Option& option) {
 
 OptionDescription* CommandDescription::option(const std::string& flag) {
   const auto has = [&flag](const OptionDescription& candidate) {
-    return std::ranges::find(candidate.names, flag) != candidate.names.end();
+    return std::ranges::contains(candidate.names, flag);
   };
   const auto found = std::ranges::find_if(options, has);
   return found == options.end() ? nullptr : &*found;

@@ -23,7 +23,7 @@ constexpr const char* lifetime_values = "pod|ttl";
 
 bool declares(const CommandDeclaration* command, std::string_view flag) {
   return command != nullptr &&
-         std::ranges::find(command->flags, flag, &core::FlagDeclaration::name) != command->flags.end();
+         std::ranges::contains(command->flags, flag, &core::FlagDeclaration::name);
 }
 
 /// Adds a flag that may be repeated, with one value each time.
@@ -106,7 +106,7 @@ void CommandTree::Impl::add_acquire_flags(CLI::App& app, const Leaf& leaf) {
                 fmt::format("How long the claim lasts without a renewal, from 1s to 8760h; at most the ttl of the {}",
                             kind.names.singular));
   const std::vector<std::string> defaults = host_fields(kind);
-  const bool has_default = std::ranges::find(defaults, "priority") != defaults.end();
+  const bool has_default = std::ranges::contains(defaults, "priority");
   const std::string default_priority = has_default ? fmt::format("that of the {}, else 0", kind.names.singular) : "0";
   add_host_flag(app, "priority", "N",
                 fmt::format("Priority of the claim; a higher one is served first (default: {})", default_priority));

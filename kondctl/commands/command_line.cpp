@@ -104,7 +104,7 @@ Result<void> take_timeout(const RawCommandLine& raw, ClaimOptions& claim) {
   if (!raw.has("timeout") || !is_zero_duration(raw.text("timeout")))
     return take_duration(raw, "timeout", timeout_range, claim.timeout);
   constexpr std::array updates{Action::renew, Action::release, Action::hand_over, Action::step_down};
-  if (std::ranges::count(updates, raw.action) > 0)
+  if (std::ranges::contains(updates, raw.action))
     return std::unexpected(Error{Errc::bad_config,
                  "--timeout must be more than 0, because this command waits only for the API server's answer: give a "
                  "time such as 5s, or leave the flag out"});
@@ -239,7 +239,7 @@ bool is_boolean_flag(const core::CommandDeclaration* command, const std::string&
 
 bool is_built_in_dry_run(const core::CommandDeclaration* command, const std::string& word) {
   if (word != "--dry-run" || command == nullptr || command->action != Action::create) return false;
-  return std::ranges::count(command->flags, word.substr(2), &core::FlagDeclaration::name) == 0;
+  return !std::ranges::contains(command->flags, word.substr(2), &core::FlagDeclaration::name);
 }
 
 // Returns "--name" for a declared "-x", and "--name=VALUE" for "-x=VALUE".

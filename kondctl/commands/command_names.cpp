@@ -17,7 +17,7 @@ constexpr std::array<std::string_view, 6> view_words{"why", "top", "dashboard", 
 
 std::vector<std::string> first_words(std::span<const KindDeclaration> kinds) {
   std::vector<std::string> words(reserved_words.begin(), reserved_words.end());
-  words.insert(words.end(), view_words.begin(), view_words.end());
+  words.append_range(view_words);
   words.reserve(words.size() + kinds.size());
   for (const KindDeclaration& kind : kinds) words.push_back(kind.display_name());
   return words;
@@ -28,7 +28,7 @@ bool is_reserved_word(std::string_view word) noexcept {
 }
 
 bool is_view_word(std::string_view word, std::span<const KindDeclaration> kinds) {
-  return std::ranges::find(view_words, word) != view_words.end() && kind_named(kinds, word) == nullptr;
+  return std::ranges::contains(view_words, word) && kind_named(kinds, word) == nullptr;
 }
 
 std::vector<std::string> host_fields(const KindDeclaration& kind) {

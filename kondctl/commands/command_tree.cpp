@@ -309,7 +309,7 @@ std::optional<std::string> CommandTree::Impl::find_unknown_flag_error() const {
   for (const std::string& word : rest) {
     const std::string flag = word.substr(0, word.find('='));
     // A known flag is left over only if it stands before the command that it belongs to.
-    if (std::ranges::find(known, flag) == known.end()) continue;
+    if (!std::ranges::contains(known, flag)) continue;
     return fmt::format("{} belongs to {}: write it after that word", flag, kube::quoted(parsed_command().get_name()));
   }
   const auto found =

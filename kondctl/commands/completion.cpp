@@ -31,7 +31,7 @@ const CommandDescription* find_command(const CommandDescription& parent, const s
   for (const CommandDescription& command : parent.commands) {
     const bool is_command_of_kind = command.kind != nullptr && command.name == command.kind->display_name();
     if (is_command_of_kind && word == command.kind->full_name()) return &command;  // KIND.GROUP
-    if (command.name == word || std::ranges::find(command.aliases, word) != command.aliases.end()) return &command;
+    if (command.name == word || std::ranges::contains(command.aliases, word)) return &command;
   }
   return nullptr;
 }
@@ -87,7 +87,7 @@ void split_off_namespace(Completion& completion) {
 
 // Completes an object that is written as TYPE/NAME or as TYPE NAME.
 void complete_object(Completion& completion, const std::vector<std::string>& positionals) {
-  const bool follows_type = positionals.size() == 1 && positionals.front().find('/') == std::string::npos;
+  const bool follows_type = positionals.size() == 1 && !positionals.front().contains('/');
   if (!positionals.empty() && !follows_type) return;  // the object is already complete
   completion.lookup = Lookup::objects;
   const std::size_t slash = completion.prefix.find('/');

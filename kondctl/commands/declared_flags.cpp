@@ -110,7 +110,7 @@ Result<void> take_primitive_flags(ActionOptions& options) {
   flags.reserve(options.command->flags.size());
   for (const core::FlagDeclaration& flag : options.command->flags) flags.push_back("--" + flag.name);
   for (const std::string& field : host_fields(*options.kind))
-    if (std::ranges::find(flags, "--" + field) == flags.end()) flags.push_back("--" + field);
+    if (!std::ranges::contains(flags, "--" + field)) flags.push_back("--" + field);
   return std::unexpected(Error{Errc::bad_config, fmt::format("nothing to set: give at least one of {}", fmt::join(flags, ", "))});
 }
 

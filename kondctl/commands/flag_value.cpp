@@ -80,7 +80,7 @@ bool is_zero_duration(std::string_view text) {
 }
 
 bool may_repeat(const core::FlagDeclaration& flag) {
-  return flag.path.find("[]") != std::string::npos;
+  return flag.path.contains("[]");
 }
 
 std::string enum_spelling(const std::string& spec_schema, const core::FlagDeclaration& flag, const std::string& text) {

@@ -20,7 +20,7 @@ std::optional<std::string> find_synonym_error(std::string_view word, std::span<c
   const std::string wanted = kube::in_lower_case(kube::trimmed(word));
   std::string suggestions;
   for (const core::KindDeclaration& kind : kinds) {
-    if (std::ranges::find(kind.hints.synonyms, wanted) == kind.hints.synonyms.end()) continue;
+    if (!std::ranges::contains(kind.hints.synonyms, wanted)) continue;
     suggestions += fmt::format(R"(. Did you mean "{0}"? {1}. See `kondctl {0} --help`)", kind.display_name(),
                                without_final_period(kube::one_line(kind.description, max_description_bytes)));
   }

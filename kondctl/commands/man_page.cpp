@@ -56,14 +56,14 @@ std::string option_text(const OptionDescription& option) {
   std::string names = fmt::to_string(fmt::join(bold_names, ", "));
   if (!option.placeholder.empty()) names += fmt::format(" \\fI{}\\fR", escaped(option.placeholder));
   std::string text = ".TP\n" + names + "\n" + escaped(option.help);
-  const bool help_lists_values = !option.values.empty() && option.help.find(option.values.front()) != std::string::npos;
+  const bool help_lists_values = !option.values.empty() && option.help.contains(option.values.front());
   if (!help_lists_values && !option.values.empty() && !option.placeholder.empty())
     text += " (" + escaped(fmt::to_string(fmt::join(option.values, ", "))) + ")";
   return text + (option.required ? "; required" : "") + "\n";
 }
 
 bool is_help(const OptionDescription& option) {
-  return std::ranges::find(option.names, "--help") != option.names.end();
+  return std::ranges::contains(option.names, "--help");
 }
 
 std::string options_text(const CommandDescription& command) {

@@ -19,7 +19,7 @@ Result<kube::NamespacedName> parse_object_name(std::string_view text) {
   const std::size_t slash = text.find('/');
   const std::string_view ns = slash == std::string_view::npos ? std::string_view{} : text.substr(0, slash);
   const std::string_view name = slash == std::string_view::npos ? text : text.substr(slash + 1);
-  const bool has_parts = !name.empty() && slash != 0 && name.find('/') == std::string_view::npos;
+  const bool has_parts = !name.empty() && slash != 0 && !name.contains('/');
   if (slash != std::string_view::npos && !has_parts)
     return std::unexpected(invalid_name("the name", text, "write NAME, or NAMESPACE/NAME for another namespace"));
   if (const auto problem = kube::find_dns_label_problem(name)) return std::unexpected(invalid_name("the name", name, *problem));

@@ -28,7 +28,7 @@ std::string as_duration(std::string_view period) {
   const auto [rest, error] = std::from_chars(period.data(), period.data() + period.size(), times);
   const std::string name = fmt::format(" {} ", kube::trimmed(std::string_view(rest, end)));
   for (const Unit& unit : units)
-    if (error != std::errc::result_out_of_range && unit.names.find(name) != std::string_view::npos)
+    if (error != std::errc::result_out_of_range && unit.names.contains(name))
       return fmt::format("{}{}", times * unit.count, unit.symbol);
   return "DURATION";
 }

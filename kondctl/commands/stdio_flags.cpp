@@ -40,7 +40,7 @@ std::vector<core::KindDeclaration> with_hold(std::vector<core::KindDeclaration> 
   using core::CommandDeclaration;
   for (core::KindDeclaration& kind : kinds) {
     auto& commands = kind.commands;
-    if (std::ranges::find(commands, "hold", &CommandDeclaration::verb) != commands.end()) continue;
+    if (std::ranges::contains(commands, "hold", &CommandDeclaration::verb)) continue;
     // The new verb copies the flags of an existing command. These are the candidates, in the order of preference.
     for (const Action action : {Action::hold, Action::run, Action::acquire}) {
       const auto original = std::ranges::find(commands, action, &CommandDeclaration::action);

@@ -41,7 +41,7 @@ std::optional<Action> synonym_action(const std::string& word) {
 // Returns the kind's verb that the user probably means by `word`, or an empty string.
 std::string verb_for(const KindDeclaration& kind, const std::string& word, bool has_object_name) {
   const std::vector<std::string> verbs = verbs_of(kind);
-  if (std::ranges::find(verbs, word) != verbs.end()) return word;
+  if (std::ranges::contains(verbs, word)) return word;
   auto action = synonym_action(word);
   if (action == Action::show && !has_object_name) action = Action::list;
   for (const core::CommandDeclaration& command : kind.commands)
@@ -115,7 +115,7 @@ std::optional<std::string> find_unknown_command_error(std::span<const std::strin
     return fmt::format("plugin has no command {}; it has: list, verify", kube::quoted(words[1]));
   if (built_in || words.size() < 2) return std::nullopt;
   const std::vector<std::string> verbs = verbs_of(*kind);
-  if (std::ranges::find(verbs, words[1]) != verbs.end()) return std::nullopt;
+  if (std::ranges::contains(verbs, words[1])) return std::nullopt;
   if (verbs.empty())
     return fmt::format("{} has no commands of its own; `kondctl status {}` lists the objects", kind->display_name(),
                        kind->display_name());

@@ -73,7 +73,7 @@ std::optional<MissingFlag> find_missing_flag(const core::KindDeclaration& kind, 
   for (const core::FixedValue& field : fields) {
     const core::FlagDeclaration* given = command.flag_for(field.path);
     const std::string parent = field.path.substr(0, field.path.rfind('.'));
-    const bool is_in_list = parent.find('[') != std::string::npos;
+    const bool is_in_list = parent.contains('[');
     if (given == nullptr || is_in_list) continue;
     const json* object = field_schema(schema, parent);
     const json* required = object == nullptr ? nullptr : kube::find_field(*object, "required");
@@ -97,9 +97,9 @@ std::vector<ImpliedObject> implied_objects(const core::CommandDeclaration& comma
   for (const core::FixedValue& field : fields) {
     const core::FlagDeclaration* flag = command.flag_for(field.path);
     const std::string parent = field.path.substr(0, field.path.rfind('.'));
-    if (flag == nullptr || !parent.starts_with("spec.") || parent.find('[') != std::string::npos) continue;
+    if (flag == nullptr || !parent.starts_with("spec.") || parent.contains('[')) continue;
     if (kube::is_same_name(flag->name, shown_name(parent))) named_by_flag.insert(parent);
-    if (std::ranges::count(implied, parent, &ImpliedObject::path) == 0) implied.push_back({flag->name, parent});
+    if (!std::ranges::contains(implied, parent, &ImpliedObject::path)) implied.push_back({flag->name, parent});
   }
   // The command's fixed values are its purpose, so the objects that contain them are no side effect either.
   for (const core::FixedValue& fixed : command.fixed) named_by_flag.insert(fixed.path.substr(0, fixed.path.rfind('.')));

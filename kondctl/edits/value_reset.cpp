@@ -39,7 +39,7 @@ bool is_applied(const json& primitive, const core::KindDeclaration& kind) {
 
 const core::FlagDeclaration* reset_flag(const core::CommandDeclaration& command) {
   const bool is_list_reset = command.action == core::Action::reset && !command.flags.empty() &&
-                             command.flags.front().path.find(in_element) != std::string::npos;
+                             command.flags.front().path.contains(in_element);
   return is_list_reset ? &command.flags.front() : nullptr;
 }
 
@@ -59,7 +59,7 @@ ValueReset::ValueReset(const core::KindDeclaration& kind, const core::CommandDec
     if (field.path != flag->path) continue;
     const json value = json::parse(field.json, nullptr, /*allow_exceptions=*/false);
     const std::string& text = kube::text_at(value, "");
-    if (std::ranges::count(values_, text) == 0) values_.push_back(text);
+    if (!std::ranges::contains(values_, text)) values_.push_back(text);
   }
 }
 

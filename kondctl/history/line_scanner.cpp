@@ -66,7 +66,7 @@ const char* LineScanner::read_string(const char* at, const char* end) {
   }
   if (*at == '\n') {  // the line was cut, or the quote was part of plain text
     state_ = State::between_tokens;
-    if (token_.find(core::history_marker) != std::string::npos) ++unreadable_;
+    if (token_.contains(core::history_marker)) ++unreadable_;
     abandon();
     return at;
   }
@@ -134,7 +134,7 @@ void LineScanner::end_string() {
     return;
   }
   // Search for the marker before decoding. A user's text could spell it with escapes, which the operator does not mask.
-  const bool has_marker = token_.find(core::history_marker) != std::string::npos;
+  const bool has_marker = token_.contains(core::history_marker);
   if (has_escapes_ && !is_csv_) {
     auto decoded = nlohmann::json::parse('"' + token_ + '"', nullptr, /*allow_exceptions=*/false);
     if (!decoded.is_string()) {

@@ -107,7 +107,7 @@ std::string LogReader::from_utf16() {
 void LogReader::read_text(std::string_view text) {
   if (!has_marker_) {
     tail_.append(text);
-    has_marker_ = tail_.find(core::history_marker) != std::string::npos;
+    has_marker_ = tail_.contains(core::history_marker);
     tail_.erase(0, tail_.size() - std::min(tail_.size(), core::history_marker.size()));
   }
   while (!text.empty()) {

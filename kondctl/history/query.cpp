@@ -81,7 +81,7 @@ Result<HistoryQuery> parse_history_object(std::string_view object, std::span<con
 bool HistoryQuery::matches(std::string_view name) const {
   constexpr std::string_view separators = "-./@: ";
   return name.starts_with(holder) &&
-         (name.size() == holder.size() || separators.find(name[holder.size()]) != std::string_view::npos);
+         (name.size() == holder.size() || separators.contains(name[holder.size()]));
 }
 
 Error summary_refusal(const core::KindDeclaration& kind) {

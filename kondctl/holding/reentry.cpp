@@ -76,7 +76,7 @@ std::optional<ClaimOutcome> evaluate_reentry(Session& session, const ClaimReques
   ExitCode code = session.options.claim.timeout ? ExitCode::timed_out : ExitCode::usage;
   if (!request.wait) code = request.tries_once ? ExitCode::timed_out : ExitCode::not_available;
   // A caller uses the very claim that this process would use, and two processes cannot share a claim.
-  if (std::ranges::count(request.callers, request.claim.name) > 0) code = ExitCode::usage;
+  if (std::ranges::contains(request.callers, request.claim.name)) code = ExitCode::usage;
   return ClaimOutcome{code,
                       fmt::format("this can never be granted, because {}. Claims are not reentrant: take all that the "
                                   "work needs in the outer one",

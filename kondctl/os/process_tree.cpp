@@ -76,7 +76,7 @@ WorkProcesses ProcessTree::list(pid_t command_group, const std::vector<pid_t>& o
   for (int walks = 1;; ++walks) {
     WorkProcesses listed = walk(*children, command_group, own);
     // The limit applies only if the listing has a process in kondctl's session, which WorkProcess calls session 0.
-    const bool has_own_session = std::ranges::count(listed, 0, &WorkProcess::session) > 0;
+    const bool has_own_session = std::ranges::contains(listed, 0, &WorkProcess::session);
     // Such a process shows that the command still works. Without one, a missed process could make the work seem over.
     if (has_own_session && walks >= max_walks) return listed;
     const auto walked = std::exchange(children, own_children());
@@ -90,7 +90,7 @@ WorkProcesses ProcessTree::walk(std::vector<pid_t> children, pid_t command_group
   std::erase_if(children, [&](pid_t child) {
     const pid_t group = getpgid(child);
     const bool is_foreign = older_groups_.contains(group) || kube::ChildProcess::awaits(group);
-    return std::ranges::count(own, child) > 0 || (is_foreign && group != command_group);
+    return std::ranges::contains(own, child) || (is_foreign && group != command_group);
   });
   WorkProcesses listed;
   if (children.empty()) return listed;
@@ -125,7 +125,7 @@ void collect_orphans(const std::vector<pid_t>& excluded) {
     siginfo_t seen{};
     // WNOWAIT leaves the child unreaped, because other code may need its exit status.
     if (waitid(P_ALL, 0, &seen, WEXITED | WNOHANG | WNOWAIT) != 0 || seen.si_pid == 0) return;
-    const bool is_excluded = std::ranges::find(excluded, seen.si_pid) != excluded.end();
+    const bool is_excluded = std::ranges::contains(excluded, seen.si_pid);
     // Other code reaps this child. Until then waitid() would return it again, so further orphans wait for a later call.
     if (is_excluded || kube::ChildProcess::awaits(seen.si_pid)) return;
     waitid(P_PID, static_cast<id_t>(seen.si_pid), &seen, WEXITED | WNOHANG);

@@ -36,7 +36,7 @@ int exec_errno_on_path(const std::string& name) {
 }  // namespace
 
 Result<void> check_program(const std::string& program) {
-  const bool is_name = !program.empty() && program.find('/') == std::string::npos;
+  const bool is_name = !program.empty() && !program.contains('/');
   const int code = is_name ? exec_errno_on_path(program) : exec_errno(program);
   if (code == 0) return {};
   return std::unexpected(explain_exec_failure(program, code));
@@ -53,9 +53,9 @@ Error explain_exec_failure(const std::string& program, int code) {
   std::string why =
       fmt::format("{} could not be run: {}", kube::quoted(program), std::generic_category().message(code));
   if (code != ENOENT) return {Errc::bad_config, why};
-  if (program.find('/') != std::string::npos && access(program.c_str(), F_OK) == 0) {
+  if (program.contains('/') && access(program.c_str(), F_OK) == 0) {
     why += ". The file exists, but not its interpreter: check for Windows line ends, or another C library";
-  } else if (program.find(' ') != std::string::npos) {
+  } else if (program.contains(' ')) {
     why += ". No shell reads the command: give each argument as a word of its own";
   }
   return {Errc::not_found, why};

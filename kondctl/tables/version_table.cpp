@@ -157,7 +157,7 @@ std::vector<VersionMismatch> version_advice(const PluginVersions& versions) {
     for (auto& mismatch : advice_on(kind)) {
       mismatch.problem = fmt::format("plugin {}: {}", kind.plugin, mismatch.problem);
       // A plugin may have several kinds, which then have the same mismatch.
-      if (std::ranges::count(all, mismatch) == 0) all.push_back(std::move(mismatch));
+      if (!std::ranges::contains(all, mismatch)) all.push_back(std::move(mismatch));
     }
   }
   return all;

@@ -8,7 +8,7 @@ namespace konductor::kondctl {
 namespace {
 
 bool has_reason(const Session& session, ErrorReason reason) {
-  return std::ranges::count(session.console.causes(), reason, &ErrorCause::reason) > 0;
+  return std::ranges::contains(session.console.causes(), reason, &ErrorCause::reason);
 }
 
 /// Returns the missing permission that has caused an error. A command can do without some others, such as watch.

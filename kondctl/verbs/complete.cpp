@@ -77,7 +77,7 @@ std::vector<NameSource> sources_for(const Completion& completion, const CommandD
   std::vector<NameSource> sources;
   for (const ObjectType& type : object_types(commands)) {
     if (is_tried && !type.can_be_tried) continue;
-    if (!wanted_type.empty() && std::ranges::count(type.names, wanted_type) > 0) return {{type.resource}};
+    if (!wanted_type.empty() && std::ranges::contains(type.names, wanted_type)) return {{type.resource}};
     const std::string& name = type.names.front();
     const bool matches_prefix = completion.prefix.empty() ? type.is_common : name.starts_with(completion.prefix);
     if (wanted_type.empty() && matches_prefix) sources.push_back({type.resource, name + "/"});

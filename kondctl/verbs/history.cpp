@@ -157,7 +157,7 @@ Error too_many_rows(const HistoryQuery& query) {
 ExitCode print_history_report(Console& console, Format format, const HistoryQuery& query, const HistoryReport& result,
                               const CurrentState& current) {
   // A plugin may consume units although its kind does not declare it, so --summary is checked again here.
-  if (query.is_summary && std::ranges::count(result.rows, HistoryRow::State::consumed, &HistoryRow::state) > 0)
+  if (query.is_summary && std::ranges::contains(result.rows, HistoryRow::State::consumed, &HistoryRow::state))
     return report(console, summary_refusal(*query.kind));
   console.print(is_structured(format) ? to_text(as_json(result), format) : as_text(result, format == Format::wide));
   if (!current.is_absent || result.is_mentioned || !result.rows.empty()) return ExitCode::done;

@@ -43,7 +43,7 @@ ExitCode print_manual(const CommandDescription& commands, const ManualOptions& o
   std::vector<std::string> known;
   for (const CommandDescription* group : groups) {
     known.push_back(group->name);
-    const bool is_alias = std::ranges::find(group->aliases, options.kind) != group->aliases.end();
+    const bool is_alias = std::ranges::contains(group->aliases, options.kind);
     if (group->name != options.kind && !is_alias) continue;
     console.print(man_page_of_kind(*group, version));
     return ExitCode::done;

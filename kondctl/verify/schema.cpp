@@ -112,7 +112,7 @@ json random_string(const json& schema, RandomSource& random) {
   const std::string& format = kube::text_at(schema, "format");
   if (format == "date-time") return "2026-01-01T00:00:00Z";
   const json* rules = kube::find_field(schema, "x-kubernetes-validations");
-  if (format == "duration" || (rules != nullptr && rules->dump().find("duration(") != std::string::npos))
+  if (format == "duration" || (rules != nullptr && rules->dump().contains("duration(")))
     return durations[random.below(durations.size())];
   const auto length = std::clamp<std::int64_t>(kube::integer_at(schema, "minLength").value_or(1), 1, 1000);
   return std::string(static_cast<std::size_t>(length), static_cast<char>('a' + random.below(4)));

@@ -68,7 +68,7 @@ class PathResolver {
   /// A command without a slash is looked up on PATH, and is not relative to the kubeconfig.
   [[nodiscard]] std::string command_at(const YAML::Node& map, const std::string& key) const {
     const std::string name = string_at(map, key);
-    return name.find('/') == std::string::npos ? name : file_at(map, key);
+    return !name.contains('/') ? name : file_at(map, key);
   }
 
  private:
@@ -111,7 +111,7 @@ std::vector<std::string> read_env(const YAML::Node& list) {
   for (const YAML::Node& variable : list) {
     expect_map(variable, "an entry of env");
     const std::string name = string_at(variable, "name");
-    if (name.empty() || name.find('=') != std::string::npos)
+    if (name.empty() || name.contains('='))
       throw ParseError{variable.Mark(), "an entry of env has no name, or one with a '='"};
     env.push_back(name + "=" + string_at(variable, "value"));
   }

@@ -51,7 +51,7 @@ Result<Allowlist> parse_kuberc(std::string_view text) {
     const std::string document(text.substr(0, text.find("\n---", 1)));
     text.remove_prefix(document.size());
     // Skip other documents unparsed, so that a mistake in kubectl's aliases or defaults is no error here.
-    if (document.find("credentialPlugin") == std::string::npos) continue;
+    if (!document.contains("credentialPlugin")) continue;
     const auto json_text = yaml_to_json_text(document);
     if (!json_text) return std::unexpected(Error{Errc::bad_config, "the file is not valid YAML"});
     const auto preferences = nlohmann::json::parse(*json_text, nullptr, false);

@@ -34,7 +34,7 @@ bool looks_like_content(std::string_view path) {
   path = path.substr(0, path.find_last_not_of("\r\n") + 1);
   // Lines, YAML, JSON, PEM, and the base64 of "-----BEGIN" and of "apiVersion".
   constexpr std::array<std::string_view, 6> markers{"\n", ": ", "\":", "-----BEGIN", "LS0tLS1CRUdJT", "YXBpVmVyc2lvb"};
-  const auto is_in_path = [path](std::string_view marker) { return path.find(marker) != std::string_view::npos; };
+  const auto is_in_path = [path](std::string_view marker) { return path.contains(marker); };
   const bool is_jwt = file_name_in(path).starts_with("eyJ");  // the base64 of {"
   // The slash is a character of base64, so this length must exceed that of usual paths.
   constexpr std::size_t min_base64_length = 200;

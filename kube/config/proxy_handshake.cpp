@@ -166,7 +166,7 @@ Result<ProxyHandshake::Step> ProxyHandshake::feed(std::string_view bytes) {
 
 Result<ProxyHandshake::Step> ProxyHandshake::end() {
   // If the head of a refusal has arrived, report the refusal with as much of its error page as there is.
-  if (state_ == State::http_response && unread_.find("\r\n\r\n") != std::string::npos) return feed_http(/*ended=*/true);
+  if (state_ == State::http_response && unread_.contains("\r\n\r\n")) return feed_http(/*ended=*/true);
   return std::unexpected(Error{Errc::unavailable, "it closed the connection without an answer"});
 }
 

@@ -68,7 +68,7 @@ std::optional<HostPort> parse_host_port(std::string_view text, std::uint16_t def
   if (host.empty()) return std::nullopt;
   if (has_brackets) {
     // Only an IPv6 address may have brackets.
-    const bool is_ipv6 = host.find(':') != std::string_view::npos && std::ranges::all_of(host, is_address_character);
+    const bool is_ipv6 = host.contains(':') && std::ranges::all_of(host, is_address_character);
     if (!is_ipv6) return std::nullopt;
     text.remove_prefix(host_end + 1);
   } else {
@@ -83,7 +83,7 @@ std::optional<HostPort> parse_host_port(std::string_view text, std::uint16_t def
 }
 
 std::string with_brackets(const std::string& host) {
-  return host.find(':') == std::string::npos ? host : "[" + host + "]";
+  return !host.contains(':') ? host : "[" + host + "]";
 }
 
 std::string host_header(const ServerUrl& server) {

@@ -183,7 +183,7 @@ Result<void> apply_kuberc(ClusterAccess& access, const Environment& environment)
   // Run exactly the path that was checked: after a symlink, ".." leads elsewhere than in the normalized path.
   std::string& command = access.exec->command;
   std::error_code ignored;
-  if (command.find('/') != std::string::npos)
+  if (command.contains('/'))
     command = std::filesystem::absolute(command, ignored).lexically_normal().string();
   if (is_in_allowlist(command, **allowlist, path_of_command)) return {};
   return std::unexpected(refuse("credentialPluginAllowlist does not have it. If you trust the plugin, add its command there"));

@@ -31,9 +31,9 @@ std::vector<Block> blocks_of(std::string_view text) {
     Block block;
     block.label = text.substr(0, std::min(text.find(dashes), text.find('\n')));
     const std::string_view inside = text.substr(0, text.find(begin_mark));
-    block.closed = inside.find(std::string(end_mark).append(block.label).append(dashes)) != std::string_view::npos;
+    block.closed = inside.contains(std::string(end_mark).append(block.label).append(dashes));
     // PKCS #8 says so in the label. The older format has the line "Proc-Type: 4,ENCRYPTED" inside the block.
-    block.encrypted = block.label.starts_with("ENCRYPTED") || inside.find("ENCRYPTED") != std::string_view::npos;
+    block.encrypted = block.label.starts_with("ENCRYPTED") || inside.contains("ENCRYPTED");
     blocks.push_back(block);
   }
   return blocks;
@@ -54,7 +54,7 @@ std::vector<std::string> contents_of(std::string_view text, std::string_view beg
 
 bool is_certificate(std::string_view label) {
   constexpr std::array<std::string_view, 3> labels{"CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE"};
-  return std::ranges::find(labels, label) != labels.end();
+  return std::ranges::contains(labels, label);
 }
 
 }  // namespace
@@ -66,7 +66,7 @@ std::vector<std::string> certificates_in(std::string_view text) {
 bool share_a_block(std::string_view lhs, std::string_view rhs) {
   const auto known = contents_of(lhs);
   return std::ranges::any_of(contents_of(rhs), [&known](const std::string& content) {
-    return std::ranges::find(known, content) != known.end();
+    return std::ranges::contains(known, content);
   });
 }
 

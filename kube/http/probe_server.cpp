@@ -73,7 +73,7 @@ Result<tcp::endpoint> parse_address(const AddressFlag& listen_address) {
   std::string host(text.substr(0, colon));
   if (host.starts_with('[') && host.ends_with(']')) {
     host = host.substr(1, host.size() - 2);
-  } else if (host.find(':') != std::string::npos) {
+  } else if (host.contains(':')) {
     return std::unexpected(bad_address(listen_address, "an IPv6 address needs brackets, as in [::1]:9473"));
   }
   // The IPv6 wildcard stands for all addresses, because open_acceptor() makes it accept IPv4 connections too.

@@ -87,7 +87,7 @@ struct ExecPlan {
 }  // namespace
 
 Result<std::string> find_program(const std::string& name) {
-  if (name.find('/') != std::string::npos) {
+  if (name.contains('/')) {
     if (access(name.c_str(), F_OK) != 0) return std::unexpected(Error{Errc::not_found, "was not found: " + errno_message(errno)});
     return name;
   }
@@ -119,7 +119,7 @@ ChildProcess::~ChildProcess() {
 }
 
 bool ChildProcess::awaits(pid_t pid) {
-  return std::ranges::find(running(), pid) != running().end();
+  return std::ranges::contains(running(), pid);
 }
 
 /// Makes awaits() return false for this process. Call this before `pid_` is reset.

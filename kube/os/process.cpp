@@ -95,7 +95,7 @@ std::vector<std::string> merged_environment(const std::vector<std::string>& more
   for (char** entry = environ; *entry != nullptr; ++entry) ours.emplace_back(*entry);
   auto merged = callers_environment(ours);
   for (const auto& entry : more) erase_variable(merged, entry);
-  merged.insert(merged.end(), more.begin(), more.end());
+  merged.append_range(more);
   return merged;
 }
 

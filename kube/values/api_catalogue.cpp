@@ -25,7 +25,7 @@ constexpr int rank_of_third_party = 2;
 
 int rank_of(std::string_view group, std::string_view own_group) {
   if (group == own_group) return rank_of_own_group;
-  const bool is_kubernetes_group = group.find('.') == std::string_view::npos || group.ends_with(".k8s.io");
+  const bool is_kubernetes_group = !group.contains('.') || group.ends_with(".k8s.io");
   return is_kubernetes_group ? rank_of_kubernetes : rank_of_third_party;
 }
 

@@ -67,7 +67,7 @@ class MessageReader {
 };
 
 bool contains(std::string_view text, std::string_view part) {
-  return text.find(part) != std::string_view::npos;
+  return text.contains(part);
 }
 
 /// Returns the text between `before` and `after`, made printable. It is empty if one of them is missing.
@@ -81,7 +81,7 @@ std::string between(std::string_view text, std::string_view before, std::string_
 
 bool is_lower_name(std::string_view text, std::string_view extra_characters) {
   return std::ranges::all_of(text, [extra_characters](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || extra_characters.find(c) != std::string_view::npos;
+    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || extra_characters.contains(c);
   });
 }
 

@@ -67,7 +67,7 @@ class Parser {
   }
 
   void skip_blanks() {
-    while (at_ < text_.size() && path_blanks.find(text_[at_]) != std::string_view::npos) ++at_;
+    while (at_ < text_.size() && path_blanks.contains(text_[at_])) ++at_;
   }
 
   void read_steps(Steps& steps, bool in_filter) {
@@ -103,7 +103,7 @@ class Parser {
   /// Like kubectl, takes the character after a backslash into the name.
   std::string read_name(std::string_view ends) {
     std::string name;
-    while (at_ < text_.size() && ends.find(text_[at_]) == std::string_view::npos) {
+    while (at_ < text_.size() && !ends.contains(text_[at_])) {
       if (text_[at_] == '\\' && at_ + 1 < text_.size()) ++at_;
       name += text_[at_++];
     }

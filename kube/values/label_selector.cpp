@@ -26,7 +26,7 @@ constexpr std::array<std::pair<std::string_view, Operator>, 4> operators{{{"In",
 bool holds_for(const Requirement& requirement, const Labels& labels) {
   const auto label = labels.find(requirement.key);
   const bool exists = label != labels.end();
-  const bool listed = exists && std::ranges::find(requirement.values, label->second) != requirement.values.end();
+  const bool listed = exists && std::ranges::contains(requirement.values, label->second);
   switch (requirement.op) {
     case Operator::in: return listed;
     case Operator::not_in: return !listed;

@@ -93,7 +93,7 @@ Request create(const Resource& resource, std::string_view ns, const nlohmann::js
 }
 
 Request strict(Request request) {
-  request.target += request.target.find('?') == std::string::npos ? '?' : '&';
+  request.target += !request.target.contains('?') ? '?' : '&';
   request.target += "fieldValidation=Strict";
   return request;
 }

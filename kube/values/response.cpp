@@ -49,7 +49,7 @@ Error make_error(Errc code, std::string_view operation, std::string_view message
   // Add the phrase only if the server's message lacks it. `widgets "x" not found` has it already.
   const std::string line = one_line(message);
   const std::string_view phrase = phrase_of(code);
-  if (line.find(phrase) == std::string::npos) error.detail.append(phrase).append(": ");
+  if (!line.contains(phrase)) error.detail.append(phrase).append(": ");
   error.detail.append(line).append(advice_for(error, message));
   return error;
 }

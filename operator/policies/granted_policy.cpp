@@ -266,7 +266,7 @@ void GrantedPolicy::show_holders(const Entry& entry, const core::Ledger& ledger,
   for (const auto& [name, units] : deleted_holders(use_.claims, entry, ledger))
     shown.holders.push_back({name, "Pods whose claims were deleted", units, {}});
   const auto first = core::first_holders(use_.kind, claims.holders(), ledger, use_.reader.ledger_view(entry));
-  shown.holders.insert(shown.holders.end(), first.begin(), first.end());
+  shown.holders.append_range(first);
   if (shown.holders.size() > core::max_holder_lines) shown.holders.resize(core::max_holder_lines);
   use_.expired.add_condition(*entry.primitive, shown);
   // A previous leader may have set HolderUnreachable. The condition is cleared only after all holders were checked.

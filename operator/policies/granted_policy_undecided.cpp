@@ -46,7 +46,7 @@ bool GrantedPolicy::handle_unknown_fields(Entry& entry, const core::Ledger& ledg
   using Role = UnknownFields::Role;
   const auto role_of = [&](const core::Claim& claim) {
     if (core::holds(claim.status.phase)) return claim.is_used_up() ? Role::none : Role::counts;
-    const bool has_pending_grant = std::ranges::count(ledger.pending, claim.metadata.uid, &core::PendingGrant::uid) > 0;
+    const bool has_pending_grant = std::ranges::contains(ledger.pending, claim.metadata.uid, &core::PendingGrant::uid);
     if (has_pending_grant) return Role::counts;
     const bool is_waiting = claim.status.phase == core::Phase::pending && may_serve(*entry.primitive, claim);
     return is_waiting ? Role::waits : Role::none;

@@ -80,7 +80,7 @@ std::string existing_job_id(const std::vector<core::KnownClaim*>& of_primitive, 
   for (const auto* other : of_primitive) {
     if (other->claim.metadata.name.ns != ns || other->claim.names_itself || other->claim.participant.empty()) continue;
     auto id = core::identity_shown(job_name, pod_of(other->claim), other->claim.participant);
-    const bool by_controller = id.find('/') != std::string::npos;  // a UID has no slash
+    const bool by_controller = id.contains('/');  // a UID has no slash
     if (!id.empty() && by_controller == (by == CountedBy::controller)) return id;
   }
   return {};

@@ -83,7 +83,7 @@ bool StatusWriter::record(Entry& entry, const core::Ledger* ledger, const core::
   if (state && core::changes_state(primitive, *state)) content.state = core::NewState{*state, decision.now};
   const bool is_required = decision.grants > 0 || content.state;
   // Events normally follow a status write. But a holder that finishes may cause no write, so publish its Events now.
-  if (!is_required && std::ranges::count(decision.plan.verdicts, core::VerdictKind::finish, &core::Verdict::kind) > 0)
+  if (!is_required && std::ranges::contains(decision.plan.verdicts, core::VerdictKind::finish, &core::Verdict::kind))
     use_.event_recorder.publish_new(states_[entry].published_events, subject_of(use_.kind, primitive),
                                     content.shown.events, now);
   const auto& refused = states_[entry].refused;

@@ -258,7 +258,7 @@ class App final : public core::ControllerProcess {
       const auto& machine = runner->machine();
       const auto& kind = machine.kind();
       // Two series must not have the same labels.
-      const bool is_taken = std::ranges::count(result.kinds, kind.names.kind, &KindMetrics::kind) > 0;
+      const bool is_taken = std::ranges::contains(result.kinds, kind.names.kind, &KindMetrics::kind);
       const auto label = kind.yields_name || is_taken ? kind.names.kind + "." + kind.group : kind.names.kind;
       const auto serial = machine.statistics().serial();
       auto& last_serial = scraped_.try_emplace(label, serial).first->second;

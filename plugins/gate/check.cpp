@@ -37,7 +37,7 @@ std::string Check::plain_path() const {
   constexpr std::string_view dropped = "{}$@]'\" ";
   std::string plain;
   for (const char c : path) {
-    if (dropped.find(c) != std::string_view::npos) continue;
+    if (dropped.contains(c)) continue;
     plain += c == '[' ? '.' : c;
   }
   return plain;

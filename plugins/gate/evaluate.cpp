@@ -130,7 +130,7 @@ class ObjectEvaluator {
     const bool is_finished_job = object.is("batch", "Job") && evaluate_job("Finished", object).outcome == Outcome::met;
     if (!is_finished_job && !object.is_finished_pod()) return;
     // Another Pod with this name may follow. A StatefulSet recreates its Pods, and a user who deletes a Pod may too.
-    const bool is_replaced = std::ranges::count(object.texts(controller_kind_path), "StatefulSet") > 0 ||
+    const bool is_replaced = std::ranges::contains(object.texts(controller_kind_path), "StatefulSet") ||
                              (object.is_deleting() && !check.awaits_terminal_state());
     if (is_replaced) return;
     const bool has_failed = object.text("status.phase") == "Failed" || object.condition("Failed").is_true();

@@ -28,7 +28,7 @@ void join_key(std::string_view map, bool may_begin_with_dot, std::string& path) 
   const std::string start = "{." + std::string(map) + ".";
   if (!path.starts_with(start) || !path.ends_with('}')) return;
   const std::string key = path.substr(start.size(), path.size() - start.size() - 1);
-  if (key.find('.') == std::string::npos || !std::ranges::all_of(key, is_key_character)) return;
+  if (!key.contains('.') || !std::ranges::all_of(key, is_key_character)) return;
   if (may_begin_with_dot || !key.starts_with('.')) path = "{." + std::string(map) + "['" + key + "']}";
 }
 

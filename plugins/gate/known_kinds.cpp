@@ -23,7 +23,7 @@ std::string translate_chain(std::string_view chain, const std::string& theirs, c
   while (!chain.empty()) {
     const std::string_view gate = chain.substr(0, chain.find(chain_link));
     chain.remove_prefix(std::min(chain.size(), gate.size() + chain_link.size()));
-    std::string name = gate.find('/') == std::string_view::npos ? theirs + "/" : "";
+    std::string name = !gate.contains('/') ? theirs + "/" : "";
     name += gate;
     if (name.starts_with(ours + "/")) name.erase(0, ours.size() + 1);
     if (!written.empty()) written += chain_link;
@@ -51,7 +51,7 @@ void add_wait_chains(const std::string& self, const std::string& next, const std
       finding.why = " waits for this Gate: " + self + arrow + chain + (chain.empty() ? "" : arrow) + self;
       finding.error = cycle_reason;
     }
-    if (!chain.empty() && std::ranges::find(finding.waits_for, chain) == finding.waits_for.end())
+    if (!chain.empty() && !std::ranges::contains(finding.waits_for, chain))
       finding.waits_for.push_back(std::move(chain));
   };
   add(next);

@@ -142,7 +142,7 @@ std::string Object::listed_conditions() const {
     for (StatusCondition& candidate : conditions()) types.push_back(std::move(candidate.type));
   for (const StatusPart& part : parts_of(*this))
     for (const StatusCondition& candidate : part.conditions)
-      if (std::ranges::find(types, candidate.type) == types.end()) types.push_back(candidate.type);
+      if (!std::ranges::contains(types, candidate.type)) types.push_back(candidate.type);
   std::string list;
   for (const std::string& type : types) {
     if (!list.empty()) list += ", ";

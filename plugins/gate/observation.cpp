@@ -23,7 +23,7 @@ class Fields {
  public:
   void add(std::initializer_list<std::string_view> fields) {
     for (const std::string_view field : fields)
-      if (!field.empty() && std::ranges::find(all_, field) == all_.end()) all_.emplace_back(field);
+      if (!field.empty() && !std::ranges::contains(all_, field)) all_.emplace_back(field);
   }
   /// The result is valid until the next add().
   [[nodiscard]] std::vector<konductor_str> borrowed() const {

@@ -130,7 +130,7 @@ Finding evaluate_crd(const Object& definition) {
 }
 
 bool is_built_in(const Object& object) {
-  return object.group().find('.') == std::string_view::npos || is_one_of(dotted_groups, object.group());
+  return !object.group().contains('.') || is_one_of(dotted_groups, object.group());
 }
 
 /// Returns whether a state clearly means unfinished or failed: InProgress, in_progress or CreateFailed. Such a state

@@ -68,7 +68,7 @@ std::optional<std::string> read_field(std::string_view text, Check& check) {
       text.size() > 1 && text.front() == text.back() && (text.front() == '\'' || text.front() == '"');
   check.value = is_quoted ? text.substr(1, text.size() - 2) : text;
   if (is_quoted) return std::nullopt;
-  if (text.find(',') != npos) return several_conditions + std::string(", or put the value in quotation marks");
+  if (text.contains(',')) return several_conditions + std::string(", or put the value in quotation marks");
   if (text.empty()) return "add a value after " + check.op + ": an empty one is \"\"";
   return std::nullopt;
 }
@@ -116,7 +116,7 @@ void read_known(const KnownType& type, std::string_view text, Condition& conditi
   const std::string_view state = state_of(type, wanted);
   const Check::Target target = condition.check.target;
   // A type written with its version, such as job.v1.batch, keeps a generic condition. Konductor's kinds keep any check.
-  const bool has_version = condition.kind.find(".v1.") != npos;
+  const bool has_version = condition.kind.contains(".v1.");
   const bool takes_any_check = has_version && (target == Check::Target::condition || type.group == own_group);
   if (state.empty() && takes_any_check) return;
   condition.group = type.group;
@@ -141,7 +141,7 @@ void read_known(const KnownType& type, std::string_view text, Condition& conditi
 /// `head` is the part before ":" or "=".
 std::optional<std::string> find_short_form_problem(std::string_view text, std::string_view head,
                                                    const Condition& condition) {
-  if (text.substr(0, text.find(":{")).find(',') != npos) return several_conditions;
+  if (text.substr(0, text.find(":{")).contains(',')) return several_conditions;
   if (is_one_of("condition jsonpath delete create", head))
     return "this is kubectl's form: write KIND/NAME:CONDITION, KIND/NAME:{PATH}=VALUE, KIND/NAME=Deleted or =Exists";
   const bool names_objects = !condition.name.empty() || !condition.selector.empty();
@@ -197,7 +197,7 @@ std::optional<std::string> read_failures(std::string_view text, Condition& condi
     // A "+failOn" without a check still has the default target, existence, and so is refused here too.
     if (check.target == Check::Target::existence || check.target == Check::Target::deletion)
       return "after +failOn write =PHASE, :CONDITION or :{PATH}=VALUE";
-    if (check.target != Check::Target::field && check_text.find(',') != npos) return "repeat +failOn for each failure";
+    if (check.target != Check::Target::field && check_text.contains(',')) return "repeat +failOn for each failure";
     if (check.target == Check::Target::phase && names_type(condition.kind, "job jobs", "batch"))
       return "a Job has no phase: write +failOn:" + check.value + " for its condition";
   }

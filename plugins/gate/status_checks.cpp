@@ -63,7 +63,7 @@ std::optional<Finding> find_status_problem(const Check& check, const Object& obj
   if (is_ruled_out_by_deletion(check, object)) return being_deleted();
   // Without the subresource each write of the status raises the generation, so the status always seems to be old.
   const bool has_subresource = object.seen().type_has_status != 0 || object.group() == own_group;
-  if (!has_subresource || check.path.find("observedGeneration") != std::string::npos) return std::nullopt;
+  if (!has_subresource || check.path.contains("observedGeneration")) return std::nullopt;
   // A controller that does not keep an observedGeneration may write 0 for it.
   if (object.is_stale() && object.number("status.observedGeneration") != 0) return stale_status(object);
   // If the path leads into a status condition, check that condition's own observedGeneration too. A finished Pod is

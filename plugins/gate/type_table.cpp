@@ -129,7 +129,7 @@ std::vector<TypeRow> gateway_rows() {
 std::vector<TypeRow> all_rows() {
   std::vector<TypeRow> all;
   for (const auto& rows : {run_rows(), other_run_rows(), argo_rows(), gateway_rows()})
-    all.insert(all.end(), rows.begin(), rows.end());
+    all.append_range(rows);
   return all;
 }
 

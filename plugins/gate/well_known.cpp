@@ -46,7 +46,7 @@ Finding first_with_outcome(const std::vector<MatchRule>& rules, Outcome outcome,
 
 std::vector<std::string_view> fields_of(const TypeRow& row) {
   std::vector<std::string_view> fields{row_marker, row.phase, row.message};
-  fields.insert(fields.end(), row.fields.begin(), row.fields.end());
+  fields.append_range(row.fields);
   for (const auto* rules : {&row.busy, &row.ready, &row.failed})
     for (const MatchRule& rule : *rules)
       if (rule.type == MatchRule::Type::value) fields.push_back(rule.subject);

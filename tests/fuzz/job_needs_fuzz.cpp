@@ -21,7 +21,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     jobs::Workload job;
     job.annotations[key] = text;
     const std::string mistake = jobs::wait_options_of(job).error;
-    fuzz::expect(mistake.empty() || mistake.find(key) != std::string::npos, "an error names the annotation");
+    fuzz::expect(mistake.empty() || mistake.contains(key), "an error names the annotation");
   }
   if (const auto age = core::parse_work_age(text))
     fuzz::expect(age->created > 0 && age->sequence >= core::WorkAge::no_sequence, "an age is one that the ABI has");

@@ -17,7 +17,7 @@ using nlohmann::json;
 
 bool is_plain(std::string_view path) {
   return !path.empty() && std::ranges::all_of(path, [](char c) { return (c >= 'a' && c <= 'z') || c == '.'; }) &&
-         path.front() != '.' && path.back() != '.' && path.find("..") == std::string_view::npos;
+         path.front() != '.' && path.back() != '.' && !path.contains("..");
 }
 
 }  // namespace

@@ -14,14 +14,14 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     is_served = true;
     const std::string_view rest = head.substr(head.find(' ') + 1);
     const std::string target(rest.substr(0, rest.find(' ')));
-    expect(request.path.starts_with('/') && request.path.find('?') == std::string_view::npos, "a path has no query");
+    expect(request.path.starts_with('/') && !request.path.contains('?'), "a path has no query");
     expect(target == request.path || target == std::string(request.path) + "?" + std::string(request.query),
            "path and query are the target");
     expect(request.host.find_first_of("\r\n") == std::string_view::npos, "a host is one line");
     return kube::ProbeResponse{.status = 200, .body = "ok"};
   });
   if (is_served) {
-    expect(head.find("\r\n\r\n") != std::string_view::npos, "only a complete head is served");
+    expect(head.contains("\r\n\r\n"), "only a complete head is served");
     expect(head.starts_with(reply.body.empty() ? "HEAD /" : "GET /"), "only GET gets a body, and only HEAD gets none");
   } else {
     expect(reply.head.starts_with("HTTP/1.1 400 ") || reply.head.starts_with("HTTP/1.1 405 "), "the rest is refused");

@@ -18,8 +18,7 @@ namespace {
 bool is_kept_from_collector(const nlohmann::json& claim, const core::KindDeclaration& kind) {
   const auto documents = core::held_claims_policy(std::span(&kind, 1));
   return !documents.empty() &&
-         documents.front().at("spec").at("matchConditions").dump().find("'" + phase_of(claim) + "'") !=
-             std::string::npos;
+         documents.front().at("spec").at("matchConditions").dump().contains("'" + phase_of(claim) + "'");
 }
 
 bool is_owned_by(const nlohmann::json& claim, const std::string& uid) {

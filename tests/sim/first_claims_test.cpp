@@ -256,7 +256,7 @@ class Pair {
     if (about.ends_with("/events")) return each([&](KindBench& bench) { bench.answer(out, test::body(out)); });
     const std::string claims = shape_.is_rwlock ? "rwlockclaims" : "permits";
     if (about.ends_with(claims)) return answer_list(out);
-    const bool is_claim = about.find(claims) != std::string::npos;
+    const bool is_claim = about.contains(claims);
     const auto begin = about.find('/', is_claim ? about.find(claims) : 0) + 1;
     const auto name = about.substr(begin, about.find('/', begin) - begin);
     json* object = nullptr;

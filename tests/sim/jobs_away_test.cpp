@@ -125,7 +125,7 @@ class Cluster {
   }
 
   [[nodiscard]] const std::vector<std::string>& started() const { return started_; }
-  [[nodiscard]] bool has_started(const std::string& job) const { return std::ranges::count(started_, job) > 0; }
+  [[nodiscard]] bool has_started(const std::string& job) const { return std::ranges::contains(started_, job); }
   [[nodiscard]] std::size_t count(const kube::Resource& type) const { return api_.objects(type).size(); }
   [[nodiscard]] std::size_t running() const { return ends_.size(); }
 

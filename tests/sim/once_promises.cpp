@@ -65,7 +65,7 @@ class OncePromises final : public Promises {
   };
 
   void note_if_stored(Claim& claim) const {
-    if (claim.succeeded && state_.find('"' + claim.key + '"') != std::string::npos) claim.stored = true;
+    if (claim.succeeded && state_.contains('"' + claim.key + '"')) claim.stored = true;
   }
 
   /// Returns whether the success has yet to be stored. While no Once exists, there is nowhere to store it.

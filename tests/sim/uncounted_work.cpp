@@ -30,7 +30,7 @@ std::string UncountedWork::why_wrong(const nlohmann::json& primitive) const {
   const bool is_true = condition != nullptr && kube::text_at(*condition, "status") == "True";
   const std::string said = is_true ? kube::text_at(*condition, "message") : std::string{};
   if (running.empty()) return is_true ? "no Pod runs after its claim has expired, but the object says: " + said : "";
-  const auto says = [&said](const std::string& part) { return said.find(part) != std::string::npos; };
+  const auto says = [&said](const std::string& part) { return said.contains(part); };
   if (running.size() > most_named && says(" and " + std::to_string(running.size() - most_named) + " more")) return {};
   for (const std::string& pod : running)
     if (!says(pod + " ") && !says(pod + ","))

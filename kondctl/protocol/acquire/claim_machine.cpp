@@ -52,7 +52,7 @@ constexpr const char* truncate_path = "spec.truncate";
 /// Returns whether the claim was denied for too long a duration, and the kind can shorten it on request.
 bool is_truncatable(const core::Claim& claim, const core::KindDeclaration& kind) {
   return claim.status.phase == core::Phase::denied && claim.status.reason.ends_with("TooLong") &&
-         std::ranges::count(kind.claim_fields, truncate_path, &core::FieldDeclaration::path) > 0;
+         std::ranges::contains(kind.claim_fields, truncate_path, &core::FieldDeclaration::path);
 }
 
 /// Decides whether to adopt, replace or refuse this holder's existing claim with the requested name.

@@ -32,7 +32,7 @@ HoldingSessionStep HoldingSession::resume(const MachineEvent& event, Now now) {
   // Woken lets the StopMachine check its deadlines, and collects its first notice after the grant.
   step.wake_at = earlier(step.wake_at, feed_stop_machine(Woken{}));
   step.notices = std::move(notices);
-  step.causes.insert(step.causes.end(), causes.begin(), causes.end());
+  step.causes.append_range(causes);
   return step;
 }
 

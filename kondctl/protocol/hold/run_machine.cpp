@@ -431,7 +431,7 @@ void RunMachine::linger() {
   list_at_ = now_ + max_poll;
   // A child of a survivor is listed as work once its parent has exited.
   WorkProcesses remaining = listed_.survivors;
-  remaining.insert(remaining.end(), listed_.work.begin(), listed_.work.end());
+  remaining.append_range(listed_.work);
   if (!remaining.empty() && !is_reader_grace_over() && !was_told_to_end_) return;
   stage_ = Stage::releasing;
   if (!remaining.empty())

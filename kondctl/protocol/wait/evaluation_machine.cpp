@@ -55,7 +55,7 @@ std::optional<ExitCode> permanent_failure(const core::ObservedObject& object,
   // A type that the user named with its group may be installed later. Without a group it is probably a typing mistake.
   const auto dependency = std::ranges::find(dependencies, object.dependency_id, &core::Dependency::id);
   if (dependency == dependencies.end() || dependency->kind.empty()) return ExitCode::failed;
-  const bool names_group = !dependency->group.empty() || dependency->kind.find('.') != std::string::npos;
+  const bool names_group = !dependency->group.empty() || dependency->kind.contains('.');
   if (names_group) return std::nullopt;
   return ExitCode::failed;
 }

@@ -79,7 +79,7 @@ Cause held_by_replicas(const Graph& graph, const Link& held, std::vector<Fix> fi
                         label->message),
             label->fixes};
   // Among these fixes, the one that raises the limit has the effect owners_decision. Without it, no fix is kept.
-  const bool has_limit_fix = std::ranges::count(fixes, Fix::Effect::owners_decision, &Fix::effect) > 0;
+  const bool has_limit_fix = std::ranges::contains(fixes, Fix::Effect::owners_decision, &Fix::effect);
   std::erase_if(fixes,
                 [&](const Fix& fix) { return !has_limit_fix || fix.ended_worker || fix.effect == Fix::Effect::none; });
   fixes.push_back(hint("If a rollout waits for this, let it end an old Pod first, by maxUnavailable: 1"));

@@ -46,7 +46,7 @@ std::vector<Fix> steps_for(const Graph& graph, const std::vector<NodeId>& failed
     // Keep hints only for the root and for primitives, for which a hint may be the only fix.
     std::ranges::copy_if(node.cause->fixes, std::back_inserter(steps), [&](const Fix& fix) {
       const bool is_wanted = id == failed.front() || node.is<PrimitiveNode>() || fix.effect != Fix::Effect::none;
-      return is_wanted && std::ranges::count(steps, fix) == 0;
+      return is_wanted && !std::ranges::contains(steps, fix);
     });
     // The last step is now another fix, so the next workload needs a new delete command.
     if (steps.size() != before) deleted.clear();

@@ -37,7 +37,7 @@ bool is_name_of_pod(std::string_view name, const WorkloadFacts& job) {
   const std::string stem = job.job.name.name + "-";
   if (!name.starts_with(stem)) return false;
   name.remove_prefix(stem.size());
-  if (!job.is_indexed) return name.size() == random_length && name.find('-') == std::string_view::npos;
+  if (!job.is_indexed) return name.size() == random_length && !name.contains('-');
   const std::size_t digits = name.find_first_not_of("0123456789");
   const bool has_index = digits > 0 && digits < name.size() && name[digits] == '-';
   return has_index && name.size() == digits + 1 + random_length;

@@ -256,7 +256,7 @@ void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
   for (const LinkId link : node.links) held += graph.links[link].claim().units;
   node.as<PrimitiveNode>().used = held;
   std::vector<LinkId> all = node.links;
-  all.insert(all.end(), node.queue().begin(), node.queue().end());
+  all.append_range(node.queue());
   add_facts(graph, cluster, id, sees_all ? std::optional(all) : std::nullopt);
   if (node.as<PrimitiveNode>().positions > 0) store_for_forecasts(graph, cluster, id, all);
   // The grants of such a kind use up their units, so only reservations hold any.

@@ -120,7 +120,7 @@ class Reduction {
     for (int round = 0;; ++round) {
       const std::vector<LinkId> waiting = blocked(node.queue());
       std::vector<LinkId> links = blocked(node.links);
-      links.insert(links.end(), waiting.begin(), waiting.end());
+      links.append_range(waiting);
       const bool has_cleared_any = round > 0;
       if (waiting.empty()) return has_cleared_any;
       // By invariant 3, a dry run with as many links as the previous one would give the same answer.

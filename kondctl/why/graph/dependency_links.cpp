@@ -30,7 +30,7 @@ std::optional<jobs::StringMap> required_labels(std::string_view selector) {
   jobs::StringMap labels;
   while (!selector.empty()) {
     const std::string_view term = selector.substr(0, selector.find(','));
-    if (term.find('=') == std::string_view::npos) return std::nullopt;
+    if (!term.contains('=')) return std::nullopt;
     labels.emplace(kube::trimmed(term.substr(0, term.find('='))), kube::trimmed(term.substr(term.rfind('=') + 1)));
     selector.remove_prefix(std::min(term.size() + 1, selector.size()));
   }

@@ -91,7 +91,7 @@ void add_expired_holders(Graph& graph, const Snapshot& cluster) {
       if (const auto owner = graph.find(facts->owner->ref)) workers.insert(*owner);
     }
     std::vector<NodeId> nodes = {id};
-    nodes.insert(nodes.end(), workers.begin(), workers.end());
+    nodes.append_range(workers);
     graph.uncounted_work.push_back({std::move(*cause), std::move(nodes)});
   }
 }

@@ -105,7 +105,7 @@ std::vector<LinkId> Graph::next_links(const Link& link) const {
 }
 
 bool Graph::is_blocked_by(const Link& link, LinkId held) const {
-  return !names_only_holders(*this, link) || std::ranges::count(*link.claim().blockers, held) > 0;
+  return !names_only_holders(*this, link) || std::ranges::contains(*link.claim().blockers, held);
 }
 
 std::optional<LinkId> Graph::waiter_ahead_of(const Link& link) const {

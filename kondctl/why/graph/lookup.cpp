@@ -160,7 +160,7 @@ Error not_found_error(const Graph& graph, const ObjectRef& ref, bool is_owner) {
   if (held != graph.links.end())
     return {Errc::not_found, fmt::format("{}. Its claim still holds a place; to see why, run `kondctl why {} -n {}`",
                                          text, graph.label(held->from), ref.ns)};
-  if (ref.type == holder_type && ref.name.find('/') != std::string::npos)
+  if (ref.type == holder_type && ref.name.contains('/'))
     return {Errc::not_found, text + "; for a holder of another namespace, write holder/NAME -n NAMESPACE"};
   const std::string suggested = did_you_mean(ref.name, names);
   if (!suggested.empty()) return {Errc::not_found, text + suggested};
@@ -177,10 +177,10 @@ Result<ObjectQuery> parse_object_query(std::string_view text, const std::string&
     name.erase(0, first.size() + 1);
     return kube::in_lower_case(kube::trimmed(first));
   };
-  if (name.find('/') != std::string::npos) read_type(without_version(take_segment()), catalogue, query);
+  if (name.contains('/')) read_type(without_version(take_segment()), catalogue, query);
   // The name of a process is free text, so it keeps its letter case and its slashes.
   if (query.ref.type != holder_type) {
-    if (name.find('/') != std::string::npos) query.ref.ns = take_segment();
+    if (name.contains('/')) query.ref.ns = take_segment();
     name = kube::in_lower_case(kube::trimmed(name));
   }
   const bool is_name = query.ref.type == holder_type ? !name.empty() : kube::is_dns_subdomain(name);

@@ -47,7 +47,7 @@ std::optional<std::vector<std::string>> kondctl_arguments(const json& container)
 }
 
 bool mentions_kondctl(const json& container) {
-  const auto has_kondctl = [](const json& arg) { return text_at(arg, "").find("kondctl") != std::string::npos; };
+  const auto has_kondctl = [](const json& arg) { return text_at(arg, "").contains("kondctl"); };
   return std::ranges::any_of(list_at(container, "command"), has_kondctl) ||
          std::ranges::any_of(list_at(container, "args"), has_kondctl);
 }
@@ -99,7 +99,7 @@ std::optional<Cause> failure_of_client(const json& pod, const json& status, bool
   const std::int64_t code = end == nullptr ? 0 : kube::integer_at(*end, "exitCode").value_or(0);
   if (code == 0) return std::nullopt;
   const std::string& output = text_at(*end, "message");
-  const bool may_be_refusal = output.empty() ? !runs_command : output.find("forbidden") != std::string::npos;
+  const bool may_be_refusal = output.empty() ? !runs_command : output.contains("forbidden");
   const bool is_refused = code == static_cast<int>(ExitCode::refused) && may_be_refusal;
   std::string_view detail = output;
   if (is_refused && output.empty()) detail = "it was refused, usually because its service account lacks a permission";

@@ -143,7 +143,7 @@ Finding finding_for_label(const Graph& graph, const std::string& key, const std:
 
   Cause cause{core::runs_without_claim_reason, fmt::format("{}. That label works only {}", fact, where),
               fixes_for_label(graph, key, value, group)};
-  group.pods.insert(group.pods.end(), group.related.begin(), group.related.end());
+  group.pods.append_range(group.related);
   return {std::move(cause), std::move(group.pods)};
 }
 
@@ -164,7 +164,7 @@ bool is_of_labelled_replica(const Link& link, const PodFacts* pod, const Node& p
       pod->gated ? pod->gated->needs.options.holds_until_ready : pod->opened && pod->opened->holds_until_ready;
   if (holds_until_ready) return false;
   const LabelledPrimitive named{primitive.kind(), {primitive.ref.ns, primitive.ref.name}};
-  return std::ranges::count(pod->gate_label->primitives, named) > 0;
+  return std::ranges::contains(pod->gate_label->primitives, named);
 }
 
 /// Explains that a Pod which never finishes has a claim because of its label. That can happen by accident: Tekton, for
@@ -228,7 +228,7 @@ void remark_on_labelled_replicas(Graph& graph, const Snapshot& cluster) {
     if (primitive.queue().empty() || primitive.kind()->mode != core::Mode::granted || primitive.kind()->consumes())
       continue;
     std::vector<LinkId> claims = graph.open_links<HoldLink>(id);
-    claims.insert(claims.end(), primitive.queue().begin(), primitive.queue().end());
+    claims.append_range(primitive.queue());
     const auto pod_of = [&](LinkId link) { return cluster.pod_at(graph.nodes[graph.links[link].worker()]); };
     const auto replica = std::ranges::find_if(
         claims, [&](LinkId link) { return is_of_labelled_replica(graph.links[link], pod_of(link), primitive); });

@@ -141,7 +141,7 @@ std::vector<Finding> find_stuck_rollouts(const Graph& graph, const Snapshot& clu
       for (const LinkId held : links)
         if (const NodeId pod = graph.links[held].to; owner_id_of(cluster.pod_at(graph.nodes[pod])) == name)
           old_pods.push_back(pod);
-      links.insert(links.end(), waiting.begin(), waiting.end());
+      links.append_range(waiting);
       // It is a deadlock only if the new Pods are blocked with these holders, and would be granted without them.
       if (old_pods.empty() || !what_if(primitive, links).empty() || what_if(primitive, waiting).empty()) {
         blocked.reset();

@@ -29,7 +29,7 @@ bool is_known_sidecar(std::string_view container) {
   constexpr std::array<std::string_view, 12> names{
       "istio-proxy",     "linkerd-proxy",  "envoy",       "envoy-sidecar", "kuma-sidecar",  "consul-dataplane",
       "cloud-sql-proxy", "cloudsql-proxy", "vault-agent", "daprd",         "otc-container", "jaeger-agent"};
-  return std::ranges::find(names, container) != names.end();
+  return std::ranges::contains(names, container);
 }
 
 /// Returns a cause if only sidecars keep the Pod running. Containers that the Job's template lacks count as sidecars.
@@ -39,7 +39,7 @@ std::optional<Cause> sidecar_cause(const Graph& graph, const Snapshot& cluster, 
   const auto* job = facts.owner ? std::get_if<WorkloadFacts>(cluster.facts_of(facts.owner->ref)) : nullptr;
   const auto is_sidecar = [job](const std::string& name) {
     return is_known_sidecar(name) ||
-           (job != nullptr && !job->containers.empty() && std::ranges::count(job->containers, name) == 0);
+           (job != nullptr && !job->containers.empty() && !std::ranges::contains(job->containers, name));
   };
   const auto work = std::ranges::find_if_not(facts.ended_containers, is_sidecar);
   const bool only_sidecars_run =

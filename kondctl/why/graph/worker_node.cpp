@@ -270,7 +270,7 @@ NodeId add_owner_of(Graph& graph, const Snapshot& cluster, const ClaimRecord& re
     return add_worker(graph, cluster, {{pod_type, ns, claim.spec.pod_name}, claim.spec.pod_uid});
   // Without --holder, all processes of a user on one machine are called USER@HOST. So each claim gets its own worker.
   const std::string& name = claim.spec.holder;
-  const bool is_named = !name.empty() && name.find('@') == std::string::npos;
+  const bool is_named = !name.empty() && !name.contains('@');
   const ObjectRef ref{holder_type, ns, name.empty() ? claim.metadata.name.name : name};
   return graph.add({WorkerNode{}, ref, id_of(ref) + (is_named ? "" : "@" + claim.metadata.uid)});
 }

@@ -234,7 +234,7 @@ Lines top_frame(const LiveGraph& live, const TopState& state, const std::optiona
   constexpr std::size_t min_rows = 12;  // with fewer free rows, the list gets a quarter of them instead of half
   const Frame frame(live, state, window ? window->columns : wide, colours);
   Lines lines = frame.head();
-  const auto add = [&lines](const Lines& more) { lines.insert(lines.end(), more.begin(), more.end()); };
+  const auto add = [&lines](const Lines& more) { lines.append_range(more); };
   if (!window) {
     add(frame.list(unlimited));
     add(frame.details(details_without_window));

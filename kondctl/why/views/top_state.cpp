@@ -39,7 +39,7 @@ std::string_view take_sequence(std::string_view& bytes) {
 bool matches(const Graph& graph, const Node& node, const std::string& wanted) {
   const auto has_text = [&](const Node& candidate) {
     const ObjectRef& ref = candidate.ref;
-    return kube::in_lower_case(ref.type + "/" + ref.name + " " + id_of(ref)).find(wanted) != std::string::npos;
+    return kube::in_lower_case(ref.type + "/" + ref.name + " " + id_of(ref)).contains(wanted);
   };
   return wanted.empty() || has_text(node) ||
          std::ranges::any_of(node.links, [&](LinkId id) { return has_text(graph.nodes[graph.links[id].to]); }) ||

@@ -26,7 +26,7 @@ TEST(SeveralNeeds, waits_for_two_rates_add_up) {
 bool is_found(const Typo& typo, const std::string& promise, std::uint64_t first_seed) {
   for (std::uint64_t seed = first_seed; seed < first_seed + 1000; ++seed) {
     for (const std::string& violation : play(seed, false, typo).violations) {
-      if (violation.find(promise) == std::string::npos) continue;
+      if (!violation.contains(promise)) continue;
       if (seed != first_seed) std::cout << "the first seed for " << typo.written << " is now " << seed << "\n";
       return true;
     }

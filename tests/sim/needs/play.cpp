@@ -138,7 +138,7 @@ class Play {
 
   void create(Object& object) {
     const auto& kind = object.kind();
-    if (std::ranges::count(kinds_, kind.display_name(), &core::KindDeclaration::display_name) == 0) {
+    if (!std::ranges::contains(kinds_, kind.display_name(), &core::KindDeclaration::display_name)) {
       world_.serve(kinds_.emplace_back(kind), {});
       operators_.emplace_back(world_, static_cast<int>(kinds_.size()), kind, [](const auto&) {}).lead(true);
     }
@@ -330,7 +330,7 @@ class Play {
     const auto stored = world_.api().find(type.resource, {home, work.name});
     if (!stored) return false;
     const auto job = jobs::parse_workload(*stored, type).value();
-    return job.is_waiting() && job.annotation(jobs::started_annotation).find(claim.metadata.uid) == std::string::npos;
+    return job.is_waiting() && !job.annotation(jobs::started_annotation).contains(claim.metadata.uid);
   }
 
   Work& work_called(const std::string& name) { return *std::ranges::find(cast_.works, name, &Work::name); }

@@ -48,7 +48,7 @@ void judge_claims(const Cast& cast, const Work& work, const Object& window, std:
 
 bool Timetable::is_closed(WallTime at) const {
   if (at < override_ends) return !is_override_open;
-  return std::ranges::count(closed_minutes, WallTime{std::chrono::floor<std::chrono::minutes>(at)}) > 0;
+  return std::ranges::contains(closed_minutes, WallTime{std::chrono::floor<std::chrono::minutes>(at)});
 }
 
 bool Timetable::stays_closed(WallTime from, WallTime to) const {

@@ -98,9 +98,9 @@ class Play {
         const ObjectPtr stored = world_.api().find(job_resource, {home, job.name});
         if (!stored) continue;
         const std::string& target = sending.request.target;
-        if (target.find("/pods?") != std::string::npos && target.find(uid_of(*stored)) != std::string::npos)
+        if (target.contains("/pods?") && target.contains(uid_of(*stored)))
           follow_list(job, lists, sending, reply);
-        if (target.find("/jobs/" + job.name + "/status") != std::string::npos)
+        if (target.contains("/jobs/" + job.name + "/status"))
           follow_failure(job, replica, lists->try_emplace(&job, never).first->second, sending);
       }
     };

@@ -31,7 +31,7 @@ TEST(PluginQuantity, compares_sizes_and_other_texts_only_as_equal) {
   };
   for (const auto& [left, holds, right] : cases) {
     for (const std::string op : {"=", "!=", "<", "<=", ">", ">="}) {
-      const bool expected = std::string(holds).find(" " + op + " ") != std::string::npos;
+      const bool expected = std::string(holds).contains(" " + op + " ");
       EXPECT_EQ(compares(left, op, right), expected) << left << " " << op << " " << right;
     }
   }

@@ -49,7 +49,7 @@ TEST(PendingDependencies, hold_a_decision_that_always_asks_for_more_three_times)
                                     {true, false, seconds{0}, Next::decide_again},
                                     {true, false, seconds{0}, Next::carry_out}};
   std::vector<Decision> twice = round;
-  twice.insert(twice.end(), round.begin(), round.end());
+  twice.append_range(round);
   expect_each(twice);
 }
 

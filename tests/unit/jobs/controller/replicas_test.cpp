@@ -109,7 +109,7 @@ class Replicas {
     const std::array seen = {look(claims_[0].size()), look(claims_[1].size())};
     std::vector<ManagedClaim> claims = claims_[0].at(seen[0]);
     const auto& b = claims_[1].at(seen[1]);
-    claims.insert(claims.end(), b.begin(), b.end());
+    claims.append_range(b);
     const Workload& job = jobs_.at(seen_job);
     const auto needs = jobs::requirements_of(job, kinds_);
     const Step step = jobs::next_step(&job, claims, needs, {.insists = pick(2) == 0, .has_waited = pick(2) == 0});

@@ -93,7 +93,7 @@ TEST(JobManifests, add_rights_for_a_type_its_children_and_its_own_definition) {
   EXPECT_THAT(added, ElementsAre(R"(["pipelineruns"][]["get","list","watch","patch"])", R"(["taskruns"][]["list"])",
                                  R"(["customresourcedefinitions"]["pipelineruns.tekton.dev"]["get"])"));
   auto both = rights_in(jobs_base_role(jobs::default_types()));
-  both.insert(both.end(), added.begin(), added.end());
+  both.append_range(added);
   EXPECT_THAT(rights_in(jobs_base_role(types)), ::testing::UnorderedElementsAreArray(both));
 }
 
@@ -113,7 +113,7 @@ TEST(JobManifests, let_kueue_suspend_a_job_again) {
 TEST(JobManifests, allow_no_write_on_pods_and_no_change_of_primitives) {
   json rules = jobs_base_role(jobs::built_in_types())["rules"];
   const json of_kinds = jobs_role(lamps_and_bells())["rules"];
-  rules.insert(rules.end(), of_kinds.begin(), of_kinds.end());
+  rules.append_range(of_kinds);
   for (const auto& rule : rules) {
     const auto resources = rule["resources"].dump();
     if (resources == R"(["pods"])") {
@@ -162,7 +162,7 @@ TEST(JobManifests, cover_each_type_of_workloads) {
   const auto default_role = jobs_base_role(jobs::default_types()).dump();
   for (const auto& type : jobs::built_in_types()) {
     const auto plural = json::array({type.resource.plural}).dump();
-    EXPECT_EQ(default_role.find(plural) != std::string::npos, jobs::is_always_on(type)) << plural;
+    EXPECT_EQ(default_role.contains(plural), jobs::is_always_on(type)) << plural;
     EXPECT_THAT(job_guards(lamps_and_bells(), type).front().dump(), HasSubstr(plural));
   }
 }

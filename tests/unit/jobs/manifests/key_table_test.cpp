@@ -14,7 +14,7 @@ namespace {
 std::vector<std::string> keys_in_table(const std::vector<core::KindDeclaration>& kinds, KeyRow::Form form) {
   std::vector<std::string> keys;
   for (const KeyRow& row : key_table(kinds))
-    if (row.form == form) keys.insert(keys.end(), row.keys.begin(), row.keys.end());
+    if (row.form == form) keys.append_range(row.keys);
   return keys;
 }
 

@@ -139,8 +139,8 @@ void expect_reports(std::initializer_list<Case> cases) {
       EXPECT_EQ(line.contains("fix"), status == "Failed" || status == "Warning") << line;
     }
     EXPECT_EQ(found, one.lines) << one.words;
-    EXPECT_EQ(report["passed"], found.find("Failed") == std::string::npos) << one.words;
-    EXPECT_EQ(report["complete"], found.find("NotChecked") == std::string::npos) << one.words;
+    EXPECT_EQ(report["passed"], !found.contains("Failed")) << one.words;
+    EXPECT_EQ(report["complete"], !found.contains("NotChecked")) << one.words;
     EXPECT_THAT(report_text(lines, false), HasSubstr(one.words));
   }
 }

@@ -118,7 +118,7 @@ void expect_known_to_the_host(core::KindDeclaration kind, const std::vector<core
   ASSERT_EQ(commands.size(), actions.size());
   for (std::size_t i = 0; i < actions.size(); ++i) {
     auto options = root.options;
-    options.insert(options.end(), commands[i].options.begin(), commands[i].options.end());
+    options.append_range(commands[i].options);
     for (const OptionDescription& option : options) {
       const std::string& name = option.names.back();
       // A kind may have words of its own for these.

@@ -28,9 +28,9 @@ ClaimOutcome ClaimWorld::run() {
 
 std::string ClaimWorld::words_for(const kube::Request& api_request) const {
   const bool listed =
-      api_request.method == kube::Method::get && api_request.target.find("/tickets?") != std::string::npos;
+      api_request.method == kube::Method::get && api_request.target.contains("/tickets?");
   if (listed) return "LIST tickets";
-  const bool of_claim = api_request.target.find("/tickets") != std::string::npos;
+  const bool of_claim = api_request.target.contains("/tickets");
   return std::string(to_string(api_request.method)) + (of_claim ? " tickets" : " widgets");
 }
 
@@ -43,11 +43,11 @@ void ClaimWorld::start_watch(const MachineStep::StartWatch& watching) {
   }
   if (claim.is_null()) return at(hop, [id = watch_](ClaimWorld& world) { world.tell(ObjectDeleted{id}); });
   const std::string from = "resourceVersion=" + claim["metadata"]["resourceVersion"].get<std::string>() + "&";
-  if (watching.request.target.find(from) == std::string::npos) changed();
+  if (!watching.request.target.contains(from)) changed();
 }
 
 Result<kube::Response> ClaimWorld::execute(const kube::Request& api_request) {
-  if (api_request.target.find("/tickets") != std::string::npos) return execute_on_claim(api_request);
+  if (api_request.target.contains("/tickets")) return execute_on_claim(api_request);
   return primitive.is_null() ? answer(404, not_found("widgets \"q\"")) : answer(200, primitive);
 }
 

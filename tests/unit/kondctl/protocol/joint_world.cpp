@@ -64,7 +64,7 @@ bool JointWorld::resume(const MachineEvent& event, Now time, MachineStep& step) 
     });
   }
   if (next.lost_at) term.value().lost_at = *next.lost_at;
-  losses.insert(losses.end(), next.losses.begin(), next.losses.end());
+  losses.append_range(next.losses);
   for (const std::string& error : next.errors) errors += error + "\n";
   failure = next.finish;
   released = next.released;
@@ -84,7 +84,7 @@ bool JointWorld::is_granted(const std::string& widget) const {
 // ---- the API server
 
 std::string JointWorld::words_for(const kube::Request& api_request) const {
-  const bool of_claim = api_request.target.find("/tickets") != std::string::npos;
+  const bool of_claim = api_request.target.contains("/tickets");
   return std::string(to_string(api_request.method)) + (of_claim ? " tickets" : " widgets");
 }
 

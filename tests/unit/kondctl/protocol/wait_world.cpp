@@ -33,9 +33,9 @@ WaitOutcome WaitWorld::run() {
 }
 
 std::string WaitWorld::words_for(const kube::Request& api_request) const {
-  if (api_request.target.find("/guests") != std::string::npos)
+  if (api_request.target.contains("/guests"))
     return std::string(to_string(api_request.method)) + " guests";
-  return api_request.target.find("fieldSelector=metadata.name%3Dp") != std::string::npos ? "LIST parties"
+  return api_request.target.contains("fieldSelector=metadata.name%3Dp") ? "LIST parties"
                                                                                          : "GET parties";
 }
 
@@ -64,7 +64,7 @@ void WaitWorld::cut_watch(std::optional<Error> error) {
 }
 
 Result<kube::Response> WaitWorld::execute(const kube::Request& api_request) {
-  if (api_request.target.find("/guests") != std::string::npos) return execute_on_guest(api_request);
+  if (api_request.target.contains("/guests")) return execute_on_guest(api_request);
   if (words_for(api_request) == "GET parties") {
     return party_.is_null() ? answer(404, not_found("parties \"p\"")) : answer(200, party_);
   }

@@ -344,7 +344,7 @@ TEST(VerifyDecisions, finds_its_own_state_not_understood) {
 TEST(VerifyDecisions, checks_nothing_until_it_has_a_spec_that_is_understood) {
   KindDeclaration kind = bench();
   kind.decide = [](const Observation& seen) -> Result<Plan> {
-    if (seen.spec.find("oak") == std::string_view::npos) return std::unexpected(not_understood());
+    if (!seen.spec.contains("oak")) return std::unexpected(not_understood());
     return seat(seen);
   };
   const DecisionReport generated = check_decisions(kind, 1);

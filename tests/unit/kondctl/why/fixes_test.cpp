@@ -131,7 +131,7 @@ TEST(Cures, each_one_works_in_seeded_queues) {
     world.waits("first", "db", first);
     world.waits("mine", "db", mine);
     const std::string text = world.why("holder/mine");
-    const auto has = [&text](const std::string& words) { return text.find(words) != std::string::npos; };
+    const auto has = [&text](const std::string& words) { return text.contains(words); };
     SCOPED_TRACE(text);
     EXPECT_EQ(has("holder/first is ahead"), mine <= free);
     EXPECT_EQ(has("To serve holder/mine now"), mine <= free);

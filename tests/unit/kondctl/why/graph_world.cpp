@@ -161,7 +161,7 @@ Inventory GraphWorld::inventory() const {
     const auto tell = [&](ViewEvent::Kind kind, std::shared_ptr<const json> object = {}) {
       inventory.apply(source, {kind, std::move(object), {}, "it is forbidden", Errc::forbidden}, now);
     };
-    if (std::ranges::count(forbidden_, source.resource.plural) > 0) {
+    if (std::ranges::contains(forbidden_, source.resource.plural)) {
       tell(ViewEvent::Kind::failed);
       continue;
     }

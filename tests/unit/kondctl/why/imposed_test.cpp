@@ -233,7 +233,7 @@ TEST(IgnoredLabel, is_reported_only_if_nothing_counts_the_pod) {
     world.widget("db", 1);
     world.widget("other", 1);
     one.change(world, with_label(world.pod("p")));
-    EXPECT_EQ(world.why("pod/p").find("has the label") != std::string::npos, one.is_reported) << one.name;
+    EXPECT_EQ(world.why("pod/p").contains("has the label"), one.is_reported) << one.name;
   }
 }
 

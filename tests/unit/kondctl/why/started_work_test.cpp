@@ -169,7 +169,7 @@ TEST(UngatedPod, is_named_unless_it_holds_its_claim_after_a_normal_start) {
     if (one.claim == Claim::waits) of_gate(world.waits("pod/p", "db"));
     if (one.claim == Claim::holds) of_gate(world.holds("pod/p", "db"));
     for (const char* object : {"pod/p", ""})
-      EXPECT_EQ(world.why(object).find("pod/p has not waited") != std::string::npos, one.is_named) << world.why(object);
+      EXPECT_EQ(world.why(object).contains("pod/p has not waited"), one.is_named) << world.why(object);
     if (one.claim == Claim::waits) {
       EXPECT_THAT(world.reasons("widget/db"), testing::Contains("RunsWithoutClaim"));
     }

@@ -110,7 +110,7 @@ TEST(KindMachineLifetime, of_a_ttl_is_published_as_it_always_was) {
 std::vector<std::string> on_tickets(const std::vector<engine::Outgoing>& sent) {
   std::vector<std::string> all;
   for (const auto& one : about(sent))
-    if (one.find("tickets") != std::string::npos) all.push_back(one);
+    if (one.contains("tickets")) all.push_back(one);
   return all;
 }
 

@@ -56,7 +56,7 @@ TEST(KindMachineUpkeep, writes_each_end_once_and_in_turn_however_many_come_at_on
   for (auto sent = bench.work(); !sent.empty(); sent = bench.work()) {
     EXPECT_LE(sent.size(), 4U);
     for (const auto& out : sent) {
-      if (about(out).find("tickets") == std::string::npos) {
+      if (!about(out).contains("tickets")) {
         bench.lose(out);
         continue;
       }

@@ -100,7 +100,7 @@ TEST(Manifests, of_a_plugin_share_no_object_with_konductor_or_another_plugin) {
     const auto own = objects_in(text);
     for (const auto& [name, object] : own) EXPECT_FALSE(others.contains(name)) << name;
     for (const auto& [name, object] : objects_in(manifests(given) + guard_manifests(given, GuardLevel::refuse))) {
-      if (object.find("paramKind") != std::string::npos) continue;  // such a policy also reads the keys from a role
+      if (object.contains("paramKind")) continue;  // such a policy also reads the keys from a role
       if (name == "ValidatingAdmissionPolicy konductor-job-checks") continue;  // the plugin has a copy with its keys
       EXPECT_EQ((own.contains(name) ? own : others).at(name), object);
     }
@@ -205,7 +205,7 @@ TEST(Manifests, name_each_resource_of_another_group) {
   const json rules = operator_role(given)["rules"];
   EXPECT_THAT(rules, ::testing::Contains(rule(theirs, json::array({"switches"}), {"list", "watch", "delete"})));
   for (const auto& one : rules)
-    EXPECT_TRUE(one["apiGroups"][0] != theirs || one["resources"].dump().find('*') == std::string::npos) << one;
+    EXPECT_TRUE(one["apiGroups"][0] != theirs || !one["resources"].dump().contains('*')) << one;
   EXPECT_EQ(rules.back()["resourceNames"],
             json({"lamps.example.com", "switches.example.com", "bells.sync.konductor.io"}));
   EXPECT_THAT(manifests(given), ::testing::HasSubstr("konductor-kind-lamp.example.com"));

@@ -50,7 +50,7 @@ inline std::vector<Arrival> indexes(const std::vector<int>& numbers, std::option
 }
 
 inline std::vector<Arrival> operator+(std::vector<Arrival> left, const std::vector<Arrival>& right) {
-  left.insert(left.end(), right.begin(), right.end());
+  left.append_range(right);
   return left;
 }
 

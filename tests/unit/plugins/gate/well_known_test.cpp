@@ -92,7 +92,7 @@ TEST(GateWellKnown, each_type_of_workload_ends_as_it_does_for_konductor_jobs) {
       if (*check != '\0' && resource.starts_with("batch/")) continue;  // a Job has states of its own
       for (const json& object : successes) rows.push_back({name + check, object, "Open", ""});
       for (const json& object : objects_matching(type["finished"]))
-        if (std::ranges::count(successes, object) == 0) rows.push_back({name + check, object, "Failed", "failed"});
+        if (!std::ranges::contains(successes, object)) rows.push_back({name + check, object, "Failed", "failed"});
     }
     expect(rows);
   }

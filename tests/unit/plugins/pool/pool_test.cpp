@@ -116,7 +116,7 @@ TEST_F(Pool, never_gives_an_item_twice_while_it_is_edited) {
     grants += granted.size();
     std::set<std::string_view> held;
     for (const TestClaim& claim : world_.claims()) {
-      const bool is_new = std::ranges::count(granted, claim.name) > 0;
+      const bool is_new = std::ranges::contains(granted, claim.name);
       std::int64_t count = 0;
       for (std::string_view rest = claim.given; !rest.empty(); ++count) {
         const std::string_view item = plugin::take_until(',', rest);
@@ -160,7 +160,7 @@ TEST_F(Pool, with_rotate_each_grant_has_the_next_free_item_after_the_last_grante
     const Decision decision = world_.step();
     for (const auto& name : decision.granted()) {
       for (std::string_view rest = world_.claim(name).given; !rest.empty(); ++count) {
-        while (held.find(items[next % items.size()]) != std::string::npos) ++next;
+        while (held.contains(items[next % items.size()])) ++next;
         ASSERT_EQ(plugin::take_until(',', rest), items[next % items.size()]) << "round " << round;
         held += items[next++ % items.size()];
       }

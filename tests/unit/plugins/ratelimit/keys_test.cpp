@@ -211,7 +211,7 @@ TEST_F(RateLimitKeys, no_key_and_no_total_exceeds_its_bound_and_each_claim_is_se
     ASSERT_GT(takings[""].size(), 50U);
     expect_bound(takings[""], pauses[""], 9, 5);
     for (const char* key : {"0", "1", "2", "3"}) {
-      pauses[key].insert(pauses[key].end(), pauses[""].begin(), pauses[""].end());
+      pauses[key].append_range(pauses[""]);
       expect_bound(takings[key], pauses[key], 3, 3);
     }
   }

@@ -59,7 +59,7 @@ TEST(ClaimFaults, keeps_its_timeout_whatever_request_is_lost) {
       EXPECT_EQ(outcome.code, ExitCode::timed_out);
       EXPECT_GE(world.elapsed(), milliseconds{7350});
       EXPECT_LE(world.elapsed(), milliseconds{7350} + withdrawal_timeout);
-      const bool can_be_gone = outcome.message.find("left behind") == std::string::npos;
+      const bool can_be_gone = !outcome.message.contains("left behind");
       EXPECT_TRUE(!can_be_gone || world.claim.is_null()) << outcome.message;
       if (fault == ClaimWorld::Fault::none) {
         EXPECT_TRUE(world.claim.is_null());

@@ -95,7 +95,7 @@ TEST(ClaimMachine, reports_spent_units_once_however_late_it_learns_of_its_claim)
     const ClaimOutcome outcome = world.run();
     EXPECT_EQ(counted, 1);
     EXPECT_EQ(outcome.code, one.code);
-    EXPECT_EQ(outcome.message.find("may have been counted") == std::string::npos, one.code == ExitCode::done);
+    EXPECT_EQ(!outcome.message.contains("may have been counted"), one.code == ExitCode::done);
   }
 }
 
@@ -141,7 +141,7 @@ TEST(ClaimMachine, uses_a_consumed_grant_only_while_it_is_fresh_whatever_the_dat
     const ClaimOutcome outcome = world.run();
     SCOPED_TRACE(testing::Message() << one.date_ahead << " " << one.granted << " " << one.late);
     EXPECT_EQ(outcome.code, one.is_used ? ExitCode::done : ExitCode::not_available);
-    EXPECT_EQ(outcome.message.find("has expired, because it is older than 5s") == std::string::npos, one.is_used);
+    EXPECT_EQ(!outcome.message.contains("has expired, because it is older than 5s"), one.is_used);
   }
 }
 

@@ -57,13 +57,13 @@ class Told {
     };
     std::visit(route, event);
     const StopStep news = stop_.resume(of_claim, start + at);
-    events.insert(events.end(), news.notices.begin(), news.notices.end());
+    events.append_range(news.notices);
     events.emplace_back(Woken{});
     std::vector<std::string> words;
     for (const RunEvent& one : events) {
       const RunStep step = machine_.resume(one, start + at);
       wake_at = earlier(news.wake_at, step.wake_at);
-      errors.insert(errors.end(), step.errors.begin(), step.errors.end());
+      errors.append_range(step.errors);
       for (const RunAction& action : step.actions) words.push_back(words_for(action, start));
     }
     return words;

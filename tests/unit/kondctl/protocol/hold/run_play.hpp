@@ -102,7 +102,7 @@ class Play {
     WorkProcesses living;
     for (const Actor& actor : actors_) {
       if (actor.ends_at <= now_) continue;
-      const bool has_parent = std::ranges::count(living, actor.process.parent, &WorkProcess::pid) > 0;
+      const bool has_parent = std::ranges::contains(living, actor.process.parent, &WorkProcess::pid);
       living.push_back(actor.process);
       if (!has_parent) living.back().parent = kondctl_pid;
       living.back().pipes.reset();
@@ -143,8 +143,8 @@ class Play {
   void tell(const RunEvent& event) {
     const RunStep next = machine_.resume(event, at(now_));
     wake_at_ = next.wake_at;
-    messages.insert(messages.end(), next.errors.begin(), next.errors.end());
-    messages.insert(messages.end(), next.notes.begin(), next.notes.end());
+    messages.append_range(next.errors);
+    messages.append_range(next.notes);
     const WorkProcesses before = list(machine_.needs_pipes() && are_pipes_readable_);
     for (const RunAction& action : next.actions) {
       if (const auto* signal = std::get_if<SignalCommand>(&action))
