@@ -58,16 +58,14 @@ include(packaging/cmake/hardening.cmake)
 include(packaging/cmake/portable_libraries.cmake)
 
 # Linked PRIVATE by every target of the project, never by what it exports.
-# g++ 12 takes the small buffer of a std::string for all of it, and where <string> is precompiled it says so; with -O2 it
-# takes an empty std::optional for an uninitialized one. In a unity build g++ takes each source for a header, and so warns of a
-# coroutine that has a local type in its frame. Clang warns that libstdc++'s stable_sort calls a deprecated function.
+# In a unity build g++ takes each source for a header, and so warns of a coroutine that has a local type in its frame.
+# Clang warns that libstdc++'s stable_sort calls a deprecated function.
 add_library(konductor_warnings INTERFACE)
 target_compile_options(konductor_warnings INTERFACE
   -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wcast-align -Wformat=2
   $<$<COMPILE_LANGUAGE:CXX>:-Woverloaded-virtual -Wold-style-cast>
-  $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-array-bounds -Wno-stringop-overflow -Wno-subobject-linkage>
-  $<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wno-deprecated-declarations>
-  $<$<AND:$<CONFIG:Release>,$<COMPILE_LANG_AND_ID:CXX,GNU>>:-Wno-maybe-uninitialized>)
+  $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-subobject-linkage>
+  $<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wno-deprecated-declarations>)
 
 include(packaging/cmake/precompiled.cmake)
 include(packaging/cmake/library.cmake)

@@ -16,8 +16,7 @@ namespace konductor::kondctl {
 boost::asio::awaitable<MissingKinds> async_find_missing_kinds(Session& session,
                                                               std::span<const core::KindDeclaration> loaded) {
   // The last of these requests is GET /apis: the aggregated discovery, which lists the resources of each group too.
-  auto discovering = async_send_once(session, kube::ApiCatalogue::requests().back(), "list the API groups");
-  const auto groups = co_await std::move(discovering);
+  const auto groups = co_await async_send_once(session, kube::ApiCatalogue::requests().back(), "list the API groups");
   if (!groups) {
     session.console.detail(groups.error().detail);
     co_return MissingKinds();
@@ -25,11 +24,9 @@ boost::asio::awaitable<MissingKinds> async_find_missing_kinds(Session& session,
   MissingKinds missing(*groups, loaded);
   if (missing.empty()) co_return missing;
   // The operator's Lease and the CRDs both name the plugins. Ordinary users may read only the Lease.
-  auto reading = async_read_election(session, {operator_namespace(), core::lock_name});
-  const auto lease = co_await std::move(reading);
+  const auto lease = co_await async_read_election(session, {operator_namespace(), core::lock_name});
   if (lease) missing.name_plugins(core::parse_published(kube::leader_plugins(*lease)).value_or(core::PluginOrigins{}));
-  auto listing = async_send_once(session, core::list_our_crds(), "list customresourcedefinitions");
-  const auto crds = co_await std::move(listing);
+  const auto crds = co_await async_send_once(session, core::list_our_crds(), "list customresourcedefinitions");
   if (crds) missing.name_plugins(core::origins_in(*crds));
   co_return missing;
 }

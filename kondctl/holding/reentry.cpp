@@ -27,9 +27,7 @@ boost::asio::awaitable<std::vector<core::Claim>> claims_of_callers(Session& sess
   std::vector<core::Claim> held;
   for (const std::string& name : request.callers) {
     if (!may_be_on_primitive(request, name)) continue;
-    auto sending =
-        session.async_send(kube::get(request.kind->claim_resource(), {request.claim.ns, name}), "get " + name, until);
-    const auto object = co_await std::move(sending);
+    const auto object = co_await session.async_send(kube::get(request.kind->claim_resource(), {request.claim.ns, name}), "get " + name, until);
     auto claim = object ? core::parse_claim(*object, *request.kind) : object.error();
     if (claim && claim->spec.primitive == request.primitive && core::holds(claim->status.phase))
       held.push_back(std::move(*claim));
@@ -91,9 +89,8 @@ boost::asio::awaitable<std::optional<ClaimOutcome>> async_refusal_of_reentry(Ses
   const MonoTime until = session.deadline(Session::default_timeout);
   const auto held = co_await claims_of_callers(session, request, until);
   if (held.empty()) co_return std::nullopt;
-  auto sending = session.async_send(kube::get(request.kind->primitive_resource(), request.primitive),
+  auto object = co_await session.async_send(kube::get(request.kind->primitive_resource(), request.primitive),
                                     describe_operation(Operation::get_primitive, request), until);
-  auto object = co_await std::move(sending);
   co_return evaluate_reentry(session, request, held, std::move(object));
 }
 

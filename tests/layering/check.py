@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Holds the sources against the rules that a compiler does not check; prints file:line for each breach.
 
-Which folder may include which (docs/internals/architecture.md), its namespace, which libraries only some folders know, clocks only in os/ and http/, no
-braces, lambda or ?: in a statement with co_await (g++ 12 destroys temporaries twice), no kind's name outside plugins/,
+Which folder may include which (docs/internals/architecture.md), its namespace, which libraries only some folders know, clocks only in os/ and http/,
+no kind's name outside plugins/,
 files and terminals of kondctl and all environment variables only by these two, JSON only behind its forward header, TLS and HTTP in at most four files.
 No test file is imported, and no script calls Python's own functions for pidfds. No executable or archive is in git, and generated YAML says so in its first line and in .gitattributes.
 """
@@ -88,7 +88,6 @@ KINDS = re.compile(r"(?i:semaphore|permit|barrier|arrival|\bgates?\b|rwlock|rate
 KIND_WORDS_ALLOWED = re.compile(r"permitted|permits? (?:the|it|us)\b|permission|(?:scheduling|feature) gates?|--later-gates", re.I)
 # In jobs/ the plain word means a Pod's scheduling gate. The kind is "Gate", or a literal or a path that begins with its name.
 SCHEDULING_GATE = re.compile(r'(?<!")\bgates?\b(?!/|\.sync)')
-CO_AWAIT_BAD = re.compile(r"co_await[^;]*[{?]|[{?][^;{}]*co_await|\[[^\]]*\]\s*\(.*co_await")
 TEST_IMPORT = re.compile(r"^\s*(?:from|import)\s.*\btest_\w+", re.M)
 PIDFD_FUNCTION = re.compile(r"\b(os|signal)\.pidfd_")
 # The first bytes of ELF, ar, xz, gzip, bzip2, zstd, zip and tar.
@@ -155,8 +154,6 @@ def breaches_of(path, lines):
         words = SCHEDULING_GATE.sub("", line) if path.startswith("jobs/") else line
         if in_host and KINDS.search(KIND_WORDS_ALLOWED.sub("", words)) and not re.search(r"std::(counting_|binary_)?(semaphore|barrier)", line):
             yield number, "a kind's name outside of plugins/"
-        if "co_await" in code and CO_AWAIT_BAD.search(re.sub(r"^\s*(\}\s*)?(else\s+)?(if|while|for)\s*\(", "", code).rstrip().removesuffix("{")):
-            yield number, "a statement with co_await must contain no braces, lambda or ?:"
 
 
 def names_a_kind(line):
