@@ -320,7 +320,7 @@ void print_early_exit(const EarlyExit& early_exit, std::span<const std::string> 
 
 // A command whose result could not be written has failed.
 int exit_code(Console& console, ExitCode code) {
-  if (code != ExitCode::done || !console.has_failed()) return static_cast<int>(code);
+  if (code != ExitCode::done || !console.could_not_write()) return static_cast<int>(code);
   console.error("the command took effect, but its result could not be written to standard output");
   return static_cast<int>(ExitCode::failed);
 }

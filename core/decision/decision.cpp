@@ -13,9 +13,6 @@
 //    claims. decide_on_first() begins with the head of the queue, and shows more if the plugin asks for more.
 // 2. DecisionBuilder::finish() calls the plugin, and sorts its verdicts into grants and claims that were not served.
 // 3. with_grants() gives each grant its token, and adds the grant to the ledger.
-//
-// Two members have similar names. `Decision::left_out` counts the waiting claims over the limit `max_claims`, of which
-// the plugin learns nothing. `left_out_` has the sums that the plugin gets instead of single claims.
 namespace konductor::core {
 namespace {
 
@@ -158,7 +155,7 @@ class DecisionBuilder {
       return discarded_or_ended_ <= input_.max_claims;
     }
     if (decision_.waiting < input_.max_claims) return true;
-    ++decision_.left_out;
+    ++decision_.over_claim_limit;
     return false;
   }
 

@@ -42,7 +42,7 @@ struct Decision {
   /// The waiting claims that the plugin did not grant, each with its verdict, which points into `plan`. The verdict is
   /// null if the plugin said nothing about the claim.
   std::vector<std::pair<KnownClaim*, const Verdict*>> unserved;
-  std::size_t left_out = 0;  // waiting claims over the limit max_claims
+  std::size_t over_claim_limit = 0;  // waiting claims over the limit max_claims
   std::size_t grants = 0;
   bool complete = false;      // fewer grants than allowed, so no other claim can be granted now
   bool dates_grants = false;  // the grants expire, so the ledger records `now` with them

@@ -208,7 +208,7 @@ void read_command(const konductor_command* given, std::size_t i, KindDeclaration
   if (first_minor && *first_minor <= kind.min_host_minor) {
     kind.commands.push_back(command_of(from, i, reader));
   } else if (kind.min_host_minor == 0) {
-    kind.left_out.push_back(reader.text(from.verb, item_member("commands", i, "verb")));
+    kind.dropped_verbs.push_back(reader.text(from.verb, item_member("commands", i, "verb")));
   } else {
     reader.fail(fmt::format("{}: this host has no action {}", item_member("commands", i, "action"), from.action));
   }

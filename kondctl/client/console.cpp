@@ -23,7 +23,7 @@ void Console::print(std::string_view text) {
   if (!sink_ && can_write(StandardFile::output)) *out_ << text << std::flush;
 }
 
-bool Console::has_failed() const {
+bool Console::could_not_write() const {
   return !sink_ && !*out_;
 }
 

@@ -25,7 +25,7 @@ class Console {
 
   void print(std::string_view text);  // a result, unchanged
   /// Returns whether a result could not be written: the disk is full, or the reader has gone.
-  [[nodiscard]] bool has_failed() const;
+  [[nodiscard]] bool could_not_write() const;
   void error(std::string_view message, const ErrorCause& cause = {});
   /// Stores the cause of an error that is printed separately. advise() chooses its advice by the stored causes.
   void add_cause(const ErrorCause& cause);

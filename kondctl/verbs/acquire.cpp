@@ -130,7 +130,7 @@ ExitCode acquire(Session& session, ClaimPlan plan, const RunClaimCall& run) {
     return ExitCode::done;
   }
   print_grants(session, claims);
-  if (session.console.has_failed()) return release_unreported(session, request, grant);
+  if (session.console.could_not_write()) return release_unreported(session, request, grant);
   if (grant.is_used_up) return ExitCode::done;
   if (request.pod) {
     if (grant.lifetime != core::ClaimLifetime::pod) warn_of_expiry(session, request, grant);

@@ -40,7 +40,7 @@ void print_name_conflicts(const core::LoadedPlugin& plugin, Console& console) {
 std::vector<std::string> unsupported_commands(const core::LoadedPlugin& plugin) {
   std::vector<std::string> commands;
   for (const core::KindDeclaration& kind : plugin.declaration.kinds)
-    for (const std::string& verb : kind.left_out) commands.push_back(kind.display_name() + " " + verb);
+    for (const std::string& verb : kind.dropped_verbs) commands.push_back(kind.display_name() + " " + verb);
   return commands;
 }
 

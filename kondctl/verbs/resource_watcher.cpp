@@ -33,7 +33,7 @@ void ResourceWatcher::on_event(std::size_t source, const kube::ViewEvent& event)
     state.listing = false;
   }
   consumer_(source, event);
-  if (session_.console.has_failed()) stop(ExitCode::failed);
+  if (session_.console.could_not_write()) stop(ExitCode::failed);
 }
 
 void ResourceWatcher::fail(std::size_t source, const kube::ViewEvent& event) {

@@ -132,7 +132,7 @@ kube::WallTime CountedPolicy::decision_time(const Entry& entry, kube::Now now) c
 /// for another claim in a later decision.
 Result<core::Decision> CountedPolicy::decide(const Entry& entry, kube::WallTime time, kube::Now now) const {
   auto decision = decide_at(time, entry, now);
-  if (!decision || decision->left_out == 0) return decision;
+  if (!decision || decision->over_claim_limit == 0) return decision;
   const kube::WallTime created{kube::Duration{entry.primitive->created}};
   return decide_at(core::plan_time(*entry.primitive, created), entry, now);
 }

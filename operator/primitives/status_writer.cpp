@@ -132,10 +132,10 @@ core::ShownStatus StatusWriter::status_of(const Entry& entry, const core::Decisi
   shown.selector = core::scale_selector(use_.kind, entry.name);
   shown.conditions = decision.plan.conditions;
   shown.events = decision.plan.events;
-  if (decision.left_out > 0)
+  if (decision.over_claim_limit > 0)
     set_condition(shown.conditions, {"Ready", core::ConditionStatus::false_, too_many_claims_reason,
                                      fmt::format("{} claims exceed the limit of {} and wait outside of the queue",
-                                                 decision.left_out, use_.settings.max_claims)});
+                                                 decision.over_claim_limit, use_.settings.max_claims)});
   // If a limit hides observed objects, the plugin does not know which limit it is. So the operator sets the conditions.
   if (const auto limit = use_.observed.find_exceeded_limit(entry.name);
       limit && !has_opened_or_failed(shown, use_.kind)) {

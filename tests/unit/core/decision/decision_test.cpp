@@ -113,7 +113,7 @@ TEST(Decision, leaves_out_waiting_claims_over_the_bound_but_never_a_holder) {
   Table table({{.name = "a"}, {.name = "b"}, {.name = "c", .status = test::granted(1)}}, {.limit = 1});
   const auto decision = table.decide({}, 10, 1);
   ASSERT_TRUE(decision);
-  EXPECT_EQ(decision->left_out, 1U);
+  EXPECT_EQ(decision->over_claim_limit, 1U);
   EXPECT_EQ(decision->waiting, 1U);
   EXPECT_EQ(decision->holding, 1U);
 }

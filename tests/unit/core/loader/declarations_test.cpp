@@ -48,7 +48,7 @@ TEST(Declarations, leaves_out_commands_whose_action_it_lacks_of_a_plugin_that_ne
     const auto kind = declare_kind(lamp.kind, "plugin lamps", still);
     ASSERT_TRUE(kind) << kind.error().detail;
     EXPECT_TRUE(kind->commands.empty());
-    EXPECT_THAT(kind->left_out, ElementsAre("light"));
+    EXPECT_THAT(kind->dropped_verbs, ElementsAre("light"));
   }
 }
 
