@@ -52,7 +52,7 @@ set(package_dir ${CMAKE_INSTALL_LIBDIR}/cmake/konductor-plugin-api)
 install(TARGETS konductor_plugin_api EXPORT konductor-plugin-apiTargets
   FILE_SET HEADERS DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT dev)
 install(EXPORT konductor-plugin-apiTargets NAMESPACE konductor:: DESTINATION ${package_dir} COMPONENT dev)
-# The package has the version of the ABI, which only grows. Templates from before ABI 1 ask for version 0.1.
+# The package has the version of the ABI, which only grows.
 file(STRINGS include/konductor/plugin.h abi_version REGEX "^#define KONDUCTOR_ABI_(MAJOR|MINOR) ")
 string(REGEX MATCHALL "[0-9]+" abi_version "${abi_version}")
 list(JOIN abi_version "." abi_version)

@@ -106,7 +106,7 @@ Result<void> ControllerProcess::run(const kube::Environment& environment) {
 }
 
 void ControllerProcess::refuse_start(Error error) {
-  outcome_ = std::move(error);
+  outcome_ = std::unexpected(std::move(error));
   shut_down();
 }
 

@@ -76,8 +76,8 @@ void append_name(std::string& fields, std::string_view name) {
 /// Appends a JSON string of printable ASCII, so that neither a terminal nor a log store acts on a character.
 void append_quoted(std::string& fields, const std::string& text) {
   const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
-  const bool needs_no_change = text.size() <= max_value_bytes && std::ranges::all_of(text, is_plain) &&
-                               !text.contains(history_marker);
+  const bool needs_no_change =
+      text.size() <= max_value_bytes && std::ranges::all_of(text, is_plain) && !text.contains(history_marker);
   if (needs_no_change) {
     fields.append(1, '"').append(text).append(1, '"');
     return;

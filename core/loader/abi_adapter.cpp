@@ -215,10 +215,12 @@ class Decider {
     const auto result = call_(input, sink_.c_sink());
     if (!result) return std::unexpected(result.error());
     const auto [code, took] = *result;
-    if (took > decide_limit) return std::unexpected(Error{Errc::timeout, decision_name(subject_, input) + " " + too_slow(took).detail});
+    if (took > decide_limit)
+      return std::unexpected(Error{Errc::timeout, decision_name(subject_, input) + " " + too_slow(took).detail});
     if (!sink_.breach().empty())
-      return std::unexpected(Error{Errc::plugin_incompatible,
-                   fmt::format("{} breaks the contract: {}", decision_name(subject_, input), sink_.breach())});
+      return std::unexpected(
+          Error{Errc::plugin_incompatible,
+                fmt::format("{} breaks the contract: {}", decision_name(subject_, input), sink_.breach())});
     const auto& left_out = observation.left_out;
     // A KONDUCTOR_SHOW_* return code is an error if the requested claims were not left out.
     Plan retry;
@@ -228,9 +230,11 @@ class Decider {
     retry.asks_for_partitions = code == KONDUCTOR_SHOW_PARTITIONS && lacks_claims && !left_out.is_partitioned;
     if (retry.asks_for_claims()) return retry;
     if (code != 0) {
-      if (auto message = sink_.last_message(); !message.empty()) return std::unexpected(Error{Errc::invalid, std::move(message)});
-      return std::unexpected(Error{Errc::invalid, fmt::format("{} cannot understand the spec or the state of {}/{} (code {})", subject_,
-                                              observation.ns, observation.name, code)});
+      if (auto message = sink_.last_message(); !message.empty())
+        return std::unexpected(Error{Errc::invalid, std::move(message)});
+      return std::unexpected(
+          Error{Errc::invalid, fmt::format("{} cannot understand the spec or the state of {}/{} (code {})", subject_,
+                                           observation.ns, observation.name, code)});
     }
     return sink_.take_plan();
   }

@@ -118,7 +118,8 @@ Result<std::vector<konductor_kind>> open_parents_library(const std::string& file
     return std::unexpected(Error{Errc::unavailable, why != nullptr ? why : file + " cannot be opened"});
   }
   // Check again, because the path may have been replaced between the first check and dlopen().
-  if (by_name && !is_parents_library(file)) return std::unexpected(Error{Errc::unavailable, file + " is being replaced"});
+  if (by_name && !is_parents_library(file))
+    return std::unexpected(Error{Errc::unavailable, file + " is being replaced"});
   const auto plugin = copy_growing(static_cast<const konductor_plugin*>(symbol));
   name_plugin_in_crash_reports(fmt::format("{} {}", std::string_view(plugin.name.data, plugin.name.size),
                                            std::string_view(plugin.version.data, plugin.version.size)));

@@ -33,8 +33,8 @@ Result<void> check_resource_names(const Names& names, const std::string& member)
       return std::unexpected(bad_declaration(
           fmt::format("{}.{}: \"{}\" is not a lower-case DNS label that starts with a letter", member, which, word)));
   if (!names.short_name.empty() && !kube::is_resource_name(names.short_name))
-    return std::unexpected(bad_declaration(fmt::format("{}.short_name: \"{}\" is not a lower-case DNS label that starts with a letter",
-                                       member, names.short_name)));
+    return std::unexpected(bad_declaration(fmt::format(
+        "{}.short_name: \"{}\" is not a lower-case DNS label that starts with a letter", member, names.short_name)));
   return {};
 }
 
@@ -42,26 +42,32 @@ Result<void> check_claim_names(const KindDeclaration& kind) {
   if (kind.mode != Mode::observed) {
     if (auto checked = check_resource_names(kind.claim, "claim"); !checked) return checked;
     if (!kube::is_field_name(kind.primitive_field))
-      return std::unexpected(bad_declaration(
-          fmt::format("primitive_field: \"{}\" is not a camelCase field name", kind.primitive_field)));
+      return std::unexpected(
+          bad_declaration(fmt::format("primitive_field: \"{}\" is not a camelCase field name", kind.primitive_field)));
     if (!kind.units_field.empty() && !kube::is_field_name(kind.units_field))
-      return std::unexpected(bad_declaration(fmt::format("units_field: \"{}\" is not a camelCase field name", kind.units_field)));
+      return std::unexpected(
+          bad_declaration(fmt::format("units_field: \"{}\" is not a camelCase field name", kind.units_field)));
     static constexpr std::array host_names = {"pod",      "holder",      "ttl",       "namespace",
                                               "priority", "requestedAt", "renewTime", "wait"};
     const auto taken = [](const std::string& name) { return std::ranges::contains(host_names, name); };
     if (taken(kind.primitive_field))
-      return std::unexpected(bad_declaration(fmt::format("primitive_field: \"{}\" is reserved by the host", kind.primitive_field)));
+      return std::unexpected(
+          bad_declaration(fmt::format("primitive_field: \"{}\" is reserved by the host", kind.primitive_field)));
     if (taken(kind.units_field))
-      return std::unexpected(bad_declaration(fmt::format("units_field: \"{}\" is reserved by the host", kind.units_field)));
-    if (kind.units_field == kind.primitive_field) return std::unexpected(bad_declaration("units_field: is the same as primitive_field"));
+      return std::unexpected(
+          bad_declaration(fmt::format("units_field: \"{}\" is reserved by the host", kind.units_field)));
+    if (kind.units_field == kind.primitive_field)
+      return std::unexpected(bad_declaration("units_field: is the same as primitive_field"));
     if (kind.claim_description.empty()) return std::unexpected(bad_declaration("claim_description: is missing"));
     return {};
   }
   const auto& claim = kind.claim;
   const bool has_no_names =
       claim.kind.empty() && claim.plural.empty() && claim.singular.empty() && claim.short_name.empty();
-  if (!has_no_names) return std::unexpected(bad_declaration("claim: a kind of mode KONDUCTOR_MODE_OBSERVED has no claims"));
-  if (!kind.claim_fields.empty()) return std::unexpected(bad_declaration("claim_fields: a kind without claims has none"));
+  if (!has_no_names)
+    return std::unexpected(bad_declaration("claim: a kind of mode KONDUCTOR_MODE_OBSERVED has no claims"));
+  if (!kind.claim_fields.empty())
+    return std::unexpected(bad_declaration("claim_fields: a kind without claims has none"));
   return {};
 }
 
@@ -82,10 +88,11 @@ Result<void> check_wait_declaration(const KindDeclaration& kind) {
   if (!kube::is_reason_name(wait.open_phase)) return std::unexpected(not_camel_case("open_phase", wait.open_phase));
   if (!wait.failed_phase.empty() && !kube::is_reason_name(wait.failed_phase))
     return std::unexpected(not_camel_case("failed_phase", wait.failed_phase));
-  if (wait.open_phase == wait.failed_phase) return std::unexpected(bad_declaration("wait.failed_phase: is the same as open_phase"));
+  if (wait.open_phase == wait.failed_phase)
+    return std::unexpected(bad_declaration("wait.failed_phase: is the same as open_phase"));
   if (round_field_count != 0 && round_field_count != std::ssize(rounds))
-    return std::unexpected(bad_declaration(
-        "wait: rounds_field, round_field and served_round_field are given together, or none of them"));
+    return std::unexpected(
+        bad_declaration("wait: rounds_field, round_field and served_round_field are given together, or none of them"));
   return {};
 }
 
@@ -94,9 +101,11 @@ Result<void> check_rules(const KindDeclaration& kind) {
     const auto& rule = kind.rules[i];
     if (rule.rule.empty()) return std::unexpected(bad_declaration(item_prefix("rules", i, "rule") + "is empty"));
     if (rule.message.empty() || rule.message.contains('\n'))
-      return std::unexpected(bad_declaration(item_prefix("rules", i, "message") + "must be one line that says which values are valid"));
+      return std::unexpected(
+          bad_declaration(item_prefix("rules", i, "message") + "must be one line that says which values are valid"));
     if (rule.role == ResourceRole::claim && kind.mode == Mode::observed)
-      return std::unexpected(bad_declaration(item_prefix("rules", i, "place") + "a kind without claims has no rules for them"));
+      return std::unexpected(
+          bad_declaration(item_prefix("rules", i, "place") + "a kind without claims has no rules for them"));
   }
   return {};
 }
@@ -108,16 +117,19 @@ Result<void> check_columns(const KindDeclaration& kind) {
     const auto& column = kind.columns[i];
     if (column.name.empty()) return std::unexpected(bad_declaration(item_prefix("columns", i, "name") + "is empty"));
     if (!seen.emplace(column.role, column.name).second)
-      return std::unexpected(bad_declaration(fmt::format("{}{} is declared twice", item_prefix("columns", i, "name"), column.name)));
+      return std::unexpected(
+          bad_declaration(fmt::format("{}{} is declared twice", item_prefix("columns", i, "name"), column.name)));
     if (!std::ranges::contains(types, column.type))
       return std::unexpected(bad_declaration(fmt::format("{}\"{}\" is none of integer, number, string, boolean, date",
-                                         item_prefix("columns", i, "type"), column.type)));
+                                                         item_prefix("columns", i, "type"), column.type)));
     if (!column.json_path.starts_with('.'))
       return std::unexpected(bad_declaration(
           fmt::format("{}\"{}\" does not begin with a dot", item_prefix("columns", i, "json_path"), column.json_path)));
-    if (column.priority < 0) return std::unexpected(bad_declaration(item_prefix("columns", i, "priority") + "is negative"));
+    if (column.priority < 0)
+      return std::unexpected(bad_declaration(item_prefix("columns", i, "priority") + "is negative"));
     if (column.role == ResourceRole::claim && kind.mode == Mode::observed)
-      return std::unexpected(bad_declaration(item_prefix("columns", i, "place") + "a kind without claims has no columns for them"));
+      return std::unexpected(
+          bad_declaration(item_prefix("columns", i, "place") + "a kind without claims has no columns for them"));
   }
   return {};
 }
@@ -152,7 +164,8 @@ Result<void> check_action(const KindDeclaration& kind, Action action) {
   if (evaluates && kind.mode != Mode::observed)
     return std::unexpected(bad_declaration("its action is for kinds without claims (KONDUCTOR_MODE_OBSERVED)"));
   if ((joins || evaluates || action == Action::wait_for_phase) && kind.wait.open_phase.empty())
-    return std::unexpected(bad_declaration("its action needs the declaration `wait`, with the phase that it waits for"));
+    return std::unexpected(
+        bad_declaration("its action needs the declaration `wait`, with the phase that it waits for"));
   return {};
 }
 
@@ -186,11 +199,14 @@ Result<void> check_flags(const CommandDeclaration& command) {
       return std::unexpected(bad_declaration(
           fmt::format("{}\"{}\" is not a lower-case word", item_prefix("flags", i, "name"), flag.name)));
     if (is_host_flag(command.action, flag.name))
-      return std::unexpected(bad_declaration(fmt::format("{}--{} is reserved by the host", item_prefix("flags", i, "name"), flag.name)));
+      return std::unexpected(
+          bad_declaration(fmt::format("{}--{} is reserved by the host", item_prefix("flags", i, "name"), flag.name)));
     if (!seen.insert(flag.name).second)
-      return std::unexpected(bad_declaration(fmt::format("{}--{} is declared twice", item_prefix("flags", i, "name"), flag.name)));
+      return std::unexpected(
+          bad_declaration(fmt::format("{}--{} is declared twice", item_prefix("flags", i, "name"), flag.name)));
     if (!is_flag_path(flag.path))
-      return std::unexpected(bad_declaration(fmt::format("{}\"{}\" is not a dotted path", item_prefix("flags", i, "path"), flag.path)));
+      return std::unexpected(
+          bad_declaration(fmt::format("{}\"{}\" is not a dotted path", item_prefix("flags", i, "path"), flag.path)));
     if (flag.minimum > flag.maximum)
       return std::unexpected(bad_declaration(item_prefix("flags", i, "minimum") + "is above the maximum"));
     if (flag.help.empty()) return std::unexpected(bad_declaration(item_prefix("flags", i, "help") + "is empty"));
@@ -198,7 +214,8 @@ Result<void> check_flags(const CommandDeclaration& command) {
   for (std::size_t i = 0; i < command.fixed.size(); ++i) {
     const auto& fixed = command.fixed[i];
     if (!kube::is_dotted_path(fixed.path))
-      return std::unexpected(bad_declaration(fmt::format("{}\"{}\" is not a dotted path", item_prefix("fixed", i, "path"), fixed.path)));
+      return std::unexpected(
+          bad_declaration(fmt::format("{}\"{}\" is not a dotted path", item_prefix("fixed", i, "path"), fixed.path)));
     if (!kube::parse_object("{\"value\":" + fixed.json + "}", /*max_bytes=*/4096))
       return std::unexpected(bad_declaration(item_prefix("fixed", i, "json") + "is not a JSON value"));
   }
@@ -209,13 +226,17 @@ Result<void> check_commands(const KindDeclaration& kind) {
   std::set<std::string> verbs;
   for (const auto& command : kind.commands) {
     const std::string where = fmt::format("command \"{}\": ", command.verb);
-    if (!kube::is_command_name(command.verb)) return std::unexpected(bad_declaration(where + "the verb is not a lower-case word"));
-    if (!verbs.insert(command.verb).second) return std::unexpected(bad_declaration(where + "the verb is declared twice"));
+    if (!kube::is_command_name(command.verb))
+      return std::unexpected(bad_declaration(where + "the verb is not a lower-case word"));
+    if (!verbs.insert(command.verb).second)
+      return std::unexpected(bad_declaration(where + "the verb is declared twice"));
     if (command.summary.empty() || command.summary.contains('\n'))
       return std::unexpected(bad_declaration(where + "the summary must be one line"));
-    if (const auto checked = check_action(kind, command.action); !checked) return std::unexpected(prefixed(where, checked.error()));
+    if (const auto checked = check_action(kind, command.action); !checked)
+      return std::unexpected(prefixed(where, checked.error()));
     if (const auto checked = check_flags(command); !checked) return std::unexpected(prefixed(where, checked.error()));
-    if (const auto checked = check_short_flags(command); !checked) return std::unexpected(prefixed(where, checked.error()));
+    if (const auto checked = check_short_flags(command); !checked)
+      return std::unexpected(prefixed(where, checked.error()));
   }
   return {};
 }
@@ -227,7 +248,8 @@ Result<void> check_observed_types(const KindDeclaration& kind) {
     if (!group.empty() && !kube::is_dns_name(group))
       return std::unexpected(bad_declaration(fmt::format("{}\"{}\" is not a valid API group", where, group)));
     if (!kube::is_dns_label(plural))
-      return std::unexpected(bad_declaration(fmt::format("{}\"{}\" is not the plural name of a resource", where, plural)));
+      return std::unexpected(
+          bad_declaration(fmt::format("{}\"{}\" is not the plural name of a resource", where, plural)));
   }
   return {};
 }
@@ -236,10 +258,12 @@ Result<void> check_for_job(const KindDeclaration& kind) {
   const auto& [word, list_field, item_field, job_field] = kind.for_job;
   if (word.empty()) return {};
   if (kind.mode != Mode::observed || kind.wait.open_phase.empty())
-    return std::unexpected(bad_declaration("for_job: is for kinds without claims (KONDUCTOR_MODE_OBSERVED) that declare `wait`"));
+    return std::unexpected(
+        bad_declaration("for_job: is for kinds without claims (KONDUCTOR_MODE_OBSERVED) that declare `wait`"));
   if (!kube::is_command_name(word))
     return std::unexpected(bad_declaration(fmt::format("for_job.word: \"{}\" is not a lower-case word", word)));
-  if (is_reserved_key(word)) return std::unexpected(bad_declaration(fmt::format("for_job.word: \"{}\" is reserved by the host", word)));
+  if (is_reserved_key(word))
+    return std::unexpected(bad_declaration(fmt::format("for_job.word: \"{}\" is reserved by the host", word)));
   if (list_field.empty() || item_field.empty() || job_field.empty())
     return std::unexpected(bad_declaration("for_job: list_field, item_field or job_field is missing"));
   return {};
@@ -251,7 +275,8 @@ Result<void> check_hints(const HintsDeclaration& hints) {
         fmt::format("hints.synonyms: has {} words, more than {}", hints.synonyms.size(), KONDUCTOR_MOST_HINTS)));
   for (const std::string& word : hints.synonyms)
     if (!kube::is_command_name(word))
-      return std::unexpected(bad_declaration(fmt::format("hints.synonyms: {} is not a lower-case word", kube::quoted(word))));
+      return std::unexpected(
+          bad_declaration(fmt::format("hints.synonyms: {} is not a lower-case word", kube::quoted(word))));
   std::set<std::string> seen;
   for (std::size_t i = 0; i < hints.flags.size(); ++i) {
     const auto& [flag, advice] = hints.flags[i];
@@ -260,12 +285,14 @@ Result<void> check_hints(const HintsDeclaration& hints) {
           fmt::format("hints.flags[{}].flag: {} is not a lower-case word without the dashes", i, kube::quoted(flag))));
     if (!seen.insert(flag).second)
       return std::unexpected(bad_declaration(fmt::format("hints.flags[{}].flag: --{} is declared twice", i, flag)));
-    if (kube::trimmed(advice).empty()) return std::unexpected(bad_declaration(fmt::format("hints.flags[{}].advice: is empty", i)));
+    if (kube::trimmed(advice).empty())
+      return std::unexpected(bad_declaration(fmt::format("hints.flags[{}].advice: is empty", i)));
     if (advice.size() > KONDUCTOR_MOST_ADVICE_BYTES)
-      return std::unexpected(bad_declaration(fmt::format("hints.flags[{}].advice: has {} bytes, more than {}", i, advice.size(),
-                                         KONDUCTOR_MOST_ADVICE_BYTES)));
+      return std::unexpected(bad_declaration(fmt::format("hints.flags[{}].advice: has {} bytes, more than {}", i,
+                                                         advice.size(), KONDUCTOR_MOST_ADVICE_BYTES)));
     if (advice.find_first_of("\n\t") != std::string::npos || kube::visible(advice) != advice)
-      return std::unexpected(bad_declaration(fmt::format("hints.flags[{}].advice: must be one line without control characters", i)));
+      return std::unexpected(
+          bad_declaration(fmt::format("hints.flags[{}].advice: must be one line without control characters", i)));
   }
   return {};
 }
@@ -290,20 +317,23 @@ Result<void> check_grants(const KindDeclaration& kind) {
   if (kind.use_within != 0 && (kind.use_within < 2 * second || kind.use_within > 3600 * second))
     return std::unexpected(bad_declaration("use_within: must be from 2 s to an hour, in microseconds"));
   if (kind.closes && (!kind.consumes() || kind.wait.open_phase.empty()))
-    return std::unexpected(bad_declaration("traits: KONDUCTOR_CLOSES needs use_within, and the declaration `wait` with the open phase"));
+    return std::unexpected(
+        bad_declaration("traits: KONDUCTOR_CLOSES needs use_within, and the declaration `wait` with the open phase"));
   if (kind.closes && (!kind.wait.failed_phase.empty() || !kind.wait.rounds_field.empty()))
     return std::unexpected(bad_declaration("traits: a kind with KONDUCTOR_CLOSES has no failed phase and no rounds"));
   if (kind.consumes() && kind.has_outcomes())
     return std::unexpected(bad_declaration("traits: consumed grants have no holder that could report"));
   if (kind.reports_unused_grants && kind.sees_first)
-    return std::unexpected(bad_declaration(
-        "traits: KONDUCTOR_HEARS_UNUSED needs KONDUCTOR_SEES_ALL, because the report is on a holder"));
+    return std::unexpected(
+        bad_declaration("traits: KONDUCTOR_HEARS_UNUSED needs KONDUCTOR_SEES_ALL, because the report is on a holder"));
   if (kind.orders_work && (kind.identity_field.empty() || kind.consumes()))
-    return std::unexpected(bad_declaration("traits: KONDUCTOR_ORDERS_WORK needs an identity_field, and grants that are held"));
+    return std::unexpected(
+        bad_declaration("traits: KONDUCTOR_ORDERS_WORK needs an identity_field, and grants that are held"));
   const auto& word = kind.given_word;
   if (word.empty()) return {};
   if (!std::ranges::all_of(word, [](char c) { return c >= 'a' && c <= 'z'; }))
-    return std::unexpected(bad_declaration(fmt::format("given_word: \"{}\" is not a word of lower-case letters", word)));
+    return std::unexpected(
+        bad_declaration(fmt::format("given_word: \"{}\" is not a word of lower-case letters", word)));
   if (is_set_for_every_grant(word) || is_reserved_key(word))
     return std::unexpected(bad_declaration(fmt::format("given_word: \"{}\" is reserved by the host", word)));
   return {};
@@ -384,7 +414,7 @@ Result<void> check_name_collisions(std::span<const KindDeclaration> kinds, const
       for (const auto* known_names : resources(kind)) {
         if (const auto name = find_shared_name(*new_names, *known_names))
           return std::unexpected(bad_declaration(fmt::format("the name \"{}\" of {} is taken by {} of plugin {}", *name,
-                                             new_names->kind, known_names->kind, kind.plugin_name)));
+                                                             new_names->kind, known_names->kind, kind.plugin_name)));
       }
     }
   }

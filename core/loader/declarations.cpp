@@ -350,8 +350,9 @@ Result<KindDeclaration> declare_kind(const konductor_kind& given, std::string_vi
                                      std::uint32_t min_host_minor) {
   const auto from = copy_growing(&given);
   if (!member_present(from.struct_size, offsetof(konductor_kind, decide), sizeof(from.decide)))
-    return std::unexpected(refused(subject, fmt::format("kind: struct_size {} is too small, expected at least {}", from.struct_size,
-                                        offsetof(konductor_kind, decide) + sizeof(from.decide))));
+    return std::unexpected(
+        refused(subject, fmt::format("kind: struct_size {} is too small, expected at least {}", from.struct_size,
+                                     offsetof(konductor_kind, decide) + sizeof(from.decide))));
   KindDeclaration kind;
   kind.min_host_minor = min_host_minor;
   Reader reader;
@@ -367,7 +368,8 @@ Result<KindDeclaration> declare_kind(const konductor_kind& given, std::string_vi
   if (from.decide == nullptr) reader.fail("decide: is a null pointer");
   if (!reader.failure().empty()) return std::unexpected(refused(where, reader.failure()));
   note_own_fields(kind);
-  if (const auto checked = check_kind_declaration(kind); !checked) return std::unexpected(refused(where, checked.error().detail));
+  if (const auto checked = check_kind_declaration(kind); !checked)
+    return std::unexpected(refused(where, checked.error().detail));
   kind.decide = adapt_decide(from.decide, kind, where, clock);
   return kind;
 }
@@ -375,8 +377,9 @@ Result<KindDeclaration> declare_kind(const konductor_kind& given, std::string_vi
 Result<PluginDeclaration> declare_plugin(const konductor_plugin& given, const MonoClock& clock) {
   const auto from = copy_growing(&given);
   if (!member_present(from.struct_size, offsetof(konductor_plugin, kind_count), sizeof(from.kind_count)))
-    return std::unexpected(refused("plugin", fmt::format("struct_size {} is too small, expected at least {}", from.struct_size,
-                                         offsetof(konductor_plugin, kind_count) + sizeof(from.kind_count))));
+    return std::unexpected(
+        refused("plugin", fmt::format("struct_size {} is too small, expected at least {}", from.struct_size,
+                                      offsetof(konductor_plugin, kind_count) + sizeof(from.kind_count))));
   Reader reader;
   reader.reject_if_set(from.reserved != 0 || has_unknown_tail(&given), "plugin");
   PluginDeclaration plugin{
@@ -390,7 +393,8 @@ Result<PluginDeclaration> declare_plugin(const konductor_plugin& given, const Mo
   if (!reader.failure().empty()) return std::unexpected(refused(subject, reader.failure()));
 
   for (std::size_t i = 0; i < count; ++i) {
-    if (from.kinds[i] == nullptr) return std::unexpected(refused(subject, fmt::format("kinds[{}]: is a null pointer", i)));
+    if (from.kinds[i] == nullptr)
+      return std::unexpected(refused(subject, fmt::format("kinds[{}]: is a null pointer", i)));
     auto kind = declare_kind(*from.kinds[i], subject, clock, plugin.min_host_minor);
     if (!kind) return std::unexpected(kind.error());
     kind->plugin_name = plugin.name;

@@ -52,15 +52,19 @@ std::optional<T> read(Bytes bytes, std::uint64_t offset) {
 }
 
 Result<void> check_elf_header(const Elf64_Ehdr& header) {
-  if (header.e_ident[EI_CLASS] == ELFCLASS32) return std::unexpected(refused("is a 32-bit file, expected a 64-bit one"));
+  if (header.e_ident[EI_CLASS] == ELFCLASS32)
+    return std::unexpected(refused("is a 32-bit file, expected a 64-bit one"));
   if (header.e_ident[EI_CLASS] != ELFCLASS64) return std::unexpected(refused("is not a valid ELF file: unknown class"));
-  if (header.e_ident[EI_DATA] != ELFDATA2LSB) return std::unexpected(refused("is a big-endian file, expected a little-endian one"));
-  if (header.e_ident[EI_VERSION] != EV_CURRENT) return std::unexpected(refused("is not a valid ELF file: unknown version"));
+  if (header.e_ident[EI_DATA] != ELFDATA2LSB)
+    return std::unexpected(refused("is a big-endian file, expected a little-endian one"));
+  if (header.e_ident[EI_VERSION] != EV_CURRENT)
+    return std::unexpected(refused("is not a valid ELF file: unknown version"));
   if (header.e_machine != own_machine)
-    return std::unexpected(refused(
-        fmt::format("is made for {}, expected {}", machine_name(header.e_machine), machine_name(own_machine))));
+    return std::unexpected(
+        refused(fmt::format("is made for {}, expected {}", machine_name(header.e_machine), machine_name(own_machine))));
   if (header.e_type != ET_DYN) return std::unexpected(refused("is an ELF file, but not a shared library"));
-  if (header.e_phentsize != sizeof(Elf64_Phdr)) return std::unexpected(refused("is not a valid ELF file: odd program headers"));
+  if (header.e_phentsize != sizeof(Elf64_Phdr))
+    return std::unexpected(refused("is not a valid ELF file: odd program headers"));
   return {};
 }
 
@@ -161,7 +165,8 @@ std::string first_needed_library(Bytes file, std::span<const Elf64_Phdr> loaded,
 
 Result<PluginNote> read_note(Bytes file) {
   if (file.empty()) return std::unexpected(refused("is empty"));
-  if (file.size() < SELFMAG || std::memcmp(file.data(), ELFMAG, SELFMAG) != 0) return std::unexpected(refused("is not an ELF file"));
+  if (file.size() < SELFMAG || std::memcmp(file.data(), ELFMAG, SELFMAG) != 0)
+    return std::unexpected(refused("is not an ELF file"));
   const auto header = read<Elf64_Ehdr>(file, 0);
   if (!header) return std::unexpected(refused("is truncated: it ends inside its header"));
   if (const auto checked = check_elf_header(*header); !checked) return std::unexpected(checked.error());
@@ -169,7 +174,8 @@ Result<PluginNote> read_note(Bytes file) {
   // Section headers are usually last. If they are missing, the file is truncated, although it might still load.
   const auto sections = std::uint64_t{header->e_shnum} * header->e_shentsize;
   if (header->e_shoff != 0 && !slice(file, header->e_shoff, sections))
-    return std::unexpected(refused(fmt::format("is truncated: it has {} bytes and says that it has more", file.size())));
+    return std::unexpected(
+        refused(fmt::format("is truncated: it has {} bytes and says that it has more", file.size())));
   std::optional<Result<PluginNote>> found;  // absent: no note so far; an Error: a malformed note
   Bytes dynamic;
   std::vector<Elf64_Phdr> loaded;
@@ -181,7 +187,8 @@ Result<PluginNote> read_note(Bytes file) {
     const auto bytes = slice(file, segment->p_offset, segment->p_filesz);
     const bool is_needed = segment->p_type == PT_LOAD || segment->p_type == PT_NOTE || segment->p_type == PT_DYNAMIC;
     if (is_needed && !bytes)
-      return std::unexpected(refused(fmt::format("is truncated: it has {} bytes and says that it has more", file.size())));
+      return std::unexpected(
+          refused(fmt::format("is truncated: it has {} bytes and says that it has more", file.size())));
     if (segment->p_type == PT_NOTE && !found) found = find_in_segment(*bytes);
     if (segment->p_type == PT_DYNAMIC) dynamic = *bytes;
     if (segment->p_type == PT_LOAD) loaded.push_back(*segment);

@@ -127,7 +127,8 @@ Result<Facts> collect_facts(konductor_describe describe, const konductor_questio
                                   .dependency = to_facts_sink<&FactsSink::dependency>,
                                   .changes_at = to_facts_sink<&FactsSink::changes_at>,
                                   .remark = to_facts_sink<&FactsSink::remark>};
-  if (describe(&question, &sink) != 0) return std::unexpected(Error{Errc::invalid, "cannot understand the spec or the state"});
+  if (describe(&question, &sink) != 0)
+    return std::unexpected(Error{Errc::invalid, "cannot understand the spec or the state"});
   return collected.take();
 }
 

@@ -54,7 +54,8 @@ Result<std::vector<PathInfo>> walk_path(const fs::path& path) {
       continue;
     }
     ++links;
-    if (links > max_links) return std::unexpected(failed(std::make_error_code(std::errc::too_many_symbolic_link_levels)));
+    if (links > max_links)
+      return std::unexpected(failed(std::make_error_code(std::errc::too_many_symbolic_link_levels)));
     std::error_code unreadable;
     const auto target = fs::read_symlink(next, unreadable);
     if (unreadable) return std::unexpected(failed(unreadable));

@@ -197,12 +197,14 @@ std::optional<std::size_t> PluginChild::end_if_grown() {
 Result<void> PluginChild::spawn(std::optional<int> output) {
   if (library_ < 0) return std::unexpected(cannot_start(file_ + " could not be opened"));
   if (fingerprint() != fingerprint_)
-    return std::unexpected(cannot_start(file_ + " was overwritten after it was loaded, so this program must be restarted"));
+    return std::unexpected(
+        cannot_start(file_ + " was overwritten after it was loaded, so this program must be restarted"));
   // With an inherited SIG_IGN for SIGCHLD, waitpid() would not report how a child has ended.
   struct sigaction on_child{};
   if (::sigaction(SIGCHLD, nullptr, &on_child) == 0 && on_child.sa_handler == SIG_IGN) std::signal(SIGCHLD, SIG_DFL);
   std::array<int, 2> ends{};
-  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return std::unexpected(cannot_start(errno_text(errno)));
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
+    return std::unexpected(cannot_start(errno_text(errno)));
   socket_ = ends[0];
   const int child_end = move_above_child_fds(ends[1]);
   const int failure = child_end < 0 ? EMFILE : spawn_self(pid_, file_, child_end, library_, output);
@@ -270,7 +272,7 @@ Result<std::string_view> PluginChild::receive(ChildTimeout& timeout) {
   if (size > max_response_bytes) {
     end();
     return std::unexpected(Error{Errc::plugin_incompatible,
-                 fmt::format("gave more than {} MiB of output", max_response_bytes / mebibyte)});
+                                 fmt::format("gave more than {} MiB of output", max_response_bytes / mebibyte)});
   }
   if (response_.size() < size) response_.resize(size);
   if (const auto got = receive_bytes(response_.data(), size, timeout); !got) return std::unexpected(got.error());
@@ -303,15 +305,18 @@ Result<void> PluginChild::wait_for(short event, ChildTimeout& timeout) {
     ::kill(pid_, SIGKILL);
     unreaped_.push_back(pid_);  // do not wait: a process that is blocked on a disk cannot even die
     close_socket();
-    return std::unexpected(Error{Errc::unavailable, "was given up, because its process was suspended or got no processor time"});
+    return std::unexpected(
+        Error{Errc::unavailable, "was given up, because its process was suspended or got no processor time"});
   }
   auto ending = end();
-  if (finding == ChildTimeout::Finding::ended) return std::unexpected(Error{Errc::plugin_incompatible, std::move(ending)});
+  if (finding == ChildTimeout::Finding::ended)
+    return std::unexpected(Error{Errc::plugin_incompatible, std::move(ending)});
   if (finding == ChildTimeout::Finding::sleeps)
-    return std::unexpected(Error{Errc::timeout, fmt::format("hangs: it slept for {} s", ChildTimeout::sleep_limit.count())});
+    return std::unexpected(
+        Error{Errc::timeout, fmt::format("hangs: it slept for {} s", ChildTimeout::sleep_limit.count())});
   // The only other finding is `computes`.
-  return std::unexpected(Error{Errc::timeout,
-               fmt::format("hangs: it used more than {} s of processor time", decide_limit / std::chrono::seconds{1})});
+  return std::unexpected(Error{Errc::timeout, fmt::format("hangs: it used more than {} s of processor time",
+                                                          decide_limit / std::chrono::seconds{1})});
 }
 
 }  // namespace konductor::core

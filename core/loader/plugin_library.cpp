@@ -61,10 +61,12 @@ Result<std::vector<char>> read_file(const fs::path& path) {
   std::error_code failed;
   const auto size = fs::file_size(path, failed);
   if (failed) return std::unexpected(refused_file(path, "cannot be read: " + failed.message()));
-  if (size > max_file) return std::unexpected(refused_file(path, fmt::format("has {} bytes, more than {}", size, max_file)));
+  if (size > max_file)
+    return std::unexpected(refused_file(path, fmt::format("has {} bytes, more than {}", size, max_file)));
   std::vector<char> bytes(size);
   std::ifstream in(path, std::ios::binary);
-  if (!in.read(bytes.data(), static_cast<std::streamsize>(size))) return std::unexpected(refused_file(path, "cannot be read"));
+  if (!in.read(bytes.data(), static_cast<std::streamsize>(size)))
+    return std::unexpected(refused_file(path, "cannot be read"));
   return bytes;
 }
 
@@ -74,16 +76,17 @@ std::string abi(std::uint32_t major, std::uint32_t minor) {
 
 Result<void> check_note(const PluginNote& note, const fs::path& file) {
   if (note.abi_major != KONDUCTOR_ABI_MAJOR)
-    return std::unexpected(refused_file(file,
-                        fmt::format("has plugin ABI {}, expected {}: build it again with the headers of this version",
-                                    note.abi_major, KONDUCTOR_ABI_MAJOR)));
+    return std::unexpected(refused_file(
+        file, fmt::format("has plugin ABI {}, expected {}: build it again with the headers of this version",
+                          note.abi_major, KONDUCTOR_ABI_MAJOR)));
   if (note.min_host_minor > KONDUCTOR_ABI_MINOR)
     return std::unexpected(refused_file(file, fmt::format("needs a host of plugin ABI {} or later, this one has {}",
-                                          abi(KONDUCTOR_ABI_MAJOR, note.min_host_minor),
-                                          abi(KONDUCTOR_ABI_MAJOR, KONDUCTOR_ABI_MINOR))));
+                                                          abi(KONDUCTOR_ABI_MAJOR, note.min_host_minor),
+                                                          abi(KONDUCTOR_ABI_MAJOR, KONDUCTOR_ABI_MINOR))));
   if (note.name != file.stem().string())
-    return std::unexpected(refused_file(file, fmt::format("says that it is the plugin \"{}\", expected \"{}\" as its file name says",
-                                          note.name, file.stem().string())));
+    return std::unexpected(
+        refused_file(file, fmt::format("says that it is the plugin \"{}\", expected \"{}\" as its file name says",
+                                       note.name, file.stem().string())));
   return {};
 }
 
@@ -98,8 +101,9 @@ Result<void> check_symbol(const konductor_plugin& plugin, const PluginNote& note
         file, fmt::format("disagrees with itself: its note says ABI {}, its symbol {}",
                           abi(note.abi_major, note.min_host_minor), abi(found.abi_major, found.min_host_minor))));
   if (!equals(found.name, note.name) || !equals(found.version, note.version))
-    return std::unexpected(refused_file(file, fmt::format("disagrees with itself: its note says plugin {} {}, its symbol another",
-                                          note.name, note.version)));
+    return std::unexpected(refused_file(
+        file,
+        fmt::format("disagrees with itself: its note says plugin {} {}, its symbol another", note.name, note.version)));
   return {};
 }
 
@@ -117,21 +121,23 @@ Result<const konductor_plugin*> open(const fs::path& file) {
     library.load(file, boost::dll::load_mode::rtld_now | boost::dll::load_mode::rtld_local, failed);
     if (failed) {
       const char* why = ::dlerror();  // NOLINT(concurrency-mt-unsafe): plugins are loaded on one thread
-      return std::unexpected(refused_file(file, "cannot be opened: " + (why != nullptr ? std::string(why) : failed.message())));
+      return std::unexpected(
+          refused_file(file, "cannot be opened: " + (why != nullptr ? std::string(why) : failed.message())));
     }
     const auto native = library.native();
     keep_open(std::move(library));
     void* const symbol = ::dlsym(native, plugin_symbol);
     if (symbol == nullptr)
-      return std::unexpected(refused_file(file,
-                          fmt::format("does not export {}: in C++, KONDUCTOR_PLUGIN must be outside of every namespace",
-                                      plugin_symbol)));
+      return std::unexpected(refused_file(
+          file, fmt::format("does not export {}: in C++, KONDUCTOR_PLUGIN must be outside of every namespace",
+                            plugin_symbol)));
     Dl_info origin{};
     std::error_code unknown;
     // dlsym() also searches the libraries that the plugin needs, so the symbol may belong to another file.
     if (::dladdr(symbol, &origin) == 0 || !fs::equivalent(origin.dli_fname, file, unknown)) {
       const char* const source = origin.dli_fname != nullptr ? origin.dli_fname : "elsewhere";
-      return std::unexpected(refused_file(file, fmt::format("does not export {} itself: it comes from {}", plugin_symbol, source)));
+      return std::unexpected(
+          refused_file(file, fmt::format("does not export {} itself: it comes from {}", plugin_symbol, source)));
     }
     return static_cast<const konductor_plugin*>(symbol);
   } catch (const std::exception& e) {
@@ -148,11 +154,12 @@ Result<fs::path> find_trusted(const fs::path& file, const PluginDirectory& direc
   const auto steps = walk_path(resolved / file.filename());
   if (!steps) return std::unexpected(steps.error());
   const auto& found = steps->back();
-  if (const auto checked = check_regular_file(found); !checked) return std::unexpected(refused_file(found.path, checked.error().detail));
+  if (const auto checked = check_regular_file(found); !checked)
+    return std::unexpected(refused_file(found.path, checked.error().detail));
   if (directory.trusted) return fs::path(found.path);
   if (const auto problem = find_trust_problem_for_user(*steps))
-    return std::unexpected(refused_file(file, fmt::format("is not trusted: {}, or start with --trust-plugin-dir {}", *problem,
-                                          directory.path.string())));
+    return std::unexpected(refused_file(file, fmt::format("is not trusted: {}, or start with --trust-plugin-dir {}",
+                                                          *problem, directory.path.string())));
   return fs::path(found.path);
 }
 
@@ -191,10 +198,10 @@ void open_at_first_call(PluginDeclaration& plugin, const std::shared_ptr<LazyLib
         using Outcome = decltype(function_of(KindDeclaration{})(input));
         if (!library->opened) library->opened.emplace(declare_here(library->file, library->note, library->clock));
         const Result<PluginDeclaration>& opened = *library->opened;
-        if (!opened) return Outcome(opened.error());
+        if (!opened) return Outcome(std::unexpected(opened.error()));
         const bool has_function = i < opened->kinds.size() && function_of(opened->kinds[i]);
         if (has_function) return function_of(opened->kinds[i])(input);
-        return Outcome(refused_file(library->file, "was replaced after it was loaded"));
+        return Outcome(std::unexpected(refused_file(library->file, "was replaced after it was loaded")));
       };
     };
     KindDeclaration& kind = plugin.kinds[i];
@@ -215,7 +222,8 @@ Result<PluginDeclaration> declare_in_child(const fs::path& file, const PluginNot
   // The outer optional is empty if the child's bytes are malformed. The inner Result says whether the plugin is
   // refused.
   auto declaration = read_declaration(std::get<std::string>(found));
-  if (!declaration) return std::unexpected(refused_file(file, "has ended or damaged the process that read its declarations"));
+  if (!declaration)
+    return std::unexpected(refused_file(file, "has ended or damaged the process that read its declarations"));
   // Functions cannot be sent between processes, so the kinds have only placeholders for `decide` and `describe` so far.
   if (*declaration)
     open_at_first_call(**declaration, std::make_shared<LazyLibrary>(LazyLibrary{file, note, clock, {}}));

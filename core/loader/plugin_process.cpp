@@ -56,17 +56,20 @@ class RemotePlugin {
                               const konductor_sink& sink) {
     const Call call{ChildTask::decide, kind, input};
     // Steps 1 and 2: fail without calling the child.
-    if (const Error* known = cached_failure(call)) return *known;
+    if (const Error* known = cached_failure(call)) return std::unexpected(*known);
     const auto began = now();
     for (const FailureBackoff* backoff : {&hang_backoff_, &crash_backoff_}) {
       const auto pause = backoff->pause_for(copy_of(input.namespace_name), began);
       if (pause == FailureBackoff::Pause::of_namespace)
-        return std::unexpected(Error{Errc::too_many_requests, subject + ": several decisions in this namespace have hung or crashed"});
+        return std::unexpected(
+            Error{Errc::too_many_requests, subject + ": several decisions in this namespace have hung or crashed"});
       if (pause == FailureBackoff::Pause::of_plugin)
-        return std::unexpected(Error{Errc::unavailable, subject + ": decisions hang in several namespaces, so it pauses briefly"});
+        return std::unexpected(
+            Error{Errc::unavailable, subject + ": decisions hang in several namespaces, so it pauses briefly"});
     }
     if (!may_call(began))
-      return std::unexpected(Error{Errc::unavailable, subject + ": its process has failed often, and is started again soon"});
+      return std::unexpected(
+          Error{Errc::unavailable, subject + ": its process has failed often, and is started again soon"});
     // Step 3: call the child. Its response is a record of the plugin's output, which is replayed on `sink`.
     request_.clear();
     request_.number(ChildTask::decide);
@@ -74,7 +77,7 @@ class RemotePlugin {
     write_input(request_, input);
 
     const auto response = call_with_retry();
-    auto returned = response ? replay_response(*response, sink) : Result<DecideReturn>(response.error());
+    auto returned = response ? replay_response(*response, sink) : std::unexpected(response.error());
     if (returned && returned->took <= decide_limit) return returned;
 
     // Step 4: record the failure. A decision that has returned, but has used too much CPU time, counts as a hang.
@@ -95,10 +98,12 @@ class RemotePlugin {
   Result<Facts> describe(std::size_t kind, const konductor_question& question) {
     const konductor_input& input = *question.input;
     const Call call{ChildTask::describe, kind, input, question.status, question.value};
-    if (const Error* known = cached_failure(call)) return *known;
+    if (const Error* known = cached_failure(call)) return std::unexpected(*known);
     if (describe_backoff_.pause_for(copy_of(input.namespace_name), now()) != FailureBackoff::Pause::none)
-      return std::unexpected(Error{Errc::unavailable, "has failed on several objects, and is called again within a minute"});
-    if (!may_call(now())) return std::unexpected(Error{Errc::unavailable, "cannot be called until its process is started again"});
+      return std::unexpected(
+          Error{Errc::unavailable, "has failed on several objects, and is called again within a minute"});
+    if (!may_call(now()))
+      return std::unexpected(Error{Errc::unavailable, "cannot be called until its process is started again"});
     request_.clear();
     request_.number(ChildTask::describe);
     request_.number(kind);

@@ -25,9 +25,10 @@ Result<std::vector<fs::path>> libraries_in(const fs::path& directory) {
   for (fs::directory_iterator entry(directory, failed), end; !failed && entry != end; entry.increment(failed))
     if (entry->path().extension() == ".so") files.push_back(entry->path());
   if (failed)
-    return std::unexpected(Error{Errc::bad_config, fmt::format("cannot read the plugin directory {}: {}. Install the plugins there, or "
-                                               "name their directory with --plugin-dir",
-                                               directory.string(), failed.message())});
+    return std::unexpected(
+        Error{Errc::bad_config, fmt::format("cannot read the plugin directory {}: {}. Install the plugins there, or "
+                                            "name their directory with --plugin-dir",
+                                            directory.string(), failed.message())});
   std::ranges::sort(files);
   return files;
 }
@@ -162,8 +163,7 @@ fs::path with_slash(const fs::path& directory) {
 
 std::vector<KindDeclaration> PluginRegistry::kinds() const {
   std::vector<KindDeclaration> all;
-  for (const auto& plugin : loaded)
-    all.append_range(plugin.declaration.kinds);
+  for (const auto& plugin : loaded) all.append_range(plugin.declaration.kinds);
   return all;
 }
 

@@ -26,7 +26,8 @@ Result<void> check_properties(const std::string& path, const json& properties) {
   if (!properties.is_object()) return std::unexpected(bad_declaration(path + ": properties is not an object"));
   for (const auto& [name, schema] : properties.items()) {
     if (!kube::is_field_name(name))
-      return std::unexpected(bad_declaration(fmt::format("{}.{}: the name must be camelCase letters and digits", path, name)));
+      return std::unexpected(
+          bad_declaration(fmt::format("{}.{}: the name must be camelCase letters and digits", path, name)));
     if (auto checked = check_property(path + "." + name, schema); !checked) return checked;
   }
   return {};
@@ -64,7 +65,8 @@ Result<void> check_required(const std::string& path, const json& fragment) {
     const bool known =
         name.is_string() && fragment.contains("properties") && fragment["properties"].contains(name.get<std::string>());
     if (!known)
-      return std::unexpected(bad_declaration(fmt::format("{}: required names {}, which is none of its properties", path, name.dump())));
+      return std::unexpected(
+          bad_declaration(fmt::format("{}: required names {}, which is none of its properties", path, name.dump())));
   }
   return {};
 }
@@ -149,7 +151,8 @@ Result<void> check_phase(const char* what, const std::string& phase, const json&
   if (phase.empty() || !schema.contains("enum")) return {};
   const auto& allowed = schema["enum"];
   if (std::find(allowed.begin(), allowed.end(), json(phase)) != allowed.end()) return {};
-  return std::unexpected(bad_declaration(fmt::format("{}: \"{}\" is none of the phases in status_schema", what, phase)));
+  return std::unexpected(
+      bad_declaration(fmt::format("{}: \"{}\" is none of the phases in status_schema", what, phase)));
 }
 
 Result<void> check_wait_fields(const WaitDeclaration& wait, const json& spec, const json& status,
@@ -216,13 +219,14 @@ Result<void> check_reset_flag(const KindDeclaration& kind, const CommandDeclarat
   const bool may_fit = at != std::string::npos && flag.type == ValueType::string && flag.path.starts_with("spec.");
   const json* list = may_fit ? schema_at(root, flag.path.substr(0, at)) : nullptr;
   if (list == nullptr || !list->contains("items") || !(*list)["items"].contains("properties"))
-    return std::unexpected(bad_declaration(
-        "flags[0]: the flag of a reset is a string in the elements of a list of spec_schema, such as "
-        "spec.resets[].key"));
+    return std::unexpected(
+        bad_declaration("flags[0]: the flag of a reset is a string in the elements of a list of spec_schema, such as "
+                        "spec.resets[].key"));
   const json& fields = (*list)["items"]["properties"];
   const std::string key = flag.path.substr(at + in_element.size());
   if (key == kind.since_field)
-    return std::unexpected(bad_declaration(fmt::format("flags[0].path: \"{}\" is the since_field, which the host sets", key)));
+    return std::unexpected(
+        bad_declaration(fmt::format("flags[0].path: \"{}\" is the since_field, which the host sets", key)));
   if (auto checked = check_field_type("flags[0].path", key, fields, "the list's elements", "string"); !checked)
     return checked;
   return check_field_type("since_field", kind.since_field, fields, "the list's elements", "string");

@@ -39,7 +39,8 @@ void read_member(WireReader& from, T& value) {
   } else if constexpr (requires { value.target_type(); }) {
     bool is_set = false;
     from.number(is_set);
-    if (is_set) value = [](const auto& /*input*/) { return Error{Errc::unavailable, "the plugin is not open"}; };
+    if (is_set)
+      value = [](const auto& /*input*/) { return std::unexpected(Error{Errc::unavailable, "the plugin is not open"}); };
   } else if constexpr (requires { value.size(); }) {
     value.resize(from.take_count(/*bytes_each=*/1));
     for (auto& item : value) read_member(from, item);
@@ -64,7 +65,8 @@ std::optional<Result<PluginDeclaration>> read_declaration(std::string_view bytes
   read_member(from, refusal);
   if (refusal.empty()) read_member(from, declaration);
   if (from.failed() || from.left() > 0) return std::nullopt;
-  if (!refusal.empty()) return Result<PluginDeclaration>(Error{Errc::plugin_incompatible, std::move(refusal)});
+  if (!refusal.empty())
+    return Result<PluginDeclaration>(std::unexpected(Error{Errc::plugin_incompatible, std::move(refusal)}));
   return Result<PluginDeclaration>(std::move(declaration));
 }
 

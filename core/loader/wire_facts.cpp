@@ -87,7 +87,8 @@ Result<Facts> read_facts(std::string_view bytes, std::size_t claim_count) {
   if (from.failed() || from.left() > 0 || !std::ranges::all_of(facts.blocked, names_claims))
     return std::unexpected(Error{Errc::plugin_incompatible, "has damaged the memory of its process"});
   if (tag == FactsTag::stated) return facts;
-  return std::unexpected(Error{tag == FactsTag::not_understood ? Errc::invalid : Errc::plugin_incompatible, std::move(why)});
+  return std::unexpected(
+      Error{tag == FactsTag::not_understood ? Errc::invalid : Errc::plugin_incompatible, std::move(why)});
 }
 
 }  // namespace konductor::core

@@ -75,8 +75,7 @@ std::optional<std::string> find_expansion_problem(std::string_view input) {
                        verbatim_prefix, kube::one_line(input, max_identity_bytes));
   };
   constexpr std::string_view missing = "<no value>";  // what Go's templates print for a missing member
-  if (input.contains(missing))
-    return refusal(missing, "a template has printed this for a value that is not set");
+  if (input.contains(missing)) return refusal(missing, "a template has printed this for a value that is not set");
   if (const auto variable = unexpanded_variable(input); !variable.empty())
     return refusal(variable, "check that this variable is set, and is expanded here. A Pod's args expand only $(NAME)");
   if (const auto parameter = unexpanded_parameter(input); !parameter.empty())

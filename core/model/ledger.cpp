@@ -90,7 +90,8 @@ Result<std::optional<Ledger>> parse_ledger(const json& object) {
   ledger.across_namespaces = kube::boolean_at(*found, "acrossNamespaces").value_or(false);
   if (!read_by_namespace(*found, "heldElsewhere", "units", ledger.held_elsewhere))
     return std::unexpected(unreadable("heldElsewhere is malformed"));
-  if (!read_by_namespace(*found, "served", "token", ledger.served)) return std::unexpected(unreadable("served is malformed"));
+  if (!read_by_namespace(*found, "served", "token", ledger.served))
+    return std::unexpected(unreadable("served is malformed"));
   const json* pending = kube::find_path(*found, "pending");
   if (pending == nullptr) return std::optional<Ledger>{std::move(ledger)};
   if (!pending->is_array()) return std::unexpected(unreadable("pending is not a list"));

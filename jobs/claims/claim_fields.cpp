@@ -112,9 +112,11 @@ std::string allowed_values(const SettableField& field) {
 Result<std::string> value_for(const SettableField& field, std::string_view text, const KindDeclaration& kind) {
   const auto& declared = *field.declared;
   if (field.name == kind.identity_field) {
-    if (auto problem = core::find_expansion_problem(text)) return std::unexpected(Error{Errc::invalid, std::move(*problem)});
+    if (auto problem = core::find_expansion_problem(text))
+      return std::unexpected(Error{Errc::invalid, std::move(*problem)});
     text = core::stored_text(text);
-    if (auto problem = core::find_identity_problem(text)) return std::unexpected(Error{Errc::invalid, std::move(*problem)});
+    if (auto problem = core::find_identity_problem(text))
+      return std::unexpected(Error{Errc::invalid, std::move(*problem)});
   }
   if (is_number(declared)) {
     const auto number = parse_number_text(declared.type, text);
@@ -128,14 +130,16 @@ Result<std::string> value_for(const SettableField& field, std::string_view text,
     for (const auto& choice : declared.choices)
       if (kube::is_same_name(choice, text)) return choice;
   }
-  return std::unexpected(Error{Errc::invalid, fmt::format("is {}: write {}", kube::quoted(text), allowed_values(field))});
+  return std::unexpected(
+      Error{Errc::invalid, fmt::format("is {}: write {}", kube::quoted(text), allowed_values(field))});
 }
 
 Result<std::optional<std::string>> annotated(const Workload& workload, const std::string& key,
                                              const SettableField& field, const KindDeclaration& kind) {
   using Value = std::optional<std::string>;
   if (!workload.has_annotation(key)) {
-    if (workload.labels.contains(key)) return std::unexpected(Error{Errc::invalid, key + " must be an annotation, not a label"});
+    if (workload.labels.contains(key))
+      return std::unexpected(Error{Errc::invalid, key + " must be an annotation, not a label"});
     return Value{};
   }
   const auto text = kube::trimmed(workload.annotation(key));
@@ -215,8 +219,9 @@ Result<StringMap> fields_of(const Workload& workload, const Requirement& require
     if (value || !field.is_required) continue;
     std::string place = fmt::format("the annotation {}", key);
     if (is_in_item) place = fmt::format("{}= in the annotation {}", field.name, for_annotation);
-    return std::unexpected(Error{Errc::invalid, fmt::format("{} needs the field {}: set {} to {}", to_string(requirement), field.name,
-                                            place, allowed_values(field))});
+    return std::unexpected(
+        Error{Errc::invalid, fmt::format("{} needs the field {}: set {} to {}", to_string(requirement), field.name,
+                                         place, allowed_values(field))});
   }
   return fields;
 }
@@ -228,12 +233,14 @@ Result<std::pair<std::string, std::string>> item_field(const core::ListedOption:
     names.push_back(field.name + "=VALUE");
     if (kube::in_lower_case(field.name) != option.name || !option.value) continue;
     auto value = option.value->empty() ? std::string{} : value_for(field, *option.value, kind);
-    if (!value) return std::unexpected(Error{Errc::invalid, fmt::format("the {} {}", field.name, value.error().detail)});
+    if (!value)
+      return std::unexpected(Error{Errc::invalid, fmt::format("the {} {}", field.name, value.error().detail)});
     return std::pair(field.name, std::move(*value));
   }
   const std::string accepted = names.empty() ? "no field" : fmt::format("only {}", fmt::join(names, ", "));
-  return std::unexpected(Error{Errc::invalid, fmt::format("a {} takes {} here. Write each primitive as KIND/NAME or KIND/NAME=UNITS",
-                                          kind.names.singular, accepted)});
+  return std::unexpected(
+      Error{Errc::invalid, fmt::format("a {} takes {} here. Write each primitive as KIND/NAME or KIND/NAME=UNITS",
+                                       kind.names.singular, accepted)});
 }
 
 }  // namespace konductor::jobs

@@ -178,8 +178,7 @@ Step take_together(const Claims& claims, const Requirements& requirements, const
   return {.requeue_after = next.wait_for};
 }
 
-Step announce(const Claims& claims, const Requirements& requirements, const StepContext& context,
-              bool only_overtaken = false) {
+Step announce(const Claims& claims, const Requirements& requirements, bool only_overtaken = false) {
   for (const Requirement& requirement : requirements.all) {
     if (only_overtaken && !requirement.is_overtaken) continue;
     if (requirement.has_ordered_work() && claim_for(requirement, claims) == nullptr)
@@ -195,10 +194,9 @@ Step take_in_order(const Requirement& missing, const Claims& claims, const Requi
     const Step step = wait_for_grant(*awaited, claims, requirements, context);
     // An announcement costs two more writes, so the workload announces itself only if it really has to wait.
     const bool is_queued = step.kind == Step::Kind::none && context.has_waited && is_grantable(awaited->claim);
-    return is_queued ? announce(claims, requirements, context) : step;
+    return is_queued ? announce(claims, requirements) : step;
   }
-  if (!context.is_first && std::ranges::none_of(claims, &ManagedClaim::holds))
-    return announce(claims, requirements, context);
+  if (!context.is_first && std::ranges::none_of(claims, &ManagedClaim::holds)) return announce(claims, requirements);
   const auto* claim = claim_for(missing, claims);
   if (claim == nullptr) return {Step::Kind::create_claim, &missing};
   return claim->claim.stands_by() ? step_for_claim(Step::Kind::confirm, *claim) : Step{};
@@ -210,7 +208,7 @@ Step reserve_first(const Claims& claims, const Requirements& requirements, const
     if (is_held_grant(managed)) return step_for_claim(Step::Kind::give_back, managed);
     if (context.follows_throttled && managed.claim.status.is_reserved) return drop_claim(managed);
   }
-  if (const Step step = announce(claims, requirements, context); step.kind != Step::Kind::none) return step;
+  if (const Step step = announce(claims, requirements); step.kind != Step::Kind::none) return step;
   if (context.follows_throttled && awaited_claim(claims) == nullptr) return {};
   return take_together(claims, requirements, context);
 }
@@ -246,10 +244,9 @@ Step take_held(const Requirement& missing, const Claims& claims, const Requireme
 
 /// An overtaken workload records that fact on a claim while it waits to pass, because the newer workload may be deleted
 /// before this one can pass.
-Step wait_outside(const Requirement& requirement, const Claims& claims, const Requirements& requirements,
-                  const StepContext& context) {
+Step wait_outside(const Requirement& requirement, const Claims& claims, const Requirements& requirements) {
   const Step step = wait_to_pass(requirement, claims);
-  return step.kind != Step::Kind::none ? step : announce(claims, requirements, context, /*only_overtaken=*/true);
+  return step.kind != Step::Kind::none ? step : announce(claims, requirements, /*only_overtaken=*/true);
 }
 
 /// Returns the requirement to wait for while a primitive is closed, or null if no primitive is closed.
@@ -264,7 +261,7 @@ const Requirement* awaited_while_closed(const Requirements& requirements) {
 
 Step advance(const Claims& claims, const Requirements& requirements, const StepContext& context) {
   if (const auto* awaited = awaited_while_closed(requirements))
-    return wait_outside(*awaited, claims, requirements, context);
+    return wait_outside(*awaited, claims, requirements);
   const auto missing = std::ranges::find_if(requirements.all, [&](const auto& item) { return !is_met(item, claims); });
   const bool lacks_only_consumed = missing == requirements.all.end() || missing->kind->consumes();
   if (lacks_only_consumed && consumed_of(requirements).size() > 1) return take_together(claims, requirements, context);
@@ -276,7 +273,7 @@ Step advance(const Claims& claims, const Requirements& requirements, const StepC
     return requirements.all.empty() || has_expired ? Step{} : Step{Step::Kind::start};
   if (missing->is_held()) return take_held(*missing, claims, requirements, context);
   if (missing->kind->mode == Mode::granted) return take_in_order(*missing, claims, requirements, context);
-  return wait_outside(*missing, claims, requirements, context);
+  return wait_outside(*missing, claims, requirements);
 }
 
 }  // namespace

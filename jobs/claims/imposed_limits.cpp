@@ -27,14 +27,16 @@ Result<void> apply_to_requirement(const std::string& name, const std::string& va
   if (prefix + name == until_annotation) {
     if (kube::in_lower_case(value) != "ready") return std::unexpected(Error{Errc::invalid, "write Ready"});
     if (requirement.is_held() && !kind.limits_starts)
-      return std::unexpected(Error{Errc::invalid, fmt::format("a Pod must hold {} for as long as it runs", to_string(requirement))});
+      return std::unexpected(
+          Error{Errc::invalid, fmt::format("a Pod must hold {} for as long as it runs", to_string(requirement))});
     terms.holds_until_ready = true;
   } else if (prefix + name == ready_timeout_annotation) {
     const auto timeout = kube::parse_duration_with_days(kube::in_lower_case(value));
     if (!timeout || timeout->count() <= 0) return std::unexpected(Error{Errc::invalid, "write a duration such as 5m"});
     terms.ready_timeout = *timeout;
   } else if (name == kind.identity_field && !requirement.fields.contains(name)) {  // an item's own key overrides it
-    if (const auto problem = core::find_identity_problem(value)) return std::unexpected(Error{Errc::invalid, "it " + *problem});
+    if (const auto problem = core::find_identity_problem(value))
+      return std::unexpected(Error{Errc::invalid, "it " + *problem});
     requirement.fields.emplace(name, value);
     requirement.shares_identity = true;
   }
@@ -200,21 +202,23 @@ Result<std::vector<Requirement>> requirements_of_rule(std::string_view rule, std
   for (const std::string& setting : std::span(items.begin(), list))
     if (const auto checked = apply_setting(setting, *requirements, imposition); !checked)
       return std::unexpected(refusal(fmt::format("{}: {}", kube::quoted(setting), checked.error().detail)));
-  if (imposition.ready_timeout && !imposition.holds_until_ready) return std::unexpected(refusal("ready-timeout needs until=Ready"));
+  if (imposition.ready_timeout && !imposition.holds_until_ready)
+    return std::unexpected(refusal("ready-timeout needs until=Ready"));
   // add_imposed() merges the items that name the same primitive.
   Requirements checked;
   for (Requirement& requirement : *requirements) {
     if (requirement.kind->holders_report)
-      return std::unexpected(refusal(
-          fmt::format("a Pod cannot wait for {}, because Konductor cannot end a Pod whose work is done already",
-                      to_string(requirement))));
+      return std::unexpected(
+          refusal(fmt::format("a Pod cannot wait for {}, because Konductor cannot end a Pod whose work is done already",
+                              to_string(requirement))));
     std::erase_if(requirement.fields, [](const auto& field) { return field.second.empty(); });  // "key=" means none
     for (const SettableField& field : settable_fields(*requirement.kind))
       if (field.is_required && !requirement.fields.contains(field.name))
         return std::unexpected(refusal(
             fmt::format("{0} needs the field {1}: add ,{1}=VALUE to its item", to_string(requirement), field.name)));
     requirement.imposed = imposition;
-    if (const auto refused = add_imposed(std::move(requirement), imposition, checked)) return std::unexpected(refusal(refused->why));
+    if (const auto refused = add_imposed(std::move(requirement), imposition, checked))
+      return std::unexpected(refusal(refused->why));
   }
   return std::move(checked.all);
 }

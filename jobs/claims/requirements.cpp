@@ -416,8 +416,8 @@ std::string to_string(const Requirement& requirement) {
 Result<std::vector<Requirement>> parse_requirement_list(std::span<const std::string> items, const Workload& workload,
                                                         Kinds kinds) {
   if (items.empty() || items.size() > max_items)
-    return std::unexpected(Error{Errc::invalid,
-                 fmt::format("the list has {} items: write 1 to {}, as KIND/NAME", items.size(), max_items)});
+    return std::unexpected(Error{
+        Errc::invalid, fmt::format("the list has {} items: write 1 to {}, as KIND/NAME", items.size(), max_items)});
   ParseState state;
   for (auto& item : core::parse_claim_list(items, kinds))
     read_item(/*source=*/"", std::move(item), workload, kinds, state);

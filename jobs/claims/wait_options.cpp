@@ -71,7 +71,8 @@ Result<kube::Duration> parse_pending_timeout(std::string_view text) {
   const std::string value = kube::in_lower_case(kube::trimmed(text));
   if (value == "never") return no_pending_timeout;
   const auto timeout = kube::parse_duration_with_days(value);
-  if (!timeout || timeout->count() <= 0) return std::unexpected(Error{Errc::invalid, "write a duration such as 15m or 2h, or never"});
+  if (!timeout || timeout->count() <= 0)
+    return std::unexpected(Error{Errc::invalid, "write a duration such as 15m or 2h, or never"});
   return *timeout;
 }
 

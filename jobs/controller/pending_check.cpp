@@ -183,7 +183,8 @@ Result<CallResult> PendingCheck::on_pods(const std::string& key, const Result<nl
   const bool is_looping = !listing.pages.take(*page);
   if (is_looping) {
     state.in_progress.reset();
-    return std::unexpected(Error{Errc::protocol_violation, "the API server sent the same continue token twice in a list"});
+    return std::unexpected(
+        Error{Errc::protocol_violation, "the API server sent the same continue token twice in a list"});
   }
   listing.pods = with_pods(std::move(listing.pods), *page);
   state.has_started = state.has_started || listing.pods.has_started_pod;

@@ -124,7 +124,9 @@ Result<CallResult> TerminationCheck::on_page(const ManagedClaim& claim, const Re
 
   state.pages = state.pages.again();
   ChildSummary children = std::exchange(state.children, {});
-  if (is_looping) return std::unexpected(Error{Errc::protocol_violation, "the API server sent the same continue token twice in a list"});
+  if (is_looping)
+    return std::unexpected(
+        Error{Errc::protocol_violation, "the API server sent the same continue token twice in a list"});
   if (!page) {
     // If the workload is gone and the listed type has no CRD, the objects were deleted with that CRD.
     const auto* known = parts_.view.find(key);

@@ -37,17 +37,20 @@ Result<std::string> checked_terms(const RuleFlags& flags, Kinds kinds) {
   if (!kube::is_text(flags.list)) return std::unexpected(bad_flag("--for", "the list is not UTF-8"));
   const auto items = split_list(flags.list);
   if (items.empty())
-    return std::unexpected(bad_flag("--for", "the list is empty. Write what the Pods wait for, as KIND/NAMESPACE/NAME"));
+    return std::unexpected(
+        bad_flag("--for", "the list is empty. Write what the Pods wait for, as KIND/NAMESPACE/NAME"));
   // The list must not begin with a setting such as "until=Ready". The setting would bypass its flag, and that flag also
   // decides which Pods get the gate.
   if (items.front().find('=') < items.front().find('/'))
-    return std::unexpected(bad_flag("--for", kube::quoted(items.front()) + " must follow the KIND/NAME that it is for"));
+    return std::unexpected(
+        bad_flag("--for", kube::quoted(items.front()) + " must follow the KIND/NAME that it is for"));
   std::string terms = flags.until_ready ? "until=Ready, " : "";
   if (flags.ready_timeout) {
     const auto text = kube::trimmed(*flags.ready_timeout);
     const auto timeout = kube::parse_duration_with_days(text);
     if (!timeout) return std::unexpected(bad_flag("--ready-timeout", timeout.error().detail));
-    if (timeout->count() <= 0) return std::unexpected(bad_flag("--ready-timeout", "the duration must be longer than 0s"));
+    if (timeout->count() <= 0)
+      return std::unexpected(bad_flag("--ready-timeout", "the duration must be longer than 0s"));
     terms += fmt::format("ready-timeout={}, ", text);
   }
   terms += fmt::to_string(fmt::join(items, ", "));
@@ -60,8 +63,8 @@ Result<std::string> checked_terms(const RuleFlags& flags, Kinds kinds) {
   if (!plain) return std::unexpected(bad_flag("--for", plain.error().detail));
   if (!flags.key_from) return terms;
   if (!keyed || std::ranges::equal(*plain, *keyed, {}, &Requirement::fields, &Requirement::fields))
-    return std::unexpected(bad_flag("--key-from",
-                    "no item of --for would use the key: its kind takes none, or it has a key of its own"));
+    return std::unexpected(
+        bad_flag("--key-from", "no item of --for would use the key: its kind takes none, or it has a key of its own"));
   return terms;
 }
 
@@ -75,7 +78,8 @@ Result<std::string> add_pod_key(std::string_view key_from, Gating& gating) {
   if (!source.starts_with(from_label))
     return std::unexpected(bad_flag("--key-from", kube::quoted(key_from) + " is neither namespace nor label:KEY"));
   const std::string label(kube::trimmed(key_from.substr(from_label.size())));
-  if (const auto problem = kube::find_label_key_problem(label)) return std::unexpected(bad_flag("--key-from", *problem));
+  if (const auto problem = kube::find_label_key_problem(label))
+    return std::unexpected(bad_flag("--key-from", *problem));
   // The value cannot add terms: the API server refuses a Pod with a comma or a space in a label.
   const auto value = fmt::format("object.metadata.?labels[?{}].orValue('')", core::cel_text(label));
   gating.annotation = fmt::format("'key=' + {} + ', ' + {}", value, gating.annotation);
@@ -89,8 +93,8 @@ Result<std::string> add_pod_key(std::string_view key_from, Gating& gating) {
 
 Result<std::string> rule_manifests(const RuleFlags& flags, Kinds kinds) {
   if (const auto problem = kube::find_dns_label_problem(flags.name))
-    return std::unexpected(bad_flag("--impose",
-                    fmt::format("{} becomes part of a scheduling gate, so it {}", kube::quoted(flags.name), *problem)));
+    return std::unexpected(bad_flag(
+        "--impose", fmt::format("{} becomes part of a scheduling gate, so it {}", kube::quoted(flags.name), *problem)));
   const auto pods = kube::parse_selector_text(flags.selector);
   if (!pods) return std::unexpected(bad_flag("--selector", pods.error().detail));
   const auto terms = checked_terms(flags, kinds);

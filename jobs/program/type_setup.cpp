@@ -20,10 +20,10 @@ Result<TypeFile> read_type_file(const std::string& path) {
   };
   const auto close_file = [](std::FILE* open) { std::fclose(open); };
   const std::unique_ptr<std::FILE, decltype(close_file)> file(std::fopen(path.c_str(), "rbe"), close_file);
-  if (!file) return unreadable();
+  if (!file) return std::unexpected(unreadable());
   std::string text(max_type_file_bytes + 1, '\0');
   const auto size = std::fread(text.data(), 1, text.size(), file.get());
-  if (std::ferror(file.get()) != 0) return unreadable();
+  if (std::ferror(file.get()) != 0) return std::unexpected(unreadable());
   text.resize(size);
   return TypeFile{path, std::move(text)};
 }

@@ -56,11 +56,12 @@ Result<std::vector<Node>> documents_of(const std::string& yaml) {
     IgnoredEvents ignored;
     for (std::size_t count = 1; parser.HandleNextDocument(ignored); ++count)
       if (count > max_documents)
-        return std::unexpected(Error{Errc::bad_config, fmt::format("it has a stray comma, or more than {} documents", max_documents)});
+        return std::unexpected(
+            Error{Errc::bad_config, fmt::format("it has a stray comma, or more than {} documents", max_documents)});
     return YAML::LoadAll(yaml);
   } catch (const YAML::Exception& error) {
-    return std::unexpected(Error{Errc::bad_config,
-                 fmt::format("line {} is not YAML: {}", error.mark.line + 1, kube::one_line(error.msg))});
+    return std::unexpected(Error{
+        Errc::bad_config, fmt::format("line {} is not YAML: {}", error.mark.line + 1, kube::one_line(error.msg))});
   }
 }
 
@@ -254,8 +255,7 @@ void check_success(const WorkloadType& type, const RowField& field) {
   for (const auto& success : type.succeeded) {
     std::vector<FieldValue> ends;
     for (const auto& end : type.finished)
-      if (end.source == success.source && end.name == success.name)
-        ends.append_range(end.values);
+      if (end.source == success.source && end.name == success.name) ends.append_range(end.values);
     for (const auto& value : success.values)
       if (!ends.empty() && !std::ranges::contains(ends, value))
         field.refuse(
@@ -358,13 +358,14 @@ Result<std::vector<WorkloadType>> append_rows(std::vector<WorkloadType> earlier,
     }
   }
   if (earlier.size() + rows.size() > max_elements)
-    return std::unexpected(Error{Errc::bad_config,
-                 fmt::format("it has {} rows, and at most {} types can be on", rows.size(), max_elements)});
+    return std::unexpected(Error{
+        Errc::bad_config, fmt::format("it has {} rows, and at most {} types can be on", rows.size(), max_elements)});
   for (std::size_t i = 0; i < rows.size(); ++i) {
     std::string error;
     auto type = read_row({rows[i], "", error}, earlier, others);
     if (!error.empty())
-      return std::unexpected(Error{Errc::bad_config, fmt::format("row {} (line {}): {}", i + 1, rows[i].Mark().line + 1, error)});
+      return std::unexpected(
+          Error{Errc::bad_config, fmt::format("row {} (line {}): {}", i + 1, rows[i].Mark().line + 1, error)});
     earlier.push_back(std::move(type));
   }
   return earlier;

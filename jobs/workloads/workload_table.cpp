@@ -61,7 +61,8 @@ Result<std::vector<WorkloadType>> enabled_types(std::span<const std::string> nam
     const std::size_t count_before = types.size();
     auto extended = append_rows(std::move(types), file.text, built_in_types());
     if (!extended) return std::unexpected(file_error(extended.error().detail));
-    if (extended->size() == count_before) return std::unexpected(file_error("it has no row. Add one, or leave the flag out"));
+    if (extended->size() == count_before)
+      return std::unexpected(file_error("it has no row. Add one, or leave the flag out"));
     types = std::move(*extended);
   }
   return types;

@@ -14,7 +14,8 @@ std::span<const nlohmann::json> items_of(const JsonResponse& list) {
 Leadership leadership_in(const Evidence& evidence, const std::string& controller) {
   const JsonResponse& lease = evidence.elections.at(controller);
   return evaluate_leadership({evidence.operator_ns, controller},
-                             lease ? Result<Election>(parse_election(**lease)) : lease.error(), evidence.now);
+                             lease ? Result<Election>(parse_election(**lease)) : std::unexpected(lease.error()),
+                             evidence.now);
 }
 
 nlohmann::json lease_of_leader(const Evidence& evidence, const std::string& controller) {

@@ -49,10 +49,10 @@ struct UngatedPods {
 
 /// What concerns the rules that impose limits on Pods. Without a rule, only `policies` is read.
 struct RuleEvidence {
-  JsonResponse policies = Error{};  // MutatingAdmissionPolicies
-  JsonResponse bindings = Error{};  // of these policies
-  JsonResponse role = Error{};      // the ClusterRole without which no rule acts
-  JsonResponse namespaces = Error{};
+  JsonResponse policies = std::unexpected(Error{});  // MutatingAdmissionPolicies
+  JsonResponse bindings = std::unexpected(Error{});  // of these policies
+  JsonResponse role = std::unexpected(Error{});      // the ClusterRole without which no rule acts
+  JsonResponse namespaces = std::unexpected(Error{});
   std::map<std::string, JsonResponse> pods;        // by the name of a policy: the response to list_selected_pods()
   std::map<std::string, JsonResponse> primitives;  // by to_string() of a requirement: those of that name
   std::map<std::string, JsonResponse> trials;      // by the name of a policy: the response to trial_pod()
@@ -66,15 +66,15 @@ struct Evidence {
   std::vector<std::string> refused_plugins;  // file and reason
   std::string server;
 
-  JsonResponse version = Error{};
-  JsonResponse caller = Error{};  // a SelfSubjectReview
-  JsonResponse discovery = Error{};
-  JsonResponse crds = Error{};
-  JsonResponse policies = Error{};            // ValidatingAdmissionPolicies
-  JsonResponse bindings = Error{};            // of these policies
-  std::map<std::string, JsonResponse> roles;  // each of jobs::checked_roles
+  JsonResponse version = std::unexpected(Error{});
+  JsonResponse caller = std::unexpected(Error{});  // a SelfSubjectReview
+  JsonResponse discovery = std::unexpected(Error{});
+  JsonResponse crds = std::unexpected(Error{});
+  JsonResponse policies = std::unexpected(Error{});  // ValidatingAdmissionPolicies
+  JsonResponse bindings = std::unexpected(Error{});  // of these policies
+  std::map<std::string, JsonResponse> roles;         // each of jobs::checked_roles
 
-  JsonResponse deployments = Error{};
+  JsonResponse deployments = std::unexpected(Error{});
   std::string operator_ns;
   bool is_operator_ns_unusual = false;            // other commands expect the operator in another namespace
   kube::WallTime now{};                           // by the API server's clock, before the Leases were read
@@ -82,7 +82,7 @@ struct Evidence {
 
   std::string ns;                                    // the namespace in which permissions are checked
   kube::NamespacedName account;                      // without a name: the caller's permissions are checked
-  JsonResponse subject = Error{};                    // the GET of `account` or else of `ns`: does it exist?
+  JsonResponse subject = std::unexpected(Error{});   // the GET of `account` or else of `ns`: does it exist?
   std::map<jobs::Permission, JsonResponse> reviews;  // access reviews; none is sent after the first error
 
   std::string objects_ns;  // empty: all namespaces

@@ -14,7 +14,7 @@ namespace konductor::kondctl {
 namespace {
 
 Result<nlohmann::json> await_response(Session& session, boost::asio::awaitable<Result<nlohmann::json>> sending) {
-  Result<nlohmann::json> response = Error{Errc::cancelled, "interrupted"};
+  Result<nlohmann::json> response = std::unexpected(Error{Errc::cancelled, "interrupted"});
   session.run_until_done(store_result(std::move(sending), response));
   return response;
 }

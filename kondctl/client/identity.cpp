@@ -110,8 +110,10 @@ Result<Identity> identify(const ProcessEnvironment& env, const std::optional<std
 
   const bool names_pod = !env.pod_uid.empty() || !env.pod_name.empty();
   if (names_pod && !find_reason_to_ignore_pod(env)) {
-    if (env.pod_uid.empty()) return std::unexpected(incomplete_pod_variables(/*present=*/"POD_NAME", /*missing=*/"POD_UID"));
-    if (env.pod_name.empty()) return std::unexpected(incomplete_pod_variables(/*present=*/"POD_UID", /*missing=*/"POD_NAME"));
+    if (env.pod_uid.empty())
+      return std::unexpected(incomplete_pod_variables(/*present=*/"POD_NAME", /*missing=*/"POD_UID"));
+    if (env.pod_name.empty())
+      return std::unexpected(incomplete_pod_variables(/*present=*/"POD_UID", /*missing=*/"POD_NAME"));
     return pod_identity(env.pod_name, env.pod_uid, env.pod_namespace, slot, env.mounts);
   }
   Identity identity;
@@ -140,9 +142,10 @@ Result<std::string> namespace_of_claim(const Identity& holder, const std::string
   const std::string& pod_ns = holder.pod_namespace;
   if (!holder.pod || pod_ns.empty() || pod_ns == ns) return ns;
   if (!is_explicit) return pod_ns;
-  return std::unexpected(Error{Errc::bad_config, fmt::format("this Pod is in namespace {}, so its claim can't be in namespace {}: "
-                                             "leave out -n (with --holder TEXT a claim is bound to no Pod)",
-                                             pod_ns, ns)});
+  return std::unexpected(
+      Error{Errc::bad_config, fmt::format("this Pod is in namespace {}, so its claim can't be in namespace {}: "
+                                          "leave out -n (with --holder TEXT a claim is bound to no Pod)",
+                                          pod_ns, ns)});
 }
 
 }  // namespace konductor::kondctl

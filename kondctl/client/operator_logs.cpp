@@ -80,11 +80,11 @@ Result<std::vector<OperatorLog>> find_operator_logs(Session& session) {
   if (const nlohmann::json* items = kube::find_field(*pods, "items"); items != nullptr && items->is_array())
     for (const nlohmann::json& pod : *items) add_logs_of(pod, ns, logs);
   if (!logs.empty()) return logs;
-  return std::unexpected(Error{
-      Errc::unavailable,
-      fmt::format("no Pod with the label {} has run in namespace {}, so there is no log to read. If the operator "
-                  "is in another namespace, set {}. Otherwise give its log with --from FILE",
-                  operator_label, ns, operator_ns_variable)});
+  return std::unexpected(
+      Error{Errc::unavailable,
+            fmt::format("no Pod with the label {} has run in namespace {}, so there is no log to read. If the operator "
+                        "is in another namespace, set {}. Otherwise give its log with --from FILE",
+                        operator_label, ns, operator_ns_variable)});
 }
 
 Result<void> read_operator_log(Session& session, const OperatorLog& log,
@@ -113,10 +113,12 @@ Result<void> read_operator_log(Session& session, const OperatorLog& log,
   if (refusal) {
     const auto classified = kube::classify(*refusal, operation);
     // classify() succeeds for each 2xx status, but only a response with 200 has the log.
-    if (classified) return std::unexpected(Error{Errc::protocol_violation, fmt::format("{}: status {}", operation, refusal->status)});
+    if (classified)
+      return std::unexpected(Error{Errc::protocol_violation, fmt::format("{}: status {}", operation, refusal->status)});
     // Check the resource, because a 403 can also come from the kubelet, if the API server lacks nodes/proxy.
     const auto permission = kube::missing_permission(classified.error().cause);
-    if (permission && permission->resource == "pods/log") return std::unexpected(log_forbidden("get pods/log", log.pod.ns));
+    if (permission && permission->resource == "pods/log")
+      return std::unexpected(log_forbidden("get pods/log", log.pod.ns));
     return std::unexpected(classified.error());
   }
   if (!ended) return std::unexpected(Error{Errc::cancelled, operation + ": interrupted"});

@@ -165,7 +165,7 @@ void Session::run_interruptibly(boost::asio::awaitable<void> work) {
 }
 
 Result<nlohmann::json> Session::send(const kube::Request& request, const std::string& operation, kube::MonoTime until) {
-  Result<nlohmann::json> body = Error{Errc::cancelled, operation + ": interrupted"};
+  Result<nlohmann::json> body = std::unexpected(Error{Errc::cancelled, operation + ": interrupted"});
   run_interruptibly(store_result(async_send(request, operation, until), body));
   return body;
 }
@@ -182,7 +182,7 @@ boost::asio::awaitable<Result<nlohmann::json>> Session::async_send(kube::Request
     const auto response = co_await client->send(request, time);
     print_permission_fix(response);
     Result<nlohmann::json> body = kube::parse_response(response, operation);
-    if (!response) body = prefixed(operation + ": ", response.error());
+    if (!response) body = std::unexpected(prefixed(operation + ": ", response.error()));
     if (body || !is_retryable(body.error().code)) co_return body;
     timer.expires_at(std::min(kube::mono_now() + delay.next(body.error()), until));
     co_await timer.async_wait(boost::asio::use_awaitable);

@@ -23,8 +23,9 @@ Result<kube::NamespacedName> parse_account(std::string_view argument) {
   std::ranges::replace(text, ':', '/');
   auto account = parse_claim_name(text);  // service accounts and claims both have DNS subdomain names
   if (account) return account;
-  return std::unexpected(Error{Errc::bad_config, fmt::format("--service-account {}: write NAME or NAMESPACE/NAME, in lower case",
-                                             kube::quoted(argument))});
+  return std::unexpected(
+      Error{Errc::bad_config,
+            fmt::format("--service-account {}: write NAME or NAMESPACE/NAME, in lower case", kube::quoted(argument))});
 }
 
 }  // namespace
@@ -38,7 +39,8 @@ const core::CommandDeclaration* command_to_try(const core::KindDeclaration& kind
 
 Result<void> take_check_flags(const RawCommandLine& raw, std::span<const core::KindDeclaration> kinds,
                               GlobalOptions& global, CheckOptions& options) {
-  if (global.output == Format::name) return std::unexpected(Error{Errc::bad_config, "check has no -o name: use -o json"});
+  if (global.output == Format::name)
+    return std::unexpected(Error{Errc::bad_config, "check has no -o name: use -o json"});
   if (raw.has("service-account")) {
     auto account = parse_account(raw.text("service-account"));
     if (!account) return std::unexpected(account.error());
@@ -47,11 +49,13 @@ Result<void> take_check_flags(const RawCommandLine& raw, std::span<const core::K
   }
   if (!raw.has("try")) return {};
   const auto claims = claims_in_flag(raw.text("try"), kinds);
-  if (claims.size() > 1) return std::unexpected(Error{Errc::bad_config, "--try takes one primitive. For another one, run check again"});
+  if (claims.size() > 1)
+    return std::unexpected(Error{Errc::bad_config, "--try takes one primitive. For another one, run check again"});
   auto trial =
       options_for(claims.front(), kinds, {command_to_try, "whose grants use nothing up and do not count as a run"});
   if (!trial)
-    return std::unexpected(Error{Errc::bad_config, fmt::format("--try {}: {}", kube::quoted(raw.text("try")), trial.error().detail)});
+    return std::unexpected(
+        Error{Errc::bad_config, fmt::format("--try {}: {}", kube::quoted(raw.text("try")), trial.error().detail)});
 
   trial->action = core::Action::run;  // the claim of `run` ends with its TTL, also in a Pod
   trial->claim.ttl = trial_ttl;

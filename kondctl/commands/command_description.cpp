@@ -29,9 +29,7 @@ OptionDescription describe(const CLI::Option& option) {
 }  // namespace
 
 OptionDescription* CommandDescription::option(const std::string& flag) {
-  const auto has = [&flag](const OptionDescription& candidate) {
-    return std::ranges::contains(candidate.names, flag);
-  };
+  const auto has = [&flag](const OptionDescription& candidate) { return std::ranges::contains(candidate.names, flag); };
   const auto found = std::ranges::find_if(options, has);
   return found == options.end() ? nullptr : &*found;
 }

@@ -22,8 +22,7 @@ constexpr const char* holder_help =
 constexpr const char* lifetime_values = "pod|ttl";
 
 bool declares(const CommandDeclaration* command, std::string_view flag) {
-  return command != nullptr &&
-         std::ranges::contains(command->flags, flag, &core::FlagDeclaration::name);
+  return command != nullptr && std::ranges::contains(command->flags, flag, &core::FlagDeclaration::name);
 }
 
 /// Adds a flag that may be repeated, with one value each time.

@@ -50,7 +50,8 @@ Result<void> take_format(const std::string& text, Format& format) {
     format = value;
     return {};
   }
-  return std::unexpected(Error{Errc::bad_config, "-o must be json, yaml, name, wide or table, not " + kube::quoted(text)});
+  return std::unexpected(
+      Error{Errc::bad_config, "-o must be json, yaml, name, wide or table, not " + kube::quoted(text)});
 }
 
 std::optional<DryRun> parse_dry_run(std::string_view text) {
@@ -64,7 +65,8 @@ Result<void> check_namespace(const std::string& ns) {
   if (ns.empty()) return {};
   const auto problem = kube::find_dns_label_problem(ns);
   if (!problem) return {};
-  return std::unexpected(Error{Errc::bad_config, fmt::format("the namespace {} is invalid: {}", kube::quoted(ns), *problem)});
+  return std::unexpected(
+      Error{Errc::bad_config, fmt::format("the namespace {} is invalid: {}", kube::quoted(ns), *problem)});
 }
 
 Result<void> take_name(const RawCommandLine& raw, ActionOptions& options) {
@@ -80,14 +82,17 @@ Result<void> take_name(const RawCommandLine& raw, ActionOptions& options) {
 Result<void> check_holder(const std::string& holder) {
   const auto is_control = [](char c) { return static_cast<unsigned char>(c) < ' ' || c == '\x7f'; };
   if (!holder.empty() && holder.size() <= max_holder_length && std::ranges::none_of(holder, is_control)) return {};
-  return std::unexpected(Error{Errc::bad_config, "--holder must have from 1 to 253 characters, and no control characters"});
+  return std::unexpected(
+      Error{Errc::bad_config, "--holder must have from 1 to 253 characters, and no control characters"});
 }
 
 Result<void> check_note(const std::string& note) {
-  if (!kube::is_text(note)) return std::unexpected(Error{Errc::bad_config, "--note is not valid UTF-8: convert the text to UTF-8"});
+  if (!kube::is_text(note))
+    return std::unexpected(Error{Errc::bad_config, "--note is not valid UTF-8: convert the text to UTF-8"});
   if (note.size() <= max_note_bytes) return {};
-  return std::unexpected(Error{Errc::bad_config,
-               fmt::format("--note has {} bytes, and the limit is {}: shorten the text", note.size(), max_note_bytes)});
+  return std::unexpected(
+      Error{Errc::bad_config,
+            fmt::format("--note has {} bytes, and the limit is {}: shorten the text", note.size(), max_note_bytes)});
 }
 
 template <typename Target>
@@ -105,9 +110,10 @@ Result<void> take_timeout(const RawCommandLine& raw, ClaimOptions& claim) {
     return take_duration(raw, "timeout", timeout_range, claim.timeout);
   constexpr std::array updates{Action::renew, Action::release, Action::hand_over, Action::step_down};
   if (std::ranges::contains(updates, raw.action))
-    return std::unexpected(Error{Errc::bad_config,
-                 "--timeout must be more than 0, because this command waits only for the API server's answer: give a "
-                 "time such as 5s, or leave the flag out"});
+    return std::unexpected(
+        Error{Errc::bad_config,
+              "--timeout must be more than 0, because this command waits only for the API server's answer: give a "
+              "time such as 5s, or leave the flag out"});
   claim.tries_once = true;
   return {};
 }
@@ -185,7 +191,8 @@ Result<void> take_action(const RawCommandLine& raw, const std::string& participa
   if (const auto ok = take_stdio_flags(raw, options.claim.holding); !ok) return ok;
   // `status KIND` has the Action `list` without a name, and `show` with a name.
   if (options.action != Action::list && options.all_namespaces)
-    return std::unexpected(Error{Errc::bad_config, "-A cannot be used with a name: use -n to select the object's namespace"});
+    return std::unexpected(
+        Error{Errc::bad_config, "-A cannot be used with a name: use -n to select the object's namespace"});
   if (const auto ok = take_name(raw, options); !ok) return ok;
   if (const auto ok = check_name_or_conditions(raw, options); !ok) return ok;
   if (const auto ok = take_claim_flags(raw, options.claim); !ok) return ok;
@@ -200,8 +207,8 @@ Result<void> take_options(const RawCommandLine& raw, std::span<const core::KindD
                           const std::string& participant, Invocation& invocation) {
   const auto dry_run = parse_dry_run(raw.has("dry-run") ? raw.text("dry-run") : "none");
   if (!dry_run)
-    return std::unexpected(Error{Errc::bad_config,
-                 "--dry-run must be client, server or none, not " + kube::quoted(raw.text("dry-run"))});
+    return std::unexpected(
+        Error{Errc::bad_config, "--dry-run must be client, server or none, not " + kube::quoted(raw.text("dry-run"))});
   invocation.global = raw.global;
   if (const auto ok = take_format(raw.format, invocation.global.output); !ok) return ok;
   if (const auto ok = check_namespace(raw.global.ns); !ok) return ok;

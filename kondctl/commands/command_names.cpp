@@ -17,7 +17,7 @@ constexpr std::array<std::string_view, 6> view_words{"why", "top", "dashboard", 
 
 std::vector<std::string> first_words(std::span<const KindDeclaration> kinds) {
   std::vector<std::string> words(reserved_words.begin(), reserved_words.end());
-  words.append_range(view_words);
+  words.insert(words.end(), view_words.begin(), view_words.end());
   words.reserve(words.size() + kinds.size());
   for (const KindDeclaration& kind : kinds) words.push_back(kind.display_name());
   return words;

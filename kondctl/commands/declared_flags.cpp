@@ -34,7 +34,8 @@ Result<void> take_choices(const RawCommandLine& raw, const std::string& schema, 
     if (!is_on) return std::unexpected(is_on.error());
     if (*is_on != "true") continue;
     if (const auto [other, is_first] = chosen.emplace(flag.path, flag.name); !is_first)
-      return std::unexpected(Error{Errc::bad_config, fmt::format("--{} and --{} exclude each other", other->second, flag.name)});
+      return std::unexpected(
+          Error{Errc::bad_config, fmt::format("--{} and --{} exclude each other", other->second, flag.name)});
     options.fields.push_back({flag.path, kube::quoted(choice)});
   }
   return {};
@@ -69,7 +70,8 @@ Result<void> take_retry_after(const RawCommandLine& raw, const core::FlagDeclara
   // flag_for() returns the first flag of the field, and retry_after_flag() has made sure that this is the other flag.
   const std::string& other = options.command->flag_for(flag->path)->name;
   if (raw.has_declared(other) == raw.has_declared(flag->name))
-    return std::unexpected(Error{Errc::bad_config, fmt::format("give either --{} or --{} (see --help)", other, flag->name)});
+    return std::unexpected(
+        Error{Errc::bad_config, fmt::format("give either --{} or --{} (see --help)", other, flag->name)});
   if (raw.has_declared(flag->name)) options.claim.retry_after = raw.declared(flag->name);
   return {};
 }
@@ -103,7 +105,8 @@ Result<void> take_primitive_flags(ActionOptions& options) {
     options.fields.push_back({"spec.lifetime", kube::quoted(lifetime)});
   if (options.action == Action::create) {
     const auto missing = find_missing_flag(*options.kind, *options.command, options.fields);
-    return missing ? Error{Errc::bad_config, missing->sentence} : Result<void>{};
+    if (missing) return std::unexpected(Error{Errc::bad_config, missing->sentence});
+    return {};
   }
   if (!options.fields.empty()) return {};
   std::vector<std::string> flags;
@@ -111,7 +114,8 @@ Result<void> take_primitive_flags(ActionOptions& options) {
   for (const core::FlagDeclaration& flag : options.command->flags) flags.push_back("--" + flag.name);
   for (const std::string& field : host_fields(*options.kind))
     if (!std::ranges::contains(flags, "--" + field)) flags.push_back("--" + field);
-  return std::unexpected(Error{Errc::bad_config, fmt::format("nothing to set: give at least one of {}", fmt::join(flags, ", "))});
+  return std::unexpected(
+      Error{Errc::bad_config, fmt::format("nothing to set: give at least one of {}", fmt::join(flags, ", "))});
 }
 
 const core::FlagDeclaration* flag_for_field(const ActionOptions& options, const std::string& field) {
@@ -157,10 +161,11 @@ Result<void> check_name_or_conditions(const RawCommandLine& raw, const ActionOpt
   for (const core::FlagDeclaration& flag : options.command->flags) {
     const bool given = raw.has_declared(flag.name);
     if (given && !raw.name.empty())
-      return std::unexpected(Error{Errc::bad_config,
-                   fmt::format("--{} cannot be used with a name: the {} {} has its own conditions. If {} is not a {}, "
-                               "put it into --{} (see --help)",
-                               flag.name, kind, raw.name, raw.name, kind, flag.name)});
+      return std::unexpected(
+          Error{Errc::bad_config,
+                fmt::format("--{} cannot be used with a name: the {} {} has its own conditions. If {} is not a {}, "
+                            "put it into --{} (see --help)",
+                            flag.name, kind, raw.name, raw.name, kind, flag.name)});
     if (flag.required && !given) missing.push_back("--" + flag.name);
   }
   if (!raw.name.empty()) return {};

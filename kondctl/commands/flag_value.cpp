@@ -54,12 +54,14 @@ Result<std::int64_t> parse_integer_flag(std::string_view flag, std::string_view 
     // The number does not fit into 64 bits. The nearest one that fits selects the message about the range.
     value = digits.front() == '-' ? unlimited.minimum : unlimited.maximum;
     const std::string problem = find_range_problem(value, range, format_number).value_or("is too large a number");
-    return std::unexpected(flag_error(flag, fmt::format("{}, not {}", problem, kube::one_line(text, max_echoed_value_bytes))));
+    return std::unexpected(
+        flag_error(flag, fmt::format("{}, not {}", problem, kube::one_line(text, max_echoed_value_bytes))));
   }
   if (error != std::errc{} || !is_complete)
     return std::unexpected(flag_error(flag, "must be a whole number, not " + kube::quoted(text)));
   if (const auto problem = find_range_problem(value, range, format_number))
-    return std::unexpected(flag_error(flag, fmt::format("{}, not {}", *problem, kube::one_line(text, max_echoed_value_bytes))));
+    return std::unexpected(
+        flag_error(flag, fmt::format("{}, not {}", *problem, kube::one_line(text, max_echoed_value_bytes))));
   return value;
 }
 
@@ -67,10 +69,12 @@ Result<kube::Duration> parse_duration_flag(std::string_view flag, std::string_vi
   const auto value = kube::parse_duration_with_days(kube::trimmed(text));
   // For a bare "0" the parser would advise "0s", which is out of range too.
   if (!value && kube::trimmed(text) == "0" && range.minimum > 0)
-    return std::unexpected(flag_error(flag, "\"0\" has no unit, and " + *find_range_problem(0, range, format_duration)));
+    return std::unexpected(
+        flag_error(flag, "\"0\" has no unit, and " + *find_range_problem(0, range, format_duration)));
   if (!value) return std::unexpected(flag_error(flag, kube::quoted(text) + ": " + value.error().detail));
   if (const auto problem = find_range_problem(value->count(), range, format_duration))
-    return std::unexpected(flag_error(flag, fmt::format("{}, not {}", *problem, kube::one_line(text, max_echoed_value_bytes))));
+    return std::unexpected(
+        flag_error(flag, fmt::format("{}, not {}", *problem, kube::one_line(text, max_echoed_value_bytes))));
   return *value;
 }
 
@@ -114,9 +118,11 @@ std::string choice_of(const std::string& spec_schema, const core::FlagDeclaratio
 Result<std::string> parse_identity(std::string_view flag, std::string_view text) {
   const std::string_view value = kube::trimmed(text);
   // The result keeps the prefix "verbatim:", because normalize_names() needs to see it.
-  if (const auto problem = core::find_identity_problem(core::stored_text(value))) return std::unexpected(flag_error(flag, *problem));
+  if (const auto problem = core::find_identity_problem(core::stored_text(value)))
+    return std::unexpected(flag_error(flag, *problem));
   // In `--key $UNSET --wait` the shell drops the value, and --wait would become the key.
-  if (value == "--wait" || value == "--timeout") return std::unexpected(flag_error(flag, "has no value before " + std::string(value)));
+  if (value == "--wait" || value == "--timeout")
+    return std::unexpected(flag_error(flag, "has no value before " + std::string(value)));
   return std::string(value);
 }
 
@@ -151,7 +157,8 @@ Result<std::string> parse_flag_of(const core::CommandDeclaration& command, const
     if (!identity) return std::unexpected(identity.error());
     return parse_declared_flag(flag, core::stored_text(*identity));
   }
-  if (const auto error = find_rate_error(command, flag.name, text)) return std::unexpected(Error{Errc::bad_config, *error});
+  if (const auto error = find_rate_error(command, flag.name, text))
+    return std::unexpected(Error{Errc::bad_config, *error});
   return parse_declared_flag(flag, text);
 }
 
@@ -166,7 +173,7 @@ Result<void> check_length(const core::KindDeclaration& kind, const core::FlagDec
       std::count_if(text.begin(), text.end(), [](char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; });
   if (!max_length || characters <= *max_length) return {};
   return std::unexpected(Error{Errc::bad_config, fmt::format("{} must have at most {} characters, not {}", word,
-                                             format_number(*max_length), format_number(characters))});
+                                                             format_number(*max_length), format_number(characters))});
 }
 
 }  // namespace konductor::kondctl

@@ -20,7 +20,8 @@ Result<void> resolve_name(const std::string& flag_name, core::Action action, std
   if (const auto problem = core::find_expansion_problem(name); problem && makes_claim)
     return std::unexpected(Error{Errc::bad_config, fmt::format("{} {}", flag_name, *problem)});
   name = std::string(core::stored_text(name));
-  if (name.empty()) return std::unexpected(Error{Errc::bad_config, flag_name + " is empty: check that its variable is set"});
+  if (name.empty())
+    return std::unexpected(Error{Errc::bad_config, flag_name + " is empty: check that its variable is set"});
   return {};
 }
 

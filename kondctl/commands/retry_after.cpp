@@ -93,10 +93,11 @@ Result<bool> resolve_retry_after(ActionOptions& options, kube::WallTime now) {
   if (flag == nullptr) return true;
   const auto delay = parse_retry_after(*text, now);
   if (!delay)
-    return std::unexpected(Error{Errc::bad_config,
-                 fmt::format("--retry-after must be seconds or an HTTP date, not {}; if the response has no such "
-                             "header, use --{}",
-                             kube::quoted(*text), options.command->flag_for(flag->path)->name)});
+    return std::unexpected(
+        Error{Errc::bad_config,
+              fmt::format("--retry-after must be seconds or an HTTP date, not {}; if the response has no such "
+                          "header, use --{}",
+                          kube::quoted(*text), options.command->flag_for(flag->path)->name)});
   if (*delay == kube::Duration{0}) return false;
   const kube::Duration rounded = std::chrono::ceil<std::chrono::milliseconds>(*delay);
   const kube::Duration allowed = std::clamp(rounded, kube::Duration{flag->minimum}, kube::Duration{flag->maximum});

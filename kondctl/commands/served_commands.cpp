@@ -26,11 +26,15 @@ Result<void> check_served(const Invocation& invocation) {
   const bool waits = action == Action::wait_for_phase || action == Action::evaluate;
   const bool takes_units = action == Action::acquire && options->kind->consumes();
   const bool is_served = action == Action::hold || action == Action::join || waits || takes_units;
-  if (!is_served) return std::unexpected(not_served("serve has only `hold`, and the commands that take units, join or wait"));
-  if (!options->user_command.empty()) return std::unexpected(not_served("a call runs no command: leave out the words after --"));
-  if (!options->with.empty()) return std::unexpected(not_served("a call has no --with: use the field `with` of its line"));
+  if (!is_served)
+    return std::unexpected(not_served("serve has only `hold`, and the commands that take units, join or wait"));
+  if (!options->user_command.empty())
+    return std::unexpected(not_served("a call runs no command: leave out the words after --"));
+  if (!options->with.empty())
+    return std::unexpected(not_served("a call has no --with: use the field `with` of its line"));
   if (!invocation.global.kubeconfig.empty() || !invocation.global.context.empty())
-    return std::unexpected(not_served("a call cannot choose its cluster: give --kubeconfig and --context to `kondctl serve`"));
+    return std::unexpected(
+        not_served("a call cannot choose its cluster: give --kubeconfig and --context to `kondctl serve`"));
   return {};
 }
 
@@ -43,8 +47,8 @@ Result<Invocation> ServedCommands::parse(const BeginCall& call) {
   auto main = parse_one(call.args);
   if (!main) return main;
   if (call.with.size() > max_with_claims)
-    return std::unexpected(not_served(
-        fmt::format("the call has {} more claims, and the limit is {}", call.with.size(), max_with_claims)));
+    return std::unexpected(
+        not_served(fmt::format("the call has {} more claims, and the limit is {}", call.with.size(), max_with_claims)));
   for (const std::vector<std::string>& args : call.with) {
     auto other = parse_one(args);
     if (!other) return other;
@@ -54,7 +58,8 @@ Result<Invocation> ServedCommands::parse(const BeginCall& call) {
       return std::unexpected(not_served("only the claims of `hold` can be held together"));
     if (other->global.ns != main->global.ns || added.claim.holder != first.claim.holder ||
         added.claim.slot != first.claim.slot)
-      return std::unexpected(not_served("claims that are held together need the same --namespace, --holder and --slot"));
+      return std::unexpected(
+          not_served("claims that are held together need the same --namespace, --holder and --slot"));
     // The main command line decides for all claims whether they wait.
     added.claim.wait = first.claim.wait;
     first.with.push_back(std::move(added));
@@ -72,7 +77,8 @@ Result<Invocation> ServedCommands::parse_one(const std::vector<std::string>& arg
   const core::KindDeclaration* kind = kind_named(kinds_, args[0]);
   CommandLine line = parse_command_line(words, kind == nullptr ? kinds() : std::span(kind, 1), participant_);
   if (const auto* early_exit = std::get_if<EarlyExit>(&line))
-    return std::unexpected(not_served(early_exit->code == ExitCode::usage ? early_exit->message : "serve prints no help"));
+    return std::unexpected(
+        not_served(early_exit->code == ExitCode::usage ? early_exit->message : "serve prints no help"));
   auto& invocation = std::get<Invocation>(line);
   if (const auto ok = check_served(invocation); !ok) return std::unexpected(ok.error());
   HoldingOptions& holding = invocation.if_action()->claim.holding;

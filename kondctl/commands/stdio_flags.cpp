@@ -28,9 +28,10 @@ Result<int> parse_signal(const std::string& text) {
   for (const auto& [name, number] : names)
     if (word == name || word == fmt::format("sig{}", name)) return number;
   if (const auto number = parse_integer_flag("signal-parent", word, signal_range)) return static_cast<int>(*number);
-  return std::unexpected(Error{Errc::bad_config,
-               "--signal-parent must be KILL, TERM, INT, HUP, QUIT, USR1, USR2 or a number from 1 to 64, not " +
-                   kube::quoted(text)});
+  return std::unexpected(
+      Error{Errc::bad_config,
+            "--signal-parent must be KILL, TERM, INT, HUP, QUIT, USR1, USR2 or a number from 1 to 64, not " +
+                kube::quoted(text)});
 }
 
 }  // namespace
@@ -72,10 +73,12 @@ Result<void> take_stdio_flags(const RawCommandLine& raw, HoldingOptions& options
     return std::unexpected(invalid("--parent-pid and --signal-parent need --stdio"));
   }
   if (raw.keep || raw.has("ready-file") || raw.has("probe-address"))
-    return std::unexpected(invalid("--keep, --ready-file and --probe-address are for sidecars, and cannot be used with --stdio"));
+    return std::unexpected(
+        invalid("--keep, --ready-file and --probe-address are for sidecars, and cannot be used with --stdio"));
   if (const auto ok = take_parent_pid(raw, options.parent); !ok) return ok;
   if (!raw.has("signal-parent")) return {};
-  if (!options.parent) return std::unexpected(invalid("--signal-parent needs --parent-pid, so that no other process gets the signal"));
+  if (!options.parent)
+    return std::unexpected(invalid("--signal-parent needs --parent-pid, so that no other process gets the signal"));
   const auto number = parse_signal(raw.text("signal-parent"));
   if (!number) return std::unexpected(number.error());
   options.parent_signal = *number;

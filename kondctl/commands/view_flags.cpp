@@ -11,7 +11,8 @@ Result<void> take_view_flags(const RawCommandLine& raw, Invocation& invocation) 
   const GraphScope scope{raw.all_namespaces, raw.type_files};
   const std::string object = raw.name.empty() ? raw.topic : raw.topic + "/" + raw.name;
   if (raw.waiting) {  // `status --waiting`; the caller sets the target if a kind is named
-    if (raw.watch) return std::unexpected(invalid("--waiting cannot be used with --watch: `kondctl top` shows the queues live"));
+    if (raw.watch)
+      return std::unexpected(invalid("--waiting cannot be used with --watch: `kondctl top` shows the queues live"));
     invocation.options = WaitingListOptions{scope, /*target=*/{}};
   } else if (raw.purpose == Purpose::overview) {
     invocation.options = OverviewOptions{raw.all_namespaces, raw.watch};

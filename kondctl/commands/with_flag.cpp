@@ -39,8 +39,8 @@ Result<std::string> declared_flag_argument(const core::ListedOption& option, con
     names.push_back(flag.name + (is_switch ? "" : "=VALUE"));
   }
   const std::string allowed_flags = names.empty() ? "it has none" : fmt::to_string(fmt::join(names, ", "));
-  return std::unexpected(invalid_claim(fmt::format("after a comma comes KIND/NAME or a flag of this kind ({}), not {}", allowed_flags,
-                                   kube::quoted(option.text))));
+  return std::unexpected(invalid_claim(fmt::format("after a comma comes KIND/NAME or a flag of this kind ({}), not {}",
+                                                   allowed_flags, kube::quoted(option.text))));
 }
 
 }  // namespace
@@ -60,8 +60,8 @@ Result<ActionOptions> options_for(const core::ListedClaim& claim, std::span<cons
     std::vector<std::string> names;
     for (const KindDeclaration& kind : kinds)
       if (syntax.command_of(kind) != nullptr) names.push_back(kind.display_name());
-    return std::unexpected(invalid_claim(fmt::format("write KIND/NAME or KIND/NAME=UNITS, with a kind {}: {}", syntax.which_kinds,
-                                     fmt::join(names, ", "))));
+    return std::unexpected(invalid_claim(fmt::format("write KIND/NAME or KIND/NAME=UNITS, with a kind {}: {}",
+                                                     syntax.which_kinds, fmt::join(names, ", "))));
   }
   if (claim.path.empty() || claim.path.starts_with('-'))
     return std::unexpected(invalid_claim("the name is missing, or begins with a dash"));
@@ -79,9 +79,11 @@ Result<ActionOptions> options_for(const core::ListedClaim& claim, std::span<cons
   }
   if (command.action == Action::run) words.insert(words.end(), {"--", "true"});  // the parser needs a command
   CommandLine line = parse_command_line(words, {claim.kind, 1});
-  if (const auto* early_exit = std::get_if<EarlyExit>(&line)) return std::unexpected(invalid_claim(early_exit->message));
+  if (const auto* early_exit = std::get_if<EarlyExit>(&line))
+    return std::unexpected(invalid_claim(early_exit->message));
   ActionOptions* options = std::get<Invocation>(line).if_action();
-  if (options == nullptr) return std::unexpected(invalid_claim("this kind has no commands, because kondctl reserves its name"));
+  if (options == nullptr)
+    return std::unexpected(invalid_claim("this kind has no commands, because kondctl reserves its name"));
   return std::move(*options);
 }
 
@@ -90,8 +92,8 @@ Result<std::vector<ActionOptions>> parse_with_flags(std::span<const std::string>
   std::vector<core::ListedClaim> claims;
   for (const std::string& value : values) std::ranges::move(claims_in_flag(value, kinds), std::back_inserter(claims));
   if (claims.size() > max_with_claims)
-    return std::unexpected(invalid_claim(
-        fmt::format("--with names {} primitives, and the limit is {}", claims.size(), max_with_claims)));
+    return std::unexpected(
+        invalid_claim(fmt::format("--with names {} primitives, and the limit is {}", claims.size(), max_with_claims)));
   if (!values.empty() && run.action == Action::run && run.claim.holding.keep)
     return std::unexpected(invalid_claim(
         "--keep cannot be used with --with, because one refusal releases all claims. Let the command `run` the "
@@ -99,7 +101,9 @@ Result<std::vector<ActionOptions>> parse_with_flags(std::span<const std::string>
   std::vector<ActionOptions> result;
   for (const core::ListedClaim& claim : claims) {
     auto added = options_for(claim, kinds, {command_to_run, "that can be held"});
-    if (!added) return std::unexpected(invalid_claim(fmt::format("--with {}: {}", kube::quoted(claim.text), added.error().detail)));
+    if (!added)
+      return std::unexpected(
+          invalid_claim(fmt::format("--with {}: {}", kube::quoted(claim.text), added.error().detail)));
     const HoldingOptions& holding = run.claim.holding;
     if (added->kind->holders_report && run.action == Action::hold && !holding.stdio)
       return std::unexpected(invalid_claim(
@@ -130,7 +134,8 @@ Result<std::vector<const ActionOptions*>> in_acquisition_order(const ActionOptio
     const KindDeclaration& kind = *result[i]->kind;
     // Two claims on one primitive can wait for each other, and no order prevents that.
     if (rank(result[i - 1]) == rank(result[i]))
-      return std::unexpected(invalid_claim(fmt::format("{} is named twice: name each primitive once", label(result[i]))));
+      return std::unexpected(
+          invalid_claim(fmt::format("{} is named twice: name each primitive once", label(result[i]))));
     if (previous.holders_report && kind.holders_report)
       return std::unexpected(invalid_claim(
           fmt::format("a command can have only one of {} and {}", label(result[i - 1]), label(result[i]))));

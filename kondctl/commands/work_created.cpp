@@ -55,9 +55,9 @@ Result<kube::WallTime> parse_work_created(std::string_view value) {
   if (time) return std::unexpected(bad_work_time(shown + " is not after the start of 1970: is its variable set?"));
   if (parse_zoned_time(text + "z"))
     return std::unexpected(bad_work_time(shown + " has no time zone: add Z for UTC, or one like +02:00"));
-  return std::unexpected(bad_work_time(shown +
-                       " is no time: write 2024-01-15T10:30:00Z, or seconds since 1970. `git log -1 --format=%cI` "
-                       "prints the time of a commit"));
+  return std::unexpected(
+      bad_work_time(shown + " is no time: write 2024-01-15T10:30:00Z, or seconds since 1970. `git log -1 --format=%cI` "
+                            "prints the time of a commit"));
 }
 
 Result<void> check_work_created(std::span<const ActionOptions* const> claims, kube::WallTime now) {
@@ -68,15 +68,18 @@ Result<void> check_work_created(std::span<const ActionOptions* const> claims, ku
     const auto& created = options->claim.work_created;
     if (!created) continue;
     if (*created > now + clock_skew)
-      return std::unexpected(bad_work_time(fmt::format("{} is in the future; it is {} now. Check its time zone, and both clocks",
-                                       kube::to_rfc3339(*created), kube::to_rfc3339(now))));
+      return std::unexpected(
+          bad_work_time(fmt::format("{} is in the future; it is {} now. Check its time zone, and both clocks",
+                                    kube::to_rfc3339(*created), kube::to_rfc3339(now))));
     if (dated == nullptr || options->kind->orders_work) dated = options;
     has_identity = has_identity || (options->kind->orders_work && !options->claim.identity.empty());
   }
   if (dated == nullptr || has_identity) return {};
   if (!dated->kind->orders_work)
-    return std::unexpected(bad_work_time("has no effect, because none of these kinds prefers newer work: leave it out"));
-  return std::unexpected(bad_work_time(fmt::format("orders the work of one {0}: give the {0} too", dated->kind->identity_field)));
+    return std::unexpected(
+        bad_work_time("has no effect, because none of these kinds prefers newer work: leave it out"));
+  return std::unexpected(
+      bad_work_time(fmt::format("orders the work of one {0}: give the {0} too", dated->kind->identity_field)));
 }
 
 }  // namespace konductor::kondctl

@@ -137,11 +137,13 @@ Result<void> check_until_flag(const core::KindDeclaration& kind, const core::Com
     if (time && *time > now) continue;
     const std::string example = kube::to_rfc3339(std::chrono::floor<std::chrono::hours>(now) + std::chrono::hours{2});
     if (time)
-      return std::unexpected(Error{Errc::bad_config, fmt::format("--until {} has passed: it is {} now. Give a later time, such as {}",
-                                                 kube::quoted(text), kube::to_rfc3339(now), example)});
-    return std::unexpected(Error{Errc::bad_config,
-                 fmt::format("--until {} is not a time in RFC 3339. Write the date, the time and the zone, such as {}",
-                             kube::quoted(text), example)});
+      return std::unexpected(
+          Error{Errc::bad_config, fmt::format("--until {} has passed: it is {} now. Give a later time, such as {}",
+                                              kube::quoted(text), kube::to_rfc3339(now), example)});
+    return std::unexpected(
+        Error{Errc::bad_config,
+              fmt::format("--until {} is not a time in RFC 3339. Write the date, the time and the zone, such as {}",
+                          kube::quoted(text), example)});
   }
   return {};
 }

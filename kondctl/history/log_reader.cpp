@@ -51,8 +51,8 @@ Result<void> LogReader::feed(std::string_view bytes) {
   if (encoding_ == Encoding::unknown) {
     if (undecoded_.size() < signature_size) return {};
     if (const auto command = unpacker_of(undecoded_); !command.empty())
-      return std::unexpected(Error{Errc::bad_config,
-                   fmt::format("is compressed: use `{} FILE | kondctl history ... --from -`", command)});
+      return std::unexpected(
+          Error{Errc::bad_config, fmt::format("is compressed: use `{} FILE | kondctl history ... --from -`", command)});
     // Windows PowerShell writes UTF-16. Without a byte order mark, each character of ASCII has one zero byte.
     const auto has_zeros = [this](std::size_t at) {
       return undecoded_[at] == 0 && undecoded_[at + 2] == 0 && undecoded_[1 - at] != 0;

@@ -50,13 +50,15 @@ Result<kube::WallTime> parse_past(std::string_view flag, std::string_view argume
   if (const auto age = parse_age(text)) return now - *age;
   const auto time = parse_clock_time(text, now);
   if (!time)
-    return std::unexpected(Error{Errc::bad_config, fmt::format("--{}: {} is no time: write 2024-01-15T03:10:00Z, or 03:10 for UTC, or "
-                                               "24h for so long ago",
-                                               flag, kube::quoted(text))});
+    return std::unexpected(
+        Error{Errc::bad_config, fmt::format("--{}: {} is no time: write 2024-01-15T03:10:00Z, or 03:10 for UTC, or "
+                                            "24h for so long ago",
+                                            flag, kube::quoted(text))});
   if (*time <= now + std::chrono::minutes{1}) return *time;  // clocks may differ
-  return std::unexpected(Error{Errc::bad_config,
-               fmt::format("--{}: {} is in the future; it is {} now. A time without a zone such as +02:00 is UTC", flag,
-                           kube::to_rfc3339(*time), kube::to_rfc3339(now))});
+  return std::unexpected(
+      Error{Errc::bad_config,
+            fmt::format("--{}: {} is in the future; it is {} now. A time without a zone such as +02:00 is UTC", flag,
+                        kube::to_rfc3339(*time), kube::to_rfc3339(now))});
 }
 
 Result<HistoryQuery> parse_history_object(std::string_view object, std::span<const core::KindDeclaration> kinds) {
@@ -67,9 +69,10 @@ Result<HistoryQuery> parse_history_object(std::string_view object, std::span<con
     std::vector<std::string> kind_names;
     kind_names.reserve(kinds.size());
     for (const core::KindDeclaration& candidate : kinds) kind_names.push_back(candidate.display_name());
-    return std::unexpected(Error{Errc::bad_config,
-                 fmt::format("{} is no primitive: write KIND/NAME, where KIND is one of {}{}", kube::quoted(object),
-                             fmt::join(kind_names, ", "), kind == nullptr ? did_you_mean(kind_name, kind_names) : "")});
+    return std::unexpected(
+        Error{Errc::bad_config,
+              fmt::format("{} is no primitive: write KIND/NAME, where KIND is one of {}{}", kube::quoted(object),
+                          fmt::join(kind_names, ", "), kind == nullptr ? did_you_mean(kind_name, kind_names) : "")});
   }
   auto name = parse_object_name(object.substr(slash + 1));
   if (!name) return std::unexpected(name.error());
@@ -80,8 +83,7 @@ Result<HistoryQuery> parse_history_object(std::string_view object, std::span<con
 
 bool HistoryQuery::matches(std::string_view name) const {
   constexpr std::string_view separators = "-./@: ";
-  return name.starts_with(holder) &&
-         (name.size() == holder.size() || separators.contains(name[holder.size()]));
+  return name.starts_with(holder) && (name.size() == holder.size() || separators.contains(name[holder.size()]));
 }
 
 Error summary_refusal(const core::KindDeclaration& kind) {
@@ -96,10 +98,13 @@ Result<HistoryQuery> parse_history_query(std::string_view object, const HistoryO
                                          std::span<const core::KindDeclaration> kinds, kube::WallTime now) {
   auto query = parse_history_object(kube::trimmed(object), kinds);
   if (!query) return query;
-  if (flags.since && flags.at) return std::unexpected(Error{Errc::bad_config, "--since cannot be used with --at: give one of them"});
-  if (flags.holder && flags.holder->empty()) return std::unexpected(Error{Errc::bad_config, "--holder is empty: give a name"});
+  if (flags.since && flags.at)
+    return std::unexpected(Error{Errc::bad_config, "--since cannot be used with --at: give one of them"});
+  if (flags.holder && flags.holder->empty())
+    return std::unexpected(Error{Errc::bad_config, "--holder is empty: give a name"});
   if (flags.summary && flags.at)
-    return std::unexpected(Error{Errc::bad_config, "--summary cannot be used with --at: it needs a time range, so use --since"});
+    return std::unexpected(
+        Error{Errc::bad_config, "--summary cannot be used with --at: it needs a time range, so use --since"});
   if (flags.summary && (query->kind->mode != core::Mode::granted || query->kind->consumes()))
     return std::unexpected(summary_refusal(*query->kind));
   query->is_summary = flags.summary;

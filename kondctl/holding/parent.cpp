@@ -13,14 +13,16 @@ namespace konductor::kondctl {
 // If the parent has already ended, kondctl has a new one, which must not receive the signal.
 Result<void> check_parent(std::optional<int> pid, int signal) {
   if (pid && *pid != kube::parent_process())
-    return std::unexpected(Error{Errc::bad_config,
-                 fmt::format("--parent-pid is {}, but the parent of kondctl is process {}: either the parent has "
-                             "ended, or a script between them must start kondctl with exec",
-                             *pid, kube::parent_process())});
+    return std::unexpected(
+        Error{Errc::bad_config,
+              fmt::format("--parent-pid is {}, but the parent of kondctl is process {}: either the parent has "
+                          "ended, or a script between them must start kondctl with exec",
+                          *pid, kube::parent_process())});
   if (pid == 1 && signal == SIGKILL)
-    return std::unexpected(Error{Errc::bad_config,
-                 "--signal-parent KILL cannot end process 1, which gets only signals that it handles: name a signal "
-                 "whose handler exits, or start the program under an init process"});
+    return std::unexpected(
+        Error{Errc::bad_config,
+              "--signal-parent KILL cannot end process 1, which gets only signals that it handles: name a signal "
+              "whose handler exits, or start the program under an init process"});
   return {};
 }
 

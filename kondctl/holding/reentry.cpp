@@ -27,8 +27,9 @@ boost::asio::awaitable<std::vector<core::Claim>> claims_of_callers(Session& sess
   std::vector<core::Claim> held;
   for (const std::string& name : request.callers) {
     if (!may_be_on_primitive(request, name)) continue;
-    const auto object = co_await session.async_send(kube::get(request.kind->claim_resource(), {request.claim.ns, name}), "get " + name, until);
-    auto claim = object ? core::parse_claim(*object, *request.kind) : object.error();
+    const auto object = co_await session.async_send(kube::get(request.kind->claim_resource(), {request.claim.ns, name}),
+                                                    "get " + name, until);
+    auto claim = object ? core::parse_claim(*object, *request.kind) : std::unexpected(object.error());
     if (claim && claim->spec.primitive == request.primitive && core::holds(claim->status.phase))
       held.push_back(std::move(*claim));
   }
@@ -60,8 +61,8 @@ std::optional<ClaimOutcome> evaluate_reentry(Session& session, const ClaimReques
                                              const std::vector<core::Claim>& held, Result<nlohmann::json> object) {
   const std::string reason =
       fmt::format("its own caller holds {}, with the claim {}", subject_of(request), held.back().metadata.name.name);
-  const auto primitive =
-      object ? core::parse_primitive(std::make_shared<const nlohmann::json>(std::move(*object))) : object.error();
+  const auto primitive = object ? core::parse_primitive(std::make_shared<const nlohmann::json>(std::move(*object)))
+                                : std::unexpected(object.error());
   if (!primitive) {
     session.console.note(fmt::format("this may wait for ever, because {}; {}", reason, primitive.error().detail));
     return std::nullopt;
@@ -90,7 +91,7 @@ boost::asio::awaitable<std::optional<ClaimOutcome>> async_refusal_of_reentry(Ses
   const auto held = co_await claims_of_callers(session, request, until);
   if (held.empty()) co_return std::nullopt;
   auto object = co_await session.async_send(kube::get(request.kind->primitive_resource(), request.primitive),
-                                    describe_operation(Operation::get_primitive, request), until);
+                                            describe_operation(Operation::get_primitive, request), until);
   co_return evaluate_reentry(session, request, held, std::move(object));
 }
 

@@ -22,7 +22,8 @@ SidecarCall::SidecarCall(Session& session, ClaimPlan plan, OnGrant on_grant)
 
 Result<void> SidecarCall::open() {
   if (!options_.ready_file.empty())
-    if (const auto cleared = ready_file_.clear(); !cleared) return std::unexpected(prefixed("--ready-file: ", cleared.error()));
+    if (const auto cleared = ready_file_.clear(); !cleared)
+      return std::unexpected(prefixed("--ready-file: ", cleared.error()));
   if (options_.probe_address.empty() || options_.probe_address == "off") return {};
   auto probe = kube::ProbeServer::listen(session().io.get_executor(), options_.probe_address,
                                          std::bind_front(&SidecarCall::probe_response, this), "--probe-address");

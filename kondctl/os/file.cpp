@@ -25,11 +25,12 @@ Result<void> MarkerFile::clear() const {
   const bool is_in_use = existing >= 0 && flock(existing, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
   Result<void> result;
   if (is_in_use) {
-    result = Error{
+    result = std::unexpected(Error{
         Errc::bad_config,
-        fmt::format("{} belongs to another process that is still running: give each process its own file", path_)};
+        fmt::format("{} belongs to another process that is still running: give each process its own file", path_)});
   } else if (unlink(path_.c_str()) != 0 && errno != ENOENT) {
-    result = Error{Errc::bad_config, fmt::format("remove {}: {}", path_, std::generic_category().message(errno))};
+    result = std::unexpected(
+        Error{Errc::bad_config, fmt::format("remove {}: {}", path_, std::generic_category().message(errno))});
   }
   if (existing >= 0) close(existing);
   return result;
@@ -44,7 +45,7 @@ Result<void> MarkerFile::write(std::string_view text) {
   std::string temporary = path_ + ".XXXXXX";
   constexpr int all_may_read = 0644;
   const int file = mkostemp(temporary.data(), O_CLOEXEC);
-  if (file < 0) return failed();
+  if (file < 0) return std::unexpected(failed());
   flock(file, LOCK_EX | LOCK_NB);  // if the file system cannot lock, no other process sees a lock either
   const bool written =
       fchmod(file, all_may_read) == 0 && ::write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size());

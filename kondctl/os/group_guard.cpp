@@ -225,7 +225,8 @@ Result<void> GroupGuard::spawn() {
                                                 std::generic_category().message(errno))};
   };
   std::array<int, 2> ends{-1, -1};
-  if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) return std::unexpected(failed("socketpair"));
+  if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0)
+    return std::unexpected(failed("socketpair"));
   const pid_t child = fork_with_signals_blocked();
   if (child == 0) run_guard(ends[1], variable_);
   const int fork_errno = errno;

@@ -74,9 +74,10 @@ class Server {
       if (!has_work) invocation = std::unexpected(has_work.error());
     }
     if (calls_.size() == max_calls)
-      invocation =
-          Error{Errc::bad_config, fmt::format("this process has {} open calls, which is the limit", max_calls)};
-    if (is_closed_) invocation = Error{Errc::cancelled, "kondctl takes no more calls, because it ends"};
+      invocation = std::unexpected(
+          Error{Errc::bad_config, fmt::format("this process has {} open calls, which is the limit", max_calls)});
+    if (is_closed_)
+      invocation = std::unexpected(Error{Errc::cancelled, "kondctl takes no more calls, because it ends"});
     if (!invocation)
       return parent_.say(line.id,
                          line_fields(CallOutcome{exit_code_for(invocation.error()), {}, invocation.error().detail}));

@@ -68,8 +68,9 @@ Result<void> check_lifetime(const Session& session, const ClaimRequest& request)
   if (session.options.claim.lifetime != core::ClaimLifetime::pod || request.pod) return {};
   const std::string why =
       session.options.claim.holder ? "with --holder the claim belongs to no Pod" : "this process runs in no Pod";
-  return std::unexpected(Error{Errc::bad_config,
-               fmt::format("--lifetime pod is not possible: {}. Without it the claim lasts for its TTL", why)});
+  return std::unexpected(
+      Error{Errc::bad_config,
+            fmt::format("--lifetime pod is not possible: {}. Without it the claim lasts for its TTL", why)});
 }
 
 void warn_of_expiry(Session& session, const ClaimRequest& request, const ClaimOutcome::Grant& grant) {

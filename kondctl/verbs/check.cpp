@@ -30,16 +30,16 @@ class EvidenceReader {
   explicit EvidenceReader(Session& session) : session_(session) {}
 
   JsonResponse operator()(const kube::Request& request, const std::string& operation) {
-    if (outage_) return *outage_;
+    if (outage_) return std::unexpected(*outage_);
     auto response = session_.send(request, operation, kube::mono_now() + Session::default_timeout);
     if (response) return std::make_shared<const nlohmann::json>(std::move(*response));
-    return fail(response.error());
+    return std::unexpected(fail(response.error()));
   }
 
   JsonResponse list(const kube::Resource& resource, const std::string& ns, const std::string& field_selector) {
-    if (outage_) return *outage_;
+    if (outage_) return std::unexpected(*outage_);
     auto items = session_.list(resource, ns, field_selector, kube::mono_now() + Session::default_timeout);
-    if (!items) return fail(items.error());
+    if (!items) return std::unexpected(fail(items.error()));
     return std::make_shared<const nlohmann::json>(nlohmann::json::object({{"items", std::move(*items)}}));
   }
 

@@ -26,21 +26,22 @@ Result<void> check_claim_matches(const Session& session, const ClaimTarget& targ
                                  const ClaimSnapshot& snapshot) {
   const std::string claim = "the claim " + kube::to_string(target.claim);
   if (snapshot.claim.spec.primitive != target.primitive)
-    return std::unexpected(Error{Errc::bad_config,
-                 fmt::format("{} is for {} {}, not for {}", claim, session.options.kind->names.singular,
-                             kube::to_string(snapshot.claim.spec.primitive), kube::to_string(target.primitive))});
+    return std::unexpected(
+        Error{Errc::bad_config,
+              fmt::format("{} is for {} {}, not for {}", claim, session.options.kind->names.singular,
+                          kube::to_string(snapshot.claim.spec.primitive), kube::to_string(target.primitive))});
   if (session.options.kind->mode == core::Mode::granted) {
     const auto field = difference_ignoring_pod(object, claim_request_for(session.options, target));
     if (!field.empty())
-      return std::unexpected(Error{Errc::bad_config,
-                   fmt::format("{} has another {} than the flags say; check the flags", claim, field)});
+      return std::unexpected(
+          Error{Errc::bad_config, fmt::format("{} has another {} than the flags say; check the flags", claim, field)});
   }
   if (!session.options.claim.claim.empty()) return {};
   const std::string other = other_container(object, target.identity.container);
   if (other.empty()) return {};
-  return std::unexpected(Error{Errc::bad_config,
-               fmt::format("{} belongs to the container {} of this Pod; if you mean it, use --claim {}", claim, other,
-                           target.claim.name)});
+  return std::unexpected(
+      Error{Errc::bad_config, fmt::format("{} belongs to the container {} of this Pod; if you mean it, use --claim {}",
+                                          claim, other, target.claim.name)});
 }
 
 // If the holder of --holder does not have the claim that the command means, the error ends with this list of the
@@ -115,9 +116,10 @@ void name_own_claim(ClaimTarget& target, const std::string& name) {
 Result<ClaimTarget> resolve_existing_claim(const Session& session) {
   auto target = resolve_claim_target(session, session.options);
   if (!target || !session.options.claim.claim.empty() || target->identity.is_stable) return target;
-  return std::unexpected(Error{Errc::bad_config,
-               "outside of a Pod, name the claim: use --claim CLAIM as `acquire` printed it, or --holder TEXT as it "
-               "was given to `acquire`"});
+  return std::unexpected(
+      Error{Errc::bad_config,
+            "outside of a Pod, name the claim: use --claim CLAIM as `acquire` printed it, or --holder TEXT as it "
+            "was given to `acquire`"});
 }
 
 Result<ClaimSearch::Found> find_claim(Session& session, ClaimTarget& target, kube::MonoTime until) {

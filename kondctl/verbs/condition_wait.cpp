@@ -63,7 +63,7 @@ std::vector<core::KindDeclaration> failing_after_hang(std::span<const core::Kind
   std::vector<core::KindDeclaration> all(kinds.begin(), kinds.end());
   for (core::KindDeclaration& kind : all) {
     kind.decide = [hang, decide = kind.decide](const core::Observation& observation) {
-      return *hang ? Result<core::Plan>(**hang) : decide(observation);
+      return *hang ? std::unexpected(**hang) : decide(observation);
     };
     if (!kind.facts.describe) continue;
     kind.facts.describe = [hang, describe = kind.facts.describe](const core::FactsInput& input) {

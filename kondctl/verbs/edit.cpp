@@ -105,7 +105,8 @@ Result<void> check_before_write(Session& session, kube::Request write, const cha
         session.send(kube::get(kind.primitive_resource(), session.primitive()), "get " + resource_text(session), until);
     if (stored && find_spec_problem(kind, *stored, now) == problem) return {};
   }
-  return std::unexpected(Error{Errc::bad_config, fmt::format("nothing was written to {}: {}", subject(session), *problem)});
+  return std::unexpected(
+      Error{Errc::bad_config, fmt::format("nothing was written to {}: {}", subject(session), *problem)});
 }
 
 /// The deletion has succeeded, so nothing here fails the command.

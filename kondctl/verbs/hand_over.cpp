@@ -132,7 +132,8 @@ Result<HolderTarget> resolve_holder(Session& session, kube::MonoTime until) {
   // A Pod means its own claim, so a Pod that only waits cannot make another holder leave.
   const auto found = find_claim(session, *target, until);
   if (found) return HolderTarget{{found->view.claim.metadata.name.name, /*holder=*/{}, ns}, ns};
-  return std::unexpected(prefixed(found.error().code == Errc::not_found ? "nothing to hand over: " : "", found.error()));
+  return std::unexpected(
+      prefixed(found.error().code == Errc::not_found ? "nothing to hand over: " : "", found.error()));
 }
 
 void print_hand_over(Session& session, const ClaimSnapshot& holder, const ClaimSnapshot* successor) {

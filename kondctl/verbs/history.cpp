@@ -106,9 +106,10 @@ Result<std::vector<std::string>> collect_files(HistoryCollector& collector, cons
   }
   if (collector.has_lines()) return problems;
   if (!problems.empty()) return std::unexpected(Error{Errc::bad_config, "--from: " + problems.front()});
-  return std::unexpected(Error{Errc::bad_config,
-               fmt::format("--from: no readable line has the field {}: export whole lines of the operator's log. {}",
-                           core::history_marker, causes_of_empty_log)});
+  return std::unexpected(
+      Error{Errc::bad_config,
+            fmt::format("--from: no readable line has the field {}: export whole lines of the operator's log. {}",
+                        core::history_marker, causes_of_empty_log)});
 }
 
 /// Returns a message for each log that could not be read, or an error if none could.

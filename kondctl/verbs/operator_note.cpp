@@ -10,7 +10,8 @@ namespace {
 
 Leadership read_leadership(Session& session, const kube::NamespacedName& lease) {
   const auto object = read_election(session, lease);
-  const Result<Election> election = object ? Result<Election>(parse_election(*object)) : object.error();
+  const Result<Election> election =
+      object ? Result<Election>(parse_election(*object)) : std::unexpected(object.error());
   return evaluate_leadership(lease, election, session.client->server_now());
 }
 

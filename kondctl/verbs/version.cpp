@@ -26,7 +26,8 @@ Result<std::string> operator_version(const Result<json>& lease, const std::strin
         fmt::format("no operator with --leader-elect has run in namespace {}; use -n for another namespace", ns)});
   if (!lease) return std::unexpected(lease.error());
   std::string version = kube::leader_version(*lease);
-  if (version.empty()) return std::unexpected(Error{Errc::not_found, fmt::format("no operator leads in namespace {}", ns)});
+  if (version.empty())
+    return std::unexpected(Error{Errc::not_found, fmt::format("no operator leads in namespace {}", ns)});
   return version;
 }
 

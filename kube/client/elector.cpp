@@ -94,7 +94,7 @@ Result<nlohmann::json> Elector::observe_response(const Result<Response>& respons
   }
   Result<nlohmann::json> lease = classify(*response, operation);
   if (lease && text_at(*lease, "metadata.resourceVersion").empty()) {
-    lease = Error{Errc::protocol_violation, operation + ": the answer has no resourceVersion"};
+    lease = std::unexpected(Error{Errc::protocol_violation, operation + ": the answer has no resourceVersion"});
   }
   if (lease) {
     problem_.clear();

@@ -42,10 +42,12 @@ Result<ExecCredential> parse_credential(const std::string& output, const ExecPlu
   // Like kubectl, accept output without a kind, but not without an apiVersion.
   const bool is_credential = kind == "ExecCredential" || (kind.empty() && !version.empty());
   if (!is_credential)
-    return std::unexpected(plugin_error(plugin, fmt::format("printed {} bytes that are not an ExecCredential", output.size())));
+    return std::unexpected(
+        plugin_error(plugin, fmt::format("printed {} bytes that are not an ExecCredential", output.size())));
   if (version != plugin.api_version) {
-    return std::unexpected(plugin_error(plugin, fmt::format("answered in {}, and its apiVersion in the kubeconfig is {}",
-                                            kube::quoted(version), kube::quoted(plugin.api_version))));
+    return std::unexpected(
+        plugin_error(plugin, fmt::format("answered in {}, and its apiVersion in the kubeconfig is {}",
+                                         kube::quoted(version), kube::quoted(plugin.api_version))));
   }
   ExecCredential credential{text_at(document, "status.token"), text_at(document, "status.clientCertificateData"),
                             text_at(document, "status.clientKeyData"), std::nullopt};

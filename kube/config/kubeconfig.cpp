@@ -240,7 +240,8 @@ Result<KubeconfigFile> parse_kubeconfig(std::string_view text, std::string_view 
   } catch (const ParseError& problem) {
     return std::unexpected(parse_error(position_of(problem.mark) + problem.text));
   } catch (const YAML::Exception& error) {
-    return std::unexpected(parse_error(fmt::format("{}not YAML: {}", position_of(error.mark), one_line(error.msg, /*limit=*/200))));
+    return std::unexpected(
+        parse_error(fmt::format("{}not YAML: {}", position_of(error.mark), one_line(error.msg, /*limit=*/200))));
   } catch (const std::exception& error) {
     return std::unexpected(parse_error(fmt::format("not YAML: {}", one_line(error.what(), /*limit=*/200))));
   }

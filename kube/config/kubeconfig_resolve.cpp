@@ -48,8 +48,10 @@ Result<void> check_user(const KubeconfigFile::User& user, const std::string& wha
   if (user.exec_problem) return std::unexpected(bad_config(what, *user.exec_problem));
   const bool has_certificate = !user.client_certificate_data.empty() || !user.client_certificate_file.empty();
   const bool has_key = !user.client_key_data.empty() || !user.client_key_file.empty();
-  if (has_certificate && !has_key) return std::unexpected(bad_config(what, "it has a client-certificate and no client-key"));
-  if (has_key && !has_certificate) return std::unexpected(bad_config(what, "it has a client-key and no client-certificate"));
+  if (has_certificate && !has_key)
+    return std::unexpected(bad_config(what, "it has a client-certificate and no client-key"));
+  if (has_key && !has_certificate)
+    return std::unexpected(bad_config(what, "it has a client-key and no client-certificate"));
   // The token becomes part of an HTTP header.
   if (!std::ranges::all_of(user.token, is_visible_ascii))
     return std::unexpected(bad_config(what, "its token has white space or control characters"));
@@ -114,12 +116,14 @@ Result<ClusterAccess> resolve(const KubeconfigFile& file, std::string_view conte
   }
   const auto found = file.contexts.find(wanted);
   if (found == file.contexts.end())
-    return std::unexpected(bad_config(prefix, fmt::format("no context {}; {}", kube::quoted(wanted), names_in(file.contexts))));
+    return std::unexpected(
+        bad_config(prefix, fmt::format("no context {}; {}", kube::quoted(wanted), names_in(file.contexts))));
   const KubeconfigFile::Context& chosen = found->second;
   const auto cluster = file.clusters.find(chosen.cluster);
   if (cluster == file.clusters.end())
-    return std::unexpected(bad_config(prefix, fmt::format("no cluster {}, which context {} names; {}", kube::quoted(chosen.cluster),
-                                          kube::quoted(wanted), names_in(file.clusters))));
+    return std::unexpected(
+        bad_config(prefix, fmt::format("no cluster {}, which context {} names; {}", kube::quoted(chosen.cluster),
+                                       kube::quoted(wanted), names_in(file.clusters))));
   ClusterAccess access;
   if (!chosen.ns.empty()) access.ns = chosen.ns;
   const std::string cluster_in_messages =
@@ -130,8 +134,9 @@ Result<ClusterAccess> resolve(const KubeconfigFile& file, std::string_view conte
   if (chosen.user.empty()) return access;
   const auto user = file.users.find(chosen.user);
   if (user == file.users.end())
-    return std::unexpected(bad_config(prefix, fmt::format("no user {}, which context {} names; {}", kube::quoted(chosen.user),
-                                          kube::quoted(wanted), names_in(file.users))));
+    return std::unexpected(
+        bad_config(prefix, fmt::format("no user {}, which context {} names; {}", kube::quoted(chosen.user),
+                                       kube::quoted(wanted), names_in(file.users))));
   // Like kubectl, send no credentials over http://, because everybody on the way could read them.
   access.withheld = !access.server.tls;
   if (access.withheld) return access;

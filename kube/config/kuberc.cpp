@@ -24,7 +24,8 @@ Result<Allowlist> allowlist_of(const nlohmann::json* policy, const nlohmann::jso
     return std::unexpected(Error{Errc::bad_config, "credentialPluginPolicy must be AllowAll, DenyAll or Allowlist"});
   if (type != "Allowlist") {
     if (entries != nullptr)
-      return std::unexpected(Error{Errc::bad_config, "credentialPluginAllowlist needs credentialPluginPolicy: Allowlist"});
+      return std::unexpected(
+          Error{Errc::bad_config, "credentialPluginAllowlist needs credentialPluginPolicy: Allowlist"});
     return type == "DenyAll" ? Allowlist(std::in_place) : Allowlist();  // an empty list, or no restriction
   }
   if (entries == nullptr || !entries->is_array() || entries->empty())
@@ -36,8 +37,9 @@ Result<Allowlist> allowlist_of(const nlohmann::json* policy, const nlohmann::jso
     commands.push_back(command.empty() ? name : command);
     const bool has_two_commands = !command.empty() && !name.empty() && name != command;
     if (commands.back().empty() || has_two_commands) {
-      return std::unexpected(Error{Errc::bad_config,
-                   fmt::format("entry {} of credentialPluginAllowlist must have one command", commands.size())});
+      return std::unexpected(
+          Error{Errc::bad_config,
+                fmt::format("entry {} of credentialPluginAllowlist must have one command", commands.size())});
     }
   }
   return Allowlist(std::move(commands));

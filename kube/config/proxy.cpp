@@ -171,7 +171,8 @@ Result<Proxy> parse_proxy_url(std::string_view url, const std::string& given_by)
   proxy.given_by = given_by;
   const std::size_t at = url.rfind('@');
   if (at != std::string_view::npos) {
-    if (!take_credentials(url.substr(0, at), proxy)) return std::unexpected(bad_url("its user and password are malformed or too long"));
+    if (!take_credentials(url.substr(0, at), proxy))
+      return std::unexpected(bad_url("its user and password are malformed or too long"));
     url.remove_prefix(at + 1);
   }
   auto authority = parse_host_port(url, scheme->port);
@@ -200,8 +201,8 @@ Result<std::optional<Proxy>> proxy_for(const ServerUrl& server, const ProxyVaria
   const bool is_local = in_lower_case(server.host) == "localhost" || (address && is_loopback(*address));
   if (url.empty() || is_local || is_exempt(variables.no_proxy, server.host, server.port)) return std::optional<Proxy>();
   if (!server.tls && variables.cgi) {
-    return std::unexpected(Error{Errc::bad_config,
-                 "HTTP_PROXY is not used where REQUEST_METHOD is set: a web client could have set it"});
+    return std::unexpected(
+        Error{Errc::bad_config, "HTTP_PROXY is not used where REQUEST_METHOD is set: a web client could have set it"});
   }
   auto proxy = parse_proxy_url(url, server.tls ? "HTTPS_PROXY" : "HTTP_PROXY");
   if (!proxy) return std::unexpected(proxy.error());

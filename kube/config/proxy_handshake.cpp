@@ -234,7 +234,8 @@ Result<ProxyHandshake::Step> ProxyHandshake::feed_socks() {
   }
   const auto size = reply_size(unread_);
   if (!size || unread_.size() < *size) return Step();
-  if (*size == 0 || unread_.size() > *size) return std::unexpected(protocol_error("it sent something other than a reply of SOCKS 5"));
+  if (*size == 0 || unread_.size() > *size)
+    return std::unexpected(protocol_error("it sent something other than a reply of SOCKS 5"));
   return Step{{}, /*done=*/true};
 }
 

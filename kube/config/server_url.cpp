@@ -54,7 +54,8 @@ Result<ServerUrl> parse_server_url(std::string_view url, std::string_view what) 
 
   auto authority = parse_host_port(url.substr(0, slash), default_port(server.tls));
   if (!authority) return std::unexpected(std::move(malformed));
-  if (authority->port == 0) return std::unexpected(Error{Errc::bad_config, prefix + " has no port from 1 to 65535 after its ':'"});
+  if (authority->port == 0)
+    return std::unexpected(Error{Errc::bad_config, prefix + " has no port from 1 to 65535 after its ':'"});
   server.host = std::move(authority->host);
   server.port = authority->port;
   return server;

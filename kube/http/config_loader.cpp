@@ -61,7 +61,8 @@ Result<KubeconfigFile> from_list(std::string_view list, const std::string& conte
   // A user who pasted a kubeconfig means a particular cluster. So this error must not be Errc::not_found, after which
   // the caller would fall back to the Pod's service account.
   if (files.empty() && is_content) return std::unexpected(content_error("KUBECONFIG"));
-  if (files.empty()) return std::unexpected(Error{Errc::not_found, fmt::format("KUBECONFIG={}: no such file", original_list)});
+  if (files.empty())
+    return std::unexpected(Error{Errc::not_found, fmt::format("KUBECONFIG={}: no such file", original_list)});
   return from_files(files, context);
 }
 
@@ -87,7 +88,8 @@ Result<ClusterAccess> from_pod(const Environment& environment) {
   access.token_file = service_account_directory + "token";
   access.ca = {.data = {}, .file = service_account_directory + "ca.crt", .field = "the service account of this pod"};
   if (const auto token = environment.read_file(access.token_file); !token)
-    return std::unexpected(Error{Errc::bad_config, "this pod has no usable service account token: " + token.error().detail});
+    return std::unexpected(
+        Error{Errc::bad_config, "this pod has no usable service account token: " + token.error().detail});
   if (auto ns = environment.read_file(service_account_directory + "namespace"); ns && !ns->empty()) {
     while (!ns->empty() && (ns->back() == '\n' || ns->back() == ' ')) ns->pop_back();
     access.ns = std::move(*ns);
@@ -108,11 +110,11 @@ Result<KubeconfigFile> from_default_files(const std::string& context, const Envi
     tried = path + " (no such file)";
   }
   const std::string_view pod_note = server_of_pod(environment).empty() ? " (KUBERNETES_SERVICE_HOST is not set)" : "";
-  return std::unexpected(Error{
-      Errc::not_found,
-      fmt::format("no Kubernetes cluster is configured. Tried: --kubeconfig (not given), KUBECONFIG (not set), "
-                  "{}, the service account of a pod{}",
-                  tried, pod_note)});
+  return std::unexpected(
+      Error{Errc::not_found,
+            fmt::format("no Kubernetes cluster is configured. Tried: --kubeconfig (not given), KUBECONFIG (not set), "
+                        "{}, the service account of a pod{}",
+                        tried, pod_note)});
 }
 
 Result<KubeconfigFile> find_kubeconfig(const ConfigOptions& options, const Environment& environment) {
@@ -120,7 +122,8 @@ Result<KubeconfigFile> find_kubeconfig(const ConfigOptions& options, const Envir
   auto file = read_kubeconfig(options.kubeconfig, environment);
   if (!file && looks_like_content(options.kubeconfig)) return std::unexpected(content_error("--kubeconfig"));
   // A file that the user has named must exist. Change the code, so that the service account is not used instead.
-  if (!file && file.error().code == Errc::not_found) return std::unexpected(Error{Errc::bad_config, file.error().detail});
+  if (!file && file.error().code == Errc::not_found)
+    return std::unexpected(Error{Errc::bad_config, file.error().detail});
   return file;
 }
 
@@ -131,9 +134,11 @@ Result<ClusterAccess> find_cluster(const ConfigOptions& options, const Environme
   const std::string& why_no_kubeconfig = file.error().detail;
   if (server_of_pod(environment).empty()) return std::unexpected(Error{Errc::bad_config, why_no_kubeconfig});
   if (!options.context.empty())
-    return std::unexpected(Error{Errc::bad_config, fmt::format("--context {}: no kubeconfig was found", options.context)});
+    return std::unexpected(
+        Error{Errc::bad_config, fmt::format("--context {}: no kubeconfig was found", options.context)});
   auto by_account = from_pod(environment);
-  if (!by_account) return std::unexpected(Error{Errc::bad_config, why_no_kubeconfig + "; " + by_account.error().detail});
+  if (!by_account)
+    return std::unexpected(Error{Errc::bad_config, why_no_kubeconfig + "; " + by_account.error().detail});
   return by_account;
 }
 
@@ -183,10 +188,10 @@ Result<void> apply_kuberc(ClusterAccess& access, const Environment& environment)
   // Run exactly the path that was checked: after a symlink, ".." leads elsewhere than in the normalized path.
   std::string& command = access.exec->command;
   std::error_code ignored;
-  if (command.contains('/'))
-    command = std::filesystem::absolute(command, ignored).lexically_normal().string();
+  if (command.contains('/')) command = std::filesystem::absolute(command, ignored).lexically_normal().string();
   if (is_in_allowlist(command, **allowlist, path_of_command)) return {};
-  return std::unexpected(refuse("credentialPluginAllowlist does not have it. If you trust the plugin, add its command there"));
+  return std::unexpected(
+      refuse("credentialPluginAllowlist does not have it. If you trust the plugin, add its command there"));
 }
 
 }  // namespace

@@ -141,14 +141,16 @@ asio::awaitable<Result<void>> Connection::Impl::connect(NameLookup& names) {
   // The error names the host that was looked up. If that host is the proxy, the message must name the server too.
   if (!endpoints && !server_->proxy) co_return std::unexpected(endpoints.error());
   if (!endpoints) co_return std::unexpected(abort_open(endpoints.error()));
-  if (closed_ || expired_) co_return std::unexpected(close_with_error(connect_operation(), asio::error::operation_aborted));
+  if (closed_ || expired_)
+    co_return std::unexpected(close_with_error(connect_operation(), asio::error::operation_aborted));
   dialer_ = std::make_shared<Dialer>(socket_.get_executor(), *endpoints);
   auto connected = co_await dialer_->dial(until_);
   dialer_.reset();
   if (!connected) co_return std::unexpected(abort_open(connected.error()));
   socket_ = std::move(*connected);
   // The timer may have expired, or close() may have been called, while the dialer still had the socket.
-  if (closed_ || expired_) co_return std::unexpected(close_with_error(connect_operation(), asio::error::operation_aborted));
+  if (closed_ || expired_)
+    co_return std::unexpected(close_with_error(connect_operation(), asio::error::operation_aborted));
   co_return Result<void>();
 }
 
@@ -178,7 +180,7 @@ asio::awaitable<Result<void>> Connection::Impl::handshake(TlsStream& tls, const 
   auto explained = tls.explain(code, connect_operation() + ": ");
   if (!explained) co_return std::unexpected(close_with_error(connect_operation(), code));
   close();
-  co_return std::move(*explained);
+  co_return std::unexpected(std::move(*explained));
 }
 
 asio::awaitable<Result<void>> Connection::Impl::open(NameLookup& names) {

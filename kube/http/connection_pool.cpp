@@ -101,7 +101,7 @@ asio::awaitable<Result<ConnectionPool::Loan>> ConnectionPool::borrow(MonoTime un
 asio::awaitable<Result<ConnectionPool::Loan>> ConnectionPool::wait_in_queue(Waiter& waiter) {
   bool timed_out = false;
   while (!closed_ && !timed_out) {
-    if (waiter.error) co_return std::move(*waiter.error);
+    if (waiter.error) co_return std::unexpected(std::move(*waiter.error));
     const bool is_first = waiters_.front().get() == &waiter;
     auto loan = is_first ? take_idle(/*counts_to_limit=*/true) : std::nullopt;
     if (loan) co_return std::move(*loan);
@@ -114,8 +114,10 @@ asio::awaitable<Result<ConnectionPool::Loan>> ConnectionPool::wait_in_queue(Wait
   }
   if (!timed_out) co_return std::unexpected(Error{Errc::cancelled, server_->origin + ": given up"});
   if (lent_count_ >= limit_.at(mono_now()))
-    co_return std::unexpected(Error{Errc::timeout, fmt::format("{}: all {} connections stayed busy", server_->origin, lent_count_)});
-  co_return std::unexpected(Error{Errc::timeout, fmt::format("{}: no connection could be opened in time", server_->origin)});
+    co_return std::unexpected(
+        Error{Errc::timeout, fmt::format("{}: all {} connections stayed busy", server_->origin, lent_count_)});
+  co_return std::unexpected(
+      Error{Errc::timeout, fmt::format("{}: no connection could be opened in time", server_->origin)});
 }
 
 ConnectionPool::Loan ConnectionPool::borrow_for_stream(bool takes_idle) {

@@ -132,7 +132,8 @@ asio::awaitable<Result<tcp::socket>> Dialer::dial(MonoTime until) {
       co_return std::unexpected(Error{Errc::timeout, "timed out"});
     }
     const bool has_untried_address = attempts->sockets.size() < attempts->endpoints.size();
-    if (!has_untried_address && attempts->pending == 0) co_return std::unexpected(Error{Errc::unavailable, attempts->failures});
+    if (!has_untried_address && attempts->pending == 0)
+      co_return std::unexpected(Error{Errc::unavailable, attempts->failures});
     if (has_untried_address && (attempts->pending == 0 || now >= next_attempt_at)) {
       attempts->start_next();
       next_attempt_at = now + attempt_delay;

@@ -71,7 +71,7 @@ void ExecSource::close() {
   closed_ = true;
   if (!run_) return;
   run_->child->stop();
-  run_->finish(Error{Errc::cancelled, name_of(plugin_) + ": given up"});
+  run_->finish(std::unexpected(Error{Errc::cancelled, name_of(plugin_) + ": given up"}));
 }
 
 bool ExecSource::refuse(const Credential& refused, MonoTime now) {
@@ -97,13 +97,14 @@ Error ExecSource::record_failure(Error failure) {
 
 Result<std::shared_ptr<ExecSource::Run>> ExecSource::start() {
   if (run_ && !run_->outcome) return run_;
-  if (no_terminal_) return std::unexpected(plugin_error(plugin_, "needs a terminal (interactiveMode: Always), and there is none"));
+  if (no_terminal_)
+    return std::unexpected(plugin_error(plugin_, "needs a terminal (interactiveMode: Always), and there is none"));
   auto run = std::make_shared<Run>();
   auto finish_run = [plugin = plugin_, weak_run = std::weak_ptr(run)](const ExecRun& result) {
     const auto awaited_run = weak_run.lock();
     if (!awaited_run) return;
     auto credential = parse_exec_result(result, plugin);
-    if (!credential) return awaited_run->finish(credential.error());
+    if (!credential) return awaited_run->finish(std::unexpected(credential.error()));
     awaited_run->finish(std::make_shared<const ExecCredential>(std::move(*credential)));
   };
   auto child = ChildProcess::start(executor_, command_, std::move(finish_run));
@@ -124,7 +125,7 @@ asio::awaitable<Result<ExecSource::Credential>> ExecSource::get(MonoTime until, 
   const bool has_valid_credential = credential_ && (!credential_->expiry || now < *credential_->expiry);
   if (has_valid_credential) co_return credential_;
   if (closed_) co_return std::unexpected(Error{Errc::cancelled, name_of(plugin_) + ": given up"});
-  if (failure_ && mono_now() < no_run_before_) co_return *failure_;
+  if (failure_ && mono_now() < no_run_before_) co_return std::unexpected(*failure_);
   auto started = start();
   if (!started) co_return std::unexpected(record_failure(started.error()));
   const std::shared_ptr<Run> run = std::move(*started);
@@ -138,8 +139,8 @@ asio::awaitable<Result<ExecSource::Credential>> ExecSource::get(MonoTime until, 
   }
   collect_run();
   if (*run->outcome) co_return **run->outcome;
-  if (failure_) co_return *failure_;  // the run's error, as record_failure() has adjusted it
-  co_return run->outcome->error();
+  if (failure_) co_return std::unexpected(*failure_);  // the run's error, as record_failure() has adjusted it
+  co_return std::unexpected(run->outcome->error());
 }
 
 std::optional<std::string> ExecSource::find_delay_warning(MonoTime now) const {

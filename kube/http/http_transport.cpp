@@ -175,7 +175,8 @@ Result<std::string> serialize(const Request& request, std::string_view authoriza
   for (const std::string_view part : {std::string_view(request.target), std::string_view(request.accept), authorization,
                                       std::string_view(request.content_type)}) {
     if (has_control_characters(part))
-      return std::unexpected(Error{Errc::invalid, "a line break or control character in the token or the request's target"});
+      return std::unexpected(
+          Error{Errc::invalid, "a line break or control character in the token or the request's target"});
   }
   if (!request.body.empty() || request.method != Method::get)
     head += "\r\nContent-Length: " + std::to_string(request.body.size());

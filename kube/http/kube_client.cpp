@@ -96,7 +96,7 @@ asio::awaitable<Result<Response>> KubeClient::send(const Request& request, Durat
     if (!response) {
       on_disconnect();
     } else if (auto error = check_transient_refusal(request, *response)) {
-      response = std::move(*error);
+      response = std::unexpected(std::move(*error));
     }
     co_return response;
   }

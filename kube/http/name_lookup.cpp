@@ -121,7 +121,8 @@ Result<std::shared_ptr<NameLookup::Query>> NameLookup::start(const std::string& 
       mailbox->deliver(std::move(query), std::move(outcome));
     }).detach();
   } catch (const std::system_error& error) {
-    return std::unexpected(Error{Errc::unavailable, fmt::format("look up {}: no thread for it: {}", host, error.what())});
+    return std::unexpected(
+        Error{Errc::unavailable, fmt::format("look up {}: no thread for it: {}", host, error.what())});
   }
   running_ = query;
   return query;
@@ -141,14 +142,16 @@ asio::awaitable<Result<Endpoints>> NameLookup::resolve(std::string host, std::ui
     const auto [timer_cancelled] = co_await timer.async_wait(asio::as_tuple(asio::use_awaitable));
     if (!query->done) {
       if (!timer_cancelled)
-        co_return std::unexpected(Error{Errc::timeout, fmt::format("look up {}: the name servers did not answer in time", host)});
+        co_return std::unexpected(
+            Error{Errc::timeout, fmt::format("look up {}: the name servers did not answer in time", host)});
       co_return std::unexpected(Error{Errc::cancelled, fmt::format("look up {}: given up", host)});
     }
   }
   if (!query->outcome) co_return std::unexpected(prefixed(fmt::format("look up {}: ", host), query->outcome.error()));
   Endpoints endpoints;
   for (const auto& address : *query->outcome) endpoints.emplace_back(address, port);
-  if (endpoints.empty()) co_return std::unexpected(Error{Errc::unavailable, fmt::format("look up {}: no address", host)});
+  if (endpoints.empty())
+    co_return std::unexpected(Error{Errc::unavailable, fmt::format("look up {}: no address", host)});
   co_return endpoints;
 }
 

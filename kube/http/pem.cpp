@@ -65,9 +65,8 @@ std::vector<std::string> certificates_in(std::string_view text) {
 
 bool share_a_block(std::string_view lhs, std::string_view rhs) {
   const auto known = contents_of(lhs);
-  return std::ranges::any_of(contents_of(rhs), [&known](const std::string& content) {
-    return std::ranges::contains(known, content);
-  });
+  return std::ranges::any_of(contents_of(rhs),
+                             [&known](const std::string& content) { return std::ranges::contains(known, content); });
 }
 
 std::string pem_blocks(std::string_view text) {
@@ -93,16 +92,19 @@ Result<void> check_pem(std::string_view text, PemUse use) {
       wants_key ? "an unencrypted PRIVATE KEY in PEM form is needed" : "a CERTIFICATE in PEM form is needed";
   const auto blocks = blocks_of(text);
   if (blocks.empty())
-    return std::unexpected(Error{Errc::bad_config,
-                 fmt::format("{} bytes without a -----BEGIN line were found; {}", text.size(), needed)});
+    return std::unexpected(
+        Error{Errc::bad_config, fmt::format("{} bytes without a -----BEGIN line were found; {}", text.size(), needed)});
   const auto match = std::ranges::find_if(blocks, [wants_key](const Block& block) {
     return wants_key ? block.label.ends_with("PRIVATE KEY") : is_certificate(block.label);
   });
-  if (match == blocks.end()) return std::unexpected(Error{Errc::bad_config, fmt::format("{} was found; {}", pem_blocks(text), needed)});
-  if (wants_key && match->encrypted) return std::unexpected(Error{Errc::bad_config, "an encrypted private key was found; " + needed});
+  if (match == blocks.end())
+    return std::unexpected(Error{Errc::bad_config, fmt::format("{} was found; {}", pem_blocks(text), needed)});
+  if (wants_key && match->encrypted)
+    return std::unexpected(Error{Errc::bad_config, "an encrypted private key was found; " + needed});
   if (!match->closed) {
-    return std::unexpected(Error{Errc::bad_config, fmt::format("a -----BEGIN {}----- without its -----END was found: it is cut short",
-                                               one_line(match->label, max_label_bytes))});
+    return std::unexpected(
+        Error{Errc::bad_config, fmt::format("a -----BEGIN {}----- without its -----END was found: it is cut short",
+                                            one_line(match->label, max_label_bytes))});
   }
   return {};
 }

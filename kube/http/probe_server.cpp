@@ -241,8 +241,9 @@ Result<std::unique_ptr<ProbeServer>> ProbeServer::listen_for_browsers(const asio
                                                                       std::uint16_t port, RequestHandler handler) {
   auto impl = std::make_shared<Impl>(executor, std::move(handler), limits_of_browsers);
   if (const error_code failed = impl->open({asio::ip::address_v4::loopback(), port})) {
-    return std::unexpected(Error{Errc::bad_config, fmt::format("can't listen at 127.0.0.1:{}: {}; choose another --port", port,
-                                               in_lower_case(failed.message()))});
+    return std::unexpected(Error{
+        Errc::bad_config,
+        fmt::format("can't listen at 127.0.0.1:{}: {}; choose another --port", port, in_lower_case(failed.message()))});
   }
   impl->start();
   return std::unique_ptr<ProbeServer>(new ProbeServer(std::move(impl)));

@@ -18,7 +18,8 @@ Result<NamedPem> load_pem(const PemSource& source, PemUse use, const Environment
     if (!text) return std::unexpected(Error{Errc::bad_config, source.field + ": " + text.error().detail});
     pem = {std::move(*text), source.field + " " + source.file};
   }
-  if (const auto checked = check_pem(pem.text, use); !checked) return std::unexpected(prefixed(pem.name + ": ", checked.error()));
+  if (const auto checked = check_pem(pem.text, use); !checked)
+    return std::unexpected(prefixed(pem.name + ": ", checked.error()));
   return pem;
 }
 

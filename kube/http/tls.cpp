@@ -207,8 +207,9 @@ Result<void> load_identity(asio::ssl::context& context, const NamedPem& certific
   const bool fits = !failed && SSL_CTX_check_private_key(context.native_handle()) == 1;
   if (fits) return {};
   if (!failed || is_mismatch(failed)) {
-    return std::unexpected(Error{Errc::bad_config, fmt::format("{}: this key does not match the certificate, which is from {}",
-                                               key.name, certificate.name)});
+    return std::unexpected(Error{
+        Errc::bad_config,
+        fmt::format("{}: this key does not match the certificate, which is from {}", key.name, certificate.name)});
   }
   return std::unexpected(unreadable_pem(key, failed));
 }

@@ -15,9 +15,10 @@ TokenSource::TokenSource(std::string token, std::string file, ReadFile read_file
 Result<void> TokenSource::read(MonoTime now) {
   auto text = read_file_(file_);
   if (!text && (looks_like_content(file_) || looks_like_token(file_))) {
-    return std::unexpected(Error{Errc::bad_config,
-                 "tokenFile: the file cannot be read. Its name looks like a token, so it is not shown. Put a token "
-                 "into the field token of the kubeconfig"});
+    return std::unexpected(
+        Error{Errc::bad_config,
+              "tokenFile: the file cannot be read. Its name looks like a token, so it is not shown. Put a token "
+              "into the field token of the kubeconfig"});
   }
   if (!text) return std::unexpected(Error{Errc::bad_config, "token: " + text.error().detail});
   std::string token(trimmed(*text));

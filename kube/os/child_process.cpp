@@ -88,7 +88,8 @@ struct ExecPlan {
 
 Result<std::string> find_program(const std::string& name) {
   if (name.contains('/')) {
-    if (access(name.c_str(), F_OK) != 0) return std::unexpected(Error{Errc::not_found, "was not found: " + errno_message(errno)});
+    if (access(name.c_str(), F_OK) != 0)
+      return std::unexpected(Error{Errc::not_found, "was not found: " + errno_message(errno)});
     return name;
   }
   const char* const variable = std::getenv("PATH");  // NOLINT(concurrency-mt-unsafe): nothing sets variables
@@ -189,7 +190,8 @@ Result<void> ChildProcess::spawn(const ChildCommand& command, const std::string&
   if (const int code = failure.read_failure(); code != 0) {
     stop_awaiting();
     waitpid(std::exchange(pid_, -1), nullptr, 0);
-    return std::unexpected(Error{code == ENOENT ? Errc::not_found : Errc::bad_config, "could not be run: " + errno_message(code)});
+    return std::unexpected(
+        Error{code == ENOENT ? Errc::not_found : Errc::bad_config, "could not be run: " + errno_message(code)});
   }
   const auto watched = watch(out.take_read_end(), err.take_read_end());
   if (watched) return {};

@@ -60,7 +60,8 @@ Result<std::string> read_file(const std::string& path) {
     if (bytes < 0) return std::unexpected(read_error(path, errno));
     if (bytes == 0) return text;
     text.append(buffer.data(), static_cast<std::size_t>(bytes));
-    if (text.size() > max_file) return std::unexpected(Error{Errc::bad_config, fmt::format("read {}: it is larger than 1 MiB", path)});
+    if (text.size() > max_file)
+      return std::unexpected(Error{Errc::bad_config, fmt::format("read {}: it is larger than 1 MiB", path)});
   }
 }
 

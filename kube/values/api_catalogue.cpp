@@ -76,8 +76,9 @@ Result<ApiCatalogue> ApiCatalogue::parse(const std::vector<json>& documents, std
   ApiCatalogue catalogue;
   for (const auto& document : documents) {
     if (text_at(document, "kind") != group_list) {
-      return std::unexpected(Error{Errc::protocol_violation,
-                   "the API server does not list its types in one answer: Kubernetes 1.31 or later is needed"});
+      return std::unexpected(
+          Error{Errc::protocol_violation,
+                "the API server does not list its types in one answer: Kubernetes 1.31 or later is needed"});
     }
     for (const auto& group : list_at(document, "items")) catalogue.add_group(group, own_group);
   }
@@ -133,11 +134,13 @@ Result<ServedType> ApiCatalogue::find(const TypeName& name) const {
   const std::string& kind = found->second.front().type.kind;
   const auto wanted = name.version.empty() ? name.group : api_version(name.group, name.version);
   if (wanted.empty()) {
-    return std::unexpected(Error{Errc::not_installed, fmt::format("the API server has {} in {}: name its group, as in KIND.GROUP", kind,
-                                                  fmt::join(served_versions, " and "))});
+    return std::unexpected(
+        Error{Errc::not_installed, fmt::format("the API server has {} in {}: name its group, as in KIND.GROUP", kind,
+                                               fmt::join(served_versions, " and "))});
   }
-  return std::unexpected(Error{Errc::not_installed, fmt::format("the API server has {} in {}, not in {}", kind,
-                                                fmt::join(served_versions, " and "), kube::quoted(wanted))});
+  return std::unexpected(
+      Error{Errc::not_installed, fmt::format("the API server has {} in {}, not in {}", kind,
+                                             fmt::join(served_versions, " and "), kube::quoted(wanted))});
 }
 
 }  // namespace konductor::kube

@@ -176,8 +176,8 @@ bool lacks_required_field(const Error& error, std::string_view path) {
   return is_about_field(error, std::string(path) + ": Required value");
 }
 
-bool has_unknown_field(const Error& error, std::string_view prefix) {
-  return is_about_field(error, "unknown field \"" + std::string(prefix));
+bool has_unknown_field(const Error& error) {
+  return is_about_field(error, "unknown field \"");
 }
 
 bool exceeds_object_quota(const Error& error, std::string_view resource) {

@@ -40,8 +40,8 @@ std::string_view without_quoted_object(std::string_view message);
 /// Returns whether validation has failed and names this field, such as "metadata.uid".
 bool is_about_field(const Error& error, std::string_view path);
 bool lacks_required_field(const Error& error, std::string_view path);
-/// Returns whether strict validation has refused a field whose path begins with `prefix`.
-bool has_unknown_field(const Error& error, std::string_view prefix = {});
+/// Returns whether strict validation has refused a field.
+bool has_unknown_field(const Error& error);
 /// Returns whether a ResourceQuota allows no more objects of `resource`, given as PLURAL.GROUP.
 bool exceeds_object_quota(const Error& error, std::string_view resource);
 

@@ -212,8 +212,8 @@ class Parser {
 
 Result<JsonPath> JsonPath::parse(std::string_view text) {
   if (text.size() > max_length) {
-    return std::unexpected(Error{Errc::invalid,
-                 fmt::format("a JSONPath has at most {} bytes, this one has {}", max_length, text.size())});
+    return std::unexpected(
+        Error{Errc::invalid, fmt::format("a JSONPath has at most {} bytes, this one has {}", max_length, text.size())});
   }
   Parser parser(text);
   auto steps = parser.parse();

@@ -40,11 +40,13 @@ Result<nlohmann::json> parse_object(std::string_view text, std::size_t max_bytes
   }
   // The parser's own message would quote these bytes, and end up in conditions and logs.
   if (!is_text(text)) return std::unexpected(Error{Errc::invalid, "is not JSON: it is not UTF-8 text"});
-  if (too_deep(text)) return std::unexpected(Error{Errc::invalid, fmt::format("is nested more than {} deep", max_depth)});
+  if (too_deep(text))
+    return std::unexpected(Error{Errc::invalid, fmt::format("is nested more than {} deep", max_depth)});
   try {
     auto parsed = nlohmann::json::parse(text);
     if (!parsed.is_object())
-      return std::unexpected(Error{Errc::invalid, fmt::format("is JSON of type {}, expected an object", parsed.type_name())});
+      return std::unexpected(
+          Error{Errc::invalid, fmt::format("is JSON of type {}, expected an object", parsed.type_name())});
     return parsed;
   } catch (const nlohmann::json::exception& e) {
     return std::unexpected(Error{Errc::invalid, std::string("is not JSON: ") + cut_text(e.what(), 200)});

@@ -21,8 +21,9 @@ Result<std::vector<std::string>> LineSplitter::feed(std::string_view chunk) {
     if (partial_line_.ends_with('\r')) partial_line_.pop_back();
     if (!partial_line_.empty()) lines.push_back(std::exchange(partial_line_, {}));
   }
-  return std::unexpected(Error{Errc::protocol_violation,
-               fmt::format("the server sent a line of more than {} bytes in a watch stream", max_line_)});
+  return std::unexpected(
+      Error{Errc::protocol_violation,
+            fmt::format("the server sent a line of more than {} bytes in a watch stream", max_line_)});
 }
 
 }  // namespace konductor::kube

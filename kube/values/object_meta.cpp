@@ -107,7 +107,8 @@ Result<ObjectMeta> parse_meta(const nlohmann::json& object) {
   if (meta.name.empty()) reader.refuse("name", "there");  // reads "metadata.name is not there"
   if (reader.problem().empty()) return meta;
   const std::string object_name = meta.name.empty() ? "an object" : "object " + one_line(to_string(meta.key()), 300);
-  return std::unexpected(Error{Errc::protocol_violation, fmt::format("the server sent {} whose {}", object_name, reader.problem())});
+  return std::unexpected(
+      Error{Errc::protocol_violation, fmt::format("the server sent {} whose {}", object_name, reader.problem())});
 }
 
 }  // namespace konductor::kube

@@ -117,9 +117,9 @@ Result<nlohmann::json> classify(const Response& response, std::string_view opera
   if (response.status >= 200 && response.status <= 299) {
     if (body.is_object()) return body;
     return std::unexpected(make_error(Errc::protocol_violation, operation,
-                      fmt::format("HTTP status {} with a body that is not a JSON object: {}", response.status,
-                                  one_line(response.body, 120)),
-                      /*retry_after_s=*/0));
+                                      fmt::format("HTTP status {} with a body that is not a JSON object: {}",
+                                                  response.status, one_line(response.body, 120)),
+                                      /*retry_after_s=*/0));
   }
   if (text_at(body, "kind") != "Status") return std::unexpected(error_of_page(response, operation));
   return std::unexpected(error_of(body, response.status, clamp_retry_after(response.retry_after_s), operation));

@@ -64,23 +64,24 @@ Result<LabelSelector::Requirement> parse_selector_part(std::string_view part) {
     is_well_formed = !is_negated && read_comparison(comparison, requirement);
   }
   if (!is_well_formed) {
-    return std::unexpected(Error{Errc::invalid,
-                 fmt::format("{} is none of KEY=VALUE, KEY!=VALUE, KEY in (A,B), KEY notin (A,B), KEY and !KEY. "
-                             "Separate these by commas",
-                             quoted(part))});
+    return std::unexpected(Error{
+        Errc::invalid, fmt::format("{} is none of KEY=VALUE, KEY!=VALUE, KEY in (A,B), KEY notin (A,B), KEY and !KEY. "
+                                   "Separate these by commas",
+                                   quoted(part))});
   }
   if (auto problem = find_label_key_problem(key)) return std::unexpected(Error{Errc::invalid, std::move(*problem)});
   for (const std::string_view value : requirement.values)
     if (!value.empty() && !is_label_word(value))
-      return std::unexpected(Error{Errc::invalid,
-                   fmt::format("{} cannot be the value of a label, which has {}", quoted(value), label_word_rule)});
+      return std::unexpected(Error{Errc::invalid, fmt::format("{} cannot be the value of a label, which has {}",
+                                                              quoted(value), label_word_rule)});
   return requirement;
 }
 
 }  // namespace
 
 Result<LabelSelector> parse_selector_text(std::string_view text) {
-  if (trimmed(text).empty()) return std::unexpected(Error{Errc::invalid, "the selector is empty. Write KEY=VALUE, as for kubectl -l"});
+  if (trimmed(text).empty())
+    return std::unexpected(Error{Errc::invalid, "the selector is empty. Write KEY=VALUE, as for kubectl -l"});
   LabelSelector selector;
   for (const auto part : selector_parts(text)) {
     auto requirement = parse_selector_part(part);

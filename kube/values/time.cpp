@@ -55,7 +55,7 @@ Result<Duration> duration_in(std::string_view text, bool takes_days) {
     case Fault::no_unit: {
       // If the user wrote a plain number, the advice shows that number as seconds.
       const bool is_short_number = count_digits(text) == text.size() && text.size() < 10;
-      return is_short_number ? with_advice("has no unit", text) : with_advice("has no unit");
+      return std::unexpected(is_short_number ? with_advice("has no unit", text) : with_advice("has no unit"));
     }
     case Fault::unknown_unit:
       if (takes_days) return std::unexpected(with_advice("has an unknown unit (known: d, h, m, s, ms, us)"));
@@ -69,7 +69,8 @@ Result<Duration> duration_in(std::string_view text, bool takes_days) {
 
 Result<WallTime> parse_rfc3339(std::string_view text) {
   if (const auto time = plugin::parse_time(text)) return WallTime{Duration{*time}};
-  return std::unexpected(Error{Errc::invalid, fmt::format("time {} is not of the form 2024-01-15T10:30:00Z", kube::quoted(text))});
+  return std::unexpected(
+      Error{Errc::invalid, fmt::format("time {} is not of the form 2024-01-15T10:30:00Z", kube::quoted(text))});
 }
 
 std::string to_rfc3339(WallTime time) {

@@ -87,7 +87,8 @@ void KindMachine::Impl::on_claim_write(const SentClaimWrite& sent, const Result<
   if (!sent.removes) {
     const bool allowed = object || is_about_object(object.error());
     const auto ns = namespace_of(sent.claim_key);
-    const bool is_allowed_again = outbox_.forbidden_writes().on_result(ns, allowed ? nullptr : &object.error(), retry_at);
+    const bool is_allowed_again =
+        outbox_.forbidden_writes().on_result(ns, allowed ? nullptr : &object.error(), retry_at);
     if (is_allowed_again) primitives_.resync_namespace(ns);
   }
   auto* known = claims_.known(sent.claim_key, sent.claim_uid);

@@ -73,10 +73,11 @@ Result<core::PluginRegistry> load(const Options& options, const kube::Environmen
     std::vector<std::string> paths;
     paths.reserve(directories.size());
     for (const auto& directory : directories) paths.push_back(directory.path.string());
-    return std::unexpected(Error{Errc::bad_config,
-                 fmt::format("no plugin could be loaded from {}: give --plugin-dir, or see kondctl plugin list",
-                             fmt::join(paths, ", ")),
-                 0});
+    return std::unexpected(
+        Error{Errc::bad_config,
+              fmt::format("no plugin could be loaded from {}: give --plugin-dir, or see kondctl plugin list",
+                          fmt::join(paths, ", ")),
+              0});
   }
   for (const auto& plugin : registry->loaded)
     spdlog::info("plugin {} {} from {}", plugin.declaration.name, plugin.declaration.version, plugin.file);

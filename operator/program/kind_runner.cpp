@@ -214,7 +214,8 @@ asio::awaitable<void> KindRunner::send(Outgoing outgoing) {
   const bool has_waited = co_await core::wait_for_pacer(pacer_);
   // If this replica lost the lock while the request waited, the request must not be sent.
   if (has_waited && (stopped_ || !may_lead_())) {
-    machine_.on_response(outgoing.id, Error{Errc::unavailable, "not sent: this replica no longer leads", 0},
+    machine_.on_response(outgoing.id,
+                         std::unexpected(Error{Errc::unavailable, "not sent: this replica no longer leads", 0}),
                          client_.now());
     schedule();
     co_return;

@@ -156,7 +156,8 @@ asio::awaitable<Result<std::vector<core::Primitive>>> MissingPluginRunner::list(
 asio::awaitable<Result<nlohmann::json>> MissingPluginRunner::send(const kube::Request& request,
                                                                   const std::string& operation) {
   co_await core::wait_for_pacer(pacer_);
-  if (stopped_ || !may_lead_()) co_return std::unexpected(Error{Errc::unavailable, "not sent: this replica no longer leads", 0});
+  if (stopped_ || !may_lead_())
+    co_return std::unexpected(Error{Errc::unavailable, "not sent: this replica no longer leads", 0});
   const auto response = co_await client_.send(request, scan_request_deadline);
   co_return kube::parse_response(response, operation);
 }

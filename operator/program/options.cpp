@@ -74,15 +74,17 @@ Result<void> check_election(const Options& options) {
   const std::string renew = flag_with_value(DurationFlags::renew, options.renew_deadline);
   const std::string retry = flag_with_value(DurationFlags::retry, options.retry_period);
   if (options.lease_duration < 1s || options.lease_duration > 1h || options.lease_duration % 1s != 0s)
-    return std::unexpected(usage_error(fmt::format("{} must be whole seconds from 1s to 1h, because the lock stores seconds", lease)));
+    return std::unexpected(
+        usage_error(fmt::format("{} must be whole seconds from 1s to 1h, because the lock stores seconds", lease)));
   if (options.renew_deadline >= options.lease_duration)
     return std::unexpected(usage_error(
         fmt::format("{} must be shorter than {}: a leader must stop before another replica takes over", renew, lease)));
   if (options.retry_period >= options.renew_deadline)
-    return std::unexpected(usage_error(
-        fmt::format("{} must be shorter than {}: a leader needs several attempts to renew in that time", retry, renew)));
+    return std::unexpected(usage_error(fmt::format(
+        "{} must be shorter than {}: a leader needs several attempts to renew in that time", retry, renew)));
   if (options.retry_period < 100ms)
-    return std::unexpected(usage_error(fmt::format("{} must be at least 100ms, because each renewal is a write", retry)));
+    return std::unexpected(
+        usage_error(fmt::format("{} must be at least 100ms, because each renewal is a write", retry)));
   return {};
 }
 

@@ -34,10 +34,11 @@ Result<void> stage_bundle(const fs::path& directory) {
   const fs::path bundle = core::bundle_directory;
   std::error_code error;
   if (!fs::exists(core::bundled_program, error))
-    return std::unexpected(Error{Errc::bad_config,
-                 fmt::format("this container has no {}. Use the image \"konductor\", and mount the volume elsewhere "
-                             "than at {}, such as at /mnt/konductor",
-                             core::bundled_program, bundle.string())});
+    return std::unexpected(
+        Error{Errc::bad_config,
+              fmt::format("this container has no {}. Use the image \"konductor\", and mount the volume elsewhere "
+                          "than at {}, such as at /mnt/konductor",
+                          core::bundled_program, bundle.string())});
   for (fs::recursive_directory_iterator entry(bundle, error), end; !error && entry != end; entry.increment(error)) {
     const auto to = directory / entry->path().lexically_relative(bundle);
     if (entry->is_directory(error)) {
@@ -49,8 +50,9 @@ Result<void> stage_bundle(const fs::path& directory) {
     }
   }
   if (!error) return {};
-  return std::unexpected(Error{Errc::bad_config, fmt::format("cannot copy {} to {}: {}. Mount a writable emptyDir there",
-                                             bundle.string(), directory.string(), error.message())});
+  return std::unexpected(
+      Error{Errc::bad_config, fmt::format("cannot copy {} to {}: {}. Mount a writable emptyDir there", bundle.string(),
+                                          directory.string(), error.message())});
 }
 
 Result<void> stage_self(const fs::path& directory) {
@@ -65,14 +67,15 @@ Result<void> stage_self(const fs::path& directory) {
 Result<void> stage_file(const fs::path& from, const fs::path& to) {
   std::error_code error;
   if (!fs::is_regular_file(from, error))
-    return std::unexpected(Error{Errc::bad_config,
-                 fmt::format("this image has no file {}: {}. Give the path of the plugin's library in its image",
-                             from.string(), error ? error.message() : "it is no regular file")});
+    return std::unexpected(
+        Error{Errc::bad_config,
+              fmt::format("this image has no file {}: {}. Give the path of the plugin's library in its image",
+                          from.string(), error ? error.message() : "it is no regular file")});
   fs::copy_file(from, to, fs::copy_options::overwrite_existing, error);
   if (!error) fs::permissions(to, staged_mode, error);
   if (error)
-    return std::unexpected(Error{Errc::bad_config,
-                 fmt::format("cannot copy {} to {}: {}", from.string(), to.string(), error.message())});
+    return std::unexpected(
+        Error{Errc::bad_config, fmt::format("cannot copy {} to {}: {}", from.string(), to.string(), error.message())});
   return {};
 }
 

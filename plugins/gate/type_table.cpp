@@ -128,8 +128,7 @@ std::vector<TypeRow> gateway_rows() {
 
 std::vector<TypeRow> all_rows() {
   std::vector<TypeRow> all;
-  for (const auto& rows : {run_rows(), other_run_rows(), argo_rows(), gateway_rows()})
-    all.append_range(rows);
+  for (const auto& rows : {run_rows(), other_run_rows(), argo_rows(), gateway_rows()}) all.append_range(rows);
   return all;
 }
 

@@ -22,7 +22,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const kondctl::CheckLines lines = kondctl::evaluate_checks(seen);
   for (const auto& line : lines)
     fuzz::expect(line.status != kondctl::CheckStatus::failed || !line.fix.empty(), "a failure has a fix");
-  fuzz::expect(!kondctl::report_text(lines, false).contains('\x1b'),
-               "the report is safe for a terminal");
+  fuzz::expect(!kondctl::report_text(lines, false).contains('\x1b'), "the report is safe for a terminal");
   return 0;
 }

@@ -23,7 +23,7 @@ Elector::Event event_of(std::string_view line) {
       return Elector::ResponseReceived{kube::Response{404, R"({"kind":"Status","details":{"name":"l"}})", 0, {}}};
     case 'x': return Elector::ResponseReceived{kube::Response{409, rest, 0, {}}};
     case 'u': return Elector::ResponseReceived{kube::Response{503, rest, 5, {}}};
-    case 'f': return Elector::ResponseReceived{Error{Errc::timeout, "no answer"}};
+    case 'f': return Elector::ResponseReceived{std::unexpected(Error{Errc::timeout, "no answer"})};
     case 's': return Elector::Shutdown{};
     default: return Elector::WaitOver{};
   }

@@ -16,8 +16,7 @@ using fuzz::expect;
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text = fuzz::text_of(data, size);
   const auto end = kondctl::parse_stdio_line(text);
-  expect(!end || !end->succeeded || kube::in_lower_case(text).contains("succeeded"),
-         "only the word is a success");
+  expect(!end || !end->succeeded || kube::in_lower_case(text).contains("succeeded"), "only the word is a success");
   kondctl::StdioBacklog backlog;
   backlog.add(line_fields(kondctl::CallOutcome{.errors = std::string(text)}), {});
   const std::string line = backlog.take();

@@ -23,7 +23,7 @@ Machine::Event event_of(std::string_view line) {
     case 'a': return Machine::ListReceived{kube::Response{200, rest, 0, {}}};
     case 'g': return Machine::ListReceived{kube::Response{410, rest, 0, {}}};
     case 't': return Machine::ListReceived{kube::Response{429, rest, 3, {}}};
-    case 'f': return Machine::ListReceived{Error{Errc::unavailable, "connection refused"}};
+    case 'f': return Machine::ListReceived{std::unexpected(Error{Errc::unavailable, "connection refused"})};
     case 'o': return Machine::StreamOpened{};
     case 'r': return Machine::StreamRefused{kube::Response{403, rest, 0, {}}};
     case 'e': return Machine::StreamEnded{};

@@ -138,7 +138,7 @@ void World::send(const std::string& actor, Sending sending, Reply reply) {
   if (!reaches(actor)) return lose(exchange);
   if (rng_.chance(faults_.request_lost)) {
     ++harm_;
-    return after(std::min(there, patience), [exchange] { exchange->reply(cut()); });
+    return after(std::min(there, patience), [exchange] { exchange->reply(std::unexpected(cut())); });
   }
   if (rng_.chance(faults_.throttled)) {
     ++harm_;
@@ -154,12 +154,12 @@ void World::send(const std::string& actor, Sending sending, Reply reply) {
   if (faults_.slow_delete > 0 && request.method == kube::Method::delete_ && rng_.chance(faults_.slow_delete)) {
     ++harm_;
     there = rng_.between(milliseconds{100}, seconds{3});
-    if (there >= patience) return after(patience, [exchange] { exchange->reply(no_answer()); });
+    if (there >= patience) return after(patience, [exchange] { exchange->reply(std::unexpected(no_answer())); });
   }
   const bool late = rng_.chance(faults_.late_commit);
   if (late || rng_.chance(faults_.hung)) {
     ++harm_;
-    after(patience, [exchange] { exchange->reply(no_answer()); });
+    after(patience, [exchange] { exchange->reply(std::unexpected(no_answer())); });
     if (!late && rng_.chance(500)) return;
     const Duration delay = late ? patience + rng_.between(milliseconds{1}, seconds{20}) : there;
     return after(delay, [this, exchange] { execute(*exchange); });
@@ -192,11 +192,11 @@ void World::arrive(const std::shared_ptr<Exchange>& exchange, Duration back) {
   const bool lost = rng_.chance(faults_.answer_lost);
   if (lost) ++harm_;
   if (now_ + back > exchange->gives_up)
-    return after(exchange->gives_up - now_, [exchange] { exchange->reply(no_answer()); });
+    return after(exchange->gives_up - now_, [exchange] { exchange->reply(std::unexpected(no_answer())); });
   after(back, [this, exchange, lost, response] {
     if (!reaches(exchange->actor)) return lose(exchange);
     if (lost)
-      exchange->reply(cut());
+      exchange->reply(std::unexpected(cut()));
     else
       exchange->reply(response);
   });
@@ -204,9 +204,10 @@ void World::arrive(const std::shared_ptr<Exchange>& exchange, Duration back) {
 
 void World::lose(const std::shared_ptr<Exchange>& exchange) {
   if (is_silent(exchange->actor))
-    after(exchange->gives_up - now_, [exchange] { exchange->reply(no_answer()); });
+    after(exchange->gives_up - now_, [exchange] { exchange->reply(std::unexpected(no_answer())); });
   else
-    after(std::min<Duration>(exchange->gives_up - now_, milliseconds{3}), [exchange] { exchange->reply(cut()); });
+    after(std::min<Duration>(exchange->gives_up - now_, milliseconds{3}),
+          [exchange] { exchange->reply(std::unexpected(cut())); });
 }
 
 }  // namespace konductor::sim

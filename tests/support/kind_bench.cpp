@@ -112,7 +112,7 @@ void KindBench::throttle(const Outgoing& to, int retry_after_s) {
 }
 
 void KindBench::lose(const Outgoing& to) {
-  machine.on_response(to.id, Error{Errc::timeout, "no answer came in time", 0}, now);
+  machine.on_response(to.id, std::unexpected(Error{Errc::timeout, "no answer came in time", 0}), now);
 }
 
 std::vector<Outgoing> KindBench::work() {

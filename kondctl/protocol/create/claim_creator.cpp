@@ -62,7 +62,8 @@ ClaimCreator::Next ClaimCreator::on_response(Operation op, const Result<json>& r
 ClaimCreator::Next ClaimCreator::on_reserved_claim(const Result<json>& response, ClaimRequest& request,
                                                    const Evaluate& evaluate) {
   if (!response && is_retryable(response.error().code)) return Failed{Operation::get_reserved, response.error()};
-  const Result<ClaimSnapshot> view = response ? parse_claim_snapshot(*response, *request.kind) : std::unexpected(response.error());
+  const Result<ClaimSnapshot> view =
+      response ? parse_claim_snapshot(*response, *request.kind) : std::unexpected(response.error());
   const bool is_usable = view && foreign_owner(*response, request).empty() && !view->claim.metadata.deleting &&
                          !core::is_terminal(view->claim.status.phase);
   if (!is_usable) return NextOperation{Operation::create, {}};

@@ -17,8 +17,9 @@ using nlohmann::json;
 ClaimSearch::ClaimSearch(ClaimRequest request)
     : request_(std::move(request)),
       next_(request_.reserved_name.empty() ? Operation::get_existing : Operation::get_reserved),
-      found_(Error{Errc::not_found, fmt::format("there is no claim {} on {} {}", kube::to_string(request_.claim),
-                                                request_.kind->names.singular, request_.primitive.name)}) {}
+      found_(std::unexpected(
+          Error{Errc::not_found, fmt::format("there is no claim {} on {} {}", kube::to_string(request_.claim),
+                                             request_.kind->names.singular, request_.primitive.name)})) {}
 
 void ClaimSearch::on_response(const Result<json>& response) {
   const auto op = std::exchange(next_, std::nullopt);
@@ -54,8 +55,9 @@ void ClaimSearch::evaluate(std::shared_ptr<const json> claim) {
     const std::string& name = view->claim.metadata.name.name;
     is_name_taken_ = true;
     if (found_) return;  // keep our own ended claim, which was found under the other name
-    found_ = Error{Errc::not_found, fmt::format("the claim {} belongs to {}; if you mean it, use --claim {}",
-                                                kube::to_string(view->claim.metadata.name), owner, name)};
+    found_ =
+        std::unexpected(Error{Errc::not_found, fmt::format("the claim {} belongs to {}; if you mean it, use --claim {}",
+                                                           kube::to_string(view->claim.metadata.name), owner, name)});
     return;
   }
   // An ended claim does not end the search, because the Pod may have a newer claim under its other name.

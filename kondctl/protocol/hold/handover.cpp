@@ -107,8 +107,10 @@ Result<const ClaimSnapshot*> find_holder(std::span<const ClaimSnapshot> claims, 
         fmt::format("nothing to hand over: the claim {} on {} is {}", who.claim, subject, state_of(*others.front()))));
   if (any_holder) return std::unexpected(not_found_error("nothing to hand over: nobody holds " + subject));
   if (who.holder.empty())
-    return std::unexpected(not_found_error(fmt::format("nothing to hand over: there is no claim {} on {}", who.claim, subject)));
-  return std::unexpected(not_found_error(fmt::format("nothing to hand over: {} does not hold {}", kube::quoted(who.holder), subject)));
+    return std::unexpected(
+        not_found_error(fmt::format("nothing to hand over: there is no claim {} on {}", who.claim, subject)));
+  return std::unexpected(
+      not_found_error(fmt::format("nothing to hand over: {} does not hold {}", kube::quoted(who.holder), subject)));
 }
 
 Result<const ClaimSnapshot*> find_successor(std::span<const ClaimSnapshot> claims, const ClaimSnapshot& holder,
@@ -141,8 +143,9 @@ Result<const ClaimSnapshot*> find_successor(std::span<const ClaimSnapshot> claim
         fmt::format("{} holds {} itself: name a waiting claim as the successor", kube::quoted(to), subject)));
   if (!named.empty())
     return std::unexpected(not_found_error(fmt::format("the claim {} does not wait for {}: it is {}{}", to, subject,
-                                       state_of(*named.front()), alternatives)));
-  return std::unexpected(not_found_error(fmt::format("no claim or holder {} waits for {}{}", kube::quoted(to), subject, alternatives)));
+                                                       state_of(*named.front()), alternatives)));
+  return std::unexpected(
+      not_found_error(fmt::format("no claim or holder {} waits for {}{}", kube::quoted(to), subject, alternatives)));
 }
 
 }  // namespace konductor::kondctl

@@ -14,8 +14,7 @@ std::string binding_command(const kube::MissingPermission& permission, const std
                             const std::string& role) {
   const std::string& user = permission.user;
   const auto is_shell_safe = [](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
-           std::string_view("@.:_-").contains(c);
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("@.:_-").contains(c);
   };
   if (is_anonymous(permission) || !std::ranges::all_of(user, is_shell_safe)) return {};
   // The binding is named after the user too, because `kubectl create` refuses a second binding of the same name.

@@ -22,7 +22,8 @@ JoinedClaim::Next JoinedClaim::on_poll(const Result<nlohmann::json>& response, c
                                        MonoTime now) {
   pause_ = std::min(pause_ * 2, max_pause);
   poll_at_ = now + pause_;
-  const Result<ClaimSnapshot> view = response ? parse_claim_snapshot(*response, *request.kind) : std::unexpected(response.error());
+  const Result<ClaimSnapshot> view =
+      response ? parse_claim_snapshot(*response, *request.kind) : std::unexpected(response.error());
   if (!view) {
     if (view.error().code == Errc::not_found) return Gone{};
     if (view.error().code != Errc::forbidden) return {};

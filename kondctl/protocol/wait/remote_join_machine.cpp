@@ -46,7 +46,7 @@ WaitStep RemoteJoinMachine::resume(const MachineEvent& event, Now now) {
     if (update->object) {
       on_poll(Result<json>(*update->object));
     } else {
-      on_poll(Result<json>(Error{Errc::not_found, "it was deleted"}));
+      on_poll(Result<json>(std::unexpected(Error{Errc::not_found, "it was deleted"})));
     }
   }
   if (const auto* signalled = std::get_if<Signalled>(&event)) finish(join_.end_by_signal(signalled->signal, request_));
@@ -88,7 +88,8 @@ void RemoteJoinMachine::on_claim(Operation op, const Result<json>& response) {
 
 /// Handles a GET of the claim, or an event of its watch. Both occur only while `join_.joined()` is set.
 void RemoteJoinMachine::on_poll(const Result<json>& response) {
-  const Result<ClaimSnapshot> view = response ? parse_claim_snapshot(*response, *request_.kind) : std::unexpected(response.error());
+  const Result<ClaimSnapshot> view =
+      response ? parse_claim_snapshot(*response, *request_.kind) : std::unexpected(response.error());
   if (view) return observe(*view, find_participant_problem(*response));
   if (is_retryable(view.error().code)) return state_.plan(slot_, {Operation::refresh, view.error()});
   if (view.error().code != Errc::not_found) return finish(join_.end_by_error(view.error(), request_));

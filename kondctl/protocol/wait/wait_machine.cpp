@@ -342,7 +342,8 @@ void WaitMachine::Impl::note_warning(const ClaimSnapshot& view) {
 }
 
 void WaitMachine::Impl::on_claim_polled(const Result<json>& response) {
-  const Result<ClaimSnapshot> view = response ? parse_claim_snapshot(*response, *request_.kind) : std::unexpected(response.error());
+  const Result<ClaimSnapshot> view =
+      response ? parse_claim_snapshot(*response, *request_.kind) : std::unexpected(response.error());
   if (view) note_warning(*view);
   // The wait has already succeeded, and the machine polls only for a warning.
   if (warning_until_) {

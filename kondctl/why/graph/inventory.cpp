@@ -243,9 +243,9 @@ Leadership Inventory::leadership(const std::string& lease) const {
   for (const auto& [source, listing] : listings_) {
     if (source.content != Content::election || source.name != lease) continue;
     const kube::NamespacedName name{source.ns, source.name};
-    if (listing.permanent_error) return evaluate_leadership(name, *listing.permanent_error, {});
+    if (listing.permanent_error) return evaluate_leadership(name, std::unexpected(*listing.permanent_error), {});
     if (!listing.is_synced()) return {};
-    if (listing.objects().empty()) return evaluate_leadership(name, Error{Errc::not_found, {}}, {});
+    if (listing.objects().empty()) return evaluate_leadership(name, std::unexpected(Error{Errc::not_found, {}}), {});
     return evaluate_leadership(name, std::get<Election>(*listing.objects().begin()->second), listing.current_at);
   }
   return {};

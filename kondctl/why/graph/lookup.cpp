@@ -208,17 +208,18 @@ Result<Subject> find_subject(Graph& graph, const ObjectQuery& query, const Inven
     for (const NodeId id : found) labels.insert(graph.label(id));
     // Nodes with the same label, such as processes of one user, are no ambiguity. A waiting one comes first.
     if (labels.size() == 1) return Subject{found.front()};
-    return std::unexpected(Error{Errc::bad_config,
-                 fmt::format("several objects have this name: write one of {}", fmt::join(labels, ", "))});
+    return std::unexpected(Error{
+        Errc::bad_config, fmt::format("several objects have this name: write one of {}", fmt::join(labels, ", "))});
   }
   if (!query.is_known_type) return std::unexpected(no_such_type(ref.type, inventory.catalogue()));
   const Inventory::Listing* listing = ref.type.empty() ? nullptr : listing_for(query, inventory);
   if (listing != nullptr && listing->permanent_error && listing->permanent_error->code != Errc::not_installed)
-    return *listing->permanent_error;
+    return std::unexpected(*listing->permanent_error);
   // Owners and processes are the known types that have no listing.
   const bool is_owner = listing == nullptr && !ref.type.empty() && ref.type != holder_type;
   if (const auto gaps = inventory.gaps(); listing == nullptr && !gaps.empty())
-    return std::unexpected(Error{Errc::forbidden, fmt::format("{} was not found, but {}", graph.label(ref), gaps.back())});
+    return std::unexpected(
+        Error{Errc::forbidden, fmt::format("{} was not found, but {}", graph.label(ref), gaps.back())});
   return std::unexpected(not_found_error(graph, ref, is_owner));
 }
 

@@ -482,7 +482,7 @@ def test_its_metrics_have_the_same_names_and_labels(world: World) -> None:
 
 def test_a_plugin_that_was_built_with_it_serves(world: World) -> None:
     plugins = folder(world, "released")
-    shutil.copy(BUILD / "tests/plugins/released/1001.0/minimal.so", plugins)
+    shutil.copy(BUILD / "tests/plugins/released/1.3/minimal.so", plugins)
     (plugins / "minimal.so").chmod(0o644)
     definitions = "hooks.sync.konductor.io", "coats.sync.konductor.io"
     try:

@@ -1,4 +1,4 @@
-// The template of release 0.3.0, as a third party still has it. Tests of the upgrade load it into that release too.
+// The template of release 0.3.0, as a third party still has it.
 
 #include <konductor/json.hpp>
 #include <konductor/plugin.hpp>

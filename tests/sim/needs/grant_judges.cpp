@@ -67,8 +67,8 @@ bool skips_a_turn(const Object& object, Grants earlier, const ClaimLife& grant) 
 const char* broken_rotation(const Object& object, Grants earlier, const ClaimLife& grant, bool has_faults) {
   const auto after = [&](char item) { return static_cast<char>('x' + (item - 'x' + 1) % object.limit); };
   const auto is_held = [&](char item, WallTime at) {
-    return std::ranges::any_of(
-        earlier, [&](const ClaimLife& one) { return one.given.contains(item) && one.ended > at; });
+    return std::ranges::any_of(earlier,
+                               [&](const ClaimLife& one) { return one.given.contains(item) && one.ended > at; });
   };
   char next = earlier.empty() ? 'x' : after(earlier.back().given.back());
   for (const char item : grant.given) {

@@ -98,8 +98,7 @@ class Play {
         const ObjectPtr stored = world_.api().find(job_resource, {home, job.name});
         if (!stored) continue;
         const std::string& target = sending.request.target;
-        if (target.contains("/pods?") && target.contains(uid_of(*stored)))
-          follow_list(job, lists, sending, reply);
+        if (target.contains("/pods?") && target.contains(uid_of(*stored))) follow_list(job, lists, sending, reply);
         if (target.contains("/jobs/" + job.name + "/status"))
           follow_failure(job, replica, lists->try_emplace(&job, never).first->second, sending);
       }

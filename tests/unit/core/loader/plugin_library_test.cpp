@@ -137,7 +137,8 @@ TEST(PluginLibrary, sends_declarations_unchanged_and_refuses_a_part_of_them) {
   EXPECT_EQ((*received)->kinds.at(0).spec_schema, loaded->declaration.kinds.at(0).spec_schema);
   EXPECT_TRUE((*received)->kinds.at(0).facts.describe);
   EXPECT_FALSE(read_declaration(bytes.substr(0, bytes.size() - 1)));
-  EXPECT_EQ(read_declaration(write_declaration(Error{Errc::invalid, "why"})).value().error().detail, "why");
+  EXPECT_EQ(read_declaration(write_declaration(std::unexpected(Error{Errc::invalid, "why"}))).value().error().detail,
+            "why");
 }
 
 TEST(PluginLibrary, refuses_files_that_are_no_plugins) {

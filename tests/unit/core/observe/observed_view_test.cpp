@@ -254,7 +254,7 @@ TEST_F(Observed, type_is_found_by_its_kind_once_the_server_has_said_what_it_serv
   view.want(first, {of_kind("deployment", "db")});
   EXPECT_TRUE(view.seeks_types());
   EXPECT_TRUE(view.is_unanswered(first));
-  EXPECT_THAT(view.on_types(Error{Errc::unavailable, "no answer", 0}), ElementsAre(first));
+  EXPECT_THAT(view.on_types(std::unexpected(Error{Errc::unavailable, "no answer", 0})), ElementsAre(first));
   EXPECT_EQ(view.shown_to(first)[0].message, "no answer");
   EXPECT_TRUE(view.seeks_types());
   EXPECT_THAT(view.on_types(types("[]")), ElementsAre(first));

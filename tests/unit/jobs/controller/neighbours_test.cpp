@@ -41,9 +41,8 @@ std::vector<json> crowd(std::size_t count, const std::string& ns = "ns") {
 }
 
 std::size_t count_in(const std::string& ns, const std::vector<jobs::Outgoing>& sent) {
-  return static_cast<std::size_t>(std::ranges::count_if(sent, [&ns](const auto& out) {
-    return out.request.target.contains("/namespaces/" + ns + "/");
-  }));
+  return static_cast<std::size_t>(std::ranges::count_if(
+      sent, [&ns](const auto& out) { return out.request.target.contains("/namespaces/" + ns + "/"); }));
 }
 
 const jobs::Workload& only_job(const JobBench& bench) {

@@ -94,7 +94,7 @@ TEST(JobMachineJobSet, reads_its_jobs_in_pages_and_counts_those_of_every_page) {
   bench.refuse(bench.only(), 404, "NotFound");
   EXPECT_THAT(bench.work(), IsEmpty());
   bench.pass(1s);
-  bench.machine.on_response(bench.only().id, kube::response_too_large("https://server", 1), bench.now);
+  bench.machine.on_response(bench.only().id, std::unexpected(kube::response_too_large("https://server", 1)), bench.now);
   const JobObject runs{.suspended = false, .labels = {{uid_label, "j1"}}};
   bench.answer(bench.only(), {{"metadata", {{"continue", "c1"}}}, {"items", nlohmann::json::array({runs.object()})}});
   const auto second = bench.only();

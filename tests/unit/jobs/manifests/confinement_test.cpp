@@ -82,8 +82,8 @@ TEST(Confinement, is_unknown_while_the_server_is_away_or_starting) {
     bool server_is_ready;
     State state;
   } cases[] = {
-      {Error{Errc::unavailable, "connection refused"}, false, State::unknown},
-      {Error{Errc::timeout, "no answer"}, true, State::unknown},
+      {std::unexpected(Error{Errc::unavailable, "connection refused"}), false, State::unknown},
+      {std::unexpected(Error{Errc::timeout, "no answer"}), true, State::unknown},
       {status(503, "ServiceUnavailable"), true, State::unknown},
       {status(429, "TooManyRequests"), true, State::unknown},
       {status(401, "Unauthorized"), true, State::unknown},

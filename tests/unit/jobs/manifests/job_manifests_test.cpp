@@ -113,7 +113,7 @@ TEST(JobManifests, let_kueue_suspend_a_job_again) {
 TEST(JobManifests, allow_no_write_on_pods_and_no_change_of_primitives) {
   json rules = jobs_base_role(jobs::built_in_types())["rules"];
   const json of_kinds = jobs_role(lamps_and_bells())["rules"];
-  rules.append_range(of_kinds);
+  rules.insert(rules.end(), of_kinds.begin(), of_kinds.end());
   for (const auto& rule : rules) {
     const auto resources = rule["resources"].dump();
     if (resources == R"(["pods"])") {

@@ -23,7 +23,7 @@ using nlohmann::json;
 using ::testing::HasSubstr;
 using namespace std::chrono_literals;
 
-const Error absent{Errc::not_found, "not found"};
+const std::unexpected absent(Error{Errc::not_found, "not found"});
 
 Error forbidden(const std::string& user = "ann") {
   const std::string message =
@@ -172,7 +172,7 @@ TEST(Check, fails_for_a_stall_and_warns_of_other_objects_that_are_not_ready) {
           add_unanswered(e, 1h);
         },
         "objects=Warning", "2 objects have InvalidSpec"},
-       {[](Evidence& e) { e.objects[0].unanswered = forbidden(); }, "objects=NotChecked", "you may not list"}});
+       {[](Evidence& e) { e.objects[0].unanswered = std::unexpected(forbidden()); }, "objects=NotChecked", "you may not list"}});
 }
 
 TEST(Check, reads_the_versions_of_providers) {
@@ -193,10 +193,11 @@ TEST(Check, reads_the_versions_of_providers) {
 TEST(Check, never_passes_what_it_could_not_read) {
   expect_reports(
       {{[](Evidence&) {}, "", "\n11 ok, 2 off\n"},
-       {[](Evidence& e) { e.version = e.caller = Error{Errc::unavailable, "cut\x1b"}; },
+       {[](Evidence& e) { e.version = e.caller = std::unexpected(Error{Errc::unavailable, "cut\x1b"}); },
         "kubernetes=Failed others=NotChecked", "cut\\x1b"},
-       {[](Evidence& e) { e.caller = forbidden("system:anonymous"); }, "kubernetes=Failed others=NotChecked", "log in"},
-       {[](Evidence& e) { e.version = forbidden(); }, "kubernetes=NotChecked", "forbidden"},
+       {[](Evidence& e) { e.caller = std::unexpected(forbidden("system:anonymous")); },
+        "kubernetes=Failed others=NotChecked", "log in"},
+       {[](Evidence& e) { e.version = std::unexpected(forbidden()); }, "kubernetes=NotChecked", "forbidden"},
        {[](Evidence& e) { e.kinds.clear(); }, "plugins=Failed others=NotChecked", "--plugin-dir"},
        {[](Evidence& e) {
           e.kinds.clear();
@@ -204,15 +205,19 @@ TEST(Check, never_passes_what_it_could_not_read) {
         },
         "plugins=Failed others=NotChecked", "it has refused a.so: it is too new (and 1 more)"},
        {[](Evidence& e) { e.discovery = list_of({}); }, "crds=NotChecked", "discovery"},
-       {[](Evidence& e) { e.crds = forbidden(); }, "schemas=NotChecked plugins=NotChecked", "you may not list things"},
-       {[](Evidence& e) { e.bindings = forbidden(); }, "policies=NotChecked guards=NotChecked", "may not"},
-       {[](Evidence& e) { e.policies = Error{Errc::timeout, "late"}; }, "policies=Failed guards=Failed", "late"},
-       {[](Evidence& e) { e.roles["konductor-user"] = forbidden(); }, "roles=NotChecked", "may not"},
-       {[](Evidence& e) { e.elections["konductor"] = forbidden(); }, "operator=NotChecked plugins=NotChecked",
-        "konductor-elections"},
-       {[](Evidence& e) { e.deployments = forbidden(); }, "jobs=NotChecked pods=NotChecked",
+       {[](Evidence& e) { e.crds = std::unexpected(forbidden()); }, "schemas=NotChecked plugins=NotChecked",
+        "you may not list things"},
+       {[](Evidence& e) { e.bindings = std::unexpected(forbidden()); }, "policies=NotChecked guards=NotChecked",
+        "may not"},
+       {[](Evidence& e) { e.policies = std::unexpected(Error{Errc::timeout, "late"}); },
+        "policies=Failed guards=Failed", "late"},
+       {[](Evidence& e) { e.roles["konductor-user"] = std::unexpected(forbidden()); }, "roles=NotChecked", "may not"},
+       {[](Evidence& e) { e.elections["konductor"] = std::unexpected(forbidden()); },
+        "operator=NotChecked plugins=NotChecked", "konductor-elections"},
+       {[](Evidence& e) { e.deployments = std::unexpected(forbidden()); }, "jobs=NotChecked pods=NotChecked",
         "readiness is not checked"},
-       {[](Evidence& e) { e.reviews.rbegin()->second = forbidden(); }, "permissions=NotChecked", "may not"}});
+       {[](Evidence& e) { e.reviews.rbegin()->second = std::unexpected(forbidden()); }, "permissions=NotChecked",
+        "may not"}});
 }
 
 TEST(Check, finds_missing_manifests_but_accepts_those_that_are_turned_off) {
@@ -269,7 +274,7 @@ TEST(Check, tells_a_controller_that_is_down_from_one_that_is_not_installed) {
        {[](Evidence& e) { lead(e, "konductor-jobs", 1h); }, "", "`konductor jobs` is not installed"},
        {[](Evidence& e) {
           lead(e, "konductor-jobs", 1h);
-          e.deployments = forbidden();
+          e.deployments = std::unexpected(forbidden());
         },
         "jobs=Warning pods=NotChecked", "unless it was uninstalled"}});
   Evidence seen;

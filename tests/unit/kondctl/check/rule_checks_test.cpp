@@ -145,7 +145,7 @@ TEST(RuleChecks, fail_if_no_pod_is_gated) {
        {[](Evidence& e) { e.bindings = no_items(); }, "Warning", "ValidatingAdmissionPolicy or its binding"},
        {[](Evidence& e) {
           add_policy(e, "konductor-imposed-scans", "");
-          e.rules.role = Error{Errc::not_found, ""};
+          e.rules.role = std::unexpected(Error{Errc::not_found, ""});
         },
         "Failed", "backups and scans: no Pod is limited, because the ClusterRole konductor-pods"},
        {[](Evidence& e) { select_team(e, "z"); }, "Warning", "no namespace is selected"},
@@ -162,7 +162,7 @@ TEST(RuleChecks, fail_if_gated_pods_cannot_start) {
       {{[](Evidence& e) { e.now += std::chrono::hours{1}; }, "Failed", "`konductor pods` is not running"},
        {[](Evidence& e) { set_terms(e, "gadget/g"); }, "Failed", "gadget/g"},
        {[](Evidence& e) { widgets(e) = no_items(); }, "Failed", "widget platform/w does not exist"},
-       {[](Evidence& e) { widgets(e) = Error{Errc::not_installed, ""}; }, "Failed", "does not exist"},
+       {[](Evidence& e) { widgets(e) = std::unexpected(Error{Errc::not_installed, ""}); }, "Failed", "does not exist"},
        {[](Evidence& e) { set(widgets(e), "/items/0/spec/lifetime", "TTL"); }, "Failed", "remove its spec.lifetime"},
        {[](Evidence& e) { set(widgets(e), "/items/0/spec", {}); }, "Failed", "not allow namespaces a and b,"},
        {allow_team_a, "Warning", "not allow namespace b,"},
@@ -269,16 +269,17 @@ TEST(RuleChecks, name_a_pod_whose_gate_admission_has_put_back) {
 }
 
 TEST(RuleChecks, raise_no_alarm_for_what_the_user_may_not_read) {
-  expect_lines({{[](Evidence& e) { e.policies = e.rules.policies = refusal(); }, "", ""},
-                {[](Evidence& e) { e.policies = e.bindings = refusal(); }, "Passed", ""},
-                {[](Evidence& e) { e.discovery = no_items(); }, "NotChecked", "APIs"},
-                {[](Evidence& e) { e.rules.policies = refusal(); }, "NotChecked", "backups: forbidden"},
-                {[](Evidence& e) { e.rules.bindings = refusal(); }, "NotChecked", ""},
-                {[](Evidence& e) { e.rules.role = refusal(); }, "NotChecked", ""},
-                {[](Evidence& e) { e.rules.namespaces = refusal(); }, "NotChecked", ""},
-                {[](Evidence& e) { widgets(e) = refusal(); }, "NotChecked", ""},
-                {[](Evidence& e) { e.elections.at(core::pods_lock_name) = refusal(); }, "Passed", ""},
-                {[](Evidence& e) { trial(e) = refusal(); }, "Passed", "not tried with a Pod: forbidden"}});
+  expect_lines(
+      {{[](Evidence& e) { e.policies = e.rules.policies = std::unexpected(refusal()); }, "", ""},
+       {[](Evidence& e) { e.policies = e.bindings = std::unexpected(refusal()); }, "Passed", ""},
+       {[](Evidence& e) { e.discovery = no_items(); }, "NotChecked", "APIs"},
+       {[](Evidence& e) { e.rules.policies = std::unexpected(refusal()); }, "NotChecked", "backups: forbidden"},
+       {[](Evidence& e) { e.rules.bindings = std::unexpected(refusal()); }, "NotChecked", ""},
+       {[](Evidence& e) { e.rules.role = std::unexpected(refusal()); }, "NotChecked", ""},
+       {[](Evidence& e) { e.rules.namespaces = std::unexpected(refusal()); }, "NotChecked", ""},
+       {[](Evidence& e) { widgets(e) = std::unexpected(refusal()); }, "NotChecked", ""},
+       {[](Evidence& e) { e.elections.at(core::pods_lock_name) = std::unexpected(refusal()); }, "Passed", ""},
+       {[](Evidence& e) { trial(e) = std::unexpected(refusal()); }, "Passed", "not tried with a Pod: forbidden"}});
 }
 
 TEST(RuleChecks, try_a_pod_that_the_rule_selects_in_a_dry_run) {

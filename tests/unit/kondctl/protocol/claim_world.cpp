@@ -27,8 +27,7 @@ ClaimOutcome ClaimWorld::run() {
 }
 
 std::string ClaimWorld::words_for(const kube::Request& api_request) const {
-  const bool listed =
-      api_request.method == kube::Method::get && api_request.target.contains("/tickets?");
+  const bool listed = api_request.method == kube::Method::get && api_request.target.contains("/tickets?");
   if (listed) return "LIST tickets";
   const bool of_claim = api_request.target.contains("/tickets");
   return std::string(to_string(api_request.method)) + (of_claim ? " tickets" : " widgets");

@@ -66,12 +66,12 @@ void DialogueWorld::serve(const MachineStep::SendRequest& sending) {
   const std::uint64_t id = sending.id;
   if (unreachable || what == Fault::request_lost) {
     return after(sending.time, [this, id] {
-      tell(ResponseReceived{id, Error{Errc::timeout, "no answer from https://example.test", 0}});
+      tell(ResponseReceived{id, std::unexpected(Error{Errc::timeout, "no answer from https://example.test", 0})});
     });
   }
   after(hop, [this, id, what, number, request = sending.request] {
     Result<kube::Response> got = answer_to(number, request);
-    if (what == Fault::answer_lost) got = Error{Errc::unavailable, "the connection was cut", 0};
+    if (what == Fault::answer_lost) got = std::unexpected(Error{Errc::unavailable, "the connection was cut", 0});
     const auto way = ways.find(number);
     after(way == ways.end() ? hop : way->second, [this, id, got] { tell(ResponseReceived{id, got}); });
   });
@@ -82,7 +82,7 @@ Result<kube::Response> DialogueWorld::answer_to(int number, const kube::Request&
     return answer(own->second["code"].get<int>(), own->second);
   }
   if (const auto error = errors.find(std::string(to_string(request.method))); error != errors.end())
-    return error->second;
+    return std::unexpected(error->second);
   for (const std::string& word : {std::string(to_string(request.method)), words_for(request)}) {
     const auto refusal = refusals.find(word);
     if (refusal != refusals.end()) return answer(refusal->second["code"].get<int>(), refusal->second);

@@ -33,10 +33,8 @@ WaitOutcome WaitWorld::run() {
 }
 
 std::string WaitWorld::words_for(const kube::Request& api_request) const {
-  if (api_request.target.contains("/guests"))
-    return std::string(to_string(api_request.method)) + " guests";
-  return api_request.target.contains("fieldSelector=metadata.name%3Dp") ? "LIST parties"
-                                                                                         : "GET parties";
+  if (api_request.target.contains("/guests")) return std::string(to_string(api_request.method)) + " guests";
+  return api_request.target.contains("fieldSelector=metadata.name%3Dp") ? "LIST parties" : "GET parties";
 }
 
 void WaitWorld::start_watch(const MachineStep::StartWatch& watching) {

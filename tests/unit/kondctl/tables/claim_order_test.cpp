@@ -131,7 +131,7 @@ TEST(PresentReason, replaces_the_stored_message_or_marks_it) {
   granting.verdicts[0].kind = core::VerdictKind::grant;
   core::Plan observing = waits("Step", "new");
   observing.dependencies.emplace_back();
-  const Error failure{Errc::timeout, "it hangs"};
+  const std::unexpected failure(Error{Errc::timeout, "it hangs"});
   struct Case {
     std::string reason;
     std::string stored;

@@ -52,20 +52,20 @@ TEST(SpecWarning, names_the_cause_and_the_command) {
   const std::string expected =
       "widget team/q cannot work with this spec: too small. To correct it, run `kubectl edit "
       "widgets.sync.konductor.io q -n team`";
-  EXPECT_EQ(warning_after(Error{Errc::invalid, "too small"}), expected);
+  EXPECT_EQ(warning_after(std::unexpected(Error{Errc::invalid, "too small"})), expected);
   EXPECT_EQ(warning_after(plan_with_condition({"Stalled", ConditionStatus::true_, "Size", "too small"})), expected);
   EXPECT_EQ(warning_after(plan_with_condition({"Ready", ConditionStatus::false_, "InvalidSpec", "too small"})),
             expected);
   core::KindDeclaration kind = widget_kind();
   kind.commands.push_back({core::Action::set, "change", "Change one", {}, {}});
-  EXPECT_THAT(warning_after(Error{Errc::invalid, "too small"}, kind),
+  EXPECT_THAT(warning_after(std::unexpected(Error{Errc::invalid, "too small"}), kind),
               testing::HasSubstr("`kondctl widget change q -n team FLAGS`"));
 }
 
 TEST(SpecWarning, is_empty_if_the_spec_is_not_the_cause) {
   using core::ConditionStatus;
   EXPECT_EQ(warning_after(core::Plan{}), "");
-  EXPECT_EQ(warning_after(Error{Errc::timeout, "it hangs"}), "");
+  EXPECT_EQ(warning_after(std::unexpected(Error{Errc::timeout, "it hangs"})), "");
   EXPECT_EQ(warning_after(plan_with_condition({"Ready", ConditionStatus::false_, "Waiting", "for others"})), "");
   EXPECT_EQ(warning_after(plan_with_condition({"Stalled", ConditionStatus::false_, "Fine", ""})), "");
 }

@@ -183,7 +183,7 @@ std::string GraphWorld::why(const std::string& object) const {
   Graph all = build_graph(seen, Workers::all, now);
   if (object.empty()) return as_text(problem_report(all, now), all, false);
   const auto question = parse_object_query(object, "team", catalogue());
-  const auto subject = question ? find_subject(all, *question, seen) : question.error();
+  const auto subject = question ? find_subject(all, *question, seen) : std::unexpected(question.error());
   return subject ? as_text(why_report(all, *subject, now), all, false) : subject.error().detail;
 }
 

@@ -44,7 +44,9 @@ class ElectorTest : public testing::Test {
     now += later;
     return resume(Elector::ResponseReceived{response});
   }
-  std::string lost(Errc code = Errc::unavailable) { return resume(Elector::ResponseReceived{Error{code, "lost"}}); }
+  std::string lost(Errc code = Errc::unavailable) {
+    return resume(Elector::ResponseReceived{std::unexpected(Error{code, "lost"})});
+  }
   std::string refused(int status) {
     return resume(Elector::ResponseReceived{kube::Response{.status = status, .body = "{}", .date = {}}});
   }

@@ -41,13 +41,13 @@ class Contender {
       answer_.reset();
       const bool sent = std::exchange(sending_, false);
       if (sent) {
-        feed(Elector::ResponseReceived{Error{Errc::timeout, "no answer"}}, now);
+        feed(Elector::ResponseReceived{std::unexpected(Error{Errc::timeout, "no answer"})}, now);
       } else {
         feed(Elector::WaitOver{}, now);
       }
     } else if (lost_ && random() % 50 == 0) {
       lost_ = false;
-      feed(Elector::ResponseReceived{Error{Errc::unavailable, "cut"}}, now);
+      feed(Elector::ResponseReceived{std::unexpected(Error{Errc::unavailable, "cut"})}, now);
     }
   }
 

@@ -62,7 +62,7 @@ TEST(ListVersions, pauses_from_a_lost_connection_until_the_next_list) {
   after_lists(versions, "1000");
   versions.observe(Response{429, "", 1, {}});
   EXPECT_EQ(versions.restore(), Restore::none);
-  for (int i = 0; i < 100; ++i) versions.observe(Error{Errc::unavailable, "connection refused"});
+  for (int i = 0; i < 100; ++i) versions.observe(std::unexpected(Error{Errc::unavailable, "connection refused"}));
   versions.observe(Response{403, "", 0, {}});
   EXPECT_EQ(after_lists(versions, ""), Restore::suspected);
   EXPECT_EQ(after_lists(versions, "1000"), Restore::none);

@@ -41,7 +41,7 @@ TEST_F(WatchByPage, goes_on_with_larger_pages_when_the_continue_token_of_a_long_
 }
 
 TEST_F(WatchByPage, asks_at_once_for_less_of_a_page_that_is_too_large) {
-  const WatchMachine::ListReceived too_large{response_too_large("https://server", max_page_bytes)};
+  const WatchMachine::ListReceived too_large{std::unexpected(response_too_large("https://server", max_page_bytes))};
   resume(WatchMachine::Started{});
   list(page("5", {"x"}, "c1"));
   EXPECT_EQ(resume(too_large), "list limit=62&continue=c1");
@@ -52,7 +52,7 @@ TEST_F(WatchByPage, asks_at_once_for_less_of_a_page_that_is_too_large) {
 }
 
 TEST_F(WatchByPage, says_when_even_one_object_is_too_large) {
-  const WatchMachine::ListReceived too_large{response_too_large("https://server", max_page_bytes)};
+  const WatchMachine::ListReceived too_large{std::unexpected(response_too_large("https://server", max_page_bytes))};
   resume(WatchMachine::Started{});
   for (const std::string limit : {"62", "7", "1"}) EXPECT_EQ(resume(too_large), "list limit=" + limit);
   EXPECT_THAT(resume(too_large), HasSubstr("wait"));

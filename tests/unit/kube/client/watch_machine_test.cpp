@@ -317,7 +317,7 @@ TEST_F(WatchMachineTest, leaves_a_version_behind_that_the_server_does_not_take) 
 
 TEST_F(WatchMachineTest, backs_off_when_a_list_is_not_answered) {
   resume(WatchMachine::Started{});
-  EXPECT_EQ(resume(WatchMachine::ListReceived{Error{Errc::timeout, "no answer"}}), "wait 50");
+  EXPECT_EQ(resume(WatchMachine::ListReceived{std::unexpected(Error{Errc::timeout, "no answer"})}), "wait 50");
   EXPECT_THAT(deltas, ElementsAre("failed list widgets.example.com in namespace team-a: no answer"));
 }
 
@@ -363,7 +363,9 @@ TEST_F(WatchMachineTest, recovers_from_a_failure_at_each_step) {
     const Error lost{Errc::unavailable, "lost"};
     const bool listing = machine.state() == State::listing;
     const std::string before = machine.resource_version();
-    EXPECT_EQ(listing ? resume(WatchMachine::ListReceived{lost}) : resume(WatchMachine::StreamEnded{lost}), "wait 50");
+    EXPECT_EQ(
+        listing ? resume(WatchMachine::ListReceived{std::unexpected(lost)}) : resume(WatchMachine::StreamEnded{lost}),
+        "wait 50");
     EXPECT_EQ(resume(WatchMachine::WaitOver{}), listing ? first_list : watch_from(before)) << good;
   }
 }

@@ -52,7 +52,7 @@ TEST_F(WatchPolling, takes_no_other_answer_for_an_absent_object) {
 
 TEST_F(WatchPolling, reports_a_proxy_that_refuses_each_connection_and_backs_off) {
   start("x");
-  const WatchMachine::ListReceived refused{Error{Errc::forbidden, "the proxy refuses the tunnel"}};
+  const WatchMachine::ListReceived refused{std::unexpected(Error{Errc::forbidden, "the proxy refuses the tunnel"})};
   EXPECT_EQ(resume(refused), get);
   EXPECT_THAT(resume(refused), testing::StartsWith("wait "));
   EXPECT_THAT(deltas, ElementsAre(HasSubstr("the proxy refuses the tunnel")));

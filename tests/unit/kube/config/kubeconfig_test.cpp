@@ -51,7 +51,7 @@ std::string text_with(const std::string& cluster, const std::string& user) {
 
 Result<ClusterAccess> access_of(const std::string& text, const std::string& context = {}) {
   auto file = parse_kubeconfig(text, "/home/u/.kube/config");
-  if (!file) return file.error();
+  if (!file) return std::unexpected(file.error());
   return resolve(*file, context);
 }
 

@@ -54,13 +54,13 @@ TEST_F(FileToken, is_read_again_when_the_server_refused_it) {
 TEST_F(FileToken, stays_in_use_while_the_file_cannot_be_read) {
   auto token = source();
   EXPECT_TRUE(token.authorization(first_use).has_value());
-  file_ = Error{Errc::not_found, "read /token: no such file"};
+  file_ = std::unexpected(Error{Errc::not_found, "read /token: no such file"});
   EXPECT_EQ(token.authorization(first_use + 2min).value(), "Bearer one");
 }
 
 TEST_F(FileToken, is_preceded_by_the_fixed_one) {
   auto token = source("fixed");
-  file_ = Error{Errc::not_found, "read /token: no such file"};
+  file_ = std::unexpected(Error{Errc::not_found, "read /token: no such file"});
   EXPECT_EQ(token.authorization(first_use).value(), "Bearer fixed");
   file_ = std::string("one");
   EXPECT_EQ(token.authorization(first_use).value(), "Bearer one");
@@ -68,7 +68,7 @@ TEST_F(FileToken, is_preceded_by_the_fixed_one) {
 
 TEST_F(FileToken, is_an_error_when_it_was_never_readable) {
   auto token = source();
-  file_ = Error{Errc::not_found, "read /token: no such file"};
+  file_ = std::unexpected(Error{Errc::not_found, "read /token: no such file"});
   EXPECT_EQ(token.authorization(first_use).error().detail, "token: read /token: no such file");
   file_ = std::string(" \n");
   EXPECT_EQ(token.authorization(first_use).error().detail, "token: /token is empty");

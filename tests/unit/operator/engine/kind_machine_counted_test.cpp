@@ -201,7 +201,7 @@ TEST_F(KindMachineDeadline, is_not_over_before_every_page_of_the_list_has_come) 
 
 TEST_F(KindMachineDeadline, asks_for_less_of_a_page_that_is_too_large) {
   bench.answer(list, page_of(json::array({a}), "400", "more"));
-  bench.machine.on_response(bench.only().id, kube::response_too_large("https://server", 1), bench.now);
+  bench.machine.on_response(bench.only().id, std::unexpected(kube::response_too_large("https://server", 1)), bench.now);
   list = bench.only();
   EXPECT_THAT(list.request.target, HasSubstr("limit=125&continue=more"));
   listed(json::array({Ticket{.name = "b", .rv = 300}.object()}));

@@ -23,7 +23,7 @@ TEST(WriteOutcome, says_whether_to_send_again) {
                       {Errc::timeout, "", WriteOutcome::failed},
                       {Errc::unavailable, "", WriteOutcome::failed}};
   for (const auto& row : rows)
-    EXPECT_EQ(outcome_of(Error{row.code, {}, 0, {.api_message = row.words}}), row.outcome)
+    EXPECT_EQ(outcome_of(std::unexpected(Error{row.code, {}, 0, {.api_message = row.words}})), row.outcome)
         << static_cast<int>(row.code) << row.words;
   EXPECT_EQ(outcome_of(Result<json>(json::object())), WriteOutcome::stored);
 }

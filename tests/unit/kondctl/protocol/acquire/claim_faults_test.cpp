@@ -367,9 +367,9 @@ TEST(ClaimFaults, ignores_what_it_did_not_ask_for) {
   const Now now{world.start, {}};
   const auto object = std::make_shared<const json>(json{{"status", {{"phase", "Granted"}}}});
   for (const MachineEvent& event :
-       {MachineEvent{ResponseReceived{99, Error{Errc::forbidden, "no", 0}}}, MachineEvent{ObjectUpdated{5, object}},
-        MachineEvent{ObjectDeleted{5}}, MachineEvent{WatchEnded{5, std::nullopt}},
-        MachineEvent{ObjectUpdated{0, nullptr}}}) {
+       {MachineEvent{ResponseReceived{99, std::unexpected(Error{Errc::forbidden, "no", 0})}},
+        MachineEvent{ObjectUpdated{5, object}}, MachineEvent{ObjectDeleted{5}},
+        MachineEvent{WatchEnded{5, std::nullopt}}, MachineEvent{ObjectUpdated{0, nullptr}}}) {
     EXPECT_FALSE(machine.resume(event, now).finish);
   }
 }

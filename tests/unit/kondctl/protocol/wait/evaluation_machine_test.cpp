@@ -290,7 +290,7 @@ TEST(EvaluationMachine, says_why_the_types_cannot_be_listed) {
   MachineSettings settings;
   settings.deadline = began + seconds{4};
   Mobile mobile(by({"a"}), settings);
-  mobile.tell(TypesListed{Error{Errc::unavailable, "a proxy answered 404", 0}});
+  mobile.tell(TypesListed{std::unexpected(Error{Errc::unavailable, "a proxy answered 404", 0})});
   mobile.pass(seconds{3});
   EXPECT_THAT(mobile.notes(), ElementsAre("a proxy answered 404; trying again"));
   mobile.pass(seconds{1});
