@@ -197,7 +197,6 @@ CommandDeclaration command_of(const konductor_command& from, std::size_t i, Read
   return command;
 }
 
-/// A command with an unknown action is an error, except in a plugin for ABI minor 0, which expects it to be dropped.
 void read_command(const konductor_command* given, std::size_t i, KindDeclaration& kind, Reader& reader) {
   if (given == nullptr) return reader.fail(fmt::format("commands[{}]: is a null pointer", i));
   const auto from = copy_growing(given);
@@ -234,7 +233,7 @@ void read_basics(const konductor_kind& from, KindDeclaration& kind, Reader& read
   kind.since_field = reader.text(from.since_field, "since_field");
 }
 
-void read_grants(const konductor_kind& from, KindDeclaration& kind, Reader& reader) {
+void read_group_and_traits(const konductor_kind& from, KindDeclaration& kind, Reader& reader) {
   if (from.group.size > 0) kind.group = reader.text(from.group, "group");
   kind.identity_field = reader.text(from.identity_field, "identity_field");
   kind.given_word = reader.text(from.given_word, "given_word");
@@ -245,7 +244,7 @@ void read_grants(const konductor_kind& from, KindDeclaration& kind, Reader& read
   kind.orders_work = (from.traits & KONDUCTOR_ORDERS_WORK) != 0;
   kind.limits_starts = (from.traits & KONDUCTOR_LIMITS_STARTS) != 0;
   kind.closes = (from.traits & KONDUCTOR_CLOSES) != 0;
-  kind.offers_name = (from.traits & KONDUCTOR_YIELDS_NAME) != 0;
+  kind.can_yield_name = (from.traits & KONDUCTOR_YIELDS_NAME) != 0;
   // The known traits are the lowest bits, so each larger value has a bit that this host does not know.
   if (from.traits > (KONDUCTOR_HOLDERS_REPORT | KONDUCTOR_ALWAYS_WAITS | KONDUCTOR_HEARS_UNUSED |
                      KONDUCTOR_ORDERS_WORK | KONDUCTOR_LIMITS_STARTS | KONDUCTOR_CLOSES | KONDUCTOR_YIELDS_NAME))
@@ -358,7 +357,7 @@ Result<KindDeclaration> declare_kind(const konductor_kind& given, std::string_vi
   Reader reader;
   reader.reject_if_set(from.reserved != 0 || has_unknown_tail(&given), "kind");
   read_basics(from, kind, reader);
-  read_grants(from, kind, reader);
+  read_group_and_traits(from, kind, reader);
   const std::string kind_name = kind.names.kind.empty() ? "without a name" : kind.names.kind;
   const std::string where = fmt::format("{}: kind {}", subject, kind_name);
   read_lists(from, kind, reader);

@@ -52,11 +52,11 @@ bool is_named_for_its_kind(const PluginDeclaration& plugin) {
   return std::ranges::any_of(plugin.kinds, [&](const auto& kind) { return kind.names.singular == plugin.name; });
 }
 
-/// Returns whether all kinds of the plugin have `offers_name`. Such a plugin loses each conflict with an ordinary
+/// Returns whether all kinds of the plugin have `can_yield_name`. Such a plugin loses each conflict with an ordinary
 /// plugin, whatever their directories are. Otherwise a new kind would take over the stored objects of an older kind
 /// that has the same group and name.
 bool gives_way(const PluginDeclaration& plugin) {
-  return std::ranges::all_of(plugin.kinds, &KindDeclaration::offers_name);
+  return std::ranges::all_of(plugin.kinds, &KindDeclaration::can_yield_name);
 }
 
 /// Returns a key that is lowest for the plugin that wins a conflict. A plugin that is named after its kind cannot be
@@ -107,7 +107,7 @@ void assign_singular_names(std::span<Candidate> plugins) {
   std::multimap<Rank, KindDeclaration*> ranked;
   for (Candidate& candidate : plugins)
     for (KindDeclaration& kind : candidate.plugin.declaration.kinds)
-      ranked.emplace(Rank{kind.offers_name, candidate.directory, kind.group != api_group}, &kind);
+      ranked.emplace(Rank{kind.can_yield_name, candidate.directory, kind.group != api_group}, &kind);
   std::set<std::string> taken;
   for (const auto& [rank, kind] : ranked) {
     kind->yields_name = taken.contains(kind->names.singular);
@@ -118,7 +118,7 @@ void assign_singular_names(std::span<Candidate> plugins) {
 using TriedFiles = std::map<fs::path, Result<LoadedPlugin>>;
 
 /// Loads KIND.so for the wanted kinds, until one lacks its kind. Returns whether no other file is needed. A kind of
-/// another group, or one with `offers_name`, does not count, because it may have to yield its name to another file.
+/// another group, or one with `can_yield_name`, does not count, because it may have to yield its name to another file.
 bool load_named_files(const std::set<std::string>& wanted, std::span<const fs::path> files,
                       const std::function<Result<LoadedPlugin>(const fs::path&)>& load, TriedFiles& tried) {
   for (const std::string& name : wanted) {
@@ -126,7 +126,7 @@ bool load_named_files(const std::set<std::string>& wanted, std::span<const fs::p
     if (file == files.end()) return false;
     const auto& plugin = tried.emplace(*file, load(*file)).first->second;
     const auto is_wanted = [&name](const auto& kind) {
-      return kind.names.singular == name && kind.group == api_group && !kind.offers_name;
+      return kind.names.singular == name && kind.group == api_group && !kind.can_yield_name;
     };
     if (!plugin || std::ranges::none_of(plugin->declaration.kinds, is_wanted)) return false;
   }
@@ -148,10 +148,10 @@ void add_candidates(std::vector<Candidate> candidates, PluginRegistry& registry)
   for (Candidate& candidate : accepted) registry.loaded.push_back(std::move(candidate.plugin));
 }
 
-/// A kind with `offers_name` stays wanted, because a plugin of a later directory can still take its name.
+/// A kind with `can_yield_name` stays wanted, because a plugin of a later directory can still take its name.
 void erase_found(std::set<std::string>& wanted, const PluginDeclaration& plugin) {
   for (const auto& kind : plugin.kinds)
-    if (!kind.offers_name) wanted.erase(kind.names.singular);
+    if (!kind.can_yield_name) wanted.erase(kind.names.singular);
 }
 
 /// Makes paths comparable: "/a/b", "/a/b/" and "/a/./b" all become "/a/b/".

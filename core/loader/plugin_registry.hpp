@@ -32,10 +32,10 @@ struct PluginRegistry {
 /// Within one directory, the plugin that is named after its kind wins, and otherwise the first file.
 /// Kinds of different groups may share a singular name; all but one then have `yields_name`. The earlier directory
 /// keeps the name, and within one directory the kind of sync.konductor.io.
-/// Kinds with `offers_name` come after all others in both cases, whatever their directory is.
+/// Kinds with `can_yield_name` come after all others in both cases, whatever their directory is.
 /// A program that needs only some kinds names them in `wanted`. Loading then ends with the directory in which the last
 /// of them is found. There it loads only their files KIND.so, if each has its kind in sync.konductor.io.
-/// A kind with `offers_name` never counts as found, because any other file may take its name.
+/// A kind with `can_yield_name` never counts as found, because any other file may take its name.
 Result<PluginRegistry> load_plugins(std::span<const PluginDirectory> directories, const MonoClock& clock,
                                     std::set<std::string> wanted = {});
 

@@ -152,7 +152,7 @@ struct KindDeclaration {
   /// The primitive can close again after it has opened, and grants only in its open phase. While it is closed, work
   /// that needs it holds and requests nothing else.
   bool closes = false;
-  bool offers_name = false;  // the kind gets `yields_name` if any kind of another group has its singular
+  bool can_yield_name = false;  // the kind gets `yields_name` if any kind of another group has its singular
   /// The host adds some fields to all CRDs. An own_* flag is true if the plugin declares a field of that name itself.
   /// The field is then the plugin's, and the host ignores it.
   bool own_priority = false;    // spec.priority of the primitive

@@ -51,7 +51,7 @@ struct Primitive {
 [[nodiscard]] bool is_made_for(const Claim& claim, const Primitive& primitive) noexcept;
 
 /// Like is_made_for(), but also for a claim of another namespace. Such a claim cannot have an owner reference, because
-/// the garbage collector would delete it. The operator records the primitive's UID in its status instead.
+/// the garbage collector would delete it. The operator records the primitive's UID in the claim's status instead.
 [[nodiscard]] bool may_count(const Primitive& primitive, const Claim& claim) noexcept;
 
 /// Returns whether claims of other namespaces may hold this primitive: it allows them, or has ever granted one.

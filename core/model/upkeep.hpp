@@ -36,11 +36,11 @@ struct Upkeep {
 /// TTL on its own clock when the fingerprint changes, so the clocks of clients do not matter.
 [[nodiscard]] std::string clock_stamp(const Claim& claim);
 
-/// Returns whether the claim was waiting when clock_stamp() returned `earlier_stamp`, and holds now.
+/// Returns whether the claim was waiting or reserved when clock_stamp() returned `earlier_stamp`, and holds now.
 [[nodiscard]] bool was_granted_since(const std::string& earlier_stamp, const Claim& claim);
 
 /// Returns whether the TTL restarts: normally if clock_stamp() differs from `earlier_stamp`. Renewals do not extend a
-/// Revoking claim. But if the operator sees that phase for the first time, the renewal may be older, and still counts.
+/// Revoking claim. But if the operator sees that phase for the first time, a renewal may precede it, and still counts.
 [[nodiscard]] bool restarts_clock(const std::string& earlier_stamp, const Claim& claim, bool seen_revoking);
 
 /// Returns whether the claim was waiting when clock_stamp() returned `earlier_stamp`, and now has a grant that

@@ -40,7 +40,7 @@ Words with_help(Words words, std::span<const KindDeclaration> kinds) {
 Words with_kind_and_name(Words words, std::span<const KindDeclaration> kinds) {
   const std::vector<std::size_t> positions = leading_positions(words, 2);
   if (positions.size() < 2 || kind_named(kinds, words[positions[0]]) != nullptr) return words;
-  if (is_view_word(words[positions[0]], kinds)) return words;  // commands such as `why` parse TYPE/NAME themselves
+  if (is_host_command(words[positions[0]], kinds)) return words;  // commands such as `why` parse TYPE/NAME themselves
   const std::string object = words[positions[1]];
   const std::size_t slash = object.find('/');
   if (slash == std::string::npos) return words;

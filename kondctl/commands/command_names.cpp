@@ -27,7 +27,7 @@ bool is_reserved_word(std::string_view word) noexcept {
   return std::find(reserved_words.begin(), reserved_words.end(), word) != reserved_words.end();
 }
 
-bool is_view_word(std::string_view word, std::span<const KindDeclaration> kinds) {
+bool is_host_command(std::string_view word, std::span<const KindDeclaration> kinds) {
   return std::ranges::contains(view_words, word) && kind_named(kinds, word) == nullptr;
 }
 

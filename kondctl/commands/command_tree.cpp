@@ -151,12 +151,12 @@ void CommandTree::Impl::add_host_commands(std::span<const KindDeclaration> kinds
   // `status` itself must come after its subcommands in leaves_, because parse() takes the first leaf that was parsed.
   leaves_.push_back({status, Purpose::overview});
   add_view_commands(kinds);
-  if (is_view_word("history", kinds)) {
+  if (is_host_command("history", kinds)) {
     CLI::App* history = add_command(app_, "history", "Show who held a primitive when, from the operator's log");
     add_history_flags(*history);
     leaves_.push_back({history, Purpose::history});
   }
-  if (is_view_word("check", kinds)) {
+  if (is_host_command("check", kinds)) {
     CLI::App* check = add_command(app_, "check", "Check the cluster, the installation and your RBAC permissions");
     check->footer("Exit codes: 0 no check has failed, 1 a check has failed, 2 wrong usage.");
     add_host_flag(*check, "service-account", "NAME",
@@ -166,7 +166,7 @@ void CommandTree::Impl::add_host_commands(std::span<const KindDeclaration> kinds
                   "this kind. Flags of the kind follow a comma: KIND/NAME,FLAG=VALUE");
     leaves_.push_back({check, Purpose::check});
   }
-  if (is_view_word("serve", kinds)) {
+  if (is_host_command("serve", kinds)) {
     CLI::App* serve =
         add_command(app_, "serve", "For SDKs: serve many claims and waits over standard input and output");
     add_host_flag(*serve, "parent-pid", "PID", "Exit with 2 unless this process is the parent of kondctl");
@@ -180,7 +180,7 @@ void CommandTree::Impl::add_host_commands(std::span<const KindDeclaration> kinds
 
 void CommandTree::Impl::add_view_commands(std::span<const KindDeclaration> kinds) {
   const auto add_view = [&](const std::string& word, Purpose purpose, const std::string& help) -> CLI::App* {
-    if (!is_view_word(word, kinds)) return nullptr;
+    if (!is_host_command(word, kinds)) return nullptr;
     CLI::App* command = add_command(app_, word, help);
     add_view_flags(*command, /*has_all_namespaces=*/true);
     leaves_.push_back({command, purpose});

@@ -93,7 +93,7 @@ class CommandTree {
 [[nodiscard]] bool is_reserved_word(std::string_view word) noexcept;
 /// Returns whether `word` means the built-in `why`, `top`, `dashboard`, `history`, `check` or `serve`. Older plugins
 /// may have a kind of such a name, and that kind takes precedence.
-[[nodiscard]] bool is_view_word(std::string_view word, std::span<const core::KindDeclaration> kinds);
+[[nodiscard]] bool is_host_command(std::string_view word, std::span<const core::KindDeclaration> kinds);
 /// Returns all words that a command line can begin with.
 [[nodiscard]] std::vector<std::string> first_words(std::span<const core::KindDeclaration> kinds);
 /// Returns whether the command reports that 0 units were spent, and so has nothing to do.

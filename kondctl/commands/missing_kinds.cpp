@@ -106,10 +106,10 @@ std::vector<std::string> unknown_kind_words(std::span<const std::string> args,
   for (const std::string& value : given_to("--with", args))
     for (const core::ListedClaim& claim : claims_in_flag(value, kinds)) words.push_back(claim.text);
   const std::vector<std::string> first = leading_words(as_commands(args, kinds), 2);
-  if (!first.empty() && first[0] == "check" && is_view_word(first[0], kinds)) words = given_to("--try", args);
+  if (!first.empty() && first[0] == "check" && is_host_command(first[0], kinds)) words = given_to("--try", args);
   if (first.size() == 2 && (first[0] == "status" || first[0] == "man")) words.push_back(first[1]);
   if (first.size() == 2 && first[0] == "explain") words.push_back(first[1].substr(0, first[1].find('.')));
-  if (!first.empty() && !is_reserved_word(first[0]) && !is_view_word(first[0], kinds)) words.push_back(first[0]);
+  if (!first.empty() && !is_reserved_word(first[0]) && !is_host_command(first[0], kinds)) words.push_back(first[0]);
   for (std::string& word : words) {
     const std::string kind = word.substr(0, word.find('/'));
     word = kube::in_lower_case(kube::trimmed(kind));

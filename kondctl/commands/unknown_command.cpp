@@ -105,7 +105,7 @@ std::string unknown_kind(const std::vector<std::string>& words, bool built_in, s
 std::optional<std::string> find_unknown_command_error(std::span<const std::string> args,
                                                       std::span<const KindDeclaration> kinds) {
   const std::vector<std::string> words = leading_words(args, 3);
-  if (words.empty() || is_view_word(words.front(), kinds)) return std::nullopt;
+  if (words.empty() || is_host_command(words.front(), kinds)) return std::nullopt;
   const std::string& first = words.front();
   const bool built_in = is_reserved_word(first);
   const KindDeclaration* kind = kind_named(kinds, built_in && words.size() > 1 ? words[1] : first);

@@ -11,7 +11,7 @@ namespace {
 
 constexpr auto buffer_time = std::chrono::minutes{1};  // a takeover needs 9 s with the default flags
 constexpr std::size_t max_buffered = 4096;
-constexpr kube::Duration recording_overlap{1};  // a reader joins two recordings only if they overlap
+constexpr auto recording_overlap = std::chrono::microseconds{1};  // a reader joins two recordings only if they overlap
 constexpr auto heartbeat_after_drop = std::chrono::seconds{1};
 
 }  // namespace

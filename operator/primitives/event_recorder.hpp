@@ -19,9 +19,9 @@ namespace konductor::engine {
 [[nodiscard]] core::EventSubject subject_of(const core::KindDeclaration& kind, const core::Primitive& primitive);
 [[nodiscard]] core::EventSubject subject_of(const core::KindDeclaration& kind, const core::Claim& claim);
 
-/// Returns the Events for a claim that ends. The claim gets one. If a holder's TTL expired, its primitive gets one too,
-/// and so does its Pod if that still runs. A claim whose work is done, or that was denied only because it would have to
-/// wait, gets none. `primitive` is null if it does not exist.
+/// Returns the Events for a claim that ends. The claim gets one. If a holder loses its claim while its Pod has not
+/// ended, the primitive gets one too. If the holder's TTL expired, so does a Pod that still runs. A claim whose work is
+/// done, or that was denied only because it would have to wait, gets none. `primitive` is null if it does not exist.
 [[nodiscard]] std::vector<core::Announcement> events_for_end(const core::KindDeclaration& kind,
                                                              const core::Primitive* primitive, const core::Claim& claim,
                                                              const core::PhaseChange& ending, core::PodState pod);

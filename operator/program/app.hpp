@@ -6,8 +6,8 @@
 
 namespace konductor::engine {
 
-/// Runs the operator until SIGTERM or SIGINT, and returns the exit code of the process. If it cannot start, it prints
-/// one sentence to stderr and returns 2.
+/// Does the task of `options`, and returns the exit code. A controller runs until SIGTERM or SIGINT. If it cannot
+/// start, it prints one sentence to stderr and returns 2.
 int run(const Options& options);
 
 /// Writes a command's result to stdout, and returns the exit code: 0, or 1 after it has printed the error to stderr.

@@ -94,7 +94,7 @@ void read_running_job(const json& job, WorkloadFacts& facts) {
   for (const json& container : *containers) facts.containers.push_back(text_at(container, "name"));
 }
 
-void read_active_deadline(const json& job, WorkloadFacts& facts) {
+void read_what_a_deadline_affects(const json& job, WorkloadFacts& facts) {
   constexpr std::int64_t max_seconds = 1'000'000'000;  // a sum with a time must not overflow
   const auto seconds = kube::integer_at(job, "spec.activeDeadlineSeconds");
   const json* pod = kube::find_path(job, "spec.template");
@@ -249,9 +249,8 @@ std::optional<WorkloadFacts> read_workload(const json& object, const jobs::Workl
       facts.note.reason == core::superseded || (failed != nullptr && text_at(*failed, "reason") == core::superseded);
   if (type.is_batch_job() && lacks_first_pod(object, facts.job))
     facts.lacks_pod_since = time_at(object, "status.startTime");
-  const bool is_running = !facts.job.has_suspend_value && !facts.job.finished;
-  if (type.is_batch_job() && is_running) read_running_job(object, facts);
-  if (type.is_batch_job()) read_active_deadline(object, facts);
+  if (type.is_batch_job() && !facts.job.has_suspend_value && !facts.job.finished) read_running_job(object, facts);
+  if (type.is_batch_job()) read_what_a_deadline_affects(object, facts);
   if (facts.job.is_waiting()) facts.priority_class = priority_class_in(object);
   return facts;
 }

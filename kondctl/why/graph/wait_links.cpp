@@ -30,6 +30,7 @@ ObjectRef primitive_of(const jobs::Requirement& need, const jobs::Workload& job)
   return {need.kind->display_name(), need.ns.empty() ? job.name.ns : need.ns, need.primitive};
 }
 
+/// Links a workload that no longer waits to the primitives that it has passed, or at which it has failed.
 void add_past_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts) {
   const jobs::Workload& job = facts.job;
   for (const jobs::Requirement& need : facts.needs.all) {
@@ -47,7 +48,7 @@ void add_past_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& 
     // primitive has stopped it. A DependencyLink then lets `why` continue to that primitive.
     const bool has_failed_there = job.finished && !job.succeeded && job.has_suspend_value &&
                                   !is_open_for(cluster, graph.nodes[passed], need.round);
-    // A recreated workload gets a new primitive of its own, so this primitive needs no fix.
+    // A finished workload runs again only if it is recreated, and then gets a new primitive. So this one needs no fix.
     if (auto& cause = graph.nodes[passed].cause; need.is_own() && job.finished && cause) cause->fixes.clear();
     if (graph.link_between(id, passed)) continue;
     graph.connect(has_failed_there ? Link{id, passed, DependencyLink{}}
@@ -126,7 +127,7 @@ bool follow_first(Graph& graph, NodeId id, const WorkloadFacts& facts, const job
   link.since = waiting_since(facts.job);
   link.message = "it has not asked yet";
   auto& wait = link.as<WaitLink>();
-  wait = {.claim = wait.claim, .is_nested = wait.is_nested};  // without its position
+  wait = {.claim = wait.claim, .is_nested = wait.is_nested};  // the rest describes only the first workload
   wait.claim.object = {};
   wait.claim.stored.reset();
   const auto need = std::ranges::find(facts.needs.all, graph.nodes[link.to].ref,

@@ -470,14 +470,14 @@ TEST(Declarations, close_only_by_the_trait) {
   ASSERT_TRUE(kind) << kind.error().detail;
   EXPECT_TRUE(kind->closes);
   EXPECT_TRUE(kind->wait.follows_spec);
-  EXPECT_FALSE(kind->offers_name);
+  EXPECT_FALSE(kind->can_yield_name);
 
   closing.lamp.kind.traits = KONDUCTOR_YIELDS_NAME;
   const auto as_before = declare_kind(closing.lamp.kind, "p", still);
   ASSERT_TRUE(as_before) << as_before.error().detail;
   EXPECT_FALSE(as_before->closes) << "use_within and an open phase do not imply it";
   EXPECT_FALSE(as_before->wait.follows_spec);
-  EXPECT_TRUE(as_before->offers_name);
+  EXPECT_TRUE(as_before->can_yield_name);
 }
 
 TEST(Declarations, close_only_with_fresh_grants_and_one_open_phase) {

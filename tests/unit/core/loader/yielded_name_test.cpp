@@ -74,7 +74,7 @@ TEST(YieldedName, leaves_the_objects_of_the_same_group_to_the_other_plugin) {
     for (const std::set<std::string>& wanted : {std::set<std::string>{}, std::set<std::string>{"window"}}) {
       const auto kinds = load_copies(files, wanted).kinds();
       ASSERT_EQ(kinds.size(), 1U);
-      EXPECT_FALSE(kinds[0].offers_name);
+      EXPECT_FALSE(kinds[0].can_yield_name);
     }
     const auto all = load_copies(files);
     ASSERT_EQ(all.refused.size(), 1U);
