@@ -260,8 +260,7 @@ const Requirement* awaited_while_closed(const Requirements& requirements) {
 }
 
 Step advance(const Claims& claims, const Requirements& requirements, const StepContext& context) {
-  if (const auto* awaited = awaited_while_closed(requirements))
-    return wait_outside(*awaited, claims, requirements);
+  if (const auto* awaited = awaited_while_closed(requirements)) return wait_outside(*awaited, claims, requirements);
   const auto missing = std::ranges::find_if(requirements.all, [&](const auto& item) { return !is_met(item, claims); });
   const bool lacks_only_consumed = missing == requirements.all.end() || missing->kind->consumes();
   if (lacks_only_consumed && consumed_of(requirements).size() > 1) return take_together(claims, requirements, context);

@@ -82,7 +82,7 @@ Stock stock_of(const std::vector<std::string>& items, const Input& input) {
     for (std::string_view rest = claim.given(); !rest.empty();) held.insert(plugin::take_until(',', rest));
   }
   for (auto item = items.rbegin(); item != items.rend(); ++item)
-    if (!held.contains(*item)) stock.free.emplace_back(*item);
+    if (held.count(*item) == 0) stock.free.emplace_back(*item);
   stock.size = static_cast<std::int64_t>(items.size());
   stock.in_use = static_cast<std::int64_t>(held.size());
   // Each item of the spec is either held or free, so any excess consists of held items that the spec lacks.

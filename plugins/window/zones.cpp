@@ -59,7 +59,7 @@ const Zone* nearest_zone(std::string_view name) {
     const std::string known = comparable(zone.name);
     // Etc/GMT+2 is two hours behind UTC, so it is the opposite of what somebody means by GMT+2. And an abbreviation
     // such as EST has no daylight saving time, which would surprise somebody who has typed EDT.
-    if (known.rfind("etc/", 0) == 0 || !known.contains('/')) continue;
+    if (known.rfind("etc/", 0) == 0 || known.find('/') == std::string::npos) continue;
     const std::size_t city_distance = edit_distance(city, city_of(known));
     if (city_distance > city.size() / 5) continue;  // allows one typo in five letters
     const std::pair distance(city_distance, edit_distance(typed, known));

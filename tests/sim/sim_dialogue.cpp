@@ -74,7 +74,8 @@ Result<kube::Response> SimDialogue::judged(const kube::Request& request, Result<
   outage_.correct(request, *answer, answer->body != World::proxy_page);
   if (const Target target = parse_target(request.target).value(); answer->status < 300 && target.resource == claims_)
     allowed_.insert(target.is_watch() ? "get" : verb_of(request.method, target));
-  if (auto refusal = refusals_.on_response(request, *answer, clock_.mono())) return std::unexpected(std::move(refusal->error));
+  if (auto refusal = refusals_.on_response(request, *answer, clock_.mono()))
+    return std::unexpected(std::move(refusal->error));
   return answer;
 }
 

@@ -172,7 +172,8 @@ TEST(Check, fails_for_a_stall_and_warns_of_other_objects_that_are_not_ready) {
           add_unanswered(e, 1h);
         },
         "objects=Warning", "2 objects have InvalidSpec"},
-       {[](Evidence& e) { e.objects[0].unanswered = std::unexpected(forbidden()); }, "objects=NotChecked", "you may not list"}});
+       {[](Evidence& e) { e.objects[0].unanswered = std::unexpected(forbidden()); }, "objects=NotChecked",
+        "you may not list"}});
 }
 
 TEST(Check, reads_the_versions_of_providers) {

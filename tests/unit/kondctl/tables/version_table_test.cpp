@@ -48,7 +48,7 @@ TEST(Version, of_a_plugin_gets_advice_if_it_does_not_fit) {
                         {"1.0.0", "", "?", "?", ""},
                         {"1.9.0", "1.10.0", "1.9.0", "?", "newer fields grant nothing: upgrade it to 1.10.0"},
                         {"1.0.0", "1.0.0-rc.1", "1.0.0", "?", "konductor manifests --plugin lamp"},
-                        {"1.0.0", "", "1.0.0", "?", "its CRD is older"},
+                        {"1.0.0", "0.9.0", "1.0.0", "?", "its CRD is older"},
                         {"1.0.0", "none", "1.0.0", "?", "its CRD is not installed"},
                         {"1.0.0", "1.0.0", "none", "none", "the operator lacks it"},
                         {"1.0.0", "?", "1.0.0", "none", "`konductor jobs` lacks it"},

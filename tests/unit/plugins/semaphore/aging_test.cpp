@@ -188,7 +188,7 @@ TEST(SemaphoreAging, is_not_needed_where_a_cap_makes_all_equal) {
 TEST(SemaphoreAging, tells_first_who_is_first_in_line) {
   std::vector<ClaimIn> claims(100, {.priority = 5, .created = 90 * second});
   claims.push_back({.priority = 0, .created = 0});
-  const Spec spec{.permits = 1, .order = {.priority_aging = 10 * second}};
+  const Spec spec{.permits = 0, .order = {.priority_aging = 10 * second}};  // a pause has a message
   claims.insert(claims.begin(), {.holds = true});
   const Decision decision = decide(spec, claims, {.max_messages = 1}, 90 * second);
   ASSERT_EQ(decision.waits.size(), 101U);

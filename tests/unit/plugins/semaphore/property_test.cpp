@@ -176,7 +176,7 @@ TEST_F(SemaphoreProperty, every_claim_that_waits_has_a_reason_unless_it_was_cut_
       const bool exceeds = asked_units(claim) > sample.spec.permits;
       ASSERT_FALSE(claim.holds);
       ASSERT_EQ(wait.reason, sample.spec.permits == 0 ? paused : exceeds ? exceeds_limit : waiting);
-      ASSERT_FALSE(wait.message.empty());
+      ASSERT_EQ(wait.message.empty(), wait.reason == waiting && !claim.no_wait);
     }
   });
 }
