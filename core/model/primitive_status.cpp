@@ -94,6 +94,13 @@ std::string since_of(const HolderLine& line, const json& current, kube::WallTime
   return is_slightly_later ? stored : line.since;
 }
 
+/// Earlier releases stored holders without `identity`. That is no reason to write the status again.
+bool is_shown_without_identity(const HolderLine& line, const json& current) {
+  return std::ranges::any_of(current, [&line](const json& other) {
+    return kube::text_at(other, "name") == line.claim && !other.contains("identity");
+  });
+}
+
 json lines_of(const std::vector<HolderLine>& holders, const json& current, kube::WallTime now) {
   json lines = json::array();
   for (const auto& line : holders) {
@@ -102,7 +109,7 @@ json lines_of(const std::vector<HolderLine>& holders, const json& current, kube:
                      {"units", line.units},
                      {"since", since_of(line, current, now)}});
     if (!line.given.empty()) lines.back()["given"] = line.given;
-    if (!line.identity.empty()) lines.back()["identity"] = line.identity;
+    if (!line.identity.empty() && !is_shown_without_identity(line, current)) lines.back()["identity"] = line.identity;
   }
   return lines;
 }
