@@ -1,4 +1,5 @@
 """Fencing tokens on a cluster whose resourceVersions have 19 digits, and grow by only 1 for each write."""
+import json
 
 import pytest
 from harness.checks import condition
@@ -89,3 +90,21 @@ def test_the_upgrade_recovers_an_object_that_0_4_0_left_stuck(large):
         with large.operator():
             assert 2**62 <= q.until("stuck", "Granted")["token"] < q.until("later", "Granted")["token"]
             wait_for("it is ready", lambda: condition(large, ns, "semaphores", "q", "Ready")["status"] == "True")
+
+
+def test_the_last_tokens_are_exact_and_then_a_condition_says_that_none_is_left(world, operator, ns):
+    last = 2**63 - 1001
+    q = Primitive(world, ns, SEMAPHORE).create(permits=2)
+    q.shows(phase="Ready")
+    world.api.patch(ns, "semaphores", "q", {"status": {"ledger": {"lastToken": last}}}, "status")
+    for verb in ("acquire", "renew", "release"):
+        printed = json.loads(q.kondctl(verb, "--holder=ann", "-o", "json").stdout)
+        assert (printed["token"], printed["tokenString"]) == (last + 1, str(last + 1)), verb
+        if verb == "acquire":
+            for shown in (world.kubectl("get", "permits", "-n", ns, "-o", "wide"), q.kondctl("status"), q.kondctl("status", "-o", "yaml"),
+                          world.kubectl("get", "permits", "-n", ns, "-o", "jsonpath={.items[0].status.token}")):
+                assert str(last + 1) in shown.stdout, shown.args
+    operator.says(f'"tokenString":"{last + 1}"')
+    q.shows(notReady="TokensExhausted")
+    assert "TokensExhausted" in q.kondctl("status").stdout
+    assert condition(world, ns, "semaphores", "q", "Stalled")["status"] == "True"
