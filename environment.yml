@@ -7,27 +7,27 @@ channels:
   - nodefaults
 dependencies:
   # The build
-  - gcc >=16
-  - gxx >=16
-  - binutils
-  - cmake >=4.4
-  - ninja
-  - make
-  - ccache
-  - libboost-devel >=1.81
-  - openssl >=3
-  - nlohmann_json
-  - yaml-cpp
-  - spdlog >=1.15
-  - fmt
-  - cli11
+  - gcc 16.2.*
+  - gxx 16.2.*
+  - binutils 2.46.*
+  - cmake 4.4.*
+  - ninja 1.13.*
+  - make 4.4.*
+  - ccache 4.14.*
+  - libboost-devel 1.91.*
+  - openssl 3.6.*
+  - nlohmann_json 3.12.*
+  - yaml-cpp 0.8.*
+  - spdlog 1.17.*
+  - fmt 12.1.*
+  - cli11 2.7.*
   # The scripts. packaging/setup installs Go and the packages for Python from PyPI.
   - python 3.14.*  # as in .python-version
   # The tests
-  - gtest
-  - gmock
-  - git
-  - jq
-  - curl
-  - tmux
-  - perl
+  - gtest 1.17.*
+  - gmock 1.17.*
+  - git 2.56.*
+  - jq 1.8.*
+  - curl 8.23.*
+  - tmux 3.6a
+  - perl 5.44.*
