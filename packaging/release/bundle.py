@@ -12,11 +12,11 @@ import struct
 import sys
 from pathlib import Path
 
+from dpkg_records import owners
 from system_files import (
     CA_DIRECTORY,
     Failure,
     authorities,
-    debian_packages,
     gcc_runtime,
     gcc_version,
     libraries,
@@ -50,7 +50,7 @@ def with_own_loader(program: Path) -> tuple[bytes, Path]:
 def notices(shared: list[str], machine: str) -> dict[str, Path | bytes]:
     """By their file names. Only Debian's packages tell where their notices are, and small systems delete them."""
     found: dict[str, Path | bytes] = {"konductor.copyright": HERE / "copyright", "Apache-2.0": HERE.parents[1] / "LICENSE"}
-    if packages := sorted(set(debian_packages([*shared, str(CA_DIRECTORY)]).values())):
+    if packages := sorted(owners([*map(Path, shared), CA_DIRECTORY], machine)):
         names = [package.partition(":")[0] for package in packages]
         found |= {f"{name}.copyright": Path("/usr/share/doc", name, "copyright") for name in names}
         found |= {name: Path("/usr/share/common-licenses", name) for name in LICENCES}

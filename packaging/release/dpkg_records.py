@@ -26,6 +26,8 @@ def owners_in(answer: str, architecture: str) -> set[str]:
 
 def owners(files: Iterable[Path], machine: str) -> set[str]:
     """The packages that brought these files to this machine. Files of the build belong to none."""
+    if not shutil.which("dpkg-query"):
+        return set()
     real = {str(file.resolve()) for file in files}
     # Debian 12 has moved /lib and /bin into /usr, but dpkg still knows many files by their old names.
     names = sorted({*real, *(name.removeprefix("/usr") for name in real)})

@@ -4,7 +4,6 @@ import os
 import platform
 import re
 import shlex
-import shutil
 import ssl
 import subprocess
 import tempfile
@@ -50,18 +49,6 @@ def libraries(programs: list[Path]) -> dict[str, Path]:
             if Path(path).name not in GCC_RUNTIME:
                 found[path] = Path(path).resolve()
     return found
-
-
-def debian_packages(files: list[str]) -> dict[str, str]:
-    """The packages, with their architectures, by those of the files that a package brought to this machine."""
-    if not shutil.which("dpkg-query"):
-        return {}
-    # Debian 12 knows some of them below /usr, and finds them by both names.
-    asked = subprocess.run(["dpkg-query", "--search", *files, *(f"/usr{name}" for name in files)],
-                           check=False, capture_output=True, text=True).stdout
-    lines = [line.split(": ", 1) for line in asked.splitlines() if not line.startswith("diversion by ")]
-    known = {path.removeprefix("/usr"): package for package, path in lines}
-    return {name: known[short] for name in files if (short := name.removeprefix("/usr")) in known}
 
 
 def authorities() -> bytes:
