@@ -14,10 +14,10 @@ from pathlib import Path
 
 from base import Failure, last_lines
 from figures import Figure, latency, ratio
+from go_program import find_go, go_environment
 from harness.usage import family, peak_rss_mb
 from harness.world import BUILD, ROOT, Client, World
 from latency import free_semaphore
-from programs import find_go, go_environment
 from rig import Rig, scenario
 from spawned import APART_SECONDS, WARM, kondctl, run
 

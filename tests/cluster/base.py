@@ -1,17 +1,23 @@
-"""What all parts of `cluster` use: how it fails, what it prints, how it waits for another run of itself."""
+"""What all parts of `cluster` use: how it fails, what it prints, how it waits for another run of itself, and the cache."""
 
 import contextlib
+import ctypes
 import fcntl
+import hashlib
 import os
+import platform
+import shutil
 import signal
 import sys
 import time
+from collections.abc import Callable
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 PACKAGING = HERE.parent.parent / "packaging"
 
 LOCK_SECONDS = 300
+BUILD_LOCK_SECONDS = 3600
 
 messages = sys.stdout
 
@@ -62,6 +68,30 @@ def lock(fd, what, seconds=LOCK_SECONDS):
         if time.monotonic() > deadline:
             raise Failure(f"gave up after {seconds} s: {what}. Look what it does, end it, and try again.")
         time.sleep(0.1)
+
+
+def cache_entry(name: str, key: str) -> Path:
+    digest = hashlib.sha256(f"{platform.machine()} {key}".encode()).hexdigest()
+    return xdg("XDG_CACHE_HOME", ".cache") / "konductor" / f"{name}-{digest[:12]}"
+
+
+def cached(name: str, key: str, fill: Callable[[Path], object]) -> Path:
+    """A directory of the cache, which all trees share. Unless it is complete, `fill` first gets it empty, under a lock."""
+    directory = cache_entry(name, key)
+    directory.parent.mkdir(parents=True, exist_ok=True)
+    with open(f"{directory}.lock", "w") as file:
+        lock(file.fileno(), f"another process builds {directory}", BUILD_LOCK_SECONDS)
+        if not (directory / "complete").exists():
+            shutil.rmtree(directory, ignore_errors=True)
+            directory.mkdir()
+            fill(directory)
+            (directory / "complete").touch()
+    return directory
+
+
+def interrupt_with_parent() -> None:
+    """In the child: a build must not go on for minutes after this script was killed."""
+    ctypes.CDLL(None).prctl(1, signal.SIGINT)  # PR_SET_PDEATHSIG
 
 
 def ending(status):

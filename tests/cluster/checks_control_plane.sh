@@ -12,7 +12,7 @@ pinned() { sed -nE "s|^(require)?[[:space:]]+$1 (v[^ ]+)\$|\2|p" "$here/tools/$2
 versions_are_pinned_ones() {
   local kubernetes etcd text
   kubernetes=$(pinned k8s.io/kubernetes kubernetes)
-  [[ ! $programs =~ /kubernetes-conda-([0-9.]+)- ]] || kubernetes=v${BASH_REMATCH[1]}
+  [[ $programs != */kubernetes-conda-* ]] || kubernetes=$(sed -nE 's/^ *\[kubernetes\]=.* kubernetes-server=([0-9.]+) .*/v\1/p' "$here/../../packaging/setup")
   etcd=$(pinned go.etcd.io/etcd/server/v3 etcd)
   text=$(has_versions) || return 1
   printf '%s\n' "$kubernetes $etcd" "$text"

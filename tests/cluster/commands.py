@@ -12,7 +12,7 @@ from base import Failure, say, stage
 from control_plane import BALANCED
 from node import NAME, NODE_PROCESSES, PAUSE_IMAGE, Node
 from processes import MARKER
-from programs import cache_folder, kubernetes_folder, must_compile_kubernetes, programs_folder
+from programs import links_folder, must_compile_kubernetes, programs_folder
 
 
 def provide_programs(options):
@@ -116,7 +116,7 @@ def already_up(cluster, options):
         raise Failure(f"{cluster} is up with --store {cluster.store}. Choose another --dir, or `down` first.")
     programs = cluster.programs
     say(f"already up, in {cluster}")
-    if not os.environ.get("KUBEBUILDER_ASSETS") and programs != cache_folder(kubernetes_folder(options.kubernetes)) / "bin":
+    if not os.environ.get("KUBEBUILDER_ASSETS") and programs != links_folder(options.kubernetes):
         say(f"note: it runs {programs}, not the versions that you ask for; `down`, then `up` changes that")
     return True
 

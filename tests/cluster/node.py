@@ -87,7 +87,7 @@ class Node:
             node.path(folder).mkdir(parents=True, mode=0o755)
         node.path("lib", "kubelet").mkdir()
         cgroups.make(cgroups.name_of(cluster.folder))
-        kept = [str(cluster.folder), str(cluster.programs)]
+        kept = [str(cluster.folder), str(cluster.programs), str((cluster.programs / "kubelet").resolve().parent)]
         command = [sys.executable, str(HERE / "node_init.py"), str(node.path()), *kept]
         cluster.spawn("node", command, NewNamespaces())
         deadline = time.monotonic() + NODE_PROCESSES["node"][2]

@@ -6,9 +6,8 @@ import shutil
 import subprocess
 from pathlib import Path
 
-import conda_forge
 from base import HERE, Failure, last_lines
-from go_program import go_program
+from go_program import go_program, is_packaged
 
 ETCD, LARGE_VERSIONS, KINE, PACKAGED = STORES = "etcd", "large-versions", "kine", "packaged-etcd"
 TOOLS = {LARGE_VERSIONS: "etcdutl", KINE: "kine", PACKAGED: "etcd"}
@@ -16,7 +15,7 @@ FIRST_LARGE_VERSION = 1_789_445_152_000_000_000  # GKE's resourceVersions look l
 
 
 def has_packaged_etcd() -> bool:
-    return bool(conda_forge.version_for("etcd")) and platform.machine() == "x86_64" and not os.environ.get("KUBEBUILDER_ASSETS")
+    return is_packaged("etcd") and platform.machine() == "x86_64" and not os.environ.get("KUBEBUILDER_ASSETS")
 
 
 def tool(store: str) -> Path:

@@ -30,7 +30,7 @@ kind() {{
   fi
   tests/cluster/cluster image --dir {cluster} "$archive"
 }}
-syft() {{ SYFT_CHECK_FOR_APP_UPDATE=false unshare --net "$(packaging/setup --syft)/bin/syft" "$@"; }}
+syft() {{ SYFT_CHECK_FOR_APP_UPDATE=false unshare --net "$(packaging/setup --path syft)" "$@"; }}
 eval "$(tests/cluster/cluster env --dir {cluster})"
 """
 # What install.md says with PREFIX. The commands before it have uninstalled Konductor.

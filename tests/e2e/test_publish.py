@@ -34,7 +34,7 @@ class Registry:
 
     @contextlib.contextmanager
     def running(self) -> Iterator["Registry"]:
-        program = self.world.run(str(ROOT / "packaging/setup"), "--registry", timeout=300).stdout.strip() + "/docker-registry"
+        program = self.world.run(str(ROOT / "packaging/setup"), "--path", "registry", timeout=300).stdout.strip()
         with (self.folder / "log").open("wb") as log:
             process = subprocess.Popen([program, "serve", str(self.folder / "config.yml")], stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         try:

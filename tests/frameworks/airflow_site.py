@@ -2,41 +2,26 @@
 from __future__ import annotations
 
 import contextlib
-import hashlib
 import json
 import os
 import secrets
 import shutil
 import signal
 import subprocess
-import sys
 import urllib.request
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from base import lock, say, xdg
 from frameworks.on_host import free_port
 from harness.world import ROOT, wait_for
-from programs import BUILD_LOCK_SECONDS
 
 HERE = Path(__file__).resolve().parent
 PATIENCE = 300  # seconds
 
 
 def python_of_airflow() -> Path:
-    pins = HERE / "airflow.txt"
-    key = hashlib.sha256(pins.read_bytes() + sys.version.encode()).hexdigest()[:8]
-    venv: Path = xdg("XDG_CACHE_HOME", ".cache") / "konductor/frameworks" / f"airflow-{key}"
-    venv.parent.mkdir(parents=True, exist_ok=True)
-    with open(f"{venv}.lock", "w") as lock_file:
-        lock(lock_file.fileno(), f"another installation of {venv} is under way", BUILD_LOCK_SECONDS)
-        if not (venv / "complete").exists():
-            say(f"installing Airflow into {venv}: once, a few minutes")
-            subprocess.run([sys.executable, "-m", "venv", "--clear", venv], check=True)
-            subprocess.run([venv / "bin/pip", "install", "--quiet", "--disable-pip-version-check", "--no-deps", "-r", pins], check=True)
-            (venv / "complete").touch()
-    return venv / "bin/python"
+    return Path(subprocess.check_output([ROOT / "packaging/setup", "--path", "airflow"], text=True).strip())
 
 
 class Site:

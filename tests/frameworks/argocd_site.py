@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import shutil
 import socket
 import threading
 from collections.abc import Callable, Iterator
@@ -96,7 +97,9 @@ def kubeconfig_for_relay(world: World) -> Path:
 def running(world: World) -> Iterator[None]:
     install(world)
     folder, program = world.dir, folder_of("argocd") / "cmd"
-    redis = world.run(str(ROOT / "packaging/setup"), "--redis", timeout=600).stdout.strip()
+    world.run(str(ROOT / "packaging/setup"), "--redis", timeout=600)
+    redis = folder / "redis-server"  # the program chooses its role by its name
+    world.run("ln", "-sf", shutil.which("redis-check-rdb"), str(redis))
     env = {"KUBECONFIG": str(kubeconfig_for_relay(world)), "ARGOCD_FAKE_IN_CLUSTER": "true", "ARGOCD_GPG_ENABLED": "false",
            "HOME": str(folder), "TMPDIR": str(folder), "ARGOCD_ASK_PASS_SOCK": "@ask-pass", "ARGOCD_PLUGINSOCKFILEPATH": str(folder)}
     common = [f"--redis=127.0.0.1:{REDIS}", "--logformat=text"]

@@ -2,11 +2,10 @@
 import json
 import shutil
 import ssl
-import subprocess
 import tarfile
 from pathlib import Path
 
-from root import CACHE
+from root import debian_archive
 
 from harness.world import World
 
@@ -29,17 +28,6 @@ def contents_of(path: Path) -> dict[str, dict]:
     return images
 
 
-def base_files() -> Path:
-    """What Debian's own image has: the essential packages and apt."""
-    archive = CACHE / "base-image.tar"
-    if not archive.exists():
-        CACHE.mkdir(parents=True, exist_ok=True)
-        partial = archive.with_name("partial-base-image.tar")
-        subprocess.run(["mmdebstrap", "--quiet", "--variant=minbase", "bookworm", partial], check=True)
-        partial.rename(archive)
-    return archive
-
-
 class Buildah:
     """With a store that lives as long as the world, and has stand-ins for the Dockerfile's two base images. It pulls nothing."""
 
@@ -49,7 +37,7 @@ class Buildah:
         self.command = ["buildah", "--storage-driver", "vfs", "--root", str(store), "--runroot", f"{store}-run"]
         if not store.exists():
             container = self.run("from", "scratch").strip()
-            self.run("add", "--quiet", container, str(base_files()), "/")
+            self.run("add", "--quiet", container, str(debian_archive("bookworm", "--variant=minbase")), "/")  # as Debian's own image
             # A proxy between this machine and conda-forge may have a CA of its own.
             self.run("copy", "--quiet", container, ssl.get_default_verify_paths().cafile, "/usr/local/share/ca-certificates/host.crt")
             self.run("commit", "--quiet", "--rm", container, BASE)

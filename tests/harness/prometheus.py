@@ -22,7 +22,7 @@ SCALED = {"1m": 3, "2m": 5, "5m": 6, "15m": 9, "900": 9, "50m": 11, "1h": 22, "3
 
 
 def tool(name: str) -> str:
-    folder = subprocess.run([str(ROOT / "packaging/setup"), "--prometheus"], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
+    folder = subprocess.run([str(ROOT / "packaging/setup"), "--path", "prometheus"], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
     return f"{folder}/{name}"
 
 

@@ -1,13 +1,15 @@
 """A clean Debian in a directory, in which packages are installed."""
 import contextlib
-import os
 import re
 import subprocess
+import sys
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
-CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "konductor/roots")
+sys.path.append(str(Path(__file__).resolve().parents[1] / "cluster"))
+from base import cached
+
 KINDS = ["barrier", "gate", "lease", "once", "pool", "ratelimit", "rwlock", "semaphore", "window"]  # each has a package
 # What dpkg and apt leave where packages come and go.
 STATE = ("proc", "packages", "var/cache", "var/lib/apt", "var/lib/dpkg", "var/lib/rpm", "var/log")
@@ -30,15 +32,14 @@ def output_of(*command: str | Path) -> str:
     return done.stdout
 
 
+def debian_archive(suite: str, *options: str) -> Path:
+    """What mmdebstrap makes with these options."""
+    return cached(f"roots/{suite}", repr(options), lambda folder: output_of("mmdebstrap", *options, suite, folder / "root.tar")) / "root.tar"
+
+
 def archive_of(suite: str, *more: str) -> Path:
     """Debian's smallest system that has apt, with the libraries that the packages may need, and no other packages but `more`."""
-    archive = CACHE / f"{'-'.join([suite, *more])}.tar"
-    if not archive.exists():
-        CACHE.mkdir(parents=True, exist_ok=True)
-        partial = CACHE / f"partial-{os.getpid()}.tar"
-        output_of("mmdebstrap", "--variant=apt", "--include=" + ",".join(["libssl3", "libstdc++6", *more]), suite, partial)
-        partial.rename(archive)
-    return archive
+    return debian_archive(suite, "--variant=apt", "--include=" + ",".join(["libssl3", "libstdc++6", *more]))
 
 
 class Root:

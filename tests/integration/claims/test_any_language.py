@@ -14,7 +14,7 @@ from harness.world import ROOT, Operator, World, wait_for
 
 @contextlib.contextmanager
 def holder(world: World, ns: str, kubeconfig: Path, ttl: str) -> Iterator[subprocess.Popen[str]]:
-    python = world.run(str(ROOT / "packaging/setup"), "--python-client", timeout=400).stdout.strip()
+    python = world.run(str(ROOT / "packaging/setup"), "--path", "python-client", timeout=400).stdout.strip()
     process = subprocess.Popen([python, str(ROOT / "docs/examples/permit.py"), ns, "q", ttl], env={"KUBECONFIG": str(kubeconfig)},
                                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
     try:

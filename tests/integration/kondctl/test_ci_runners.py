@@ -32,7 +32,7 @@ Start = Callable[[str], subprocess.Popen]
 @pytest.fixture(scope="module")
 def tools(tmp_path_factory: pytest.TempPathFactory) -> str:
     """A PATH with the tools, and without kondctl."""
-    installed = subprocess.run([ROOT / "packaging/setup", "--ci-runners"], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
+    installed = subprocess.run([ROOT / "packaging/setup", "--path", "ci-runners"], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
     folder = tmp_path_factory.mktemp("npm")
     subprocess.run(["npm", "install", "--prefix", folder, "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund", "--no-update-notifier",
                     GITLAB_CI_LOCAL], check=True, env={**os.environ, "PATH": f"{installed}/bin:{os.environ['PATH']}"})

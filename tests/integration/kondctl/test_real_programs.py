@@ -101,7 +101,7 @@ class Run:
 
 @pytest.fixture(scope="module")
 def installed():
-    return Path(subprocess.run([ROOT / "packaging/setup", "--real-programs"], check=True, stdout=subprocess.PIPE, text=True).stdout.strip())
+    return Path(subprocess.run([ROOT / "packaging/setup", "--path", "real-programs"], check=True, stdout=subprocess.PIPE, text=True).stdout.strip())
 
 
 @pytest.fixture

@@ -19,7 +19,7 @@ LARGE_NODE = {"GOMAXPROCS": "64"}
 
 
 def offline(directory: Path, *command: str | Path, **variables: str) -> str:
-    go = subprocess.run([ROOT / "packaging/setup", "--print-go"], check=True, capture_output=True, text=True).stdout.strip()
+    go = subprocess.run([ROOT / "packaging/setup", "--path", "go"], check=True, capture_output=True, text=True).stdout.strip()
     path = os.pathsep.join((str(Path(go).parent), str(BUILD / "bin"), os.environ["PATH"]))
     done = subprocess.run(command, cwd=directory, env={**os.environ, "PATH": path, "GOPROXY": "off", "GOTOOLCHAIN": "local", **variables},
                           check=False, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)

@@ -68,7 +68,7 @@ def test_first_go_example_runs_from_another_directory(world, ns, operator, headi
     world.run("kubectl", "--kubeconfig", str(kubeconfig), "config", "set-context", "--current", f"--namespace={ns}")
     world.api.create(ns, "semaphores", semaphore("api-quota", 5))
     world.api.create(ns, "ratelimits", RATE_LIMIT.primitive("llm"))
-    go = world.run(str(ROOT / "packaging/setup"), "--print-go").stdout.strip()
+    go = world.run(str(ROOT / "packaging/setup"), "--path", "go").stdout.strip()
     script = [f"cd {shlex.quote(str(world.dir))}", f'PATH={shlex.quote(go.removesuffix("/go"))}:"$PATH"',
               *(line.replace("$HOME/konductor", shlex.quote(str(ROOT))) for line in commands_of(page))]
     env = {"KUBECONFIG": str(kubeconfig), "GOFLAGS": "-race -gcflags=all=-dwarf=false", "CGO_ENABLED": "1"}  # so client-go is compiled already
@@ -81,5 +81,5 @@ def test_first_go_example_runs_from_another_directory(world, ns, operator, headi
 @pytest.mark.parametrize("system", ["darwin", "windows"])
 def test_go_clock_and_mark_compile_for(world, system):
     """No other package of the SDK depends on the system."""
-    go = world.run(str(ROOT / "packaging/setup"), "--print-go").stdout.strip()
+    go = world.run(str(ROOT / "packaging/setup"), "--path", "go").stdout.strip()
     world.run(go, "-C", str(ROOT / "sdk/go"), "vet", "./internal/clock", "./internal/mark", env={"GOOS": system}, timeout=1800)

@@ -167,7 +167,7 @@ def test_one_worker_of_a_web_server_leads_and_the_other_takes_over(stage, server
     lease, (file, command, work) = stage.lease("scheduler"), RECIPES[server]
     page = (ROOT / "docs/sdk/python.md").read_text()
     (stage.world.dir / file).write_text(f"import os\n{work}\n" + BLOCK.search(page, page.index(f"## {server}"))[2])
-    python = stage.world.run(str(ROOT / "packaging/setup"), "--python-servers", timeout=600).stdout.strip()
+    python = stage.world.run(str(ROOT / "packaging/setup"), "--path", "python-servers", timeout=600).stdout.strip()
     with Client([python, "-m", *command.split()], cwd=stage.world.dir, stdout=subprocess.PIPE, text=True) as master:
         def next_leader():
             return next(int(found[1]) for line in master.stdout if (found := re.match(r"leads (\d+)", line)))

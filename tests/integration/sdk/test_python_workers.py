@@ -64,7 +64,7 @@ PATCHES = {"eventlet": "import eventlet; eventlet.monkey_patch()\n", "gevent": "
 
 @pytest.fixture
 def python(world):
-    return world.run(str(ROOT / "packaging/setup"), "--python-workers", timeout=600).stdout.strip()
+    return world.run(str(ROOT / "packaging/setup"), "--path", "python-workers", timeout=600).stdout.strip()
 
 
 @pytest.fixture

@@ -56,7 +56,7 @@ add_dependencies(unit_kinds once pool ratelimit rwlock semaphore window)
 add_executable(window_phases window/phases.cpp)
 target_link_libraries(window_phases PRIVATE konductor::window konductor_warnings)
 add_test(NAME Window.agrees_with_zoneinfo
-  COMMAND sh -c [["$("$0/packaging/setup" --python-zones)" "$0/tests/unit/plugins/window/against_zoneinfo.py" "$1"]]
+  COMMAND sh -c [["$("$0/packaging/setup" --path python-zones)" "$0/tests/unit/plugins/window/against_zoneinfo.py" "$1"]]
     ${PROJECT_SOURCE_DIR} $<TARGET_FILE:window_phases>)
 set_tests_properties(Window.agrees_with_zoneinfo PROPERTIES LABELS lint)
 

@@ -1,6 +1,6 @@
 """against_zoneinfo.py PROGRAM: compares the Window's phase and next change with Python's zoneinfo, for random specs in all zones.
 
-Run it with the Python of `packaging/setup --python-zones`, which has the plugin's release of the time zone database.
+Run it with the Python of `packaging/setup --path python-zones`, which has the plugin's release of the time zone database.
 """
 import datetime
 import json
