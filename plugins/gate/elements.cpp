@@ -66,7 +66,7 @@ bool has_incomplete_element(const std::string& path, const Object& object) {
   for (const PathPrefix& prefix : wildcard_prefixes(path)) {
     const nlohmann::json& found = object.list(prefix.path);
     if (found.size() < previous_count) return true;
-    if (prefix.is_list && std::any_of(found.begin(), found.end(), is_empty)) return true;
+    if (prefix.is_list && std::ranges::any_of(found, is_empty)) return true;
     previous_count = found.size();
   }
   return object.list(path).size() < previous_count;

@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <ranges>
 #include <vector>
 
 // A condition applies either to one named object, or to a selection of objects by their labels. evaluate(), at the end
@@ -225,8 +226,8 @@ Tally tally_of(const Condition& wanted, const ObservedEntries& entries, const Ob
   Uids deleted = remembered;  // the loop removes those that are still listed
   Uids visited;               // an object that lost its labels and regained them is listed twice
   // The loop runs backwards, so that the PRESENT entry of such an object wins over its DELETED entry.
-  for (auto entry = entries.rbegin(); entry != entries.rend(); ++entry) {
-    const konductor_observed& seen = **entry;
+  for (const konductor_observed* entry : std::views::reverse(entries)) {
+    const konductor_observed& seen = *entry;
     if (seen.state == KONDUCTOR_ABSENT) continue;
     const std::string uid = short_uid(seen);
     const bool is_first_visit = visited.insert(uid).second;

@@ -3,6 +3,7 @@
 #include "order/line.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 // One decision of a Lease has these steps:
 // 1. note_hand_over() updates the hand-overs in the state.
@@ -71,10 +72,10 @@ Queue queue_order(const Spec& spec, std::span<const HandOver> hand_overs, std::s
   for (const HandOver& hand_over : hand_overs) {
     const auto passes = [&](std::size_t i) { return hand_over.lets_pass(claims[i]); };
     if (hand_over.to == anybody) {  // the previous holder's claims go behind the last claim that it let pass
-      const auto last = std::find_if(queue.rbegin(), queue.rend(), passes).base();
+      const auto last = std::ranges::find_if(std::views::reverse(queue), passes).base();
       std::stable_partition(queue.begin(), last, [&](std::size_t i) { return !hand_over.is_from(claims[i]); });
     } else {  // the named successor goes to the front
-      std::stable_partition(queue.begin(), queue.end(), passes);
+      std::ranges::stable_partition(queue, passes);
     }
   }
   return queue;

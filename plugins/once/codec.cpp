@@ -156,10 +156,9 @@ std::string to_json(const State& state) {
     plugin::append_hex(older, success.at, time_digits);
   }
   std::vector<std::string> resets(state.resets.size());
-  std::transform(state.resets.begin(), state.resets.end(), resets.begin(), JsonWriter::quoted);
+  std::ranges::transform(state.resets, resets.begin(), JsonWriter::quoted);
   std::vector<std::string> running(state.running.size());
-  std::transform(state.running.begin(), state.running.end(), running.begin(),
-                 [](std::int64_t token) { return std::to_string(token); });
+  std::ranges::transform(state.running, running.begin(), [](std::int64_t token) { return std::to_string(token); });
 
   JsonWriter json;
   if (!older.empty()) json.string("older", older);

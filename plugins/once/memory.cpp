@@ -14,15 +14,9 @@ namespace {
 
 constexpr std::int64_t second = 1'000'000;
 
-template <class Value>
-bool contains(const std::vector<Value>& values, const Value& value) {
-  return std::find(values.begin(), values.end(), value) != values.end();
-}
-
 template <class Successes>
 auto find_digest(Successes& successes, std::string_view digest) {
-  return std::find_if(successes.begin(), successes.end(),
-                      [digest](const auto& success) { return success.digest == digest; });
+  return std::ranges::find(successes, digest, &Successes::value_type::digest);
 }
 
 template <class Successes>
@@ -87,7 +81,7 @@ Resets apply_resets(State& state, const Spec& spec) {
   std::vector<std::string> applied;
   for (const Reset& reset : spec.resets) {
     applied.emplace_back(short_digest(digest_of(reset.since + ' ' + reset.key)));
-    if (contains(state.resets, applied.back())) continue;
+    if (std::ranges::contains(state.resets, applied.back())) continue;
     const std::string digest = digest_of(reset.key);
     const bool has_erased = erase_digest(state.successes, digest) || erase_digest(state.older, short_digest(digest)) ||
                             erase_dense(state, digest);
@@ -109,7 +103,7 @@ Resets apply_resets(State& state, const Spec& spec) {
 }
 
 bool is_new_report(const State& state, std::int64_t token) {
-  return token > state.token || contains(state.running, token);
+  return token > state.token || std::ranges::contains(state.running, token);
 }
 
 // The state does not list every token that has reported. It has the highest such token, and the lower tokens that have
@@ -120,7 +114,7 @@ void note_report(State& state, std::int64_t token, const std::vector<std::int64_
   std::vector<std::int64_t> running;
   for (const std::int64_t other : holders)
     if (other != token && other < highest && is_new_report(state, other)) running.push_back(other);
-  std::sort(running.begin(), running.end());
+  std::ranges::sort(running);
   state.running = std::move(running);
   state.token = highest;
 }

@@ -18,7 +18,7 @@ template <const std::string_view&... Parts>
 inline constexpr auto joined_bytes = [] {
   std::array<char, (Parts.size() + ...)> bytes{};
   auto end = bytes.begin();
-  ((end = std::copy(Parts.begin(), Parts.end(), end)), ...);
+  ((end = std::ranges::copy(Parts, end).out), ...);
   return bytes;
 }();
 template <const std::string_view&... Parts>

@@ -107,7 +107,7 @@ void apply_round_robin(std::vector<Entry>& entries, std::span<const Claim> claim
     entry.queue_start = queue.queue_start;
     entry.round = queue.turns++;
   }
-  std::sort(entries.begin(), entries.end(), [](const Entry& lhs, const Entry& rhs) {
+  std::ranges::sort(entries, [](const Entry& lhs, const Entry& rhs) {
     // The levels are swapped, so that the highest comes first.
     return std::tie(rhs.level, lhs.round, lhs.last_served, lhs.queue_start) <
            std::tie(lhs.level, rhs.round, rhs.last_served, rhs.queue_start);
@@ -160,7 +160,7 @@ std::vector<Candidate> candidates(const Rules& rules, std::span<const Claim> cla
                      .has_top_base = growths[i].base == top_base,
                      .fits = units_of(claim) <= free});
   }
-  std::sort(found.begin(), found.end(), [](const auto& lhs, const auto& rhs) { return lhs.phase < rhs.phase; });
+  std::ranges::sort(found, {}, &Candidate::phase);
   return found;
 }
 
@@ -182,7 +182,7 @@ Line::Line(const Rules& rules, std::span<const Claim> claims, std::int64_t now, 
     entries.push_back(
         {.level = growth_of(rules, claims[i], now).level(phase), .created = claims[i].created, .index = i});
   }
-  std::sort(entries.begin(), entries.end(), [](const Entry& lhs, const Entry& rhs) {
+  std::ranges::sort(entries, [](const Entry& lhs, const Entry& rhs) {
     // The levels are swapped, so that the highest comes first.
     return std::tie(rhs.level, lhs.created, lhs.index) < std::tie(lhs.level, rhs.created, rhs.index);
   });

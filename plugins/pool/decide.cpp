@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <unordered_set>
 #include <utility>
@@ -25,7 +26,7 @@ using plugin::Sink;
 
 bool is_item(const std::string& item) {
   const auto is_allowed = [](char c) { return c > ' ' && c <= '~' && c != ','; };
-  return !item.empty() && item.size() <= max_item_bytes && std::all_of(item.begin(), item.end(), is_allowed);
+  return !item.empty() && item.size() <= max_item_bytes && std::ranges::all_of(item, is_allowed);
 }
 
 struct Spec {
@@ -37,7 +38,7 @@ std::optional<Spec> parse_spec(std::string_view json) {
   const auto spec = plugin::JsonObject::parse(json);
   if (!spec) return std::nullopt;
   auto items = spec->strings("items");
-  if (!items || items->size() > max_items || !std::all_of(items->begin(), items->end(), is_item)) return std::nullopt;
+  if (!items || items->size() > max_items || !std::ranges::all_of(*items, is_item)) return std::nullopt;
   const std::unordered_set<std::string_view> distinct(items->begin(), items->end());
   if (distinct.size() != items->size()) return std::nullopt;
   const auto order = spec->string("order");
@@ -49,16 +50,20 @@ std::optional<Spec> parse_spec(std::string_view json) {
 /// removed, its successor comes first. If both are gone, the rotation restarts, which is harmless.
 std::vector<std::string> rotated(std::vector<std::string> items, std::string_view state) {
   const auto stored = plugin::JsonObject::parse(state).value_or(plugin::JsonObject());
-  const auto last = std::find(items.begin(), items.end(), stored.string("last"));
-  const auto next = last != items.end() ? last + 1 : std::find(items.begin(), items.end(), stored.string("next"));
-  std::rotate(items.begin(), next, items.end());
+  // No item is empty, so an absent field matches none.
+  const auto find_stored = [&](const char* field) {
+    return std::ranges::find(items, stored.string(field).value_or(""));
+  };
+  const auto last = find_stored("last");
+  const auto next = last != items.end() ? last + 1 : find_stored("next");
+  std::ranges::rotate(items, next);
   return items;
 }
 
 /// Returns the state that rotated() reads: the item that was granted last, and the item that follows it.
 std::string state_after(const std::vector<std::string>& items, std::string_view last) {
   // This decision has granted `last`, so `items` contains it.
-  const auto next = std::find(items.begin(), items.end(), last) + 1;
+  const auto next = std::ranges::find(items, last) + 1;
   return plugin::JsonWriter().string("last", last).string("next", next == items.end() ? items.front() : *next).text();
 }
 
@@ -81,8 +86,8 @@ Stock stock_of(const std::vector<std::string>& items, const Input& input) {
     if (claim.given().empty()) stock.unknown = claim;
     for (std::string_view rest = claim.given(); !rest.empty();) held.insert(plugin::take_until(',', rest));
   }
-  for (auto item = items.rbegin(); item != items.rend(); ++item)
-    if (held.count(*item) == 0) stock.free.emplace_back(*item);
+  for (const std::string& item : std::views::reverse(items))
+    if (!held.contains(item)) stock.free.emplace_back(item);
   stock.size = static_cast<std::int64_t>(items.size());
   stock.in_use = static_cast<std::int64_t>(held.size());
   // Each item of the spec is either held or free, so any excess consists of held items that the spec lacks.
@@ -132,7 +137,7 @@ void let_wait(const Claim& claim, std::int64_t count, const Stock& stock, const 
 
 /// Returns how many claims still wait.
 std::int64_t serve(const Input& input, Stock& stock, const Sink& sink) {
-  std::int64_t waiting = std::count_if(input.begin(), input.end(), [](const Claim& claim) { return claim.waits(); });
+  std::int64_t waiting = std::ranges::count_if(input, &Claim::waits);
   std::size_t grants = 0;
   bool is_blocked = false;  // no claim overtakes a waiting claim, or large claims would starve
   for (const Claim claim : input) {

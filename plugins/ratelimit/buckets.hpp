@@ -23,7 +23,7 @@ class Buckets {
   [[nodiscard]] std::int64_t debt(std::optional<KeyDigest> key = std::nullopt) const;
   /// Returns whether the state has this key, or capacity for another key.
   [[nodiscard]] bool can_track(KeyDigest key) const {
-    return state_.keys.size() < max_keys || state_.keys.count(key) > 0;
+    return state_.keys.size() < max_keys || state_.keys.contains(key);
   }
 
   struct Eviction {

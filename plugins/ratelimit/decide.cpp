@@ -295,7 +295,7 @@ plugin::Answer decide(const Input& input, const Sink& sink) {
   if (could_grant_more && input.left_out_waiting() > 0) return plugin::Answer::show_more;
 
   if (buckets.has_changed()) sink.state(to_json(buckets.state()));
-  const auto pending = std::count_if(input.begin(), input.end(), [](const Claim& claim) { return claim.waits(); });
+  const auto pending = std::ranges::count_if(input, &Claim::waits);
   const auto resolved = static_cast<std::int64_t>(pass.grants + pass.denials);
   publish_status(*spec, buckets, pass, input.left_out_waiting() + pending - resolved, sink);
   return plugin::Answer::decided;

@@ -74,7 +74,7 @@ void report_usage(const Question& question, const Spec& spec, const Buckets& buc
   summary += ", " + rate_text(spec.total, spec);
   if (spec.per_key) summary += ", " + std::to_string(spec.per_key->limit) + " for each key";
   const auto append_key_count = [&](const char* label, const auto& matches) {
-    const auto count = std::count_if(buckets.state().keys.begin(), buckets.state().keys.end(), matches);
+    const auto count = std::ranges::count_if(buckets.state().keys, matches);
     if (count == 0) return;
     summary += ", " + std::to_string(count) + (count == 1 ? " key is " : " keys are ") + label;
     if (question.has_claims()) facts.changes_at(now + second);
@@ -116,7 +116,7 @@ void report_wait_times(const plugin::Input& input, const Spec& spec, const Bucke
     bucket.take(count);
   }
   // take() changes only the local copies of the buckets.
-  std::sort(line.begin(), line.end());
+  std::ranges::sort(line);
   Bucket total = buckets.total();
   for (const auto& [joins, index] : line) {
     const std::int64_t count = count_of(input[index]);

@@ -187,7 +187,7 @@ void set_ready_condition(const Spec& spec, Decision& decision) {
 /// The denial of a `no_wait` claim says how many claims are ahead. So the decision needs any left-out claims before it.
 bool has_no_wait_claim_behind(std::span<const ClaimIn> claims, const LeftOut& left_out) {
   const auto behind = claims.subspan(std::min(left_out.from, claims.size()));
-  return std::any_of(behind.begin(), behind.end(), [](const ClaimIn& claim) { return !claim.holds && claim.no_wait; });
+  return std::ranges::any_of(behind, [](const ClaimIn& claim) { return !claim.holds && claim.no_wait; });
 }
 
 }  // namespace
@@ -209,7 +209,7 @@ Decision decide(const Spec& spec, std::span<const ClaimIn> claims, const Limits&
   const order::Line line(spec.order, claims, now, max_units);
   Keys keys(spec, claims, keyed, left_out.keys);
   Served served = serve(limit, claims, line, limits.max_grants, left_out, keys);
-  const auto holding = std::count_if(claims.begin(), claims.end(), [](const ClaimIn& claim) { return claim.holds; });
+  const auto holding = std::ranges::count_if(claims, &ClaimIn::holds);
 
   Decision decision;
   const bool is_queue_cut = left_out.waiting > 0 && !left_out.is_by_key;

@@ -154,7 +154,7 @@ std::vector<KeyIn> keys_of(const Spec& spec, const Input& input, const NewestWor
   const auto needs_key_in = [](const Claim& claim) {
     return claim.string(key_field).has_value() || claim.is_announced();
   };
-  if (!spec.per_key && std::none_of(input.begin(), input.end(), needs_key_in)) return keyed;
+  if (!spec.per_key && std::ranges::none_of(input, needs_key_in)) return keyed;
   keyed.reserve(input.size());
   for (const Claim claim : input) {
     const std::string_view key = claim.string(key_field).value_or(std::string_view());

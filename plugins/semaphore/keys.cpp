@@ -83,7 +83,7 @@ void Keys::find_rivals() {
   for (std::size_t i = 0; i < states_.size(); ++i)
     if (states_[i].key != none) all.push_back(i);
   // By namespace, and within it the newest work first.
-  std::sort(all.begin(), all.end(), [this](std::size_t lhs, std::size_t rhs) {
+  std::ranges::sort(all, [this](std::size_t lhs, std::size_t rhs) {
     return std::tuple(claims_[lhs].ns, age_of(rhs).rank(), rhs) < std::tuple(claims_[rhs].ns, age_of(lhs).rank(), lhs);
   });
   for (const std::size_t claim : all) {

@@ -18,9 +18,8 @@ std::string normalized(std::string_view text) {
       {{"\u2013", '-'}, {"\u2014", '-'}, {"\u2212", '-'}, {"\u00a0", ' '}, {"\u202f", ' '}}};
   std::string plain;
   while (!text.empty()) {
-    const auto* const found = std::find_if(lookalikes.begin(), lookalikes.end(), [text](const auto& lookalike) {
-      return text.substr(0, lookalike.first.size()) == lookalike.first;
-    });
+    const auto* const found =
+        std::ranges::find_if(lookalikes, [text](const auto& lookalike) { return text.starts_with(lookalike.first); });
     const bool is_lookalike = found != lookalikes.end();
     const auto byte = static_cast<unsigned char>(is_lookalike ? found->second : text.front());
     plain += std::isspace(byte) != 0 ? ' ' : static_cast<char>(std::tolower(byte));
@@ -65,7 +64,7 @@ class Reader {
                                                     "friday", "saturday", "sunday"};
     const std::string_view word = rest_.substr(0, rest_.find_first_not_of("abcdefghijklmnopqrstuvwxyz"));
     for (std::size_t i = 0; i < names.size() && word.size() >= 3; ++i) {
-      if (names.at(i).substr(0, word.size()) != word) continue;
+      if (!names.at(i).starts_with(word)) continue;
       skip(word.size());
       return i;
     }

@@ -11,8 +11,8 @@ namespace {
 constexpr Minute never = std::numeric_limits<Minute>::max();
 
 bool covers(const std::vector<DatedRange>& ranges, Minute clock) {
-  return std::any_of(ranges.begin(), ranges.end(),
-                     [clock](const DatedRange& range) { return range.first <= clock && clock < range.end; });
+  return std::ranges::any_of(ranges,
+                             [clock](const DatedRange& range) { return range.first <= clock && clock < range.end; });
 }
 
 Minute next_boundary(const Schedule& schedule, Minute clock) {

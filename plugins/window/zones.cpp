@@ -35,8 +35,7 @@ OffsetPeriod Zone::period_at(Minute utc) const {
   const Offset* const first = table::offsets + first_offset;
   const Offset* const last = first + offset_count;
   // The search skips the zone's first offset, which thus also applies to all earlier times.
-  const Offset* const next =
-      std::upper_bound(first + 1, last, utc, [](Minute time, const Offset& offset) { return time < offset.since; });
+  const Offset* const next = std::ranges::upper_bound(first + 1, last, utc, {}, &Offset::since);
   OffsetPeriod period{std::prev(next)->minutes, std::nullopt};
   if (next != last) period.end = next->since;
   return period;
@@ -59,7 +58,7 @@ const Zone* nearest_zone(std::string_view name) {
     const std::string known = comparable(zone.name);
     // Etc/GMT+2 is two hours behind UTC, so it is the opposite of what somebody means by GMT+2. And an abbreviation
     // such as EST has no daylight saving time, which would surprise somebody who has typed EDT.
-    if (known.rfind("etc/", 0) == 0 || known.find('/') == std::string::npos) continue;
+    if (known.starts_with("etc/") || !known.contains('/')) continue;
     const std::size_t city_distance = edit_distance(city, city_of(known));
     if (city_distance > city.size() / 5) continue;  // allows one typo in five letters
     const std::pair distance(city_distance, edit_distance(typed, known));

@@ -26,6 +26,7 @@ class Input {
     using pointer = void;
     using reference = Claim;
 
+    Iterator() noexcept = default;  // std::ranges needs it
     Iterator(const konductor_claim* const* claims, std::size_t index) noexcept : claims_(claims), index_(index) {}
     Claim operator*() const noexcept { return {*claims_[index_], index_}; }
     Iterator& operator++() noexcept {
@@ -41,8 +42,8 @@ class Input {
     bool operator!=(const Iterator& other) const noexcept { return index_ != other.index_; }
 
    private:
-    const konductor_claim* const* claims_;
-    std::size_t index_;
+    const konductor_claim* const* claims_ = nullptr;
+    std::size_t index_ = 0;
   };
 
   [[nodiscard]] std::string_view spec() const noexcept { return view(input_->spec); }
