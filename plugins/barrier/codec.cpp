@@ -52,8 +52,7 @@ bool read_verdict(const JsonObject& object, State& state) {
   const auto expected = object.integer("expected");
   const auto reason = object.string("reason");
   if (!arrived || !expected || !reason) return false;
-  state.verdict = {*arrived, *expected, *reason, object.string("message").value_or(""),
-                   object.string("missing").value_or("")};
+  state.verdict = {*arrived, *expected, *reason, object.string("message").value_or(""), object.string("missing")};
   return true;
 }
 
@@ -109,7 +108,7 @@ std::string to_json(const State& state, const Roster& roster) {
   if (state.phase() == Phase::failed) writer.boolean("failed", true);
   writer.integer("arrived", state.verdict->arrived).integer("expected", state.verdict->expected);
   writer.string("reason", state.verdict->reason).string("message", state.verdict->message);
-  if (!state.verdict->missing.empty()) writer.string("missing", state.verdict->missing);
+  if (state.verdict->missing) writer.string("missing", *state.verdict->missing);
   std::vector<std::string> digests;
   digests.reserve(roster.size());
   for (const std::int64_t digest : roster) digests.push_back(std::to_string(digest));
@@ -119,14 +118,14 @@ std::string to_json(const State& state, const Roster& roster) {
 
 std::string status_json(const State& state, const RoundSummary& summary, std::optional<std::int64_t> deadline) {
   // The status is a merge patch, so only null removes a value that an earlier decision has written.
-  const auto or_null = [](const std::string& text) { return text.empty() ? "null" : JsonWriter::quoted(text); };
+  const auto or_null = [](const std::optional<std::string>& text) { return text ? JsonWriter::quoted(*text) : "null"; };
   return JsonWriter()
       .string("phase", to_string(state.phase()))
       .integer("arrived", summary.arrived)
       .string("progress", std::to_string(summary.arrived) + "/" + std::to_string(summary.expected))
       .integer("round", state.round)
       .integer("openedRound", state.opened)
-      .json("deadline", or_null(deadline ? plugin::time_text(*deadline) : ""))
+      .json("deadline", or_null(deadline.transform(plugin::time_text)))
       .json("missing", or_null(summary.missing))
       .text();
 }

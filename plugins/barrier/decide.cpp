@@ -116,7 +116,7 @@ RoundSummary evaluate_round(const Spec& spec, const State& state, std::span<cons
 
 State with_verdict(const Spec& spec, State state, RoundSummary verdict, std::int64_t now) {
   if (verdict.reason != timed_out) {
-    verdict.missing.clear();
+    verdict.missing.reset();
     state.opened = state.round;
     if (spec.reusable) state.since = now;
   }

@@ -19,7 +19,7 @@ struct Denial {
 struct Decision {
   State state;
   RoundSummary summary;                  // of the round in `state`
-  std::string opened;                    // the message, if this decision opens a round
+  std::optional<std::string> opened;     // the message, if this decision opens a round
   std::optional<std::int64_t> deadline;  // when the round times out; absent if no timeout is running
   std::vector<Denial> denials;
   std::vector<std::size_t> discards;  // arrivals for rounds that have opened

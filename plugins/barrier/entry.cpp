@@ -137,7 +137,7 @@ void publish_status(const Decision& decision, const Sink& sink) {
     sink.condition("Failed", KONDUCTOR_FALSE, not_failed_reason, "the Barrier has not failed");
     sink.condition("Ready", KONDUCTOR_TRUE, counting_reason, "the Barrier counts arrivals");
   }
-  if (!decision.opened.empty()) sink.event(KONDUCTOR_EVENT_NORMAL, opened_reason, decision.opened);
+  if (decision.opened) sink.event(KONDUCTOR_EVENT_NORMAL, opened_reason, *decision.opened);
 }
 
 Answer decide_barrier(const Input& input, const Sink& sink) {
@@ -167,7 +167,7 @@ Answer decide_barrier(const Input& input, const Sink& sink) {
   if (!attendance.surplus.empty()) sink.event(KONDUCTOR_EVENT_WARNING, surplus_reason, surplus_message);
   // Only the decision that opens the Barrier may start a roster, because a later decision could record the participants
   // of a second run.
-  const bool has_started_roster = !decision.opened.empty() || !stored.empty();
+  const bool has_started_roster = decision.opened || !stored.empty();
   const bool keeps_roster = has_started_roster && attendance.roster.size() <= max_roster_size;
   const Roster& roster = keeps_roster ? attendance.roster : stored;
   if (decision.state != *state || roster != stored) sink.state(to_json(decision.state, roster));

@@ -22,17 +22,17 @@ std::optional<std::size_t> number_below(std::size_t bound, std::string_view text
 
 }  // namespace
 
-std::string missing_of(const Participants& arrived, std::int64_t expected) {
+std::optional<std::string> missing_of(const Participants& arrived, std::int64_t expected) {
   std::vector<bool> has_arrived(static_cast<std::size_t>(expected));
   std::optional<std::string_view> common_prefix;
   for (const std::string_view participant : arrived) {
     const std::string_view prefix = participant.substr(0, participant.rfind('/') + 1);
     const auto number = number_below(has_arrived.size(), participant.substr(prefix.size()));
-    if (!number || common_prefix.value_or(prefix) != prefix) return {};
+    if (!number || common_prefix.value_or(prefix) != prefix) return std::nullopt;
     common_prefix = prefix;
     has_arrived[*number] = true;
   }
-  if (!common_prefix) return {};
+  if (!common_prefix) return std::nullopt;
   std::string text;
   std::size_t missing = 0;
   for (std::size_t number = 0; number < has_arrived.size(); ++number) {
@@ -42,6 +42,7 @@ std::string missing_of(const Participants& arrived, std::int64_t expected) {
     if (missing > 1) text += ", ";
     text += std::to_string(number);
   }
+  if (missing == 0) return std::nullopt;
   if (missing > max_named_missing) text += " and " + std::to_string(missing - max_named_missing) + " more";
   return text;
 }
@@ -56,13 +57,13 @@ std::string message_of(const Spec& spec, std::int64_t round, const RoundSummary&
   if (is_timeout_over) {
     if (!quorum.empty()) text += " (" + quorum + ")";
     text += " had arrived when the timeout of " + spec.timeout_text + " was over";
-    if (!summary.missing.empty()) text += "; missing: " + summary.missing;
+    if (summary.missing) text += "; missing: " + *summary.missing;
     return text;
   }
   text += " have arrived";
   if (!quorum.empty() && summary.reason != all_arrived) text += ", " + quorum;
   if (summary.reason == waiting && spec.at_timeout) text += " at the timeout";
-  if (summary.reason == waiting && !summary.missing.empty()) text += "; waiting for " + summary.missing;
+  if (summary.reason == waiting && summary.missing) text += "; waiting for " + *summary.missing;
   return text;
 }
 

@@ -2,6 +2,7 @@
 
 #include "barrier/types.hpp"
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,8 +13,9 @@ namespace konductor::barrier {
 using Participants = std::vector<std::string_view>;
 
 /// Returns the missing participants, such as "3, 7". They are known only if all participants are numbers below
-/// `expected`, optionally after the same "UID/", as in an Indexed Job. Otherwise the result is empty.
-std::string missing_of(const Participants& arrived, std::int64_t expected);
+/// `expected`, optionally after the same "UID/", as in an Indexed Job. Returns nothing otherwise, or if none is
+/// missing.
+std::optional<std::string> missing_of(const Participants& arrived, std::int64_t expected);
 
 /// Returns the message for a round. Does not read `summary.message`.
 std::string message_of(const Spec& spec, std::int64_t round, const RoundSummary& summary);

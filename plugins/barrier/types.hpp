@@ -40,7 +40,7 @@ struct RoundSummary {
   std::int64_t expected = 0;
   std::string reason;
   std::string message;
-  std::string missing;  // the missing participants; empty: none, or unknown
+  std::optional<std::string> missing = {};  // the missing participants; absent: none, or unknown
 
   bool operator==(const RoundSummary&) const = default;
 };

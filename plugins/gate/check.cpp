@@ -43,7 +43,7 @@ std::string Check::plain_path() const {
   return plain;
 }
 
-std::string Check::generations_path() const {
+std::optional<std::string> Check::generations_path() const {
   for (const std::string_view list : {".conditions[", "['conditions'][", "[\"conditions\"]["}) {
     const auto begin = path.rfind(list);
     if (begin == std::string::npos) continue;
@@ -53,7 +53,7 @@ std::string Check::generations_path() const {
     const auto end = path.find(']', filter_end);
     if (end != std::string::npos) return path.substr(0, end + 1) + ".observedGeneration}";
   }
-  return {};
+  return std::nullopt;
 }
 
 bool Check::reads_status() const {

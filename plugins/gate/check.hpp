@@ -2,6 +2,7 @@
 
 #include <konductor/text.hpp>
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -29,8 +30,8 @@ struct Check {
 
   /// Returns `path` without braces, brackets and quotes: ".status.replicas" for "{$.status['replicas']}".
   [[nodiscard]] std::string plain_path() const;
-  /// If `path` leads into a list of conditions, returns the path of their observedGeneration. Otherwise it is empty.
-  [[nodiscard]] std::string generations_path() const;
+  /// If `path` leads into a list of conditions, returns the path of their observedGeneration.
+  [[nodiscard]] std::optional<std::string> generations_path() const;
   /// Returns whether the check depends on the object's status. A path that begins with ".." may lead there.
   [[nodiscard]] bool reads_status() const;
   /// Returns whether the check is for readiness, or for a condition or phase Ready, which a type may not have.

@@ -21,16 +21,17 @@ using nlohmann::json;
 using plugin::one_of;
 
 inline void to_json(json& to, const Finding& finding) {  // stored states have these keys, so they must not change
-  to = {{"standing", finding.outcome}, {"why", finding.why}, {"since", finding.since}, {"uid", finding.uid}};
-  if (!finding.object.empty()) to["object"] = finding.object;
+  to = {
+      {"standing", finding.outcome}, {"why", finding.why}, {"since", finding.since}, {"uid", finding.uid.value_or("")}};
+  if (finding.object) to["object"] = *finding.object;
 }
 
 inline void from_json(const json& from, Finding& finding) {
   from.at("standing").get_to(finding.outcome);
   from.at("why").get_to(finding.why);
   from.at("since").get_to(finding.since);
-  from.at("uid").get_to(finding.uid);
-  finding.object = from.value("object", "");
+  finding.uid = if_not_empty(from.at("uid").get<std::string>());
+  finding.object = if_not_empty(from.value("object", ""));
 }
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Verdict, phase, reason, message)
@@ -145,7 +146,7 @@ Spec parse_spec(std::string_view text) try {
   const json object = json::parse(text);
   Spec spec;
   for (const json& entry : object.at("conditions")) spec.conditions.push_back(read_condition(entry, object));
-  spec.error = find_unused_field_problem(object, spec.conditions).value_or("");
+  spec.error = find_unused_field_problem(object, spec.conditions);
   const std::size_t count = spec.conditions.size();
   const std::string_view policy = one_of("All Any AtLeast", object.value("policy", "All"));
   spec.needed = policy == "Any" ? 1 : object.value("atLeast", count);
@@ -192,7 +193,7 @@ std::string status_json(const Spec& spec, const Decision& decision) {
   // The status is a merge patch: null removes a field, and an omitted field keeps its stored value.
   // An open Gate has a message only to warn that a Job whose result it remembers was replaced.
   if (decision.verdict.phase == Phase::open)
-    status["message"] = decision.warning.reason == job_replaced ? json(decision.warning.message) : json();
+    status["message"] = decision.warns_of_replaced_job() ? json(decision.warning->message) : json();
   if (decision.findings.empty()) return status.dump();
   // Other Gates detect cycles by these chains. Without chains the value stays null, which removes the field.
   json waits_for;
@@ -203,7 +204,7 @@ std::string status_json(const Spec& spec, const Decision& decision) {
                    {"met", finding.outcome == Outcome::met},
                    {"message", finding.why}};
     if (!finding.since.empty()) result["since"] = finding.since;
-    if (!finding.object.empty()) result["object"] = finding.object;
+    if (finding.object) result["object"] = *finding.object;
     if (finding.outcome == Outcome::never) result["failed"] = true;
     status["results"].push_back(std::move(result));
     for (const auto& chain : finding.waits_for) {

@@ -84,7 +84,7 @@ Finding evaluate_with_state(const Condition& condition, const std::string& id, c
 /// Turns the failure of another Gate into `unmet` during `retry_grace`. Returns when that period ends, or 0.
 std::int64_t wait_for_retry(const Condition& condition, const State& state, std::int64_t now, Finding& finding) {
   const std::int64_t until = state.changed + retry_grace;
-  const bool has_failed = condition.plural == "gates" && finding.outcome == Outcome::never && finding.error.empty();
+  const bool has_failed = condition.plural == "gates" && finding.outcome == Outcome::never && !finding.error;
   if (!has_failed || state.changed == 0 || now >= until) return 0;
   finding.outcome = Outcome::unmet;
   finding.why = "waiting briefly for a retry: " + finding.why;
@@ -95,7 +95,7 @@ std::int64_t wait_for_retry(const Condition& condition, const State& state, std:
 std::int64_t wait_for_newer_job(const Spec& spec, const Condition& condition, const plugin::Input& input,
                                 Finding& finding) {
   const std::int64_t until = input.created() + newer_job_grace;
-  if (!spec.is_for_one_job || finding.uid.empty() || input.now() >= until) return 0;
+  if (!spec.is_for_one_job || !finding.uid || input.now() >= until) return 0;
   const auto ended = parse_time(finding.since);
   if (!ended || *ended >= wait_start(condition, input)) return 0;
   // The new finding has no `uid`, so the Gate does not remember this result.
@@ -127,7 +127,8 @@ Verdict gate_verdict(const Spec& spec, const Verdict& before, const std::vector<
   const bool all_have_result = possible == met;
   if (is_out_of_reach && (spec.fail_fast || (spec.latch && all_have_result))) {
     // A cycle of Gates is the cause if the Gate could still open without that cycle.
-    const bool is_cycle = possible + count(&Finding::error, cycle_reason) >= spec.needed;
+    const bool is_cycle =
+        possible + count(&Finding::error, std::optional<std::string_view>(cycle_reason)) >= spec.needed;
     return {Phase::failed, is_cycle ? std::string(cycle_reason) : cannot_be_met_reason, waits.message};
   }
   if (!timed_out) return waits;
@@ -190,17 +191,17 @@ void check_remembered_jobs(const Spec& spec, const plugin::Input& input, Decisio
     const auto known = decision.state.reached.find(condition.text);
     if (known == decision.state.reached.end() || condition.name.empty()) continue;
     if (!spec.is_for_one_job) decision.to_observe.emplace(id, &condition);
-    OutdatedWarning warning = check_remembered_result(condition, known->second, observed_entries(id, input), input);
+    auto warning = find_outdated_result(condition, known->second, observed_entries(id, input), input);
     // The Gate shows one warning. The first one about a replaced Job takes precedence over all others.
-    if (decision.warning.reason != job_replaced && !warning.reason.empty()) decision.warning = std::move(warning);
+    if (warning && !decision.warns_of_replaced_job()) decision.warning = std::move(warning);
   }
 }
 
 /// An error gets more bytes, because its message includes the fix.
 void shorten(Finding& finding) {
-  const std::size_t max_why_bytes = finding.error.empty() ? 200 : 600;
+  const std::size_t max_why_bytes = finding.error ? 600 : 200;
   finding.why = plugin::one_line(std::move(finding.why), max_why_bytes);
-  finding.why += prefixed(". ", plugin::one_line(finding.advice, /*max_bytes=*/400));
+  if (finding.advice) finding.why += ". " + plugin::one_line(*finding.advice, /*max_bytes=*/400);
   finding.since = plugin::one_line(std::move(finding.since), /*max_bytes=*/32);
 }
 
@@ -236,9 +237,9 @@ Decision evaluate_conditions(const Spec& spec, const State& before, const plugin
     decision.deadline = earlier(decision.deadline, wait_for_retry(condition, state, input.now(), finding));
     decision.deadline = earlier(decision.deadline, wait_for_newer_job(spec, condition, input, finding));
     shorten(finding);
-    if (!is_remembered && condition.error.empty()) decision.to_observe.emplace(id, &condition);
+    if (!is_remembered && !condition.error) decision.to_observe.emplace(id, &condition);
     const bool may_remember = spec.latch && (!spec.forgets_failures || finding.outcome == Outcome::met);
-    const bool is_final_job_result = !finding.uid.empty();
+    const bool is_final_job_result = finding.uid.has_value();
     if (may_remember && is_final_job_result && !is_read_elsewhere(condition, spec))
       state.reached.emplace(condition.text, finding);
     if (deadline != 0) count_in_time(i, deadline, timed_out, state, finding);

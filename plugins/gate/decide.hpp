@@ -14,7 +14,9 @@ struct Decision {
   std::vector<Finding> findings;  // one for each condition; empty if the verdict was already final
   std::map<std::string, const Condition*> to_observe;  // whose objects the host must watch, by request id
   std::int64_t deadline = 0;                           // when to decide again; 0: never
-  OutdatedWarning warning;                             // about a remembered Job that may be from a previous run
+  std::optional<OutdatedWarning> warning;              // about a remembered Job that may be from a previous run
+
+  [[nodiscard]] bool warns_of_replaced_job() const { return warning && warning->reason == job_replaced; }
 };
 
 /// Evaluates each condition, and then the Gate. A condition that is not observed yet never opens, closes or fails it.

@@ -35,7 +35,7 @@ void report_dependency(const Condition& condition, const JsonObject& result, con
   dependency.progress = progress_of(result);
   dependency.group = str(condition.group);
   // An invalid condition reports no type.
-  if (condition.error.empty()) dependency.type = str(condition.plural.empty() ? condition.kind : condition.plural);
+  if (!condition.error) dependency.type = str(condition.plural ? *condition.plural : condition.kind);
   dependency.namespace_name = str(condition.ns);
   dependency.object_name = str(name);
   dependency.label_selector = str(condition.selector);
@@ -53,7 +53,7 @@ void report_dependency(const Condition& condition, const JsonObject& result, con
 
 plugin::Answer describe(const plugin::Question& question, const plugin::Facts& facts) {
   const Spec spec = parse_spec(question.input().spec());
-  if (!spec.error.empty()) return plugin::Answer::not_understood;
+  if (spec.error) return plugin::Answer::not_understood;
   auto results = question.status().objects("results").value_or(std::vector<JsonObject>{});
   results.resize(spec.conditions.size());
   for (std::size_t i = 0; i < results.size(); ++i) {

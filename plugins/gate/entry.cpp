@@ -91,9 +91,9 @@ void publish_warnings(const Decision& decision, const Sink& sink) {
   } else {
     sink.condition("Missing", KONDUCTOR_FALSE, nothing_missing_reason, "the Gate waits for no object to be created");
   }
-  const auto& [reason, message] = decision.warning;
-  if (reason.empty())
+  if (!decision.warning)
     return sink.condition("Outdated", KONDUCTOR_FALSE, current_reason, "the Gate remembers no previous Job");
+  const auto& [reason, message] = *decision.warning;
   sink.condition("Outdated", KONDUCTOR_TRUE, reason, message);
   sink.event(KONDUCTOR_EVENT_WARNING, reason, message);
 }
@@ -110,7 +110,7 @@ void publish_status(const Spec& spec, const Decision& decision, const Sink& sink
   const bool open = phase == Phase::open;
   const bool failed = phase == Phase::failed;
   const auto blocked =
-      std::ranges::find_if(decision.findings, [](const Finding& finding) { return !finding.error.empty(); });
+      std::ranges::find_if(decision.findings, [](const Finding& finding) { return finding.error.has_value(); });
   sink.status(status_json(spec, decision));
   sink.condition("Open", open ? KONDUCTOR_TRUE : KONDUCTOR_FALSE, reason, message);
   if (failed) {
@@ -119,8 +119,8 @@ void publish_status(const Spec& spec, const Decision& decision, const Sink& sink
     sink.condition("Failed", KONDUCTOR_FALSE, not_failed_reason, "the Gate has not failed");
   }
   if (phase == Phase::waiting && blocked != decision.findings.end()) {
-    sink.condition("Ready", KONDUCTOR_FALSE, blocked->error, blocked->why);
-    sink.condition("Stalled", KONDUCTOR_TRUE, blocked->error, blocked->why);
+    sink.condition("Ready", KONDUCTOR_FALSE, *blocked->error, blocked->why);
+    sink.condition("Stalled", KONDUCTOR_TRUE, *blocked->error, blocked->why);
   } else if (failed) {
     sink.condition("Ready", KONDUCTOR_FALSE, reason, message);
   } else {
@@ -134,16 +134,15 @@ void publish_status(const Spec& spec, const Decision& decision, const Sink& sink
 Answer decide_gate(const Input& input, const Sink& sink) {
   Spec spec = parse_spec(input.spec());
   const auto state = parse_state(input.state());
-  std::string error = spec.error;
+  std::optional<std::string> error = spec.error;
   // A Gate without a name exists only on a command line, so the user cannot correct its spec while it waits. Such a
   // Gate therefore reports an invalid condition or value as an invalid spec.
   const bool is_on_command_line = input.name().empty();
   if (is_on_command_line) spec.follows_jobs = false;  // kondctl stops observing a Job that has finished
   for (const Condition& condition : spec.conditions)
-    if (is_on_command_line && error.empty() && !condition.error.empty())
-      error = condition.text + ": " + condition.error;
-  if (!error.empty()) sink.condition("Ready", KONDUCTOR_FALSE, invalid_spec_reason, error);
-  if (!error.empty() || !state) return Answer::not_understood;
+    if (is_on_command_line && !error && condition.error) error = condition.text + ": " + *condition.error;
+  if (error) sink.condition("Ready", KONDUCTOR_FALSE, invalid_spec_reason, *error);
+  if (error || !state) return Answer::not_understood;
   const Decision decision = decide(spec, *state, input);
   const auto refused = std::ranges::find_if(decision.findings, &Finding::is_wrong_value);
   if (is_on_command_line && refused != decision.findings.end()) {

@@ -62,10 +62,10 @@ class ObjectEvaluator {
     }
     Finding finding = evaluate_check(wanted_.check, object);
     note_missing_availability(wanted_.check, object, /*is_stored=*/!input_.name().empty(), finding);
-    if (finding.outcome == Outcome::unmet && finding.error.empty()) fail_if_finished(object, finding);
+    if (finding.outcome == Outcome::unmet && !finding.error) fail_if_finished(object, finding);
     if (auto failure = find_failure(object)) finding = std::move(*failure);
     finding.why = name_of(object.seen()) + finding.why;
-    if (wanted_.is_selection()) finding.object = plugin::view(object.seen().object_name);
+    if (wanted_.is_selection()) finding.object = if_not_empty(plugin::view(object.seen().object_name));
     return finding;
   }
 
@@ -109,7 +109,7 @@ class ObjectEvaluator {
     if (object.is_deleting()) return std::nullopt;  // the object may be from a previous run
     for (const Check& check : wanted_.fail_on) {
       Finding failure = evaluate_check(check, object);
-      if (!failure.error.empty()) return failure;
+      if (failure.error) return failure;
       if (failure.outcome == Outcome::met) return Finding{Outcome::never, " has failed" + failure.why, failure.since};
     }
     return std::nullopt;
@@ -195,7 +195,7 @@ Finding evaluate_named(const Condition& wanted, const ObservedEntries& entries, 
     }
     Finding finding = evaluator(object);
     // The end of a Job, a run or a Pod counts, even if it was deleted at once.
-    const bool is_final = !finding.uid.empty() || has_final_status(wanted.check, object);
+    const bool is_final = finding.uid || has_final_status(wanted.check, object);
     if (seen->state == KONDUCTOR_PRESENT || is_final) return finding;
   }
   Finding absence = evaluate_absence(wanted, entries, evaluator.wanted_objects());
@@ -240,7 +240,7 @@ Tally tally_of(const Condition& wanted, const ObservedEntries& entries, const Ob
       continue;
     }
     Finding finding = evaluator(object);
-    const bool is_final_job_result = !finding.uid.empty();
+    const bool is_final_job_result = finding.uid.has_value();
     if (!is_present && !is_final_job_result) continue;  // no other deleted object counts
     deleted.erase(uid);
     tally.may_grow = tally.may_grow || !object.texts(controller_kind_path).empty();
@@ -278,7 +278,7 @@ Finding evaluate_selection(const Condition& wanted, const ObservedEntries& entri
       last.is_guess = true;
     }
     if (needed > 1) last.why += "; " + progress;
-    last.uid.clear();
+    last.uid.reset();
     return last;
   }
   if (tally.others.empty()) return {Outcome::unmet, progress};
@@ -295,7 +295,7 @@ Finding evaluate_selection(const Condition& wanted, const ObservedEntries& entri
 }  // namespace
 
 Finding evaluate(const Condition& wanted, const std::string& id, const plugin::Input& input, Uids& remembered) {
-  if (!wanted.error.empty()) return {Outcome::unmet, wanted.text + ": " + wanted.error, {}, invalid_condition};
+  if (wanted.error) return {Outcome::unmet, wanted.text + ": " + *wanted.error, {}, invalid_condition};
   const ObservedEntries entries = observed_entries(id, input);
   if (entries.empty()) return {Outcome::unknown, wanted.text + " is not known yet"};
   for (const konductor_observed* entry : entries) {

@@ -50,7 +50,7 @@ void join_dotted_keys(Condition& condition) {
 
 void refuse_secret_values(Condition& condition) {
   if (!is_of_a_secret(condition)) return;
-  std::string path;  // for the new `text`, which must not quote a compared value
+  std::optional<std::string> path;  // for the new `text`, which must not quote a compared value
   const auto refuse = [&](const Check& check) {
     if (check.target != Check::Target::field) return;
     const std::string plain = check.plain_path() + ".";
@@ -64,12 +64,11 @@ void refuse_secret_values(Condition& condition) {
     } else if (plain.starts_with(".stringData.")) {
       condition.error = "the API server stores stringData as data: write {.data.KEY}";
     }
-    if (compares || path.empty()) path = check.path;
+    if (compares || !path) path = check.path;
   };
   refuse(condition.check);
   std::ranges::for_each(condition.fail_on, refuse);
-  if (!condition.error.empty() && !path.empty())
-    condition.text = condition.kind + prefixed("/", condition.full_name()) + ":" + path;
+  if (condition.error && path) condition.text = condition.kind + prefixed("/", condition.full_name()) + ":" + *path;
 }
 
 }  // namespace konductor::gate

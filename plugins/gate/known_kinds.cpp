@@ -106,7 +106,7 @@ bool lacks_plugin(const Object& object) {
 }  // namespace
 
 Finding evaluate_job(std::string_view wanted, const Object& job) {
-  const std::string uid(plugin::view(job.seen().object_uid));
+  const auto uid = if_not_empty(plugin::view(job.seen().object_uid));
   if (wanted == "Exists") return {.outcome = Outcome::met, .why = " exists", .uid = uid};
   for (const std::string_view end : {"Complete", "Failed"}) {
     const StatusCondition reached = job.condition(end);

@@ -37,12 +37,12 @@ bool is_below(std::optional<std::int64_t> observed, std::optional<std::int64_t> 
 
 // If the condition has no plural, the host has looked up the type, and reports its group and kind with the object.
 std::string_view group_of(const konductor_observed& seen, const Condition& wanted) {
-  if (wanted.plural.empty()) return plugin::view(seen.type_group);
+  if (!wanted.plural) return plugin::view(seen.type_group);
   return wanted.group;
 }
 
 std::string_view kind_of(const konductor_observed& seen, const Condition& wanted) {
-  if (wanted.plural.empty()) return plugin::view(seen.type_kind);
+  if (!wanted.plural) return plugin::view(seen.type_kind);
   return wanted.kind;
 }
 

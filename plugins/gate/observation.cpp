@@ -64,7 +64,7 @@ void add_fields(const Check& check, const Condition& condition, const TypeRow* r
   if (names_type(condition.kind, "pod pods po", "")) fields.add({controller_kind_path});
   if (check.target == Check::Target::phase) fields.add({condition_types_path});
   if (check.target == Check::Target::condition) fields.add({"status.conditions"});
-  if (check.target == Check::Target::field) fields.add({check.generations_path()});
+  if (const auto path = check.generations_path(); path && check.target == Check::Target::field) fields.add({*path});
   if (check.target == Check::Target::condition || check.may_mean_ready())
     for (const std::string_view field : part_fields) fields.add({field});
   if (row != nullptr) return;
@@ -109,10 +109,10 @@ void request_observation(const Condition& condition, const std::string& id, cons
   need.id = str(id);
   need.group = str(condition.group);
   need.version = str(condition.version);
-  if (condition.plural.empty()) {
-    need.kind = str(condition.kind);  // the host looks the type up
+  if (condition.plural) {
+    need.plural = str(*condition.plural);
   } else {
-    need.plural = str(condition.plural);
+    need.kind = str(condition.kind);  // the host looks the type up
   }
   need.namespace_name = str(condition.ns);
   const std::string owner = "CronJob/" + condition.name;

@@ -5,6 +5,7 @@
 #include "gate/runs.hpp"
 
 #include <map>
+#include <optional>
 #include <string>
 
 namespace konductor::gate {
@@ -16,28 +17,29 @@ bool follows_job(const Spec& spec, const Condition& condition) {
   return spec.follows_jobs && !condition.is_selection() && check.reads_status() && !only_has_to_exist;
 }
 
-std::string uid_at(const std::map<std::size_t, std::string>& uids, std::size_t index) {
+std::optional<std::string> uid_at(const std::map<std::size_t, std::string>& uids, std::size_t index) {
   const auto found = uids.find(index);
-  return found == uids.end() ? std::string() : found->second;
+  return found == uids.end() ? std::nullopt : if_not_empty(found->second);
 }
 
-/// Returns the UID of the Job that the host shows for a condition, or an empty string if it shows no current Job.
+/// Returns the UID of the Job that the host shows for a condition, or nothing if it shows no current Job.
 /// The host shows the objects that have had one name in their order, one in each decision.
-std::string shown_job(const Spec& spec, std::size_t index, const plugin::Input& input, const State& state) {
+std::optional<std::string> shown_job(const Spec& spec, std::size_t index, const plugin::Input& input,
+                                     const State& state) {
   const Condition& condition = spec.conditions[index];
-  if (!follows_job(spec, condition)) return {};
+  if (!follows_job(spec, condition)) return std::nullopt;
   for (const konductor_observed* seen : observed_entries(need_id(state, index), input)) {
     if (seen->state != KONDUCTOR_PRESENT && seen->state != KONDUCTOR_DELETED) continue;
     const Object object(*seen, condition, /*shows_values=*/false);
     if (object.is("batch", "Job") && !is_from_previous_run(condition, object, input))
-      return std::string(plugin::view(seen->object_uid));
+      return if_not_empty(plugin::view(seen->object_uid));
   }
-  return {};
+  return std::nullopt;
 }
 
 /// A new leader may show the deletion of a replaced Job again.
-bool is_replaced(const std::string& uid, std::size_t index, const State& state) {
-  return !uid.empty() && uid == uid_at(state.replaced_jobs, index);
+bool is_replaced(const std::optional<std::string>& uid, std::size_t index, const State& state) {
+  return uid && uid == uid_at(state.replaced_jobs, index);
 }
 
 }  // namespace
@@ -47,15 +49,15 @@ void forget_replaced_jobs(const Spec& spec, const plugin::Input& input, State& s
   for (std::size_t i = 0; i < spec.conditions.size(); ++i) {
     const auto result = state.reached.find(spec.conditions[i].text);
     const bool has_result = result != state.reached.end();
-    const std::string judged = has_result ? result->second.uid : uid_at(state.judged_jobs, i);
-    if (judged.empty()) continue;
-    const std::string shown = shown_job(spec, i, input, state);
-    if (shown.empty() || shown == judged || is_replaced(shown, i, state)) continue;
+    const auto judged = has_result ? result->second.uid : uid_at(state.judged_jobs, i);
+    if (!judged) continue;
+    const auto shown = shown_job(spec, i, input, state);
+    if (!shown || shown == judged || is_replaced(shown, i, state)) continue;
     const bool has_failed = has_result && result->second.outcome != Outcome::met;
     if (state.verdict.phase != Phase::open || !has_failed) starts_again = true;
     if (has_result) state.reached.erase(result);
     state.judged_jobs.erase(i);
-    state.replaced_jobs[i] = judged;
+    state.replaced_jobs[i] = *judged;
   }
   if (!starts_again) return;
   state.changed = input.now();
@@ -83,8 +85,8 @@ void note_judged_jobs(const Spec& spec, const std::vector<Finding>& findings, co
       state.judged_jobs.erase(i);
       continue;
     }
-    const std::string shown = shown_job(spec, i, input, state);
-    if (!shown.empty() && !is_replaced(shown, i, state)) state.judged_jobs[i] = shown;
+    const auto shown = shown_job(spec, i, input, state);
+    if (shown && !is_replaced(shown, i, state)) state.judged_jobs[i] = *shown;
   }
 }
 

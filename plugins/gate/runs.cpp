@@ -65,24 +65,26 @@ std::string wanted_run(const Condition& wanted, const plugin::Input& input) {
          plugin::time_text(std::max<std::int64_t>(wait_start(wanted, input) - wanted.within, 0));
 }
 
-OutdatedWarning check_remembered_result(const Condition& wanted, const Finding& reached,
-                                        const std::vector<const konductor_observed*>& entries,
-                                        const plugin::Input& input) {
+std::optional<OutdatedWarning> find_outdated_result(const Condition& wanted, const Finding& reached,
+                                                    const std::vector<const konductor_observed*>& entries,
+                                                    const plugin::Input& input) {
   const std::string& ended_at = reached.since;
-  if (ended_at.empty()) return {};  // the Job only had to exist
+  if (ended_at.empty()) return std::nullopt;  // the Job only had to exist
   const konductor_observed* newest = newest_job(wanted, entries, input);
   const bool is_replaced =
       newest != nullptr && newest->state == KONDUCTOR_PRESENT && plugin::view(newest->object_uid) != reached.uid;
   if (is_replaced)
-    return {job_replaced, "the Gate remembers a Job that ended at " + ended_at + ", but a newer Job " +
-                              std::string(plugin::view(newest->object_name)) +
-                              " exists. To judge that one, type: kondctl gate reset " + std::string(input.name())};
+    return OutdatedWarning{job_replaced, "the Gate remembers a Job that ended at " + ended_at + ", but a newer Job " +
+                                             std::string(plugin::view(newest->object_name)) +
+                                             " exists. To judge that one, type: kondctl gate reset " +
+                                             std::string(input.name())};
   const auto ended = parse_time(ended_at);
   // A condition with a duration, such as job/load@2h, already says how old the Job may be.
-  if (wanted.within != 0 || !ended || *ended >= wait_start(wanted, input) - one_hour) return {};
-  return {job_ended_long_ago_reason,
-          "Job " + wanted.name + " ended at " + ended_at +
-              ", over an hour before the wait began. To leave out previous runs, write job/" + wanted.name + "@1h"};
+  if (wanted.within != 0 || !ended || *ended >= wait_start(wanted, input) - one_hour) return std::nullopt;
+  return OutdatedWarning{job_ended_long_ago_reason,
+                         "Job " + wanted.name + " ended at " + ended_at +
+                             ", over an hour before the wait began. To leave out previous runs, write job/" +
+                             wanted.name + "@1h"};
 }
 
 }  // namespace konductor::gate

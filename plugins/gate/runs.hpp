@@ -38,13 +38,13 @@ inline constexpr std::string_view scheduled_path =
 
 /// Warns that the remembered result of a Job may be from a previous run.
 struct OutdatedWarning {
-  std::string_view reason;  // empty: no warning
+  std::string_view reason;
   std::string message;
 };
 
 /// Warns if the Job of the remembered result `reached` was replaced, or ended long ago. `entries` has the current Jobs.
-[[nodiscard]] OutdatedWarning check_remembered_result(const Condition& wanted, const Finding& reached,
-                                                      const std::vector<const konductor_observed*>& entries,
-                                                      const plugin::Input& input);
+[[nodiscard]] std::optional<OutdatedWarning> find_outdated_result(const Condition& wanted, const Finding& reached,
+                                                                  const std::vector<const konductor_observed*>& entries,
+                                                                  const plugin::Input& input);
 
 }  // namespace konductor::gate

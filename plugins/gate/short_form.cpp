@@ -129,7 +129,7 @@ void read_known(const KnownType& type, std::string_view text, Condition& conditi
   condition.text = type.names.substr(0, type.names.find(' '));
   condition.text += prefixed("/", condition.full_name()) + "=" + std::string(state.empty() ? wanted : state);
   // An error from read_check() was about the generic meaning, which no longer applies.
-  condition.error.clear();
+  condition.error.reset();
   if (!state.empty()) return;
   if (type.states.empty()) {
     condition.error = "for a " + condition.kind + " write how many permits must be free";
@@ -228,11 +228,11 @@ Condition parse_condition(std::string_view text, std::string_view selector) {
   if (const auto slash = name.find('/'); slash != npos && slash > 0) condition.ns = take_until('/', name);
   condition.name = name;
   const std::string within = take_within(condition);
-  if (condition.error.empty()) condition.error = find_short_form_problem(text, head, condition).value_or("");
-  if (!condition.error.empty()) return condition;
+  if (!condition.error) condition.error = find_short_form_problem(text, head, condition);
+  if (condition.error) return condition;
 
   text.remove_prefix(head.size());
-  condition.error = read_check(text, condition.check).value_or("");
+  condition.error = read_check(text, condition.check);
   const auto* known = std::ranges::find_if(
       known_types, [&](const KnownType& type) { return names_type(condition.kind, type.names, type.group); });
   if (known != std::end(known_types)) read_known(*known, text, condition);
@@ -241,7 +241,7 @@ Condition parse_condition(std::string_view text, std::string_view selector) {
   // A CronJob without a duration has no result. A user who waits for one means a Job of that CronJob.
   const bool means_its_job = check.may_mean_ready() || check.may_mean_job_end() || check.target == Check::Target::phase;
   if (means_its_job && names_type(condition.kind, cron_job_names, "batch")) condition.error = cron_job_never_ends;
-  if (auto error = read_failures(failures, condition)) condition.error = std::move(*error);
+  if (auto error = read_failures(failures, condition)) condition.error = std::move(error);
   condition.text += std::string(failures) + prefixed(" -l ", condition.selector);
   return condition;
 }

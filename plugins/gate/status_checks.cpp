@@ -71,7 +71,8 @@ std::optional<Finding> find_status_problem(const Check& check, const Object& obj
   const auto is_old = [&](const nlohmann::json& observed) {
     return observed.is_number_integer() && observed != 0 && observed < object.number("metadata.generation").value_or(0);
   };
-  if (std::ranges::any_of(object.list(check.generations_path()), is_old) && !object.is_finished_pod())
+  const auto generations = check.generations_path();
+  if (generations && std::ranges::any_of(object.list(*generations), is_old) && !object.is_finished_pod())
     return stale_status(object);
   return std::nullopt;
 }

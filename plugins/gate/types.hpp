@@ -23,19 +23,19 @@ struct Condition {
   std::string text;  // such as "job/load=Complete"; identifies the condition in the status and the state
   std::string group;
   std::string version;
-  std::string plural;  // only for Jobs and Konductor's kinds, whose states a Gate knows
+  std::optional<std::string> plural;  // only for Jobs and Konductor's kinds, whose states a Gate knows
   std::string kind;
   std::string ns;         // empty: the namespace of the Gate
   std::string name;       // the name of one object, or empty if there is a selector
   std::string selector;   // a label selector
   std::size_t count = 0;  // how many selected objects must pass the check; 0: all
   Check check;
-  std::vector<Check> fail_on;    // an object that passes any of these checks has failed
-  std::string missing = "Wait";  // Wait, Fail or Pass: the meaning of an absent object
-  std::string error;             // why the condition is invalid; empty if it is valid
-  bool of_cron_job = false;      // `name` is a CronJob's name, and its newest Job is evaluated
-  std::int64_t within = 0;       // Jobs from more than this duration before `since` are ignored; 0: no limit
-  std::int64_t since = 0;        // spec.since; 0: the creation of the Gate
+  std::vector<Check> fail_on;        // an object that passes any of these checks has failed
+  std::string missing = "Wait";      // Wait, Fail or Pass: the meaning of an absent object
+  std::optional<std::string> error;  // why the condition is invalid
+  bool of_cron_job = false;          // `name` is a CronJob's name, and its newest Job is evaluated
+  std::int64_t within = 0;           // Jobs from more than this duration before `since` are ignored; 0: no limit
+  std::int64_t since = 0;            // spec.since; 0: the creation of the Gate
 
   [[nodiscard]] bool is_selection() const { return of_cron_job || !selector.empty(); }
   [[nodiscard]] bool reads_status() const {
@@ -60,7 +60,7 @@ struct Spec {
   std::string since;                  // spec.since, unparsed
   bool is_for_one_job = false;        // spec.workload is set: the Gate belongs to a single workload
   bool forgets_failures = false;      // that workload is a Pod, which cannot be failed and so keeps waiting
-  std::string error;                  // why the spec is invalid; empty if it is valid
+  std::optional<std::string> error;   // why the spec is invalid
 };
 
 /// `unknown`: the object is not observed yet, which does not change the Verdict of the Gate. `unmet`: the condition may
@@ -72,15 +72,15 @@ enum class Outcome { unknown, unmet, met, never };
 struct Finding {
   Outcome outcome = Outcome::unknown;
   std::string why;
-  std::string since = {};                   // when the object reached this state, RFC 3339; may be empty
-  std::string_view error = {};              // a CamelCase reason, if the user must act to end the wait
-  std::string uid = {};                     // of a Job with a final result
-  std::vector<std::string> waits_for = {};  // if the object is a closed Gate: chains of waiting Gates, as "b > c"
-  bool is_guess = false;                    // met only by a heuristic; `why` warns the user
-  bool is_absent = false;                   // the object does not exist
-  bool is_wrong_value = false;              // the object's plugin rejects the awaited value
-  std::string object = {};                  // for a selection: the name of the object that `why` is about
-  std::string advice = {};                  // a sentence that is appended after `why` has been truncated
+  std::string since = {};                      // when the object reached this state, RFC 3339; may be empty
+  std::optional<std::string_view> error = {};  // a CamelCase reason, if the user must act to end the wait
+  std::optional<std::string> uid = {};         // of a Job with a final result
+  std::vector<std::string> waits_for = {};     // if the object is a closed Gate: chains of waiting Gates, as "b > c"
+  bool is_guess = false;                       // met only by a heuristic; `why` warns the user
+  bool is_absent = false;                      // the object does not exist
+  bool is_wrong_value = false;                 // the object's plugin rejects the awaited value
+  std::optional<std::string> object = {};      // for a selection: the name of the object that `why` is about
+  std::optional<std::string> advice = {};      // a sentence that is appended after `why` has been truncated
   bool operator==(const Finding&) const = default;
 };
 
@@ -92,12 +92,17 @@ struct Finding {
 [[nodiscard]] inline int display_rank(const Finding& finding) {
   if (finding.outcome == Outcome::never) return 0;
   if (finding.outcome == Outcome::met) return 3;
-  return finding.error.empty() ? 2 : 1;
+  return finding.error ? 1 : 2;
 }
 
 /// Returns `prefix` and `text`, or an empty string if `text` is empty.
 [[nodiscard]] inline std::string prefixed(std::string_view prefix, std::string_view text) {
   return text.empty() ? std::string{} : std::string(prefix).append(text);
+}
+
+/// Converts a string of the ABI or of the stored state, in which an absent value is empty.
+[[nodiscard]] inline std::optional<std::string> if_not_empty(std::string_view text) {
+  return text.empty() ? std::nullopt : std::optional<std::string>(text);
 }
 
 /// The shortened UIDs that a condition remembers. For a selector these are the Jobs that have met the condition. For a

@@ -37,9 +37,9 @@ bool read_grace(const JsonObject& object, Spec& spec) {
 }
 
 /// Reads a namespace, which earlier releases did not store.
-bool read_namespace(const JsonObject& object, const char* name, std::string& ns) {
-  ns = object.string(name).value_or("");
-  return !ns.empty() || object.raw(name).empty();
+bool read_namespace(const JsonObject& object, const char* name, std::optional<std::string>& ns) {
+  ns = object.string(name);
+  return ns ? !ns->empty() : object.raw(name).empty();
 }
 
 /// Reads a list that is stored as an object with the keys "0", "1" and so on, oldest first.
@@ -61,7 +61,7 @@ bool read_hand_overs(const JsonObject& all, std::vector<HandOver>& hand_overs) {
 std::string hand_over_json(const HandOver& hand_over) {
   JsonWriter writer;
   writer.string("from", hand_over.from).string("to", hand_over.to).integer("until", hand_over.until);
-  if (!hand_over.ns.empty()) writer.string("namespace", hand_over.ns);
+  if (hand_over.ns) writer.string("namespace", *hand_over.ns);
   return writer.text();
 }
 
@@ -81,7 +81,7 @@ std::optional<State> parse_state(std::string_view json) {
   if (!object) return std::nullopt;
   State state;
   if (object->raw("transitions").empty()) return state;  // no grant was stored yet
-  state.holder = object->string("holder").value_or("");
+  if (auto holder = object->string("holder"); holder != "") state.holder = std::move(holder);  // "" stands for none
   state.transitions = object->integer("transitions").value_or(-1);
   if (state.transitions < 0 || !read_namespace(*object, "holderNamespace", state.holder_ns)) return std::nullopt;
   if (object->raw("handOvers").empty()) return state;
@@ -92,8 +92,8 @@ std::optional<State> parse_state(std::string_view json) {
 
 std::string to_json(const State& state) {
   JsonWriter writer;
-  writer.string("holder", state.holder).integer("transitions", state.transitions);
-  if (!state.holder_ns.empty()) writer.string("holderNamespace", state.holder_ns);
+  writer.string("holder", state.holder.value_or("")).integer("transitions", state.transitions);
+  if (state.holder_ns) writer.string("holderNamespace", *state.holder_ns);
   if (state.hand_overs.empty()) return writer.text();
   JsonWriter numbered;
   for (std::size_t i = 0; i < state.hand_overs.size(); ++i)

@@ -21,6 +21,10 @@ bool holds(const ClaimIn& claim) {
   return claim.request.holds;
 }
 
+std::optional<std::string> namespace_of(const ClaimIn& claim) {
+  return claim.request.ns.empty() ? std::nullopt : std::optional<std::string>(claim.request.ns);
+}
+
 /// Returns whether the claim will still wait after this decision. The host denies claims with `no_wait` then, so no
 /// holder leaves for them.
 bool keeps_waiting(const ClaimIn& claim) {
@@ -43,10 +47,8 @@ void note_hand_over(std::vector<HandOver>& known, std::span<const ClaimIn> claim
       std::erase_if(known, is_same);
       std::int64_t until = giver->request.created;
       for (const ClaimIn& claim : claims) until = std::max(until, keeps_waiting(claim) ? claim.request.created : 0);
-      known.push_back({.from = std::string(giver->holder),
-                       .to = giver->successor,
-                       .until = until,
-                       .ns = std::string(giver->request.ns)});
+      known.push_back(
+          {.from = std::string(giver->holder), .to = giver->successor, .until = until, .ns = namespace_of(*giver)});
     }
   }
   std::erase_if(known, [&](const HandOver& hand_over) {
@@ -168,9 +170,9 @@ Decision decide(const Spec& spec, const State& before, std::span<const ClaimIn> 
   } else if (!line.empty() && may_grant) {
     decision.grant = line.front();
     holder = &claims[line.front()];
-    if (!state.holder.empty() && !is_of(*holder, state.holder, state.holder_ns)) ++state.transitions;
+    if (state.holder && !is_of(*holder, *state.holder, state.holder_ns)) ++state.transitions;
     state.holder = holder->holder;
-    state.holder_ns = holder->request.ns;
+    state.holder_ns = namespace_of(*holder);
     status.phase = Phase::held;
     status.acquired = now;
     --status.waiting;

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -36,18 +37,18 @@ struct ClaimIn {
 };
 
 /// Returns whether the claim belongs to the workload `name` in the namespace `ns`. States of earlier releases have no
-/// namespace, so an empty `ns` matches any.
-inline bool is_of(const ClaimIn& claim, std::string_view name, std::string_view ns) {
-  return claim.holder == name && (ns.empty() || claim.request.ns == ns);
+/// namespace, so an absent `ns` matches any.
+inline bool is_of(const ClaimIn& claim, std::string_view name, const std::optional<std::string>& ns) {
+  return claim.holder == name && (!ns || claim.request.ns == *ns);
 }
 
 /// Records that a holder has given up the lease on purpose. Its new claims queue behind the claims that it let pass,
 /// for as long as those claims exist.
 struct HandOver {
-  std::string from;        // the holder
-  std::string to;          // the next claim, or `anybody`: all claims that waited then, in their order
-  std::int64_t until = 0;  // creation time of the newest claim at the hand-over; newer claims do not pass
-  std::string ns = {};     // the holder's namespace; empty if an earlier release stored this
+  std::string from;                    // the holder
+  std::string to;                      // the next claim, or `anybody`: all claims that waited then, in their order
+  std::int64_t until = 0;              // creation time of the newest claim at the hand-over; newer claims do not pass
+  std::optional<std::string> ns = {};  // the holder's namespace; absent if an earlier release stored this
 
   [[nodiscard]] bool is_from(const ClaimIn& claim) const { return is_of(claim, from, ns); }
   [[nodiscard]] bool lets_pass(const ClaimIn& claim) const {
@@ -59,10 +60,10 @@ struct HandOver {
 
 /// The state that the host stores, in the same write as a grant.
 struct State {
-  std::string holder;                // the last holder; empty: there was none
-  std::int64_t transitions = 0;      // how often the holder changed
-  std::vector<HandOver> hand_overs;  // the latest is the last; one for each holder, at most `max_hand_overs`
-  std::string holder_ns = {};        // the last holder's namespace; empty if an earlier release stored this
+  std::optional<std::string> holder;          // the last holder
+  std::int64_t transitions = 0;               // how often the holder changed
+  std::vector<HandOver> hand_overs;           // the latest is the last; one for each holder, at most `max_hand_overs`
+  std::optional<std::string> holder_ns = {};  // the last holder's namespace; absent if an earlier release stored this
 
   bool operator==(const State&) const = default;
 };

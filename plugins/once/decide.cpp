@@ -69,8 +69,8 @@ bool finish_holders(const Input& input, State& state, const Sink& sink) {
   return has_changed;
 }
 
-std::string success_text(std::string_view key, const std::string& time) {
-  return run_of(key) + " succeeded " + (time.empty() ? "earlier" : "at " + time);
+std::string success_text(std::string_view key, const KnownSuccess& success) {
+  return run_of(key) + " succeeded " + (success.at ? "at " + *success.at : "earlier");
 }
 
 struct Served {
@@ -94,8 +94,8 @@ Served serve(const Input& input, const Spec& spec, const State& state, const Sin
   std::size_t grants = 0;
   for (const Claim claim : input) {
     if (!claim.waits()) continue;
-    if (const auto time = time_of_success(state, key_of(claim))) {
-      sink.satisfied(claim.index(), success_text(key_of(claim), *time));
+    if (const auto success = find_success(state, key_of(claim))) {
+      sink.satisfied(claim.index(), success_text(key_of(claim), *success));
       continue;
     }
     const bool is_first_of_key = taken.insert(key_of(claim)).second;
@@ -119,8 +119,8 @@ Served serve(const Input& input, const Spec& spec, const State& state, const Sin
   return served;
 }
 
-std::string text_or_null(const std::string& text) {
-  return text.empty() ? "null" : plugin::JsonWriter::quoted(text);
+std::string text_or_null(const std::optional<std::string>& text) {
+  return text && !text->empty() ? plugin::JsonWriter::quoted(*text) : "null";
 }
 
 void publish_status(const Spec& spec, const State& state, const Served& served, const Sink& sink) {
@@ -129,7 +129,7 @@ void publish_status(const Spec& spec, const State& state, const Served& served, 
   const char* const phase = served.running > 0 ? "Running" : idle_phase;
   const bool shows_running = spec.parallel > 1 || served.running > 1;
   const std::string running = shows_running ? std::to_string(served.running) : "null";
-  const Success shown = last.value_or(Success{});
+  const KnownSuccess shown = last.value_or(KnownSuccess{});
   // The host applies the status as a merge patch, in which null removes a field.
   sink.status(plugin::JsonWriter()
                   .string("phase", phase)
@@ -203,8 +203,8 @@ plugin::Answer describe(const plugin::Question& question, const plugin::Facts& f
   // For an empty summary, the host writes "USED of LIMIT in use".
   const char* busy_summary = spec->parallel == 1 ? "in use" : "";
   facts.usage(spec->parallel, running, running > 0 ? busy_summary : idle_summary);
-  if (const auto time = time_of_success(*state, question.value())) {
-    facts.availability(KONDUCTOR_AVAILABLE, run_of(question.value()) + " has succeeded", *time);
+  if (const auto success = find_success(*state, question.value())) {
+    facts.availability(KONDUCTOR_AVAILABLE, run_of(question.value()) + " has succeeded", success->at.value_or(""));
   } else {
     facts.availability(KONDUCTOR_NOT_YET, explain_not_done(*state, question.value()) +
                                               (running > 0 ? "; a run is under way" : "; nothing is running"));

@@ -51,29 +51,33 @@ void make_dense(State& state) {
   }
 }
 
-std::string success_time(const OlderSuccess& success) {
-  return plugin::time_text(success.at * second);
+KnownSuccess known(const Success& success) {
+  return {.at = success.at, .key = success.key};
+}
+
+KnownSuccess known(const OlderSuccess& success) {
+  return {.at = plugin::time_text(success.at * second)};
 }
 
 }  // namespace
 
-std::optional<std::string> time_of_success(const State& state, std::string_view key) {
+std::optional<KnownSuccess> find_success(const State& state, std::string_view key) {
   const std::string digest = digest_of(key);
-  if (const auto found = find_digest(state.successes, digest); found != state.successes.end()) return found->at;
-  if (find_dense(state, digest) != std::string::npos) return std::string();
+  if (const auto found = find_digest(state.successes, digest); found != state.successes.end()) return known(*found);
+  if (find_dense(state, digest) != std::string::npos) return KnownSuccess{};
   const auto older = find_digest(state.older, short_digest(digest));
-  return older == state.older.end() ? std::nullopt : std::optional(success_time(*older));
+  return older == state.older.end() ? std::nullopt : std::optional(known(*older));
 }
 
 std::size_t count_successes(const State& state) {
   return state.successes.size() + state.older.size() + state.dense.size() / dense_digest_size;
 }
 
-std::optional<Success> last_success(const State& state) {
-  if (!state.successes.empty()) return state.successes.back();
-  if (!state.dense.empty()) return Success{};
+std::optional<KnownSuccess> last_success(const State& state) {
+  if (!state.successes.empty()) return known(state.successes.back());
+  if (!state.dense.empty()) return KnownSuccess{};
   if (state.older.empty()) return std::nullopt;
-  return Success{state.older.back().digest, {}, success_time(state.older.back())};
+  return known(state.older.back());
 }
 
 Resets apply_resets(State& state, const Spec& spec) {
@@ -121,7 +125,7 @@ void note_report(State& state, std::int64_t token, const std::vector<std::int64_
 
 bool remember(State& state, std::string_view key, std::int64_t now) {
   // A key that has already succeeded keeps the time of its first success.
-  if (time_of_success(state, key)) return false;
+  if (find_success(state, key)) return false;
   constexpr std::int64_t last_second = 253'402'300'799;  // of the year 9999
   const std::int64_t at = std::clamp<std::int64_t>(now / second, 0, last_second) * second;
   state.successes.push_back({digest_of(key), shown_key(key), plugin::time_text(at)});

@@ -11,14 +11,18 @@
 
 namespace konductor::once {
 
-/// Returns when the key has succeeded, in RFC 3339, or an empty string if the state has only the key's dense digest.
+/// What the state still has of a success.
+struct KnownSuccess {
+  std::optional<std::string> at = {};   // RFC 3339; absent if the state has only the key's dense digest
+  std::optional<std::string> key = {};  // as shown_key() gives it; absent unless the success is among the newest
+};
+
 /// Returns nothing if no success of the key is remembered.
-std::optional<std::string> time_of_success(const State& state, std::string_view key);
+std::optional<KnownSuccess> find_success(const State& state, std::string_view key);
 
 std::size_t count_successes(const State& state);
 
-/// The newest success. Its key and its time are empty if the state lacks them.
-std::optional<Success> last_success(const State& state);
+std::optional<KnownSuccess> last_success(const State& state);
 
 struct Resets {
   bool has_forgotten = false;

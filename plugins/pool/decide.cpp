@@ -69,11 +69,11 @@ std::string state_after(const std::vector<std::string>& items, std::string_view 
 
 struct Stock {
   std::int64_t size = 0;
-  std::vector<std::string_view> free;  // the next one to give is the last
-  std::int64_t in_use = 0;             // includes held items that were removed from the spec
-  bool has_removed = false;            // a holder has an item that was removed
-  std::string_view last_given;         // by this decision
-  std::optional<Claim> unknown;        // a holder whose claim is gone, so its items are unknown; blocks all grants
+  std::vector<std::string_view> free;          // the next one to give is the last
+  std::int64_t in_use = 0;                     // includes held items that were removed from the spec
+  bool has_removed = false;                    // a holder has an item that was removed
+  std::optional<std::string_view> last_given;  // by this decision
+  std::optional<Claim> unknown;  // a holder whose claim is gone, so its items are unknown; blocks all grants
 
   [[nodiscard]] std::int64_t available() const { return unknown ? 0 : static_cast<std::int64_t>(free.size()); }
 };
@@ -100,7 +100,7 @@ std::string take(Stock& stock, std::int64_t count) {
   for (std::int64_t i = 0; i < count; ++i) {
     stock.last_given = stock.free.back();
     if (i > 0) given += ',';
-    given += stock.last_given;
+    given += *stock.last_given;
     stock.free.pop_back();
   }
   stock.in_use += count;
@@ -191,7 +191,7 @@ plugin::Answer decide(const Input& input, const Sink& sink) {
   if (spec->rotates) spec->items = rotated(std::move(spec->items), input.state());
   Stock stock = stock_of(spec->items, input);
   const std::int64_t waiting = serve(input, stock, sink);
-  if (spec->rotates && !stock.last_given.empty()) sink.state(state_after(spec->items, stock.last_given));
+  if (spec->rotates && stock.last_given) sink.state(state_after(spec->items, *stock.last_given));
   publish_status(stock, waiting, sink);
   return plugin::Answer::decided;
 }

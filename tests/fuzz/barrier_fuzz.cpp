@@ -47,12 +47,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
          "what is committed can be read again");
   expect(nlohmann::json::accept(barrier::status_json(decision.state, decision.summary, decision.deadline)),
          "a status is JSON");
-  expect((decision.state.opened > state->opened) == !decision.opened.empty(), "it is said if a round opens");
+  expect((decision.state.opened > state->opened) == decision.opened.has_value(), "it is said if a round opens");
   expect(decision.state.opened <= std::max(state->round + 1, spec->first_round), "at most one round opens");
   const bool final =
       state->phase() == barrier::Phase::failed || (state->phase() == barrier::Phase::open && !spec->reusable);
   expect(!final || decision.state == *state, "what was decided stays");
-  if (decision.opened.empty()) {
+  if (!decision.opened) {
     expect(barrier::decide(*spec, decision.state, arrivals, now).state == decision.state, "no write leads to another");
   }
   return 0;

@@ -29,7 +29,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   fuzz::Lines lines(fuzz::text_of(data, size));
   const auto text = lines.next();
   const gate::Condition condition = gate::parse_condition(text, lines.next());
-  expect(!condition.error.empty() || condition.name.empty() != condition.selector.empty(),
+  expect(condition.error || condition.name.empty() != condition.selector.empty(),
          "a condition has a name or a selector");
   const auto one = lines.next();
   compare_both_ways(one, lines.next());
@@ -49,6 +49,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   gate::Uids remembered;
   const gate::Finding finding = gate::evaluate(condition, "id", plugin::Input(input), remembered);
   expect(!finding.why.empty(), "each finding says why");
-  expect(condition.error.empty() || finding.outcome == gate::Outcome::unmet, "a wrong condition decides nothing");
+  expect(!condition.error || finding.outcome == gate::Outcome::unmet, "a wrong condition decides nothing");
   return 0;
 }

@@ -36,7 +36,7 @@ static void succeed_once(std::string_view spec_text, std::string_view state_text
   once::apply_resets(*state, *spec);
   once::remember(*state, "key", now);
   const auto read = once::parse_state(once::to_json(*state));
-  expect(read && once::time_of_success(*read, "key"), "a Once remembers its last success");
+  expect(read && once::find_success(*read, "key"), "a Once remembers its last success");
 }
 
 /// A spec and a state, each a line, as a RateLimit and as a Once read them.

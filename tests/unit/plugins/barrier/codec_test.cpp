@@ -64,12 +64,12 @@ TEST(BarrierCodec, never_takes_what_it_cannot_read_for_absent) {
 }
 
 const State between{
-    .round = 2, .opened = 2, .first = 5, .since = 7, .verdict = RoundSummary{2, 2, "AllArrived", "2 of 2", ""}};
+    .round = 2, .opened = 2, .first = 5, .since = 7, .verdict = RoundSummary{2, 2, "AllArrived", "2 of 2"}};
 const State waits{
     .round = 3, .opened = 2, .first = 1'700'000'000'000'001, .in_time = max_time, .since = {}, .verdict = {}};
 const State begins{.round = 7, .opened = 0, .first = {}, .since = 5, .verdict = {}};
 const State opened{
-    .round = 1, .opened = 1, .first = 5, .since = {}, .verdict = RoundSummary{10, 10, "AllArrived", "10 of 10", ""}};
+    .round = 1, .opened = 1, .first = 5, .since = {}, .verdict = RoundSummary{10, 10, "AllArrived", "10 of 10"}};
 const State failed{.round = 2,
                    .opened = 1,
                    .first = 5,

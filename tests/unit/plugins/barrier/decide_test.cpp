@@ -16,7 +16,7 @@ TEST(BarrierDecide, waits_for_the_first_arrival_without_a_deadline) {
   const Decision decision = told({}, 1000 * minute);
   EXPECT_EQ(decision.state, State{});
   EXPECT_FALSE(decision.deadline);
-  EXPECT_EQ(decision.summary, (RoundSummary{0, 3, "Waiting", "0 of 3 have arrived", ""}));
+  EXPECT_EQ(decision.summary, (RoundSummary{0, 3, "Waiting", "0 of 3 have arrived"}));
 }
 
 TEST(BarrierDecide, opens_exactly_at_the_last_expected) {
@@ -26,9 +26,9 @@ TEST(BarrierDecide, opens_exactly_at_the_last_expected) {
   const Decision decision = told(indexes({0, 1, 2}));
   EXPECT_EQ(decision.state.phase(), Phase::open);
   EXPECT_EQ(decision.state.opened, 1);
-  EXPECT_EQ(decision.summary, (RoundSummary{3, 3, "AllArrived", "3 of 3 have arrived", ""}));
+  EXPECT_EQ(decision.summary, (RoundSummary{3, 3, "AllArrived", "3 of 3 have arrived"}));
   EXPECT_EQ(decision.opened, "3 of 3 have arrived");
-  EXPECT_EQ(told(indexes({0, 1, 2})).opened, "") << "opens once";
+  EXPECT_EQ(told(indexes({0, 1, 2})).opened, std::nullopt) << "opens once";
 }
 
 TEST(BarrierDecide, counts_participants_and_not_arrivals) {
@@ -43,7 +43,7 @@ TEST(BarrierDecide, stays_open_whatever_is_deleted_edited_or_arrives) {
   Told told{with_timeout(waits_for(3))};
   told(indexes({0, 1, 2}));
   const State latched = told.state;
-  EXPECT_EQ(told({}).summary, (RoundSummary{3, 3, "AllArrived", "3 of 3 have arrived", ""})) << "all were deleted";
+  EXPECT_EQ(told({}).summary, (RoundSummary{3, 3, "AllArrived", "3 of 3 have arrived"})) << "all were deleted";
   told.spec = with_timeout(waits_for(50, 20), minute, true);
   EXPECT_EQ(told(indexes({0}), 1000 * minute).summary.expected, 3) << "what was decided names what it was decided by";
   EXPECT_EQ(told(indexes({0, 1, 2, 3, 4})).summary.arrived, 5) << "who is late is shown too";
@@ -56,7 +56,7 @@ TEST(BarrierDecide, opens_at_a_quorum_at_once) {
   EXPECT_EQ(told(indexes({0, 1})).summary.message,
             "2 of 10 have arrived, quorum 8; waiting for 2, 3, 4, 5, 6, 7, 8, 9");
   const Decision decision = told(indexes({0, 1, 2, 4, 5, 6, 8, 9}));
-  EXPECT_EQ(decision.summary, (RoundSummary{8, 10, "QuorumReached", "8 of 10 have arrived, quorum 8", ""}));
+  EXPECT_EQ(decision.summary, (RoundSummary{8, 10, "QuorumReached", "8 of 10 have arrived, quorum 8"}));
   EXPECT_EQ(decision.state.phase(), Phase::open);
 }
 
@@ -86,7 +86,7 @@ TEST(BarrierDecide, fails_at_the_timeout_for_ever_and_says_how_many_had_come) {
       decision.summary,
       (RoundSummary{7, 10, "TimedOut",
                     "7 of 10 (quorum 8) had arrived when the timeout of 10m was over; missing: 3, 7, 9", "3, 7, 9"}));
-  EXPECT_EQ(decision.opened, "");
+  EXPECT_EQ(decision.opened, std::nullopt);
   EXPECT_FALSE(decision.deadline);
   told.spec = waits_for(1);
   EXPECT_EQ(told(indexes({0, 1, 2, 3, 4, 5, 6, 7, 8, 9}), 11 * minute).summary, decision.summary);
@@ -95,7 +95,7 @@ TEST(BarrierDecide, fails_at_the_timeout_for_ever_and_says_how_many_had_come) {
 
 TEST(BarrierDecide, a_failed_one_changes_nothing_of_its_state_even_without_a_first_arrival) {
   const State failed{
-      .round = 1, .opened = 0, .first = {}, .since = {}, .verdict = RoundSummary{1, 2, "TimedOut", "words", ""}};
+      .round = 1, .opened = 0, .first = {}, .since = {}, .verdict = RoundSummary{1, 2, "TimedOut", "words"}};
   EXPECT_EQ(decide(waits_for(2), failed, indexes({0, 1}), minute).state, failed);
 }
 
@@ -241,24 +241,24 @@ TEST(BarrierDecide, knows_who_is_missing_where_all_are_numbers) {
   struct Case {
     std::int64_t expected;
     std::vector<const char*> arrived;
-    const char* missing;
+    std::optional<std::string> missing;
   };
   const Case cases[] = {
-      {4, {}, ""},
+      {4, {}, std::nullopt},
       {4, {"0", "2"}, "1, 3"},
       {4, {"a1/0", "a1/3"}, "1, 2"},
-      {4, {"a1/0", "b2/1"}, ""},
-      {4, {"0", "a1/1"}, ""},
-      {4, {"0", "ann"}, ""},
-      {4, {"0", "4"}, ""},
-      {4, {"00"}, ""},
-      {4, {"01"}, ""},
-      {4, {"+1"}, ""},
-      {4, {"-1"}, ""},
-      {4, {""}, ""},
-      {4, {"a1/"}, ""},
-      {4, {"1 "}, ""},
-      {4, {"99999999999999999999"}, ""},
+      {4, {"a1/0", "b2/1"}, std::nullopt},
+      {4, {"0", "a1/1"}, std::nullopt},
+      {4, {"0", "ann"}, std::nullopt},
+      {4, {"0", "4"}, std::nullopt},
+      {4, {"00"}, std::nullopt},
+      {4, {"01"}, std::nullopt},
+      {4, {"+1"}, std::nullopt},
+      {4, {"-1"}, std::nullopt},
+      {4, {""}, std::nullopt},
+      {4, {"a1/"}, std::nullopt},
+      {4, {"1 "}, std::nullopt},
+      {4, {"99999999999999999999"}, std::nullopt},
       {11, {"0"}, "1, 2, 3, 4, 5, 6, 7, 8, 9, 10"},
       {12, {"0"}, "1, 2, 3, 4, 5, 6, 7, 8, 9, 10 and 1 more"},
       {10'000, {"7", "3"}, "0, 1, 2, 4, 5, 6, 8, 9, 10, 11 and 9988 more"},

@@ -122,7 +122,7 @@ TEST_F(BarrierProperty, opens_only_when_enough_distinct_participants_are_there_a
   int all = 0;
   int some = 0;
   for_histories([&](const World& world, const Decision& decision) {
-    if (decision.opened.empty()) return;
+    if (!decision.opened) return;
     const std::int64_t round = decision.state.opened;
     // Recounted from nothing: those of that round, made until its deadline.
     std::optional<std::int64_t> first;
@@ -150,7 +150,7 @@ TEST_F(BarrierProperty, opens_only_when_enough_distinct_participants_are_there_a
 
 TEST_F(BarrierProperty, opens_as_soon_as_enough_are_there) {
   for_histories([](const World& world, const Decision& decision) {
-    if (decision.state.phase() != Phase::waiting || !decision.opened.empty()) return;
+    if (decision.state.phase() != Phase::waiting || decision.opened) return;
     const auto arrived = std::ssize(present(world, decision.state.round, decision.deadline));
     ASSERT_LT(arrived, world.spec.expected);
     if (!world.spec.at_timeout) {
@@ -183,7 +183,7 @@ TEST_F(BarrierProperty, rounds_open_one_by_one_and_what_was_decided_stays) {
     const State& before = world.state;
     const State& after = decision.state;
     const std::int64_t present = before.phase() == Phase::open ? before.round + 1 : before.round;
-    ASSERT_EQ(after.opened, decision.opened.empty() ? before.opened : std::max(present, world.spec.first_round));
+    ASSERT_EQ(after.opened, decision.opened ? std::max(present, world.spec.first_round) : before.opened);
     ASSERT_GE(after.round, before.round);
     if (before.phase() == Phase::failed) {
       ASSERT_EQ(after, before);
@@ -262,7 +262,7 @@ TEST_F(BarrierProperty, deciding_after_its_own_output_changes_nothing_but_opens_
         return;
       }
       ASSERT_TRUE(world.spec.reusable);
-      ASSERT_FALSE(last.opened.empty()) << "only what follows an opening may change again";
+      ASSERT_TRUE(last.opened) << "only what follows an opening may change again";
       last = next;
     }
   });

@@ -35,7 +35,7 @@ TEST(BarrierDecide, a_round_stays_open_until_somebody_arrives_for_the_next) {
   const auto done = indexes({0, 1}, 1);
   told(done);
   EXPECT_EQ(told(done + indexes({0}, 3)).state.phase(), Phase::open) << "for the one after the next";
-  EXPECT_EQ(told({}).summary, (RoundSummary{2, 2, "AllArrived", "round 1: 2 of 2 have arrived", ""}));
+  EXPECT_EQ(told({}).summary, (RoundSummary{2, 2, "AllArrived", "round 1: 2 of 2 have arrived"}));
   const Decision next = told(done + indexes({1}, 2, 5 * minute), 5 * minute);
   EXPECT_EQ(next.state,
             (State{.round = 2, .opened = 1, .first = 5 * minute, .in_time = max_time, .since = {}, .verdict = {}}));
@@ -67,10 +67,10 @@ TEST(BarrierDecide, a_round_that_opens_while_time_stands_still_takes_no_time_fro
   const auto spec = reusable(with_timeout(waits_for(2), minute));
   const auto arrivals = indexes({0}, 1, 0) + indexes({1}, 1, 3 * minute) + indexes({0}, 2, second);
   const auto opens = decide(spec, {}, arrivals, 2 * second);
-  EXPECT_TRUE(opens.opened.empty()) << "the second was late for the first round";
+  EXPECT_FALSE(opens.opened) << "the second was late for the first round";
   const auto in_time = indexes({0}, 1, 0) + indexes({1}, 1, 50 * second) + indexes({0}, 2, second);
   const auto next = decide(spec, {}, in_time, 2 * second);
-  EXPECT_FALSE(next.opened.empty());
+  EXPECT_TRUE(next.opened);
   EXPECT_EQ(next.deadline, 50 * second + minute);
 }
 
@@ -95,14 +95,13 @@ struct BarrierFirstRound : testing::Test {
     return spec;
   }
   static State open(std::int64_t round) {
-    return {
-        .round = round, .opened = round, .first = 0, .since = 0, .verdict = RoundSummary{2, 2, "AllArrived", "", ""}};
+    return {.round = round, .opened = round, .first = 0, .since = 0, .verdict = RoundSummary{2, 2, "AllArrived", ""}};
   }
   static State gathers(std::int64_t round, std::int64_t last) {
     return {.round = round, .opened = last, .first = 0, .since = {}, .verdict = {}};
   }
   static State failed(std::int64_t round) {
-    return {.round = round, .opened = 0, .first = 0, .since = {}, .verdict = RoundSummary{1, 2, "TimedOut", "", ""}};
+    return {.round = round, .opened = 0, .first = 0, .since = {}, .verdict = RoundSummary{1, 2, "TimedOut", ""}};
   }
 };
 

@@ -52,7 +52,7 @@ TEST(GateShortForm, reads_what_people_write) {
   for (const Written& written : cases) {
     const Condition read = parse_condition(written.text);
     const std::string tested = read.check.type + read.check.path;
-    EXPECT_EQ(read.error, "") << written.text;
+    EXPECT_EQ(read.error, std::nullopt) << written.text;
     EXPECT_EQ(read.kind, written.kind) << written.text;
     EXPECT_EQ(read.name, written.name) << written.text;
     EXPECT_EQ(tested + (tested.empty() ? "" : "=") + read.check.value, written.wanted) << written.text;
@@ -73,9 +73,9 @@ TEST(GateShortForm, has_another_namespace_before_the_name) {
     EXPECT_EQ(read.ns, ns) << written;
     EXPECT_EQ(read.name, name) << written;
     EXPECT_EQ(read.text, text) << written;
-    EXPECT_EQ(read.error, "") << written;
+    EXPECT_EQ(read.error, std::nullopt) << written;
   }
-  EXPECT_THAT(parse_condition("semaphore/team-a/=2").error, testing::HasSubstr("neither"));
+  EXPECT_THAT(parse_condition("semaphore/team-a/=2").error, testing::Optional(testing::HasSubstr("neither")));
 }
 
 TEST(GateShortForm, says_what_is_wrong) {
@@ -124,7 +124,8 @@ TEST(GateShortForm, says_what_is_wrong) {
       {"job/a=Finished+failOn=Failed", "a Job has no phase: write +failOn:Failed"},
       {"w/w+failOn=1+failOn=2+failOn=3+failOn=4+failOn=5+failOn=6+failOn=7+failOn=8+failOn=9", "at most 8 times"},
   };
-  for (const auto& [text, words] : cases) EXPECT_THAT(parse_condition(text).error, testing::HasSubstr(words)) << text;
+  for (const auto& [text, words] : cases)
+    EXPECT_THAT(parse_condition(text).error, testing::Optional(testing::HasSubstr(words))) << text;
 }
 
 TEST(GateShortForm, results_name_each_condition_once) {
@@ -135,7 +136,7 @@ TEST(GateShortForm, results_name_each_condition_once) {
   const auto spec = parse_spec(R"({"conditions": [{"job": "a"}, {"semaphore": "q", "permits": 2}, {"lease": "l"},
     {"object": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "db"}, "field": {"path": "status.n", "op": ">=", "value": 2}},
     {"object": {"kind": "Secret", "name": "db"}, "field": {"path": "data.x", "op": "Exists"}}]})");
-  EXPECT_EQ(spec.error, "");
+  EXPECT_EQ(spec.error, std::nullopt);
   std::vector<std::string> texts;
   for (const Condition& condition : spec.conditions) texts.push_back(condition.text);
   EXPECT_THAT(texts, testing::ElementsAre("job/a=Complete", "semaphore/q=2", "lease/l=Available",

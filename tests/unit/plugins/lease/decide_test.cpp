@@ -152,7 +152,7 @@ TEST(LeaseDecide, shows_the_state_after_its_grant) {
 TEST(LeaseDecide, counts_a_holder_of_the_same_name_in_another_namespace_as_another) {
   ClaimIn claim = waiter("a");
   claim.request.ns = "team-b";
-  const auto transitions = [&claim](const char* last_ns) {
+  const auto transitions = [&claim](const std::optional<std::string>& last_ns) {
     const State before{.holder = "a", .transitions = 4, .hand_overs = {}, .holder_ns = last_ns};
     const Decision decision = decide(never, before, std::vector{claim}, true, now);
     EXPECT_EQ(decision.state.holder_ns, "team-b");
@@ -160,7 +160,7 @@ TEST(LeaseDecide, counts_a_holder_of_the_same_name_in_another_namespace_as_anoth
   };
   EXPECT_EQ(transitions("team-a"), 5);
   EXPECT_EQ(transitions("team-b"), 4);
-  EXPECT_EQ(transitions(""), 4) << "an earlier release stored only the name";
+  EXPECT_EQ(transitions(std::nullopt), 4) << "an earlier release stored only the name";
 }
 
 TEST(LeaseDecide, tells_who_is_denied_how_things_stand) {

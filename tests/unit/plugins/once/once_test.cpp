@@ -129,8 +129,8 @@ TEST_F(Once, takes_the_dense_form_only_instead_of_forgetting_a_key) {
 
   EXPECT_TRUE(runs("new"));
   state = once::parse_state(world_.state).value();
-  for (int number = 0; number < 1100; ++number) ASSERT_TRUE(once::time_of_success(state, key(number))) << number;
-  EXPECT_FALSE(once::time_of_success(state, key(1100)));
+  for (int number = 0; number < 1100; ++number) ASSERT_TRUE(once::find_success(state, key(number))) << number;
+  EXPECT_FALSE(once::find_success(state, key(1100)));
 
   const std::string reset = plugin::JsonWriter().string("key", key(7)).string("since", "a").text();
   world_.spec = R"({"resets":[)" + reset + "]}";
