@@ -139,6 +139,25 @@ std::optional<std::string> find_unused_field_problem(const json& spec, const std
   return conditions.front().text + " has a name and a selector (-l): leave out one of them";
 }
 
+/// Returns the condition's text as it appears in status.results.
+std::string shown_text(const Condition& condition) {
+  return plugin::one_line(condition.text, /*max_bytes=*/120);
+}
+
+konductor_progress progress_of(const plugin::JsonObject& result) {
+  const auto met = result.boolean("met");
+  if (!met) return KONDUCTOR_NOT_JUDGED;
+  if (*met) return KONDUCTOR_MET;
+  return result.boolean("failed") == true ? KONDUCTOR_FAILED : KONDUCTOR_UNMET;
+}
+
+/// The status stores the subject only as the start of the message, so "SUBJECT: " is part of the stored format.
+std::string without_subject(const std::string& message, const Condition& condition, std::string_view object) {
+  for (const std::string& subject : {condition.text + ": ", condition.subject(object) + ": "})
+    if (message.starts_with(subject)) return message.substr(subject.size());
+  return message;
+}
+
 }  // namespace
 
 // If a spec has several problems, Spec::error reports the one that this function checks last.
@@ -182,10 +201,6 @@ std::string to_json(const State& state) {
   return json(state).dump();
 }
 
-std::string shown_text(const Condition& condition) {
-  return plugin::one_line(condition.text, /*max_bytes=*/120);
-}
-
 std::string status_json(const Spec& spec, const Decision& decision) {
   constexpr std::size_t max_chain_bytes = 8192;  // of status.waitsFor; a cycle with longer names goes undetected
   constexpr std::string_view phases[] = {"Waiting", "Open", "Failed"};
@@ -217,6 +232,22 @@ std::string status_json(const Spec& spec, const Decision& decision) {
   if (decision.verdict.phase != Phase::open) status["message"] = decision.verdict.message;
   status["waitsFor"] = waits_for;
   return status.dump();
+}
+
+std::vector<StoredResult> parse_results(const Spec& spec, const plugin::JsonObject& status) {
+  auto entries = status.objects("results").value_or(std::vector<plugin::JsonObject>{});
+  entries.resize(spec.conditions.size());
+  std::vector<StoredResult> results(entries.size());
+  for (std::size_t i = 0; i < entries.size(); ++i) {
+    const Condition& condition = spec.conditions[i];
+    StoredResult& result = results[i];
+    // The status may be from a previous spec.
+    if (entries[i].string("condition") != shown_text(condition)) entries[i] = {};
+    result.progress = progress_of(entries[i]);
+    result.object = condition.is_selection() ? entries[i].string("object").value_or("") : condition.name;
+    result.message = without_subject(entries[i].string("message").value_or(""), condition, result.object);
+  }
+  return results;
 }
 
 }  // namespace konductor::gate

@@ -65,7 +65,8 @@ Endpoints::Endpoints(const Condition& wanted, const std::string& id, const plugi
   if (!wanted.check.may_mean_ready()) return;
   for (const konductor_observed* seen : observed_entries(endpoints_id(id), input)) {
     if (auto finding = find_observation_problem(*seen)) {
-      if (finding->outcome == Outcome::unknown) finding->why = ": its endpoints are not known yet";
+      if (finding->outcome == Outcome::unknown)
+        finding = after_colon({Outcome::unknown, "its endpoints are not known yet"});
       if_not_ready_ = std::move(*finding);
       return;
     }

@@ -57,14 +57,16 @@ class ObjectEvaluator {
     if (object.row() != nullptr && wanted_.reads_status()) {
       // The first observation lacks the fields of the row, because the type was not known when they were requested.
       if (!has_row_fields(object)) return {Outcome::unknown, name_of(object.seen()) + " is not known yet"};
-      if (const auto old = find_outdated_status(*object.row(), object))
-        return {Outcome::unmet, name_of(object.seen()) + old->why};
+      if (auto old = find_outdated_status(*object.row(), object)) {
+        old->prepend(name_of(object.seen()));
+        return std::move(*old);
+      }
     }
     Finding finding = evaluate_check(wanted_.check, object);
     note_missing_availability(wanted_.check, object, /*is_stored=*/!input_.name().empty(), finding);
     if (finding.outcome == Outcome::unmet && !finding.error) fail_if_finished(object, finding);
     if (auto failure = find_failure(object)) finding = std::move(*failure);
-    finding.why = name_of(object.seen()) + finding.why;
+    finding.prepend(name_of(object.seen()));
     if (wanted_.is_selection()) finding.object = if_not_empty(plugin::view(object.seen().object_name));
     return finding;
   }
@@ -99,7 +101,8 @@ class ObjectEvaluator {
         return {
             Outcome::unmet, " takes no value: no plugin says when a wait for this type ends", {}, invalid_condition};
       case Check::Target::deletion:
-        if (equals_ignore_case(object.text("status.phase"), "Deleted")) return {Outcome::met, ": its phase is Deleted"};
+        if (equals_ignore_case(object.text("status.phase"), "Deleted"))
+          return after_colon({Outcome::met, "its phase is Deleted"});
         return object.is_deleting() ? being_deleted() : Finding{Outcome::unmet, " still exists"};
       default: return {Outcome::met, " exists"};
     }
@@ -110,7 +113,9 @@ class ObjectEvaluator {
     for (const Check& check : wanted_.fail_on) {
       Finding failure = evaluate_check(check, object);
       if (failure.error) return failure;
-      if (failure.outcome == Outcome::met) return Finding{Outcome::never, " has failed" + failure.why, failure.since};
+      if (failure.outcome != Outcome::met) continue;
+      failure.prepend(" has failed");
+      return Finding{Outcome::never, failure.why, failure.since};
     }
     return std::nullopt;
   }
@@ -136,8 +141,9 @@ class ObjectEvaluator {
     if (is_replaced) return;
     const bool has_failed = object.text("status.phase") == "Failed" || object.condition("Failed").is_true();
     finding.outcome = Outcome::never;
-    if (check.target != Check::Target::field) finding.why = ", and cannot meet the condition any more";
-    finding.why.insert(0, has_failed ? " has failed" : " has finished");
+    const std::string end = has_failed ? " has failed" : " has finished";
+    finding.prepend(end);
+    if (check.target != Check::Target::field) finding.why = end + ", and cannot meet the condition any more";
   }
 
   /// Turns `unmet` into `never` for a run that has finished. The finding stays `unmet` if the run's controller may
@@ -148,8 +154,7 @@ class ObjectEvaluator {
     const bool may_still_change =
         check.is_negative() || (end.outcome == Outcome::met && check.target == Check::Target::field);
     if (may_still_change && !check.awaits_terminal_state()) return;
-    const std::string unmet_part = finding.why.substr(finding.why.starts_with(':') ? 1 : 0);
-    finding = {Outcome::never, end.why + (end.outcome == Outcome::met ? ", but" + unmet_part : "")};
+    finding = {Outcome::never, end.why + (end.outcome == Outcome::met ? ", but" + finding.why : "")};
   }
 
   const Condition& wanted_;
@@ -301,7 +306,7 @@ Finding evaluate(const Condition& wanted, const std::string& id, const plugin::I
   for (const konductor_observed* entry : entries) {
     auto finding = find_observation_problem(*entry);
     if (!finding) continue;
-    finding->why = wanted.text + finding->why;
+    finding->prepend(wanted.text);
     return std::move(*finding);
   }
   const ObjectEvaluator evaluator(wanted, id, input);

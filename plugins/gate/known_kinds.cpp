@@ -62,8 +62,8 @@ Finding evaluate_semaphore(const std::string& wanted, const Object& semaphore) {
   const auto free = semaphore.number("status.available").value_or(0);
   const auto all = semaphore.number("spec.permits").value_or(0);
   const int least = std::stoi(wanted);  // the parser of conditions has accepted only a number of 1 to 9 digits
-  const std::string why = ": " + std::to_string(free) + " of " + std::to_string(all) + " permits are free, ";
-  Finding finding{met_if(free >= least), why + wanted + " must be"};
+  const std::string why = std::to_string(free) + " of " + std::to_string(all) + " permits are free, ";
+  Finding finding = after_colon({met_if(free >= least), why + wanted + " must be"});
   if (least > all) finding.error = exceeds_limit_reason;
   return finding;
 }
@@ -120,9 +120,9 @@ Finding evaluate_job(std::string_view wanted, const Object& job) {
   const auto succeeded = job.number("status.succeeded").value_or(0);
   const auto completions = job.number("spec.completions").value_or(1);
   const auto failed = job.number("status.failed").value_or(0);
-  std::string progress = ": " + std::to_string(succeeded) + " of " + std::to_string(completions) + " completions";
+  std::string progress = std::to_string(succeeded) + " of " + std::to_string(completions) + " completions";
   if (failed != 0) progress += ", " + std::to_string(failed) + " pods failed";
-  return {Outcome::unmet, std::move(progress)};
+  return after_colon({Outcome::unmet, std::move(progress)});
 }
 
 Finding evaluate_primitive(const Condition& wanted, const Object& object, const plugin::Input& input) {
@@ -130,7 +130,7 @@ Finding evaluate_primitive(const Condition& wanted, const Object& object, const 
   if (object.is_stale()) return stale_status(object);
   // The status of a stalled primitive still has the numbers of its last decision.
   if (const auto stalled = object.condition("Stalled"); stalled.is_true() && object.is(own_group, "Semaphore Lease"))
-    return {Outcome::unmet, ": it is not ready: " + stalled.reason};
+    return after_colon({Outcome::unmet, "it is not ready: " + stalled.reason});
   if (object.kind() == "Semaphore") return evaluate_semaphore(wanted.check.value, object);
   if (object.kind() == "Lease") return evaluate_lease(wanted.check.value, object);
   return evaluate_barrier_or_gate(wanted, object, input);
@@ -144,19 +144,21 @@ std::optional<Finding> evaluate_by_plugin(const Check& check, const Object& obje
   const bool may_be_phase = check.target == Check::Target::phase;
   if (!check.asks_plugin || !has_availability) return std::nullopt;
   if (may_be_phase && is_one_of(phases, check.value)) return std::nullopt;
-  std::string why = prefixed(": ", plugin::view(seen.availability_message));
+  const std::string why(plugin::view(seen.availability_message));
   if (seen.availability == KONDUCTOR_WRONG_VALUE) {
     const bool looks_like_phase =
         may_be_phase && std::ranges::all_of(check.value, [](unsigned char c) { return std::isalpha(c) != 0; });
-    if (looks_like_phase) why += prefixed("; its phases are ", phases);
-    return Finding{.outcome = Outcome::unmet, .why = why, .error = invalid_condition, .is_wrong_value = true};
+    Finding finding =
+        after_colon({.outcome = Outcome::unmet, .why = why, .error = invalid_condition, .is_wrong_value = true});
+    if (looks_like_phase) finding.why += prefixed("; its phases are ", phases);
+    return finding;
   }
-  if (seen.availability == KONDUCTOR_NO_ANSWER) return Finding{Outcome::unmet, why, {}, plugin_failed_reason};
+  if (seen.availability == KONDUCTOR_NO_ANSWER) return after_colon({Outcome::unmet, why, {}, plugin_failed_reason});
   if (object.is_deleting()) return being_deleted();
   if (object.is_stale() || !object.number("status.observedGeneration")) return stale_status(object);
-  if (seen.availability == KONDUCTOR_NEVER) return Finding{Outcome::never, why};
-  return Finding{met_if(seen.availability == KONDUCTOR_AVAILABLE), why,
-                 std::string(plugin::view(seen.available_since))};
+  if (seen.availability == KONDUCTOR_NEVER) return after_colon({Outcome::never, why});
+  return after_colon(
+      {met_if(seen.availability == KONDUCTOR_AVAILABLE), why, std::string(plugin::view(seen.available_since))});
 }
 
 /// Three forms of a condition ask the plugin. Without an availability, the caller has evaluated them as follows:
@@ -173,11 +175,13 @@ void note_missing_availability(const Check& check, const Object& object, bool is
   const char* lack = is_stored ? "the operator lacks its plugin" : "this kondctl lacks its plugin";
   const std::string cause = is_plugin_missing ? lack : "its plugin does not say when a wait ends";
   if (check.target == Check::Target::phase) {
-    if (finding.outcome == Outcome::unmet) finding.why = " takes only a phase, because " + cause + finding.why;
+    if (finding.outcome == Outcome::unmet) finding.prepend(" takes only a phase, because " + cause);
   } else if (is_plugin_missing) {
-    finding = {Outcome::unmet, ": " + cause + ". Install it, or name a phase or a field", {}, plugin_missing_reason};
+    finding =
+        after_colon({Outcome::unmet, cause + ". Install it, or name a phase or a field", {}, plugin_missing_reason});
   } else if (finding.outcome == Outcome::met) {
     finding.why = " counts as available only because it is ready: " + cause + ". Name a phase or a field";
+    finding.needs_colon = false;
     finding.is_guess = true;
   }
 }

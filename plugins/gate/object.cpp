@@ -163,12 +163,13 @@ const nlohmann::json& field_of(const nlohmann::json& object, std::string_view na
 
 Finding stale_status(const Object& object) {
   if (object.number("status.observedGeneration") == 0)
-    return {Outcome::unmet,
-            ": its controller has not seen the last change, or keeps no observedGeneration; if it stays 0, wait for a "
-            "field: :{PATH}=VALUE"};
+    return after_colon(
+        {Outcome::unmet,
+         "its controller has not seen the last change, or keeps no observedGeneration; if it stays 0, wait for a "
+         "field: :{PATH}=VALUE"});
   const std::string generation = std::to_string(object.number("metadata.generation").value_or(0));
-  return {Outcome::unmet,
-          ": its controller has not seen the last change" + object.if_shown(" (generation " + generation + ")")};
+  return after_colon({Outcome::unmet, "its controller has not seen the last change" +
+                                          object.if_shown(" (generation " + generation + ")")});
 }
 
 Finding being_deleted() {

@@ -144,7 +144,9 @@ std::vector<const konductor_observed*> observed_entries(const std::string& id, c
 
 std::optional<Finding> find_observation_problem(const konductor_observed& entry) {
   const auto error_finding = [&](std::string_view reason, std::string_view more = {}) {
-    return Finding{Outcome::unmet, prefixed(": ", plugin::view(entry.message)).append(more), {}, reason};
+    Finding finding = after_colon({Outcome::unmet, std::string(plugin::view(entry.message)), {}, reason});
+    finding.why += more;
+    return finding;
   };
   switch (entry.state) {
     case KONDUCTOR_PRESENT:

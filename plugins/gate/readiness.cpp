@@ -41,9 +41,9 @@ std::optional<Finding> first_unfinished(const Object& workload, std::initializer
   for (const auto& [field, wanted, adjective] : stages) {
     const std::int64_t reached = workload.number(field).value_or(0);
     if (reached >= wanted) continue;
-    return Finding{Outcome::unmet,
-                   ": not all Pods are " + std::string(adjective) +
-                       workload.if_shown(" (" + std::to_string(reached) + " of " + std::to_string(wanted) + ")")};
+    return after_colon({Outcome::unmet,
+                        "not all Pods are " + std::string(adjective) +
+                            workload.if_shown(" (" + std::to_string(reached) + " of " + std::to_string(wanted) + ")")});
   }
   return std::nullopt;
 }
@@ -55,7 +55,7 @@ std::int64_t replicas_of(const Object& workload) {
 /// The last check of a rollout, after all new Pods exist and are ready.
 Finding rolled_out(const Object& workload) {
   if (workload.number("status.replicas").value_or(0) > replicas_of(workload))
-    return {Outcome::unmet, ": old Pods are still there"};
+    return after_colon({Outcome::unmet, "old Pods are still there"});
   return {Outcome::met, " is rolled out"};
 }
 
@@ -81,7 +81,7 @@ Finding evaluate_deployment(const Object& deployment) {
   const bool has_progressed = progressing.is_true() && progressing.reason == "NewReplicaSetAvailable";
   const bool is_complete = !has_deadline || has_progressed;
   if (is_complete && deployment.condition("Available").is_true()) return finding;
-  return {Outcome::unmet, ": its rollout is not over" + deployment.because(progressing)};
+  return after_colon({Outcome::unmet, "its rollout is not over" + deployment.because(progressing)});
 }
 
 Finding evaluate_stateful_set(const Object& set) {
@@ -94,7 +94,7 @@ Finding evaluate_stateful_set(const Object& set) {
   if (const auto partition = set.number("spec.updateStrategy.rollingUpdate.partition"))
     return first_unfinished(set, {{"status.updatedReplicas", all - *partition, "updated"}}).value_or(rolled_out(set));
   if (set.text("status.currentRevision") != set.text("status.updateRevision"))
-    return {Outcome::unmet, ": not all Pods are updated"};
+    return after_colon({Outcome::unmet, "not all Pods are updated"});
   return first_unfinished(set, {{"status.currentReplicas", all, "updated"}}).value_or(rolled_out(set));
 }
 
@@ -156,13 +156,13 @@ bool denies_readiness(std::string_view state) {
 std::optional<Finding> find_readiness_problem(const Object& object) {
   for (const char* type : {"NotReady", "Failed", "Error"})
     if (const StatusCondition condition = object.condition(type); condition.is_true())
-      return Finding{Outcome::unmet, ": " + condition.type + " is True" + object.because(condition)};
+      return after_colon({Outcome::unmet, condition.type + " is True" + object.because(condition)});
   for (const char* type : ready_conditions) {
     const Check check{.target = Check::Target::condition, .type = type, .value = "True"};
     const StatusCondition condition = object.condition(type);
     if (condition.is_stale) return stale_status(object);
     if (!condition.type.empty() && !condition.is_true())
-      return Finding{Outcome::unmet, ": " + condition.type + " is " + condition.status + object.because(condition)};
+      return after_colon({Outcome::unmet, condition.type + " is " + condition.status + object.because(condition)});
     // A Gateway API object that lacks the condition may have it for each of its parts.
     auto parts = condition.type.empty() ? evaluate_parts(check, object) : std::nullopt;
     if (parts && parts->outcome != Outcome::met) return parts;
@@ -170,8 +170,8 @@ std::optional<Finding> find_readiness_problem(const Object& object) {
   if (is_built_in(object)) return std::nullopt;
   for (const std::string_view field : state_fields)
     if (const std::string state = object.text(field); denies_readiness(state))
-      return Finding{Outcome::unmet,
-                     prefixed(": ", field) + " says that it is not ready" + object.if_shown(": " + state)};
+      return after_colon(
+          {Outcome::unmet, std::string(field) + " says that it is not ready" + object.if_shown(": " + state)});
   return std::nullopt;
 }
 
@@ -244,7 +244,7 @@ bool means_readiness(const Check& check, const Object& object) {
 Finding evaluate_readiness(const Object& object) {
   const Check ready{.target = Check::Target::condition, .type = "Ready", .value = "True"};
   if (object.is("batch", "CronJob"))
-    return {Outcome::unmet, prefixed(": ", cron_job_never_ends), {}, invalid_condition};
+    return after_colon({Outcome::unmet, std::string(cron_job_never_ends), {}, invalid_condition});
   if (object.is("", "Pod Node")) return evaluate_status_condition(ready, object);
   if (object.row() != nullptr) return evaluate_by_row(*object.row(), object);
   if (auto finding = evaluate_generic_rules(object)) return std::move(*finding);

@@ -143,10 +143,10 @@ Finding evaluate_status_condition(const Check& check, const Object& object) {
     if (auto finding = evaluate_parts(check, object)) return std::move(*finding);
   }
   const bool met = equals_ignore_case(found.status, check.value);
-  std::string why = ": " + check.type + (met ? " is " : " is not ") + check.value + object.because(found);
+  std::string why = check.type + (met ? " is " : " is not ") + check.value + object.because(found);
   if (same_type.empty()) why += object.listed_conditions();
   if (same_type.size() > 1) why += "; its status has this condition " + std::to_string(same_type.size()) + " times";
-  return {met_if(met), why, found.since};
+  return after_colon({met_if(met), why, found.since});
 }
 
 Finding evaluate_phase(const Check& check, const Object& object) {
@@ -164,23 +164,24 @@ Finding evaluate_phase(const Check& check, const Object& object) {
   }
   if (auto finding = find_status_problem(check, object)) return std::move(*finding);
   const std::string phase = observed_phase(object);
-  if (equals_ignore_case(phase, check.value)) return {Outcome::met, ": its phase is " + check.value};
+  if (equals_ignore_case(phase, check.value)) return after_colon({Outcome::met, "its phase is " + check.value});
   if (phase.empty()) return {Outcome::unmet, " has no phase" + hint_about_conditions()};
-  const std::string why = ": its phase is not " + check.value + object.if_shown(" but " + phase);
-  return {Outcome::unmet, has_fixed_phases ? why : why + hint_about_conditions()};
+  const std::string why = "its phase is not " + check.value + object.if_shown(" but " + phase);
+  return after_colon({Outcome::unmet, has_fixed_phases ? why : why + hint_about_conditions()});
 }
 
 Finding evaluate_field(const Check& check, const Object& object) {
   if (auto finding = find_status_problem(check, object)) return std::move(*finding);
   Finding finding = evaluate_matches(check, object);
-  finding.why = ": " + check.path + " " + finding.why;
+  finding.why = check.path + " " + finding.why;
+  finding = after_colon(std::move(finding));
   // A message from the host means that it has truncated the matches. The omitted values might fail the check.
   const std::string_view truncation = plugin::view(object.seen().message);
   if (truncation.empty()) return finding;
   const bool needs_only_one_match =
       check.op == "DoesNotExist" || (check.op == "Exists" && wildcard_prefixes(check.path).empty());
   if (needs_only_one_match) return finding;
-  return {Outcome::unmet, prefixed(": ", truncation), {}, invalid_condition};
+  return after_colon({Outcome::unmet, std::string(truncation), {}, invalid_condition});
 }
 
 }  // namespace konductor::gate

@@ -129,21 +129,21 @@ std::optional<Finding> evaluate_parts(const Check& check, const Object& object) 
     if (found.is_stale) return stale_status(object);
     if (!equals_ignore_case(found.status, check.value)) {
       const std::string cause = part.conditions.empty() ? ", which has not answered" : object.because(found);
-      return Finding{Outcome::unmet, ": " + check.type + " is not " + check.value + " for " + part.name + cause};
+      return after_colon({Outcome::unmet, check.type + " is not " + check.value + " for " + part.name + cause});
     }
     since = std::max(since, found.since);
   }
-  return Finding{Outcome::met, ": " + check.type + " is " + check.value, since};
+  return after_colon({Outcome::met, check.type + " is " + check.value, since});
 }
 
 Finding evaluate_any_part(std::string_view type, std::string_view statuses, const Object& object) {
   for (const StatusPart& part : parts_of(object)) {
     const StatusCondition found = condition_in(part, type);
     if (found.is_stale || !is_one_of(statuses, found.status)) continue;
-    return {Outcome::met, ": " + found.type + " is " + found.status + " for " + part.name + object.because(found),
-            found.since};
+    return after_colon(
+        {Outcome::met, found.type + " is " + found.status + " for " + part.name + object.because(found), found.since});
   }
-  return {Outcome::unmet, ": " + std::string(type) + " is not " + std::string(statuses)};
+  return after_colon({Outcome::unmet, std::string(type) + " is not " + std::string(statuses)});
 }
 
 }  // namespace konductor::gate

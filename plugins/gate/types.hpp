@@ -68,7 +68,7 @@ struct Spec {
 enum class Outcome { unknown, unmet, met, never };
 
 /// The result of evaluating one condition. `why` is the message for people. Functions that evaluate a single object
-/// return only the part after the object's name: " is suspended", or ": 1 of 3 completions".
+/// return only the part after the object's name, such as " is suspended", and prepend() adds the name.
 struct Finding {
   Outcome outcome = Outcome::unknown;
   std::string why;
@@ -81,6 +81,13 @@ struct Finding {
   bool is_wrong_value = false;                 // the object's plugin rejects the awaited value
   std::optional<std::string> object = {};      // for a selection: the name of the object that `why` is about
   std::optional<std::string> advice = {};      // a sentence that is appended after `why` has been truncated
+  bool needs_colon = false;                    // set by after_colon(), until prepend() writes the colon
+
+  /// Puts `words` before the message: "Job load is suspended", or "Job load: 1 of 3 completions".
+  void prepend(const std::string& words) {
+    why.insert(0, needs_colon ? words + ":" : words);
+    needs_colon = false;
+  }
   bool operator==(const Finding&) const = default;
 };
 
@@ -98,6 +105,13 @@ struct Finding {
 /// Returns `prefix` and `text`, or an empty string if `text` is empty.
 [[nodiscard]] inline std::string prefixed(std::string_view prefix, std::string_view text) {
   return text.empty() ? std::string{} : std::string(prefix).append(text);
+}
+
+/// Returns a finding whose message, such as "1 of 3 completions", follows the object's name only after a colon.
+[[nodiscard]] inline Finding after_colon(Finding finding) {
+  finding.needs_colon = !finding.why.empty();
+  finding.why = prefixed(" ", finding.why);
+  return finding;
 }
 
 /// Converts a string of the ABI or of the stored state, in which an absent value is empty.

@@ -24,15 +24,16 @@ Finding evaluate_rule(const MatchRule& rule, const Object& object) {
     case MatchRule::Type::part: return evaluate_any_part(rule.subject, rule.values, object);
     case MatchRule::Type::reason: {
       const StatusCondition found = object.condition(subject);
-      if (!is_one_of(values, found.reason)) return {Outcome::unmet, ": the reason of " + subject + " is not " + values};
-      return {Outcome::met, ": " + subject + " is " + found.status + object.because(found), found.since};
+      if (!is_one_of(values, found.reason))
+        return after_colon({Outcome::unmet, "the reason of " + subject + " is not " + values});
+      return after_colon({Outcome::met, subject + " is " + found.status + object.because(found), found.since});
     }
     case MatchRule::Type::value: break;
   }
   const nlohmann::json& value = object.value(subject);
   const std::string text = value.is_string() ? value.get<std::string>() : "";
-  if (is_one_of(values, text)) return {Outcome::met, ": " + subject + " is " + text};
-  return {Outcome::unmet, ": " + subject + " is not " + values + object.if_shown(prefixed(" but ", text))};
+  if (is_one_of(values, text)) return after_colon({Outcome::met, subject + " is " + text});
+  return after_colon({Outcome::unmet, subject + " is not " + values + object.if_shown(prefixed(" but ", text))});
 }
 
 /// Returns the finding of the first rule with this outcome. If there is none, the result's outcome is `unknown`.
@@ -61,7 +62,7 @@ std::optional<Finding> find_outdated_status(const TypeRow& row, const Object& ob
   if (row.find_unseen_change == nullptr) return std::nullopt;
   const auto change = row.find_unseen_change(object);
   if (!change) return std::nullopt;
-  return Finding{Outcome::unmet, ": its controller has not seen the last change: " + *change};
+  return after_colon({Outcome::unmet, "its controller has not seen the last change: " + *change});
 }
 
 Finding evaluate_by_row(const TypeRow& row, const Object& object, bool may_fail) {
@@ -70,13 +71,16 @@ Finding evaluate_by_row(const TypeRow& row, const Object& object, bool may_fail)
   if (object.is_stale()) return stale_status(object);
   if (auto old = find_outdated_status(row, object)) return std::move(*old);
   if (row.find_busy_reason != nullptr) {
-    if (const auto reason = row.find_busy_reason(object)) return {Outcome::unmet, ": " + *reason};
+    if (const auto reason = row.find_busy_reason(object)) return after_colon({Outcome::unmet, *reason});
   }
   const std::string message = object.if_shown(prefixed(": ", object.text(row.message)));
+  const auto unmet_because = [&](const Finding& rule) {
+    return Finding{.outcome = Outcome::unmet, .why = rule.why + message, .needs_colon = rule.needs_colon};
+  };
   if (const Finding busy = first_with_outcome(row.busy, Outcome::met, object); busy.outcome == Outcome::met)
-    return {Outcome::unmet, busy.why + message};
+    return unmet_because(busy);
   const Finding not_ready = first_with_outcome(row.ready, Outcome::unmet, object);
-  const Finding failure = first_with_outcome(row.failed, Outcome::met, object);
+  Finding failure = first_with_outcome(row.failed, Outcome::met, object);
   const bool has_failed = may_fail && failure.outcome == Outcome::met;
   const bool is_ready = not_ready.outcome == Outcome::unknown;  // no `ready` rule is unmet
   if (is_ready && !(has_failed && row.failure_wins)) {
@@ -84,8 +88,9 @@ Finding evaluate_by_row(const TypeRow& row, const Object& object, bool may_fail)
     const std::string since = row.ready.empty() ? "" : evaluate_rule(row.ready.back(), object).since;
     return {Outcome::met, row.is_run ? " has succeeded" : " is ready", since};
   }
-  if (has_failed) return {Outcome::never, " has failed" + failure.why + message, failure.since};
-  return {Outcome::unmet, not_ready.why + message};
+  if (!has_failed) return unmet_because(not_ready);
+  failure.prepend(" has failed");
+  return {Outcome::never, failure.why + message, failure.since};
 }
 
 bool is_ended_run(const Object& object) {

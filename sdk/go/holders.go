@@ -17,7 +17,6 @@ import (
 const (
 	mostNamed           = 3 // holders in one message
 	holderLookupTimeout = 3 * time.Second
-	defaultWaitMessage  = "its turn has not come" // the operator's, if a plugin has none
 )
 
 // A waitReason says why a claim waits. Its text gains the holders when their lookup has ended.
@@ -32,7 +31,7 @@ func (w *waitReason) Error() string {
 		return w.why.String()
 	}
 	why := w.why
-	if why.Message == defaultWaitMessage {
+	if why.hasDefaultMessage() {
 		why.Message = "in use"
 	}
 	return fmt.Sprintf("%v; when the wait began, %s", why, holders)

@@ -71,6 +71,12 @@ type condition struct {
 	Message string `json:"message"`
 }
 
+// The operator stores defaultWaitMessage in a waiting claim if the plugin gives none. The bytes are part of the stored
+// format, because no other field tells such a claim from one with a plugin's message.
+const defaultWaitMessage = "its turn has not come"
+
+func (c condition) hasDefaultMessage() bool { return c.Message == defaultWaitMessage }
+
 var errUnreadable = errors.New("the object cannot be read")
 
 // decode takes the results of a request of the dynamic client.

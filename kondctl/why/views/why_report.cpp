@@ -216,9 +216,10 @@ void draw(const ChainLine& line, const std::string& indent, std::vector<ReportLi
 }
 
 /// Capitalizes the message and ends it with a full stop. A name at its start keeps its letter case.
-std::string as_sentence(std::string text) {
+std::string as_sentence(const Cause& cause) {
+  std::string text = cause.message;
   // A name is TYPE/NAME, so its slash comes before the first blank.
-  const bool begins_with_name = text.find('/') < text.find(' ') || text.starts_with("kondctl");
+  const bool begins_with_name = text.find('/') < text.find(' ') || cause.begins_with_program;
   if (!begins_with_name && !text.empty())
     text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
   return text.ends_with('.') || text.ends_with('?') ? text : text + ".";
@@ -238,7 +239,7 @@ void add_findings(const std::vector<Finding>& findings, const Graph& graph, bool
   for (const Finding& finding : findings) {
     const Cause& cause = finding.cause;
     const Colour colour = !colours || is_harmless(cause) ? Colour::none : Colour::bad;
-    lines.insert(lines.end(), {ReportLine{}, ReportLine{colourize(as_sentence(cause.message), colour)}});
+    lines.insert(lines.end(), {ReportLine{}, ReportLine{colourize(as_sentence(cause), colour)}});
     if (!cause.blocked_workers.empty()) lines.push_back({about_stopped(cause, graph)});
     for (const Fix& fix : cause.fixes) lines.push_back({"  " + sentence_of(fix), fix.command});
   }

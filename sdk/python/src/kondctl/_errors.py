@@ -5,7 +5,7 @@ from typing import ClassVar
 
 _ARGUMENTS = "at-least|context|count|holder|key|kubeconfig|namespace|note|participant|permits|priority|round|selector|stop-grace|timeout|ttl|work-created"
 # Commands in backticks and the user's own text in quotes stay as they are.
-_FLAG = re.compile(rf'`[^`]*`|"(?:[^"\\]|\\.)*"|to allow this.*|(?<![\w-])--(wait|for|{_ARGUMENTS})(?![\w-])| \(see --help\)')
+_FLAG = re.compile(rf'`[^`]*`|"(?:[^"\\]|\\.)*"|(?<![\w-])--(wait|for|{_ARGUMENTS})(?![\w-])| \(see --help\)')
 
 
 class Error(Exception):

@@ -24,7 +24,7 @@ __all__ = ["WaitingJobOperator"]
 _PREFIX = "sync.konductor.io/"
 _WAIT_LABEL = f"{_PREFIX}wait"
 # A retry would repeat the mistake, or displace the newer Job that has displaced this one.
-_NOT_RETRIED = ("InvalidRequest:", "Superseded:")
+_NOT_RETRIED = ("InvalidRequest", "Superseded")
 # An API server that starts refuses everybody, until it has read the service accounts and the roles.
 _REFUSALS = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN)
 _REFUSAL_TIMEOUT = 300.0  # seconds
@@ -35,6 +35,11 @@ _IGNORED = ("callbacks", "on_finish_action", "on_kill_action", "on_kill_propagat
 class _State(NamedTuple):
     phase: str  # waiting, running, complete, failed, invalid or gone
     detail: str = ""  # "Reason: message"
+
+    @property
+    def reason(self) -> str:
+        """The Job's annotation and Airflow's database store the reason only as the start of `detail`."""
+        return self.detail.partition(":")[0]
 
     def is_final(self) -> bool:
         return self.phase not in ("waiting", "running")
@@ -51,7 +56,8 @@ def _state_of(job: V1Job) -> _State:
     if not job.spec.suspend:
         return _State("running")
     detail = (job.metadata.annotations or {}).get(f"{_PREFIX}waiting", "`konductor jobs` has not answered yet")
-    return _State("invalid" if detail.startswith("InvalidRequest:") else "waiting", detail)
+    waiting = _State("waiting", detail)
+    return _State("invalid", detail) if waiting.reason == "InvalidRequest" else waiting
 
 
 def _words_of(error: Exception) -> str:
@@ -128,7 +134,7 @@ class WaitingJobOperator(KubernetesJobOperator):
             self._copy_logs(name, namespace)
         outcome = f"Job {namespace}/{name} {state}"
         if state.phase != "complete":
-            raise (AirflowFailException if state.detail.startswith(_NOT_RETRIED) else AirflowException)(outcome)
+            raise (AirflowFailException if state.reason in _NOT_RETRIED else AirflowException)(outcome)
         self.log.info("%s", outcome)
 
     def on_kill(self) -> None:
