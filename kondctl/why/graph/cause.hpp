@@ -69,7 +69,7 @@ struct Cause {
   kube::WallTime normal_until{};  // not reported before this time: a new claim may lack a status for a moment
   std::string advice = {};        // only in a Finding: line_of() the first fix
   std::vector<NodeId> blocked_workers = {};  // only in a Finding: the work that it blocks, the nearest first
-  bool begins_with_program = false;  // the first word of `message` is "kondctl", which is never capitalized
+  bool begins_with_program = false;          // the first word of `message` is "kondctl", which is never capitalized
   bool operator==(const Cause&) const = default;
 };
 

@@ -84,8 +84,11 @@ void advise_on_missing(Graph& graph) {
 Cause explain_hidden_object(const Snapshot& cluster, const Node& node, const kube::Resource& resource,
                             const std::string& ns) {
   const std::string where = ns.empty() ? "all namespaces" : "namespace " + kube::one_line(ns);
-  return {.reason = hidden_reason, .message = fmt::format("kondctl cannot look behind {}: you may not list {} in {}",
-                      subject_in(cluster.inventory.home(), node), kube::to_string(resource), where), .fixes = {hint("Ask somebody who has the role view in " + where)}, .begins_with_program = true};
+  return {.reason = hidden_reason,
+          .message = fmt::format("kondctl cannot look behind {}: you may not list {} in {}",
+                                 subject_in(cluster.inventory.home(), node), kube::to_string(resource), where),
+          .fixes = {hint("Ask somebody who has the role view in " + where)},
+          .begins_with_program = true};
 }
 
 }  // namespace konductor::kondctl

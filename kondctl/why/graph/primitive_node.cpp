@@ -152,7 +152,11 @@ Node with_usage(const Snapshot& cluster, Node node, const Result<core::Facts>& f
     node.state +=
         after_colon(core::wait_verdict(*cluster.primitive_at(node)->primitive.object, node.kind()->wait, {}).message);
   } else if (!node.cause) {
-    node.cause = Cause{.reason = plugin_failed_reason, .message = fmt::format("kondctl cannot describe {}{}", subject, after_colon(facts.error().detail)), .fixes = {hint("Check that kondctl has the operator's version of this plugin", "kondctl plugin list")}, .begins_with_program = true};
+    node.cause =
+        Cause{.reason = plugin_failed_reason,
+              .message = fmt::format("kondctl cannot describe {}{}", subject, after_colon(facts.error().detail)),
+              .fixes = {hint("Check that kondctl has the operator's version of this plugin", "kondctl plugin list")},
+              .begins_with_program = true};
   }
   return node;
 }

@@ -95,8 +95,7 @@ struct BarrierFirstRound : testing::Test {
     return spec;
   }
   static State open(std::int64_t round) {
-    return {
-        .round = round, .opened = round, .first = 0, .since = 0, .verdict = RoundSummary{2, 2, "AllArrived", ""}};
+    return {.round = round, .opened = round, .first = 0, .since = 0, .verdict = RoundSummary{2, 2, "AllArrived", ""}};
   }
   static State gathers(std::int64_t round, std::int64_t last) {
     return {.round = round, .opened = last, .first = 0, .since = {}, .verdict = {}};

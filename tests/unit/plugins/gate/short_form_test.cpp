@@ -124,7 +124,8 @@ TEST(GateShortForm, says_what_is_wrong) {
       {"job/a=Finished+failOn=Failed", "a Job has no phase: write +failOn:Failed"},
       {"w/w+failOn=1+failOn=2+failOn=3+failOn=4+failOn=5+failOn=6+failOn=7+failOn=8+failOn=9", "at most 8 times"},
   };
-  for (const auto& [text, words] : cases) EXPECT_THAT(parse_condition(text).error, testing::Optional(testing::HasSubstr(words))) << text;
+  for (const auto& [text, words] : cases)
+    EXPECT_THAT(parse_condition(text).error, testing::Optional(testing::HasSubstr(words))) << text;
 }
 
 TEST(GateShortForm, results_name_each_condition_once) {
